@@ -404,10 +404,12 @@ fuzz-regress: $(FUZZ_TARGETS:=.replay) ## replay the saved fuzz corpora
 	done
 
 # TLS=1: with TLS between the nodes
-bench: $(BINARIES) $(BENCHES) ## measure throughput and latency on three local nodes
+bench: $(BINARIES) $(BENCHES) ## measure throughput and latency on three and five local nodes
 	@set -e; for b in $(sort $(filter-out %/bench_etcd,$(BENCHES))); do \
 	    echo "== $${b##*/}"; \
-	    case $$b in *bench_http*) $$b $(BUILD)/florind $(if $(TLS),5 1000 "" tls);; *bench_elections*) $$b $(BUILD)/florind;; *bench_state*) $$b $(BUILD)/florind 10000 100000 2000 5;; *bench_size*) $$b $(BUILD)/florind 10000 100000 5;; *) $$b;; esac; \
+	    case $$b in *bench_http*) $$b $(BUILD)/florind 5 1000 "" $(if $(TLS),tls); \
+	        $$b $(BUILD)/florind 5 1000 "bets, 1 connection|64 connections|1,024, JSON" five $(if $(TLS),tls);; \
+	    *bench_elections*) $$b $(BUILD)/florind;; *bench_state*) $$b $(BUILD)/florind 10000 100000 2000 5;; *bench_size*) $$b $(BUILD)/florind 10000 100000 5;; *) $$b;; esac; \
 	done
 
 # NEW_NODE_IN=folder: the new node's data there, on a disk of its own

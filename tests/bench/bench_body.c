@@ -15,7 +15,7 @@
 #include "api/v1/handlers.h"
 #include "api/server.h"
 #include "consensus/gate/gate.h"
-#include "tests/bench/load_body.h"
+#include "tests/bench/load/load_body.h"
 
 enum { BATCH_MAX = 8192, PLAYERS = 1000 };
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
 enum { NODES = 3 };
 

@@ -1,13 +1,14 @@
-/* Bets a second and latency over real HTTP against three nodes on this machine: real florinds in a
- * folder of their own, the load from one thread beside them (load.h). Prints a table and writes
- * tests/bench/results/http.json, and a plot of throughput against latency beside it.
+/* Throughput and latency of real nodes on this machine, under load from one thread (load.h). Prints
+ * a table and writes tests/bench/results/http.json, with a chart if all loads ran.
  *
- * "cpu" is what all three nodes together took of the processors for one bet or read: on a machine
- * that others use, too, it says more than a rate does. "memory" is what the largest node had of its
- * own before and after the load.
+ * "cpu" is the CPU time of all nodes per bet, or per request for reads and the mix. It includes the
+ * report indexing that the load left pending. "memory" is the largest node's anonymous memory
+ * before and after the load.
  *
- * usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls]]]]   FILTER: only loads whose name
- * holds it, or one of several ("256|overload"); tls: links under TLS
+ * usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five]]]]
+ *   FILTER  run only loads whose name contains one of these words, such as "256|overload"
+ *   tls     use TLS between the nodes
+ *   five    run five nodes instead of three, and write http-five.json
  */
 #include <errno.h>
 #include <stdio.h>
@@ -16,7 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 #include "tests/bench/pauses.h"
 #include "tests/bench/plot.h"
 #include "tests/bench/usage.h"
@@ -24,11 +25,11 @@
 
 /* Overload comes over nearly as many connections as all nodes serve at once, from clients who give
  * up what they can't even send for so long. */
-enum { NODES = 3, IDLE_S = 5, CROWD = 1400, PATIENCE_MS = 100 };
+enum { IDLE_S = 5, CROWD = 1400, PATIENCE_MS = 100 };
 
 /* At rest: less than so much of a processor in so long; or not at all, for 20 s. */
 #define REST_CORES 0.05
-enum { REST_LOOK_MS = 500, REST_LOOKS_MAX = 40 };
+enum { REST_LOOK_MS = 500, REST_LOOKS_MAX = 40, INDEXING_US_MAX = 120000000 };
 
 struct step {
     const char *name;
@@ -49,6 +50,9 @@ static const struct step steps[] = {
     {"overload, three times, at once again",
      {.connections = CROWD, .patience_ms = PATIENCE_MS, .impolite = true},
      3},
+    {"HTTPS, 1 connection", {.connections = 1, .https = true}, 0},
+    {"HTTPS, 64 connections", {.connections = 64, .https = true}, 0},
+    {"realistic mix, 64 connections", {.connections = 64, .work = LOAD_MIX}, 0},
     {"batches of 1,024, JSON", {.connections = 16, .batch = 1024}, 0},
     {"batches of 8,192, JSON", {.connections = 6, .batch = 8192}, 0},
     {"batches of 1,024, msgpack", {.connections = 16, .batch = 1024, .msgpack = true}, 0},
@@ -94,8 +98,31 @@ static void measure_idle(struct cluster *c)
     sleep(1); /* the last of the seeding */
     before = usage_of(c).cpu_s;
     sleep(IDLE_S);
-    part = (usage_of(c).cpu_s - before) / (IDLE_S * NODES);
+    part = (usage_of(c).cpu_s - before) / (IDLE_S * c->n);
     printf("idle: %.2f %% of a core for each node\n", 100 * part);
+}
+
+/* Nodes defer indexing until a report needs it. Version 0.1.0 has no reports and answers 404. */
+static void index_reports(struct cluster *c)
+{
+    uint64_t deadline_us = test_now_us() + INDEXING_US_MAX;
+    char url[URL_MAX];
+    struct http http;
+
+    http_init(&http);
+    for (int i = 0; i < c->n;) {
+        cluster_url(c, i, url, "/v1/reports/ggr");
+        long status = http_call(&http, "GET", url, c->platform_key, NULL, NULL);
+
+        if (status == 200 || status == 404) {
+            i++;
+        } else if ((status != 503 && status != 0) || test_now_us() > deadline_us) {
+            cluster_die(c, "%s: status %ld", url, status);
+        } else {
+            usleep(REST_LOOK_MS * 1000);
+        }
+    }
+    http_release(&http);
 }
 
 /* Waits until the nodes have come to rest: what the load before left to be written is not the next
@@ -105,6 +132,7 @@ static void settle(struct cluster *c)
     double before, part;
     int looks = 0;
 
+    index_reports(c);
     do {
         before = usage_of(c).cpu_s;
         usleep(REST_LOOK_MS * 1000);
@@ -134,19 +162,20 @@ static double run_step(struct cluster *c, const struct step *step, struct load l
 {
     static struct load_result r;
     struct start before = {c, usage_of(c)};
-    uint16_t ports[NODES];
+    uint16_t ports[LOAD_PORTS_MAX];
     struct usage after;
     struct pause_watch *watch = pauses_begin();
     struct pauses pauses;
     double rate, cpu_us;
     int i;
 
-    for (i = 0; i < NODES; i++) {
-        ports[i] = c->nodes[i].http_port;
+    for (i = 0; i < c->n; i++) {
+        ports[i] = load.https ? c->nodes[i].https_port : c->nodes[i].http_port;
     }
     load.ports = ports;
-    load.n_ports = NODES;
+    load.n_ports = c->n;
     load.key = c->provider_key;
+    load.platform_key = c->platform_key;
     load.rate_per_s = step->of_best * best;
     if (load.patience_ms == 0) { /* a crowd comes as it comes */
         load.warmed = note_start;
@@ -165,14 +194,14 @@ static double run_step(struct cluster *c, const struct step *step, struct load l
         results,
         json_pack(
             "{s:s, s:b, s:i, s:i, s:f, s:f, s:I, s:I, s:I, s:I, s:f, s:I, s:I, s:I, s:I, s:I}",
-            "load", step->name, "bets", load.work == LOAD_BETS, "connections", load.connections,
-            "batch", load.batch, "offered_per_s", load.rate_per_s, "per_second", rate, "p50_us",
-            (json_int_t)latencies_at(&r.ok, 0.5), "p99_us", (json_int_t)latencies_at(&r.ok, 0.99),
-            "p999_us", (json_int_t)latencies_at(&r.ok, 0.999), "max_us", (json_int_t)r.ok.max_us,
-            "cpu_us", cpu_us, "anon_kib", (json_int_t)after.anon_kib, "overloaded",
-            (json_int_t)r.overloaded, "overloaded_p99_us",
-            (json_int_t)latencies_at(&r.refused, 0.99), "unsent", (json_int_t)r.unsent, "failed",
-            (json_int_t)r.failed));
+            "load", step->name, "bets", load.work == LOAD_BETS && !load.https, "connections",
+            load.connections, "batch", load.batch, "offered_per_s", load.rate_per_s, "per_second",
+            rate, "p50_us", (json_int_t)latencies_at(&r.ok, 0.5), "p99_us",
+            (json_int_t)latencies_at(&r.ok, 0.99), "p999_us",
+            (json_int_t)latencies_at(&r.ok, 0.999), "max_us", (json_int_t)r.ok.max_us, "cpu_us",
+            cpu_us, "anon_kib", (json_int_t)after.anon_kib, "overloaded", (json_int_t)r.overloaded,
+            "overloaded_p99_us", (json_int_t)latencies_at(&r.refused, 0.99), "unsent",
+            (json_int_t)r.unsent, "failed", (json_int_t)r.failed));
     return rate;
 }
 
@@ -191,35 +220,50 @@ static bool is_wanted(const char *name, const char *filter)
     return false;
 }
 
+static bool has_option(int argc, char **argv, const char *option)
+{
+    return (argc > 5 && strcmp(argv[5], option) == 0) || (argc > 6 && strcmp(argv[6], option) == 0);
+}
+
+static void start_cluster(struct cluster *c, const char *florind, int nodes, bool peer_tls)
+{
+    curl_global_init(CURL_GLOBAL_DEFAULT);
+    c->config = ""; /* everything as by default */
+    cluster_make(c, florind, nodes);
+    if (peer_tls) {
+        cluster_secure(c);
+    } else {
+        cluster_make_ca(c);
+    }
+    cluster_secure_http(c);
+    cluster_start_all(c);
+    cluster_wait_ready(c);
+    cluster_seed(c, 0, NULL);
+}
+
 int main(int argc, char **argv)
 {
     static struct cluster cluster;
     int seconds = argc > 2 ? atoi(argv[2]) : 5;
     int players = argc > 3 ? atoi(argv[3]) : 1000;
     const char *filter = argc > 4 ? argv[4] : "";
+    bool tls = has_option(argc, argv, "tls"), five = has_option(argc, argv, "five");
     json_t *results = json_array();
     double best = 0;
     size_t i;
 
-    if (argc < 2 || seconds < 1 || players < 1) {
-        fprintf(stderr, "usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls]]]]\n");
+    if (argc < 2 || seconds < 1 || players < 1 || argc > 5 + tls + five) {
+        fprintf(stderr, "usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five]]]]\n");
         return 2;
     }
-    curl_global_init(CURL_GLOBAL_DEFAULT);
-    cluster.config = ""; /* everything as by default */
-    cluster_make(&cluster, argv[1], NODES);
-    if (argc > 5 && strcmp(argv[5], "tls") == 0) {
-        cluster_secure(&cluster);
-    }
-    cluster_start_all(&cluster);
-    cluster_wait_ready(&cluster);
-    cluster_seed(&cluster, 0, NULL);
+    start_cluster(&cluster, argv[1], five ? 5 : 3, tls);
     cluster_import_players(&cluster, players, "1000000");
     if (*filter == '\0') {
         measure_idle(&cluster);
     }
     settle(&cluster);
-    printf("three nodes and the load on this machine, %d s each, %d players\n", seconds, players);
+    printf("%d nodes and the load on this machine, %d s each, %d players\n", cluster.n, seconds,
+           players);
     printf("%-38s %12s  %7s %7s %7s %7s ms  %7s  %15s\n", "", "", "p50", "p99", "p99.9", "max",
            "cpu", "memory");
     for (i = 0; i < sizeof steps / sizeof steps[0]; i++) {
@@ -237,9 +281,10 @@ int main(int argc, char **argv)
         }
     }
     mkdir("tests/bench/results", 0755);
-    json_dump_file(results, "tests/bench/results/http.json",
+    json_dump_file(results,
+                   five ? "tests/bench/results/http-five.json" : "tests/bench/results/http.json",
                    JSON_INDENT(1) | JSON_REAL_PRECISION(8));
-    if (*filter == '\0') {
+    if (*filter == '\0' && !five) {
         plot_write(results, "tests/bench/results/http.svg");
     }
     json_decref(results);

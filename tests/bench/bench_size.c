@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "tests/bench/ledger_maker.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 #include "tests/bench/usage.h"
 #include "tests/cluster/http.h"
 

@@ -24,7 +24,7 @@
 
 #include "tests/bench/calm.h"
 #include "tests/bench/ledger_maker.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 #include "tests/bench/pauses.h"
 #include "tests/cluster/bets.h"
 #include "tests/cluster/look.h"

@@ -20,6 +20,17 @@ void cluster_configure(struct cluster *c, int i, const char *line)
     }
 }
 
+void cluster_make_ca(struct cluster *c)
+{
+    struct fault fault;
+    char folder[PATH_BYTES];
+
+    snprintf(folder, sizeof folder, "%s/pki", c->folder);
+    if (pki_init(folder, "test", false, &fault) != 0) {
+        cluster_die(c, "%s", fault.text);
+    }
+}
+
 void cluster_secure(struct cluster *c)
 {
     static const char *const hosts[] = {"127.0.0.1"};
@@ -30,9 +41,7 @@ void cluster_secure(struct cluster *c)
     int i;
 
     snprintf(folder, sizeof folder, "%s/pki", c->folder);
-    if (pki_init(folder, "test", false, &fault) != 0) {
-        cluster_die(c, "%s", fault.text);
-    }
+    cluster_make_ca(c);
     for (i = 0; i < c->n; i++) {
         request.node_id = (uint64_t)i + 1;
         if (pki_issue(folder, &request, &fault) != 0) {

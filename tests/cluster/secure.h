@@ -8,7 +8,10 @@
  * certificate for each node, and the lines in their configs that name them. */
 void cluster_secure(struct cluster *c);
 
-/* After cluster_secure: HTTPS at each node's https_port, under the same authority. */
+/* Only the CA, for HTTPS without peer TLS. */
+void cluster_make_ca(struct cluster *c);
+
+/* After either: HTTPS at each node's https_port, under the same authority. */
 void cluster_secure_http(struct cluster *c);
 
 /* A line more in node i's config. */

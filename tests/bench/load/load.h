@@ -20,6 +20,7 @@ enum {
 
 enum load_work {
     LOAD_BETS,
+    LOAD_MIX,         /* sessions, rounds, wins, rollbacks and retries: mix.h */
     LOAD_READS,       /* a player's balance, linearizable */
     LOAD_STALE_READS, /* ... from the node's own state */
     LOAD_ETCD,        /* the same bets, as transactions of etcd's JSON gateway */
@@ -28,7 +29,9 @@ enum load_work {
 struct load {
     const uint16_t *ports; /* of nodes on this machine; connections take turns */
     int n_ports;
-    const char *key; /* KEYID.SECRET */
+    const char *key;          /* KEYID.SECRET */
+    const char *platform_key; /* opens the sessions of LOAD_MIX */
+    bool https;
     enum load_work work;
     int connections;
     int batch;         /* bets a request; 0: single ones */
@@ -54,7 +57,7 @@ struct latencies {
 };
 
 struct load_result {
-    uint64_t requests;            /* answered with 200 */
+    uint64_t requests;            /* answered with 200 or 201 */
     uint64_t done;                /* bets or reads in them */
     uint64_t overloaded;          /* answered with 503 */
     uint64_t without_wait;        /* ... of these, without a Retry-After */

@@ -1,25 +1,24 @@
 /* strcasestr, epoll_pwait2 */
 #define _GNU_SOURCE
 
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "tests/bench/load_body.h"
+#include "tests/bench/load/mix.h"
+#include "tests/bench/load/transport.h"
 
 enum { EVENTS = 256, DRAIN_NS = 2000000000, IDLE_WAIT_NS = 10000000 };
 
 struct connection {
-    int fd;
+    struct transport transport;
+    struct mix_client mix;
     bool busy;
     bool answered;   /* once at least, on this connection */
     uint64_t due_ns; /* what the latency counts from */
@@ -29,6 +28,7 @@ struct connection {
     unsigned player;
     struct bytes out;
     size_t sent;
+    bool waits_to_send;
     struct bytes in;
     size_t expected; /* of the whole answer; 0: its head is not there yet */
 };
@@ -37,6 +37,7 @@ struct generator {
     const struct load *load;
     struct load_result *result;
     struct load_body body;
+    SSL_CTX *tls; /* NULL for plain HTTP */
     int epoll;
     struct connection *connections;
     struct connection **idle; /* a stack */
@@ -111,39 +112,31 @@ uint64_t latencies_above(const struct latencies *l, uint64_t us)
 
 /* ---- connections ---- */
 
-/* Without waiting: what is sent meanwhile goes out once it is there. */
 static int open_connection(struct generator *g, struct connection *c)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET,
-                                  .sin_port = htons(c->port),
-                                  .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = c};
-    int on = 1;
 
-    c->fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (c->fd < 0 || (connect(c->fd, (struct sockaddr *)&address, sizeof address) != 0 &&
-                      errno != EINPROGRESS)) {
+    if (transport_open(&c->transport, c->port, g->tls) != 0) {
         return -1;
     }
-    setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    return epoll_ctl(g->epoll, EPOLL_CTL_ADD, c->fd, &event);
+    return epoll_ctl(g->epoll, EPOLL_CTL_ADD, c->transport.fd, &event);
 }
 
 /* What does not fit the socket at once goes out when it has room. */
 static void send_more(struct generator *g, struct connection *c)
 {
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = c};
-    ssize_t n =
-        send(c->fd, c->out.base + c->sent, c->out.len - c->sent, MSG_NOSIGNAL | MSG_DONTWAIT);
-    bool waited = c->sent > 0;
+    ssize_t n = transport_send(&c->transport, c->out.base + c->sent, c->out.len - c->sent);
+    bool waited = c->waits_to_send;
 
     c->sent += n > 0 ? (size_t)n : 0;
-    if (c->sent < c->out.len) {
+    c->waits_to_send = c->sent < c->out.len;
+    if (c->waits_to_send) {
         event.events |= EPOLLOUT;
     } else if (!waited) {
         return;
     }
-    epoll_ctl(g->epoll, EPOLL_CTL_MOD, c->fd, &event);
+    epoll_ctl(g->epoll, EPOLL_CTL_MOD, c->transport.fd, &event);
 }
 
 static void begin_request(struct generator *g, struct connection *c, uint64_t due_ns,
@@ -155,7 +148,11 @@ static void begin_request(struct generator *g, struct connection *c, uint64_t du
     c->sent = 0;
     c->expected = 0;
     bytes_clear(&c->in);
-    load_body_request(&g->body, &c->out, &c->player);
+    if (g->load->work == LOAD_MIX) {
+        mix_request(&c->mix, &g->body, &c->out);
+    } else {
+        load_body_request(&g->body, &c->out, &c->player);
+    }
     send_more(g, c);
 }
 
@@ -187,7 +184,10 @@ static void count_answer(struct generator *g, struct connection *c)
     int status = atoi(head + strlen("HTTP/1.1 "));
     uint64_t us = (g->last_ns - c->due_ns) / 1000;
 
-    if (status == 200) {
+    if (status == 200 || status == 201) {
+        if (g->load->work == LOAD_MIX) {
+            mix_advance(&c->mix, &g->body, head);
+        }
         r->requests++;
         r->done += load_body_done(&g->body, c->player, head, c->in.len);
         latencies_add(&r->ok, us);
@@ -208,8 +208,6 @@ static size_t answer_length(struct bytes *in)
     if (end == NULL) {
         return 0;
     }
-    bytes_append_u8(in, 0); /* for the functions on strings; not counted */
-    in->len--;
     length = strcasestr((const char *)in->base, field);
     return (size_t)(end - (const char *)in->base) + 4 +
            (length == NULL ? 0 : strtoul(length + sizeof field - 1, NULL, 10));
@@ -217,11 +215,9 @@ static size_t answer_length(struct bytes *in)
 
 static void reopen(struct generator *g, struct connection *c)
 {
-    close(c->fd);
+    transport_close(&c->transport);
     c->answered = false;
-    if (open_connection(g, c) != 0) {
-        c->fd = -1; /* its requests fail */
-    }
+    (void)open_connection(g, c); /* on failure, its requests count as failed */
 }
 
 /* A whole answer is there. */
@@ -231,6 +227,7 @@ static void take_answer(struct generator *g, struct connection *c)
     c->answered = true;
     g->last_ns = now_ns();
     count_answer(g, c);
+    strstr((char *)c->in.base, "\r\n\r\n")[2] = 0; /* search only the headers */
     if (strcasestr((const char *)c->in.base, "\r\nConnection: close\r\n") != NULL) {
         g->result->reconnects++;
         reopen(g, c);
@@ -258,12 +255,13 @@ static void recall(struct generator *g)
 static bool receive(struct generator *g, struct connection *c)
 {
     size_t want = c->expected > c->in.len ? c->expected - c->in.len : 16384;
-    ssize_t n = recv(c->fd, bytes_room(&c->in, want + 1), want, MSG_DONTWAIT);
+    ssize_t n = transport_receive(&c->transport, bytes_room(&c->in, want + 1), want);
 
     if (n <= 0) {
         return n < 0 && (errno == EAGAIN || errno == EINTR);
     }
     c->in.len += (size_t)n;
+    c->in.base[c->in.len] = 0;
     if (c->expected == 0) {
         c->expected = answer_length(&c->in);
     }
@@ -294,9 +292,7 @@ static void lose_connection(struct generator *g, struct connection *c)
 
 static void close_connection(struct connection *c)
 {
-    if (c->fd >= 0) {
-        close(c->fd);
-    }
+    transport_close(&c->transport);
     bytes_release(&c->in);
     bytes_release(&c->out);
 }
@@ -416,11 +412,13 @@ int load_run(const struct load *load, struct load_result *result)
     g.idle = calloc((size_t)load->connections, sizeof(struct connection *));
     g.told = calloc((size_t)load->connections, sizeof(struct connection *));
     g.epoll = epoll_create1(EPOLL_CLOEXEC);
-    if (g.connections == NULL || g.idle == NULL || g.told == NULL || g.epoll < 0) {
+    g.tls = load->https ? SSL_CTX_new(TLS_client_method()) : NULL;
+    if (g.connections == NULL || g.idle == NULL || g.told == NULL || g.epoll < 0 ||
+        (load->https && g.tls == NULL)) {
         abort();
     }
     for (i = 0; i < load->connections; i++) {
-        g.connections[i].fd = -1;
+        g.connections[i].transport.fd = -1;
     }
     load_body_init(&g.body, load);
     rc = connect_all(&g);
@@ -444,6 +442,7 @@ int load_run(const struct load *load, struct load_result *result)
         close_connection(&g.connections[i]);
     }
     load_body_release(&g.body);
+    SSL_CTX_free(g.tls);
     close(g.epoll);
     free(g.told);
     free(g.idle);

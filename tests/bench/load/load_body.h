@@ -3,7 +3,9 @@
 #define FLORIN_BENCH_LOAD_BODY_H
 
 #include "statemachine/base/bytes.h"
-#include "tests/bench/load.h"
+#include "tests/bench/load/load.h"
+
+enum { LOAD_ID_LEN = 32 };
 
 struct load_body {
     const struct load *load;
@@ -16,6 +18,13 @@ struct load_body {
 
 void load_body_init(struct load_body *b, const struct load *load);
 void load_body_release(struct load_body *b);
+
+uint64_t load_body_random(struct load_body *b);
+/* Writes a unique id, without a NUL. */
+void load_body_id(struct load_body *b, char id[static LOAD_ID_LEN]);
+/* Replaces `out` with a request that carries b->body. `key` may be NULL. */
+void load_body_wrap(const struct load_body *b, const char *method, const char *path,
+                    const char *key, struct bytes *out);
 
 /* Replaces `out` by the next request; *player is whose it is, for the answer. */
 void load_body_request(struct load_body *b, struct bytes *out, unsigned *player);

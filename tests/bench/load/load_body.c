@@ -1,14 +1,14 @@
 /* memmem */
 #define _GNU_SOURCE
 
-#include "tests/bench/load_body.h"
+#include "tests/bench/load/load_body.h"
 
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-enum { ID_DIGITS = 16 };
+enum { ID_DIGITS = LOAD_ID_LEN / 2 };
 
 void load_body_init(struct load_body *b, const struct load *load)
 {
@@ -33,7 +33,7 @@ void load_body_release(struct load_body *b)
     free(b->revisions);
 }
 
-static uint64_t next_random(struct load_body *b)
+uint64_t load_body_random(struct load_body *b)
 {
     /* xorshift64: plenty for choosing players. */
     b->random ^= b->random << 13;
@@ -52,7 +52,7 @@ static void put_hex(char text[static ID_DIGITS], uint64_t v)
 }
 
 /* 32 characters, as random as a UUID's to whoever keeps them in order, and never twice. */
-static void make_id(struct load_body *b, char id[static 2 * ID_DIGITS])
+void load_body_id(struct load_body *b, char id[static LOAD_ID_LEN])
 {
     uint64_t number = ++b->made;
 
@@ -62,7 +62,7 @@ static void make_id(struct load_body *b, char id[static 2 * ID_DIGITS])
 
 static size_t make_player(struct load_body *b, char name[static 16])
 {
-    return (size_t)snprintf(name, 16, "p%u", (unsigned)(next_random(b) % b->load->players));
+    return (size_t)snprintf(name, 16, "p%u", (unsigned)(load_body_random(b) % b->load->players));
 }
 
 static void put(struct bytes *out, const char *text)
@@ -75,7 +75,7 @@ static void json_bet(struct load_body *b, struct bytes *out, bool with_type)
     char id[2 * ID_DIGITS], name[16];
     size_t name_len = make_player(b, name);
 
-    make_id(b, id);
+    load_body_id(b, id);
     put(out, with_type ? "{\"type\":\"bet\",\"id\":\"" : "{\"id\":\"");
     bytes_append(out, id, sizeof id);
     put(out, "\",\"player\":\"");
@@ -104,7 +104,7 @@ static void msgpack_bet(struct load_body *b, struct bytes *out, bool with_type)
     char id[2 * ID_DIGITS], name[16];
     size_t name_len = make_player(b, name);
 
-    make_id(b, id);
+    load_body_id(b, id);
     bytes_append_u8(out, with_type ? 0x85 : 0x84);
     if (with_type) {
         pack(out, "type");
@@ -187,7 +187,7 @@ static void make_etcd_txn(struct load_body *b, struct bytes *out, unsigned playe
     char id[2 * ID_DIGITS], name[16];
     size_t len = (size_t)snprintf(name, sizeof name, "p%u", player);
 
-    make_id(b, id);
+    load_body_id(b, id);
     put(out, "{\"compare\":[{\"target\":\"CREATE\",\"create_revision\":\"0\",");
     put_key(out, id, sizeof id);
     put(out, "},{\"target\":\"MOD\",\"mod_revision\":\"");
@@ -224,11 +224,29 @@ static const char *path_of(const struct load *load)
     return load->batch > 0 ? "/v1/batches" : "/v1/bets";
 }
 
+void load_body_wrap(const struct load_body *b, const char *method, const char *path,
+                    const char *key, struct bytes *out)
+{
+    bytes_clear(out);
+    put(out, method);
+    put(out, " ");
+    put(out, path);
+    put(out, " HTTP/1.1\r\nHost: localhost");
+    if (key != NULL) {
+        put(out, "\r\nAuthorization: Bearer ");
+        put(out, key);
+    }
+    put(out, "\r\nContent-Type: application/");
+    put(out, b->load->msgpack ? "msgpack" : "json");
+    put(out, "\r\nContent-Length: ");
+    bytes_append_decimal(out, b->body.len);
+    put(out, "\r\n\r\n");
+    bytes_append(out, b->body.base, b->body.len);
+}
+
 void load_body_request(struct load_body *b, struct bytes *out, unsigned *player)
 {
     const struct load *load = b->load;
-    char head[512];
-    int len;
 
     bytes_clear(out);
     *player = 0;
@@ -238,21 +256,14 @@ void load_body_request(struct load_body *b, struct bytes *out, unsigned *player)
     }
     bytes_clear(&b->body);
     if (load->work == LOAD_ETCD) {
-        *player = (unsigned)(next_random(b) % load->players);
+        *player = (unsigned)(load_body_random(b) % load->players);
         make_etcd_txn(b, &b->body, *player);
     } else if (load->batch > 0) {
         make_batch(b, &b->body);
     } else {
         make_bet(b, &b->body, false);
     }
-    len = snprintf(head, sizeof head,
-                   "POST %s HTTP/1.1\r\nHost: localhost\r\n%s%s%s"
-                   "Content-Type: application/%s\r\nContent-Length: %zu\r\n\r\n",
-                   path_of(load), load->key == NULL ? "" : "Authorization: Bearer ",
-                   load->key == NULL ? "" : load->key, load->key == NULL ? "" : "\r\n",
-                   load->msgpack ? "msgpack" : "json", b->body.len);
-    bytes_append(out, head, (size_t)len);
-    bytes_append(out, b->body.base, b->body.len);
+    load_body_wrap(b, "POST", path_of(load), load->key, out);
 }
 
 uint64_t load_body_done(struct load_body *b, unsigned player, const char *answer, size_t len)
