@@ -8,6 +8,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/prctl.h>
 
 #include "api/connection.h"
 #include "api/http/descriptors.h"
@@ -84,6 +85,15 @@ static int on_message(const struct mg_connection *conn, const char *message)
 static void stand_back(void)
 {
     (void)sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){.sched_priority = 0});
+}
+
+/* All idle workers wait on one futex, and every wake-up that hashes to its bucket scans them all.
+ * Since Linux 6.17 a process has as few as 16 buckets. Older kernels reject the call. */
+static void widen_futex_hash(void)
+{
+    enum { FUTEX_HASH = 78, SET_SLOTS = 1 }; /* bookworm's headers lack PR_FUTEX_HASH */
+
+    (void)prctl(FUTEX_HASH, (unsigned long)SET_SLOTS, 4096UL, 0UL, 0UL);
 }
 
 /* Debian's CivetWeb has 100 KiB worker stacks compiled in, which SQLite and the ZIP writer
@@ -215,6 +225,7 @@ static int start_civetweb(struct api_server *s, const struct api_server_options 
     snprintf(header_max, sizeof header_max, "%d", HEADER_MAX);
     snprintf(queue, sizeof queue, "%d", ACCEPT_QUEUE);
 
+    widen_futex_hash();
     s->context = mg_start2(&init, &error);
     if (s->context == NULL) {
         return fault_set(fault, "can't serve HTTP on %s: %s%s%s. Is the address right, and free?",
