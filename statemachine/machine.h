@@ -150,6 +150,10 @@ int machine_scrub(const struct machine *m, const atomic_bool *stop, struct fault
  * its old pages again: not for long. */
 int machine_view(const struct machine *m, struct machine **view, struct fault *fault);
 
+/* Visits entries of the ledger feed (types/feed.h), on the machine's thread. Returns 0 or -1. */
+struct feed_scan;
+int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault);
+
 /* Looks up in a view what deciding that command will ask the store for, so that machine_apply need
  * not wait for the disk. `ids`: also whether its id is known, for a machine without the filter. */
 void machine_fetch(const struct machine *view, const void *command, size_t len, bool ids);

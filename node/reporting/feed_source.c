@@ -1,6 +1,10 @@
 #include "node/reporting/feed_source.h"
 
+#include <sys/param.h>
+
 #include "api/backend/ask.h"
+
+enum { LOOP_ENTRIES_MAX = 500 }; /* bets wait while the main loop encodes these */
 
 static const struct asker asker = {.name = "reporting", .timeout_ms = 2000, .exempt = true};
 
@@ -21,34 +25,32 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
 {
     pthread_mutex_lock(&source->lock);
     source->machine = NULL;
+    source->detaching = true;
     while (source->n_views > 0) {
         pthread_cond_wait(&source->idle, &source->lock);
     }
+    source->detaching = false;
     source->machine = machine;
     pthread_mutex_unlock(&source->lock);
 }
 
-static int query_view(const struct machine *machine, uint64_t clock_epoch,
-                      const struct query *query, struct bytes *out, struct fault *fault)
+static int scan_view(const struct feed_source *source, const struct machine *machine,
+                     struct feed_scan scan, struct fault *fault)
 {
     struct machine *view;
     int rc = machine_view(machine, &view, fault);
 
-    if (rc == 0 && machine_sequence(view) >= query->seq &&
-        machine_clock_epoch(view) == clock_epoch) {
-        struct bytes encoded = {0};
-        bool broken;
-
-        query_encode(query, &encoded);
-        rc = machine_query(view, encoded.base, encoded.len, out, &broken, fault) == 0 ? 1 : -1;
-        bytes_release(&encoded);
+    scan.stop = &source->detaching;
+    if (rc == 0 && machine_sequence(view) >= scan.seq &&
+        machine_clock_epoch(view) == source->clock_epoch) {
+        rc = machine_feed(view, &scan, fault) == 0 ? 1 : -1;
     }
     machine_close(view);
     return rc;
 }
 
-static int query_checkpoint(struct feed_source *source, const struct query *query,
-                            struct bytes *out, struct fault *fault)
+static int scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
+                           struct fault *fault)
 {
     pthread_mutex_lock(&source->lock);
     const struct machine *machine = source->machine;
@@ -56,7 +58,7 @@ static int query_checkpoint(struct feed_source *source, const struct query *quer
     source->n_views++;
     pthread_mutex_unlock(&source->lock);
 
-    int rc = machine == NULL ? 0 : query_view(machine, source->clock_epoch, query, out, fault);
+    int rc = machine == NULL ? 0 : scan_view(source, machine, *scan, fault);
 
     pthread_mutex_lock(&source->lock);
     source->n_views--;
@@ -65,46 +67,53 @@ static int query_checkpoint(struct feed_source *source, const struct query *quer
     return rc;
 }
 
-static int query_loop(struct feed_source *source, const struct query *query, struct bytes *out)
+static int scan_response(const struct bytes *response, const struct feed_scan *scan,
+                         struct fault *fault)
 {
-    struct ticket *ticket = ask_question(TICKET_STALE_QUERY, query, &asker);
-    bool answered = gate_submit(source->gate, ticket, asker.timeout_ms) == RESULT_OK;
-
-    if (answered) {
-        bytes_append(out, ticket->out.base, ticket->out.len);
-    }
-    ticket_release(ticket);
-    return answered;
-}
-
-int feed_source_read(struct feed_source *source, uint64_t seq, uint32_t limit,
-                     struct feed_page *page, struct fault *fault)
-{
-    const struct query query = {.type = QUERY_FEED, .seq = seq, .limit = limit};
+    struct feed_entry entry;
     struct answer answer;
+    int rc;
 
-    bytes_clear(&page->buffer);
-    int rc = query_checkpoint(source, &query, &page->buffer, fault);
-
-    if (rc == 0) {
-        rc = query_loop(source, &query, &page->buffer);
-    }
-    if (rc != 1) {
-        return rc;
-    }
-    if (answer_decode(page->buffer.base, page->buffer.len, &answer, fault) != 0) {
+    if (answer_decode(response->base, response->len, &answer, fault) != 0) {
         return -1;
     }
-    page->entries = cursor_of(answer.payload.base, answer.payload.len);
-    return answer.payload.len > 0;
+    struct cursor entries = cursor_of(answer.payload.base, answer.payload.len);
+
+    while ((rc = feed_next(&entries, &entry, fault)) == 1) {
+        scan->visit(scan->context, &entry);
+    }
+    return rc < 0 ? -1 : answer.payload.len > 0;
 }
 
-int feed_source_get(struct feed_source *source, uint64_t seq, struct feed_page *page,
+static int scan_memory(struct feed_source *source, const struct feed_scan *scan,
+                       struct fault *fault)
+{
+    const struct query query = {
+        .type = QUERY_FEED, .seq = scan->seq, .limit = MIN(scan->limit, LOOP_ENTRIES_MAX)};
+    struct ticket *ticket = ask_question(TICKET_STALE_QUERY, &query, &asker);
+    bool answered = gate_submit(source->gate, ticket, asker.timeout_ms) == RESULT_OK;
+    int rc = answered ? scan_response(&ticket->out, scan, fault) : 0;
+
+    ticket_release(ticket);
+    return rc;
+}
+
+int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault)
+{
+    int rc = scan_checkpoint(source, scan, fault);
+
+    return rc == 0 ? scan_memory(source, scan, fault) : rc;
+}
+
+int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buffer,
                     struct feed_entry *entry, struct fault *fault)
 {
-    int rc = feed_source_read(source, seq, 1, page, fault);
+    bytes_clear(buffer);
+    int rc = feed_source_scan(source, &(struct feed_scan){seq, 1, feed_append, .context = buffer},
+                              fault);
+    struct cursor encoded = cursor_of(buffer->base, buffer->len);
 
-    return rc == 1 ? feed_next(&page->entries, entry, fault) : rc;
+    return rc == 1 ? feed_next(&encoded, entry, fault) : rc;
 }
 
 bool feed_source_head(struct feed_source *source, uint64_t *seq)

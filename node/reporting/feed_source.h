@@ -19,29 +19,23 @@ struct feed_source {
     pthread_mutex_t lock;
     pthread_cond_t idle;
     const struct machine *machine; /* NULL while it is being replaced */
+    atomic_bool detaching;         /* cuts scans short while the main loop waits for them */
     unsigned n_views;
-};
-
-/* Starts zeroed and can be reused. The owner releases `buffer`. */
-struct feed_page {
-    struct bytes buffer;
-    struct cursor entries; /* for feed_next */
 };
 
 void feed_source_init(struct feed_source *source, struct gate *gate);
 void feed_source_release(struct feed_source *source);
 
-/* Main loop: switches to another machine, or to none. Waits for the pages being read from the old
+/* Main loop: switches to another machine, or to none. Waits for the scans of the old
  * one, which can then be closed. */
 void feed_source_attach(struct feed_source *source, const struct machine *machine);
 
-/* Reads 1 to `limit` entries from `seq` on. Returns 1, 0 if the node cannot supply them now, or -1.
- */
-int feed_source_read(struct feed_source *source, uint64_t seq, uint32_t limit,
-                     struct feed_page *page, struct fault *fault);
+/* Visits 1 to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
+ * visitor must not wait for the main loop. */
+int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
 
-/* The same for one entry, which borrows from the page. */
-int feed_source_get(struct feed_source *source, uint64_t seq, struct feed_page *page,
+/* The same for one entry, which borrows from the caller's reusable `buffer`. */
+int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buffer,
                     struct feed_entry *entry, struct fault *fault);
 
 /* The last seq of the whole cluster, by a linearizable read. False if there is no answer now. */

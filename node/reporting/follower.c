@@ -17,7 +17,7 @@
 
 enum {
     NICE = 5, /* below bets, but above other background work: requests wait for this thread */
-    PAGE_ENTRIES = 500,
+    PAGE_ENTRIES = 4000,
     BATCH_ENTRIES = 200000,
     BATCH_EVERY_MS = 30000,
     PROGRESS_EVERY_MS = 10000,
@@ -31,7 +31,7 @@ struct follower {
     struct read_model *model;
     struct database *db;
     struct rollup *rollup;
-    struct feed_page page;
+    struct bytes buffer;
     struct fault fault;
     uint64_t batch_due_us, progress_due_us;
     unsigned retry_ms; /* 0 until an attempt has failed */
@@ -71,7 +71,7 @@ static int verify_position(struct follower *f)
     uint64_t head = 0;
 
     while (position->seq > 0 && !f->model->stopping) {
-        int rc = feed_source_get(source, position->seq, &f->page, &entry, &f->fault);
+        int rc = feed_source_get(source, position->seq, &f->buffer, &entry, &f->fault);
 
         if (rc < 0) {
             return -1;
@@ -122,17 +122,21 @@ static void publish_progress(struct follower *f)
     }
 }
 
+static void index_entry(void *follower, const struct feed_entry *entry)
+{
+    struct follower *f = follower;
+
+    indexer_add(f->db, f->rollup, entry);
+}
+
 static int index_page(struct follower *f)
 {
-    struct feed_entry entry;
-    int rc = feed_source_read(&f->model->source, database_position(f->db)->seq + 1, PAGE_ENTRIES,
-                              &f->page, &f->fault);
+    const struct feed_scan scan = {database_position(f->db)->seq + 1, PAGE_ENTRIES, index_entry,
+                                   .context = f};
+    int rc = feed_source_scan(&f->model->source, &scan, &f->fault);
 
     if (rc == 0) {
         pause_ms(f->model, RETRY_FIRST_MS);
-    }
-    while (rc == 1 && (rc = feed_next(&f->page.entries, &entry, &f->fault)) == 1) {
-        indexer_add(f->db, f->rollup, &entry);
     }
     publish_progress(f);
     return rc < 0 ? -1 : database_check(f->db, &f->fault);
@@ -275,6 +279,6 @@ void *follower_run(void *model)
         recover(&f);
     }
     close_database(&f);
-    bytes_release(&f.page.buffer);
+    bytes_release(&f.buffer);
     return NULL;
 }

@@ -9,7 +9,7 @@
 
 struct listing {
     struct feed_source *source;
-    struct feed_page page;
+    struct bytes buffer;
     struct report_table *table;
     size_t n_rows; /* added by the current scan */
     struct fault *fault;
@@ -50,7 +50,7 @@ static bool visit(void *context, const struct exception *exception)
     struct listing *listing = context;
     struct feed_entry entry;
     int rc =
-        feed_source_get(listing->source, exception->seq, &listing->page, &entry, listing->fault);
+        feed_source_get(listing->source, exception->seq, &listing->buffer, &entry, listing->fault);
 
     if (rc == 0) {
         fault_set(listing->fault, "ledger entry %" PRIu64 " was not read in time", exception->seq);
@@ -99,6 +99,6 @@ int rows_of_exceptions(struct database *db, struct feed_source *source,
         range.end_ms = MIN(range.end_ms, query->now_ms - query->stuck_after_ms + 1);
         open_round_scan(db, range, visit, &listing);
     }
-    bytes_release(&listing.page.buffer);
+    bytes_release(&listing.buffer);
     return listing.failed ? -1 : 0;
 }

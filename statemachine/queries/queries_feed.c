@@ -28,19 +28,22 @@ static bool acts_on_original(const struct record *r)
             r->type == COMMAND_WIN_RELEASE);
 }
 
-/* Replaces *r with its subject. A rollback of a rollback takes two steps. */
-static int find_subject(const struct state *s, struct record *r, struct fault *fault)
+/* Returns `r`, or `storage` filled with its subject, or NULL on error. A rollback of a rollback
+ * takes two steps. */
+static const struct record *find_subject(const struct state *s, const struct record *r,
+                                         struct record *storage, struct fault *fault)
 {
     while (acts_on_original(r)) {
         struct record original;
         int rc = find_earlier(s, r, r->original, &original, fault);
 
         if (rc != 1) {
-            return rc;
+            return rc < 0 ? NULL : r;
         }
-        *r = original;
+        *storage = original;
+        r = storage;
     }
-    return 0;
+    return r;
 }
 
 /* A round dated after one of its records was opened before the preceding clock reset. */
@@ -93,37 +96,52 @@ static int describe_hold(const struct state *s, const struct record *r,
     return rc < 0 ? -1 : 0;
 }
 
-static int append_entry(const struct state *s, uint64_t seq, struct bytes *out, struct fault *fault)
+static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *entry,
+                      struct fault *fault)
 {
-    struct record subject;
-    struct slice sealed;
-    int rc = state_sealed(s, seq, &sealed, fault);
+    int rc = state_sealed(s, seq, &entry->sealed, fault);
 
     if (rc == 0) {
         return fault_set(fault, "state: ledger record %llu is missing", (unsigned long long)seq);
     }
-    if (rc < 0 || record_unseal(sealed.base, sealed.len, &subject, fault) != 0) {
+    if (rc < 0 ||
+        record_unseal_stored(entry->sealed.base, entry->sealed.len, &entry->record, fault) != 0) {
         return -1;
     }
-    uint64_t effective_ms = state_effective_ms(s, seq, subject.at_ms);
+    struct record storage;
+    const struct record *subject = find_subject(s, &entry->record, &storage, fault);
 
-    if (find_subject(s, &subject, fault) != 0) {
+    if (subject == NULL) {
         return -1;
     }
-    struct feed_context context = {
-        .effective_ms = effective_ms,
-        .subject_seq = subject.seq,
-        .subject_type = subject.type,
-        .subject_kind = subject.win_kind,
-        .game = subject.game,
-        .round = subject.round,
+    entry->context = (struct feed_context){
+        .effective_ms = state_effective_ms(s, seq, entry->record.at_ms),
+        .subject_seq = subject->seq,
+        .subject_type = subject->type,
+        .subject_kind = subject->win_kind,
+        .game = subject->game,
+        .round = subject->round,
     };
-
-    if (describe_round(s, &subject, &context, fault) != 0 ||
-        describe_hold(s, &subject, &context, fault) != 0) {
+    if (describe_round(s, subject, &entry->context, fault) != 0) {
         return -1;
     }
-    feed_append(out, sealed, &context);
+    return describe_hold(s, subject, &entry->context, fault);
+}
+
+int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault)
+{
+    for (uint64_t seq = scan->seq; seq > 0 && seq <= m->state.seq && seq - scan->seq < scan->limit;
+         seq++) {
+        struct feed_entry entry;
+
+        if (read_entry(&m->state, seq, &entry, fault) != 0) {
+            return -1;
+        }
+        scan->visit(scan->context, &entry);
+        if (scan->stop != NULL && *scan->stop) {
+            break;
+        }
+    }
     return 0;
 }
 
@@ -134,10 +152,9 @@ uint64_t machine_clock_epoch(const struct machine *m)
 
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
 {
-    for (uint64_t seq = q->seq; seq > 0 && seq <= m->state.seq && seq - q->seq < q->limit; seq++) {
-        if (append_entry(&m->state, seq, &m->records, fault) != 0) {
-            return -1;
-        }
+    if (machine_feed(m, &(struct feed_scan){q->seq, q->limit, feed_append, .context = &m->records},
+                     fault) != 0) {
+        return -1;
     }
     a->payload = (struct slice){(const char *)m->records.base, m->records.len};
     return 0;

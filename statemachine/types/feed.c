@@ -2,10 +2,12 @@
 
 #include "statemachine/types/texts.h"
 
-void feed_append(struct bytes *out, struct slice sealed, const struct feed_context *context)
+void feed_append(void *out, const struct feed_entry *entry)
 {
-    bytes_append_u32(out, (uint32_t)sealed.len);
-    bytes_append(out, sealed.base, sealed.len);
+    const struct feed_context *context = &entry->context;
+
+    bytes_append_u32(out, (uint32_t)entry->sealed.len);
+    bytes_append(out, entry->sealed.base, entry->sealed.len);
     bytes_append_u64(out, context->effective_ms);
     bytes_append_u64(out, context->subject_seq);
     bytes_append_u8(out, (uint8_t)context->subject_type);
@@ -38,5 +40,6 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     if (in->failed) {
         return fault_set(fault, "ledger feed: truncated entry");
     }
-    return record_unseal(sealed, len, &entry->record, fault) == 0 ? 1 : -1;
+    entry->sealed = (struct slice){(const char *)sealed, len};
+    return record_unseal_stored(sealed, len, &entry->record, fault) == 0 ? 1 : -1;
 }

@@ -228,12 +228,12 @@ void record_encode(const struct record *r, struct bytes *out)
     out->len += (size_t)(at - start);
 }
 
-static struct account take_account(struct cursor *in)
+static inline struct account take_account(struct cursor *in)
 {
     uint8_t kind = cursor_u8(in);
     struct slice name = text_take(in);
 
-    in->failed |= kind < ACCOUNT_PLAYER || kind > ACCOUNT_DEBT || !long_id_valid(name);
+    in->failed |= kind < ACCOUNT_PLAYER || kind > ACCOUNT_DEBT || name.len > NAME_TEXT_MAX;
     return (struct account){(enum account_kind)kind, name};
 }
 
@@ -349,12 +349,12 @@ static void take_tagged(struct cursor *in, struct record *r)
     }
 }
 
-int record_decode(const void *data, size_t len, struct record *r, struct fault *fault)
+static int parse(const void *data, size_t len, struct record *r, struct fault *fault)
 {
     struct cursor in = cursor_of(data, len);
     uint8_t version = cursor_u8(&in);
 
-    *r = (struct record){0};
+    record_init(r);
     if (!in.failed && (version < RECORD_VERSION || version > RECORD_VERSION_TAGGED)) {
         return fault_set(fault, "ledger record: version %u is above %d: written by a newer florind",
                          version, RECORD_VERSION_TAGGED);
@@ -379,11 +379,32 @@ int record_decode(const void *data, size_t len, struct record *r, struct fault *
     if (in.failed || in.left > 0) {
         return fault_set(fault, "ledger record: cut short, overlong or holding an invalid name");
     }
-    if (!record_valid(r) || version != version_of(r)) {
+    return 0;
+}
+
+static bool accounts_valid(const struct record *r)
+{
+    bool valid = long_id_valid(r->debit.name) && long_id_valid(r->credit.name);
+
+    for (uint8_t i = 0; i < r->n_postings && valid; i++) {
+        valid =
+            long_id_valid(r->postings[i].debit.name) && long_id_valid(r->postings[i].credit.name);
+    }
+    return valid;
+}
+
+static int validate(const uint8_t *canonical, const struct record *r, struct fault *fault)
+{
+    if (!record_valid(r) || !accounts_valid(r) || canonical[0] != version_of(r)) {
         return fault_set(fault, "ledger record %llu: an invalid name, or a number is out of range",
                          (unsigned long long)r->seq);
     }
     return 0;
+}
+
+int record_decode(const void *data, size_t len, struct record *r, struct fault *fault)
+{
+    return parse(data, len, r, fault) != 0 ? -1 : validate(data, r, fault);
 }
 
 void record_hash(const uint8_t prev_hash[HASH_BYTES], const void *canonical, size_t len,
@@ -405,18 +426,23 @@ void record_seal(const struct record *r, struct bytes *out)
     bytes_append(out, r->hash, HASH_BYTES);
 }
 
-int record_unseal(const void *data, size_t len, struct record *r, struct fault *fault)
+int record_unseal_stored(const void *data, size_t len, struct record *r, struct fault *fault)
 {
     const uint8_t *hashes;
 
     if (len < 2 * HASH_BYTES) {
         return fault_set(fault, "ledger record: %zu bytes are too few", len);
     }
-    if (record_decode(data, len - 2 * HASH_BYTES, r, fault) != 0) {
+    if (parse(data, len - 2 * HASH_BYTES, r, fault) != 0) {
         return -1;
     }
     hashes = (const uint8_t *)data + len - 2 * HASH_BYTES;
     memcpy(r->prev_hash, hashes, HASH_BYTES);
     memcpy(r->hash, hashes + HASH_BYTES, HASH_BYTES);
     return 0;
+}
+
+int record_unseal(const void *data, size_t len, struct record *r, struct fault *fault)
+{
+    return record_unseal_stored(data, len, r, fault) != 0 ? -1 : validate(data, r, fault);
 }

@@ -140,5 +140,8 @@ void record_hash(const uint8_t prev_hash[HASH_BYTES], const void *canonical, siz
 /* A record with its two hashes as they travel and rest: canonical bytes, prev_hash, hash. */
 void record_seal(const struct record *r, struct bytes *out);
 int record_unseal(const void *data, size_t len, struct record *r, struct fault *fault);
+/* Checks the structure, but not names and numbers. Only for records from this node's own ledger,
+ * which were validated on entry and are checksummed on disk. */
+int record_unseal_stored(const void *data, size_t len, struct record *r, struct fault *fault);
 
 #endif

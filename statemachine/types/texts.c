@@ -9,14 +9,6 @@ void text_append(struct bytes *out, struct slice text)
     bytes_append(out, text.base, text.len);
 }
 
-struct slice text_take(struct cursor *in)
-{
-    size_t len = cursor_u8(in);
-    const uint8_t *at = cursor_take(in, len);
-
-    return (struct slice){(const char *)at, at == NULL ? 0 : len};
-}
-
 struct slice text_take_id(struct cursor *in)
 {
     struct slice text = text_take(in);

@@ -56,14 +56,30 @@ static int check_before(struct store_lmdb *s, enum store_table table, struct sto
                : store_lmdb_damaged_table(s, table, "a record is missing", fault);
 }
 
+/* The ledger is mostly read in order. True if the cursor's next record has `key`, so that no search
+ * is needed. */
+static bool step_to(struct store_tree *t, struct slice key, MDB_val *found, MDB_val *value)
+{
+    uint64_t previous = t->last_seq, seq;
+
+    if (key.len != sizeof seq) {
+        return false;
+    }
+    memcpy(&seq, key.base, sizeof seq);
+    t->last_seq = be64toh(seq);
+    return t->last_seq == previous + 1 && mdb_cursor_get(t->cursor, found, value, MDB_NEXT) == 0 &&
+           slice_equal(store_lmdb_slice(*found), key);
+}
+
 int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_tree *t,
                     struct slice key, struct slice *found, struct slice *value, struct fault *fault)
 {
-    MDB_val k = store_lmdb_val(key), v;
+    MDB_val k, v;
     uint64_t nth;
     int rc = store_tree_bind(s, t);
 
-    if (rc == 0) {
+    if (rc == 0 && !(table == TABLE_LEDGER && step_to(t, key, &k, &v))) {
+        k = store_lmdb_val(key);
         /* LMDB knows no empty key: the first of all is asked for by another name. */
         rc = mdb_cursor_get(t->cursor, &k, &v, key.len == 0 ? MDB_FIRST : MDB_SET_RANGE);
     }

@@ -1,4 +1,5 @@
 /* What the machine answers to questions. */
+#include "statemachine/types/feed.h"
 #include "tests/unit/support/machine_fixture.h"
 
 static void test_queries(void **state)
@@ -196,12 +197,51 @@ static void test_half_a_link(void **state)
     bytes_release(&out);
 }
 
+static void append_seq(void *digits, const struct feed_entry *entry)
+{
+    *(uint64_t *)digits = *(uint64_t *)digits * 10 + entry->record.seq;
+}
+
+/* The visited seqs as the digits of a number. */
+static uint64_t scanned(const struct machine *m, uint64_t seq, uint32_t limit, bool stopped)
+{
+    const atomic_bool stop = stopped;
+    uint64_t digits = 0;
+    struct fault fault;
+
+    assert_int_equal(
+        machine_feed(m, &(struct feed_scan){seq, limit, append_seq, &digits, &stop}, &fault), 0);
+    return digits;
+}
+
+/* In any order, because the store steps its cursor when it expects the next record. */
+static void test_feed_scans(void **state)
+{
+    struct fixture *f = *state;
+    struct machine *view;
+
+    assert_int_equal(scanned(f->machine, 1, 9, false), 1234);
+    assert_int_equal(fixture_checkpoint(f), 0);
+    assert_int_equal(machine_view(f->machine, &view, &f->fault), 0);
+    assert_int_equal(scanned(view, 3, 9, false), 34);
+    assert_int_equal(scanned(view, 5, 9, false), 0);
+    assert_int_equal(scanned(view, 1, 3, false), 123);
+    assert_int_equal(scanned(view, 2, 9, true), 2);
+    machine_close(view);
+
+    assert_int_equal(fixture_reopen(f), 0);
+    assert_int_equal(scanned(f->machine, 1, 2, false), 12);
+    apply(f, create(COMMAND_CURRENCY_CREATE, "SEK"));
+    assert_int_equal(fixture_checkpoint(f), 0); /* resets the cursor */
+    assert_int_equal(scanned(f->machine, 3, 9, false), 34);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_queries),        TEST(test_history),     TEST(test_many_currencies),
-        TEST(test_currency_twice), TEST(test_half_a_link),
+        TEST(test_queries),         TEST(test_feed_scans),     TEST(test_history),
+        TEST(test_many_currencies), TEST(test_currency_twice), TEST(test_half_a_link),
     };
 #undef TEST
 
