@@ -7,7 +7,7 @@
 
 /* Commands are read some places ahead: far enough that memory has come, and no further, or what
  * came is gone again. */
-enum { AHEAD_MOST = 8, AHEAD_ENTRIES = 4 };
+enum { AHEAD_MOST = 4, AHEAD_ENTRIES = 2 };
 
 /* A command that was read before it is applied. */
 struct ahead {

@@ -1,6 +1,7 @@
 #include "statemachine/base/huge.h"
 
 #include <stdint.h>
+#include <stdlib.h>
 #include <sys/mman.h>
 
 enum {
@@ -16,4 +17,17 @@ void huge_advise(void *memory, size_t len)
     if (len >= WORTH_BYTES) {
         (void)madvise((void *)from, to - from, MADV_HUGEPAGE);
     }
+}
+
+void *huge_alloc(size_t len)
+{
+    void *memory = NULL;
+
+    if (len < HUGE_PAGE_BYTES) {
+        return malloc(len);
+    }
+    if (posix_memalign(&memory, HUGE_PAGE_BYTES, len) == 0) {
+        (void)madvise(memory, len, MADV_HUGEPAGE);
+    }
+    return memory;
 }

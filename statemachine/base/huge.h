@@ -9,4 +9,10 @@
  * to hold some. Only a hint: nothing fails, and a kernel without them goes on as before. */
 void huge_advise(void *memory, size_t len);
 
+enum { HUGE_PAGE_BYTES = 2 << 20 };
+
+/* Like malloc, but from HUGE_PAGE_BYTES up the memory is aligned for huge pages and asks for them.
+ */
+void *huge_alloc(size_t len);
+
 #endif

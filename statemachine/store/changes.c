@@ -4,13 +4,16 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "statemachine/base/huge.h"
+#include "statemachine/store/change_sort.h"
 
 enum {
-    BLOCK_BYTES_FIRST = 1 << 16,
-    BLOCK_BYTES_MOST = 8 << 20,
-    SLOTS_FIRST = 1 << 12,
+    SMALL_BLOCK_BYTES = 256 << 10,
+    LARGE_BLOCK_BYTES = 4 * HUGE_PAGE_BYTES,
+    CHUNK_BYTES = 16 << 10,
+    SLOTS_FIRST = 1 << 6, /* few: a tentative write set clears them after each command */
     SLOT_COST = 40, /* slots of a hashed entry, two at least, and its place in a list, in bytes */
     LIST_COST = 8,  /* ... and of one that needs no slot */
 };
@@ -30,6 +33,8 @@ struct slot {
 struct list {
     struct change **items;
     size_t n, room;
+    uint8_t *chunk; /* the unused end of this table's current chunk */
+    size_t chunk_left;
 };
 
 struct changes {
@@ -57,9 +62,8 @@ static void *must(void *memory)
  * then again for the write. */
 static struct slot *new_slots(size_t n)
 {
-    struct slot *slots = must(malloc(n * sizeof *slots));
+    struct slot *slots = must(huge_alloc(n * sizeof *slots));
 
-    huge_advise(slots, n * sizeof *slots);
     memset(slots, 0, n * sizeof *slots);
     return slots;
 }
@@ -112,6 +116,7 @@ void changes_clear(struct changes *s)
     }
     for (t = 0; t < TABLE_COUNT; t++) {
         s->lists[t].n = 0;
+        s->lists[t].chunk_left = 0;
     }
     memset(s->slots, 0, s->n_slots * sizeof *s->slots);
     s->block_used = 0;
@@ -123,16 +128,11 @@ void changes_clear(struct changes *s)
 /* A set that holds much gets large blocks, and few. */
 static struct block *new_block(const struct changes *s, size_t len)
 {
-    size_t size = BLOCK_BYTES_FIRST;
-    struct block *b;
+    size_t bytes = MAX(sizeof(struct block) + len,
+                       s->size < SMALL_BLOCK_BYTES ? SMALL_BLOCK_BYTES : LARGE_BLOCK_BYTES);
+    struct block *b = must(huge_alloc(bytes));
 
-    while (size < BLOCK_BYTES_MOST && size < s->size / 4) {
-        size *= 2;
-    }
-    size = len > size ? len : size;
-    b = must(malloc(sizeof *b + size));
-    b->size = size;
-    huge_advise(b, sizeof *b + size);
+    b->size = bytes - sizeof *b;
     return b;
 }
 
@@ -141,13 +141,11 @@ static size_t round_up(size_t len)
     return (len + 7) & ~(size_t)7;
 }
 
-/* Memory for an entry or a value, aligned to 8; lives until clear. */
-static void *take(struct changes *s, size_t len)
+static void *take_from_block(struct changes *s, size_t len)
 {
     struct block *b = s->blocks;
     uint8_t *at;
 
-    len = round_up(len);
     if (b == NULL || b->size - s->block_used < len) {
         b = s->spare;
         if (b != NULL && b->size >= len) {
@@ -161,8 +159,26 @@ static void *take(struct changes *s, size_t len)
     }
     at = b->data + s->block_used;
     s->block_used += len;
-    s->size += len;
     return at;
+}
+
+/* Memory for an entry or a value; lives until clear. `len` is a multiple of 8. Each table fills its
+ * own chunks, so that ledger records do not spread ids and balances over many pages. */
+static void *take(struct changes *s, enum store_table table, size_t len)
+{
+    struct list *l = &s->lists[table];
+
+    s->size += len;
+    if (len > CHUNK_BYTES / 16) {
+        return take_from_block(s, len);
+    }
+    if (l->chunk_left < len) {
+        l->chunk = take_from_block(s, CHUNK_BYTES);
+        l->chunk_left = CHUNK_BYTES;
+    }
+    l->chunk += len;
+    l->chunk_left -= len;
+    return l->chunk - len;
 }
 
 uint64_t changes_hash(const uint8_t hash_key[CHANGES_HASH_KEY_BYTES], enum store_table table,
@@ -277,7 +293,7 @@ void changes_replace(struct changes *s, struct change *c, struct slice value)
 {
     if (value.len > c->value_room) {
         c->value_room = (uint32_t)round_up(value.len);
-        c->value = take(s, c->value_room);
+        c->value = take(s, c->table, c->value_room);
     }
     if (value.len > 0) {
         memmove(c->value, value.base, value.len);
@@ -291,7 +307,7 @@ static struct change *add(struct changes *s, enum store_table table, struct slic
 {
     size_t value_at = round_up(sizeof(struct change) + key.len);
     size_t room = round_up(value.len);
-    struct change *c = take(s, value_at + room);
+    struct change *c = take(s, table, value_at + room);
 
     c->value = (uint8_t *)c + value_at;
     c->value_len = (uint32_t)value.len;
@@ -369,74 +385,6 @@ int key_compare(struct slice a, struct slice b)
     return order != 0 ? order : (a.len > b.len) - (a.len < b.len);
 }
 
-/* ---- in the order of their keys ---- */
-
-/* Most keys of a table begin alike (a provider's name, "player-"), so the eight bytes after what
- * all have in common tell nearly any two apart, without a look at the keys, which lie anywhere. */
-struct sortable {
-    uint64_t lead; /* big-endian: the order of numbers is the order of bytes */
-    const struct change *change;
-};
-
-static int compare_sortables(const void *a, const void *b)
-{
-    const struct sortable *x = a, *y = b;
-
-    if (x->lead != y->lead) {
-        return x->lead < y->lead ? -1 : 1;
-    }
-    return key_compare(change_key(x->change), change_key(y->change));
-}
-
-static size_t common_prefix(const struct list *l)
-{
-    struct slice first = change_key(l->items[0]);
-    size_t common = first.len;
-    size_t i;
-
-    for (i = 1; i < l->n && common > 0; i++) {
-        struct slice key = change_key(l->items[i]);
-
-        common = key.len < common ? key.len : common;
-        while (common > 0 && memcmp(key.base, first.base, common) != 0) {
-            common--;
-        }
-    }
-    return common;
-}
-
-static uint64_t lead_of(struct slice key, size_t from)
-{
-    uint8_t bytes[8] = {0};
-    uint64_t lead;
-    size_t len = key.len - from < sizeof bytes ? key.len - from : sizeof bytes;
-
-    memcpy(bytes, key.base + from, len);
-    memcpy(&lead, bytes, sizeof lead);
-    return be64toh(lead);
-}
-
-/* The ledger comes in order, the others don't. */
-static void sort_table(const struct list *l, enum store_table table, struct store_write *to)
-{
-    struct sortable *all = must(malloc(l->n * sizeof *all));
-    size_t common = common_prefix(l);
-    bool sorted = true;
-    size_t i;
-
-    for (i = 0; i < l->n; i++) {
-        all[i] = (struct sortable){lead_of(change_key(l->items[i]), common), l->items[i]};
-        sorted = sorted && (i == 0 || compare_sortables(&all[i - 1], &all[i]) < 0);
-    }
-    if (!sorted) {
-        qsort(all, l->n, sizeof *all, compare_sortables);
-    }
-    for (i = 0; i < l->n; i++) {
-        to[i] = (struct store_write){table, change_key(all[i].change), change_value(all[i].change)};
-    }
-    free(all);
-}
-
 struct store_write *changes_sorted(const struct changes *s, size_t *n)
 {
     struct store_write *all, *at;
@@ -448,12 +396,8 @@ struct store_write *changes_sorted(const struct changes *s, size_t *n)
     }
     at = all = must(malloc(s->count * sizeof *all));
     for (t = 0; t < TABLE_COUNT; t++) {
-        const struct list *l = &s->lists[t];
-
-        if (l->n > 0) {
-            sort_table(l, (enum store_table)t, at);
-            at += l->n;
-        }
+        change_sort(s->lists[t].items, s->lists[t].n, at);
+        at += s->lists[t].n;
     }
     return all;
 }
