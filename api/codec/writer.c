@@ -107,50 +107,39 @@ static void pack_text(struct writer *w, struct slice text)
     msgpack_pack_str_body(&p, text.base, text.len);
 }
 
-/* How much of the text may stand in JSON as it is: all but quotes, backslashes and control
- * characters. */
-static size_t plain_length(struct slice text)
+/* True if none of the eight bytes is a quote, a backslash or a control character. Subtracting sets
+ * the high bit of a byte that is below the subtrahend. */
+static bool eight_are_plain(uint64_t eight)
 {
-    static const uint8_t plain[256] = {
-        [0x20 ... '"' - 1] = 1,
-        ['"' + 1 ... '\\' - 1] = 1,
-        ['\\' + 1 ... 0xff] = 1,
-    };
-    const uint8_t *at = (const uint8_t *)text.base;
-    size_t i = 0;
+    const uint64_t ones = UINT64_C(0x0101010101010101);
+    uint64_t below =
+        (eight - ' ' * ones) | ((eight ^ '"' * ones) - ones) | ((eight ^ '\\' * ones) - ones);
 
-    while (text.len - i >= 4 &&
-           plain[at[i]] & plain[at[i + 1]] & plain[at[i + 2]] & plain[at[i + 3]]) {
-        i += 4;
-    }
-    while (i < text.len && plain[at[i]]) {
-        i++;
-    }
-    return i;
-}
-
-static void write_escape(struct bytes *out, unsigned char c)
-{
-    char escape[8];
-    int len = snprintf(escape, sizeof escape, c >= 0x20 ? "\\%c" : "\\u%04x", c);
-
-    bytes_append(out, escape, (size_t)len);
+    return (below & ~eight & ones << 7) == 0;
 }
 
 static void write_json_text(struct bytes *out, struct slice text)
 {
-    bytes_append(out, "\"", 1);
-    for (;;) {
-        size_t len = plain_length(text);
+    enum { ESCAPE_MAX = sizeof "\\u0000" };
+    const uint8_t *from = (const uint8_t *)text.base;
+    uint8_t *at = bytes_room(out, text.len * ESCAPE_MAX + 2);
+    size_t i = 0;
 
-        bytes_append(out, text.base, len);
-        if (len == text.len) {
-            break;
-        }
-        write_escape(out, (unsigned char)text.base[len]);
-        text = (struct slice){text.base + len + 1, text.len - len - 1};
+    *at++ = '"';
+    for (; text.len - i >= 8 && eight_are_plain(load_le64(from + i)); i += 8, at += 8) {
+        memcpy(at, from + i, 8);
     }
-    bytes_append(out, "\"", 1);
+    for (; i < text.len; i++) {
+        uint8_t c = from[i];
+
+        if (c >= ' ' && c != '"' && c != '\\') {
+            *at++ = c;
+        } else {
+            at += snprintf((char *)at, ESCAPE_MAX, c >= ' ' ? "\\%c" : "\\u%04x", c);
+        }
+    }
+    *at++ = '"';
+    out->len = (size_t)(at - out->base);
 }
 
 void writer_key(struct writer *w, const char *key)
@@ -163,12 +152,14 @@ void writer_key(struct writer *w, const char *key)
         pack_text(w, text);
         return;
     }
-    if (w->comma) {
-        bytes_append(w->out, ",", 1);
-    }
-    bytes_append(w->out, "\"", 1);
-    bytes_append(w->out, text.base, text.len);
-    bytes_append(w->out, "\":", 2);
+    uint8_t *at = bytes_room(w->out, text.len + 4);
+
+    w->out->len += w->comma + text.len + 3;
+    *at = ',';
+    at += w->comma;
+    *at++ = '"';
+    memcpy(at, text.base, text.len);
+    memcpy(at + text.len, "\":", 2);
     w->comma = false;
 }
 

@@ -77,8 +77,11 @@ static int find_route(struct exchange *x)
         const struct route *r = &x->mount->routes[i];
 
         if (matches(r->path, x->path, &found)) {
-            allow(x, r->method);
-            x->route = strcmp(r->method, x->method) == 0 ? r : NULL;
+            if (strcmp(r->method, x->method) == 0) {
+                x->route = r;
+            } else {
+                allow(x, r->method);
+            }
         }
     }
     if (x->route == NULL) {

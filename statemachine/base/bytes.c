@@ -14,11 +14,6 @@ void bytes_release(struct bytes *b)
     bytes_init(b);
 }
 
-void bytes_clear(struct bytes *b)
-{
-    b->len = 0;
-}
-
 void bytes_reserve(struct bytes *b, size_t extra)
 {
     size_t need;

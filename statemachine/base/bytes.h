@@ -21,9 +21,26 @@ static inline struct slice slice_of(const char *text)
     return (struct slice){text, text == NULL ? 0 : strlen(text)};
 }
 
+/* Most names are short. Two overlapping words of constant size cover one without a call. */
+static inline bool ends_equal(const char *a, const char *b, size_t len, size_t word)
+{
+    return memcmp(a, b, word) == 0 && memcmp(a + len - word, b + len - word, word) == 0;
+}
+
 static inline bool slice_equal(struct slice a, struct slice b)
 {
-    return a.len == b.len && (a.len == 0 || memcmp(a.base, b.base, a.len) == 0);
+    size_t len = a.len;
+
+    if (len != b.len || len == 0) {
+        return len == b.len;
+    }
+    if (len < 4) {
+        return ends_equal(a.base, b.base, len, 1) && a.base[len / 2] == b.base[len / 2];
+    }
+    if (len < 8) {
+        return ends_equal(a.base, b.base, len, 4);
+    }
+    return len <= 16 ? ends_equal(a.base, b.base, len, 8) : memcmp(a.base, b.base, len) == 0;
 }
 
 static inline bool slice_is(struct slice a, const char *text)
@@ -63,7 +80,10 @@ void bytes_init(struct bytes *b);
 void bytes_release(struct bytes *b);
 
 /* Forgets the content and keeps the memory. */
-void bytes_clear(struct bytes *b);
+static inline void bytes_clear(struct bytes *b)
+{
+    b->len = 0;
+}
 
 /* Makes room for `extra` more bytes; the process ends with a message when memory is out: a ledger
  * that can't hold its state must not go on, and every caller's size is bounded before. */

@@ -58,39 +58,32 @@ int decimal_to_minor(struct decimal d, uint8_t scale, int64_t *minor)
     return 0;
 }
 
-/* Removes and returns the last digit. Avoids the slow 128-bit division where it can. */
-static char take_digit(unsigned __int128 *n)
-{
-    unsigned __int128 rest = *n > UINT64_MAX ? *n / 10 : (uint64_t)*n / 10;
-    char digit = (char)('0' + (*n - rest * 10));
-
-    *n = rest;
-    return digit;
-}
-
 int money_format(wide_sum minor, uint8_t scale, char text[static AMOUNT_TEXT_MAX])
 {
-    /* Filled from the end. The magnitude is unsigned: the lowest value has no positive twin. */
+    /* The magnitude is unsigned: the lowest value has no positive twin. */
     unsigned __int128 magnitude =
         minor < 0 ? 0 - (unsigned __int128)minor : (unsigned __int128)minor;
-    char *end = text + AMOUNT_TEXT_MAX;
-    char *at = end;
-    int written = 0;
+    char reversed[AMOUNT_TEXT_MAX];
+    int n = 0, len = 0;
 
     assert(scale <= SCALE_MAX);
-    *--at = '\0';
-    do {
-        if (scale > 0 && written == scale) {
-            *--at = '.';
-        }
-        *--at = take_digit(&magnitude);
-        written++;
-    } while (magnitude > 0 || written <= scale);
-    if (minor < 0) {
-        *--at = '-';
+    for (; magnitude > UINT64_MAX; magnitude /= 10) { /* rare, and much slower than 64 bits */
+        reversed[n++] = (char)('0' + magnitude % 10);
     }
-    memmove(text, at, (size_t)(end - at));
-    return (int)(end - at) - 1;
+    for (uint64_t rest = (uint64_t)magnitude; rest > 0 || n <= scale; rest /= 10) {
+        reversed[n++] = (char)('0' + rest % 10);
+    }
+    if (minor < 0) {
+        text[len++] = '-';
+    }
+    for (; n > 0; n--) {
+        if (n == scale) {
+            text[len++] = '.';
+        }
+        text[len++] = reversed[n - 1];
+    }
+    text[len] = '\0';
+    return len;
 }
 
 int money_parse(struct slice text, wide_sum *minor, uint8_t *scale)

@@ -177,8 +177,7 @@ static int check_item(const struct command *c, uint8_t i, struct fault *fault)
         item.type != COMMAND_ADJUST) {
         return fault_set(fault, "command: items hold a type that can't be one");
     }
-    if (command_check_shape(&item, fields_present(&item, command_fields, command_always(&item)),
-                            fault) != 0) {
+    if (command_check_shape(&item, command_keys_present(&item), fault) != 0) {
         return -1;
     }
     for (j = 0; j < i; j++) {
@@ -313,7 +312,7 @@ int command_check_shape(const struct command *c, field_set keys, struct fault *f
 
 int command_check(const struct command *c, struct fault *fault)
 {
-    field_set keys = fields_present(c, command_fields, command_always(c));
+    field_set keys = command_keys_present(c);
 
     if (c->type == COMMAND_ADJUST) {
         return fault_set(fault, "command: this type comes in a transaction only");

@@ -108,7 +108,7 @@ void command_encode(const struct command *c, struct bytes *out)
     msgpack_packer pk;
 
     msgpack_packer_init(&pk, out, write_bytes);
-    pack_map(&pk, c, command_fields, fields_present(c, command_fields, command_always(c)));
+    pack_map(&pk, c, command_fields, command_keys_present(c));
 }
 
 /* ---- decoding ---- */

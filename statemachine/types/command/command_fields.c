@@ -152,7 +152,7 @@ struct slice field_slice(const void *base, const struct field *f)
     return text;
 }
 
-bool field_is_set(const void *base, const struct field *f)
+__attribute__((always_inline)) inline bool field_is_set(const void *base, const struct field *f)
 {
     const char *at = (const char *)base + f->offset;
     struct decimal amount;
@@ -182,6 +182,20 @@ field_set fields_present(const void *base, const struct field *table, field_set 
 
     for (key = 0; key < KEY_COUNT; key++) {
         if (table[key].name != NULL && field_is_set(base, &table[key])) {
+            keys |= BIT(key);
+        }
+    }
+    return keys;
+}
+
+/* Unrolled over the constant table, this compiles to one comparison per field. */
+field_set command_keys_present(const struct command *c)
+{
+    field_set keys = command_always(c);
+
+#pragma GCC unroll 128
+    for (unsigned key = 0; key < KEY_COUNT; key++) {
+        if (command_fields[key].name != NULL && field_is_set(c, &command_fields[key])) {
             keys |= BIT(key);
         }
     }

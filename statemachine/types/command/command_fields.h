@@ -119,6 +119,8 @@ extern const struct field actor_fields[KEY_COUNT];
 
 /* The keys that the struct at `base` has: those in `always`, and whatever is not zero or empty. */
 field_set fields_present(const void *base, const struct field *table, field_set always);
+/* The same for a command. */
+field_set command_keys_present(const struct command *c);
 /* Those of `keys` that are neither zero nor empty in the command. */
 field_set command_keys_set(const struct command *c, field_set keys);
 /* Of one field: is it there, and its value by form. */

@@ -220,9 +220,33 @@ static void decimals_are_written(void **state)
     bytes_release(&b);
 }
 
+static void test_escapes_at_every_offset(void **state)
+{
+    (void)state;
+    for (int c = 0; c < 0x80; c++) {
+        for (size_t offset = 2; offset < 20; offset++) {
+            char text[] = "\xc3\xa9 twenty bytes long";
+            struct bytes out = {0};
+            struct writer w;
+
+            text[offset] = (char)c;
+            writer_init(&w, &out, FORM_JSON);
+            writer_text(&w, (struct slice){text, 20});
+            json_t *read =
+                json_loadb((char *)out.base, out.len, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+
+            assert_int_equal(json_string_length(read), 20);
+            assert_memory_equal(json_string_value(read), text, 20);
+            json_decref(read);
+            bytes_release(&out);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_escapes_at_every_offset),
         cmocka_unit_test(json_is_written),
         cmocka_unit_test(msgpack_is_written),
         cmocka_unit_test(every_character_is_written_as_json_has_it),
