@@ -50,6 +50,7 @@ want_group() {
     monitoring) wanted+=(prometheus) ;; # for its promtool
     haproxy) wanted+=(haproxy) ;; # for make haproxy-test and docs-test
     peers) wanted+=(postgresql etcd-server) ;; # what make bench-peers compares with
+    profile) wanted+=(linux-perf procps) ;;
     fuzz) wanted+=(clang libclang-rt-dev) ;;
     jepsen)
         wanted+=(iproute2 nftables libfaketime e2fsprogs mount util-linux)

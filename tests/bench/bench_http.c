@@ -220,6 +220,21 @@ static bool is_wanted(const char *name, const char *filter)
     return false;
 }
 
+/* Lists the loads if the filter matches none. */
+static bool matches_any(const char *filter)
+{
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        if (is_wanted(steps[i].name, filter)) {
+            return true;
+        }
+    }
+    fprintf(stderr, "No load matches \"%s\". The loads are:\n", filter);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        fprintf(stderr, "  %s\n", steps[i].name);
+    }
+    return false;
+}
+
 static bool has_option(int argc, char **argv, const char *option)
 {
     return (argc > 5 && strcmp(argv[5], option) == 0) || (argc > 6 && strcmp(argv[6], option) == 0);
@@ -252,7 +267,7 @@ int main(int argc, char **argv)
     double best = 0;
     size_t i;
 
-    if (argc < 2 || seconds < 1 || players < 1 || argc > 5 + tls + five) {
+    if (argc < 2 || seconds < 1 || players < 1 || argc > 5 + tls + five || !matches_any(filter)) {
         fprintf(stderr, "usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five]]]]\n");
         return 2;
     }

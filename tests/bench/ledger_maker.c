@@ -15,6 +15,7 @@
 #include "statemachine/types/command.h"
 #include "statemachine/machine.h"
 #include "statemachine/store/lmdb/store_lmdb.h"
+#include "statemachine/types/level.h"
 #include "tests/bench/calm.h"
 #include "tests/cluster/bets.h"
 
@@ -141,7 +142,10 @@ static void make_world(struct maker *m)
         .type = COMMAND_PRINCIPAL_CREATE, .name = slice_of("demo"), .role = ROLE_PROVIDER};
     struct command bank = {
         .type = COMMAND_PRINCIPAL_CREATE, .name = slice_of("bank"), .role = ROLE_GATEWAY};
+    struct command upgrade;
 
+    command_upgrade(&upgrade, FEATURE_LEVEL_MAX);
+    apply(m, &upgrade);
     apply(m, &euro);
     apply(m, &demo);
     apply(m, &bank);

@@ -1,8 +1,13 @@
-.PHONY: bench-compare
+.PHONY: bench-compare bench-profile
 
-bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http ## bet rate and CPU time against another commit: BASE=REV PAIRS=5 SECONDS=5
+bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http ## bet rate and CPU time against another commit: BASE=REV PAIRS=5 SECONDS=5 N=players
 	$(if $(BASE),,$(error name the commit to compare with, such as BASE=1e3017b))
 	@set -e; commit=$$(git rev-parse --verify '$(BASE)^{commit}'); base=$(BUILD)/compare/$$commit; \
 	mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
 	env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind >/dev/null; \
-	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build/florind $(or $(PAIRS),5) $(or $(SECONDS),5)
+	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build/florind $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000)
+
+bench-profile: LOAD ?= 1,024, JSON
+bench-profile: $(BINARIES) $(BUILD)/tests/bench/bench_http ## CPU by thread and function (as root: installs perf): LOAD='bets, 64' SECONDS=10 N=players
+	@cluster-config/tools/deps.sh run profile
+	@tests/bench/compare/profile.sh $(BUILD) '$(LOAD)' $(or $(SECONDS),10) $(or $(N),1000)

@@ -1,6 +1,6 @@
 // Runs bench_http against two binaries in alternating order, and prints the ratios within pairs.
 //
-//   node tests/bench/compare/pairs.js BASE_FLORIND PAIRS SECONDS
+//   node tests/bench/compare/pairs.js BASE_FLORIND PAIRS SECONDS PLAYERS
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,15 +9,14 @@ import { BUILD } from '../../e2e/support/cluster.js';
 import { run } from '../../e2e/support/util.js';
 import { median } from '../reports/support.js';
 
-const PLAYERS = 1000;
 const LOADS = 'bets, 1 connection|bets, 64|bets, 256|batches of 1,024, JSON';
 const MEASURES = { per_second: 'bets/s', cpu_us: 'CPU µs/bet', p50_us: 'median µs' };
 
-const [base, count, seconds] = process.argv.slice(2);
+const [base, count, seconds, players] = process.argv.slice(2);
 const binaries = { base, current: join(BUILD, 'florind') };
 
 async function measure(binary) {
-  const bench = await run(join(BUILD, 'tests/bench/bench_http'), [binary, seconds, PLAYERS, LOADS]);
+  const bench = await run(join(BUILD, 'tests/bench/bench_http'), [binary, seconds, players, LOADS]);
   assert.equal(bench.code, 0, bench.stderr);
   const loads = JSON.parse(readFileSync('tests/bench/results/http.json', 'utf8'));
   assert.ok(loads.every((load) => load.failed === 0), bench.stdout);
