@@ -5,12 +5,16 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/crc32c.h"
 
-enum { CONTENT_BYTES = CHECKSUM_PAGE_BYTES - CHECKSUM_RESERVED_BYTES };
+enum {
+    CONTENT_BYTES = CHECKSUM_PAGE_BYTES - CHECKSUM_RESERVED_BYTES,
+    UNSYNCED_BYTES_MAX = 2 << 20
+};
 
 /* Placed behind the base VFS's file object, whose pMethods points here. */
 struct overrides {
     sqlite3_io_methods methods;
     const sqlite3_io_methods *base;
+    int unsynced_bytes;
 };
 
 static const sqlite3_io_methods *base_methods(const sqlite3_file *file)
@@ -38,6 +42,20 @@ static int read_page(sqlite3_file *file, void *page, int len, sqlite3_int64 offs
     return rc;
 }
 
+/* One sync of a whole batch would keep the Raft log's syncs waiting for the disk. */
+static int write_in_parts(sqlite3_file *file, const void *data, int len, sqlite3_int64 offset)
+{
+    struct overrides *overrides = (struct overrides *)file->pMethods;
+    int rc = overrides->base->xWrite(file, data, len, offset);
+
+    overrides->unsynced_bytes += len;
+    if (rc != SQLITE_OK || overrides->unsynced_bytes < UNSYNCED_BYTES_MAX) {
+        return rc;
+    }
+    overrides->unsynced_bytes = 0;
+    return overrides->base->xSync(file, SQLITE_SYNC_NORMAL | SQLITE_SYNC_DATAONLY);
+}
+
 static int write_page(sqlite3_file *file, const void *page, int len, sqlite3_int64 offset)
 {
     uint8_t copy[CHECKSUM_PAGE_BYTES];
@@ -47,7 +65,7 @@ static int write_page(sqlite3_file *file, const void *page, int len, sqlite3_int
     }
     memcpy(copy, page, CONTENT_BYTES);
     store_le32(copy + CONTENT_BYTES, checksum(page, offset));
-    return base_methods(file)->xWrite(file, copy, len, offset);
+    return write_in_parts(file, copy, len, offset);
 }
 
 static int open_file(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int flags,
@@ -56,12 +74,16 @@ static int open_file(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int
     sqlite3_vfs *base = ((struct checksum_vfs *)vfs)->base;
     int rc = base->xOpen(base, name, file, flags, out_flags);
 
-    if (rc == SQLITE_OK && (flags & SQLITE_OPEN_MAIN_DB)) {
+    if (rc == SQLITE_OK && (flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_WAL))) {
         struct overrides *overrides = (struct overrides *)((char *)file + base->szOsFile);
 
-        *overrides = (struct overrides){*file->pMethods, file->pMethods};
-        overrides->methods.xRead = read_page;
-        overrides->methods.xWrite = write_page;
+        *overrides = (struct overrides){*file->pMethods, file->pMethods, 0};
+        if (flags & SQLITE_OPEN_MAIN_DB) {
+            overrides->methods.xRead = read_page;
+            overrides->methods.xWrite = write_page;
+        } else {
+            overrides->methods.xWrite = write_in_parts;
+        }
         file->pMethods = &overrides->methods;
     }
     return rc;

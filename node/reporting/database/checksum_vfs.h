@@ -1,7 +1,9 @@
 /* An SQLite VFS that keeps a CRC32C at the end of each database page.
  *
  * SQLite detects only structural damage, so a flipped bit in an amount would otherwise end up in a
- * report. A page with a wrong checksum fails with SQLITE_IOERR_DATA. */
+ * report. A page with a wrong checksum fails with SQLITE_IOERR_DATA.
+ *
+ * It also syncs the database and its WAL after every 2 MiB written. */
 #ifndef FLORIN_CHECKSUM_VFS_H
 #define FLORIN_CHECKSUM_VFS_H
 
