@@ -16,5 +16,5 @@ sed -u '/p99/q' <&3 | grep . # fails if bench_http did
 perf record --quiet --freq 1999 --output "$data" --pid "$(pgrep -d, -P "$bench")" -- sed -u '\| /s |q' <&3
 for columns in comm comm,dso comm,symbol; do
     echo
-    perf report --quiet --stdio --input "$data" --sort "$columns" --percent-limit 0.5 | grep .
+    perf report --quiet --stdio --input "$data" --sort "$columns" --percent-limit 0.5 | sed -n 's/[ -]*$//; /./p'
 done
