@@ -34,13 +34,27 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
     pthread_mutex_unlock(&source->lock);
 }
 
+struct view_scan {
+    const struct feed_source *source;
+    struct feed_scan wanted;
+};
+
+static bool visit_while_attached(void *context, const struct feed_entry *entry)
+{
+    const struct view_scan *scan = context;
+
+    return scan->wanted.visit(scan->wanted.context, entry) && !scan->source->detaching;
+}
+
 static int scan_view(const struct feed_source *source, const struct machine *machine,
                      struct feed_scan scan, struct fault *fault)
 {
+    struct view_scan context = {source, scan};
     struct machine *view;
     int rc = machine_view(machine, &view, fault);
 
-    scan.stop = &source->detaching;
+    scan.visit = visit_while_attached;
+    scan.context = &context;
     if (rc == 0 && machine_sequence(view) >= scan.seq &&
         machine_clock_epoch(view) == source->clock_epoch) {
         rc = machine_feed(view, &scan, fault) == 0 ? 1 : -1;
@@ -79,8 +93,7 @@ static int scan_response(const struct bytes *response, const struct feed_scan *s
     }
     struct cursor entries = cursor_of(answer.payload.base, answer.payload.len);
 
-    while ((rc = feed_next(&entries, &entry, fault)) == 1) {
-        scan->visit(scan->context, &entry);
+    while ((rc = feed_next(&entries, &entry, fault)) == 1 && scan->visit(scan->context, &entry)) {
     }
     return rc < 0 ? -1 : answer.payload.len > 0;
 }
@@ -109,8 +122,7 @@ int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buff
                     struct feed_entry *entry, struct fault *fault)
 {
     bytes_clear(buffer);
-    int rc = feed_source_scan(source, &(struct feed_scan){seq, 1, feed_append, .context = buffer},
-                              fault);
+    int rc = feed_source_scan(source, &(struct feed_scan){seq, 1, feed_append, buffer}, fault);
     struct cursor encoded = cursor_of(buffer->base, buffer->len);
 
     return rc == 1 ? feed_next(&encoded, entry, fault) : rc;

@@ -31,7 +31,7 @@ void feed_source_release(struct feed_source *source);
 void feed_source_attach(struct feed_source *source, const struct machine *machine);
 
 /* Visits 1 to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
- * visitor must not wait for the main loop. */
+ * visitor must be brief, because the main loop may be waiting for it. */
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
 
 /* The same for one entry, which borrows from the caller's reusable `buffer`. */

@@ -35,6 +35,7 @@ struct follower {
     struct fault fault;
     uint64_t batch_due_us, progress_due_us;
     unsigned retry_ms; /* 0 until an attempt has failed */
+    bool flush_due;    /* the rollup had no capacity for the next entry */
     bool catching_up;  /* progress has been logged */
 };
 
@@ -122,21 +123,25 @@ static void publish_progress(struct follower *f)
     }
 }
 
-static void index_entry(void *follower, const struct feed_entry *entry)
+static bool index_entry(void *follower, const struct feed_entry *entry)
 {
     struct follower *f = follower;
 
-    indexer_add(f->db, f->rollup, entry);
+    f->flush_due = !indexer_add(f->db, f->rollup, entry);
+    return !f->flush_due;
 }
 
 static int index_page(struct follower *f)
 {
-    const struct feed_scan scan = {database_position(f->db)->seq + 1, PAGE_ENTRIES, index_entry,
-                                   .context = f};
+    const struct feed_scan scan = {database_position(f->db)->seq + 1, PAGE_ENTRIES, index_entry, f};
     int rc = feed_source_scan(&f->model->source, &scan, &f->fault);
 
     if (rc == 0) {
         pause_ms(f->model, RETRY_FIRST_MS);
+    }
+    if (f->flush_due) { /* too slow for a visitor */
+        rollup_flush(f->rollup);
+        f->flush_due = false;
     }
     publish_progress(f);
     return rc < 0 ? -1 : database_check(f->db, &f->fault);

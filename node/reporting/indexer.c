@@ -39,7 +39,7 @@ static void add_to_series(struct effect *e, enum series_kind kind, struct slice 
     const struct series_key key = {kind, name, detail, e->record->currency, e->record->scale};
 
     if ((measures & e->changed) != 0) {
-        rollup_add(e->rollup, &key, e->at_ms / BUCKET_MS, &e->change, measures & e->changed);
+        rollup_add(e->rollup, &key, &e->change, measures & e->changed);
     }
 }
 
@@ -65,7 +65,7 @@ static void add_to_trial_balance(struct effect *e, struct account account, int64
     struct sums change;
 
     change.of[SUM_BALANCE] = credit_minor;
-    rollup_add(e->rollup, &key, e->at_ms / BUCKET_MS, &change, SUM(BALANCE));
+    rollup_add(e->rollup, &key, &change, SUM(BALANCE));
 }
 
 /* A reversal counts under the movement that it reverses. */
@@ -214,7 +214,7 @@ static void add_applied(struct effect *e)
     add_to_series(e, SERIES_GATEWAY, r->gateway, none, GATEWAY_MEASURES);
 }
 
-void indexer_add(struct database *db, struct rollup *rollup, const struct feed_entry *entry)
+bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_entry *entry)
 {
     const struct record *r = &entry->record;
     struct database_position *position = database_position(db);
@@ -223,7 +223,10 @@ void indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
 
     if (r->seq != position->seq + 1 || memcmp(r->prev_hash, position->hash, HASH_BYTES) != 0) {
         database_invalidate(db, "built from a different ledger");
-        return;
+        return true;
+    }
+    if (!rollup_reserve(rollup, at_ms / BUCKET_MS, 2 * POSTINGS_MAX + SERIES_KINDS)) {
+        return false;
     }
     if (r->verdict == VERDICT_APPLIED) {
         add_applied(&effect);
@@ -235,4 +238,5 @@ void indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     position->last_ms = at_ms;
     position->seq = r->seq;
     memcpy(position->hash, r->hash, HASH_BYTES);
+    return true;
 }

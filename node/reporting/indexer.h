@@ -7,7 +7,8 @@
 #include "statemachine/types/feed.h"
 
 /* Indexes the entry after the database's position and advances the position. An entry that does
- * not continue the hash chain invalidates the database. Flush the rollup before a commit. */
-void indexer_add(struct database *db, struct rollup *rollup, const struct feed_entry *entry);
+ * not continue the hash chain invalidates the database. Flush the rollup before a commit.
+ * Returns false, and does nothing, if the rollup must be flushed first. */
+bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_entry *entry);
 
 #endif

@@ -1,5 +1,6 @@
 #include "node/reporting/rollup.h"
 
+#include <assert.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -77,17 +78,18 @@ static struct series_key key_of(const struct pending *pending)
                                pending->scale};
 }
 
-static void flush_round_events(struct rollup *rollup)
+bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
 {
-    open_bets_update(rollup->db, rollup->round_events, rollup->n_round_events);
-    rollup->n_round_events = 0;
+    if (rollup->n_pending == 0) {
+        rollup->bucket = bucket;
+    }
+    return rollup->bucket == bucket && rollup->n_pending + n_series <= PENDING_MAX &&
+           rollup->n_round_events < ROUND_EVENTS_MAX;
 }
 
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event)
 {
-    if (rollup->n_round_events == ROUND_EVENTS_MAX) {
-        flush_round_events(rollup);
-    }
+    assert(rollup->n_round_events < ROUND_EVENTS_MAX);
     rollup->round_events[rollup->n_round_events++] = *event;
 }
 
@@ -106,7 +108,8 @@ void rollup_flush(struct rollup *rollup)
         series_add(rollup->db, &key, rollup->bucket, &change);
     }
     clear(rollup);
-    flush_round_events(rollup);
+    open_bets_update(rollup->db, rollup->round_events, rollup->n_round_events);
+    rollup->n_round_events = 0;
 }
 
 static void encode_key(const struct series_key *key, struct bytes *out)
@@ -159,15 +162,12 @@ static struct pending *find_or_add(struct rollup *rollup, const struct series_ke
     return pending;
 }
 
-void rollup_add(struct rollup *rollup, const struct series_key *key, int64_t bucket,
-                const struct sums *change, unsigned measures)
+void rollup_add(struct rollup *rollup, const struct series_key *key, const struct sums *change,
+                unsigned measures)
 {
     struct pending **recent = &rollup->recent[key->kind][key->detail.len > 0];
 
-    if (bucket != rollup->bucket || rollup->n_pending == PENDING_MAX) {
-        rollup_flush(rollup);
-        rollup->bucket = bucket;
-    }
+    assert(rollup->n_pending < PENDING_MAX);
     if (*recent == NULL || !has_key(*recent, key)) {
         *recent = find_or_add(rollup, key);
     }
@@ -179,7 +179,7 @@ void rollup_add(struct rollup *rollup, const struct series_key *key, int64_t buc
             struct sums direct = {0};
 
             direct.of[m] = (*recent)->change[m] + change->of[m];
-            series_add(rollup->db, key, bucket, &direct);
+            series_add(rollup->db, key, rollup->bucket, &direct);
             sum = 0;
         }
         (*recent)->change[m] = sum;

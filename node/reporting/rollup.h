@@ -12,10 +12,13 @@ struct rollup *rollup_new(struct database *db);
 /* Discards whatever was not flushed. */
 void rollup_free(struct rollup *rollup);
 
-/* Adds to a series. Only the `measures` (REPORT_BITs) of `change` are read. Flushes first if the
- * bucket has changed or the table is full. */
-void rollup_add(struct rollup *rollup, const struct series_key *key, int64_t bucket,
-                const struct sums *change, unsigned measures);
+/* Prepares for changes to `n_series` series in `bucket`, and for one round event. Returns false if
+ * the rollup is full or holds another bucket; it succeeds after a flush. */
+bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series);
+
+/* Adds to a series. Only the `measures` (REPORT_BITs) of `change` are read. */
+void rollup_add(struct rollup *rollup, const struct series_key *key, const struct sums *change,
+                unsigned measures);
 
 /* Buffers an event for open_bets_update. */
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event);

@@ -137,8 +137,7 @@ int machine_feed(const struct machine *m, const struct feed_scan *scan, struct f
         if (read_entry(&m->state, seq, &entry, fault) != 0) {
             return -1;
         }
-        scan->visit(scan->context, &entry);
-        if (scan->stop != NULL && *scan->stop) {
+        if (!scan->visit(scan->context, &entry)) {
             break;
         }
     }
@@ -152,8 +151,8 @@ uint64_t machine_clock_epoch(const struct machine *m)
 
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
 {
-    if (machine_feed(m, &(struct feed_scan){q->seq, q->limit, feed_append, .context = &m->records},
-                     fault) != 0) {
+    if (machine_feed(m, &(struct feed_scan){q->seq, q->limit, feed_append, &m->records}, fault) !=
+        0) {
         return -1;
     }
     a->payload = (struct slice){(const char *)m->records.base, m->records.len};

@@ -184,8 +184,8 @@ bool layers_holds(const struct layers *l, const struct layers_key *key)
 void layers_prefetch(const struct layers *l, const struct layers_key *key)
 {
     seen_prefetch(&l->seen, (enum store_table)key->table, key->hash);
-    /* Even a prefetch costs a page walk. An id is usually new, and a busy player is in the active
-     * set. */
+    /* Even a prefetch costs a page walk. An id is usually new, and a busy player is in the
+     * memtable. */
     if (seen_has_filter(key->table)) {
         changes_prefetch(l->active, key->hash);
     } else if (!changes_prefetch_entry(l->active, key->hash)) {

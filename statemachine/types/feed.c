@@ -2,7 +2,7 @@
 
 #include "statemachine/types/texts.h"
 
-void feed_append(void *out, const struct feed_entry *entry)
+bool feed_append(void *out, const struct feed_entry *entry)
 {
     const struct feed_context *context = &entry->context;
 
@@ -17,6 +17,7 @@ void feed_append(void *out, const struct feed_entry *entry)
     bytes_append_u64(out, context->round_opened_ms);
     bytes_append_u8(out, context->round_closed);
     bytes_append_u64(out, context->hold_expires_ms);
+    return true;
 }
 
 int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)

@@ -5,8 +5,6 @@
 #ifndef FLORIN_FEED_H
 #define FLORIN_FEED_H
 
-#include <stdatomic.h>
-
 #include "statemachine/types/record.h"
 
 /* The subject is the transaction that an applied record reverses, ends or releases. Any other
@@ -28,8 +26,8 @@ struct feed_entry {
     struct feed_context context;
 };
 
-/* The entry is valid only during the call. */
-typedef void feed_visitor(void *context, const struct feed_entry *entry);
+/* The entry is valid only during the call. Returns false to end the scan. */
+typedef bool feed_visitor(void *context, const struct feed_entry *entry);
 
 /* Entries from `seq` on, at most `limit`, and their receiver. */
 struct feed_scan {
@@ -37,11 +35,10 @@ struct feed_scan {
     uint32_t limit;
     feed_visitor *visit;
     void *context;
-    const atomic_bool *stop; /* optional: ends the scan after the current entry */
 };
 
 /* A visitor that encodes the entry at the end of `out`, a struct bytes. */
-void feed_append(void *out, const struct feed_entry *entry);
+bool feed_append(void *out, const struct feed_entry *entry);
 
 /* Returns 1 with an entry that borrows from `in`, 0 at the end, or -1. */
 int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault);

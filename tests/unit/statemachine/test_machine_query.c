@@ -197,20 +197,25 @@ static void test_half_a_link(void **state)
     bytes_release(&out);
 }
 
-static void append_seq(void *digits, const struct feed_entry *entry)
+static bool append_seq(void *digits, const struct feed_entry *entry)
 {
     *(uint64_t *)digits = *(uint64_t *)digits * 10 + entry->record.seq;
+    return true;
+}
+
+static bool append_and_stop(void *digits, const struct feed_entry *entry)
+{
+    return !append_seq(digits, entry);
 }
 
 /* The visited seqs as the digits of a number. */
 static uint64_t scanned(const struct machine *m, uint64_t seq, uint32_t limit, bool stopped)
 {
-    const atomic_bool stop = stopped;
+    feed_visitor *visit = stopped ? append_and_stop : append_seq;
     uint64_t digits = 0;
     struct fault fault;
 
-    assert_int_equal(
-        machine_feed(m, &(struct feed_scan){seq, limit, append_seq, &digits, &stop}, &fault), 0);
+    assert_int_equal(machine_feed(m, &(struct feed_scan){seq, limit, visit, &digits}, &fault), 0);
     return digits;
 }
 
