@@ -9,8 +9,11 @@
  *   FILTER  run only loads whose name contains one of these words, such as "256|overload"
  *   tls     use TLS between the nodes
  *   five    run five nodes instead of three, and write http-five.json
+ * With BENCH_PAUSE set, it stops itself after set-up, so that a profiler can attach and send
+ * SIGCONT.
  */
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -224,13 +227,14 @@ static bool is_wanted(const char *name, const char *filter)
 static bool matches_any(const char *filter)
 {
     for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        if (is_wanted(steps[i].name, filter)) {
+        if (steps[i].of_best == 0 && is_wanted(steps[i].name, filter)) {
             return true;
         }
     }
-    fprintf(stderr, "No load matches \"%s\". The loads are:\n", filter);
+    fprintf(stderr, "No standalone load matches \"%s\". The loads are:\n", filter);
     for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-        fprintf(stderr, "  %s\n", steps[i].name);
+        fprintf(stderr, "  %s%s\n", steps[i].name,
+                steps[i].of_best > 0 ? " (only after a closed loop)" : "");
     }
     return false;
 }
@@ -281,6 +285,9 @@ int main(int argc, char **argv)
            players);
     printf("%-38s %12s  %7s %7s %7s %7s ms  %7s  %15s\n", "", "", "p50", "p99", "p99.9", "max",
            "cpu", "memory");
+    if (getenv("BENCH_PAUSE") != NULL) {
+        raise(SIGSTOP);
+    }
     for (i = 0; i < sizeof steps / sizeof steps[0]; i++) {
         struct load load = steps[i].load;
         double rate;

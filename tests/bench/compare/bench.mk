@@ -2,7 +2,9 @@
 
 bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http ## bet rate and CPU time against another commit: BASE=REV PAIRS=5 SECONDS=5 N=players
 	$(if $(BASE),,$(error name the commit to compare with, such as BASE=1e3017b))
-	@set -e; commit=$$(git rev-parse --verify '$(BASE)^{commit}'); base=$(BUILD)/compare/$$commit; \
+	@set -e; commit=$$(git rev-parse --quiet --verify '$(BASE)^{commit}') || \
+	    { echo 'BASE=$(BASE) is not a commit: choose one from git log' >&2; exit 1; }; \
+	base=$(BUILD)/compare/$$commit; \
 	mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
 	env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind >/dev/null; \
 	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build/florind $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000)

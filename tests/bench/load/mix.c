@@ -101,7 +101,7 @@ void mix_advance(struct mix_client *client, struct load_body *b, const char *res
     if (client->step == MIX_OPEN_SESSION) {
         bool opened = sscanf(response, "%*[^{]{\"id\":\"%64[^\"]", client->session) == 1;
 
-        client->step = opened ? MIX_BET : MIX_CLOSE_SESSION; /* which then fails the run */
+        client->step = opened ? MIX_BET : MIX_CLOSE_SESSION; /* which counts as failed */
     } else if (client->step == MIX_CLOSE_SESSION) {
         *client = (struct mix_client){.step = MIX_OPEN_SESSION};
     } else if (load_body_random(b) % 100 < RETRY_PERCENT) {
