@@ -19,6 +19,7 @@ static void check_envelope(struct slice input)
 
         bytes_clear(&copy);
         bytes_append(&copy, frame.base + 4, frame.len - 4);
+        assert(copy.len > 0);
         copy.base[input.len * 7 % copy.len] ^= step == CORRUPT;
         int rc = envelope_decrypt(&receiver, copy.base, copy.len, &message);
         assert(step == GENUINE ? rc == 0 && slice_equal(message, input) : rc == -1);

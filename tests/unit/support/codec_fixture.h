@@ -3,6 +3,7 @@
 #ifndef FLORIN_CODEC_FIXTURE_H
 #define FLORIN_CODEC_FIXTURE_H
 
+#include <assert.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -63,6 +64,7 @@ static inline void survives_mutations(decode_fn decode, const struct bytes *whol
 
         bytes_clear(&changed);
         bytes_append(&changed, whole->base, whole->len);
+        assert(changed.len > 0);
         for (n = 1 + i % 4; n > 0; n--) {
             random = random * UINT64_C(6364136223846793005) + 1442695040888963407u;
             changed.base[(random >> 33) % changed.len] = (uint8_t)(random >> 20);
