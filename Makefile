@@ -386,7 +386,6 @@ failpoints: $(BUILD)/florinctl ## kill a node at each step of checkpoints and sn
 	TEST_LIMIT=420 TEST_SHOW=1 TEST_JOBS=2 tests/run.sh failpoints \
 	    $(if $(POINT),"$$run","$$run 0 2" "$$run 1 2")
 
-TIME ?= 60
 FUZZ_JOBS ?= $(JOBS)
 
 fuzz: ## fuzz every target for TIME= seconds each, FUZZ_JOBS= at once (clang)

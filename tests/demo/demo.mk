@@ -10,4 +10,4 @@ e2e: $(DEMO)
 demo: up ## play TIME=60 seconds of traffic through the dialects, and write a sample statement
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(DEMO)
 	@run="$${FLORIN_RUN:-run}"; unset FLORIN_KEY; . "$$run/demo.env" && \
-	    $(DEMO) "$(TIME)" "$$run/hub88-statement.csv"
+	    $(DEMO) "$(or $(TIME),60)" "$$run/hub88-statement.csv"
