@@ -25,11 +25,9 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
 {
     pthread_mutex_lock(&source->lock);
     source->machine = NULL;
-    source->detaching = true;
     while (source->n_views > 0) {
         pthread_cond_wait(&source->idle, &source->lock);
     }
-    source->detaching = false;
     source->machine = machine;
     pthread_mutex_unlock(&source->lock);
 }
@@ -43,7 +41,7 @@ static bool visit_while_attached(void *context, const struct feed_entry *entry)
 {
     const struct view_scan *scan = context;
 
-    return scan->wanted.visit(scan->wanted.context, entry) && !scan->source->detaching;
+    return scan->wanted.visit(scan->wanted.context, entry) && scan->source->machine != NULL;
 }
 
 static int scan_view(const struct feed_source *source, const struct machine *machine,

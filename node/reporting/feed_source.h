@@ -18,8 +18,7 @@ struct feed_source {
         clock_epoch; /* of the live machine; a checkpoint with another is ignored */
     pthread_mutex_t lock;
     pthread_cond_t idle;
-    const struct machine *machine; /* NULL while it is being replaced */
-    atomic_bool detaching;         /* cuts scans short while the main loop waits for them */
+    const struct machine *_Atomic machine; /* NULL while it is being replaced, which ends scans */
     unsigned n_views;
 };
 

@@ -145,6 +145,9 @@ static void test_out_of_range(void **state)
     r.debit.kind = (enum account_kind)6;
     refused(&r);
     r = full_record();
+    r.postings[1].credit.name = slice_of("a\tb");
+    refused(&r);
+    r = full_record();
     r.credit.name = slice_of("");
     refused(&r);
     r = full_record();
