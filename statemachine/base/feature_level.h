@@ -11,6 +11,7 @@
 enum {
     FEATURE_LEVEL_1 = 1, /* release 0.1.0 */
     FEATURE_LEVEL_2 = 2, /* release 0.2.0 */
+    FEATURE_LEVEL_3 = 3, /* release 0.3.0 */
     FEATURE_LEVEL_MAX = FEATURE_LEVEL_2,
 };
 
