@@ -157,8 +157,8 @@ static void items_read(struct items *b, struct exchange *x, const struct value *
     }
 }
 
-/* Rejects the items that need a higher feature level, and moves the others to a new ticket. */
-static void items_keep_level_1(struct items *b, const struct exchange *x)
+/* Rejects the items that need more than `level`, and moves the others to a new ticket. */
+static void items_keep_level(struct items *b, const struct exchange *x, unsigned level)
 {
     struct ticket *all = b->ticket;
     struct cursor frames = cursor_of(all->in.base, all->in.len);
@@ -179,7 +179,7 @@ static void items_keep_level_1(struct items *b, const struct exchange *x)
             bytes_append(&b->written, malformed.base + from, b->ends[i] - from);
         } else if (frame_next(&frames, &frame) &&
                    command_decode(frame.base, frame.len, &c, &fault) == 0 &&
-                   command_level(&c) == FEATURE_LEVEL_1) {
+                   command_level(&c) <= level) {
             frame_append(&b->ticket->in, frame.base, frame.len);
             b->ticket->n_commands++;
         } else {
@@ -192,9 +192,21 @@ static void items_keep_level_1(struct items *b, const struct exchange *x)
     ticket_release(all);
 }
 
-static int items_submit(const struct items *b, struct exchange *x)
+/* Submits the items that the cluster's feature level allows. This node's applied level may lag, so
+ * the leader's rejections decide: each one lowers the level by one. */
+static int items_submit(struct items *b, struct exchange *x)
 {
-    return b->ticket->n_commands == 0 ? 0 : routing_submit_many(x, b->ticket, false);
+    unsigned level = FEATURE_LEVEL_MAX;
+
+    while (b->ticket->n_commands > 0 && routing_submit_many(x, b->ticket, false) != 0) {
+        if (level == FEATURE_LEVEL_1 ||
+            strcmp(x->problem.code, verdict_code(VERDICT_UPGRADE_REQUIRED)) != 0) {
+            return -1;
+        }
+        x->problem = (struct problem){.status = 0};
+        items_keep_level(b, x, --level);
+    }
+    return 0;
 }
 
 static int write_results(struct exchange *x, const struct items *b)
@@ -269,11 +281,6 @@ int handle_batch(struct exchange *x)
     items_read(&b, x, list);
     exchange_drop_body(x);
     result = items_submit(&b, x);
-    if (result != 0 && strcmp(x->problem.code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0) {
-        x->problem = (struct problem){.status = 0};
-        items_keep_level_1(&b, x);
-        result = items_submit(&b, x);
-    }
     if (result == 0) {
         result = write_results(x, &b);
     }

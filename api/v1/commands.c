@@ -100,7 +100,7 @@ int commands_read_money(const struct value *object, enum command_type type, bool
     }
     c->enters_id = type == COMMAND_ATOMIC && c->id.len > 0;
     /* Routine traffic omits the key, so that its records keep their version 1 encoding. */
-    if (c->reason.len > 0 || command_spec(type)->level_2) {
+    if (c->reason.len > 0 || command_spec(type)->records_key) {
         c->key = slice_of(who->key);
     }
     return check_money(c, who, problem);

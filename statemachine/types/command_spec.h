@@ -3,6 +3,7 @@
 #ifndef FLORIN_COMMAND_SPEC_H
 #define FLORIN_COMMAND_SPEC_H
 
+#include "statemachine/base/feature_level.h"
 #include "statemachine/types/record.h"
 
 /* One bit for each key of enum field_key. */
@@ -20,13 +21,14 @@ enum flow {
 struct command_spec {
     field_set needs; /* empty: only a record has this type */
     field_set may_have;
-    field_set since_level_2; /* further optional fields of a level 1 type */
+    field_set since[FEATURE_LEVEL_MAX + 1]; /* the optional fields that each later level adds */
     const char *name;
-    bool level_2; /* the type itself */
+    unsigned level; /* the feature level that introduced the type */
 
     /* Money commands. */
-    unsigned roles;  /* bit `1 << role` for each role that may send it */
-    unsigned limits; /* bit `1 << kind` for each kind of limit that may reject it */
+    unsigned roles;   /* bit `1 << role` for each role that may send it */
+    unsigned limits;  /* bit `1 << kind` for each kind of limit that may reject it */
+    bool records_key; /* the record names the API key even if no reason is given */
     enum flow flow;
     enum account_kind counterparty;
     const char *house_account; /* with ACCOUNT_HOUSE */

@@ -1,6 +1,77 @@
 #include "statemachine/types/query.h"
 
+#include "statemachine/types/level.h"
 #include "statemachine/types/texts.h"
+
+enum { PRINCIPAL = 1, ID = 2, PLAYER = 4, NAME = 8 };
+
+/* The values that `limit` may have. */
+enum paging {
+    UNPAGED = 0,     /* any: it is ignored */
+    PAGED,           /* 1 to QUERY_RECORDS_MAX */
+    PAGED_OR_ZERO,   /* 0 to QUERY_RECORDS_MAX */
+    PAGED_UNLESS_ID, /* as UNPAGED with an id, else as PAGED */
+};
+
+/* What follows the names in the encoding. */
+enum tail { TAIL_NONE = 0, TAIL_LIST_FILTER, TAIL_PAYLOAD };
+
+struct query_spec {
+    unsigned level;    /* the feature level that introduced the type; 0: there is no such type */
+    unsigned needs;    /* names that must be given */
+    unsigned together; /* names of which all or none must be given */
+    enum paging paging;
+    enum tail tail;
+    bool local; /* never sent to another node, so it works at every level */
+};
+
+static const struct query_spec specs[] = {
+    [QUERY_TRANSACTION] = {.level = 1, .needs = PRINCIPAL | ID},
+    [QUERY_BALANCES] = {.level = 1, .needs = PLAYER},
+    [QUERY_HISTORY] = {.level = 1, .needs = PLAYER, .paging = PAGED},
+    [QUERY_LEDGER] = {.level = 1, .paging = PAGED},
+    [QUERY_KEY] = {.level = 1, .needs = NAME},
+    [QUERY_HEAD] = {.level = 1},
+    [QUERY_ROUNDS] = {.level = 1, .needs = PRINCIPAL, .together = NAME | ID, .paging = PAGED},
+    [QUERY_SESSION] = {.level = 1, .needs = NAME},
+    [QUERY_PLAYER] = {.level = 1, .needs = PLAYER},
+    [QUERY_PRINCIPAL] = {.level = 1, .needs = NAME},
+    [QUERY_PASSWORD] = {.level = 1, .needs = PLAYER},
+    [QUERY_ACTIONS] = {.level = 1, .paging = PAGED},
+    [QUERY_ACTIONS_BEFORE] = {.level = 1, .paging = PAGED},
+    [QUERY_CURRENCY] = {.level = 1, .needs = NAME},
+    [QUERY_KEYS] = {.level = 1, .paging = PAGED_UNLESS_ID},
+    [QUERY_DIALECT] = {.level = 2, .needs = NAME},
+    [QUERY_WALLET] = {.level = 2, .needs = PRINCIPAL},
+    [QUERY_UNALLOCATED] = {.level = 2, .paging = PAGED_OR_ZERO},
+    [QUERY_GRANT] = {.level = 2, .needs = PRINCIPAL | ID},
+    [QUERY_LIST] = {.level = 2, .paging = PAGED, .tail = TAIL_LIST_FILTER},
+    [QUERY_SHARD] = {.level = 2},
+    [QUERY_CATALOGUE] = {.level = 2},
+    [QUERY_DIRECTORY] = {.level = 2, .tail = TAIL_PAYLOAD},
+    [QUERY_OWNER] = {.level = 2, .needs = PRINCIPAL | ID},
+    [QUERY_FEED] = {.level = 2, .paging = PAGED, .local = true},
+};
+
+/* An unknown type gets an empty row. */
+static const struct query_spec *spec_of(const struct query *q)
+{
+    return &specs[(unsigned)q->type < sizeof specs / sizeof *specs ? q->type : 0];
+}
+
+unsigned query_level(const struct query *q)
+{
+    const struct query_spec *spec = spec_of(q);
+
+    if (spec->local || q->list.local) {
+        return FEATURE_LEVEL_1;
+    }
+    if (spec->level == FEATURE_LEVEL_1 &&
+        (id_is_long(q->id) || id_is_long(q->player) || id_is_long(q->name))) {
+        return FEATURE_LEVEL_2;
+    }
+    return spec->level;
+}
 
 void query_encode(const struct query *q, struct bytes *out)
 {
@@ -11,16 +82,19 @@ void query_encode(const struct query *q, struct bytes *out)
     text_append(out, q->id);
     text_append(out, q->player);
     text_append(out, q->name);
-    if (q->type == QUERY_LIST) {
+    if (spec_of(q)->tail == TAIL_LIST_FILTER) {
         list_filter_append(&q->list, out);
-    } else if (q->type == QUERY_DIRECTORY) {
+    } else if (spec_of(q)->tail == TAIL_PAYLOAD) {
         bytes_append(out, q->payload.base, q->payload.len);
     }
 }
 
-static bool pageable(const struct query *q)
+static bool limit_valid(const struct query *q, enum paging paging)
 {
-    return q->limit >= 1 && q->limit <= QUERY_RECORDS_MAX;
+    if (paging == UNPAGED || (paging == PAGED_UNLESS_ID && q->id.len > 0)) {
+        return true;
+    }
+    return q->limit <= QUERY_RECORDS_MAX && (q->limit > 0 || paging == PAGED_OR_ZERO);
 }
 
 static bool list_complete(const struct query *q)
@@ -42,46 +116,13 @@ static bool list_complete(const struct query *q)
 
 static bool complete(const struct query *q)
 {
-    switch (q->type) {
-    case QUERY_WALLET:
-        return q->principal.len > 0;
-    case QUERY_UNALLOCATED:
-        return q->limit <= QUERY_RECORDS_MAX;
-    case QUERY_GRANT:
-    case QUERY_OWNER:
-    case QUERY_TRANSACTION:
-        return q->principal.len > 0 && q->id.len > 0;
-    case QUERY_BALANCES:
-        return q->player.len > 0;
-    case QUERY_HISTORY:
-        return q->player.len > 0 && pageable(q);
-    case QUERY_LEDGER:
-    case QUERY_FEED:
-    case QUERY_ACTIONS:
-    case QUERY_ACTIONS_BEFORE:
-        return pageable(q);
-    case QUERY_DIALECT:
-    case QUERY_KEY:
-    case QUERY_SESSION:
-    case QUERY_PRINCIPAL:
-    case QUERY_CURRENCY:
-        return q->name.len > 0;
-    case QUERY_KEYS:
-        return q->id.len > 0 || pageable(q);
-    case QUERY_LIST:
-        return pageable(q) && list_complete(q);
-    case QUERY_HEAD:
-    case QUERY_SHARD:
-    case QUERY_CATALOGUE:
-    case QUERY_DIRECTORY:
-        return true;
-    case QUERY_ROUNDS:
-        return q->principal.len > 0 && pageable(q) && (q->name.len > 0) == (q->id.len > 0);
-    case QUERY_PLAYER:
-    case QUERY_PASSWORD:
-        return q->player.len > 0;
-    }
-    return false;
+    const struct query_spec *spec = spec_of(q);
+    unsigned given = (q->principal.len > 0 ? PRINCIPAL : 0U) | (q->id.len > 0 ? ID : 0U) |
+                     (q->player.len > 0 ? PLAYER : 0U) | (q->name.len > 0 ? NAME : 0U);
+    unsigned needs = spec->needs | ((given & spec->together) != 0 ? spec->together : 0);
+
+    return spec->level != 0 && (needs & ~given) == 0 && limit_valid(q, spec->paging) &&
+           (spec->tail != TAIL_LIST_FILTER || list_complete(q));
 }
 
 int query_decode(const void *data, size_t len, struct query *q, struct fault *fault)
@@ -96,9 +137,9 @@ int query_decode(const void *data, size_t len, struct query *q, struct fault *fa
     q->id = text_take_long_id(&in);
     q->player = text_take_long_id(&in);
     q->name = text_take_long_id(&in);
-    if (q->type == QUERY_LIST) {
+    if (spec_of(q)->tail == TAIL_LIST_FILTER) {
         list_filter_take(&in, &q->list);
-    } else if (q->type == QUERY_DIRECTORY) {
+    } else if (spec_of(q)->tail == TAIL_PAYLOAD) {
         q->payload = (struct slice){(const char *)in.at, in.left};
         cursor_take(&in, in.left);
     }

@@ -302,7 +302,10 @@ int command_check_shape(const struct command *c, field_set keys, struct fault *f
         return fault_set(fault, "command: a %s lacks its %s", command_type_name(c->type),
                          command_fields[first_key(wrong)].name);
     }
-    wrong = keys & ~(shape->needs | shape->may_have | shape->since_level_2);
+    wrong = keys & ~(shape->needs | shape->may_have);
+    for (unsigned level = shape->level + 1; wrong != 0 && level <= FEATURE_LEVEL_MAX; level++) {
+        wrong &= ~shape->since[level];
+    }
     if (wrong != 0) {
         return fault_set(fault, "command: a %s has no %s", command_type_name(c->type),
                          command_fields[first_key(wrong)].name);
