@@ -140,7 +140,7 @@ bool run_together(struct run *r, struct words *w, struct command *c)
 /* ---- sessions ---- */
 
 /* A token's hash, for tables: its name, filled up. */
-static const uint8_t *hash_of(uint8_t hash[SECRET_HASH_BYTES], const char *token)
+const uint8_t *run_token_hash(uint8_t hash[SECRET_HASH_BYTES], const char *token)
 {
     size_t len = strlen(token);
 
@@ -161,9 +161,9 @@ static bool session_options(struct run *r, struct words *w, int at, struct comma
         } else if (strcmp(name, "remind") == 0) {
             c->reminder_s = (uint32_t)strtoul(value, NULL, 10);
         } else if (strcmp(name, "token") == 0) {
-            c->token_hash = hash_of(r->hashes[0], value);
+            c->token_hash = run_token_hash(r->hashes[0], value);
         } else if (strcmp(name, "under") == 0) {
-            c->parent_hash = hash_of(r->hashes[1], value);
+            c->parent_hash = run_token_hash(r->hashes[1], value);
         } else {
             return run_fail(r, "don't know the word '%s'", name);
         }
@@ -182,7 +182,7 @@ bool run_session(struct run *r, struct words *w, struct command *c)
     c->player = slice_of(w->word[2]);
     c->principal = slice_of(strcmp(w->word[3], "login") == 0 ? NULL : w->word[3]);
     c->ttl_s = 3600;
-    c->token_hash = hash_of(r->hashes[0], w->word[1]); /* unless it has a name of its own */
+    c->token_hash = run_token_hash(r->hashes[0], w->word[1]); /* unless it has a name of its own */
     return session_options(r, w, 4, c);
 }
 
@@ -210,6 +210,6 @@ bool run_authenticate(struct run *r, struct words *w, struct command *c)
     }
     c->type = COMMAND_SESSION_AUTHENTICATE;
     c->principal = slice_of(w->word[1]);
-    c->token_hash = hash_of(r->hashes[0], w->word[2]);
+    c->token_hash = run_token_hash(r->hashes[0], w->word[2]);
     return true;
 }

@@ -97,6 +97,29 @@ static bool check_transaction(struct run *r, struct fixture *f, struct words *w)
     return ok;
 }
 
+/* record PRINCIPAL ID = VERDICT [NAME VALUE ...] */
+static bool check_record(struct run *r, struct fixture *f, struct words *w)
+{
+    struct query q = {
+        .type = QUERY_TRANSACTION, .principal = slice_of(w->word[1]), .id = slice_of(w->word[2])};
+    struct words expected = {.n_expect = w->n_command - 4};
+    struct outcome o = {0};
+    struct answer a;
+    struct bytes out;
+    bool ok;
+
+    memcpy(expected.expect, w->word + 4, (size_t)expected.n_expect * sizeof *w->word);
+    bytes_init(&out);
+    ok = run_ask(r, f, &q, &out, &a);
+    if (ok) {
+        o.has_record = answer_next_record(&a, &o.record, &f->fault) == 1;
+        o.verdict = o.has_record ? o.record.verdict : a.verdict;
+        ok = run_check_outcome(r, &expected, &o);
+    }
+    bytes_release(&out);
+    return ok;
+}
+
 /* history PLAYER = ID ...: newest first, fetched in pages of two */
 static bool check_history(struct run *r, struct fixture *f, struct words *w)
 {
@@ -148,7 +171,8 @@ bool run_question(struct run *r, struct fixture *f, struct words *w)
         {"limit-of", 5, run_ask_limit},        {"password-of", 2, run_ask_password},
         {"principal", 2, run_ask_principal},   {"key-of", 2, run_ask_key},
         {"session-of", 2, run_ask_session},    {"actions", 1, run_ask_actions},
-        {"action", 2, run_ask_action},
+        {"action", 2, run_ask_action},         {"unallocated", 3, run_ask_unallocated},
+        {"grant-of", 3, run_ask_grant},        {"record", 3, check_record},
     };
     size_t i;
 

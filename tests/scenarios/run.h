@@ -13,6 +13,10 @@ struct run {
     struct words last_words;
     uint8_t hashes[2][SECRET_HASH_BYTES]; /* of the command's token and its parent's */
     struct compiled_zone zone;            /* of the last `update` */
+    struct bytes payload;                 /* of the last play or payment */
+    unsigned level;                       /* now */
+    unsigned final_level;                 /* of this pass through the file */
+    int final_level_line;                 /* the file's last `level` line, or 0 */
     uint64_t origin;
     const char *file;
     int line;
@@ -46,6 +50,16 @@ bool run_key_switch(struct run *r, struct words *w, struct command *c);
 bool run_asks(struct run *r, struct words *w, struct command *c);
 /* `as NAME` before a command: takes it off the words and gives the actor. False: there is none. */
 bool run_as(struct words *w, struct actor *by);
+
+const uint8_t *run_token_hash(uint8_t hash[SECRET_HASH_BYTES], const char *token);
+
+/* dialect.c */
+bool run_play(struct run *r, struct words *w, struct command *c);
+bool run_payment(struct run *r, struct words *w, struct command *c);
+bool run_grant(struct run *r, struct words *w, struct command *c);
+bool run_check_play(struct run *r, const struct outcome *o, const char *what, const char *expected);
+bool run_ask_unallocated(struct run *r, struct fixture *f, struct words *w);
+bool run_ask_grant(struct run *r, struct fixture *f, struct words *w);
 
 /* commands_fields.c: `do PRINCIPAL TYPE FIELD=VALUE ...` */
 bool run_do(struct run *r, struct words *w, struct command *c);

@@ -17,7 +17,7 @@ bool run_fail(const struct run *r, const char *format, ...)
 {
     va_list args;
 
-    printf("%s:%d: ", r->file, r->line);
+    printf("%s:%d: level %u: ", r->file, r->line, r->level);
     va_start(args, format);
     vprintf(format, args);
     va_end(args);
@@ -69,6 +69,50 @@ static bool run_clock(struct run *r, const struct words *w)
     return run_fail(r, "it is: wait N second|minute|hour|day, or: date YYYY-MM-DD");
 }
 
+/* level N [only] */
+static bool is_level_line(const struct words *w)
+{
+    return (w->n_command == 2 || (w->n_command == 3 && strcmp(w->word[2], "only") == 0)) &&
+           strcmp(w->word[0], "level") == 0;
+}
+
+static unsigned level_of(const struct words *w)
+{
+    return (unsigned)strtoul(w->word[1], NULL, 10);
+}
+
+static bool raise_level(struct run *r, unsigned level)
+{
+    if (level < r->level || level > FEATURE_LEVEL_MAX) {
+        return run_fail(r, "cannot change to level %u", level);
+    }
+    while (r->level < level) {
+        struct command c;
+
+        command_upgrade(&c, ++r->level);
+        if (!apply(r, &c, &(struct words){0})) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Removes a leading `before N` or `since N`. False if it excludes the current level. */
+static bool applies_at_level(const struct run *r, struct words *w)
+{
+    bool before = w->n_command > 2 && strcmp(w->word[0], "before") == 0;
+    bool since = w->n_command > 2 && strcmp(w->word[0], "since") == 0;
+    bool reached;
+
+    if (!before && !since) {
+        return true;
+    }
+    reached = r->level >= level_of(w);
+    w->n_command -= 2;
+    memmove(w->word, w->word + 2, (size_t)w->n_command * sizeof *w->word);
+    return since == reached;
+}
+
 static bool run_line(struct run *r, struct words *w)
 {
     struct words before = *w;
@@ -79,12 +123,8 @@ static bool run_line(struct run *r, struct words *w)
     if (strcmp(w->word[0], "wait") == 0 || strcmp(w->word[0], "date") == 0) {
         return run_clock(r, w);
     }
-    if (strcmp(w->word[0], "level") == 0 && w->n_command == 2) {
-        unsigned level = (unsigned)strtoul(w->word[1], NULL, 10);
-
-        return (fixture_upgrade(&r->memory, level) == 0 &&
-                fixture_upgrade(&r->checkpoint, level) == 0) ||
-               run_fail(r, "%s", r->memory.fault.text);
+    if (is_level_line(w)) {
+        return raise_level(r, r->line == r->final_level_line ? r->final_level : level_of(w));
     }
 
     if (strcmp(w->word[0], "again") == 0) {
@@ -135,20 +175,17 @@ static bool end_of_file(struct run *r)
            run_fail(r, "reopened, the state is another one");
 }
 
-static void run_file(const char *file, unsigned *passed, unsigned *failed)
+static void run_pass(struct run r, FILE *in, unsigned *passed, unsigned *failed)
 {
-    struct run r = {.file = file};
     struct words w;
     char text[WORDS_TEXT_MAX];
-    FILE *in = fopen(file, "r");
 
-    if (in == NULL) {
-        perror(file);
-        (*failed)++;
-        return;
-    }
+    bytes_init(&r.payload);
     fixture_open(&r.memory, 3);
     fixture_open(&r.checkpoint, 9);
+    if (r.final_level_line == 0 && !raise_level(&r, r.final_level)) {
+        r.failed++;
+    }
     while (fgets(text, sizeof text, in) != NULL) {
         bool ok;
 
@@ -158,7 +195,7 @@ static void run_file(const char *file, unsigned *passed, unsigned *failed)
             r.failed++;
             continue;
         }
-        if (w.n_command == 0 && w.n_expect == 0) {
+        if ((w.n_command == 0 && w.n_expect == 0) || !applies_at_level(&r, &w)) {
             continue;
         }
         ok = w.n_command == 0 ? run_fail(&r, "expected a command before the arrow")
@@ -166,11 +203,39 @@ static void run_file(const char *file, unsigned *passed, unsigned *failed)
         *(ok ? &r.passed : &r.failed) += 1;
     }
     *(end_of_file(&r) ? &r.passed : &r.failed) += 1;
-    fclose(in);
+    bytes_release(&r.payload);
     fixture_close(&r.memory);
     fixture_close(&r.checkpoint);
     *passed += r.passed;
     *failed += r.failed;
+}
+
+/* Runs the file once for each level that its last `level` line allows. */
+static void run_file(const char *file, unsigned *passed, unsigned *failed)
+{
+    struct run r = {.file = file, .level = FEATURE_LEVEL_1, .final_level = FEATURE_LEVEL_1};
+    struct words w;
+    char text[WORDS_TEXT_MAX];
+    bool pinned = false;
+    FILE *in = fopen(file, "r");
+
+    if (in == NULL) {
+        perror(file);
+        (*failed)++;
+        return;
+    }
+    for (int line = 1; fgets(text, sizeof text, in) != NULL; line++) {
+        if (words_split(&w, text) == 0 && is_level_line(&w)) {
+            r.final_level = level_of(&w);
+            r.final_level_line = line;
+            pinned = w.n_command == 3;
+        }
+    }
+    do {
+        rewind(in);
+        run_pass(r, in, passed, failed);
+    } while (!pinned && ++r.final_level <= FEATURE_LEVEL_MAX);
+    fclose(in);
 }
 
 int main(int argc, char **argv)
