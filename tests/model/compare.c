@@ -46,7 +46,8 @@ bool outcome_equal(const struct outcome *a, const struct outcome *b)
            a->has_funds == b->has_funds && (!a->has_funds || funds_equal(a, b)) &&
            a->has_session == b->has_session &&
            (!a->has_session || sessions_equal(&a->session, &b->session)) &&
-           a->n_items == b->n_items && a->has_item == b->has_item && a->item == b->item;
+           a->n_items == b->n_items && a->has_item == b->has_item && a->item == b->item &&
+           slice_equal(a->payload, b->payload);
 }
 
 bool outcomes_equal(const struct outcome *engine, const struct m_outcome *model)
@@ -92,6 +93,33 @@ static bool same_ledger(struct engine *e, struct model *m, struct bytes *bytes)
         q.seq = a.next;
     } while (a.next != 0);
     return seq == m->seq || wrong(e, "the ledger is too short", slice_of(""));
+}
+
+bool compare_new_records(struct engine *e, const struct model *m, bool say)
+{
+    struct query q = {
+        .type = QUERY_LEDGER, .seq = m->call.seq_before + 1, .limit = QUERY_RECORDS_MAX};
+    uint64_t seq = m->call.seq_before;
+    struct bytes bytes;
+    struct answer a;
+    struct record r;
+    bool ok;
+
+    bytes_init(&bytes);
+    ok = engine_ask(e, &q, &a, &bytes) == 0;
+    while (ok && answer_next_record(&a, &r, &e->f.fault) == 1 && ++seq <= m->seq) {
+        ok = records_equal(&r, &m->records[seq - 1]) || wrong(e, "the ledger differs at", r.id);
+        if (!ok && say) {
+            printf("    engine: ");
+            say_record(stdout, &r);
+            printf("\n    model:  ");
+            say_record(stdout, &m->records[seq - 1]);
+            printf("\n");
+        }
+    }
+    bytes_release(&bytes);
+    return ok && (seq == m->seq ||
+                  wrong(e, "the ledger is too", slice_of(seq < m->seq ? "short" : "long")));
 }
 
 static bool actions_equal(const struct action *a, const struct action *b)
@@ -369,7 +397,8 @@ bool compare_all(struct engine *e, struct model *m)
     bytes_init(&bytes);
     ok = same_ledger(e, m, &bytes) && same_actions(e, m, &bytes) && compare_players(e, m) &&
          same_histories(e, m, &bytes) && same_transactions(e, m, &bytes) && compare_names(e, m) &&
-         compare_lists(e, m, &bytes) && machine_audit(e->f.machine, &e->f.fault) == 0;
+         compare_lists(e, m, &bytes) && compare_dialects(e, m, &bytes) &&
+         machine_audit(e->f.machine, &e->f.fault) == 0;
     bytes_release(&bytes);
     return ok;
 }

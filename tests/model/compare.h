@@ -14,9 +14,14 @@ bool records_equal(const struct record *a, const struct record *b);
 
 /* A command as a line of a scenario table; an outcome as one line with all its fields. */
 void say_command(FILE *out, const struct command *c);
+void say_record(FILE *out, const struct record *r);
 void say_outcome(FILE *out, const struct outcome *o);
 /* The same with its items, which are given, or walked when NULL. */
 void say_outcomes(FILE *out, const struct outcome *o, const struct outcome *items);
+
+/* The records of the last command, which its outcome need not show. Like compare_all; with `say`,
+ * prints the first pair that differs. */
+bool compare_new_records(struct engine *e, const struct model *m, bool say);
 
 /* What is cheap enough to ask now and then: balances, players, their limits. Like compare_all. */
 bool compare_players(struct engine *e, struct model *m);
@@ -30,6 +35,8 @@ bool compare_names(struct engine *e, struct model *m);
 
 /* level2/compare.c: the lists of withdrawals and held wins; `bytes` is scratch space. */
 bool compare_lists(struct engine *e, struct model *m, struct bytes *bytes);
+/* dialect/compare.c: grants and unallocated payments. */
+bool compare_dialects(struct engine *e, struct model *m, struct bytes *bytes);
 /* Whether the checks of `florinctl ledger --verify` pass on the ledger. */
 bool verifier_accepts(const struct model *m, struct fault *fault);
 

@@ -28,6 +28,56 @@ const struct command *generator_earlier(struct generator *g, enum command_type t
     return NULL;
 }
 
+const struct command *generator_nearby(struct generator *g, const struct command *place,
+                                       enum command_type type)
+{
+    for (size_t back = 1; back <= g->n_made && back < 200; back++) {
+        const struct command *c = g->made[g->n_made - back];
+
+        if (c->type == type && slice_equal(c->principal, place->principal) &&
+            slice_equal(c->player, place->player) && slice_equal(c->currency, place->currency) &&
+            generator_percent(g, 35)) {
+            return c;
+        }
+    }
+    return NULL;
+}
+
+const struct command *generator_step(struct generator *g, const struct command *place,
+                                     enum command_type type, struct command *c)
+{
+    static const enum command_type originals[] = {COMMAND_BET, COMMAND_WIN, COMMAND_ROLLBACK};
+    unsigned kinds = type != COMMAND_ROLLBACK ? 1 : place->type == COMMAND_PLAY ? 3 : 2;
+    enum command_type wanted = originals[chance_below(&g->chance, kinds)];
+    const struct command *named = generator_percent(g, 95) ? generator_nearby(g, place, wanted)
+                                                           : generator_earlier(g, wanted);
+
+    command_init(c);
+    c->type = type;
+    c->principal = place->principal;
+    c->player = place->player;
+    c->currency = place->currency;
+    c->id = generator_id(g);
+    if (generator_percent(g, 10)) {
+        c->metadata = (struct slice){"table\0one", sizeof "table\0one"};
+    }
+    if (type == COMMAND_ROLLBACK) {
+        c->original = named != NULL ? named->id : generator_id(g);
+        return named;
+    }
+    c->round = place->round;
+    c->game = place->game;
+    c->amount = generator_amount(g);
+    if (g->level_2 && generator_percent(g, 20)) {
+        c->win_kind = type == COMMAND_BET ? WIN_FREESPIN : chance_below(&g->chance, 4);
+    }
+    if (type == COMMAND_BET || named == NULL || generator_percent(g, 30)) {
+        return NULL;
+    }
+    c->bet = named->id;
+    return named;
+}
+
 static void some_details(struct generator *g, struct command *c)
 {
     if (generator_percent(g, 50)) {
@@ -129,6 +179,9 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_WIN_RELEASE, g->staff, generator_review},
         {COMMAND_VOID, g->staff, generator_review},
         {COMMAND_ROUND_VOID, g->staff / 3, generator_round_close},
+        {COMMAND_PLAY, g->plays, generator_play},
+        {COMMAND_GRANT, g->plays / 25, generator_grant},
+        {COMMAND_PAYMENT, g->payments, generator_payment},
         {COMMAND_SESSION_OPEN, g->session_commands, generator_session_open},
         {COMMAND_SESSION_CLOSE, g->session_commands / 4, generator_session_use},
         {COMMAND_SESSION_ROTATE, g->session_commands / 4, generator_session_use},
@@ -219,8 +272,7 @@ static const struct command *next_command(struct generator *g)
         return repeat(g);
     }
     generator_command(g, &c);
-    c.origin = ++g->origin;
-    made = g->made[g->n_made++] = generator_keep(g, &c);
+    made = generator_remember(g, &c);
     if (g->n_late < LATE_MAX && generator_percent(g, g->late_percent)) {
         g->late[g->n_late++] = made;
         return next_command(g);
@@ -336,8 +388,7 @@ void script_generate(struct script *s, uint64_t seed, size_t n)
 
     *s = (struct script){.seed = seed, .n = n};
     s->steps = calloc(n, sizeof *s->steps);
-    g.made = calloc(n + LATE_MAX, sizeof *g.made);
-    if (s->steps == NULL || g.made == NULL) {
+    if (s->steps == NULL) {
         fprintf(stderr, "model: out of memory\n");
         exit(1);
     }
@@ -347,14 +398,12 @@ void script_generate(struct script *s, uint64_t seed, size_t n)
 
         step->time_ms = i > 0 && !step[-1].ends_entry ? step[-1].time_ms : next_time(&g);
         if (generator_upgrade(&g, i, &c)) {
-            c.origin = ++g.origin;
-            step->command = g.made[g.n_made++] = generator_keep(&g, &c);
+            step->command = generator_remember(&g, &c);
         } else if ((i < 5 || generator_percent(&g, 60)) &&
                    generator_world(&g, (unsigned)world, &c)) {
             /* Some of the world comes late: its players are unknown until then. */
             generator_actor(&g, &c);
-            c.origin = ++g.origin;
-            step->command = g.made[g.n_made++] = generator_keep(&g, &c);
+            step->command = generator_remember(&g, &c);
             world++;
         } else {
             step->command = next_command(&g);

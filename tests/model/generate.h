@@ -23,14 +23,16 @@ struct generator {
     unsigned rounds, sessions; /* how many names of them */
     unsigned wins, deposits, atomic, round_closes, holds, session_commands, updates; /* weights */
 
-    size_t upgrade_step;      /* at or beyond the script's end: it stays at level 1 */
-    unsigned long_percent;    /* ids that need level 2 */
-    unsigned disputes, staff; /* weights; zero until level_2 */
+    size_t upgrade_step;        /* at or beyond the script's end: it stays at level 1 */
+    unsigned long_percent;      /* ids that need level 2 */
+    unsigned reference_percent; /* steps of a play that have a reference */
+    unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
     bool level_2; /* set a little before the upgrade, so that some commands come too early */
 
     /* All that were made so far, those held back too. */
     const struct command **made;
-    size_t n_made;
+    size_t n_made, made_room;
+    const struct command *payment; /* the newest payment event that brought money, as a deposit */
     const struct command *late[LATE_MAX];
     unsigned n_late;
     uint64_t origin;
@@ -72,6 +74,17 @@ void generator_instant(struct generator *g, uint64_t after_ms);
 /* An earlier command of this type, or NULL when a few looks found none. */
 const struct command *generator_earlier(struct generator *g, enum command_type type);
 
+/* The same with the principal, player and currency of `place`, and more likely a recent one. */
+const struct command *generator_nearby(struct generator *g, const struct command *place,
+                                       enum command_type type);
+
+/* Gives *c an origin and keeps a copy for later commands to name or repeat. */
+const struct command *generator_remember(struct generator *g, struct command *c);
+
+/* A new bet, win or rollback in the wallet and round of `place`. Returns what it names, or NULL. */
+const struct command *generator_step(struct generator *g, const struct command *place,
+                                     enum command_type type, struct command *c);
+
 /* The currencies, principals and players that an episode begins with, the `i`th; false behind the
  * last one. */
 bool generator_world(struct generator *g, unsigned i, struct command *c);
@@ -104,6 +117,12 @@ void generator_review(struct generator *g, struct command *c);     /* void or re
 void generator_extend(struct generator *g, struct command *c);
 /* The gateway or one of the platforms. */
 struct slice generator_reporter(struct generator *g, struct slice gateway);
+
+/* dialect/generate_play.c and dialect/generate_payment.c */
+void generator_play(struct generator *g, struct command *c);
+void generator_alter_play(struct generator *g, struct command *c);
+void generator_grant(struct generator *g, struct command *c);
+void generator_payment(struct generator *g, struct command *c);
 
 /* Most changes of the configuration say by whom they came. */
 void generator_actor(struct generator *g, struct command *c);

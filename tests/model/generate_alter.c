@@ -134,6 +134,9 @@ static void alter_once(struct generator *g, struct command *c)
 
 void generator_alter(struct generator *g, struct command *c)
 {
+    if (c->type == COMMAND_PLAY) {
+        generator_alter_play(g, c);
+    }
     if (c->type > COMMAND_ROUND_VOID || (c->type > COMMAND_ATOMIC && c->id.len == 0) ||
         c->type == COMMAND_WITHDRAW_CANCEL) {
         return;

@@ -78,6 +78,16 @@ const struct command *generator_keep(struct generator *g, const struct command *
     return copy;
 }
 
+const struct command *generator_remember(struct generator *g, struct command *c)
+{
+    if (g->n_made == g->made_room) {
+        g->made_room += g->script->n;
+        g->made = must(reallocarray(g->made, g->made_room, sizeof *g->made));
+    }
+    c->origin = ++g->origin;
+    return g->made[g->n_made++] = generator_keep(g, c);
+}
+
 void script_release(struct script *s)
 {
     while (s->memory != NULL) {

@@ -12,6 +12,7 @@
 #include <inttypes.h>
 
 #include "tests/model/compare.h"
+#include "tests/model/coverage.h"
 
 enum {
     EPISODE_MIN = 100, /* commands */
@@ -20,6 +21,7 @@ enum {
     SHRINK_RUNS_MAX = 3000, /* of one difference */
     DIFFERENCES_MAX = 5,    /* then enough is known */
     AUDIT_EVERY = 16,       /* log entries */
+    COVERAGE_MIN = 200000,  /* commands; a shorter run may miss a rare one */
 };
 
 enum { VERDICTS_END = 128 }; /* above all that there are */
@@ -52,8 +54,8 @@ static bool audit_is_due(const struct engine *e, const struct model *m)
             (m->level_2_entries % AUDIT_EVERY == 0 && model_may_be_indexing(m)));
 }
 
-/* Runs a script through both. With `say`, tells where they differ. */
-static void run(const struct script *s, struct result *result, bool say)
+/* Runs a script through both. With `say`, tells where they differ. `seen` may be NULL. */
+static void run(const struct script *s, struct result *result, struct coverage *seen, bool say)
 {
     struct engine e;
     struct model m;
@@ -81,7 +83,10 @@ static void run(const struct script *s, struct result *result, bool say)
         result->passed++;
         result->verdicts[o.outcome.verdict]++;
         m.level_2_entries += m.level_2 && s->steps[i].ends_entry;
-        if ((i % ASK_EVERY == 0 && !compare_players(&e, &m)) ||
+        if (seen != NULL) {
+            coverage_add(seen, &m, s->steps[i].command, o.outcome.verdict);
+        }
+        if (!compare_new_records(&e, &m, say) || (i % ASK_EVERY == 0 && !compare_players(&e, &m)) ||
             (audit_is_due(&e, &m) && machine_audit(e.f.machine, &e.f.fault) != 0)) {
             result->same = false;
         }
@@ -120,7 +125,7 @@ static void shrink(struct script *s, size_t passed)
             less.n = s->n - cut;
             if (less.n > 0) {
                 less.steps[less.n - 1].ends_entry = true;
-                run(&less, &result, false);
+                run(&less, &result, NULL, false);
             }
             if (less.n == 0 || result.same) {
                 from += cut;
@@ -135,7 +140,7 @@ static void shrink(struct script *s, size_t passed)
         unsigned before = s->steps[from].before;
 
         s->steps[from].before = 0;
-        run(s, &result, false);
+        run(s, &result, NULL, false);
         s->steps[from].before = result.same ? before : 0;
     }
 }
@@ -158,6 +163,7 @@ static void say_script(const struct script *s)
 struct totals {
     uint64_t passed, failed;
     uint64_t verdicts[VERDICTS_END];
+    struct coverage seen;
     unsigned episodes;
 };
 
@@ -169,7 +175,7 @@ static void episode(uint64_t seed, unsigned number, size_t n, struct totals *t)
     int v;
 
     script_generate(&s, chance_next(&chance), n);
-    run(&s, &result, false);
+    run(&s, &result, &t->seen, false);
     t->passed += result.passed;
     t->episodes++;
     for (v = 0; v < VERDICTS_END; v++) {
@@ -180,11 +186,11 @@ static void episode(uint64_t seed, unsigned number, size_t n, struct totals *t)
         printf("seed %" PRIu64
                ", episode %u, command %zu of %zu: the engine and the model differ\n",
                seed, number, result.passed + 1, n);
-        run(&s, &result, true);
+        run(&s, &result, NULL, true);
         shrink(&s, result.passed);
         printf("  the shortest that shows a difference (%zu commands):\n", s.n);
         say_script(&s);
-        run(&s, &result, true);
+        run(&s, &result, NULL, true);
     }
     script_release(&s);
 }
@@ -233,6 +239,9 @@ int main(int argc, char **argv)
         }
     }
     say_verdicts(&t);
+    if (t.failed == 0 && t.passed >= COVERAGE_MIN) {
+        t.failed = coverage_report_gaps(&t.seen);
+    }
     printf("model: seed %" PRIu64 ", %u episodes: %" PRIu64 " passed, %" PRIu64 " failed\n", seed,
            t.episodes, t.passed, t.failed);
     return t.failed == 0 ? 0 : 1;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
-#include "tests/model/level2/rules.h"
+#include "tests/model/dialect/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {
@@ -15,7 +15,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 14 };
+enum { TABLES = 18 };
 
 struct sized {
     struct table *table;
@@ -39,6 +39,10 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->limits, sizeof(struct m_limit)},
         {&m->calls, sizeof(struct m_call)},
         {&m->origins, sizeof(struct m_origin)},
+        {&m->references, sizeof(struct slice)},
+        {&m->grants, sizeof(struct grant)},
+        {&m->unallocated, sizeof(struct unallocated)},
+        {&m->texts, TABLE_KEY_MAX},
     };
 
     memcpy(tables, all, sizeof all);
@@ -49,12 +53,13 @@ void model_init(struct model *m)
     struct sized tables[TABLES];
     int i;
 
-    *m = (struct model){0};
+    *m = (struct model){.level = FEATURE_LEVEL_1};
     tables_of(m, tables);
     for (i = 0; i < TABLES; i++) {
         table_init(tables[i].table, tables[i].bytes);
     }
     bytes_init(&m->scratch);
+    bytes_init(&m->payload);
 }
 
 void model_release(struct model *m)
@@ -71,6 +76,7 @@ void model_release(struct model *m)
         free((char *)m->actions[at].detail.base);
     }
     bytes_release(&m->scratch);
+    bytes_release(&m->payload);
     free(m->records);
     free(m->notes);
     free(m->actions);
@@ -171,6 +177,13 @@ struct m_transaction *model_transaction(struct model *m, struct slice principal,
     return table_at(&m->transactions, &key);
 }
 
+const struct record *model_record(struct model *m, const struct command *c, struct slice id)
+{
+    uint64_t seq = model_transaction(m, c->principal, c->player, id)->seq;
+
+    return seq == 0 || seq > m->seq ? NULL : &m->records[seq - 1];
+}
+
 struct m_round *model_round(struct model *m, struct slice principal, struct slice player,
                             struct slice round)
 {
@@ -211,7 +224,7 @@ static void chain(struct model *m, struct record *r)
 
 void model_append(struct model *m, struct record *r)
 {
-    struct m_player *player = model_player(m, r->player);
+    struct m_player *player = r->player.len > 0 ? model_player(m, r->player) : NULL;
 
     if (m->seq == m->room) {
         m->room = m->room == 0 ? 1024 : 2 * m->room;
@@ -228,13 +241,16 @@ void model_append(struct model *m, struct record *r)
     }
     r->seq = ++m->seq;
     r->at_ms = m->clock_ms;
-    r->previous = player->last_seq;
+    r->previous = player != NULL ? player->last_seq : 0;
     chain(m, r);
-    model_touch(m, player, sizeof *player);
-    player->last_seq = r->seq;
     m->records[r->seq - 1] = *r;
     m->notes[r->seq - 1] =
         (struct m_note){.available_minor = model_available(m, r->player, r->currency)};
+    if (player == NULL) {
+        return;
+    }
+    model_touch(m, player, sizeof *player);
+    player->last_seq = r->seq;
     m->notes[r->seq - 1].day = model_today(m, r->player, r->currency);
     for (int period = 0; period < LIMIT_PERIODS; period++) {
         m->notes[r->seq - 1].periods[period] = model_period(m->notes[r->seq - 1].day, period);
@@ -294,7 +310,17 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         break;
     case COMMAND_UPGRADE:
         m->level_1_seq = m->level_2 ? m->level_1_seq : m->seq;
+        m->level = c->scale > m->level ? c->scale : m->level;
         m->level_2 = true;
+        break;
+    case COMMAND_PLAY:
+        model_play(m, c, o);
+        break;
+    case COMMAND_PAYMENT:
+        model_payment_event(m, c, o);
+        break;
+    case COMMAND_GRANT:
+        model_grant_command(m, c, o);
         break;
     case COMMAND_ATOMIC:
         model_atomic(m, c, out);
@@ -336,7 +362,8 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         m->clock_ms = time_ms;
     }
     *o = (struct outcome){.at_ms = m->clock_ms};
-    if (!m->level_2 && c->type != COMMAND_UPGRADE && command_level(c) > FEATURE_LEVEL_1) {
+    m->call = (struct m_context){.type = c->type, .seq_before = m->seq};
+    if (c->type != COMMAND_UPGRADE && command_level(c) > m->level) {
         o->verdict = VERDICT_UPGRADE_REQUIRED;
         return;
     }

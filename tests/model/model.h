@@ -10,6 +10,8 @@
 #ifndef FLORIN_MODEL_H
 #define FLORIN_MODEL_H
 
+#include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/dialect/play.h"
 #include "statemachine/types/query.h"
 #include "tests/model/table.h"
 
@@ -74,6 +76,8 @@ struct m_transaction {
 struct m_note {
     int64_t available_minor; /* right after it */
     uint64_t deposit_seq;    /* of a chargeback or refund */
+    uint64_t subject_seq;    /* the bet or win that a rollback reverses or reinstates */
+    int64_t reported_minor;  /* the whole refund or dispute of an unallocated payment */
     bool inherited;          /* a rollback whose round or game is not the command's */
     uint32_t original_day;   /* of a rollback's original, in the zone at the rollback */
     uint32_t day;
@@ -144,7 +148,8 @@ struct model {
     struct record *records; /* records[seq - 1] */
     struct m_note *notes;   /* likewise */
     uint64_t n_limits;
-    bool level_2;
+    unsigned level;
+    bool level_2;         /* or higher */
     uint64_t level_1_seq; /* the last record before the upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
@@ -168,11 +173,23 @@ struct model {
     struct table limits;       /* player, currency, kind, period */
     struct table calls;        /* principal, "" or player, id */
     struct table origins;      /* in decimal */
+    struct table references;   /* provider, player, reference: the id of a bet */
+    struct table grants;       /* provider, id */
+    struct table unallocated;  /* gateway, id; remaining_minor is not kept */
+    struct table texts;        /* each is its own key */
+
+    /* The command that is being decided, for its steps to see. */
+    struct m_context {
+        enum command_type type;
+        unsigned flags; /* of a play */
+        uint64_t seq_before;
+    } call;
 
     struct undo *undo; /* old bytes, newest first */
     unsigned tries;    /* how deep */
 
     struct bytes scratch;
+    struct bytes payload; /* of the last outcome */
 };
 
 /* What a command answered: an atomic one has an outcome for each item as well. */
@@ -230,6 +247,12 @@ struct m_round *model_round(struct model *m, struct slice principal, struct slic
 struct m_hold *model_hold(struct model *m, struct slice principal, struct slice player,
                           struct slice id);
 struct m_session *model_session(struct model *m, struct slice id);
+/* The session that has or had this token; one that does not exist otherwise. */
+struct m_session *model_token_session(struct model *m, const uint8_t *hash);
+/* The record under `id` among the ids of c's sender, or NULL. For an atomic call, its first. */
+const struct record *model_record(struct model *m, const struct command *c, struct slice id);
+/* Closes an open round by the newest record. */
+void model_close_round(struct model *m, struct m_round *round);
 
 static inline struct account player_account(struct slice name)
 {
@@ -262,6 +285,8 @@ struct deed {
     struct m_transaction *marks; /* the original that this rollback reverses or tombstones */
     struct slice round, game;    /* of a rollback's original */
     struct slice actor;
+    uint64_t subject_seq;
+    bool reinstates;
     uint32_t original_day;
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */

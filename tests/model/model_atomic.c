@@ -228,8 +228,7 @@ static void close_round_after(struct model *m, const struct command *c)
         round->currency = c->currency;
         round->opened_at_ms = m->clock_ms;
     }
-    round->closed = true;
-    round->closed_by = m->seq;
+    model_close_round(m, round);
 }
 
 void model_atomic(struct model *m, const struct command *c, struct m_outcome *out)

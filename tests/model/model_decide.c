@@ -63,7 +63,8 @@ enum verdict model_reverse(struct model *m, struct deed *d, const struct record 
     int64_t taken;
 
     d->original_day = zone_rules_day(model_player(m, c->player)->zone_rules, original->at_ms);
-    if (original->type == COMMAND_BET) {
+    d->subject_seq = original->seq;
+    if (original->type == COMMAND_BET && !d->reinstates) {
         return model_move(m, d, provider, player, d->asked);
     }
     if (model_win_is_held(m, original)) {
@@ -102,6 +103,36 @@ static enum verdict decide_call_rollback(struct model *m, struct deed *d, struct
     return VERDICT_TOMBSTONE;
 }
 
+/* The rollback of a rollback: if that one reversed a bet, the stake is taken again. */
+static enum verdict decide_undo(struct model *m, struct deed *d, const struct record *rollback)
+{
+    const struct record *bet = model_record(m, d->c, rollback->original);
+    enum verdict verdict;
+
+    if (rollback->verdict == VERDICT_APPLIED &&
+        transaction_of(m, bet)->rolled_by == rollback->seq) {
+        if (bet->type != COMMAND_BET ||
+            model_round(m, bet->principal, bet->player, bet->round)->voided) {
+            return VERDICT_NOT_REVERSIBLE;
+        }
+        d->debit = bet->debit;
+        d->credit = bet->credit;
+        d->asked = bet->amount_minor;
+        d->reinstates = true;
+        verdict = model_reverse(m, d, bet);
+        if (verdict != VERDICT_APPLIED) {
+            d->reinstates = false;
+            return verdict;
+        }
+        d->marks = transaction_of(m, rollback);
+        model_touch(m, transaction_of(m, bet), sizeof(struct m_transaction));
+        transaction_of(m, bet)->rolled_by = 0;
+    }
+    d->round = rollback->round;
+    d->game = rollback->game;
+    return VERDICT_APPLIED;
+}
+
 static enum verdict decide_rollback(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -114,6 +145,10 @@ static enum verdict decide_rollback(struct model *m, struct deed *d)
     }
     if (t->items > 0) {
         return decide_call_rollback(m, d, t);
+    }
+    if (original != NULL && original->type == COMMAND_ROLLBACK &&
+        (m->call.flags & PLAY_REVERSES_ROLLBACKS)) {
+        return decide_undo(m, d, original);
     }
     if (original != NULL) {
         if (original->type != COMMAND_BET && original->type != COMMAND_WIN) {
@@ -190,6 +225,8 @@ static bool policy_forbids(struct model *m, const struct command *c)
 /* What stops only bets. */
 static enum verdict bet_stopped(struct model *m, const struct command *c)
 {
+    const struct m_round *round = model_round(m, c->principal, c->player, c->round);
+
     if (model_status(m, model_player(m, c->player)) != PLAYER_ACTIVE) {
         return VERDICT_PLAYER_BLOCKED;
     }
@@ -203,7 +240,7 @@ static enum verdict bet_stopped(struct model *m, const struct command *c)
     if (model_lacks_session(m, c)) {
         return VERDICT_SESSION_REQUIRED;
     }
-    if (c->round.len > 0 && model_round(m, c->principal, c->player, c->round)->closed) {
+    if (round->voided || (round->closed && m->call.type != COMMAND_PLAY)) {
         return VERDICT_ROUND_CLOSED;
     }
     return VERDICT_APPLIED;

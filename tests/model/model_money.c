@@ -131,9 +131,9 @@ static enum verdict amount_fits(struct model *m, struct deed *d)
     }
     d->currency = c->currency;
     d->scale = currency->scale;
-    if (states_amount(c) &&
-        (decimal_to_minor(c->amount, d->scale, &d->asked) != 0 ||
-         (d->asked == 0 && c->type != COMMAND_WIN && c->win_kind != WIN_FREESPIN))) {
+    if (states_amount(c) && (decimal_to_minor(c->amount, d->scale, &d->asked) != 0 ||
+                             (d->asked == 0 && c->type != COMMAND_WIN &&
+                              c->win_kind != WIN_FREESPIN && m->call.type != COMMAND_PLAY))) {
         return VERDICT_BAD_AMOUNT;
     }
     return VERDICT_APPLIED;
@@ -200,9 +200,18 @@ static void move_money(struct model *m, const struct deed *d, struct record *r)
         r->postings[r->n_postings++] =
             (struct posting){v->debit, v->credit, v->amount, from->minor, to->minor};
         if ((v->debit.kind == ACCOUNT_PLAYER && v->credit.kind != ACCOUNT_DEBT) ||
-            v->credit.kind == ACCOUNT_PLAYER) {
+            v->credit.kind == ACCOUNT_PLAYER || r->type == COMMAND_UNALLOCATED) {
             r->amount_minor = v->amount;
         }
+    }
+}
+
+void model_close_round(struct model *m, struct m_round *round)
+{
+    if (!round->closed) {
+        model_touch(m, round, sizeof *round);
+        round->closed = true;
+        round->closed_by = m->seq;
     }
 }
 
@@ -214,13 +223,10 @@ static void follow_round(struct model *m, const struct deed *d)
     struct m_round *round;
 
     if (c->type == COMMAND_ROLLBACK) {
-        const struct m_transaction *t = model_transaction(m, c->principal, c->player, c->original);
-        const struct record *original = t->seq == 0 ? NULL : &m->records[t->seq - 1];
-
-        if (d->marks == NULL || original == NULL || original->type != COMMAND_BET) {
+        if (d->subject_seq == 0 || m->records[d->subject_seq - 1].type != COMMAND_BET) {
             return;
         }
-        name = original->round;
+        name = m->records[d->subject_seq - 1].round;
     }
     if (name.len == 0 || c->type == COMMAND_ADJUST) {
         return;
@@ -232,9 +238,12 @@ static void follow_round(struct model *m, const struct deed *d)
         round->currency = c->currency;
         round->opened_at_ms = m->clock_ms;
     }
-    round->bets += c->type == COMMAND_BET ? 1 : 0;
-    round->bets -= c->type == COMMAND_ROLLBACK ? 1 : 0;
-    round->closed = round->closed || ends_round(c->type);
+    round->bets += c->type == COMMAND_BET || d->reinstates ? 1 : 0;
+    round->bets -= c->type == COMMAND_ROLLBACK && !d->reinstates ? 1 : 0;
+    if (c->type == COMMAND_ROUND_VOID ? !round->voided : ends_round(c->type) && !round->closed) {
+        round->closed_by = m->seq + 1;
+    }
+    round->closed = (round->closed && c->type != COMMAND_BET) || ends_round(c->type);
     round->voided = round->voided || c->type == COMMAND_ROUND_VOID;
 }
 
@@ -276,6 +285,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .debit = d->debit,
         .credit = d->credit,
         .held = verdict == VERDICT_APPLIED && d->review_minor > 0,
+        .reinstates = d->reinstates,
         .actor = d->actor,
         .key = c->key,
         .reason = c->reason,
@@ -297,6 +307,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     model_append(m, &r);
     m->notes[r.seq - 1].limit = d->limit;
     m->notes[r.seq - 1].deposit_seq = d->deposit_seq;
+    m->notes[r.seq - 1].subject_seq = d->subject_seq;
     m->notes[r.seq - 1].original_day = d->original_day;
     m->notes[r.seq - 1].inherited =
         !slice_equal(r.round, c->round) || !slice_equal(r.game, c->game);

@@ -80,15 +80,15 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     if (r->type == COMMAND_WIN && kind == LIMIT_LOSS) {
         return -r->amount_minor;
     }
-    if (r->type != COMMAND_ROLLBACK || r->n_postings == 0) {
+    if (r->type != COMMAND_ROLLBACK || note->subject_seq == 0) {
         return 0;
     }
-    original = &m->records[model_transaction(m, r->principal, r->player, r->original)->seq - 1];
+    original = &m->records[note->subject_seq - 1];
     if (model_period(note->original_day, period) != model_period(note->day, period)) {
         return 0;
     }
     if (original->type == COMMAND_BET) {
-        return -r->amount_minor;
+        return r->reinstates ? r->amount_minor + model_owed(r) : -r->amount_minor;
     }
     return kind == LIMIT_LOSS ? r->amount_minor + model_owed(r) : 0;
 }

@@ -18,10 +18,15 @@ static bool over(const struct model *m, const struct m_session *s)
     return s->info.closed_at_ms != 0 || s->info.expires_at_ms <= m->clock_ms;
 }
 
+struct m_session *model_token_session(struct model *m, const uint8_t *hash)
+{
+    return model_session(m, token_of(m, hash)->session);
+}
+
 /* The session that this token opens now. */
 static struct m_session *by_token(struct model *m, const uint8_t *hash)
 {
-    struct m_session *s = model_session(m, token_of(m, hash)->session);
+    struct m_session *s = model_token_session(m, hash);
 
     return s->exists && slice_equal(s->token, hash_of(hash)) ? s : NULL;
 }

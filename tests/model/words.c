@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "tests/model/compare.h"
+#include "tests/model/dialect/steps.h"
 
 static void say(FILE *out, const char *before, struct slice text)
 {
@@ -73,7 +74,7 @@ static void say_money(FILE *out, const struct command *c)
     say(out, " by ", c->principal);
     say(out, " ", c->player);
     say(out, " ", c->currency);
-    if (c->type != COMMAND_ROLLBACK && c->type != COMMAND_ATOMIC &&
+    if (c->type != COMMAND_ROLLBACK && c->type != COMMAND_ATOMIC && c->type != COMMAND_PLAY &&
         c->type != COMMAND_ROUND_CLOSE && c->type != COMMAND_WITHDRAW_CANCEL &&
         (c->type != COMMAND_WITHDRAW_CONFIRM || c->amount.digits != 0 ||
          c->amount.after_point != 0)) {
@@ -96,6 +97,28 @@ static void say_money(FILE *out, const struct command *c)
     }
     fprintf(out, "%s%s%s", c->close_round ? " close" : "", c->dry_run ? " dry" : "",
             c->n_items > 0 && c->id.len > 0 && !c->enters_id ? " old" : "");
+}
+
+static void say_dialect(FILE *out, const struct command *c)
+{
+    struct steps steps = c->type == COMMAND_PLAY ? steps_of(c) : (struct steps){0};
+
+    say_money(out, c);
+    say_hash(out, " token ", c->token_hash);
+    if (c->type == COMMAND_GRANT) {
+        fprintf(out, "%s", c->disabled ? " cancel" : "");
+    } else {
+        fprintf(out, c->type == COMMAND_PLAY ? " flags %#x" : " event %u",
+                (uint8_t)c->payload.base[0]);
+    }
+    for (const struct play_step *step = steps.at; step < steps.at + steps.n; step++) {
+        fprintf(out, " | %s", command_type_name(step->type));
+        say(out, " ", step->id);
+        say(out, " ", step->amount);
+        say(out, " of ", step->target);
+        say(out, " reference ", step->reference);
+        say(out, " kind ", slice_of(step->kind == WIN_PLAIN ? "" : win_kind_name(step->kind)));
+    }
 }
 
 static void say_update(FILE *out, const struct command *c)
@@ -171,6 +194,10 @@ void say_command(FILE *out, const struct command *c)
 {
     if (c->type <= COMMAND_ROUND_VOID) {
         say_money(out, c);
+    } else if (c->type <= COMMAND_GRANT) {
+        say_dialect(out, c);
+    } else if (c->type == COMMAND_UPGRADE) {
+        fprintf(out, "level %u", c->scale);
     } else if (c->type <= COMMAND_PLAYER_CREATE) {
         say_creation(out, c);
     } else {
@@ -204,7 +231,7 @@ static void say_account(FILE *out, const char *before, struct account a)
     fprintf(out, "%s%s", before, text);
 }
 
-static void say_record(FILE *out, const struct record *r)
+void say_record(FILE *out, const struct record *r)
 {
     int i;
 
@@ -279,6 +306,9 @@ void say_outcome(FILE *out, const struct outcome *o)
     if (o->limit.known) {
         fprintf(out, " limit %s/%s", limit_kind_name(o->limit.kind),
                 limit_period_name(o->limit.period));
+    }
+    for (size_t at = 0; at < o->payload.len; at++) {
+        fprintf(out, "%s%02x", at == 0 ? " payload " : "", (uint8_t)o->payload.base[at]);
     }
     if (o->has_record) {
         fprintf(out, " now %" PRId64 "\n      ", o->balance_now_minor);

@@ -1,11 +1,6 @@
 /* Available money and debt. */
 #include "tests/model/level2/rules.h"
 
-static int64_t smaller(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
 static struct account debt_account(struct slice player)
 {
     return (struct account){ACCOUNT_DEBT, player};

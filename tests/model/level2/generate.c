@@ -238,6 +238,9 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
         g->long_percent = generator_percent(g, 50) ? chance_below(&g->chance, 30) : 0;
         g->disputes = chance_below(&g->chance, g->deposits);
         g->staff = chance_below(&g->chance, 80);
+        g->plays = chance_below(&g->chance, 4) * 400;
+        g->payments = chance_below(&g->chance, 4) * 100;
+        g->reference_percent = generator_percent(g, 30) ? 90 : 3;
         g->updates += chance_below(&g->chance, 20);
     }
     if (step < g->upgrade_step || step > g->upgrade_step + SET_UP_STEPS) {

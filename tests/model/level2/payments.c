@@ -1,8 +1,7 @@
 /* Shared payment ids, chargebacks, refunds and their reversal. */
 #include "tests/model/level2/rules.h"
 
-/* The transaction's record, or that of its tombstone; NULL for an unused id. */
-static const struct record *evidence(const struct model *m, const struct m_transaction *t)
+const struct record *model_evidence(const struct model *m, const struct m_transaction *t)
 {
     uint64_t seq = t->seq != 0 ? t->seq : t->rolled_by;
 
@@ -35,7 +34,7 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
 {
     struct m_transaction *found = model_transaction(m, c->principal, c->player, id);
 
-    if (matches(m, c, evidence(m, found))) {
+    if (matches(m, c, model_evidence(m, found))) {
         return found;
     }
     found = NULL;
@@ -48,14 +47,14 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
             continue;
         }
         t = model_transaction(m, table_part(m->principals.list[i], 0), c->player, id);
-        r = evidence(m, t);
+        r = model_evidence(m, t);
         if (!matches(m, c, r) || !is_visible(m, c, r, any_reporter)) {
             continue;
         }
-        if (found != NULL && !slice_equal(evidence(m, found)->gateway, r->gateway)) {
+        if (found != NULL && !slice_equal(model_evidence(m, found)->gateway, r->gateway)) {
             return NULL;
         }
-        if (found == NULL || r->seq < evidence(m, found)->seq) {
+        if (found == NULL || r->seq < model_evidence(m, found)->seq) {
             found = t;
         }
     }
@@ -68,7 +67,7 @@ const struct m_transaction *model_lookup(struct model *m, const struct query *q)
     size_t at = q->id.len;
     struct command c;
 
-    if (evidence(m, own) != NULL || !m->level_2) {
+    if (model_evidence(m, own) != NULL || !m->level_2) {
         return own;
     }
     while (at > 0 && q->id.base[at - 1] != ':') {
@@ -95,8 +94,8 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct m_transaction *t = model_payment(m, c, c->original, true);
-    const struct record *deposit = evidence(m, t);
-    int64_t left;
+    const struct record *deposit = model_evidence(m, t);
+    int64_t taken = 0, most;
 
     if (deposit->type != COMMAND_DEPOSIT || deposit->verdict != VERDICT_APPLIED) {
         return VERDICT_INVALID_DEPOSIT;
@@ -107,19 +106,22 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     if (!slice_equal(deposit->currency, c->currency)) {
         return VERDICT_CURRENCY_MISMATCH;
     }
-    left = deposit->amount_minor;
     for (uint64_t i = t->seq; i < m->seq; i++) {
         const struct record *r = &m->records[i];
 
         if (m->notes[i].deposit_seq == t->seq && r->verdict == VERDICT_APPLIED &&
             transaction_of(m, r)->rolled_by == 0) {
-            left -= r->requested_minor;
+            taken += r->requested_minor;
         }
     }
     d->deposit_seq = t->seq;
-    d->asked = command_has_amount(c) ? d->asked : left;
-    return left == 0 || d->asked > left ? VERDICT_EXCEEDS_DEPOSIT
-                                        : model_take_or_owe(m, d, d->credit);
+    if (!command_has_amount(c)) {
+        d->asked = deposit->amount_minor - smaller(taken, deposit->amount_minor);
+    }
+    /* A payment event reports money that has moved already. */
+    most = m->call.type == COMMAND_PAYMENT ? INT64_MAX : deposit->amount_minor;
+    return d->asked == 0 || d->asked > most - taken ? VERDICT_EXCEEDS_DEPOSIT
+                                                    : model_take_or_owe(m, d, d->credit);
 }
 
 /* A reversal that overtakes its original bars it, if it says whose payment that will be. */
@@ -134,7 +136,7 @@ static void leave_tombstone(struct model *m, const struct command *c, struct out
     struct deed d;
 
     if (c->currency.len == 0 || model_principal(m, c->principal)->role != ROLE_GATEWAY ||
-        evidence(m, transaction_of(m, &awaited)) != NULL) {
+        model_evidence(m, transaction_of(m, &awaited)) != NULL) {
         o->verdict = VERDICT_UNKNOWN_TRANSACTION;
         return;
     }
@@ -159,7 +161,7 @@ void model_reversal(struct model *m, const struct command *c, struct outcome *o)
         leave_tombstone(m, c, o);
         return;
     }
-    original = *evidence(m, t);
+    original = *model_evidence(m, t);
     original.id = c->original;
     d = model_follow_up(c, &original, model_end(m, &original, "reverse"), &full);
     if (c->player.len > 0 && !slice_equal(c->player, original.player)) {

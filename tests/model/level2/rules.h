@@ -7,6 +7,11 @@
 
 #include "tests/model/model.h"
 
+static inline int64_t smaller(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
 static inline bool ends_round(enum command_type type)
 {
     return type == COMMAND_ROUND_CLOSE || type == COMMAND_ROUND_VOID;
@@ -49,6 +54,8 @@ enum verdict model_take_or_owe(struct model *m, struct deed *d, struct account t
 void model_follow_funds(struct model *m, struct deed *d);
 
 /* payments.c */
+/* The transaction's record, or that of its tombstone; NULL for an unused id. */
+const struct record *model_evidence(const struct model *m, const struct m_transaction *t);
 /* The payment or tombstone that the sender of `c` means by `id`, or NULL. Another principal's is
  * found if the gateway has shared_ids, or with `any_reporter`. */
 struct m_transaction *model_payment(struct model *m, const struct command *c, struct slice id,

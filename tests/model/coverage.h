@@ -1,0 +1,21 @@
+/* Counts what a run saw applied at the newest feature level, so that a new money command, payment
+ * event or play flag cannot be left out of the model. Zero-initialize; one thread. */
+#ifndef FLORIN_MODEL_COVERAGE_H
+#define FLORIN_MODEL_COVERAGE_H
+
+#include "tests/model/model.h"
+
+struct coverage {
+    uint64_t types[UINT8_MAX + 1]; /* of commands and records */
+    uint64_t payment_events[UINT8_MAX + 1];
+    unsigned play_flags;
+};
+
+/* Counts the command that the model has just decided. */
+void coverage_add(struct coverage *seen, const struct model *m, const struct command *c,
+                  enum verdict verdict);
+
+/* Prints a line for everything that was never applied, and returns their number. */
+unsigned coverage_report_gaps(const struct coverage *seen);
+
+#endif

@@ -1,0 +1,110 @@
+/* Random payment events. Most continue the story of a recent payment, which may be a native one. */
+#include "statemachine/types/dialect/payment.h"
+#include "tests/model/generate.h"
+
+/* The native command that reports the same fact. */
+static void remember(struct generator *g, const struct command *c, enum command_type type)
+{
+    struct command native = *c;
+
+    native.type = type;
+    native.gateway = c->principal;
+    native.player = c->player.len > 0 ? c->player : generator_player(g);
+    native.payload = slice_of("");
+    generator_remember(g, &native);
+}
+
+/* Sets the gateway, the payment's id as `original`, and its currency and amount. */
+static void pick_payment(struct generator *g, struct command *c)
+{
+    const struct command *known =
+        generator_percent(g, 70) ? g->payment : generator_earlier(g, COMMAND_DEPOSIT);
+
+    if (known != NULL) {
+        c->principal = known->gateway;
+        c->original = known->id;
+        c->currency = generator_percent(g, 97) ? known->currency : c->currency;
+        c->amount = generator_percent(g, 40) ? known->amount : c->amount;
+    }
+}
+
+/* A payment has few refunds and disputes, so that their events meet in every order. */
+static void pick_charge(struct generator *g, struct command *c, enum command_type type)
+{
+    const struct command *known = generator_percent(g, 30) ? generator_earlier(g, type) : NULL;
+
+    if (known != NULL) {
+        c->principal = known->gateway;
+        c->id = known->id;
+        c->original = known->original;
+        c->currency = known->currency;
+        c->amount = generator_percent(g, 80) ? known->amount : c->amount;
+        return;
+    }
+    pick_payment(g, c);
+    if (c->original.len < SHORT_ID_MAX / 2 && generator_percent(g, 80)) {
+        c->id = generator_text(g, "%.*s-%s%u", (int)c->original.len, c->original.base,
+                               command_type_name(type), generator_percent(g, 25));
+    }
+}
+
+static void receive(struct generator *g, struct command *c)
+{
+    if (generator_percent(g, 20)) {
+        pick_payment(g, c);
+        c->id = c->original;
+    }
+    c->original = slice_of("");
+    c->player = generator_percent(g, 50) ? generator_player(g) : c->player;
+    remember(g, c, COMMAND_DEPOSIT);
+    g->payment = g->made[g->n_made - 1];
+}
+
+static void by_staff(struct generator *g, struct command *c)
+{
+    pick_payment(g, c);
+    c->id = c->original;
+    c->original = c->currency = slice_of("");
+    c->key = slice_of("key");
+    c->reason = slice_of(generator_percent(g, 50) ? "ticket" : "");
+}
+
+void generator_payment(struct generator *g, struct command *c)
+{
+    static const char events[] = {
+        PAYMENT_RECEIVED,     PAYMENT_RECEIVED,     PAYMENT_REFUNDED,   PAYMENT_REFUNDED,
+        PAYMENT_DISPUTED,     PAYMENT_DISPUTED,     PAYMENT_REINSTATED, PAYMENT_REINSTATED,
+        PAYMENT_STAFF_ASSIGN, PAYMENT_STAFF_REFUND,
+    };
+    const char *event = &events[chance_below(&g->chance, sizeof events)];
+    enum command_type charge = *event == PAYMENT_REFUNDED ? COMMAND_REFUND : COMMAND_CHARGEBACK;
+
+    c->payload = (struct slice){event, 1};
+    c->principal = generator_gateway(g);
+    c->id = generator_id(g);
+    c->original = generator_id(g);
+    c->currency = generator_currency(g);
+    c->amount = generator_amount(g);
+    switch (*event) {
+    case PAYMENT_RECEIVED:
+        receive(g, c);
+        break;
+    case PAYMENT_REFUNDED:
+    case PAYMENT_DISPUTED:
+        pick_charge(g, c, charge);
+        remember(g, c, charge);
+        break;
+    case PAYMENT_REINSTATED:
+        pick_charge(g, c, generator_percent(g, 50) ? COMMAND_REFUND : COMMAND_CHARGEBACK);
+        c->currency = slice_of("");
+        break;
+    default:
+        by_staff(g, c);
+        c->player = *event == PAYMENT_STAFF_ASSIGN ? generator_player(g) : c->player;
+    }
+    if (c->currency.len == 0) {
+        c->amount = (struct decimal){0};
+    } else if (c->amount.digits == 0) {
+        c->amount.digits = 1;
+    }
+}

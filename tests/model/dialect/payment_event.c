@@ -1,0 +1,311 @@
+/* A gateway's payment events, and what staff do with unallocated payments. */
+#include "tests/model/dialect/rules.h"
+
+struct m_event {
+    struct model *m;
+    const struct command *c;
+    struct outcome *o;
+    struct unallocated *payment; /* its seq is 0 if the payment never was unallocated */
+};
+
+int64_t model_remaining(const struct model *m, const struct unallocated *payment)
+{
+    int64_t minor = 0;
+
+    for (uint64_t seq = payment->seq; seq != 0 && seq <= m->seq; seq++) {
+        const struct record *r = &m->records[seq - 1];
+
+        if (r->type == COMMAND_UNALLOCATED && slice_equal(r->gateway, payment->gateway) &&
+            slice_equal(r->original, payment->id)) {
+            minor += r->credit.kind == ACCOUNT_HOUSE ? r->amount_minor : -r->amount_minor;
+        }
+    }
+    return minor;
+}
+
+static struct command native(const struct m_event *e, enum command_type type)
+{
+    const struct command *c = e->c;
+
+    return (struct command){.type = type,
+                            .origin = c->origin,
+                            .principal = c->principal,
+                            .gateway = c->principal,
+                            .id = c->id,
+                            .player = c->player,
+                            .currency = c->currency,
+                            .amount = c->amount,
+                            .key = c->key,
+                            .reason = c->reason};
+}
+
+/* The record or tombstone that the gateway knows under this id, or NULL. */
+static const struct record *find(const struct m_event *e, struct slice id)
+{
+    const struct command asker = {.principal = e->c->principal, .gateway = e->c->principal};
+    const struct m_transaction *t = model_payment(e->m, &asker, id, false);
+
+    return t == NULL ? NULL : model_evidence(e->m, t);
+}
+
+static const struct record *find_deposit(const struct m_event *e, struct slice id)
+{
+    const struct record *r = find(e, id);
+
+    return r != NULL && r->type == COMMAND_DEPOSIT && r->verdict == VERDICT_APPLIED ? r : NULL;
+}
+
+static bool is_taken(const struct m_event *e, struct slice id)
+{
+    return model_evidence(e->m, model_transaction(e->m, e->c->principal, slice_of(""), id)) != NULL;
+}
+
+/* Books a record without a player, and replaces the payment with `next`. */
+static enum verdict book_house(struct m_event *e, struct unallocated next, struct slice id,
+                               enum account_kind to, int64_t minor, struct slice metadata)
+{
+    struct account house = {ACCOUNT_HOUSE, slice_of("unallocated")};
+    struct account gateway = {ACCOUNT_GATEWAY, next.gateway};
+    struct command c = native(e, COMMAND_UNALLOCATED);
+    struct deed d = {.c = &c,
+                     .own = model_transaction(e->m, next.gateway, slice_of(""), id),
+                     .currency = next.currency,
+                     .scale = next.scale,
+                     .asked = minor,
+                     .debit = to == ACCOUNT_HOUSE ? gateway : house,
+                     .credit = to == ACCOUNT_HOUSE ? house : gateway};
+    wide_sum after =
+        (wide_sum)model_remaining(e->m, &next) + (to == ACCOUNT_HOUSE ? minor : -minor);
+
+    if (is_taken(e, id)) {
+        return VERDICT_IDEMPOTENCY_CONFLICT;
+    }
+    if (after < INT64_MIN || after > INT64_MAX) {
+        return VERDICT_BALANCE_OVERFLOW;
+    }
+    c.id = id;
+    c.original = next.id;
+    c.player = slice_of("");
+    c.metadata = metadata;
+    model_move(e->m, &d, d.debit, d.credit, minor);
+    model_write_down(e->m, &d, VERDICT_APPLIED, &(struct outcome){0});
+    *e->payment = next;
+    return VERDICT_APPLIED;
+}
+
+static enum verdict set_aside(struct m_event *e, enum verdict cause)
+{
+    const struct command *c = e->c;
+    const struct m_currency *currency = model_currency(e->m, c->currency);
+    struct unallocated next = {.gateway = c->principal,
+                               .id = c->id,
+                               .currency = c->currency,
+                               .named_player = c->player,
+                               .cause = cause,
+                               .scale = currency->scale,
+                               .seq = e->m->seq + 1,
+                               .at_ms = e->m->clock_ms};
+    struct slice id =
+        cause == VERDICT_UNKNOWN_PLAYER ? c->id : model_derived_id(e->m, c->id, "unallocated");
+
+    if (!currency->exists) {
+        return VERDICT_UNKNOWN_CURRENCY;
+    }
+    if (decimal_to_minor(c->amount, next.scale, &next.amount_minor) != 0) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    return book_house(e, next, id, ACCOUNT_HOUSE, next.amount_minor, slice_of(""));
+}
+
+static enum verdict receive(struct m_event *e)
+{
+    const struct record *known = find(e, e->c->id);
+    struct command deposit = native(e, COMMAND_DEPOSIT);
+    struct outcome o = *e->o;
+
+    if (e->payment->seq != 0) {
+        return VERDICT_APPLIED;
+    }
+    if (known != NULL && !verdict_is_success(known->verdict)) {
+        return set_aside(e, known->verdict);
+    }
+    if (known != NULL && deposit.player.len == 0) {
+        deposit.player = known->player;
+    }
+    o.verdict = VERDICT_UNKNOWN_PLAYER;
+    if (deposit.player.len > 0) {
+        model_money(e->m, &deposit, &o);
+    }
+    if (o.verdict == VERDICT_UNKNOWN_PLAYER || (o.has_record && o.verdict != VERDICT_APPLIED)) {
+        return set_aside(e, o.verdict);
+    }
+    *e->o = o;
+    return o.verdict;
+}
+
+static enum verdict charge_player(struct m_event *e, enum command_type type, struct slice original)
+{
+    const struct record *deposit = find_deposit(e, original);
+    struct command c = native(e, type);
+
+    if (deposit == NULL) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
+    if (!slice_equal(deposit->currency, c.currency)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    c.player = deposit->player;
+    c.original = original;
+    model_money(e->m, &c, e->o);
+    return e->o->verdict;
+}
+
+static enum verdict charge_house(struct m_event *e, enum command_type type)
+{
+    struct unallocated next = *e->payment;
+    char text[AMOUNT_TEXT_MAX];
+    int64_t minor, confirmed;
+    enum verdict verdict;
+
+    if (!slice_equal(next.currency, e->c->currency)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    if (decimal_to_minor(e->c->amount, next.scale, &minor) != 0) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    confirmed = type == COMMAND_REFUND ? smaller(minor, next.unconfirmed_minor) : 0;
+    if (next.player.len > 0 && minor - confirmed > model_remaining(e->m, &next)) {
+        return charge_player(e, type, next.deposit);
+    }
+    next.unconfirmed_minor -= confirmed;
+    money_format(minor, next.scale, text);
+    verdict =
+        book_house(e, next, e->c->id, ACCOUNT_GATEWAY, minor - confirmed,
+                   model_with_pair(e->m, slice_of(""), command_type_name(type), slice_of(text)));
+    if (verdict == VERDICT_APPLIED) {
+        e->m->notes[e->m->seq - 1].reported_minor = minor;
+    }
+    return verdict;
+}
+
+static enum verdict take_back(struct m_event *e, enum command_type type)
+{
+    const struct record *known = find(e, e->c->id);
+
+    if (is_taken(e, model_derived_id(e->m, e->c->id, "reverse"))) {
+        return VERDICT_APPLIED;
+    }
+    if (known == NULL) {
+        return e->payment->seq != 0 ? charge_house(e, type)
+                                    : charge_player(e, type, e->c->original);
+    }
+    if (known->type == COMMAND_UNALLOCATED || known->verdict == VERDICT_TOMBSTONE) {
+        return VERDICT_APPLIED;
+    }
+    return known->type == type ? charge_player(e, type, known->original)
+                               : VERDICT_IDEMPOTENCY_CONFLICT;
+}
+
+static enum verdict reinstate(struct m_event *e)
+{
+    struct slice id = model_derived_id(e->m, e->c->id, "reverse");
+    const struct record *taken = find(e, e->c->id), *deposit = find_deposit(e, e->c->original);
+    struct command reversal = native(e, COMMAND_REVERSAL);
+
+    if (is_taken(e, id)) {
+        return VERDICT_APPLIED;
+    }
+    if (taken == NULL ? e->payment->seq != 0 : taken->type == COMMAND_UNALLOCATED) {
+        int64_t minor = taken == NULL ? 0 : e->m->notes[taken->seq - 1].reported_minor;
+
+        if (taken != NULL && (minor == 0 || !slice_equal(taken->original, e->payment->id))) {
+            return VERDICT_IDEMPOTENCY_CONFLICT;
+        }
+        return book_house(e, *e->payment, id, ACCOUNT_HOUSE, minor, slice_of(""));
+    }
+    if (taken == NULL && deposit == NULL) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
+    if (taken == NULL) {
+        reversal.player = deposit->player;
+        reversal.currency = deposit->currency;
+    }
+    reversal.original = e->c->id;
+    model_reversal(e->m, &reversal, e->o);
+    return e->o->verdict;
+}
+
+static enum verdict staff_assign(struct m_event *e)
+{
+    struct unallocated next = *e->payment;
+    struct command deposit = native(e, COMMAND_DEPOSIT);
+    int64_t minor = model_remaining(e->m, &next);
+    struct outcome o = {0};
+    struct m_mark mark;
+
+    if (next.player.len > 0 ? !slice_equal(next.player, deposit.player) : minor <= 0) {
+        return VERDICT_PAYMENT_RESOLVED;
+    }
+    if (minor <= 0) {
+        return VERDICT_APPLIED;
+    }
+    next.player = deposit.player;
+    next.deposit = deposit.id = model_numbered_id(e->m, next.id, "assign");
+    deposit.currency = next.currency;
+    deposit.amount = (struct decimal){minor, next.scale};
+    mark = model_try(e->m);
+    model_money(e->m, &deposit, &o);
+    if (o.verdict != VERDICT_APPLIED) {
+        model_undo(e->m, mark);
+        return o.verdict;
+    }
+    model_keep(e->m);
+    return book_house(e, next, model_numbered_id(e->m, next.id, "release"), ACCOUNT_GATEWAY, minor,
+                      slice_of(""));
+}
+
+static enum verdict staff_refund(struct m_event *e)
+{
+    struct unallocated next = *e->payment;
+    int64_t minor = model_remaining(e->m, &next);
+
+    if (minor <= 0) {
+        return next.player.len > 0 && next.unconfirmed_minor == 0 ? VERDICT_PAYMENT_RESOLVED
+                                                                  : VERDICT_APPLIED;
+    }
+    if (next.unconfirmed_minor > INT64_MAX - minor) {
+        return VERDICT_BALANCE_OVERFLOW;
+    }
+    next.unconfirmed_minor += minor;
+    return book_house(e, next, model_numbered_id(e->m, next.id, "refund"), ACCOUNT_GATEWAY, minor,
+                      slice_of(""));
+}
+
+static enum verdict decide(struct m_event *e)
+{
+    switch (e->c->payload.base[0]) {
+    case PAYMENT_RECEIVED:
+        return receive(e);
+    case PAYMENT_REFUNDED:
+        return take_back(e, COMMAND_REFUND);
+    case PAYMENT_DISPUTED:
+        return take_back(e, COMMAND_CHARGEBACK);
+    case PAYMENT_REINSTATED:
+        return reinstate(e);
+    case PAYMENT_STAFF_ASSIGN:
+        return e->payment->seq == 0 ? VERDICT_UNKNOWN_TRANSACTION : staff_assign(e);
+    default:
+        return e->payment->seq == 0 ? VERDICT_UNKNOWN_TRANSACTION : staff_refund(e);
+    }
+}
+
+void model_payment_event(struct model *m, const struct command *c, struct outcome *o)
+{
+    const struct m_principal *gateway = model_principal(m, c->principal);
+    struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
+    struct m_event e = {m, c, o, table_at(&m->unallocated, &key)};
+
+    o->verdict = gateway->role == ROLE_GATEWAY && gateway->policy.ids_scope == IDS_PER_PRINCIPAL
+                     ? decide(&e)
+                     : VERDICT_UNKNOWN_GATEWAY;
+}

@@ -1,0 +1,203 @@
+/* One step of a play: the checks that leave no record, then the native bet, win or rollback. */
+#include "tests/model/dialect/rules.h"
+
+struct amount {
+    int64_t minor; /* rounded down */
+    bool fits, exact;
+};
+
+/* Generated amounts have at most 25 digits, so the arithmetic fits 128 bits. */
+static struct amount amount_of(struct slice text, uint8_t scale)
+{
+    wide_sum numerator = 0, denominator = 1;
+    bool in_fraction = false;
+
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.base[i] == '.') {
+            in_fraction = true;
+        } else {
+            numerator = numerator * 10 + (text.base[i] - '0');
+            denominator *= in_fraction ? 10 : 1;
+        }
+    }
+    for (unsigned i = 0; i < scale; i++) {
+        numerator *= 10;
+    }
+    return (struct amount){(int64_t)(numerator / denominator), numerator / denominator <= INT64_MAX,
+                           numerator % denominator == 0};
+}
+
+/* The id of the bet that has the step's reference; empty if none has. */
+static struct slice *referenced(struct model *m, const struct command *c,
+                                const struct play_step *step)
+{
+    struct table_key key = table_key3(c->principal, c->player, step->reference);
+
+    return table_at(&m->references, &key);
+}
+
+struct slice model_step_target(struct model *m, const struct command *c,
+                               const struct play_step *step)
+{
+    struct slice bet = *referenced(m, c, step);
+
+    return bet.len > 0 || (step->type == COMMAND_WIN && step->reference.len > 0) ? bet
+                                                                                 : step->target;
+}
+
+static void to_native(struct model *m, const struct command *c, const struct play_step *step,
+                      struct amount amount, struct command *native)
+{
+    const struct record *first = model_record(m, c, step->id);
+
+    command_init(native);
+    native->type = step->type;
+    native->origin = c->origin;
+    native->principal = c->principal;
+    native->id = step->id;
+    native->player = c->player;
+    native->currency = c->currency;
+    native->metadata = step->metadata;
+    if (step->type == COMMAND_ROLLBACK) {
+        native->original = model_step_target(m, c, step);
+        return;
+    }
+    native->amount = (struct decimal){amount.minor, model_currency(m, c->currency)->scale};
+    native->win_kind = step->kind;
+    native->round = c->round;
+    native->game = c->game;
+    native->session = first != NULL ? first->session : c->session;
+    if (step->type == COMMAND_WIN) {
+        native->bet = model_step_target(m, c, step);
+    }
+    if (!amount.exact) {
+        native->metadata = model_with_pair(m, step->metadata, "exact_amount", step->amount);
+    }
+}
+
+static enum verdict submit(struct model *m, struct m_step *s)
+{
+    const struct outcome *o = &s->outcome;
+
+    model_money_deed(m, &s->command, &s->deed, &s->outcome);
+    s->result = (struct step_result){.seq = o->record.seq,
+                                     .first_seq = o->record.seq,
+                                     .repeated = o->replayed,
+                                     .tombstone = o->verdict == VERDICT_TOMBSTONE};
+    return o->verdict;
+}
+
+static enum verdict bet(struct model *m, const struct command *c, const struct play_step *step,
+                        struct m_step *s)
+{
+    struct slice holder = *referenced(m, c, step);
+
+    if (holder.len > 0 && !slice_equal(holder, step->id)) {
+        const struct record *first = model_record(m, c, holder);
+
+        if (first == NULL || first->verdict != VERDICT_APPLIED) {
+            return VERDICT_ROLLED_BACK;
+        }
+        s->result = (struct step_result){first->seq, first->seq, .repeated = true};
+        return VERDICT_APPLIED;
+    }
+    if (model_record(m, c, step->id) != NULL) {
+        if (submit(m, s) == VERDICT_APPLIED && step->reference.len > 0 && holder.len == 0) {
+            s->outcome.conflicts = CONFLICT_BET;
+            return VERDICT_IDEMPOTENCY_CONFLICT;
+        }
+        return s->outcome.verdict;
+    }
+    if (c->session.len == 0) {
+        return m->call.flags & PLAY_NEEDS_TOKEN ? VERDICT_UNKNOWN_SESSION : submit(m, s);
+    }
+    return memcmp(model_session(m, c->session)->token.base, c->token_hash, SECRET_HASH_BYTES) == 0
+               ? submit(m, s)
+               : VERDICT_SESSION_EXPIRED;
+}
+
+static enum verdict win(struct model *m, const struct play_step *step, struct m_step *s)
+{
+    const struct command *c = &s->command;
+    const struct record *named;
+
+    if (c->bet.len == 0) {
+        return step->reference.len > 0 ? VERDICT_INVALID_BET : submit(m, s);
+    }
+    if (model_record(m, c, c->id) != NULL) {
+        submit(m, s);
+        if (step->reference.len > 0 && s->outcome.conflicts == CONFLICT_AMOUNT) {
+            s->outcome.conflicts = 0;
+            return VERDICT_ALREADY_SETTLED;
+        }
+        return s->outcome.verdict;
+    }
+    named = model_record(m, c, c->bet);
+    if (named == NULL) {
+        return VERDICT_INVALID_BET;
+    }
+    return named->verdict == VERDICT_APPLIED && slice_equal(named->player, c->player) &&
+                   !slice_equal(named->currency, c->currency)
+               ? VERDICT_CURRENCY_MISMATCH
+               : submit(m, s);
+}
+
+static enum verdict rollback(struct model *m, const struct play_step *step, struct amount amount,
+                             struct m_step *s)
+{
+    const struct command *c = &s->command;
+    const struct record *original = model_record(m, c, c->original);
+    uint64_t earlier = model_transaction(m, c->principal, c->player, c->original)->rolled_by;
+
+    if (original != NULL && model_record(m, c, c->id) == NULL) {
+        if (!slice_equal(original->player, c->player)) {
+            return VERDICT_PLAYER_MISMATCH;
+        }
+        if (original->verdict == VERDICT_CURRENCY_MISMATCH) {
+            s->result = (struct step_result){original->seq, original->seq, .tombstone = true};
+            return VERDICT_TOMBSTONE;
+        }
+        if (!slice_equal(original->currency, c->currency)) {
+            return VERDICT_CURRENCY_MISMATCH;
+        }
+        if (original->type != COMMAND_BET && (m->call.flags & PLAY_REVERSES_BETS_ONLY)) {
+            return VERDICT_NOT_REVERSIBLE;
+        }
+        if (step->amount.len > 0 && original->amount_minor > 0 &&
+            !(amount.fits && amount.exact && amount.minor == original->amount_minor)) {
+            return VERDICT_BAD_AMOUNT;
+        }
+    }
+    submit(m, s);
+    if (earlier != 0 && earlier < s->result.seq) {
+        s->result.first_seq = earlier;
+        s->result.repeated = true;
+    }
+    return s->outcome.verdict;
+}
+
+void model_play_step(struct model *m, const struct command *c, const struct play_step *step,
+                     struct m_step *out)
+{
+    struct amount amount = amount_of(step->amount, model_currency(m, c->currency)->scale);
+    struct slice *holder = referenced(m, c, step);
+    uint64_t seq_before = m->seq;
+    enum verdict verdict = VERDICT_BAD_AMOUNT;
+
+    out->outcome = (struct outcome){0};
+    out->result = (struct step_result){0};
+    to_native(m, c, step, amount, &out->command);
+    if (step->type == COMMAND_ROLLBACK) {
+        verdict = rollback(m, step, amount, out);
+    } else if (step->type == COMMAND_WIN && amount.fits) {
+        verdict = win(m, step, out);
+    } else if (amount.fits && amount.exact) {
+        verdict = bet(m, c, step, out);
+    }
+    out->outcome.verdict = verdict;
+    if (verdict_is_success(verdict) && m->seq > seq_before && step->reference.len > 0 &&
+        holder->len == 0) {
+        model_touch(m, holder, sizeof *holder);
+        *holder = step->type == COMMAND_BET ? step->id : step->target;
+    }
+}

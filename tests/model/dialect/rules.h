@@ -1,0 +1,44 @@
+/* The model's rules for the commands that dialects send: plays, payment events and grants.
+ *
+ * Each is expressed in native commands, which read the enclosing call from `model.call`. Only the
+ * codecs and the mapping of long ids come from the product. One thread. */
+#ifndef FLORIN_MODEL_DIALECT_RULES_H
+#define FLORIN_MODEL_DIALECT_RULES_H
+
+#include "tests/model/dialect/steps.h"
+#include "tests/model/level2/rules.h"
+
+/* play.c; the outcome's payload is valid until the next play. */
+void model_play(struct model *m, const struct command *c, struct outcome *o);
+
+/* One step of a play, decided. `deed` points to `command`. */
+struct m_step {
+    struct command command;
+    struct deed deed;
+    struct outcome outcome;
+    struct step_result result;
+};
+
+/* play_step.c: `c` is the play with its player, currency, game and session filled in. */
+void model_play_step(struct model *m, const struct command *c, const struct play_step *step,
+                     struct m_step *out);
+/* The id of the bet or win that a step refers to; may be empty. */
+struct slice model_step_target(struct model *m, const struct command *c,
+                               const struct play_step *step);
+
+/* texts.c: ID:WORD; ID:WORD:SEQ for the next record; packed metadata with one more pair. */
+struct slice model_derived_id(struct model *m, struct slice id, const char *word);
+struct slice model_numbered_id(struct model *m, struct slice id, const char *word);
+struct slice model_with_pair(struct model *m, struct slice metadata, const char *key,
+                             struct slice value);
+
+/* grant.c; a grant without a player does not exist. */
+struct grant *model_grant(struct model *m, struct slice provider, struct slice id);
+void model_grant_command(struct model *m, const struct command *c, struct outcome *o);
+
+/* payment_event.c */
+void model_payment_event(struct model *m, const struct command *c, struct outcome *o);
+/* The payment's share of house:unallocated in minor units, summed from the ledger. */
+int64_t model_remaining(const struct model *m, const struct unallocated *payment);
+
+#endif
