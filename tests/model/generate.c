@@ -186,8 +186,10 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_SESSION_CLOSE, g->session_commands / 4, generator_session_use},
         {COMMAND_SESSION_ROTATE, g->session_commands / 4, generator_session_use},
         {COMMAND_SESSION_AUTHENTICATE, g->session_commands / 2, generator_session_use},
-        {COMMAND_PLAYER_UPDATE, g->focused ? 1 : g->updates, generator_player_update},
+        {COMMAND_PLAYER_UPDATE, g->focused ? !g->tight : g->updates, generator_player_update},
         {COMMAND_PRINCIPAL_UPDATE, g->updates / 4, generator_update},
+        {COMMAND_PLAYER_UPDATE, g->tight && g->level_2 ? 40 : 0, generator_pressure},
+        {COMMAND_PRINCIPAL_UPDATE, g->tight && g->level_2 ? 40 : 0, generator_pressure},
         {COMMAND_KEY_UPDATE, g->updates / 8, generator_update},
         {COMMAND_PASSWORD_SET, g->updates / 8, generator_update},
         {COMMAND_CURRENCY_CREATE, 1, generator_create},
@@ -226,6 +228,9 @@ static const struct command *repeat(struct generator *g)
     const struct command *earlier = g->made[g->n_made - 1 - back];
     struct command c;
 
+    if (earlier->type == COMMAND_ADJUST) { /* only an item */
+        return repeat(g);
+    }
     if (generator_percent(g, 30)) { /* our own nodes send it again */
         return earlier;
     }
@@ -354,7 +359,7 @@ static void character(struct generator *g, size_t n)
         g->players = 1 + chance_below(&g->chance, 2);
         g->currencies = 1 + chance_below(&g->chance, 2);
     }
-    g->focused = !g->hoards && generator_percent(g, 40);
+    g->focused = !g->hoards && generator_percent(g, 60);
     if (g->focused) {
         g->currencies = 1;
         g->players = 1 + chance_below(&g->chance, 2);
@@ -362,6 +367,15 @@ static void character(struct generator *g, size_t n)
         g->rounds = 2 + (unsigned)n / 40;
         g->deposits += 80;
         g->holds += 40;
+    }
+    g->tight = g->focused && generator_percent(g, 60);
+    if (g->tight) {
+        g->ids = 50 * (unsigned)n;
+        g->deposits = 20;
+        g->holds = 10;
+        g->atomic = 150;
+        g->late_percent = 10;
+        g->updates = g->huge_percent = 0;
     }
     g->upgrade_step =
         40 + chance_below(&g->chance, (unsigned)(generator_percent(g, 70) ? n / 4 : 2 * n) + 1);

@@ -19,6 +19,7 @@ struct generator {
     unsigned commands_per_entry;
     unsigned checkpoint_every, reopen_every;
     bool focused; /* one currency and few restrictions, so that commands build on each other */
+    bool tight;   /* focused, with balances near zero and only the changes of generator_pressure */
     bool hoards;  /* withdrawals that stay: until a player has too many */
     unsigned rounds, sessions; /* how many names of them */
     unsigned wins, deposits, atomic, round_closes, holds, session_commands, updates; /* weights */
@@ -33,6 +34,7 @@ struct generator {
     const struct command **made;
     size_t n_made, made_room;
     const struct command *payment; /* the newest payment event that brought money, as a deposit */
+    const struct command *grant;   /* the newest */
     const struct command *late[LATE_MAX];
     unsigned n_late;
     uint64_t origin;
@@ -113,6 +115,8 @@ void generator_chargeback(struct generator *g, struct command *c); /* or refund 
 void generator_reversal(struct generator *g, struct command *c);
 void generator_correction(struct generator *g, struct command *c); /* or opening balance */
 void generator_review(struct generator *g, struct command *c);     /* void or release */
+/* Changes a provider's shortfall, settlement and max_win, or a player's limits and time zone. */
+void generator_pressure(struct generator *g, struct command *c);
 /* Adds level 2 fields to a new command. At any level, most wins get a real bet. */
 void generator_extend(struct generator *g, struct command *c);
 /* The gateway or one of the platforms. */

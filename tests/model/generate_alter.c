@@ -46,7 +46,10 @@ static void alter_atomic(struct generator *g, struct command *c)
 {
     struct command_item *item = &c->items[chance_below(&g->chance, c->n_items)], first;
 
-    switch (chance_below(&g->chance, 8)) {
+    switch (chance_below(&g->chance, 9)) {
+    case 7:
+        c->close_round = c->round.len > 0 && !c->close_round;
+        break;
     case 0:
         c->round = generator_round(g);
         break;

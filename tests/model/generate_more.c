@@ -32,6 +32,8 @@ static void add_item(struct generator *g, struct command *c)
     one.type = types[chance_below(&g->chance, sizeof types / sizeof *types)];
     if (one.type == COMMAND_ADJUST) {
         adjust(g, &one);
+    } else if (generator_percent(g, g->tight ? 90 : 20)) {
+        generator_step(g, c, one.type, &one);
     } else if (one.type == COMMAND_ROLLBACK) {
         generator_rollback(g, &one);
         if (c->n_items > 0 && generator_percent(g, 30)) { /* of an item of the same call */
@@ -52,7 +54,8 @@ static void add_item(struct generator *g, struct command *c)
         .amount = one.amount,
         .negative = one.negative,
     };
-    c->n_items++;
+    command_of_item(c, c->n_items++, &one);
+    generator_remember(g, &one);
 }
 
 void generator_atomic(struct generator *g, struct command *c)

@@ -224,7 +224,8 @@ bool generator_world(struct generator *g, unsigned i, struct command *c)
         c->type = COMMAND_PRINCIPAL_CREATE;
         c->role = i < g->providers ? ROLE_PROVIDER : ROLE_GATEWAY;
         c->name = slice_of(i < g->providers ? providers[i] : gateways[i - g->providers]);
-        c->ids_scope = generator_ids_scope(g);
+        c->ids_scope =
+            g->tight && c->role == ROLE_GATEWAY ? IDS_PER_PRINCIPAL : generator_ids_scope(g);
         return true;
     }
     i -= g->providers + g->gateways;

@@ -128,8 +128,8 @@ static enum verdict decide_undo(struct model *m, struct deed *d, const struct re
         model_touch(m, transaction_of(m, bet), sizeof(struct m_transaction));
         transaction_of(m, bet)->rolled_by = 0;
     }
-    d->round = rollback->round;
-    d->game = rollback->game;
+    d->round = d->reinstates ? bet->round : rollback->round;
+    d->game = d->reinstates ? bet->game : rollback->game;
     return VERDICT_APPLIED;
 }
 

@@ -94,7 +94,7 @@ static void add_token(struct generator *g, struct command *c)
 
 static void pay_grant(struct generator *g, struct command *c, struct steps *steps)
 {
-    const struct command *grant = generator_earlier(g, COMMAND_GRANT);
+    const struct command *grant = generator_percent(g, 95) ? g->grant : NULL;
 
     c->principal = grant != NULL ? grant->principal : c->principal;
     steps->flags |= PLAY_PAYS_GRANT;
@@ -172,8 +172,7 @@ void generator_alter_play(struct generator *g, struct command *c)
 
 void generator_grant(struct generator *g, struct command *c)
 {
-    const struct command *known =
-        generator_percent(g, 40) ? generator_earlier(g, COMMAND_GRANT) : NULL;
+    const struct command *known = generator_percent(g, 40) ? g->grant : NULL;
 
     c->principal = known != NULL ? known->principal : generator_provider(g);
     c->id = known != NULL ? known->id : generator_id(g);
@@ -182,5 +181,6 @@ void generator_grant(struct generator *g, struct command *c)
         c->player = generator_player(g);
         c->currency = generator_currency(g);
         c->game = generator_game(g);
+        g->grant = generator_keep(g, c);
     }
 }

@@ -89,7 +89,8 @@ void generator_correction(struct generator *g, struct command *c)
 void generator_review(struct generator *g, struct command *c)
 {
     bool of_bet = generator_percent(g, c->type == COMMAND_VOID ? 50 : 5);
-    const struct command *original = generator_earlier(g, of_bet ? COMMAND_BET : COMMAND_WIN);
+    enum command_type credit = generator_percent(g, 20) ? COMMAND_ADJUST : COMMAND_WIN;
+    const struct command *original = generator_earlier(g, of_bet ? COMMAND_BET : credit);
     bool known = original != NULL && generator_percent(g, 90);
 
     by_staff(g, c);
@@ -162,6 +163,36 @@ static void extend_player(struct generator *g, struct command *c)
     }
 }
 
+void generator_pressure(struct generator *g, struct command *c)
+{
+    struct limit_change limit = {.currency = generator_currency(g)};
+
+    if (c->type == COMMAND_PLAYER_UPDATE) {
+        c->player = generator_player(g);
+        if (sets(g, c, SET_TIME_ZONE, 60)) {
+            set_zone(g, c);
+            return;
+        }
+        limit.kind = generator_percent(g, 70) ? LIMIT_LOSS : LIMIT_STAKE;
+        limit.period = chance_below(&g->chance, LIMIT_PERIODS);
+        limit.amount.digits = generator_percent(g, 10) ? 50 : 1000000; /* usage is still compared */
+        c->limits[c->n_limits++] = limit;
+    } else if (generator_percent(g, 3)) {
+        c->role = ROLE_GATEWAY;
+        c->name = generator_gateway(g);
+        c->shared_ids = sets(g, c, SET_SHARED_IDS, 100);
+    } else {
+        c->role = ROLE_PROVIDER;
+        c->name = generator_provider(g);
+        c->sets = SET_SHORTFALL | SET_SETTLEMENT | SET_MAX_WINS | SET_REQUIRE_SESSION;
+        c->shortfall = chance_below(&g->chance, 3);
+        c->settlement = generator_percent(g, 60) ? chance_below(&g->chance, 3) : 0;
+        c->require_session = generator_percent(g, 8);
+        limit.amount.digits = 10 + chance_below(&g->chance, 40);
+        c->max_wins[c->n_max_wins++] = limit;
+    }
+}
+
 static void extend_win(struct generator *g, struct command *c)
 {
     const struct command *bet = generator_earlier(g, COMMAND_BET);
@@ -169,7 +200,7 @@ static void extend_win(struct generator *g, struct command *c)
     if (bet != NULL && generator_percent(g, 60)) {
         c->principal = bet->principal;
         c->bet = bet->id;
-        c->round = bet->round;
+        c->round = generator_percent(g, 60) ? bet->round : c->round;
         c->player = generator_percent(g, 95) ? bet->player : c->player;
         c->currency = generator_percent(g, 95) ? bet->currency : c->currency;
     }
@@ -217,7 +248,7 @@ void generator_extend(struct generator *g, struct command *c)
         extend_win(g, c);
     }
     extend_items(g, c);
-    if (!g->level_2) {
+    if (!g->level_2 || (g->tight && c->type > COMMAND_ROUND_VOID)) {
         return;
     }
     if (c->type <= COMMAND_ROUND_VOID) {
@@ -237,11 +268,11 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
         g->level_2 = true;
         g->long_percent = generator_percent(g, 50) ? chance_below(&g->chance, 30) : 0;
         g->disputes = chance_below(&g->chance, g->deposits);
-        g->staff = chance_below(&g->chance, 80);
-        g->plays = chance_below(&g->chance, 4) * 400;
+        g->staff = g->tight ? 120 : chance_below(&g->chance, 80);
+        g->plays = (g->tight + chance_below(&g->chance, 4)) * 400;
         g->payments = chance_below(&g->chance, 4) * 100;
         g->reference_percent = generator_percent(g, 30) ? 90 : 3;
-        g->updates += chance_below(&g->chance, 20);
+        g->updates += g->tight ? 0 : chance_below(&g->chance, 20);
     }
     if (step < g->upgrade_step || step > g->upgrade_step + SET_UP_STEPS) {
         return false;
@@ -265,6 +296,10 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
         break;
     default:
         c->type = COMMAND_PRINCIPAL_UPDATE;
+        if (g->tight) {
+            generator_pressure(g, c);
+            break;
+        }
         generator_update(g, c);
         extend_policy(g, c);
     }
