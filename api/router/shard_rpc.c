@@ -115,6 +115,25 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
                                                                       : NULL;
 }
 
+/* The caller may run a later release. A logged command that does not decode stops every node. */
+static bool understood(const struct rpc *r)
+{
+    struct cursor frames = cursor_of(r->body.base, r->body.len);
+    struct command command;
+    struct fault fault;
+    struct slice frame;
+
+    if (r->header.kind != TICKET_COMMANDS || !(r->header.flags & RPC_ABOVE_LEVEL_2)) {
+        return true;
+    }
+    while (frame_next(&frames, &frame)) {
+        if (command_decode(frame.base, frame.len, &command, &fault) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void serve_ticket(struct rpc *r, const struct shard_call *call)
 {
     struct ticket *t = ticket_new(r->header.kind);
@@ -124,7 +143,9 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     t->urgent = (r->header.flags & RPC_URGENT) != 0;
     t->exempt = (r->header.flags & RPC_EXEMPT) != 0;
     ticket_name(t, call->request_id);
-    enum ticket_result result = gate_submit(call->shards->gate, t, shard_call_left_ms(call));
+    enum ticket_result result = understood(r)
+                                    ? gate_submit(call->shards->gate, t, shard_call_left_ms(call))
+                                    : RESULT_MALFORMED;
 
     if (result == RESULT_UNAVAILABLE) {
         send_tagged(r, RPC_DECLINED, slice_of("it has no leader or is stopping"));

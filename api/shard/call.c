@@ -4,6 +4,7 @@
 
 #include "api/codec/time.h"
 #include "api/shard/shards.h"
+#include "statemachine/types/level.h"
 
 enum { FAN_OUT_STACK_BYTES = 512 << 10 };
 
@@ -82,6 +83,21 @@ static bool receive_result(void *context, struct slice data)
     return true;
 }
 
+static bool above_level_2(const struct ticket *t)
+{
+    struct cursor frames = cursor_of(t->in.base, t->in.len);
+    struct request_needs needs = {0};
+    struct slice command;
+
+    if (t->kind != TICKET_COMMANDS) {
+        query_needs(slice_of_bytes(&t->in), &needs);
+    }
+    while (t->kind == TICKET_COMMANDS && frame_next(&frames, &command)) {
+        command_needs(command, &needs);
+    }
+    return needs.level > FEATURE_LEVEL_2 || needs.activates > FEATURE_LEVEL_2;
+}
+
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t)
 {
     if (shard == SHARD_LOCAL || call->topology == NULL || shard == call->topology->self) {
@@ -96,8 +112,12 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
         .receive = receive_result,
         .context = t,
     };
+    rpc.header.flags |= above_level_2(t) ? RPC_ABOVE_LEVEL_2 : 0U;
     if (shard_rpc(call, shard, &rpc, t->kind == TICKET_COMMANDS) != 0) {
         return -1;
+    }
+    if (t->result == RESULT_MALFORMED && (rpc.header.flags & RPC_ABOVE_LEVEL_2)) {
+        t->result = RESULT_UPGRADE_REQUIRED;
     }
     return ask_result(t, t->result != RESULT_OK && rpc.uncertain ? RESULT_UNKNOWN : t->result,
                       call->problem);

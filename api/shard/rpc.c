@@ -2,6 +2,11 @@
 
 #include "statemachine/types/texts.h"
 
+static uint32_t count_offset(const struct rpc_header *header)
+{
+    return header->kind == TICKET_COMMANDS && (header->flags & RPC_ABOVE_LEVEL_2) ? 1 : 0;
+}
+
 void rpc_header_encode(const struct rpc_header *header, struct bytes *out)
 {
     bytes_append_u8(out, (uint8_t)header->method);
@@ -13,7 +18,7 @@ void rpc_header_encode(const struct rpc_header *header, struct bytes *out)
     bytes_append_u8(out, header->joining);
     text_append(out, header->request_id);
     bytes_append_u8(out, (uint8_t)header->kind);
-    bytes_append_u32(out, header->n_commands);
+    bytes_append_u32(out, header->n_commands + count_offset(header));
 }
 
 int rpc_header_decode(struct slice encoded, struct rpc_header *header)
@@ -29,7 +34,7 @@ int rpc_header_decode(struct slice encoded, struct rpc_header *header)
     header->joining = cursor_u8(&in) != 0;
     header->request_id = text_take_id(&in);
     header->kind = cursor_u8(&in);
-    header->n_commands = cursor_u32(&in);
+    header->n_commands = cursor_u32(&in) - count_offset(header);
     return in.failed || in.left > 0 || header->method < RPC_TICKET || header->method > RPC_RELAY ||
                    header->kind > TICKET_STALE_QUERY
                ? -1

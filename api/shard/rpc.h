@@ -23,6 +23,10 @@ enum rpc_flag {
     RPC_URGENT = 1 << 0, /* these two as in a ticket */
     RPC_EXEMPT = 1 << 1,
     RPC_AUTHORITATIVE = 1 << 2, /* a shard that was restored and not repaired must decline */
+    /* The ticket needs more than feature level 2. Release 0.2.0 would log such a command unread and
+     * stop when applying it. n_commands is therefore encoded one too high, which that release
+     * rejects as RESULT_MALFORMED. Later ones decode the commands before they submit them. */
+    RPC_ABOVE_LEVEL_2 = 1 << 3,
 };
 
 enum rpc_status {
