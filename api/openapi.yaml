@@ -1546,8 +1546,9 @@ paths:
       operationId: upgradeCluster
       summary: Raise the feature level
       description: |
-        Permanent; repeating it is harmless. Every member must be connected and support the level
-        (409 `upgrade_required`).
+        Activates the highest level that every member supports. Permanent; repeating it is harmless.
+        A member of any shard that is disconnected or too old causes 409 `upgrade_required`.
+        With `shard=home`, every shard is raised, the home shard last.
       x-florin-roles: [operator]
       parameters:
         - {$ref: "#/components/parameters/Shard"}

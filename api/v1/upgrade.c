@@ -1,61 +1,108 @@
-/* POST /v1/cluster/upgrade: raises the cluster to this node's highest feature level. */
+/* POST /v1/cluster/upgrade: raises the cluster to the highest level that its members support.
+ *
+ * Any node routes any request, so with shards the members of all of them count. The home shard
+ * raises the others before itself: its catalogue and directory may then rely on their level. */
 #include <stdio.h>
 
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
+#include "api/v1/shards/levels.h"
 #include "statemachine/types/level.h"
 
-/* The leader has refused. Names the member that is the cause, as far as this node can tell. */
-static int explain(const struct cluster_status *s, struct problem *p)
+/* Names the member that keeps the shard from `level`, as far as `levels` tells. Returns -1. */
+static int reject(struct exchange *x, unsigned shard, const struct shard_levels *levels,
+                  unsigned level)
 {
-    for (uint32_t i = 0; i < s->n_members; i++) {
-        unsigned long long id = s->members[i].id;
-        unsigned supported = s->members[i].max_feature_level;
+    struct slice name = routing_shard_name(x, shard);
+    unsigned long long id = levels->limiting_member;
+    struct problem *p = &x->problem;
+    char of_shard[sizeof " of shard " + SHORT_ID_MAX] = "";
 
-        if (!s->members[i].connected || supported == 0) {
-            snprintf(p->detail, sizeof p->detail,
-                     "Node %llu is not connected. Start or remove it, then repeat the request.",
-                     id);
-            return -1;
-        }
-        if (supported < FEATURE_LEVEL_MAX) {
-            snprintf(p->detail, sizeof p->detail,
-                     "Node %llu runs version %s, which supports feature level %u, not %d. Upgrade "
-                     "it, then repeat the request.",
-                     id, s->members[i].version, supported, FEATURE_LEVEL_MAX);
-            return -1;
-        }
+    if (name.len > 0) {
+        snprintf(of_shard, sizeof of_shard, " of shard %.*s", (int)name.len, name.base);
     }
-    snprintf(p->detail, sizeof p->detail,
-             "Every member must be connected to the leader and support feature level %d. See "
-             "florinctl cluster status.",
-             FEATURE_LEVEL_MAX);
+    problem_of_verdict(p, VERDICT_UPGRADE_REQUIRED);
+    if (levels->supported == 0) {
+        snprintf(p->detail, sizeof p->detail,
+                 "Node %llu%s is not connected. Start or remove it, then repeat the request.", id,
+                 of_shard);
+    } else if (levels->supported < level) {
+        snprintf(p->detail, sizeof p->detail,
+                 "Node %llu%s runs version %s, which supports feature level %u, not %u. Upgrade "
+                 "it, then repeat the request.",
+                 id, of_shard, levels->version, levels->supported, level);
+    } else {
+        snprintf(p->detail, sizeof p->detail,
+                 "Every member%s must be connected to the leader and support feature level %u. See "
+                 "florinctl cluster status.",
+                 of_shard, level);
+    }
     return -1;
 }
 
-int handle_upgrade(struct exchange *x)
+/* The shard's leader checks its members again. */
+static int raise_shard(struct exchange *x, unsigned shard, const struct shard_levels *levels,
+                       unsigned level)
 {
-    struct cluster_status s;
     struct command c;
     struct outcome outcome;
     struct ticket *held;
 
+    if (levels->active >= level) {
+        return 0;
+    }
+    command_upgrade(&c, level);
+    x->shard = shard;
+    x->changed = false; /* not this shard, yet */
+    if (commands_run(x, &c, &held, &outcome) != 0) {
+        return strcmp(x->problem.code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0
+                   ? reject(x, shard, levels, level)
+                   : -1;
+    }
+    ticket_release(held);
+    return 0;
+}
+
+static int prepare_other_shards(struct exchange *x, unsigned level)
+{
+    struct shard_levels levels[SHARDS_MAX + 1];
+    unsigned self = x->topology->self, count = routing_shard_count(x);
+
+    for (unsigned shard = SHARD_HOME; shard <= count; shard++) {
+        if (shard_levels_read(x, shard, &levels[shard]) != 0) {
+            return -1;
+        }
+        if (levels[shard].active < level && levels[shard].supported < level) {
+            return reject(x, shard, &levels[shard], level);
+        }
+    }
+    for (unsigned shard = SHARD_HOME + 1; self == SHARD_HOME && shard <= count; shard++) {
+        if (raise_shard(x, shard, &levels[shard], level) != 0) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+int handle_upgrade(struct exchange *x)
+{
+    unsigned shard = x->shard, level = FEATURE_LEVEL_MAX;
+    struct shard_levels own;
+
     if ((x->tree.root != NULL && fields_read(x->tree.root, NULL, 0, NULL, &x->problem) != 0) ||
-        ask_status(x, &s) != 0) {
+        shard_levels_read(x, SHARD_LOCAL, &own) != 0) {
         return -1;
     }
-    if (s.feature_level < FEATURE_LEVEL_MAX) {
-        command_upgrade(&c, FEATURE_LEVEL_MAX);
-        if (commands_run(x, &c, &held, &outcome) != 0) {
-            return strcmp(x->problem.code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0
-                       ? explain(&s, &x->problem)
-                       : -1;
-        }
-        ticket_release(held);
+    if (own.supported > own.active && own.supported < level) {
+        level = own.supported;
+    }
+    if ((x->topology != NULL && prepare_other_shards(x, level) != 0) ||
+        raise_shard(x, shard, &own, level) != 0) {
+        return -1;
     }
     writer_open_map(&x->w);
-    writer_put_u64(&x->w, "feature_level", FEATURE_LEVEL_MAX);
+    writer_put_u64(&x->w, "feature_level", level);
     writer_close_map(&x->w);
     return 0;
 }

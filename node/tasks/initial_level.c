@@ -56,12 +56,13 @@ static void submit_if_supported(struct initial_level *task, struct replica *repl
         unsigned supported = s.members[i].max_feature_level;
 
         if (supported != 0 && supported < task->level) {
-            task->level = 0;
-            return;
+            task->level = supported;
         }
         all_present = all_present && supported != 0 && s.members[i].connected;
     }
-    if (all_present) {
+    if (task->level <= s.feature_level) {
+        task->level = 0;
+    } else if (all_present) {
         submit(gate, task->level);
         task->retry_at_ms = now_ms + RETRY_MS;
     }

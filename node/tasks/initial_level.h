@@ -2,8 +2,9 @@
  *
  * Every log starts at level 1. A leader that finds a ledger without keys submits the ordinary
  * upgrade command, ahead of the first operator key. If a founding member is absent, the cluster
- * starts at level 1 and this node upgrades it when that member connects. If a founding member is
- * too old, or this node restarts first, the upgrade is left to the operator. Loop thread only. */
+ * starts at level 1 and this node upgrades it when that member connects. An older founding
+ * member lowers the level to its own. If this node restarts first, the upgrade is left to the
+ * operator. Loop thread only. */
 #ifndef FLORIN_INITIAL_LEVEL_H
 #define FLORIN_INITIAL_LEVEL_H
 

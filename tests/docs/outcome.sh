@@ -26,7 +26,7 @@ tls)
     done
     ;;
 upgrading)
-    eventually get /v1/cluster '.feature_level == 2'
+    eventually get /v1/cluster '.feature_level == 3'
     eventually get /v1/rounds/r-1 '.bet == "2.50000"'
     ;;
 membership) eventually get /v1/cluster '[.members[] | select(.role == "voter").id] == [1, 2, 4]' ;;

@@ -7,8 +7,10 @@
 #include "api/request/fields.h"
 #include "api/shard/catalogue.h"
 #include "api/v1/shards/handlers.h"
+#include "api/v1/shards/levels.h"
 #include "api/v1/shards/map_edit.h"
 #include "statemachine/base/split.h"
+#include "statemachine/types/level.h"
 
 enum { ENDPOINTS_TEXT_MAX = SHARD_ENDPOINTS_MAX * (SHARD_URL_MAX + 1) };
 
@@ -181,6 +183,29 @@ static int check_candidate(struct change *c, unsigned number)
     return shard_read_state(&c->edit.call, number, TICKET_QUERY, &state) == 0 ? 0 : reject(c);
 }
 
+/* No shard may be below the home shard's feature level. The candidate is empty, so it is raised. */
+static int raise_candidate(struct change *c, unsigned number)
+{
+    struct problem *problem = c->edit.call.problem;
+    struct shard_levels home;
+    struct command command;
+
+    if (shard_levels_read(c->edit.x, SHARD_HOME, &home) != 0) {
+        return -1;
+    }
+    command_upgrade(&command, home.active);
+    if (home.active <= FEATURE_LEVEL_2 ||
+        shard_command(&c->edit.call, number, &command, NULL) == 0) {
+        return 0;
+    }
+    return strcmp(problem->code, verdict_code(VERDICT_UPGRADE_REQUIRED)) != 0
+               ? -1
+               : problem_set(problem, PROBLEM_SHARD_CONFLICT,
+                             "The new shard needs feature level %u, like the home shard. Upgrade "
+                             "and start all of its nodes, then repeat the request.",
+                             home.active);
+}
+
 static int join(struct change *c, unsigned number)
 {
     struct command command = {COMMAND_SHARD_JOIN, .name = c->id};
@@ -213,7 +238,7 @@ int handle_shard_add(struct exchange *x)
     bool first = map->revision == 0;
 
     if ((first && check_home(&c) != 0) || check_candidate(&c, number) != 0 ||
-        (first && commit(&c, SHARD_HOME) != 0)) {
+        raise_candidate(&c, number) != 0 || (first && commit(&c, SHARD_HOME) != 0)) {
         return -1;
     }
     x->changed = false; /* the shard is not added yet */

@@ -2,6 +2,20 @@
 #include "cluster-config/ctl/cli/command.h"
 
 #include <time.h>
+#include "statemachine/base/feature_level.h"
+
+/* An older node answers an upgrade with success and its own highest level. */
+static void warn_of_lower_level(const json_t *body)
+{
+    json_int_t level = json_integer_value(json_object_get(body, "feature_level"));
+
+    if (level != 0 && level < FEATURE_LEVEL_MAX) {
+        fprintf(stderr,
+                "florinctl: feature level %d is not active: it needs version " FLORIN_RELEASE
+                " on every node\n",
+                FEATURE_LEVEL_MAX);
+    }
+}
 
 /* Takes over `body`. */
 static int post_and_show(struct ctl *ctl, const char *path, json_t *body)
@@ -13,6 +27,7 @@ static int post_and_show(struct ctl *ctl, const char *path, json_t *body)
     rc = ctl_call(ctl, path, body, &reply);
     if (rc == CTL_OK) {
         rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
+        warn_of_lower_level(reply.body);
     } else if (ctl_is_problem(&reply, "not_found")) {
         ctl_fail(rc, "the node that answered runs version 0.1.0: upgrade every node first");
     }

@@ -1,0 +1,97 @@
+#define _GNU_SOURCE 1 /* memmem */
+#include "api/v1/shards/levels.h"
+
+#include <limits.h>
+#include <stdio.h>
+
+#include "api/codec/body.h"
+#include "api/request/relay.h"
+#include "api/request/submit.h"
+#include "api/v1/handlers.h"
+
+static void add_member(struct shard_levels *levels, uint64_t id, unsigned supported,
+                       struct slice version)
+{
+    if (supported < levels->supported) {
+        levels->supported = supported;
+        levels->limiting_member = id;
+        snprintf(levels->version, sizeof levels->version, "%.*s", (int)version.len,
+                 version.len > 0 ? version.base : "");
+    }
+}
+
+static int read_local(struct exchange *x, struct shard_levels *levels)
+{
+    struct cluster_status s;
+
+    if (ask_status(x, &s) != 0) {
+        return -1;
+    }
+    levels->active = s.feature_level;
+    for (uint32_t i = 0; i < s.n_members; i++) {
+        add_member(levels, s.members[i].id,
+                   s.members[i].connected ? s.members[i].max_feature_level : 0,
+                   slice_of(s.members[i].version));
+    }
+    return 0;
+}
+
+static uint64_t number(const struct value *map, const char *key)
+{
+    const struct value *v = value_get(map, key);
+
+    return value_is(v, VALUE_INTEGER) ? (uint64_t)v->integer : 0;
+}
+
+/* Takes a relayed response to GET /v1/cluster. Any other one leaves levels->active zero. */
+static bool receive_status(void *context, struct slice response)
+{
+    struct shard_levels *levels = context;
+    const char *body = memmem(response.base, response.len, "\r\n\r\n", 4);
+    struct problem ignored;
+    struct tree tree;
+
+    tree_init(&tree);
+    if (body == NULL ||
+        body_parse_foreign((struct slice){body, response.len - (size_t)(body - response.base)},
+                           &tree, &ignored) != 0) {
+        return false;
+    }
+    levels->active = (unsigned)number(tree.root, "feature_level");
+    for (const struct value *m = value_first(value_get(tree.root, "members")); m != NULL;
+         m = m->next) {
+        const struct value *connected = value_get(m, "connected");
+        bool up = value_is(connected, VALUE_BOOL) && connected->boolean;
+
+        add_member(levels, number(m, "id"), up ? (unsigned)number(m, "max_feature_level") : 0,
+                   value_text(value_get(m, "version")));
+    }
+    tree_release(&tree);
+    return true;
+}
+
+/* Release 0.2.0 tells its members' versions only in its public API. */
+static int read_remote(struct exchange *x, unsigned shard, struct shard_levels *levels)
+{
+    struct exchange request = {.method = "GET", .path = "/v1/cluster", .who = x->who};
+    struct shard_call call = routing_call(x);
+    struct slice name = routing_shard_name(x, shard);
+
+    memcpy(request.remote, x->remote, sizeof request.remote);
+    if (relay_send(&request, &call, shard, receive_status, levels) != 0) {
+        return -1;
+    }
+    return levels->active != 0
+               ? 0
+               : problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                             "Shard %.*s did not report its feature level. Repeat the request.",
+                             (int)name.len, name.base);
+}
+
+int shard_levels_read(struct exchange *x, unsigned shard, struct shard_levels *levels)
+{
+    *levels = (struct shard_levels){.supported = UINT_MAX};
+    return x->topology == NULL || shard == SHARD_LOCAL || shard == x->topology->self
+               ? read_local(x, levels)
+               : read_remote(x, shard, levels);
+}

@@ -1,0 +1,18 @@
+/* The feature levels of a deployment's shards. Worker threads; calls block. */
+#ifndef FLORIN_SHARDS_LEVELS_H
+#define FLORIN_SHARDS_LEVELS_H
+
+#include "api/request/routing.h"
+
+struct shard_levels {
+    unsigned active;
+    unsigned supported;               /* by every member; 0: one is not connected */
+    uint64_t limiting_member;         /* a member that supports no more than that */
+    char version[STATUS_VERSION_MAX]; /* of that member */
+};
+
+/* Reads what one node of the shard knows: this node, for SHARD_LOCAL or its own shard. Other
+ * shards may run any release. 0, or -1 with the problem. */
+int shard_levels_read(struct exchange *x, unsigned shard, struct shard_levels *levels);
+
+#endif
