@@ -7,10 +7,10 @@ import { Traffic } from '../e2e/reports/traffic.js';
 import { fakeClock } from '../e2e/support/clock.js';
 import { createCluster } from '../e2e/support/cluster.js';
 import { seededRandom } from '../e2e/support/util.js';
-import { NEW, OLD, restartAs } from './support.js';
+import { NEW, V1, restartAs } from './support.js';
 
 test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
-  const cluster = await createCluster({ nodes: 1, binary: OLD });
+  const cluster = await createCluster({ nodes: 1, binary: V1 });
   const [node] = cluster.nodes;
   const clock = fakeClock(cluster, secondsUntil('03-30T12:00', Date.now()));
   const traffic = new Traffic(cluster, seededRandom(1));
@@ -19,7 +19,7 @@ test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
   await cluster.seed();
   await traffic.setUp();
   for (const time of ['03-31T18:00', '04-02T06:00']) {
-    await restartAs(node, OLD);
+    await restartAs(node, V1);
     await traffic.play(150);
     clock.set(secondsUntil(time, Date.now()));
     await restartAs(node, NEW);

@@ -1,15 +1,16 @@
-// One cluster's way from release 0.1.0 to feature level 2, under load. The steps run in order.
+// One cluster's way from release 0.1.0 to feature level 3, under load. The steps run in order.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { startCluster } from '../e2e/support/cluster.js';
 import { minor, waitFor } from '../e2e/support/util.js';
-import { assertExtends, lead, NEW, OLD, oldCtl, restartAs, statusOf, until } from './support.js';
+import {
+  assertExtends, lead, NEW, oldCtl, restartAs, startLoad, statusOf, until, V1,
+} from './support.js';
 import { logIn, runPass } from './workload.js';
 
 const config = { raft_trailing: 50, checkpoint_interval: '1s', election_timeout: '500ms' };
-const cluster = await startCluster({ binary: OLD, config });
+const cluster = await startCluster({ binary: V1, config });
 const [one, two, three] = cluster.nodes;
 const upgrade = (node) => node.request('operator', 'POST', '/v1/cluster/upgrade');
 const longId = { id: 'x'.repeat(100), player: 'alice', currency: 'EUR', amount: '1' };
@@ -21,24 +22,6 @@ async function passThrough(node) {
     const pass = await runPass(cluster, () => node, reference);
     if (!pass.retried) return pass;
   }
-}
-
-/** Bets without pause through all nodes. The returned function stops, and yields the responses. */
-function startLoad() {
-  let running = true;
-  const done = (async () => {
-    const bets = [];
-    while (running) {
-      const bet = { id: `load-${bets.length}`, player: 'load', currency: 'EUR', amount: '1' };
-      bets.push(await cluster.ok('provider', 'POST', '/v1/bets', bet));
-      await sleep(5);
-    }
-    return bets;
-  })();
-  return () => {
-    running = false;
-    return done;
-  };
 }
 
 async function caughtUp() {
@@ -107,7 +90,7 @@ const steps = {
     assert.equal(feature_level, 1);
     assert.deepEqual(
       members.map((m) => `${m.version} ${m.max_feature_level}`),
-      ['0.2.0 2', '0.1.0 1', '0.1.0 1'],
+      ['0.3.0 3', '0.1.0 1', '0.1.0 1'],
     );
     await exerciseBothVersions();
   },
@@ -127,17 +110,17 @@ const steps = {
   async 'activation waits for a member that is down'() {
     await restartAs(three, NEW);
     await lead(one);
-    await until(one, 'sees the upgrade', (s) => s.members[2].max_feature_level === 2);
+    await until(one, 'sees the upgrade', (s) => s.members[2].max_feature_level === 3);
     await three.kill();
     await until(one, 'sees the crash', (s) => !s.members[2].connected);
     assert.match((await upgrade(one)).body.detail, /Node 3 is not connected/);
   },
 
   async 'nodes can be downgraded before activation'() {
-    await restartAs(three, OLD);
+    await restartAs(three, V1);
     await until(one, 'sees the downgrade', (s) => s.members[2].max_feature_level === 1);
     assert.equal((await upgrade(one)).status, 409);
-    await restartAs(one, OLD);
+    await restartAs(one, V1);
     await lead(one);
     await assertSameState(await passThrough(two), one);
     await oldCtl(cluster, 'verify');
@@ -148,22 +131,22 @@ const steps = {
   async 'activation raises the level on every node'() {
     await restartAs(one, NEW);
     await restartAs(three, NEW);
-    const hint = async () => /supports level 2/.test(await cluster.ctlOk('cluster', 'status'));
+    const hint = async () => /supports level 3/.test(await cluster.ctlOk('cluster', 'status'));
     await waitFor('the hint to activate', hint);
     assert.equal((await cluster.ctl('cluster', 'upgrade')).code, 2);
     assert.equal((await cluster.request('platform', 'POST', '/v1/cluster/upgrade')).status, 403);
     assert.equal((await statusOf(one)).feature_level, 1);
     await waitFor('the activation', () => cluster.ctlOk('cluster', 'upgrade', '--yes'));
     for (const node of cluster.nodes) {
-      await until(node, 'at level 2', (s) => s.feature_level === 2);
-      assert.deepEqual((await upgrade(node)).body, { feature_level: 2 });
+      await until(node, 'at level 3', (s) => s.feature_level === 3);
+      assert.deepEqual((await upgrade(node)).body, { feature_level: 3 });
     }
     const [event] = (await cluster.ok('auditor', 'GET', '/v1/audit')).actions;
-    assert.deepEqual([event.call, event.detail], ['cluster_upgrade', 'feature_level=2']);
+    assert.deepEqual([event.call, event.detail], ['cluster_upgrade', 'feature_level=3']);
     await logIn(await passThrough(two));
   },
 
-  async 'the old florinctl works against level 2 nodes'() {
+  async 'the old florinctl works against level 3 nodes'() {
     const commands = `cluster status; top --once; player add carol; deposit o1 carol EUR 9 bank;
       bet o2 carol EUR 1; win o3 carol EUR 2; rollback o4 carol EUR o2; transaction o2;
       withdrawal add o5 carol EUR 1 bank; withdrawal confirm o5; history carol; player show carol;
@@ -174,11 +157,11 @@ const steps = {
     await cluster.ok('provider', 'POST', '/v1/bets', longId);
   },
 
-  async 'the old binary refuses a level 2 data directory and leaves it intact'() {
+  async 'the old binary refuses a level 3 data directory and leaves it intact'() {
     const { applied_index } = await statusOf(three);
     await until(three, 'checkpointed', (s) => s.checkpoint_index >= applied_index);
     await three.stop();
-    three.binary = OLD;
+    three.binary = V1;
     assert.equal(await three.start().exited, 70);
     assert.match(three.log().trim().split('\n').at(-1), /newer/);
     await restartAs(three, NEW);
@@ -211,7 +194,7 @@ test('a rolling upgrade from 0.1.0', async (t) => {
   await cluster.addPlayer('alice', '100');
   await cluster.addPlayer('load', '1000000');
   reference = await passThrough(one);
-  stopLoad = startLoad();
+  stopLoad = startLoad(cluster);
   for (const [name, step] of Object.entries(steps)) {
     t.diagnostic(name);
     await step();

@@ -1,14 +1,14 @@
-// A cluster that release 0.1.0 has written becomes a home shard.
+// Clusters that earlier releases have written become shards.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { balance, bet } from '../e2e/shards/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
-import { Deployment, urlsOf } from '../e2e/support/shards.js';
-import { NEW, OLD } from './support.js';
+import { Deployment, startShards, urlsOf } from '../e2e/support/shards.js';
+import { NEW, restartAs, statusOf, V1, V2 } from './support.js';
 
-test('its players, keys and tokens work at a new shard', async (t) => {
-  const home = await startCluster({ nodes: 1, binary: OLD });
+test('the players, keys and tokens of 0.1.0 work at a new shard', async (t) => {
+  const home = await startCluster({ nodes: 1, binary: V1 });
   const site = new Deployment(home, { nodes: 1 });
   t.after(() => site.stop());
   await home.addPlayer('veteran', '10');
@@ -33,4 +33,31 @@ test('its players, keys and tokens work at a new shard', async (t) => {
   assert.equal((await site.ledger('s2')).length, 1);
   assert.equal((await site.list('/v1/sessions?limit=1', 'sessions')).length, 1);
   await home.ctlOk('verify');
+});
+
+test('a new shard is raised to the level of the home shard, or rejected', async (t) => {
+  const site = new Deployment(await startCluster({ nodes: 1 }), { nodes: 1 });
+  t.after(() => site.stop());
+  const s2 = await site.startCandidate({ binary: V2 });
+  const { stderr } = await site.home.ctl('shard', 'add', 's2', ...urlsOf(s2));
+  assert.match(stderr, /needs feature level 3/);
+  await restartAs(s2.nodes[0], NEW);
+  await site.addShard('s2', s2);
+  assert.equal((await statusOf(s2.nodes[0])).feature_level, 3);
+});
+
+test('upgrading the home shard raises every shard, once all can be reached', async (t) => {
+  const site = await startShards(3, { nodes: 1, config: { initial_feature_level: 2 } });
+  t.after(() => site.stop());
+  const [, s2, s3] = site.nodes;
+  const levels = () => Promise.all(site.nodes.map(async (n) => (await statusOf(n)).feature_level));
+  await s3.stop();
+  const { status } = await s2.request('operator', 'POST', '/v1/cluster/upgrade?shard=home');
+  assert.ok(status === 503 || status === 504);
+  await s3.start().ready();
+  assert.deepEqual(await levels(), [2, 2, 2]);
+  await s2.cluster.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
+  assert.deepEqual(await levels(), [3, 3, 3]);
+  const [event] = (await site.home.ok('auditor', 'GET', '/v1/audit?shard=s3')).actions;
+  assert.deepEqual([event.call, event.key], ['cluster_upgrade', 'root']);
 });

@@ -1,4 +1,4 @@
-// The level at which a cluster starts, and files written for release 0.1.0.
+// The level at which a cluster starts, and files written for earlier releases.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,14 +6,18 @@ import { test } from 'node:test';
 
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
-import { assertExtends, NEW, OLD, OLD_TREE, oldCtl, statusOf, until } from './support.js';
+import {
+  assertExtends, lead, NEW, oldCtl, restartAs, statusOf, treeOf, until, V1, V2,
+} from './support.js';
 import { runPass } from './workload.js';
 
-for (const [age, binary, level] of [
-  ['new', NEW, 2],
-  ['old', OLD, 1],
-]) {
-  test(`a cluster whose last founding member is ${age} and late has level ${level}`, async (t) => {
+const RELEASES = [
+  { version: '0.1.0', binary: V1, level: 1, everyKey: 'three-nodes/node1.conf' },
+  { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
+];
+
+for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 3 }]) {
+  test(`a cluster whose late founding member is ${version} has level ${level}`, async (t) => {
     const cluster = await createCluster();
     t.after(() => cluster.stop());
     const [one, two, late] = cluster.nodes;
@@ -29,8 +33,40 @@ for (const [age, binary, level] of [
   });
 }
 
-test('an old backup restores at level 1 and can then be upgraded', async (t) => {
-  const old = await startCluster({ nodes: 1, binary: OLD });
+test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', async (t) => {
+  const cluster = await createCluster({ nodes: 2, config: { initial_feature_level: 1 } });
+  t.after(() => cluster.stop());
+  const [current, old] = cluster.nodes;
+  old.binary = V2;
+  await cluster.start();
+  const upgrade = (node) => cluster.ctl('cluster', 'upgrade', '--yes', '--endpoints', node.url);
+  await until(current, 'heard from all', (s) => s.members.every((m) => m.version && m.connected));
+  for (const node of [current, old]) {
+    const { code, stderr } = await upgrade(node);
+    assert.equal(code, 0, stderr);
+    assert.match(stderr, /feature level 3 is not active/);
+    await until(node, 'at level 2', (s) => s.feature_level === 2);
+  }
+  for (const leader of [current, old]) {
+    await lead(leader);
+    assert.match((await upgrade(current)).stderr, /Node 2 runs version 0\.2\.0/);
+  }
+});
+
+test('a cluster created at level 2 runs on 0.2.0', async (t) => {
+  const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
+  t.after(() => cluster.stop());
+  const [node] = cluster.nodes;
+  await runPass(cluster, () => node);
+  const ledger = await cluster.ledger();
+  await restartAs(node, V2);
+  assertExtends(ledger, await cluster.ledger(), 'ledger');
+  assert.equal((await statusOf(node)).feature_level, 2);
+  await cluster.ctlOk('verify');
+});
+
+async function restoreAndUpgrade(t, release) {
+  const old = await startCluster({ nodes: 1, binary: release.binary });
   t.after(() => old.stop());
   const pass = await runPass(old, () => old.nodes[0]);
   await oldCtl(old, 'backup', 'old.backup');
@@ -45,7 +81,7 @@ test('an old backup restores at level 1 and can then be upgraded', async (t) => 
   [cluster.id] = (await cluster.ctl(...restore())).stderr.match(/restored-\w+/);
   await cluster.ctlOk(...restore());
   await node.start().ready();
-  for (const level of [1, 2]) {
+  for (const level of [release.level, 3]) {
     assert.equal((await statusOf(node)).feature_level, level);
     assertExtends(await cluster.ledger(), await old.ledger(), 'ledger');
     for (const [path, key] of pass.reads) {
@@ -56,22 +92,30 @@ test('an old backup restores at level 1 and can then be upgraded', async (t) => 
     await cluster.ctlOk('verify');
     await cluster.ctlOk('cluster', 'upgrade', '--yes');
   }
-});
+}
 
-test('the old sample configs are accepted, also with their defaults spelled out', async (t) => {
+/** Also with their defaults spelled out. */
+async function checkSampleConfigs(t, { version, everyKey }) {
   const cluster = await createCluster();
   t.after(() => cluster.stop());
-  for (const sample of ['three-nodes', 'five-nodes']) {
-    const directory = join(OLD_TREE, 'cluster-config', sample);
-    for (const name of readdirSync(directory)) {
-      const text = readFileSync(join(directory, name), 'utf8');
-      const spelledOut = text.replace(/^# ?(?!https_|peer_)([a-z_]+ = \S+)$/gm, '$1');
-      assert.match(spelledOut, /^http_threads = /m);
-      for (const config of [text, spelledOut]) {
-        const file = cluster.write(name, config);
-        const { code, stderr } = await run(NEW, ['--config', file, '--check']);
-        assert.equal(code, 0, stderr);
-      }
+  const directory = join(treeOf(version), 'cluster-config');
+  const samples = ['three-nodes', 'five-nodes'].flatMap((sample) =>
+    readdirSync(join(directory, sample)).map((name) => join(sample, name)),
+  );
+  for (const name of new Set([...samples, everyKey])) {
+    const text = readFileSync(join(directory, name), 'utf8');
+    const spelledOut = text.replace(/^# ?(?!https_|peer_)([a-z_]+ = \S+)$/gm, '$1');
+    if (name === everyKey) assert.match(spelledOut, /^http_threads = /m);
+    for (const config of new Set([text, spelledOut])) {
+      const file = cluster.write('sample.conf', config);
+      const { code, stderr } = await run(NEW, ['--config', file, '--check']);
+      assert.equal(code, 0, stderr);
     }
   }
-});
+}
+
+for (const release of RELEASES) {
+  const { version } = release;
+  test(`a backup of ${version} restores at its level`, (t) => restoreAndUpgrade(t, release));
+  test(`the sample configs of ${version} are accepted`, (t) => checkSampleConfigs(t, release));
+}

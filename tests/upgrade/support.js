@@ -1,18 +1,21 @@
-// Running release 0.1.0 beside the current build.
+// Running earlier releases beside the current build.
 import assert from 'node:assert/strict';
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { BUILD } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 
-export const OLD_TREE = join(BUILD, 'release-0.1.0');
-export const OLD = join(OLD_TREE, 'build/florind');
+export const treeOf = (version) => join(BUILD, `release-${version}`);
+export const V1 = join(treeOf('0.1.0'), 'build/florind');
+export const V2 = join(treeOf('0.2.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
-/** Runs the old florinctl, asserting success. */
+/** Runs the florinctl of the release that created the cluster, asserting success. */
 export async function oldCtl(cluster, ...args) {
   const options = { env: cluster.env, cwd: cluster.dir };
-  const result = await run(join(OLD_TREE, 'build/florinctl'), args, options);
+  const result = await run(join(cluster.options.binary, '../florinctl'), args, options);
   assert.equal(result.code, 0, `old florinctl ${args.join(' ')}: ${result.stderr}`);
   return result.stdout;
 }
@@ -33,11 +36,54 @@ export async function restartAs(node, binary) {
   await node.start().ready();
 }
 
-export function lead(node) {
+export function lead(node, shard) {
+  const path = `/v1/cluster/transfer${shard ? `?shard=${shard}` : ''}`;
   return waitFor(`node ${node.id} to lead`, async () => {
-    await node.request('operator', 'POST', '/v1/cluster/transfer', { to: node.id });
+    await node.request('operator', 'POST', path, { to: node.id });
     return (await statusOf(node)).state === 'leader';
   });
+}
+
+/** Bets without pause through all nodes. The returned function stops, and yields the responses. */
+export function startLoad(cluster) {
+  let running = true;
+  const done = (async () => {
+    const bets = [];
+    while (running) {
+      const bet = { id: `load-${bets.length}`, player: 'load', currency: 'EUR', amount: '1' };
+      bets.push(await cluster.ok('provider', 'POST', '/v1/bets', bet));
+      await sleep(5);
+    }
+    return bets;
+  })();
+  return () => {
+    running = false;
+    return done;
+  };
+}
+
+/** The log index and the state digest of the node's last checkpoint. */
+async function checkpointOf(node) {
+  const copy = node.cluster.path(`state${node.id}.copy`);
+  copyFileSync(join(node.dataDir, 'state/data.mdb'), copy);
+  const { code, stdout, stderr } = await run(join(BUILD, 'tests/upgrade/state_digest'), [copy]);
+  assert.equal(code, 0, stderr);
+  const [index, digest] = stdout.trim().split(' ');
+  return { index: Number(index), digest };
+}
+
+/** The digest covers both hash chains and every table. The cluster must be idle. */
+export async function assertSameDigest(cluster) {
+  const [first, ...others] = await waitFor('checkpoints at one index', async () => {
+    const { commit_index } = await statusOf(await cluster.leader());
+    for (const node of cluster.nodes) {
+      assert.ok(node.process, node.log().slice(-2000));
+      await until(node, 'checkpointed', (s) => s.checkpoint_index >= commit_index);
+    }
+    const checkpoints = await Promise.all(cluster.nodes.map(checkpointOf));
+    return checkpoints.every(({ index }) => index === commit_index) && checkpoints;
+  });
+  for (const other of others) assert.deepEqual(other, first);
 }
 
 /** `actual` may have more fields than `old`. For `volatile` keys only the types must match. */
@@ -50,6 +96,6 @@ export function assertExtends(actual, old, where, volatile = /^$/, key = '') {
   } else if (volatile.test(key)) {
     assert.equal(typeof actual, typeof old, where);
   } else {
-    assert.equal(actual, old, `${where}: ${actual}, but 0.1.0 says ${old}`);
+    assert.equal(actual, old, `${where}: ${actual}, but the old release says ${old}`);
   }
 }

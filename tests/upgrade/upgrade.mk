@@ -15,5 +15,10 @@ $(BUILD)/release-%/.built:
 	    CCACHE= DEV= SANITIZE= DEFINES= OPTIMIZE=-O0 WARNINGS=-w all >/dev/null
 	@touch $@
 
-upgrade-test: $(BINARIES) $(RELEASES:%=$(BUILD)/release-%/.built) ## earlier releases beside this build: rolling upgrade, downgrade, activation
+STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
+
+$(STATE_DIGEST): %: %.o $(STATEMACHINE_OBJECTS)
+	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+
+upgrade-test: $(BINARIES) $(NPM_TOOLS) $(STATE_DIGEST) $(RELEASES:%=$(BUILD)/release-%/.built) ## earlier releases beside this build: rolling upgrade, downgrade, activation
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh upgrade $(wildcard tests/upgrade/*.test.js)

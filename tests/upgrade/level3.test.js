@@ -1,0 +1,142 @@
+// The way of two shards from release 0.2.0 to feature level 3. The tests run in order.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startShards } from '../e2e/support/shards.js';
+import { waitFor } from '../e2e/support/util.js';
+import { CORRECTED } from './corrected.js';
+import { Desk } from './desk.js';
+import { startRandomTraffic } from './random.js';
+import {
+  assertSameDigest, lead, NEW, oldCtl, restartAs, startLoad, statusOf, until, V2,
+} from './support.js';
+import { UNFINISHED } from './unfinished.js';
+
+const config = { checkpoint_interval: '1s', request_timeout: '30s' };
+const site = await startShards(2, { binary: V2, config });
+after(() => site.stop());
+const { home, s2 } = site.shards;
+await site.addPlayer('load', 's2', '1000000');
+
+const onBoth = (work) => Promise.all([work(home, 'home'), work(s2, 's2')]);
+const upgrade = (shard) => ['cluster', 'upgrade', '--yes', '--shard', shard];
+const lastSteps = new Map();
+const senders = await Promise.all(
+  Array.from({ length: 12 }, async (_, seed) =>
+    startRandomTraffic(await Desk.open(home, seed < 6 ? 'home' : 's2'), seed),
+  ),
+);
+const sendRandomTraffic = () => Promise.all(senders.map((send) => send(100)));
+
+/** Runs every case at once, and reports all that fail. */
+async function each(entries, work) {
+  const failures = await Promise.all(
+    entries.map(([name, value]) => work(value, name).then(() => [], (e) => `${name}: ${e.stack}`)),
+  );
+  if (failures.flat().length > 0) throw new Error(failures.flat().join('\n'));
+}
+
+function expectResultsOf(level) {
+  return each(Object.entries(CORRECTED), async ({ prepare, results }) => {
+    const lastStep = await prepare(await Desk.open(home, 's2'));
+    assert.equal(await lastStep(), results[level]);
+  });
+}
+
+async function leaveUnfinished(writer) {
+  await each(Object.entries(CORRECTED), async ({ prepare, results }, name) => {
+    const lastStep = await prepare(await Desk.open(s2, 's2'));
+    lastSteps.set(`${name} (${writer})`, async () => assert.equal(await lastStep(), results[3]));
+  });
+  await each(Object.entries(UNFINISHED), async (begin, name) => {
+    lastSteps.set(`${name} (${writer})`, await begin(await Desk.open(home, 's2')));
+  });
+}
+
+async function underLoad(work) {
+  const stop = startLoad(home);
+  await work().finally(stop);
+  const ledger = await site.ledger('s2');
+  for (const bet of await stop()) assert.equal(ledger[bet.seq - 1].hash, bet.hash);
+}
+
+test('this build replays a log of 0.2.0 to the same state', async () => {
+  await onBoth(({ nodes }) => nodes[0].stop());
+  await onBoth(({ nodes }, shard) => lead(nodes[1], shard));
+  await expectResultsOf(2);
+  await sendRandomTraffic();
+  await leaveUnfinished('0.2.0');
+  await onBoth(({ nodes }) => restartAs(nodes[0], NEW));
+  await onBoth(assertSameDigest);
+  for (const { nodes } of [home, s2]) assert.doesNotMatch(nodes[0].log(), /install/);
+});
+
+test('mixed versions keep the level 2 results, whichever leads', async () => {
+  for (const leader of [1, 0]) {
+    await onBoth(({ nodes }, shard) => lead(nodes[leader], shard));
+    await expectResultsOf(2);
+    await sendRandomTraffic();
+  }
+  await leaveUnfinished('mixed');
+  await onBoth(assertSameDigest);
+});
+
+test('0.2.0 reads the backup and the data directory of this build', () =>
+  onBoth(async (cluster, shard) => {
+    const [node] = cluster.nodes;
+    await oldCtl(cluster, 'backup', 'level2.backup', '--shard', shard, '--endpoints', node.url);
+    await oldCtl(cluster, 'verify', 'level2.backup');
+    await restartAs(node, V2);
+    await oldCtl(cluster, 'verify', '--shard', shard, '--endpoints', node.url);
+  }));
+
+test('a shard is raised only when every node of every shard is upgraded', () =>
+  underLoad(async () => {
+    const last = home.nodes[2];
+    await onBoth(async ({ nodes }) => {
+      for (const node of nodes) if (node !== last) await restartAs(node, NEW);
+    });
+    for (const node of site.nodes) {
+      await until(node, 'heard from all', (s) => s.members.every((m) => m.version && m.connected));
+    }
+    assert.match((await s2.ctl(...upgrade('s2'))).stderr, /Node 3 of shard home runs version 0\.2/);
+    await restartAs(last, NEW);
+    await waitFor('the activation', () => home.ctlOk(...upgrade('s2')));
+    for (const node of s2.nodes) await until(node, 'at level 3', (s) => s.feature_level === 3);
+    assert.equal((await statusOf(await home.leader())).feature_level, 2);
+  }));
+
+test('shards at different levels take bets and payments', async () => {
+  await sendRandomTraffic();
+  for (const name of ['hub88', 'a payment with a refund, a dispute and a withdrawal']) {
+    for (const [cluster, shard] of [[home, 's2'], [s2, 'home']]) {
+      const finish = await UNFINISHED[name](await Desk.open(cluster, shard));
+      await finish();
+    }
+  }
+});
+
+test('what began at level 2 finishes correctly at level 3', async () => {
+  await waitFor('the activation', () => home.ctlOk(...upgrade('home')));
+  for (const node of home.nodes) await until(node, 'at level 3', (s) => s.feature_level === 3);
+  await each([...lastSteps], (lastStep) => lastStep());
+});
+
+test('level 3 gives the corrected results', () => expectResultsOf(3));
+
+test('the replicas agree and the books verify', async () => {
+  await sendRandomTraffic();
+  await onBoth(assertSameDigest);
+  await home.ctlOk('verify');
+  await onBoth((cluster, shard) => cluster.ctlOk('ledger', '--verify', '--shard', shard));
+});
+
+test('0.2.0 refuses a level 3 data directory and leaves it intact', async () => {
+  const node = s2.nodes[2];
+  await node.stop();
+  node.binary = V2;
+  assert.equal(await node.start().exited, 70);
+  assert.match(node.log().trim().split('\n').at(-1), /newer/);
+  await restartAs(node, NEW);
+  await s2.ctlOk('verify', '--shard', 's2', '--endpoints', node.url);
+});
