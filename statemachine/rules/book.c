@@ -3,26 +3,6 @@
 
 #include "statemachine/state/index.h"
 
-/* What an applied command uses, or gives back, of the player's limits. */
-static void count_use(struct money *m)
-{
-    const struct record *r = &m->record;
-    enum command_type type = m->reverses ? m->original.record.type : r->type;
-    uint32_t day = m->reverses ? player_day(&m->player, m->original.record.at_ms) : m->purse.day;
-    int64_t spent =
-        r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor + m->borrowed_minor : -r->amount_minor;
-
-    if (type == COMMAND_DEPOSIT) {
-        purse_use(&m->purse, LIMIT_DEPOSIT, day, r->amount_minor);
-    }
-    if (type == COMMAND_BET) {
-        purse_use(&m->purse, LIMIT_STAKE, day, spent);
-    }
-    if (type == COMMAND_BET || type == COMMAND_WIN) {
-        purse_use(&m->purse, LIMIT_LOSS, day, spent);
-    }
-}
-
 static int bet_rolled_back(struct money *m, struct fault *fault)
 {
     const struct record *original = &m->original.record;
@@ -184,7 +164,7 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     r->balance_minor = player_balance(m);
     state_append(s, r);
     if (verdict == VERDICT_APPLIED) {
-        count_use(m);
+        money_count_use(m);
         if (book_round(m, fault) != 0) {
             return -1;
         }

@@ -22,6 +22,8 @@ struct money {
     struct state *state;
     const struct command *command;
     const struct command_spec *spec;
+    /* Its type, as player protection sees it. From level 3 an adjustment is a bet or a win. */
+    enum command_type effect;
 
     /* What it names. */
     struct currency *currency;
@@ -104,6 +106,9 @@ void money_put_original(struct money *m);
 /* Repays debt, appends the record, and updates balances, limits, the round and the idempotency
  * table. A rejection leaves only its record. */
 int money_book(struct money *m, enum verdict verdict, struct decision *d, struct fault *fault);
+
+/* Parts of money_book, for an applied record that has been appended. */
+void money_count_use(struct money *m);
 
 /* Rejects with the player's funds but writes nothing, so that the command can succeed later. For
  * commands with a derived id, which the caller cannot vary. */

@@ -10,6 +10,9 @@ int rules_upgrade(struct state *s, const struct command *c, struct decision *d, 
     if (c->scale > s->level) {
         s->level = c->scale;
     }
+    if (s->level >= FEATURE_LEVEL_3 && s->level_3_seq == 0) {
+        s->level_3_seq = s->seq + 1;
+    }
     return backfill_step(s, BACKFILL_PER_COMMAND, fault);
 }
 

@@ -5,10 +5,10 @@
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
-static bool is_new_business(const struct command *c)
+static bool is_new_business(const struct money *m)
 {
-    return c->type == COMMAND_BET || c->type == COMMAND_DEPOSIT ||
-           c->type == COMMAND_OPENING_BALANCE;
+    return m->effect == COMMAND_BET || m->effect == COMMAND_DEPOSIT ||
+           m->effect == COMMAND_OPENING_BALANCE;
 }
 
 /* A provider takes money with a bet or a negative adjustment. */
@@ -23,7 +23,7 @@ static bool can_hold(const struct money *m)
     bool allowed = player_may_hold(p, m->record.currency);
 
     if (player_holds(p, m->record.currency)) {
-        return allowed || !is_new_business(m->command);
+        return allowed || !is_new_business(m);
     }
     return allowed && p->n_held < BALANCES_MAX;
 }
@@ -54,10 +54,10 @@ static enum verdict check_status(const struct money *m)
         (is_stake(c) || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
         return VERDICT_PLAYER_FROZEN;
     }
-    if (m->player.closed && is_new_business(c)) {
+    if (m->player.closed && is_new_business(m)) {
         return VERDICT_PLAYER_CLOSED;
     }
-    if (c->type == COMMAND_BET && status != PLAYER_ACTIVE) {
+    if (m->effect == COMMAND_BET && status != PLAYER_ACTIVE) {
         return VERDICT_PLAYER_BLOCKED;
     }
     if (c->type == COMMAND_DEPOSIT && status == PLAYER_SELF_EXCLUDED) {
@@ -121,7 +121,8 @@ int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
         return 0;
     }
     for (enum limit_kind kind = 0; kind < LIMIT_KINDS; kind++) {
-        if ((m->spec->limits & 1u << kind) != 0 && rules_limit(m, kind, verdict, fault) != 0) {
+        if ((command_spec(m->effect)->limits & 1u << kind) != 0 &&
+            rules_limit(m, kind, verdict, fault) != 0) {
             return -1;
         }
     }

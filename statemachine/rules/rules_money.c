@@ -105,7 +105,7 @@ static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    switch (m->command->type) {
+    switch (m->effect) {
     case COMMAND_ROLLBACK:
         return rules_rollback(m, verdict, fault);
     case COMMAND_WITHDRAW:

@@ -42,7 +42,7 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
     int rc;
 
     /* A held win is all still there, whatever the player has spent or owes. */
-    if (original->held && m->original.transaction.released_by == 0) {
+    if (entry_is_held(&m->original)) {
         m->purse.review_minor -= r->requested_minor;
         r->amount_minor = r->requested_minor;
         rc = money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault);

@@ -61,7 +61,8 @@ int rules_void(struct state *s, const struct command *c, struct decision *d, str
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    if ((original->type != COMMAND_BET && original->type != COMMAND_WIN) ||
+    if ((original->type != COMMAND_BET && original->type != COMMAND_WIN &&
+         !entry_is_held(&m.original)) ||
         original->verdict != VERDICT_APPLIED || m.original.transaction.rolled_by != 0) {
         d->verdict = VERDICT_INVALID_STATE;
         return 0;

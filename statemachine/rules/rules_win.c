@@ -1,4 +1,4 @@
-/* Wins: the settlement and max_win policies. */
+/* Wins, and adjustments that act as wins: the settlement and max_win policies. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/settlement.h"
 

@@ -20,12 +20,22 @@ static void put_level(struct state *s)
         bytes_append_u64(&s->value, s->resets[i].to_ms);
     }
     put_meta(s, "resets");
+    if (s->level >= FEATURE_LEVEL_3) {
+        bytes_append_u64(&s->value, s->level_3_seq);
+        put_meta(s, "level3");
+    }
 }
 
 void state_put_meta(struct state *s, const struct applied *applied)
 {
+    static const uint32_t formats[] = {
+        [FEATURE_LEVEL_1] = STATE_FORMAT_LEVEL_1,
+        [FEATURE_LEVEL_2] = STATE_FORMAT_LEVEL_2,
+        [FEATURE_LEVEL_3] = STATE_FORMAT,
+    };
+
     bytes_clear(&s->value);
-    bytes_append_u32(&s->value, s->level == FEATURE_LEVEL_1 ? STATE_FORMAT_LEVEL_1 : STATE_FORMAT);
+    bytes_append_u32(&s->value, formats[s->level]);
     put_meta(s, "format");
     bytes_append_u64(&s->value, applied->index);
     put_meta(s, "applied");
@@ -120,6 +130,12 @@ static int read_level(struct state *s, struct fault *fault)
                          "state: the store is at feature level %u, this florind supports up to %d; "
                          "start the version that wrote it, or a newer one",
                          s->level, FEATURE_LEVEL_MAX);
+    }
+    if (s->level >= FEATURE_LEVEL_3) {
+        if (meta(s, "level3", 8, &in, fault) != 0) {
+            return -1;
+        }
+        s->level_3_seq = cursor_u64(&in);
     }
     if (meta(s, "resets", 4 + CLOCK_RESETS_MAX * 16, &in, fault) != 0) {
         return -1;

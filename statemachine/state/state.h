@@ -48,7 +48,11 @@
  *                and, after an opening balance, u8 1
  *   transaction  u8 flags and the fields that they announce (state_ledger.c); in the key, a
  *                client's id that contains a slash has u8 1 before it
- *   round        u8 1: voided
+ *   round        u8 flags and the fields that they announce (state_play.c); level 2 has only 1,
+ *                voided
+ * From level 3 on, where they are not zero:
+ *   balance      after a player's debt and review, u64 counted_from for each period
+ *   player       bit 64: early wins
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -75,7 +79,8 @@ enum {
     /* What is written; older ones are read, too. Format 3: a program that knows only older ones
      * would look for a player's ids where no player's are. Format 4: there are actions, and the
      * ledger's records say so. Format 5: a player may have a block beneath a self-exclusion. */
-    STATE_FORMAT = 6, /* from feature level 2 on: adds the meta entries "level" and "resets" */
+    STATE_FORMAT = 7,         /* at feature level 3: adds the meta entry "level3" */
+    STATE_FORMAT_LEVEL_2 = 6, /* adds the meta entries "level" and "resets" */
     STATE_FORMAT_LEVEL_1 = 5,
     STATE_FORMAT_OLDEST = 1,
     STATE_FORMAT_ACTIONS = 4, /* from which on there are actions */
@@ -159,6 +164,8 @@ struct purse {
     bool migrated;        /* it has had its opening balance */
     uint32_t day;         /* the player's day that `used` was brought up to */
     int64_t used[LIMIT_KINDS][LIMIT_PERIODS]; /* a loss may be below zero: a profit */
+    /* Level 3: `used` counts the records from this seq on. 0: no period has ended at level 3. */
+    uint64_t counted_from[LIMIT_PERIODS];
     struct active_hold holds[HOLDS_MAX];
     uint8_t n_holds;
 };
@@ -250,7 +257,8 @@ struct state {
     uint8_t hash[HASH_BYTES];
     struct action_head actions;
 
-    unsigned level; /* the feature level: selects rules and formats */
+    unsigned level;       /* the feature level: selects rules and formats */
+    uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
 
     struct clock_reset resets[CLOCK_RESETS_MAX]; /* the most recent ones, oldest first */
     unsigned n_resets;
@@ -280,6 +288,12 @@ struct state {
     enum mutant mutant;
 #endif
 };
+
+/* Whether record `seq` is decided by the rules of level 3. */
+static inline bool state_is_level_3(const struct state *s, uint64_t seq)
+{
+    return s->level_3_seq != 0 && seq >= s->level_3_seq;
+}
 
 /* The last Raft entry whose effect is in a state. */
 struct applied {
@@ -361,9 +375,9 @@ void state_put_purse_at(struct state *s, struct layers_key *key, struct currency
 
 int64_t purse_held(const struct purse *p);      /* for withdrawals and for review */
 int64_t purse_available(const struct purse *p); /* the rest of the balance, less any debt */
-/* Adds to what is used of one kind, in all periods that hold `day`, too; change may be negative.
- * Sums stay at the ends of int64. */
-void purse_use(struct purse *p, enum limit_kind kind, uint32_t day, int64_t change_minor);
+/* Adds to what is used of one kind in `periods`, which has bit `1 << period` for each. The change
+ * may be negative. Sums stay at the ends of int64. */
+void purse_use(struct purse *p, enum limit_kind kind, unsigned periods, int64_t change_minor);
 
 /* The number of the day's period; days count from 1970-01-01. */
 uint32_t period_of_day(enum limit_period period, uint32_t day);
@@ -418,6 +432,12 @@ struct entry_ref {
     struct transaction transaction;
     struct record record;
 };
+
+/* Whether it was held for review and has not been released. */
+static inline bool entry_is_held(const struct entry_ref *entry)
+{
+    return entry->record.held && entry->transaction.released_by == 0;
+}
 
 /* Finds the transaction decided under a client's id. A tombstone or an atomic call is not one. */
 int state_entry(const struct state *s, struct id_space ids, struct slice id,

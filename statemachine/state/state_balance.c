@@ -100,6 +100,7 @@ enum {
     USED_BYTES = 8 * LIMIT_KINDS * LIMIT_PERIODS,
     HOLD_BYTES = 24,
     DEBT_REVIEW_BYTES = 16,
+    COUNTED_BYTES = 8 * LIMIT_PERIODS,
     ZONE_SHIFT_DAYS_MAX = 2,              /* between the dates of any two time zones */
     PURSE_BYTES = 8 + 4 + USED_BYTES + 1, /* and the holds */
 };
@@ -115,6 +116,12 @@ static int decode_holds(const uint8_t *at, size_t len, struct purse *p, struct f
 
     p->migrated = len % 8 == 1 && at[len - 1] == 1;
     len -= p->migrated;
+    if (len == (size_t)HOLD_BYTES * p->n_holds + DEBT_REVIEW_BYTES + COUNTED_BYTES) {
+        len -= COUNTED_BYTES;
+        for (i = 0; i < LIMIT_PERIODS; i++) {
+            p->counted_from[i] = load_le64(at + len + 8 * i);
+        }
+    }
     if (len == (size_t)HOLD_BYTES * p->n_holds + DEBT_REVIEW_BYTES) {
         len -= DEBT_REVIEW_BYTES;
         p->debt_minor = (int64_t)load_le64(at + len);
@@ -141,6 +148,7 @@ int purse_decode(struct slice value, struct purse *p, struct fault *fault)
     p->balance_minor = (int64_t)load_le64(at);
     p->debt_minor = p->review_minor = 0;
     p->migrated = false;
+    memset(p->counted_from, 0, sizeof p->counted_from);
     if (value.len == 8) {
         p->day = 0;
         p->n_holds = 0;
@@ -164,6 +172,7 @@ int purse_decode(struct slice value, struct purse *p, struct fault *fault)
 /* Every bet reads and writes a purse, so it is done on bare memory, in one piece. */
 static void encode_purse(const struct purse *p, struct bytes *out)
 {
+    bool counted = p->counted_from[PERIOD_DAY] != 0; /* every period ends with a day */
     uint8_t *at;
     int kind, period;
     uint8_t i;
@@ -186,16 +195,19 @@ static void encode_purse(const struct purse *p, struct bytes *out)
         store_le64(at + 16, p->holds[i].expires_at_ms);
     }
     out->len = (size_t)(at - out->base);
-    if (p->debt_minor != 0 || p->review_minor != 0) {
+    if (p->debt_minor != 0 || p->review_minor != 0 || counted) {
         bytes_append_u64(out, (uint64_t)p->debt_minor);
         bytes_append_u64(out, (uint64_t)p->review_minor);
+    }
+    for (period = 0; counted && period < LIMIT_PERIODS; period++) {
+        bytes_append_u64(out, p->counted_from[period]);
     }
     if (p->migrated) {
         bytes_append_u8(out, 1);
     }
 }
 
-static void settle(struct purse *p, uint32_t today, uint64_t clock_ms)
+static void settle(const struct state *s, struct purse *p, uint32_t today)
 {
     int kind, period;
     uint8_t i, n = 0;
@@ -211,10 +223,11 @@ static void settle(struct purse *p, uint32_t today, uint64_t clock_ms)
         for (kind = 0; kind < LIMIT_KINDS; kind++) {
             p->used[kind][period] = 0;
         }
+        p->counted_from[period] = s->level >= FEATURE_LEVEL_3 ? s->seq + 1 : 0;
     }
     p->day = today;
     for (i = 0; i < p->n_holds; i++) {
-        if (p->holds[i].expires_at_ms > clock_ms) {
+        if (p->holds[i].expires_at_ms > s->clock_ms) {
             p->holds[n++] = p->holds[i];
         }
     }
@@ -256,13 +269,14 @@ int state_purse_at(const struct state *s, struct layers_key *key, const struct p
         p->migrated = false;
         p->n_holds = 0;
         memset(p->used, 0, sizeof p->used);
+        memset(p->counted_from, 0, sizeof p->counted_from);
         p->day = player_day(owner, s->clock_ms);
         return 0;
     }
     if (purse_decode(value, p, fault) != 0) {
         return -1;
     }
-    settle(p, player_day(owner, s->clock_ms), s->clock_ms);
+    settle(s, p, player_day(owner, s->clock_ms));
     return 1;
 }
 
@@ -294,14 +308,14 @@ int64_t purse_available(const struct purse *p)
     return unheld > p->debt_minor ? unheld - p->debt_minor : 0;
 }
 
-void purse_use(struct purse *p, enum limit_kind kind, uint32_t day, int64_t change_minor)
+void purse_use(struct purse *p, enum limit_kind kind, unsigned periods, int64_t change_minor)
 {
     enum limit_period period;
 
     for (period = 0; period < LIMIT_PERIODS; period++) {
         int64_t *used = &p->used[kind][period];
 
-        if (day != p->day && period_of_day(period, day) != period_of_day(period, p->day)) {
+        if ((periods & 1u << period) == 0) {
             continue;
         }
         if (!money_add(*used, change_minor, used)) {

@@ -1,0 +1,69 @@
+/* What an applied command uses, or gives back, of the player's limits. */
+#include "statemachine/rules/book.h"
+
+enum { ALL_PERIODS = (1 << LIMIT_PERIODS) - 1 };
+
+static void use(struct money *m, enum command_type effect, unsigned periods, int64_t spent_minor)
+{
+    if (effect == COMMAND_DEPOSIT) {
+        purse_use(&m->purse, LIMIT_DEPOSIT, periods, -spent_minor);
+    }
+    if (effect == COMMAND_BET) {
+        purse_use(&m->purse, LIMIT_STAKE, periods, spent_minor);
+    }
+    if (effect == COMMAND_BET || effect == COMMAND_WIN) {
+        purse_use(&m->purse, LIMIT_LOSS, periods, spent_minor);
+    }
+}
+
+/* A held win is not yet won. Below level 3 it counted when it was paid. */
+static bool counts_on_release(const struct state *s, const struct record *win)
+{
+    return win->held && state_is_level_3(s, win->seq);
+}
+
+/* For an original from below level 3. After a move west, the purse's date is ahead of the player's,
+ * which those levels overlook. */
+static bool counted_by_date(const struct money *m, enum limit_period period)
+{
+    uint32_t then = period_of_day(period, player_day(&m->player, m->original.record.at_ms));
+
+    return then == period_of_day(period, m->purse.day) ||
+           (m->state->level >= FEATURE_LEVEL_3 &&
+            then == period_of_day(period, player_day(&m->player, m->state->clock_ms)));
+}
+
+/* The periods whose usage still includes the original. Dates cannot tell: usage carries over when
+ * the time zone changes or the clock is reset. */
+static unsigned periods_of_original(const struct money *m)
+{
+    const struct record *original = &m->original.record;
+    uint64_t seq =
+        counts_on_release(m->state, original) ? m->original.transaction.released_by : original->seq;
+    unsigned periods = 0;
+
+    for (enum limit_period period = 0; seq != 0 && period < LIMIT_PERIODS; period++) {
+        uint64_t from = m->purse.counted_from[period];
+
+        if (from != 0 ? seq >= from
+                      : state_is_level_3(m->state, seq) || counted_by_date(m, period)) {
+            periods |= 1U << period;
+        }
+    }
+    return periods;
+}
+
+void money_count_use(struct money *m)
+{
+    const struct record *r = &m->record;
+    int64_t spent_minor =
+        r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor + m->borrowed_minor : -r->amount_minor;
+
+    if (m->reverses) {
+        use(m, m->original.record.type, periods_of_original(m), spent_minor);
+    } else if (r->type == COMMAND_WIN_RELEASE && counts_on_release(m->state, &m->original.record)) {
+        use(m, COMMAND_WIN, ALL_PERIODS, -r->requested_minor);
+    } else if (!counts_on_release(m->state, r)) {
+        use(m, m->effect, ALL_PERIODS, spent_minor);
+    }
+}
