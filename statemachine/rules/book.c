@@ -3,46 +3,6 @@
 
 #include "statemachine/state/index.h"
 
-static int bet_rolled_back(struct money *m, struct fault *fault)
-{
-    const struct record *original = &m->original.record;
-    struct round round;
-    int rc;
-
-    if (!m->reverses || original->type != COMMAND_BET || original->round.len == 0) {
-        return 0;
-    }
-    rc = state_round(m->state, original->principal, original->player, original->round, &round,
-                     fault);
-    /* Bets of before there were rounds have none. */
-    if (rc == 1 && (round.bets > 0 || m->record.reinstates)) {
-        round.bets = m->record.reinstates ? round.bets + 1 : round.bets - 1;
-        state_put_round(m->state, original->principal, original->player, original->round, &round);
-    }
-    return rc < 0 ? -1 : 0;
-}
-
-static int book_round(struct money *m, struct fault *fault)
-{
-    const struct record *r = &m->record;
-
-    if (r->type == COMMAND_ROLLBACK) {
-        return bet_rolled_back(m, fault);
-    }
-    if (r->round.len == 0 || (r->type != COMMAND_BET && r->type != COMMAND_WIN)) {
-        return 0;
-    }
-    if (m->has_round && r->type == COMMAND_WIN) {
-        return 0;
-    }
-    if (!m->has_round) {
-        m->round = (struct round){.currency = r->currency, .opened_at_ms = m->state->clock_ms};
-    }
-    m->round.bets += r->type == COMMAND_BET ? 1 : 0;
-    state_put_round(m->state, r->principal, r->player, r->round, &m->round);
-    return 0;
-}
-
 static int below(const struct money *m, const char *what, struct fault *fault)
 {
     return fault_set(fault, "state machine: player %.*s would go below %s",
@@ -165,7 +125,7 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     state_append(s, r);
     if (verdict == VERDICT_APPLIED) {
         money_count_use(m);
-        if (book_round(m, fault) != 0) {
+        if (money_count_round(m, fault) != 0) {
             return -1;
         }
     }

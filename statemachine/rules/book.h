@@ -38,6 +38,8 @@ struct money {
     bool tombstoned; /* its id was reversed before it arrived */
     bool session_over;
     bool session_in_other_currency;
+    bool has_bet;    /* a win: `original` is the applied bet that it names */
+    bool bet_voided; /* ... whose round staff have voided */
     bool has_round;
     struct round round;
     struct entry_ref original; /* the transaction that it settles, reverses or ends */
@@ -109,6 +111,10 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
 
 /* Parts of money_book, for an applied record that has been appended. */
 void money_count_use(struct money *m);
+int money_count_round(struct money *m, struct fault *fault);
+
+/* A round that the newest record opens. */
+struct round round_begin(const struct state *s, struct slice currency);
 
 /* Rejects with the player's funds but writes nothing, so that the command can succeed later. For
  * commands with a derived id, which the caller cannot vary. */

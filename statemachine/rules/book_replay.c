@@ -78,8 +78,10 @@ static int compare(const struct money *m, const struct entry_ref *first, unsigne
     }
     /* A record with another id is the first item of an atomic call. */
     *bits = slice_equal(c->id, r->id) ? differences(c, r) : CONFLICT_TYPE;
-    if (first->transaction.inherited) {
+    if (first->transaction.inherited && r->type == COMMAND_ROLLBACK) {
         *bits &= ~(unsigned)(CONFLICT_ROUND | CONFLICT_GAME);
+    } else if (first->transaction.inherited && c->round.len == 0) {
+        *bits &= ~(unsigned)CONFLICT_ROUND;
     }
     if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW &&
         r->verdict == VERDICT_APPLIED && !state_rewound_since(m->state, r->seq)) {

@@ -101,6 +101,8 @@ int rules_money_refuse(struct state *s, const struct command *c, const struct re
                        struct decision *d, struct fault *fault);
 /* Closes c's round by the newest record. */
 int rules_round_end(struct state *s, const struct command *c, struct fault *fault);
+/* Whether the round may have been closed right after record `seq`. */
+bool rules_round_was_closed(const struct state *s, const struct round *round, uint64_t seq);
 /* Applies c's changes to *l; what they borrow of c stays borrowed. */
 int rules_change_limits(struct state *s, const struct command *c, struct limits *l,
                         enum verdict *verdict, struct fault *fault);

@@ -239,17 +239,17 @@ static int look_at_item(struct state *s, const struct command *c, unsigned i, st
     return 0;
 }
 
-/* Every call with close_round that was applied left its round closed, and closed it stays: with an
- * open one these items were decided without. An answer of before would say that it is closed. And
- * where its last item closed the round, it was asked to. */
+/* An applied call with close_round left its round closed. If the round has been open ever since,
+ * these items were decided without it. If the last item closed the round, they were decided with
+ * it. */
 static int check_close(struct state *s, const struct command *c, const struct known *known,
                        struct decision *d, struct fault *fault)
 {
     struct round round = {.closed_by = 0};
     int rc =
         c->round.len == 0 ? 0 : state_round(s, c->principal, c->player, c->round, &round, fault);
-    bool same =
-        c->close_round ? round.closed_by != 0 : !c->enters_id || round.closed_by != known->last_seq;
+    bool same = c->close_round ? rules_round_was_closed(s, &round, known->last_seq)
+                               : !c->enters_id || round.closed_by != known->last_seq;
 
     if (!same) {
         conflict(d, CONFLICT_CLOSE_ROUND, 0);

@@ -32,7 +32,7 @@ int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
         *requested = deposit->amount_minor - *taken;
     }
     if (*requested == 0 || !money_add(*taken, *requested, taken) ||
-        (*taken > deposit->amount_minor && !m->command->reported)) {
+        (*taken > deposit->amount_minor && !m->command->of_dialect)) {
         *verdict = VERDICT_EXCEEDS_DEPOSIT;
         return 0;
     }

@@ -77,16 +77,14 @@ static int has_session(const struct money *m, struct fault *fault)
     if (is_stake(c)) {
         return state_has_live_session(m->state, c->player, c->principal, c->currency, fault);
     }
+    if (c->type == COMMAND_WIN && m->state->level >= FEATURE_LEVEL_3 &&
+        (m->has_bet || (m->has_round && m->round.bets > 0))) {
+        return 1; /* its bet was accepted, perhaps under an earlier policy */
+    }
     if (c->type == COMMAND_WIN || c->type == COMMAND_ADJUST) {
         return state_had_session(m->state, c->player, c->principal, fault);
     }
     return 1;
-}
-
-static bool round_rejects(const struct money *m)
-{
-    return m->has_round && !MUTANT(m->state, MUTANT_OPEN_ROUND) &&
-           (m->round.voided || (m->round.closed_by != 0 && m->command->type == COMMAND_BET));
 }
 
 static int check_play(const struct money *m, enum verdict *verdict, struct fault *fault)
@@ -97,7 +95,7 @@ static int check_play(const struct money *m, enum verdict *verdict, struct fault
         *verdict = VERDICT_SESSION_EXPIRED;
     } else if (rc == 0) {
         *verdict = VERDICT_SESSION_REQUIRED;
-    } else if (round_rejects(m)) {
+    } else if (rules_round_rejects(m) && !MUTANT(m->state, MUTANT_OPEN_ROUND)) {
         *verdict = VERDICT_ROUND_CLOSED;
     }
     return rc < 0 ? -1 : 0;

@@ -9,6 +9,7 @@
  * postings is made on copies of the balances, with checked sums; only a plan that holds is booked
  * (book.c). So nothing is ever half moved, and nothing is undone. */
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/state/settlement.h"
 
 /* A bet's session must be this player's with this provider; others only carry its name. */
 static int named_session(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -40,7 +41,7 @@ static bool takes_back(const struct command *c)
 static bool may_be_zero(const struct command *c)
 {
     return c->type == COMMAND_WIN || c->type == COMMAND_ROLLBACK || c->win_kind == WIN_FREESPIN ||
-           c->allows_zero || (takes_back(c) && !command_has_amount(c));
+           (c->type == COMMAND_BET && c->of_dialect) || (takes_back(c) && !command_has_amount(c));
 }
 
 /* Finds everything that is named; the first that does not exist is the verdict, and nothing is
@@ -84,22 +85,20 @@ static int named(struct money *m, enum verdict *verdict, struct fault *fault)
 }
 
 /* Only bets and wins have to do with the round that they name. */
-static int find_round(struct money *m, struct fault *fault)
+static int find_play(struct money *m, struct fault *fault)
 {
-    const struct command *c = m->command;
-    int rc;
+    if (m->command->type == COMMAND_WIN) {
+        int rc = settlement_find_bet(m->state, m->ids, &m->record, &m->original, fault);
 
-    if (c->round.len == 0 || (c->type != COMMAND_BET && c->type != COMMAND_WIN)) {
-        return 0;
+        m->has_bet = rc == 1;
+        return rc < 0 ? -1 : rules_find_round(m, fault);
     }
-    rc = state_round(m->state, c->principal, c->player, c->round, &m->round, fault);
-    m->has_round = rc == 1;
-    return rc < 0 ? -1 : 0;
+    return m->command->type == COMMAND_BET ? rules_find_round(m, fault) : 0;
 }
 
 static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
 {
-    if (find_round(m, fault) != 0 || rules_eligible(m, verdict, fault) != 0) {
+    if (find_play(m, fault) != 0 || rules_eligible(m, verdict, fault) != 0) {
         return -1;
     }
     if (*verdict != VERDICT_APPLIED) {
@@ -111,14 +110,14 @@ static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
     case COMMAND_WITHDRAW:
         rules_withdraw(m, verdict);
         return 0;
+    case COMMAND_BET:
+        return rules_bet(m, verdict, fault);
     case COMMAND_WIN:
         return rules_win(m, verdict, fault);
     case COMMAND_CHARGEBACK:
     case COMMAND_REFUND:
         return rules_take_back(m, verdict, fault);
     default:
-        /* A zero bet opens the balance, so that narrowing the currencies cannot stop its win. */
-        m->holds_changed = m->record.requested_minor == 0;
         m->purse.migrated |= m->command->type == COMMAND_OPENING_BALANCE;
         return money_transfer(m, SHORTFALL_REJECT, verdict, fault);
     }

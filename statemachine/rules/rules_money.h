@@ -10,6 +10,7 @@ int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault);
 /* Would this much more of `kind` exceed a limit of the player? *verdict becomes limit_reached. */
 int rules_limit(struct money *m, enum limit_kind kind, enum verdict *verdict, struct fault *fault);
 
+int rules_bet(struct money *m, enum verdict *verdict, struct fault *fault);
 int rules_win(struct money *m, enum verdict *verdict, struct fault *fault);
 int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault);
 void rules_withdraw(struct money *m, enum verdict *verdict);
@@ -21,6 +22,10 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault);
 int rules_find_payment(struct money *m, struct fault *fault);
 /* A chargeback or refund of m->original. */
 int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault);
+
+/* Finds the round of a bet or win. From level 3, a win that names none has that of its bet. */
+int rules_find_round(struct money *m, struct fault *fault);
+bool rules_round_rejects(const struct money *m);
 
 /* money_begin_new for a command that ends a round; finds m->round. */
 int rules_round_begin(struct money *m, struct state *s, const struct command *c, struct decision *d,

@@ -18,7 +18,7 @@ int rules_round_end(struct state *s, const struct command *c, struct fault *faul
         return -1;
     }
     if (rc == 0) { /* only rollbacks and adjustments named it: it opens and closes at once */
-        round = (struct round){.currency = c->currency, .opened_at_ms = s->clock_ms};
+        round = round_begin(s, c->currency);
     }
     if (round.closed_by == 0 || (c->type == COMMAND_ROUND_VOID && !round.voided)) {
         round.voided = c->type == COMMAND_ROUND_VOID;
@@ -27,6 +27,41 @@ int rules_round_end(struct state *s, const struct command *c, struct fault *faul
         state_put_round(s, provider_of(c), c->player, c->round, &round);
     }
     return 0;
+}
+
+int rules_find_round(struct money *m, struct fault *fault)
+{
+    const struct command *c = m->command;
+    bool follows_bet = m->has_bet && m->state->level >= FEATURE_LEVEL_3;
+    struct slice of_bet = follows_bet ? m->original.record.round : slice_of("");
+    int rc = 0;
+
+    if (of_bet.len > 0) {
+        rc = state_round(m->state, c->principal, c->player, of_bet, &m->round, fault);
+        m->bet_voided = rc == 1 && m->round.voided;
+    }
+    if (rc >= 0 && c->round.len > 0 && !slice_equal(c->round, of_bet)) {
+        rc = state_round(m->state, c->principal, c->player, c->round, &m->round, fault);
+    }
+    m->has_round = rc == 1;
+    return rc < 0 ? -1 : 0;
+}
+
+/* No dialect can report a closed round, and some have bets after the win that ended it. Their bets
+ * therefore reopen a round, unless staff have voided it. */
+bool rules_round_rejects(const struct money *m)
+{
+    bool needs_open = m->command->type == COMMAND_BET && !m->command->of_dialect;
+
+    return m->bet_voided ||
+           (m->has_round && (m->round.voided || (needs_open && m->round.closed_by != 0)));
+}
+
+/* Level 2 kept no trace of a reopening, so its records get the benefit of the doubt. */
+bool rules_round_was_closed(const struct state *s, const struct round *round, uint64_t seq)
+{
+    return round->closed_by != 0 || round->reopened_by > seq ||
+           (s->level >= FEATURE_LEVEL_3 && !state_is_level_3(s, seq));
 }
 
 /* What it names; the round's currency is that of its record. */

@@ -3,8 +3,7 @@
  * A void is recorded as an ordinary rollback of the provider, with the actor, key and reason, so
  * reports and limits treat both alike and the provider's own later rollback moves nothing. */
 #include "statemachine/rules/rules_money.h"
-#include "statemachine/state/index.h"
-#include "statemachine/store/scan.h"
+#include "statemachine/state/related.h"
 
 enum { ROUND_RECORDS_MAX = 1000 }; /* bounds the time of one apply */
 
@@ -79,11 +78,42 @@ int rules_void(struct state *s, const struct command *c, struct decision *d, str
     return money_book(&m, verdict, d, fault);
 }
 
-/* Candidates from the index: some may belong to another round. */
+/* The transactions to void, by seq. */
 struct round_records {
     uint64_t seqs[ROUND_RECORDS_MAX];
     size_t n;
 };
+
+/* A win belongs to the round of its bet, even if its record names no round or another one. */
+static int list_wins_of_bets(const struct state *s, const struct command *c,
+                             struct round_records *list, enum verdict *verdict, struct fault *fault)
+{
+    struct related related;
+    struct record bet, win;
+    int rc = 0;
+
+    related_open(&related, s, c->provider, c->player);
+    for (size_t i = 0; i < list->n && rc == 0; i++) {
+        rc = state_record(s, list->seqs[i], &bet, fault);
+        if (rc != 0 || bet.type != COMMAND_BET || bet.verdict != VERDICT_APPLIED) {
+            continue;
+        }
+        related_seek(&related, INDEX_REFERENCE, bet.id);
+        while ((rc = related_next(&related, &win, fault)) == 1) {
+            if (win.type != COMMAND_WIN || slice_equal(win.round, c->round) ||
+                !slice_equal(win.currency, bet.currency)) {
+                continue;
+            }
+            if (list->n == ROUND_RECORDS_MAX) {
+                *verdict = VERDICT_ROUND_TOO_LARGE;
+                break;
+            }
+            list->seqs[list->n++] = win.seq;
+        }
+    }
+    related_close(&related);
+    return rc < 0 ? -1 : 0;
+}
 
 static int list_round(const struct state *s, const struct command *c, struct round_records *list,
                       enum verdict *verdict, struct fault *fault)
@@ -91,7 +121,9 @@ static int list_round(const struct state *s, const struct command *c, struct rou
     struct index_key start = index_key(INDEX_ROUND, c->round, c->player, 0);
     struct index_progress progress;
     struct slice key, value;
+    struct record r;
     struct scan scan;
+    size_t n_read = 0;
     int rc;
 
     list->n = 0;
@@ -104,12 +136,18 @@ static int list_round(const struct state *s, const struct command *c, struct rou
     }
     scan_open_part(&scan, &s->layers, TABLE_INDEX, (struct slice){start.bytes, INDEX_NAMES_BYTES},
                    slice_of(NULL), ROUND_RECORDS_MAX + 1);
-    while ((rc = scan_next(&scan, &key, &value, fault)) == 1 && list->n < ROUND_RECORDS_MAX) {
-        list->seqs[list->n++] = index_position(key);
+    while ((rc = scan_next(&scan, &key, &value, fault)) == 1 && n_read++ < ROUND_RECORDS_MAX &&
+           (rc = state_record(s, index_position(key), &r, fault)) == 0) {
+        if (slice_equal(r.principal, c->provider) && slice_equal(r.player, c->player) &&
+            slice_equal(r.round, c->round)) {
+            list->seqs[list->n++] = r.seq;
+        }
     }
     scan_close(&scan);
     if (rc == 1) {
         *verdict = VERDICT_ROUND_TOO_LARGE;
+    } else if (rc == 0 && s->level >= FEATURE_LEVEL_3) {
+        return list_wins_of_bets(s, c, list, verdict, fault);
     }
     return rc < 0 ? -1 : 0;
 }
@@ -128,8 +166,7 @@ static int void_all(struct state *s, const struct command *c, const struct round
         if (state_record(s, list->seqs[i], &r, fault) != 0) {
             return -1;
         }
-        if (r.type != type || !slice_equal(r.principal, c->provider) ||
-            !slice_equal(r.player, c->player) || !slice_equal(r.round, c->round)) {
+        if (r.type != type) {
             continue;
         }
         step.original = r.id;

@@ -1,8 +1,21 @@
-/* Wins, and adjustments that act as wins: the settlement and max_win policies. */
+/* Bets, wins and the adjustments that act as them: the settlement and max_win policies. */
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/state/related.h"
 #include "statemachine/state/settlement.h"
 
-static enum verdict check_settlement(const struct money *m, bool has_bet)
+int rules_bet(struct money *m, enum verdict *verdict, struct fault *fault)
+{
+    /* A zero bet opens the balance, so that narrowing the currencies cannot stop its win. */
+    m->holds_changed = m->record.requested_minor == 0;
+    if (money_transfer(m, SHORTFALL_REJECT, verdict, fault) != 0) {
+        return -1;
+    }
+    return m->player.has_early_wins && m->record.type == COMMAND_BET && *verdict == VERDICT_APPLIED
+               ? settlement_early_wins(m->state, &m->record, &m->transaction.wins, fault)
+               : 0;
+}
+
+static enum verdict check_settlement(const struct money *m)
 {
     enum settlement settlement = m->principal.policy.settlement;
     const struct transaction *bet = &m->original.transaction;
@@ -10,10 +23,10 @@ static enum verdict check_settlement(const struct money *m, bool has_bet)
     if (settlement == SETTLEMENT_UNCHECKED || m->record.bet.len == 0) {
         return VERDICT_APPLIED;
     }
-    if (has_bet && settlement == SETTLEMENT_ONCE && (bet->rolled_by != 0 || bet->wins != 0)) {
+    if (m->has_bet && settlement == SETTLEMENT_ONCE && (bet->rolled_by != 0 || bet->wins != 0)) {
         return VERDICT_ALREADY_SETTLED;
     }
-    return has_bet && bet->rolled_by == 0 ? VERDICT_APPLIED : VERDICT_INVALID_BET;
+    return m->has_bet && bet->rolled_by == 0 ? VERDICT_APPLIED : VERDICT_INVALID_BET;
 }
 
 static bool exceeds_max_win(const struct policy *policy, const struct record *r)
@@ -26,27 +39,61 @@ static bool exceeds_max_win(const struct policy *policy, const struct record *r)
     return false;
 }
 
+static struct slice round_of_win(const struct money *m)
+{
+    return m->record.round.len == 0 && m->has_round ? m->original.record.round : m->record.round;
+}
+
+/* 1, 0 or -1. A round that was opened below level 3 has not counted its first wins. */
+static int round_is_settled(const struct money *m, struct fault *fault)
+{
+    struct related related;
+    struct record r;
+    int rc;
+
+    if (m->round.wins > 0 || m->round.leg.since != 0) {
+        return m->round.wins > 0;
+    }
+    related_open(&related, m->state, m->record.principal, m->record.player);
+    related_seek(&related, INDEX_ROUND, round_of_win(m));
+    do {
+        rc = related_next(&related, &r, fault);
+    } while (rc == 1 && (r.type != COMMAND_WIN || !win_settles(&r)));
+    related_close(&related);
+    return rc;
+}
+
+static int link_to_bet(struct money *m, struct fault *fault)
+{
+    struct record *r = &m->record;
+
+    if (m->has_bet) {
+        m->transaction.inherited = r->round.len == 0 && m->has_round;
+        r->round = round_of_win(m);
+        settlement_add_win(m->state, &m->original);
+    } else if (r->bet.len > 0 && m->state->level >= FEATURE_LEVEL_3) {
+        m->player.has_early_wins = true;
+        return settlement_add_early_win(m->state, r, fault);
+    }
+    return 0;
+}
+
 int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     struct record *r = &m->record;
-    int has_bet = settlement_find_bet(m->state, m->ids, r, &m->original, fault);
+    bool only_one = m->command->settles_round && m->has_round && win_settles(r);
+    int settled = only_one ? round_is_settled(m, fault) : 0;
 
-    if (has_bet < 0) {
-        return -1;
-    }
-    *verdict = check_settlement(m, has_bet);
-    if (money_transfer(m, SHORTFALL_REJECT, verdict, fault) != 0) {
+    *verdict = settled == 1 ? VERDICT_ALREADY_SETTLED : check_settlement(m);
+    if (settled < 0 || money_transfer(m, SHORTFALL_REJECT, verdict, fault) != 0) {
         return -1;
     }
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    if (has_bet) {
-        settlement_add_win(m->state, &m->original);
-    }
     if (exceeds_max_win(&m->principal.policy, r)) {
         r->held = true;
         m->purse.review_minor += r->amount_minor;
     }
-    return 0;
+    return link_to_bet(m, fault);
 }

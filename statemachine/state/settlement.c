@@ -1,6 +1,7 @@
 #include "statemachine/state/settlement.h"
 
 #include "statemachine/state/index.h"
+#include "statemachine/state/state_private.h"
 
 int settlement_find_bet(const struct state *s, struct id_space ids, const struct record *win,
                         struct entry_ref *bet, struct fault *fault)
@@ -16,8 +17,8 @@ int settlement_find_bet(const struct state *s, struct id_space ids, const struct
         return rc;
     }
     return r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED &&
-           (win->seq == 0 || r->seq < win->seq) && slice_equal(r->player, win->player) &&
-           slice_equal(r->currency, win->currency);
+           (win->seq == 0 || r->seq < win->seq || state_is_level_3(s, win->seq)) &&
+           slice_equal(r->player, win->player) && slice_equal(r->currency, win->currency);
 }
 
 int settlement_of_record(const struct state *s, struct id_space ids, const struct record *r,
@@ -40,6 +41,48 @@ void settlement_add_win(struct state *s, struct entry_ref *bet)
     state_put_transaction(s, bet->ids, bet->record.id, &bet->transaction);
 }
 
+/* The currency sets it apart from the key of a dialect's reference. */
+static struct slice early_key(const struct record *r, char out[static STORE_KEY_MAX])
+{
+    size_t len =
+        round_key(r->principal, r->player, r->type == COMMAND_BET ? r->id : r->bet, out).len;
+
+    return (struct slice){out, put_key_text(out, len, r->currency)};
+}
+
+int settlement_early_wins(const struct state *s, const struct record *bet, uint64_t *wins,
+                          struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_REFERENCE, early_key(bet, key), &value, fault);
+
+    if (rc == 1 && value.len != sizeof *wins) {
+        return state_damaged(fault, "early wins of", bet->player);
+    }
+    *wins = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
+    return rc < 0 ? -1 : 0;
+}
+
+static int count_early(struct state *s, const struct record *win, int change, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    uint64_t wins = 0;
+
+    if (settlement_early_wins(s, win, &wins, fault) != 0) {
+        return -1;
+    }
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, wins + (uint64_t)change);
+    state_put(s, TABLE_REFERENCE, early_key(win, key));
+    return 0;
+}
+
+int settlement_add_early_win(struct state *s, const struct record *win, struct fault *fault)
+{
+    return count_early(s, win, 1, fault);
+}
+
 int settlement_remove_win(struct state *s, struct id_space ids, const struct record *win,
                           struct fault *fault)
 {
@@ -47,6 +90,9 @@ int settlement_remove_win(struct state *s, struct id_space ids, const struct rec
     struct entry_ref bet;
     int rc = settlement_find_bet(s, ids, win, &bet, fault);
 
+    if (rc == 0 && win->bet.len > 0 && state_is_level_3(s, win->seq)) {
+        return count_early(s, win, -1, fault);
+    }
     if (rc != 1) {
         return rc;
     }

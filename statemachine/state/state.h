@@ -137,6 +137,7 @@ struct player {
     uint32_t reminder_s;
     bool has_limits; /* there is something in TABLE_LIMIT, so that most players need no look-up */
     bool has_password;
+    bool has_early_wins; /* a win has named a bet that had not arrived (settlement.h) */
     bool frozen;
     bool closed;             /* overrides `status`, which applies again after a reopening */
     uint32_t session_epoch;  /* sessions of earlier epochs have ended (profile.h) */
@@ -185,6 +186,15 @@ struct session {
     uint32_t epoch; /* the player's session_epoch when it was opened */
 };
 
+/* The bets of a round since it was last settled, and the wins that followed. The counts leave out
+ * what was rolled back. */
+struct leg {
+    uint64_t since;     /* the seq at which it began; 0 if the round was opened below level 3 */
+    uint64_t first_bet; /* its seq; 0 until there is one */
+    uint32_t bets, wins;
+    int64_t stake_minor; /* saturates */
+};
+
 struct round {
     struct slice currency; /* of what opened it */
     uint64_t opened_at_ms;
@@ -192,6 +202,11 @@ struct round {
     uint64_t closed_by; /* seq of what closed it; 0: it is open */
     uint32_t bets;      /* applied ones, less those rolled back */
     bool voided;        /* by staff: it takes no wins either */
+
+    /* Level 3. */
+    uint64_t reopened_by; /* seq of the last bet that reopened it, or 0 */
+    uint32_t wins;        /* unreversed ones of level 3 that settle (settlement.h) */
+    struct leg leg;
 };
 
 /* A limit of a player, with what is pending. */
@@ -225,7 +240,7 @@ struct transaction {
     /* For replays; kept here so that the record can keep its version 1 encoding. */
     int64_t unavailable_minor; /* balance less available, right after it */
     struct reached_limit limit;
-    bool inherited; /* a rollback whose record has the original's round and game, not its own */
+    bool inherited; /* its record has the round and game of its original, or the round of its bet */
 };
 
 /* The newest action. */

@@ -6,6 +6,7 @@
  *   'u' gateway, id     unallocated payment
  *
  * TABLE_REFERENCE maps (provider, player, reference) to the id of a bet, and is written once.
+ * It also holds the early wins of settlement.h.
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_STATE_DIALECT_H
 #define FLORIN_STATE_DIALECT_H

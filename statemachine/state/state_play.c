@@ -103,6 +103,61 @@ struct slice round_key(struct slice provider, struct slice player, struct slice 
     return (struct slice){out, len};
 }
 
+/* The optional fields of a round's row, in the order in which they are stored. */
+enum {
+    ROW_VOIDED = 1,
+    ROW_REOPENED_BY = 2, /* u64 */
+    ROW_WINS = 4,        /* u32 */
+    ROW_LEG = 8,         /* u64 since, u64 first bet, u32 bets, u32 wins, i64 stake */
+};
+
+static uint8_t row_flags(const struct round *r)
+{
+    return (uint8_t)((r->voided ? ROW_VOIDED : 0) | (r->reopened_by != 0 ? ROW_REOPENED_BY : 0) |
+                     (r->wins != 0 ? ROW_WINS : 0) | (r->leg.since != 0 ? ROW_LEG : 0));
+}
+
+static void take_optional(struct cursor *in, struct round *r)
+{
+    bool any = in->left > 0;
+    uint8_t flags = any ? cursor_u8(in) : 0;
+
+    r->voided = (flags & ROW_VOIDED) != 0;
+    r->reopened_by = flags & ROW_REOPENED_BY ? cursor_u64(in) : 0;
+    r->wins = flags & ROW_WINS ? cursor_u32(in) : 0;
+    r->leg = (struct leg){0};
+    if (flags & ROW_LEG) {
+        r->leg.since = cursor_u64(in);
+        r->leg.first_bet = cursor_u64(in);
+        r->leg.bets = cursor_u32(in);
+        r->leg.wins = cursor_u32(in);
+        r->leg.stake_minor = (int64_t)cursor_u64(in);
+    }
+    in->failed |= any && (flags == 0 || flags != row_flags(r));
+}
+
+static void append_optional(const struct round *r, struct bytes *out)
+{
+    uint8_t flags = row_flags(r);
+
+    if (flags != 0) {
+        bytes_append_u8(out, flags);
+    }
+    if (flags & ROW_REOPENED_BY) {
+        bytes_append_u64(out, r->reopened_by);
+    }
+    if (flags & ROW_WINS) {
+        bytes_append_u32(out, r->wins);
+    }
+    if (flags & ROW_LEG) {
+        bytes_append_u64(out, r->leg.since);
+        bytes_append_u64(out, r->leg.first_bet);
+        bytes_append_u32(out, r->leg.bets);
+        bytes_append_u32(out, r->leg.wins);
+        bytes_append_u64(out, (uint64_t)r->leg.stake_minor);
+    }
+}
+
 int round_decode(struct slice value, struct round *r, struct fault *fault)
 {
     struct cursor in = cursor_over(value);
@@ -112,8 +167,7 @@ int round_decode(struct slice value, struct round *r, struct fault *fault)
     r->closed_by = cursor_u64(&in);
     r->bets = cursor_u32(&in);
     r->currency = text_take(&in);
-    r->voided = in.left > 0;
-    in.failed |= r->voided && cursor_u8(&in) != 1;
+    take_optional(&in, r);
     return in.failed || in.left > 0 || r->currency.len == 0
                ? state_damaged(fault, "round of", slice_of("a player"))
                : 0;
@@ -144,9 +198,7 @@ void state_put_round(struct state *s, struct slice provider, struct slice player
     bytes_append_u64(&s->value, r->closed_by);
     bytes_append_u32(&s->value, r->bets);
     text_append(&s->value, r->currency);
-    if (r->voided) {
-        bytes_append_u8(&s->value, 1);
-    }
+    append_optional(r, &s->value);
     state_put(s, TABLE_ROUND, round_key(provider, player, name, buffer));
 }
 

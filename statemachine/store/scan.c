@@ -11,27 +11,63 @@ static int compare_changes(const void *a, const void *b)
 }
 
 /* A sorted copy: the set's own list may be read by the checkpointer at this moment. */
-static void sort_list(struct scan *scan, int i, const struct changes *set)
+static void sort_list(struct scan *scan, int i, const struct changes *set,
+                      struct scan_filter filter)
 {
-    struct change *const *list = changes_of(set, scan->table, &scan->n[i]);
+    size_t total;
+    struct change *const *list = changes_of(set, scan->table, &total);
 
-    if (scan->n[i] == 0) {
+    if (total == 0) {
         return;
     }
-    scan->lists[i] = malloc(scan->n[i] * sizeof(struct change *));
+    scan->lists[i] = malloc(total * sizeof(struct change *));
     if (scan->lists[i] == NULL) {
         abort();
     }
-    memcpy(scan->lists[i], list, scan->n[i] * sizeof(struct change *));
+    for (size_t at = 0; at < total; at++) {
+        if (filter.keeps == NULL || filter.keeps(filter.context, change_key(list[at]))) {
+            scan->lists[i][scan->n[i]++] = list[at];
+        }
+    }
     qsort(scan->lists[i], scan->n[i], sizeof(struct change *), compare_changes);
+}
+
+void scan_open_filtered(struct scan *scan, const struct layers *l, enum store_table table,
+                        struct scan_filter filter)
+{
+    *scan = (struct scan){.layers = l, .table = table, .in_store = true};
+    sort_list(scan, 0, l->active, filter);
+    if (l->frozen) {
+        sort_list(scan, 1, l->other, filter);
+    }
 }
 
 void scan_open(struct scan *scan, const struct layers *l, enum store_table table)
 {
-    *scan = (struct scan){.layers = l, .table = table, .in_store = true};
-    sort_list(scan, 0, l->active);
-    if (l->frozen) {
-        sort_list(scan, 1, l->other);
+    scan_open_filtered(scan, l, table, (struct scan_filter){NULL, NULL});
+}
+
+void scan_seek(struct scan *scan, struct slice prefix)
+{
+    assert(prefix.len > 0 && prefix.len <= STORE_KEY_MAX);
+    memcpy(scan->last, prefix.base, prefix.len);
+    scan->last_len = prefix.len;
+    scan->prefix = prefix;
+    scan->in_store = true;
+    scan->store_key.len = 0;
+    for (int i = 0; i < 2; i++) {
+        size_t low = 0, high = scan->n[i];
+
+        while (low < high) {
+            size_t middle = low + (high - low) / 2;
+
+            if (key_compare(change_key(scan->lists[i][middle]), prefix) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        scan->at[i] = low;
     }
 }
 
@@ -195,5 +231,5 @@ int scan_next(struct scan *scan, struct slice *key, struct slice *value, struct 
             scan->at[i]++;
         }
     }
-    return found ? 1 : 0;
+    return found && begins_with(*key, scan->prefix) ? 1 : 0;
 }

@@ -29,6 +29,17 @@ void scan_open(struct scan *scan, const struct layers *l, enum store_table table
  */
 void scan_open_part(struct scan *scan, const struct layers *l, enum store_table table,
                     struct slice prefix, struct slice after, size_t most);
+
+/* Opening a scan walks the memtables. To read many prefixes, open one scan whose filter keeps every
+ * key under them, and seek to each. The scan borrows the prefix. */
+struct scan_filter {
+    bool (*keeps)(const void *context, struct slice key);
+    const void *context;
+};
+void scan_open_filtered(struct scan *scan, const struct layers *l, enum store_table table,
+                        struct scan_filter filter);
+void scan_seek(struct scan *scan, struct slice prefix);
+
 /* 1 and the next pair (borrowed), 0 at the end, -1 the store failed. */
 int scan_next(struct scan *scan, struct slice *key, struct slice *value, struct fault *fault);
 void scan_close(struct scan *scan);

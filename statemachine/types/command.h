@@ -310,8 +310,10 @@ struct command {
 
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
-    bool reported;          /* chargeback, refund: already happened, so not capped by the deposit */
-    bool allows_zero;       /* bet: may be zero whatever its kind */
+    bool settles_round;     /* win: the only one that its round may have */
+    /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
+     * round. A chargeback or refund has already happened, so its deposit does not cap it. */
+    bool of_dialect;
 
     /* Lists at the end, so that what has none need not clear them: see command_init. */
     uint8_t n_items;

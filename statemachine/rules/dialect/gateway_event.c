@@ -191,7 +191,7 @@ static int take_from_player(struct event *e, enum command_type type, struct slic
         return conclude(e, 0, VERDICT_CURRENCY_MISMATCH);
     }
     step->original = deposit;
-    step->reported = true;
+    step->of_dialect = true;
     return rules_money(e->state, step, e->decision, e->fault);
 }
 

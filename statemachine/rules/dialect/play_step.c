@@ -97,32 +97,6 @@ static int repeat_reference(struct attempt *a)
     return 0;
 }
 
-/* No protocol can report a closed round, and some have bets after the win that ended it. An
- * accepted bet therefore reopens its round, unless staff have voided that. */
-static int apply_in_round(struct attempt *a)
-{
-    struct play *p = a->play;
-    const struct command *c = &p->step;
-    struct round closed, open;
-    char currency[ID_MAX];
-    int rc = c->round.len == 0
-                 ? 0
-                 : state_round(p->state, c->principal, c->player, c->round, &closed, p->fault);
-
-    if (rc < 1 || closed.closed_by == 0 || closed.voided) {
-        return rc < 0 ? -1 : apply(a);
-    }
-    closed.currency = id_copy(closed.currency, currency);
-    open = closed;
-    open.closed_by = open.closed_at_ms = 0;
-    state_put_round(p->state, c->principal, c->player, c->round, &open);
-    rc = apply(a);
-    if (a->decision->verdict != VERDICT_APPLIED) {
-        state_put_round(p->state, c->principal, c->player, c->round, &closed);
-    }
-    return rc;
-}
-
 static int decide_bet(struct attempt *a)
 {
     struct play *p = a->play;
@@ -130,7 +104,6 @@ static int decide_bet(struct attempt *a)
     if (!set_amount(a)) {
         return reject(a, VERDICT_BAD_AMOUNT);
     }
-    p->step.allows_zero = true;
     if (a->referenced.len > 0 && !slice_equal(a->referenced, a->step->id)) {
         return repeat_reference(a);
     }
@@ -151,7 +124,7 @@ static int decide_bet(struct attempt *a)
     if (p->token == TOKEN_ROTATED) {
         return reject(a, VERDICT_SESSION_EXPIRED);
     }
-    if (apply_in_round(a) != 0) {
+    if (apply(a) != 0) {
         return -1;
     }
     bind_reference(a, a->step->id);
@@ -171,6 +144,7 @@ static int decide_win(struct attempt *a)
     if (!set_amount(a)) {
         return reject(a, VERDICT_BAD_AMOUNT);
     }
+    p->step.settles_round = (p->flags & PLAY_SETTLES_ROUND) != 0;
     p->step.bet = by_reference ? a->referenced : a->step->target;
     if (p->step.bet.len == 0) {
         return by_reference ? reject(a, VERDICT_INVALID_BET) : apply(a);
@@ -259,6 +233,7 @@ static void begin_command(struct play *p, const struct play_step *step)
 
     command_init(c);
     c->type = step->type;
+    c->of_dialect = true;
     c->win_kind = step->kind;
     c->id = step->id;
     c->metadata = step->metadata;

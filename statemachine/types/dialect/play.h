@@ -27,8 +27,9 @@ enum play_flag {
     PLAY_REVERSES_ROLLBACKS = 1 << 2, /* a rollback may name a rollback */
     PLAY_FIRST_BALANCE = 1 << 3,      /* a replay reports the first balance, not the current one */
     PLAY_CLOSES_EMPTY_ROUND = 1 << 4, /* close the round once all its bets are rolled back */
-    PLAY_PAYS_GRANT = 1 << 5, /* the first step's reference is a grant, which names the wallet */
-    PLAY_FLAGS_ALL = (1 << 6) - 1,
+    PLAY_PAYS_GRANT = 1 << 5,    /* the first step's reference is a grant, which names the wallet */
+    PLAY_SETTLES_ROUND = 1 << 6, /* level 3: one win settles all bets, and a second is rejected */
+    PLAY_FLAGS_ALL = (1 << 7) - 1,
 };
 
 struct play_step {

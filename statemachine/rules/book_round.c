@@ -1,0 +1,125 @@
+/* What bets, wins and rollbacks do to their round: open it, settle it, and open it again. */
+#include <sys/param.h>
+
+#include "statemachine/rules/book.h"
+#include "statemachine/state/settlement.h"
+
+struct round round_begin(const struct state *s, struct slice currency)
+{
+    return (struct round){.currency = currency,
+                          .opened_at_ms = s->clock_ms,
+                          .leg.since = s->level >= FEATURE_LEVEL_3 ? s->seq : 0};
+}
+
+static bool in_leg(const struct round *round, uint64_t seq)
+{
+    return round->leg.since != 0 && seq >= round->leg.since;
+}
+
+static void add_stake(struct round *round, const struct record *bet)
+{
+    struct leg *leg = &round->leg;
+
+    round->bets++;
+    if (in_leg(round, bet->seq)) {
+        leg->bets++;
+        leg->stake_minor += MIN(bet->amount_minor, INT64_MAX - leg->stake_minor);
+    }
+}
+
+static void remove_stake(struct round *round, const struct record *bet)
+{
+    struct leg *leg = &round->leg;
+
+    round->bets -= round->bets > 0; /* the oldest bets were not counted */
+    if (in_leg(round, bet->seq)) {
+        leg->bets--;
+        leg->stake_minor -= MIN(bet->amount_minor, leg->stake_minor);
+    }
+}
+
+/* Only a dialect's bet reaches a closed round. It reopens it, unless its win has overtaken it. */
+static void add_bet(struct money *m)
+{
+    struct round *round = &m->round;
+    struct leg *leg = &round->leg;
+    uint64_t seq = m->record.seq;
+    bool overtaken = m->transaction.wins > 0 || (leg->first_bet == 0 && leg->wins > 0);
+
+    if (overtaken) {
+        leg->wins = MAX(leg->wins, 1);
+    } else if (leg->first_bet != 0 && (leg->wins > 0 || round->closed_by != 0)) {
+        *leg = (struct leg){.since = seq};
+    }
+    if (!overtaken && round->closed_by != 0 && m->command->of_dialect) {
+        round->closed_by = round->closed_at_ms = 0;
+        round->reopened_by = m->state->level >= FEATURE_LEVEL_3 ? seq : 0;
+    }
+    if (leg->first_bet == 0) {
+        leg->first_bet = seq;
+    }
+    add_stake(round, &m->record);
+}
+
+static bool counts_as_win(const struct state *s, const struct record *r)
+{
+    return r->type == COMMAND_WIN && state_is_level_3(s, r->seq) && win_settles(r);
+}
+
+static int count_rollback(struct money *m, struct fault *fault)
+{
+    const struct record *original = &m->original.record;
+    const struct record *member = original; /* the record through which it joined the round */
+    struct entry_ref bet;
+    struct round round;
+    int rc = 0;
+
+    if (original->type != COMMAND_BET && !counts_as_win(m->state, original)) {
+        return 0;
+    }
+    if (original->round.len == 0) {
+        rc = settlement_find_bet(m->state, m->ids, original, &bet, fault);
+        member = rc == 1 ? &bet.record : original;
+    }
+    if (member->round.len > 0) {
+        rc = state_round(m->state, member->principal, member->player, member->round, &round, fault);
+    }
+    if (rc < 1 || member->round.len == 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (original->type == COMMAND_WIN) {
+        round.wins -= member == original;
+        round.leg.wins -= in_leg(&round, member->seq) && round.leg.wins > 0;
+    } else if (m->record.reinstates) {
+        add_stake(&round, original);
+    } else {
+        remove_stake(&round, original);
+    }
+    state_put_round(m->state, member->principal, member->player, member->round, &round);
+    return 0;
+}
+
+int money_count_round(struct money *m, struct fault *fault)
+{
+    const struct record *r = &m->record;
+
+    if (m->reverses) {
+        return count_rollback(m, fault);
+    }
+    if (r->round.len == 0 || (r->type != COMMAND_BET && r->type != COMMAND_WIN)) {
+        return 0;
+    }
+    if (!m->has_round) {
+        m->round = round_begin(m->state, r->currency);
+    }
+    if (r->type == COMMAND_BET) {
+        add_bet(m);
+    } else if (counts_as_win(m->state, r)) {
+        m->round.wins++;
+        m->round.leg.wins++;
+    } else if (m->has_round) {
+        return 0;
+    }
+    state_put_round(m->state, r->principal, r->player, r->round, &m->round);
+    return 0;
+}

@@ -1,0 +1,57 @@
+#include "statemachine/state/related.h"
+
+static bool is_players(const void *start, struct slice key)
+{
+    return key.len == INDEX_KEY_BYTES &&
+           memcmp(key.base + INDEX_NAME_BYTES, (const char *)start + INDEX_NAME_BYTES,
+                  INDEX_NAMES_BYTES - INDEX_NAME_BYTES) == 0;
+}
+
+void related_open(struct related *r, const struct state *s, struct slice provider,
+                  struct slice player)
+{
+    *r = (struct related){s, provider, player,
+                          .start = index_key(INDEX_ROUND, slice_of(""), player, 0)};
+    scan_open_filtered(&r->scan, &s->layers, TABLE_INDEX,
+                       (struct scan_filter){is_players, r->start.bytes});
+}
+
+void related_close(struct related *r)
+{
+    scan_close(&r->scan);
+}
+
+void related_seek(struct related *r, enum index_kind kind, struct slice name)
+{
+    r->name = name;
+    r->start = index_key(kind, name, r->player, 0);
+    scan_seek(&r->scan, (struct slice){r->start.bytes, INDEX_NAMES_BYTES});
+}
+
+/* The index holds hashes, and all providers share it. */
+static bool matches(const struct related *r, const struct record *record)
+{
+    struct slice named = record->original.len > 0 ? record->original : record->bet;
+
+    return slice_equal(record->principal, r->provider) && slice_equal(record->player, r->player) &&
+           slice_equal(r->start.bytes[0] == INDEX_ROUND ? record->round : named, r->name);
+}
+
+int related_next(struct related *r, struct record *record, struct fault *fault)
+{
+    struct slice key, value;
+    int rc;
+
+    while ((rc = scan_next(&r->scan, &key, &value, fault)) == 1) {
+        struct transaction row = {0};
+
+        if (state_record(r->state, index_position(key), record, fault) != 0 ||
+            state_transaction_of(r->state, record, &row, fault) < 0) {
+            return -1;
+        }
+        if (record->verdict == VERDICT_APPLIED && row.rolled_by == 0 && matches(r, record)) {
+            return 1;
+        }
+    }
+    return rc;
+}

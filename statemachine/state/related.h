@@ -1,0 +1,29 @@
+/* Finds one player's transactions with a provider through the secondary indexes.
+ *
+ * Opening walks the memtables, so this is for rare commands. It does not list the records of an
+ * open draft, and nothing may be put before related_close. Names are borrowed. Loop thread. */
+#ifndef FLORIN_RELATED_H
+#define FLORIN_RELATED_H
+
+#include "statemachine/state/index.h"
+#include "statemachine/store/scan.h"
+
+struct related {
+    const struct state *state;
+    struct slice provider, player, name;
+    struct index_key start;
+    struct scan scan;
+};
+
+void related_open(struct related *r, const struct state *s, struct slice provider,
+                  struct slice player);
+void related_close(struct related *r);
+
+/* Selects the records of a round (INDEX_ROUND), or those that name an id (INDEX_REFERENCE). */
+void related_seek(struct related *r, enum index_kind kind, struct slice name);
+
+/* The next one, oldest first, that was applied and has not been reversed. Returns 1, 0 at the end,
+ * or -1 if the replica is broken. */
+int related_next(struct related *r, struct record *record, struct fault *fault);
+
+#endif
