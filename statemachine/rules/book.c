@@ -1,6 +1,7 @@
 /* Booking: a decision is written down, with all that follows from it. */
 #include "statemachine/rules/book.h"
 
+#include "statemachine/rules/netting.h"
 #include "statemachine/state/index.h"
 
 static int below(const struct money *m, const char *what, struct fault *fault)
@@ -131,6 +132,10 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     }
     if (book_balances(m, fault) != 0) {
         return -1;
+    }
+    if (m->command->netting != NULL) {
+        netting_measure(m->command->netting, r->currency,
+                        purse_deficit(&m->purse) - m->deficit_minor);
     }
     describe(m, d);
     if (s->level >= FEATURE_LEVEL_2) {

@@ -1,5 +1,6 @@
 /* The steps that every money rule is made of: begin (book_begin.c), detect a replay
- * (book_replay.c), plan postings (book_plan.c) and book them (book.c). None of them calls a rule.
+ * (book_replay.c), plan postings (book_plan.c, book_undo.c) and book them (book.c). None of them
+ * calls a rule.
  *
  * A rule plans on copies and writes only once its verdict is final, so nothing is ever undone.
  * Every function returns -1 if the replica is broken. Loop thread. */
@@ -31,7 +32,8 @@ struct money {
     struct principal principal;
     struct id_space ids;
     struct player player;
-    struct purse purse; /* balance and debt change only in money_book */
+    struct purse purse;    /* balance and debt change only in money_book */
+    int64_t deficit_minor; /* of the purse, before the command */
     struct transaction transaction;
     struct command_keys *keys; /* where these three are stored */
     struct command_keys own_keys;
@@ -98,6 +100,10 @@ int money_plan(struct money *m, struct account debit, struct account credit, int
  * `shortfall` says what happens if that is more than the player has available. */
 int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict,
                    struct fault *fault);
+
+/* The same for a reversal, under the provider's shortfall policy. Record `seq` moved the money or
+ * made it available. Debt that it repaid is owed again, and the house's part goes back. */
+int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct fault *fault);
 
 /* Exchanges the record's debit and credit accounts. */
 void money_turn_around(struct money *m);

@@ -74,7 +74,11 @@ int money_player(struct money *m, enum verdict *verdict, struct fault *fault)
     if (rc < 1) {
         return rc;
     }
-    return state_purse_at(m->state, &keys->purse, &m->player, &m->purse, fault) < 0 ? -1 : 0;
+    if (state_purse_at(m->state, &keys->purse, &m->player, &m->purse, fault) < 0) {
+        return -1;
+    }
+    m->deficit_minor = m->purse.debt_minor == 0 ? 0 : purse_deficit(&m->purse);
+    return 0;
 }
 
 int money_principal(struct money *m, enum verdict *verdict, struct fault *fault)

@@ -6,7 +6,7 @@
  * draft (layers.h): each sees what those before it did. The draft is then kept or dropped, and with
  * it everything: balances, records, rounds, limits, what they say about ids. A dry run is a draft
  * that is always dropped. */
-#include "statemachine/rules/rules.h"
+#include "statemachine/rules/netting.h"
 
 /* A new record will not be there: without place and hash, in memory that outlives the draft. */
 static int make_dry(struct state *s, struct decision *d, struct fault *fault)
@@ -298,8 +298,8 @@ static int look_at_ids(struct state *s, const struct command *c, struct known *k
 /* ---- new ones ---- */
 
 /* Decides the items in the draft. 1: all applied, 0: one was refused and *d says which. */
-static int decide_items(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault)
+static int decide_items(struct state *s, const struct command *c, struct netting *netting,
+                        struct decision *d, struct fault *fault)
 {
     unsigned i;
 
@@ -308,6 +308,7 @@ static int decide_items(struct state *s, const struct command *c, struct decisio
         struct decision of_item = {.verdict = VERDICT_APPLIED};
 
         command_of_item(c, i, &item);
+        item.netting = netting;
         if (rules_money(s, &item, &of_item, fault) != 0) {
             return -1;
         }
@@ -370,6 +371,23 @@ static void enter(struct state *s, const struct command *c, const struct known *
     }
 }
 
+struct call {
+    struct state *state;
+    const struct command *command;
+    const struct known *known;
+    struct decision *decision;
+    struct fault *fault;
+};
+
+static int decide_call(void *context, struct netting *netting)
+{
+    const struct call *call = context;
+
+    bytes_clear(&call->state->items);
+    enter(call->state, call->command, call->known);
+    return decide_items(call->state, call->command, netting, call->decision, call->fault);
+}
+
 int rules_atomic(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
     struct known known = {.n = 0};
@@ -385,9 +403,7 @@ int rules_atomic(struct state *s, const struct command *c, struct decision *d, s
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    draft_begin(s, &draft);
-    enter(s, c, &known);
-    rc = decide_items(s, c, d, fault);
+    rc = netting_decide(s, &draft, decide_call, &(struct call){s, c, &known, d, fault});
     if (rc == 1 && c->close_round && rules_round_end(s, c, fault) != 0) {
         rc = -1;
     }

@@ -18,6 +18,11 @@ void rules_withdraw(struct money *m, enum verdict *verdict);
 /* Reverses m->original, an applied bet or win that stands, between the record's accounts. */
 int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault);
 
+/* Undoes m->original, a rollback. */
+int rules_reinstate(struct money *m, enum verdict *verdict, struct fault *fault);
+/* Raises *seq to the record that last reinstated m->original, a bet, by a search of the index. */
+int rules_find_old_reinstatement(const struct money *m, uint64_t *seq, struct fault *fault);
+
 /* Finds the payment that the command names as its original, whoever reported it. 1 or 0. */
 int rules_find_payment(struct money *m, struct fault *fault);
 /* A chargeback or refund of m->original. */

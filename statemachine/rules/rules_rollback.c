@@ -21,6 +21,8 @@
  * What is held for a withdrawal is not there to be taken. Where ids are unique per player, another
  * player's transaction is nothing under that id: a rollback that names the wrong player leaves a
  * tombstone, at that player's. */
+#include <sys/param.h>
+
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/settlement.h"
 
@@ -35,6 +37,22 @@ static void mark_original(struct money *m)
     }
 }
 
+/* The record that last moved the original's money, or made it available. Level 2 did not note a
+ * reinstatement in the bet's row; it differs from the bet only if it was clamped. */
+static int find_movement(const struct money *m, uint64_t *seq, struct fault *fault)
+{
+    const struct record *original = &m->original.record;
+    const struct transaction *t = &m->original.transaction;
+
+    *seq = MAX(original->seq, MAX(t->released_by, t->reinstated_by));
+    if (original->type == COMMAND_BET && m->state->level >= FEATURE_LEVEL_3 &&
+        !state_is_level_3(m->state, *seq) && m->command->of_dialect &&
+        m->principal.policy.shortfall == SHORTFALL_CLAMP) {
+        return rules_find_old_reinstatement(m, seq, fault);
+    }
+    return 0;
+}
+
 int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     const struct record *original = &m->original.record;
@@ -47,7 +65,9 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
         r->amount_minor = r->requested_minor;
         rc = money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault);
     } else {
-        rc = money_transfer(m, m->principal.policy.shortfall, verdict, fault);
+        uint64_t seq;
+
+        rc = find_movement(m, &seq, fault) != 0 ? -1 : money_undo(m, seq, verdict, fault);
     }
     if (rc != 0 || *verdict != VERDICT_APPLIED) {
         return rc;
@@ -55,40 +75,6 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
     m->reverses = true;
     mark_original(m);
     return settlement_remove_win(m->state, m->ids, original, fault);
-}
-
-/* The original is a rollback. If it reversed a bet, takes the stake again and the bet stands. */
-static int reinstate(struct money *m, enum verdict *verdict, struct fault *fault)
-{
-    const struct record *rollback = &m->original.record;
-    struct round round = {.voided = false};
-    struct entry_ref bet;
-    int rc = state_entry(m->state, m->ids, rollback->original, &bet, fault);
-
-    if (rc != 1 || rollback->verdict != VERDICT_APPLIED ||
-        bet.transaction.rolled_by != rollback->seq) {
-        return rc < 0 ? -1 : 0; /* it had no effect, or has been undone */
-    }
-    if (bet.record.round.len > 0 && state_round(m->state, bet.record.principal, bet.record.player,
-                                                bet.record.round, &round, fault) < 0) {
-        return -1;
-    }
-    if (bet.record.type != COMMAND_BET || round.voided) {
-        *verdict = VERDICT_NOT_REVERSIBLE;
-        return 0;
-    }
-    money_turn_around(m);
-    m->record.requested_minor = bet.record.amount_minor;
-    rc = money_transfer(m, m->principal.policy.shortfall, verdict, fault);
-    if (rc != 0 || *verdict != VERDICT_APPLIED) {
-        return rc;
-    }
-    mark_original(m);
-    m->reverses = m->record.reinstates = true;
-    m->original = bet;
-    m->original.transaction.rolled_by = 0;
-    money_put_original(m);
-    return 0;
 }
 
 /* The original is a call's id, and this the record of its first item, or of the one that refused.
@@ -124,7 +110,7 @@ static int of_record(struct money *m, const struct record *original, enum verdic
         return 0;
     }
     if (undoes) {
-        return reinstate(m, verdict, fault);
+        return rules_reinstate(m, verdict, fault);
     }
     m->record.requested_minor = original->amount_minor;
     if (original->verdict != VERDICT_APPLIED) {
@@ -135,6 +121,9 @@ static int of_record(struct money *m, const struct record *original, enum verdic
         *verdict = VERDICT_ALREADY_SETTLED;
     } else if (t->rolled_by == 0 || MUTANT(m->state, MUTANT_ROLLBACK_TWICE)) {
         return rules_reverse(m, verdict, fault);
+    } else if (original->type == COMMAND_BET && m->state->level >= FEATURE_LEVEL_3) {
+        m->original.transaction.repeats++;
+        money_put_original(m);
     }
     return 0;
 }

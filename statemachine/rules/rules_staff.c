@@ -2,6 +2,7 @@
  *
  * A void is recorded as an ordinary rollback of the provider, with the actor, key and reason, so
  * reports and limits treat both alike and the provider's own later rollback moves nothing. */
+#include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/related.h"
 
@@ -152,54 +153,66 @@ static int list_round(const struct state *s, const struct command *c, struct rou
     return rc < 0 ? -1 : 0;
 }
 
-/* Voids the round's standing transactions of one type, until one is rejected. */
-static int void_all(struct state *s, const struct command *c, const struct round_records *list,
-                    enum command_type type, enum verdict *verdict, struct fault *fault)
-{
-    struct command step = *c;
+struct round_void {
+    struct state *state;
+    struct command step;
+    struct fault *fault;
+    enum verdict verdict;
+    struct round_records list;
+};
 
-    step.type = COMMAND_VOID;
-    for (size_t i = 0; i < list->n && *verdict == VERDICT_APPLIED; i++) {
+/* Voids the round's standing transactions of one type, until one is rejected. */
+static int void_all(struct round_void *v, enum command_type type)
+{
+    for (size_t i = 0; i < v->list.n && v->verdict == VERDICT_APPLIED; i++) {
         struct decision d = {.verdict = VERDICT_APPLIED};
         struct record r;
 
-        if (state_record(s, list->seqs[i], &r, fault) != 0) {
+        if (state_record(v->state, v->list.seqs[i], &r, v->fault) != 0) {
             return -1;
         }
-        if (r.type != type) {
-            continue;
-        }
-        step.original = r.id;
-        if (rules_void(s, &step, &d, fault) != 0) {
+        v->step.original = r.id;
+        if (r.type == type && rules_void(v->state, &v->step, &d, v->fault) != 0) {
             return -1;
         }
         if (d.verdict != VERDICT_INVALID_STATE) {
-            *verdict = d.verdict;
+            v->verdict = d.verdict;
         }
     }
     return 0;
 }
 
 /* Stakes go back first, so that they help to cover the wins. */
+static int void_steps(void *context, struct netting *netting)
+{
+    struct round_void *v = context;
+
+    v->step.type = COMMAND_VOID;
+    v->step.netting = netting;
+    if (void_all(v, COMMAND_BET) != 0 || void_all(v, COMMAND_WIN) != 0) {
+        return -1;
+    }
+    return v->verdict == VERDICT_APPLIED;
+}
+
 static int void_transactions(struct state *s, const struct command *c, enum verdict *verdict,
                              struct fault *fault)
 {
-    struct round_records list;
+    struct round_void v = {s, *c, fault, .verdict = VERDICT_APPLIED};
     struct draft draft;
-    bool failed;
+    int rc;
 
-    if (list_round(s, c, &list, verdict, fault) != 0) {
+    if (list_round(s, c, &v.list, &v.verdict, fault) != 0) {
         return -1;
     }
-    draft_begin(s, &draft);
-    failed = void_all(s, c, &list, COMMAND_BET, verdict, fault) != 0 ||
-             void_all(s, c, &list, COMMAND_WIN, verdict, fault) != 0;
-    if (failed || *verdict != VERDICT_APPLIED) {
-        draft_drop(s, &draft);
-    } else {
+    rc = netting_decide(s, &draft, void_steps, &v);
+    if (rc == 1) {
         draft_keep(s);
+    } else {
+        draft_drop(s, &draft);
     }
-    return failed ? -1 : 0;
+    *verdict = v.verdict;
+    return rc < 0 ? -1 : 0;
 }
 
 int rules_round_void(struct state *s, const struct command *c, struct decision *d,

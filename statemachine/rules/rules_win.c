@@ -58,7 +58,7 @@ static int round_is_settled(const struct money *m, struct fault *fault)
     related_seek(&related, INDEX_ROUND, round_of_win(m));
     do {
         rc = related_next(&related, &r, fault);
-    } while (rc == 1 && (r.type != COMMAND_WIN || !win_settles(&r)));
+    } while (rc == 1 && (r.type != COMMAND_WIN || related.rolled_by != 0 || !win_settles(&r)));
     related_close(&related);
     return rc;
 }

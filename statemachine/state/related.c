@@ -49,7 +49,8 @@ int related_next(struct related *r, struct record *record, struct fault *fault)
             state_transaction_of(r->state, record, &row, fault) < 0) {
             return -1;
         }
-        if (record->verdict == VERDICT_APPLIED && row.rolled_by == 0 && matches(r, record)) {
+        if (record->verdict == VERDICT_APPLIED && matches(r, record)) {
+            r->rolled_by = row.rolled_by;
             return 1;
         }
     }

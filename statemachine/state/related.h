@@ -13,6 +13,7 @@ struct related {
     struct slice provider, player, name;
     struct index_key start;
     struct scan scan;
+    uint64_t rolled_by;
 };
 
 void related_open(struct related *r, const struct state *s, struct slice provider,
@@ -22,8 +23,8 @@ void related_close(struct related *r);
 /* Selects the records of a round (INDEX_ROUND), or those that name an id (INDEX_REFERENCE). */
 void related_seek(struct related *r, enum index_kind kind, struct slice name);
 
-/* The next one, oldest first, that was applied and has not been reversed. Returns 1, 0 at the end,
- * or -1 if the replica is broken. */
+/* The next one, oldest first, that was applied; r->rolled_by is its reversal or 0. Returns 1, 0 at
+ * the end, or -1 if the replica is broken. */
 int related_next(struct related *r, struct record *record, struct fault *fault);
 
 #endif

@@ -241,6 +241,10 @@ struct transaction {
     int64_t unavailable_minor; /* balance less available, right after it */
     struct reached_limit limit;
     bool inherited; /* its record has the round and game of its original, or the round of its bet */
+
+    /* Level 3, of a bet (rules_reinstate.c). */
+    uint64_t repeats;       /* rollbacks after rolled_by that moved nothing and still stand */
+    uint64_t reinstated_by; /* seq of the record that last took its stake again, or 0 */
 };
 
 /* The newest action. */
@@ -390,6 +394,7 @@ void state_put_purse_at(struct state *s, struct layers_key *key, struct currency
 
 int64_t purse_held(const struct purse *p);      /* for withdrawals and for review */
 int64_t purse_available(const struct purse *p); /* the rest of the balance, less any debt */
+int64_t purse_deficit(const struct purse *p);   /* the debt that the rest does not cover */
 /* Adds to what is used of one kind in `periods`, which has bit `1 << period` for each. The change
  * may be negative. Sums stay at the ends of int64. */
 void purse_use(struct purse *p, enum limit_kind kind, unsigned periods, int64_t change_minor);

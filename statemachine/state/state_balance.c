@@ -308,6 +308,13 @@ int64_t purse_available(const struct purse *p)
     return unheld > p->debt_minor ? unheld - p->debt_minor : 0;
 }
 
+int64_t purse_deficit(const struct purse *p)
+{
+    int64_t unheld = p->balance_minor - purse_held(p);
+
+    return unheld < p->debt_minor ? p->debt_minor - unheld : 0;
+}
+
 void purse_use(struct purse *p, enum limit_kind kind, unsigned periods, int64_t change_minor)
 {
     enum limit_period period;

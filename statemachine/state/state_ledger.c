@@ -11,27 +11,35 @@ enum {
     ROW_UNAVAILABLE = 4, /* i64 */
     ROW_LIMIT = 8,       /* u8 kind, u8 period */
     ROW_INHERITED = 16,
-    ROW_DEPOSIT = 32, /* u64 */
-    ROW_WINS = 64,    /* u64 */
+    ROW_DEPOSIT = 32,        /* u64 */
+    ROW_WINS = 64,           /* u64 */
+    ROW_MORE_FLAGS = 128,    /* the flags have a second byte */
+    ROW_REPEATS = 256,       /* u64 */
+    ROW_REINSTATED_BY = 512, /* u64 */
 };
 
-static uint8_t row_flags(const struct transaction *t)
+static uint16_t row_flags(const struct transaction *t)
 {
-    return (uint8_t)((t->released_by != 0 ? ROW_RELEASED_BY : 0) |
-                     (t->taken_minor != 0 ? ROW_TAKEN : 0) |
-                     (t->unavailable_minor != 0 ? ROW_UNAVAILABLE : 0) |
-                     (t->limit.known ? ROW_LIMIT : 0) | (t->inherited ? ROW_INHERITED : 0) |
-                     (t->deposit_seq != 0 ? ROW_DEPOSIT : 0) | (t->wins != 0 ? ROW_WINS : 0));
+    return (uint16_t)((t->released_by != 0 ? ROW_RELEASED_BY : 0) |
+                      (t->taken_minor != 0 ? ROW_TAKEN : 0) |
+                      (t->unavailable_minor != 0 ? ROW_UNAVAILABLE : 0) |
+                      (t->limit.known ? ROW_LIMIT : 0) | (t->inherited ? ROW_INHERITED : 0) |
+                      (t->deposit_seq != 0 ? ROW_DEPOSIT : 0) | (t->wins != 0 ? ROW_WINS : 0) |
+                      (t->repeats != 0 ? ROW_MORE_FLAGS | ROW_REPEATS : 0) |
+                      (t->reinstated_by != 0 ? ROW_MORE_FLAGS | ROW_REINSTATED_BY : 0));
 }
 
 static void append_optional(const struct transaction *t, struct bytes *out)
 {
-    uint8_t flags = row_flags(t);
+    uint16_t flags = row_flags(t);
 
     if (flags == 0) {
         return;
     }
-    bytes_append_u8(out, flags);
+    bytes_append_u8(out, (uint8_t)flags);
+    if (flags & ROW_MORE_FLAGS) {
+        bytes_append_u8(out, (uint8_t)(flags >> 8));
+    }
     if (flags & ROW_RELEASED_BY) {
         bytes_append_u64(out, t->released_by);
     }
@@ -51,13 +59,20 @@ static void append_optional(const struct transaction *t, struct bytes *out)
     if (flags & ROW_WINS) {
         bytes_append_u64(out, t->wins);
     }
+    if (flags & ROW_REPEATS) {
+        bytes_append_u64(out, t->repeats);
+    }
+    if (flags & ROW_REINSTATED_BY) {
+        bytes_append_u64(out, t->reinstated_by);
+    }
 }
 
 static void take_optional(struct cursor *in, struct transaction *t)
 {
     bool any = in->left > 0;
-    uint8_t flags = any ? cursor_u8(in) : 0;
+    unsigned flags = any ? cursor_u8(in) : 0;
 
+    flags |= flags & ROW_MORE_FLAGS ? (unsigned)cursor_u8(in) << 8 : 0;
     t->released_by = flags & ROW_RELEASED_BY ? cursor_u64(in) : 0;
     t->taken_minor = flags & ROW_TAKEN ? (int64_t)cursor_u64(in) : 0;
     t->unavailable_minor = flags & ROW_UNAVAILABLE ? (int64_t)cursor_u64(in) : 0;
@@ -67,6 +82,8 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->inherited = (flags & ROW_INHERITED) != 0;
     t->deposit_seq = flags & ROW_DEPOSIT ? cursor_u64(in) : 0;
     t->wins = flags & ROW_WINS ? cursor_u64(in) : 0;
+    t->repeats = flags & ROW_REPEATS ? cursor_u64(in) : 0;
+    t->reinstated_by = flags & ROW_REINSTATED_BY ? cursor_u64(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(t));
 }
 

@@ -314,6 +314,7 @@ struct command {
     /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
      * round. A chargeback or refund has already happened, so its deposit does not cap it. */
     bool of_dialect;
+    struct netting *netting; /* of the operation that it is a step of, or NULL (rules/netting.h) */
 
     /* Lists at the end, so that what has none need not clear them: see command_init. */
     uint8_t n_items;

@@ -27,7 +27,7 @@
 
 enum {
     HASH_BYTES = 32,
-    POSTINGS_MAX = 3, /* a movement, its shortfall, a debt repayment; version 3 could hold 255 */
+    POSTINGS_MAX = 4, /* a movement, debt, a shortfall, a repayment; version 3 could hold 255 */
     RECORD_ID_MAX = ID_MAX + 8, /* "<id>:confirm", "<id>:cancel": a withdrawal's end */
     RECORD_BYTES_MAX = 6144,
 };

@@ -75,6 +75,7 @@ static int find_wallet(struct play *p, const struct play_step *first, enum verdi
         return rc;
     }
     p->scale = currency->scale;
+    p->settlement = provider.policy.settlement;
     rc = wallet_visible(s, name, &provider.policy, p->player, p->fault);
     *visible = rc == 1;
     return rc < 0 ? -1 : 0;
@@ -84,7 +85,6 @@ static int find_wallet(struct play *p, const struct play_step *first, enum verdi
 static int decide_step(struct play *p, const struct play_step *step, struct decision *d,
                        struct step_result *result)
 {
-    *result = (struct step_result){0};
     if (play_step_decide(p, step, d, result) != 0) {
         return -1;
     }
@@ -105,54 +105,6 @@ static int pay_grant(struct play *p, struct play_step win, struct decision *d)
     if (d->verdict == VERDICT_APPLIED) {
         state_put_grant(p->state, p->command->principal, id, &paid);
     }
-    return 0;
-}
-
-/* Drops the draft, and records the rejected step as if it had come alone. */
-static int keep_only_rejection(struct play *p, const struct draft *draft, struct decision *d)
-{
-    struct state *s = p->state;
-    struct record rejection;
-
-    bytes_clear(&s->spare);
-    bytes_append(&s->spare, d->sealed.base, d->has_record ? d->sealed.len : 0);
-    draft_drop(s, draft);
-    if (!d->has_record) {
-        return 0;
-    }
-    if (record_unseal(s->spare.base, s->spare.len, &rejection, p->fault) != 0) {
-        return -1;
-    }
-    return rejection.seq > draft->seq ? rules_money_refuse(s, &p->step, &rejection, d, p->fault)
-                                      : 0;
-}
-
-/* Afterwards *d is the decision of the rejected step, or of the step with the newest record. */
-static int decide_list(struct play *p, struct cursor steps, struct decision *d)
-{
-    struct draft draft;
-    uint64_t newest_seq = 0;
-
-    draft_begin(p->state, &draft);
-    while (steps.left > 0) {
-        struct play_step step = play_step_take(&steps);
-        struct step_result result;
-        struct decision latest;
-
-        if (decide_step(p, &step, &latest, &result) != 0) {
-            draft_drop(p->state, &draft);
-            return -1;
-        }
-        if (!verdict_is_success(latest.verdict)) {
-            *d = latest;
-            return keep_only_rejection(p, &draft, d);
-        }
-        if (result.seq > newest_seq) {
-            newest_seq = result.seq;
-            *d = latest;
-        }
-    }
-    draft_keep(p->state);
     return 0;
 }
 
@@ -242,7 +194,7 @@ int rules_play(struct state *s, const struct command *c, struct decision *d, str
     if (p.flags & PLAY_PAYS_GRANT) {
         rc = pay_grant(&p, first, d);
     } else if (rest.left > 0) {
-        rc = decide_list(&p, steps, d);
+        rc = play_list_decide(&p, steps, d);
     } else if (steps.left > 0) {
         rc = decide_step(&p, &first, d, &result);
     }

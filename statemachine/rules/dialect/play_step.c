@@ -234,6 +234,7 @@ static void begin_command(struct play *p, const struct play_step *step)
     command_init(c);
     c->type = step->type;
     c->of_dialect = true;
+    c->netting = p->netting;
     c->win_kind = step->kind;
     c->id = step->id;
     c->metadata = step->metadata;
@@ -255,6 +256,7 @@ int play_step_decide(struct play *p, const struct play_step *step, struct decisi
     int rc = play_lookup(p, step->id, &known, &record);
 
     *d = (struct decision){.verdict = VERDICT_APPLIED};
+    *result = (struct step_result){0};
     begin_command(p, step);
     if (rc == 1) { /* a retry may come with another token */
         a.known_seq = known.seq;

@@ -1,0 +1,95 @@
+/* Plans a reversal from what its original did, not from the original's amount (level 3). */
+#include <sys/param.h>
+
+#include "statemachine/rules/book.h"
+#include "statemachine/rules/netting.h"
+
+static struct account house(void)
+{
+    return (struct account){ACCOUNT_HOUSE, slice_of("shortfall")};
+}
+
+/* What house:shortfall paid or received in the player's place. */
+static int64_t house_part(const struct record *r)
+{
+    for (uint8_t i = 0; i < r->n_postings; i++) {
+        const struct posting *p = &r->postings[i];
+
+        if (p->debit.kind == ACCOUNT_HOUSE || p->credit.kind == ACCOUNT_HOUSE) {
+            return p->amount_minor;
+        }
+    }
+    return 0;
+}
+
+/* The part of `missing_minor` that the player may not owe under a policy other than `debt`. */
+static int64_t uncovered_part(const struct money *m, int64_t missing_minor, int64_t repaid_minor)
+{
+    if (missing_minor == 0 || m->principal.policy.shortfall == SHORTFALL_DEBT) {
+        return 0;
+    }
+    if (m->command->netting != NULL) {
+        return netting_uncovered(m->command->netting, m->record.currency, missing_minor);
+    }
+    return MAX(missing_minor - repaid_minor, 0);
+}
+
+static int take(struct money *m, const struct record *credit, enum verdict *verdict,
+                struct fault *fault)
+{
+    struct netting *netting = m->command->netting;
+    struct record *r = &m->record;
+    int64_t owed = r->requested_minor - house_part(credit);
+    int64_t missing = MAX(owed - purse_available(&m->purse), 0);
+    struct transaction row = {0};
+    int64_t repaid, uncovered;
+
+    if (state_transaction_of(m->state, credit, &row, fault) < 0) {
+        return -1;
+    }
+    /* What the credit did not make available repaid debt. Its repayment posting can be larger: that
+     * also takes the money of expired holds. */
+    repaid = MAX(owed - (credit->balance_minor - row.unavailable_minor), 0);
+    if (netting != NULL && credit->seq < netting->first_seq) {
+        netting_measure(netting, r->currency, -repaid);
+    }
+    uncovered = uncovered_part(m, missing, repaid);
+    if (uncovered > 0 && m->principal.policy.shortfall == SHORTFALL_REJECT) {
+        *verdict = VERDICT_INSUFFICIENT_FUNDS;
+        return 0;
+    }
+    r->amount_minor = owed - missing;
+    m->borrowed_minor = missing - uncovered;
+    if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0 ||
+        money_plan(m, (struct account){ACCOUNT_DEBT, r->player}, r->credit, m->borrowed_minor,
+                   verdict, fault) != 0) {
+        return -1;
+    }
+    return money_plan(m, house(), r->credit, house_part(credit) + uncovered, verdict, fault);
+}
+
+static int give(struct money *m, const struct record *debit, enum verdict *verdict,
+                struct fault *fault)
+{
+    struct record *r = &m->record;
+
+    r->amount_minor = r->requested_minor - house_part(debit);
+    if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0) {
+        return -1;
+    }
+    return money_plan(m, r->debit, house(), house_part(debit), verdict, fault);
+}
+
+int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct fault *fault)
+{
+    struct record undone;
+
+    if (m->state->level < FEATURE_LEVEL_3) {
+        return money_transfer(m, m->principal.policy.shortfall, verdict, fault);
+    }
+    if (state_record(m->state, seq, &undone, fault) != 0) {
+        return -1;
+    }
+    return m->record.debit.kind == ACCOUNT_PLAYER ? take(m, &undone, verdict, fault)
+                                                  : give(m, &undone, verdict, fault);
+}
