@@ -95,7 +95,7 @@ void call_free_bet(struct call *call, struct play_step *step, bool debited)
 {
     step->kind = WIN_FREESPIN;
     if (!debited) {
-        call_annotate(call, "free_stake", step->amount);
+        call_annotate(call, PLAY_FREE_STAKE, step->amount);
         step->amount = slice_of("0");
     }
 }

@@ -123,7 +123,7 @@ int money_count_round(struct money *m, struct fault *fault);
 struct round round_begin(const struct state *s, struct slice currency);
 
 /* Rejects with the player's funds but writes nothing, so that the command can succeed later. For
- * commands with a derived id, which the caller cannot vary. */
+ * commands whose id the caller cannot vary. */
 void money_decline(struct money *m, enum verdict verdict, struct decision *d);
 
 /* Books an applied record without a player: posts r->requested_minor from r->debit to r->credit,

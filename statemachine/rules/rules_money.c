@@ -1,8 +1,8 @@
 /* The rules of the money: every command that has an id and moves or holds an amount.
  *
- * Guarantees: an id is decided once and for ever, a refusal too; every movement debits one account
- * and credits another with the same amount; a player never goes below zero, nor below what is held;
- * what a balance can't hold is refused whole.
+ * Guarantees: an id is decided once and for ever, a refusal too (but see stays_payable); every
+ * movement debits one account and credits another with the same amount; a player never goes below
+ * zero, nor below what is held; what a balance can't hold is refused whole.
  *
  * How: first the idempotency table; then what the command names must exist (else nothing is
  * recorded); then whatever may refuse it is asked in the order that verdict.h gives; then a plan of
@@ -123,6 +123,18 @@ static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
     }
 }
 
+/* Whether a rejection must leave the id free: the money may be owed, and the caller cannot choose
+ * another id. Under shared_ids, a payment event's id is the gateway's. */
+static bool stays_payable(const struct money *m)
+{
+    const struct command *c = m->command;
+
+    if (m->state->level < FEATURE_LEVEL_3 || m->tombstoned) {
+        return false;
+    }
+    return c->of_dialect ? c->type != COMMAND_BET : takes_back(c) && m->principal.policy.shared_ids;
+}
+
 int rules_money(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
     enum verdict verdict = VERDICT_APPLIED;
@@ -132,7 +144,14 @@ int rules_money(struct state *s, const struct command *c, struct decision *d, st
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    return decide(&m, &verdict, fault) != 0 ? -1 : money_book(&m, verdict, d, fault);
+    if (decide(&m, &verdict, fault) != 0) {
+        return -1;
+    }
+    if (verdict != VERDICT_APPLIED && verdict != VERDICT_TOMBSTONE && stays_payable(&m)) {
+        money_decline(&m, verdict, d);
+        return 0;
+    }
+    return money_book(&m, verdict, d, fault);
 }
 
 int rules_money_refuse(struct state *s, const struct command *c, const struct record *r,

@@ -66,3 +66,15 @@ int metadata_add(struct metadata_builder *builder, struct slice key, struct slic
     *builder = grown;
     return 0;
 }
+
+struct slice metadata_get(struct slice packed, const char *key)
+{
+    struct slice name, value;
+
+    while (metadata_next(&packed, &name, &value)) {
+        if (slice_is(name, key)) {
+            return value;
+        }
+    }
+    return slice_of("");
+}

@@ -32,6 +32,9 @@ static inline struct slice metadata_packed(const struct metadata_builder *builde
 /* Takes the first pair off `rest`; false at the end. Key and value are followed by a NUL. */
 bool metadata_next(struct slice *rest, struct slice *key, struct slice *value);
 
+/* The value of `key`, borrowed; empty if there is none. */
+struct slice metadata_get(struct slice packed, const char *key);
+
 bool metadata_valid(struct slice packed);
 
 #endif

@@ -118,29 +118,17 @@ static void render_ok(struct call *call, struct writer *w)
     write_status(call, w, "RS_OK");
 }
 
-static struct slice profile_value(struct slice metadata, const char *wanted)
-{
-    struct slice key, value;
-
-    while (metadata_next(&metadata, &key, &value)) {
-        if (slice_is(key, wanted)) {
-            return value;
-        }
-    }
-    return slice_of("");
-}
-
 static void render_info(struct call *call, struct writer *w)
 {
     static const char *const shared[] = {"country", "jurisdiction", "sub_partner_id", "birth_date"};
     uint64_t created_at_ms = cursor_u64(&call->details);
     struct slice metadata = {(const char *)call->details.at, call->details.left};
-    struct slice registered = profile_value(metadata, "registration_date");
+    struct slice registered = metadata_get(metadata, "registration_date");
     char created[TIME_TEXT_MAX];
 
     render_ok(call, w);
     for (size_t i = 0; i < sizeof shared / sizeof *shared; i++) {
-        writer_put_given(w, shared[i], profile_value(metadata, shared[i]));
+        writer_put_given(w, shared[i], metadata_get(metadata, shared[i]));
     }
     if (registered.len == 0) {
         time_render(created_at_ms, created);

@@ -147,6 +147,8 @@ static int report_result(struct play *p, bool visible, struct decision *d)
     bool applied = verdict_is_success(d->verdict);
     struct purse purse;
 
+    /* A provider that finishes a bet from before require_session needs the balance to show. */
+    visible |= d->has_record && d->verdict == VERDICT_APPLIED && s->level >= FEATURE_LEVEL_3;
     if (!visible || d->verdict == VERDICT_UNKNOWN_SESSION) {
         wallet = (struct wallet){0};
     } else if (!applied || !d->has_record) {

@@ -10,8 +10,9 @@ struct attempt {
     const struct play_step *step;
     struct decision *decision;
     struct step_result *result;
-    uint64_t known_seq;      /* of the record under the step's id; 0 if the id is new */
-    struct slice referenced; /* the bet behind the step's reference, or empty */
+    uint64_t known_seq;         /* of the record under the step's id; 0 if the id is new */
+    const struct record *known; /* that record, from level 3; else NULL */
+    struct slice referenced;    /* the bet behind the step's reference, or empty */
 };
 
 int play_lookup(const struct play *p, struct slice id, struct transaction *t, struct record *r)
@@ -97,11 +98,43 @@ static int repeat_reference(struct attempt *a)
     return 0;
 }
 
+/* -1 if the text is not an amount. */
+static int64_t stake_minor(struct slice text, uint8_t scale)
+{
+    int64_t minor;
+    bool exact;
+
+    return play_amount_valid(text) && play_amount_to_minor(text, scale, &minor, &exact) == 0 ? minor
+                                                                                             : -1;
+}
+
+/* A setting decides whether a free bet is debited, and it can change between two attempts. */
+static bool repeats_free_bet(const struct attempt *a)
+{
+    const struct record *first = a->known;
+    int64_t now_minor;
+
+    if (first == NULL || first->win_kind != WIN_FREESPIN) {
+        return false;
+    }
+    now_minor = stake_minor(a->step->amount, first->scale);
+    if (first->requested_minor == 0) {
+        return now_minor > 0 &&
+               now_minor ==
+                   stake_minor(metadata_get(first->metadata, PLAY_FREE_STAKE), first->scale);
+    }
+    return now_minor == 0 &&
+           first->requested_minor ==
+               stake_minor(metadata_get(a->step->metadata, PLAY_FREE_STAKE), first->scale);
+}
+
 static int decide_bet(struct attempt *a)
 {
     struct play *p = a->play;
 
-    if (!set_amount(a)) {
+    if (repeats_free_bet(a)) {
+        p->step.amount = (struct decimal){a->known->requested_minor, a->known->scale};
+    } else if (!set_amount(a)) {
         return reject(a, VERDICT_BAD_AMOUNT);
     }
     if (a->referenced.len > 0 && !slice_equal(a->referenced, a->step->id)) {
@@ -146,6 +179,9 @@ static int decide_win(struct attempt *a)
     }
     p->step.settles_round = (p->flags & PLAY_SETTLES_ROUND) != 0;
     p->step.bet = by_reference ? a->referenced : a->step->target;
+    if (a->known != NULL && a->step->kind == WIN_PROMO) { /* adapters need not link a prize */
+        p->step.bet = a->known->bet;
+    }
     if (p->step.bet.len == 0) {
         return by_reference ? reject(a, VERDICT_INVALID_BET) : apply(a);
     }
@@ -260,6 +296,7 @@ int play_step_decide(struct play *p, const struct play_step *step, struct decisi
     begin_command(p, step);
     if (rc == 1) { /* a retry may come with another token */
         a.known_seq = known.seq;
+        a.known = p->state->level >= FEATURE_LEVEL_3 ? &record : NULL;
         p->step.session = id_copy(record.session, p->storage.session);
     }
     if (rc >= 0 && step->reference.len > 0) {

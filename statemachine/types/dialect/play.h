@@ -21,6 +21,9 @@ enum {
     PLAY_METADATA_MAX = 768, /* bytes; the rules may add the exact amount of a rounded win */
 };
 
+/* The metadata key for the stake of a free bet that is not debited. */
+#define PLAY_FREE_STAKE "free_stake"
+
 enum play_flag {
     PLAY_NEEDS_TOKEN = 1 << 0,        /* a new bet is rejected if its token was never issued */
     PLAY_REVERSES_BETS_ONLY = 1 << 1, /* a rollback may not name a win */
