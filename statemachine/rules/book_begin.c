@@ -177,6 +177,12 @@ int money_begin_new(struct money *m, struct state *s, const struct command *c,
     return 0;
 }
 
+/* An original can have several partial reversals, so each brings a name of its own. */
+static struct slice id_stem(const struct command *c)
+{
+    return c->type == COMMAND_REVERSAL && c->id.len > 0 ? c->id : c->original;
+}
+
 static void begin_derived_record(struct money *m)
 {
     const struct record *original = &m->original.record;
@@ -187,7 +193,7 @@ static void begin_derived_record(struct money *m)
         r->actor = r->principal;
         r->principal = m->ids.principal;
     }
-    r->id = id_with_suffix(r->original, ':', m->spec->id_suffix, m->derived_id);
+    r->id = id_with_suffix(id_stem(m->command), ':', m->spec->id_suffix, m->derived_id);
     r->player = original->player;
     r->currency = original->currency;
     r->round = original->round;
@@ -215,7 +221,7 @@ int money_begin_derived(struct money *m, struct decision *d, struct fault *fault
     m->ids = m->original.ids;
     m->keys->purse.len = 0;
     transaction_key(m->state, derived_ids(m->ids),
-                    id_with_suffix(c->original, '/', m->spec->id_suffix, place),
+                    id_with_suffix(id_stem(c), '/', m->spec->id_suffix, place),
                     &m->keys->transaction);
     rc = money_repeat(m, d, fault);
     if (rc != 0) {

@@ -87,15 +87,19 @@ static int anticipate(struct money *m, struct fault *fault)
     return m->principal.role == ROLE_GATEWAY && c->player.len > 0 && c->currency.len > 0;
 }
 
+/* A gateway's event may give an amount, at the currency's scale and below what is left. */
 static int reverse(struct money *m, struct decision *d, struct fault *fault)
 {
     struct transaction *t = &m->original.transaction;
     enum verdict verdict = t->seq == 0 ? VERDICT_TOMBSTONE : VERDICT_APPLIED;
+    int64_t part_minor = m->command->amount.digits;
 
     if (t->seq != 0 && t->deposit_seq == 0) { /* not an applied chargeback or refund */
         d->verdict = VERDICT_INVALID_STATE;
         return 0;
     }
+    m->record.requested_minor =
+        part_minor > 0 ? part_minor : m->record.requested_minor - t->taken_minor;
     money_turn_around(m);
     if (money_transfer(m, SHORTFALL_REJECT, &verdict, fault) != 0 ||
         (verdict == VERDICT_APPLIED && restore_deposit(m, fault) != 0)) {
@@ -105,7 +109,8 @@ static int reverse(struct money *m, struct decision *d, struct fault *fault)
         money_decline(m, verdict, d);
         return 0;
     }
-    t->rolled_by = money_seq(m);
+    t->taken_minor += part_minor;
+    t->rolled_by = part_minor > 0 ? 0 : money_seq(m);
     money_put_original(m);
     return money_book(m, verdict, d, fault);
 }

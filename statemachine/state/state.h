@@ -235,7 +235,8 @@ struct transaction {
     /* Level 2. */
     uint64_t released_by; /* seq of a held win's release; 0: none */
     uint64_t wins;        /* that settle a bet (settlement.h) */
-    int64_t taken_minor;  /* of a deposit, by chargebacks and refunds that stand */
+    int64_t taken_minor;  /* of a deposit, by chargebacks and refunds that stand; of those, by
+                             partial reversals */
     uint64_t deposit_seq; /* of an applied chargeback or refund */
     /* For replays; kept here so that the record can keep its version 1 encoding. */
     int64_t unavailable_minor; /* balance less available, right after it */

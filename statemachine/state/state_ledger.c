@@ -201,7 +201,7 @@ struct slice transaction_place(const struct record *r, char out[static RECORD_ID
 {
     const char *suffix = record_id_suffix(r);
 
-    return suffix == NULL ? r->id : id_with_suffix(r->original, '/', suffix, out);
+    return suffix == NULL ? r->id : id_with_suffix(record_id_stem(r), '/', suffix, out);
 }
 
 int state_transaction_of(const struct state *s, const struct record *r, struct transaction *t,

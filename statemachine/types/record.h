@@ -119,6 +119,8 @@ static inline struct slice record_provider(const struct record *r)
 /* The word after the colon if the id is derived from the original's ("w1:confirm", "b1:void"), or
  * NULL if a client chose the id. */
 const char *record_id_suffix(const struct record *r);
+/* The id without that colon and word: the original's id, except in a partial reversal. */
+struct slice record_id_stem(const struct record *r);
 bool record_id_valid(const struct record *r);
 
 /* Whether every name, text and number is within the format's limits. */

@@ -8,6 +8,13 @@ const char *record_id_suffix(const struct record *r)
     return command_spec(by_staff ? COMMAND_VOID : r->type)->id_suffix;
 }
 
+struct slice record_id_stem(const struct record *r)
+{
+    const char *suffix = record_id_suffix(r);
+
+    return (struct slice){r->id.base, r->id.len - (suffix == NULL ? 0 : 1 + strlen(suffix))};
+}
+
 bool record_id_valid(const struct record *r)
 {
     struct slice suffix = slice_of(record_id_suffix(r));

@@ -1,6 +1,8 @@
 /* Verifies the links between transactions: reversals, held wins and chargebacks. */
 #include "statemachine/verify/audit_private.h"
 
+#include "statemachine/types/dialect/payment.h"
+
 static void add(struct audit *a, enum store_table table, struct slice key, int64_t change)
 {
     audit_book_put(a, table, key, audit_book(a, table, key) + change);
@@ -37,12 +39,30 @@ static int check_original(const struct audit *a, const struct record *r, struct 
                : audit_wrong(fault, r->seq, "it reversed what is not marked as reversed by it");
 }
 
+/* The refund or chargeback whose row counts this record's amount as returned; or empty. */
+static struct slice counted_by(const struct record *r)
+{
+    if (r->type == COMMAND_UNALLOCATED) {
+        return metadata_get(r->metadata, UNALLOCATED_REVERSES);
+    }
+    return r->type == COMMAND_REVERSAL && !slice_equal(record_id_stem(r), r->original)
+               ? r->original
+               : slice_of("");
+}
+
 int audit_links_of_record(struct audit *a, const struct record *r, struct fault *fault)
 {
     bool takes_back = r->type == COMMAND_CHARGEBACK || r->type == COMMAND_REFUND;
     char buffer[STORE_KEY_MAX];
     struct transaction t = {0};
 
+    if (counted_by(r).len > 0) {
+        int rc = state_transaction(a->state, (struct id_space){.principal = r->principal},
+                                   counted_by(r), &t, fault);
+
+        add(a, TABLE_TRANSACTION, seq_key(&t.seq), r->requested_minor);
+        return rc < 0 ? -1 : 0;
+    }
     if (r->verdict != VERDICT_APPLIED ||
         !(takes_back || r->held || reverses(r) || r->type == COMMAND_WIN_RELEASE)) {
         return 0;
@@ -54,7 +74,7 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
         return 0;
     }
     if (takes_back) {
-        add(a, TABLE_TRANSACTION, seq_key(&t.deposit_seq), r->requested_minor);
+        add(a, TABLE_TRANSACTION, seq_key(&t.deposit_seq), r->requested_minor - t.taken_minor);
         return 0;
     }
     if (r->held) {
@@ -71,7 +91,7 @@ int audit_links_of_row(const struct audit *a, const struct record *r, const stru
     struct record other;
 
     if (t->taken_minor !=
-        (r->type == COMMAND_DEPOSIT ? audit_book(a, TABLE_TRANSACTION, seq_key(&r->seq)) : 0)) {
+        (r->gateway.len > 0 ? audit_book(a, TABLE_TRANSACTION, seq_key(&r->seq)) : 0)) {
         return audit_wrong(fault, r->seq, "its chargebacks and refunds add up to another amount");
     }
     if (t->deposit_seq != 0) {

@@ -4,6 +4,8 @@
  * Events may repeat and come in any order. One that precedes its payment is rejected without a
  * record, so that the gateway sends it again. A reversal that precedes its refund or chargeback
  * bars it. Every record of type `unallocated` names the payment as its original. */
+#include <sys/param.h>
+
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/rules/dialect/wallet.h"
@@ -195,6 +197,20 @@ static int take_from_player(struct event *e, enum command_type type, struct slic
     return rules_money(e->state, step, e->decision, e->fault);
 }
 
+/* Reads the event's amount, or rejects the event. */
+static bool read_amount(struct event *e, struct slice currency, uint8_t scale, int64_t *minor)
+{
+    if (!slice_equal(currency, e->command->currency)) {
+        conclude(e, 0, VERDICT_CURRENCY_MISMATCH);
+        return false;
+    }
+    if (decimal_to_minor(e->command->amount, scale, minor) != 0) {
+        conclude(e, 0, VERDICT_BAD_AMOUNT);
+        return false;
+    }
+    return true;
+}
+
 /* The part that staff have booked as refunded does not move again. The record keeps the full
  * amount as its only metadata, for its reversal. */
 static int take_from_house(struct event *e, enum command_type type)
@@ -204,11 +220,8 @@ static int take_from_house(struct event *e, enum command_type type)
     int64_t amount_minor, booked_minor = type == COMMAND_REFUND ? payment->unconfirmed_minor : 0;
     char text[AMOUNT_TEXT_MAX];
 
-    if (!slice_equal(payment->currency, e->command->currency)) {
-        return conclude(e, 0, VERDICT_CURRENCY_MISMATCH);
-    }
-    if (decimal_to_minor(e->command->amount, payment->scale, &amount_minor) != 0) {
-        return conclude(e, 0, VERDICT_BAD_AMOUNT);
+    if (!read_amount(e, payment->currency, payment->scale, &amount_minor)) {
+        return 0;
     }
     booked_minor = booked_minor < amount_minor ? booked_minor : amount_minor;
     if (payment->deposit.len > 0 && amount_minor - booked_minor > payment->remaining_minor) {
@@ -226,12 +239,43 @@ static struct slice reversal_id(const struct event *e, char out[static ID_MAX + 
     return foreign_id_derive(e->command->id, slice_of("reverse"), out);
 }
 
+static int give_to_house(struct event *e, struct slice id, int64_t amount_minor, const char *key)
+{
+    struct metadata_builder metadata = {0};
+
+    if (e->state->level >= FEATURE_LEVEL_3) {
+        metadata_add(&metadata, slice_of(key), e->command->id);
+    }
+    return book_house(e, id, TO_HOUSE, amount_minor, metadata_packed(&metadata));
+}
+
+/* A refund arrives after its reversal, which had no amount. If staff have booked that refund, the
+ * money is back. */
+static int reopen(struct event *e)
+{
+    struct unallocated *payment = &e->payment;
+    struct entry_ref known;
+    int64_t amount_minor;
+    int rc = find(e, e->command->id, &known);
+
+    if (rc != 0 || !read_amount(e, payment->currency, payment->scale, &amount_minor)) {
+        return conclude(e, rc, VERDICT_APPLIED);
+    }
+    amount_minor = MIN(amount_minor, payment->unconfirmed_minor);
+    payment->unconfirmed_minor -= amount_minor;
+    return give_to_house(e, e->command->id, amount_minor, UNALLOCATED_REOPENS);
+}
+
 static int take_back(struct event *e, enum command_type type)
 {
     char id[ID_MAX + 1];
     struct entry_ref known;
     int rc = id_taken(e, reversal_id(e, id));
 
+    if (rc == 1 && type == COMMAND_REFUND && e->is_unallocated &&
+        e->state->level >= FEATURE_LEVEL_3) {
+        return reopen(e);
+    }
     if (rc != 0) {
         return conclude(e, rc, VERDICT_APPLIED);
     }
@@ -249,19 +293,41 @@ static int take_back(struct event *e, enum command_type type)
     return take_from_player(e, type, known.record.original); /* a replay, or a conflict */
 }
 
-/* `taken` is the record of take_from_house, or NULL if there is none yet. */
-static int return_to_house(struct event *e, struct slice id, const struct record *taken)
+/* The full amount of a refund or chargeback; -1 for an `unallocated` record that is neither. */
+static int64_t amount_taken(const struct record *r)
 {
-    struct slice metadata = taken == NULL ? slice_of("") : taken->metadata, kind, amount;
-    int64_t amount_minor = 0;
+    struct slice text = metadata_get(r->metadata, command_type_name(COMMAND_REFUND));
+    int64_t minor;
     bool exact;
 
-    if (taken != NULL && (!e->is_unallocated || !slice_equal(taken->original, e->payment.id) ||
-                          !metadata_next(&metadata, &kind, &amount) ||
-                          play_amount_to_minor(amount, taken->scale, &amount_minor, &exact) != 0)) {
+    if (r->type != COMMAND_UNALLOCATED) {
+        return r->requested_minor;
+    }
+    if (text.len == 0) {
+        text = metadata_get(r->metadata, command_type_name(COMMAND_CHARGEBACK));
+    }
+    return text.len > 0 && play_amount_to_minor(text, r->scale, &minor, &exact) == 0 ? minor : -1;
+}
+
+/* Returns a part of what take_from_house took or, with zero, all that is left of it. */
+static int return_to_house(struct event *e, struct slice id, struct entry_ref *taken,
+                           int64_t part_minor)
+{
+    int64_t left_minor = amount_taken(&taken->record) - taken->transaction.taken_minor;
+    int64_t amount_minor = part_minor > 0 ? part_minor : left_minor;
+
+    if (!e->is_unallocated || !slice_equal(taken->record.original, e->payment.id) ||
+        left_minor < 0) {
         return conclude(e, 0, VERDICT_IDEMPOTENCY_CONFLICT);
     }
-    return book_house(e, id, TO_HOUSE, amount_minor, slice_of(""));
+    if (give_to_house(e, id, amount_minor, UNALLOCATED_REVERSES) != 0) {
+        return -1;
+    }
+    if (!rejected(e) && e->state->level >= FEATURE_LEVEL_3) {
+        taken->transaction.taken_minor += amount_minor;
+        state_put_transaction(e->state, taken->ids, e->command->id, &taken->transaction);
+    }
+    return 0;
 }
 
 static int reinstate(struct event *e)
@@ -277,10 +343,10 @@ static int reinstate(struct event *e)
     }
     rc = find(e, e->command->id, &taken);
     if (rc == 1 && taken.record.type == COMMAND_UNALLOCATED) {
-        return return_to_house(e, id, &taken.record);
+        return return_to_house(e, id, &taken, 0);
     }
     if (rc == 0 && e->is_unallocated) {
-        return return_to_house(e, id, NULL);
+        return book_house(e, id, TO_HOUSE, 0, slice_of(""));
     }
     if (rc == 0) {
         rc = adopt_deposit(e, e->command->original);
@@ -289,6 +355,63 @@ static int reinstate(struct event *e)
         return conclude(e, rc, VERDICT_UNKNOWN_TRANSACTION);
     }
     step->original = e->command->id;
+    step->amount = (struct decimal){0};
+    return rules_reversal(e->state, step, e->decision, e->fault);
+}
+
+/* Staff may have booked the refund of an unallocated payment, so the refund is booked before it is
+ * undone. Both orders of the two events then leave the same records. */
+static int fail_refund(struct event *e)
+{
+    const struct command *c = e->command;
+    struct entry_ref known;
+    int rc = e->is_unallocated ? find(e, c->id, &known) : 1;
+
+    if (rc == 0) {
+        rc = take_back(e, COMMAND_REFUND);
+        if (rc != 0 || rejected(e)) {
+            return rc;
+        }
+        rc = conclude(e,
+                      state_unallocated(e->state, c->principal, c->original, &e->payment, e->fault),
+                      VERDICT_APPLIED);
+    }
+    return rc < 0 ? -1 : reinstate(e);
+}
+
+/* The event gives a total, so that it can repeat and be overtaken by a later one. */
+static int reinstate_part(struct event *e)
+{
+    char storage[ID_MAX + 1];
+    struct entry_ref taken;
+    struct command *step;
+    int64_t total_minor, part_minor;
+    int rc = id_taken(e, reversal_id(e, storage));
+
+    if (rc != 0) {
+        return conclude(e, rc, VERDICT_APPLIED);
+    }
+    rc = find(e, e->command->id, &taken);
+    if (rc < 1 || taken.transaction.rolled_by != 0) {
+        return conclude(e, rc, rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION);
+    }
+    if (!read_amount(e, taken.record.currency, taken.record.scale, &total_minor)) {
+        return 0;
+    }
+    if (total_minor >= amount_taken(&taken.record)) {
+        return reinstate(e);
+    }
+    part_minor = total_minor - taken.transaction.taken_minor;
+    if (part_minor <= 0) {
+        return conclude(e, 0, VERDICT_APPLIED);
+    }
+    step = begin_step(e, COMMAND_REVERSAL,
+                      id_for_next_record(e->state, e->command->id, "part", storage));
+    if (taken.record.type == COMMAND_UNALLOCATED) {
+        return return_to_house(e, step->id, &taken, part_minor);
+    }
+    step->original = e->command->id;
+    step->amount = (struct decimal){part_minor, taken.record.scale};
     return rules_reversal(e->state, step, e->decision, e->fault);
 }
 
@@ -377,6 +500,10 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
         return take_back(&e, COMMAND_CHARGEBACK);
     case PAYMENT_REINSTATED:
         return reinstate(&e);
+    case PAYMENT_REFUND_FAILED:
+        return fail_refund(&e);
+    case PAYMENT_PARTLY_REINSTATED:
+        return reinstate_part(&e);
     case PAYMENT_STAFF_ASSIGN:
         return e.is_unallocated ? assign(&e) : conclude(&e, 0, VERDICT_UNKNOWN_TRANSACTION);
     case PAYMENT_STAFF_REFUND:

@@ -11,6 +11,8 @@ bool payment_command_valid(const struct command *c)
         return has_money && c->original.len == 0;
     case PAYMENT_REFUNDED:
     case PAYMENT_DISPUTED:
+    case PAYMENT_REFUND_FAILED:
+    case PAYMENT_PARTLY_REINSTATED:
         return has_money && c->original.len > 0;
     case PAYMENT_REINSTATED:
         return c->original.len > 0;

@@ -18,7 +18,16 @@ enum payment_event {
     PAYMENT_REINSTATED = 4,   /* id of the refund or chargeback that is undone, original */
     PAYMENT_STAFF_ASSIGN = 5, /* id of the payment, player, key, optional reason */
     PAYMENT_STAFF_REFUND = 6, /* id of the payment, key, optional reason */
+    /* Level 3. */
+    PAYMENT_REFUND_FAILED = 7,     /* undoes a refund, and has all the fields of PAYMENT_REFUNDED */
+    PAYMENT_PARTLY_REINSTATED = 8, /* id of the chargeback, original, currency, and as the amount
+                                      the total returned so far */
 };
+
+/* Metadata keys of `unallocated` records that return money to the house. The value is the id of the
+ * refund or chargeback. */
+#define UNALLOCATED_REVERSES "reverses" /* which has a record of its own */
+#define UNALLOCATED_REOPENS  "reopens"  /* which only staff had booked */
 
 enum unallocated_status {
     UNALLOCATED_ANY = 0, /* only as a filter */
