@@ -1,4 +1,6 @@
 #include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/dialect/play.h"
 #include "statemachine/types/level.h"
 
 static bool has_level_2_item(const struct command *c)
@@ -28,6 +30,12 @@ static bool has_level_2_value(const struct command *c)
 /* The level that the values in the fields need, the payload included. */
 static unsigned value_level(const struct command *c)
 {
+    if (c->type == COMMAND_PLAY) {
+        return play_command_level(c);
+    }
+    if (c->type == COMMAND_PAYMENT) {
+        return payment_command_level(c);
+    }
     return has_level_2_value(c) ? FEATURE_LEVEL_2 : FEATURE_LEVEL_1;
 }
 

@@ -25,6 +25,12 @@ bool payment_command_valid(const struct command *c)
     }
 }
 
+unsigned payment_command_level(const struct command *c)
+{
+    return c->payload.len > 0 && c->payload.base[0] >= PAYMENT_REFUND_FAILED ? FEATURE_LEVEL_3
+                                                                             : FEATURE_LEVEL_2;
+}
+
 enum unallocated_status unallocated_status(const struct unallocated *payment)
 {
     if (payment->remaining_minor > 0) {

@@ -52,6 +52,8 @@ struct unallocated {
 
 /* True if the command has a known event and the fields of that event. */
 bool payment_command_valid(const struct command *c);
+/* The feature level that its payload needs. */
+unsigned payment_command_level(const struct command *c);
 
 enum unallocated_status unallocated_status(const struct unallocated *payment);
 

@@ -83,6 +83,12 @@ bool play_command_valid(const struct command *c)
     return c->player.len > 0 && (c->currency.len > 0 || (n == 1 && step.type == COMMAND_ROLLBACK));
 }
 
+unsigned play_command_level(const struct command *c)
+{
+    return c->payload.len > 0 && (c->payload.base[0] & PLAY_SETTLES_ROUND) ? FEATURE_LEVEL_3
+                                                                           : FEATURE_LEVEL_2;
+}
+
 void play_step_append(struct bytes *out, const struct play_step *step)
 {
     bytes_append_u8(out, (uint8_t)step->type);

@@ -90,6 +90,8 @@ int play_amount_to_minor(struct slice text, uint8_t scale, int64_t *minor, bool 
 
 /* True if the payload is well formed and the command has the fields that it needs. */
 bool play_command_valid(const struct command *c);
+/* The feature level that its payload needs. */
+unsigned play_command_level(const struct command *c);
 
 /* The take functions set in->failed on malformed input. */
 void play_step_append(struct bytes *out, const struct play_step *step);

@@ -28,13 +28,13 @@ static void test_use_is_bounded(void **state)
     struct purse p = {.day = 20000};
 
     (void)state;
-    purse_use(&p, LIMIT_STAKE, 20000, INT64_MAX);
-    purse_use(&p, LIMIT_STAKE, 20000, 1);
+    purse_use(&p, LIMIT_STAKE, ~0u, INT64_MAX);
+    purse_use(&p, LIMIT_STAKE, ~0u, 1);
     assert_true(p.used[LIMIT_STAKE][PERIOD_DAY] == INT64_MAX);
-    purse_use(&p, LIMIT_LOSS, 20000, INT64_MIN);
-    purse_use(&p, LIMIT_LOSS, 20000, -1);
+    purse_use(&p, LIMIT_LOSS, ~0u, INT64_MIN);
+    purse_use(&p, LIMIT_LOSS, ~0u, -1);
     assert_true(p.used[LIMIT_LOSS][PERIOD_MONTH] == INT64_MIN);
-    purse_use(&p, LIMIT_DEPOSIT, 1, 5); /* long ago */
+    purse_use(&p, LIMIT_DEPOSIT, 0, 5); /* long ago */
     assert_int_equal(p.used[LIMIT_DEPOSIT][PERIOD_MONTH], 0);
 }
 
