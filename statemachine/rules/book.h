@@ -23,7 +23,8 @@ struct money {
     struct state *state;
     const struct command *command;
     const struct command_spec *spec;
-    /* Its type, as player protection sees it. From level 3 an adjustment is a bet or a win. */
+    /* Its type, as player protection sees it. From level 3 an adjustment is a bet, a win or a fee.
+     */
     enum command_type effect;
 
     /* What it names. */

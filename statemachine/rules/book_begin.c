@@ -23,7 +23,7 @@ int money_begin(struct money *m, struct state *s, const struct command *c, struc
     m->command = c;
     m->spec = command_spec(c->type);
     m->effect = c->type;
-    if (c->type == COMMAND_ADJUST && s->level >= FEATURE_LEVEL_3) {
+    if (c->type == COMMAND_ADJUST && !c->is_fee && s->level >= FEATURE_LEVEL_3) {
         m->effect = c->negative ? COMMAND_BET : COMMAND_WIN;
     }
     m->transaction = (struct transaction){0};

@@ -11,7 +11,8 @@ static void use(struct money *m, enum command_type effect, unsigned periods, int
     if (effect == COMMAND_BET) {
         purse_use(&m->purse, LIMIT_STAKE, periods, spent_minor);
     }
-    if (effect == COMMAND_BET || effect == COMMAND_WIN) {
+    if (effect == COMMAND_BET || effect == COMMAND_WIN ||
+        (m->command->is_fee && m->state->level >= FEATURE_LEVEL_3)) {
         purse_use(&m->purse, LIMIT_LOSS, periods, spent_minor);
     }
 }

@@ -297,6 +297,16 @@ static int look_at_ids(struct state *s, const struct command *c, struct known *k
 
 /* ---- new ones ---- */
 
+static bool finishes_play(const struct command *c)
+{
+    for (unsigned i = 0; i < c->n_items; i++) {
+        if (c->items[i].type == COMMAND_WIN || c->items[i].type == COMMAND_ROLLBACK) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Decides the items in the draft. 1: all applied, 0: one was refused and *d says which. */
 static int decide_items(struct state *s, const struct command *c, struct netting *netting,
                         struct decision *d, struct fault *fault)
@@ -309,6 +319,7 @@ static int decide_items(struct state *s, const struct command *c, struct netting
 
         command_of_item(c, i, &item);
         item.netting = netting;
+        item.is_fee = item.negative && finishes_play(c);
         if (rules_money(s, &item, &of_item, fault) != 0) {
             return -1;
         }
