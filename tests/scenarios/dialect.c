@@ -16,6 +16,7 @@ static const struct constant play_flags[] = {
     {"first_balance", PLAY_FIRST_BALANCE},
     {"closes_empty_round", PLAY_CLOSES_EMPTY_ROUND},
     {"pays_grant", PLAY_PAYS_GRANT},
+    {"settles_round", PLAY_SETTLES_ROUND},
     {0},
 };
 
@@ -26,6 +27,8 @@ static const struct constant payment_events[] = {
     {"reinstated", PAYMENT_REINSTATED},
     {"staff_assign", PAYMENT_STAFF_ASSIGN},
     {"staff_refund", PAYMENT_STAFF_REFUND},
+    {"refund_failed", PAYMENT_REFUND_FAILED},
+    {"partly_reinstated", PAYMENT_PARTLY_REINSTATED},
     {0},
 };
 
@@ -111,7 +114,8 @@ static struct reader begin(struct run *r, const struct words *w, enum command_ty
 static bool read_step(struct run *r, struct reader *in)
 {
     struct play_step step = {0};
-    struct slice kind = slice_of("win");
+    struct slice kind = slice_of("win"), free_stake = {0};
+    struct metadata_builder metadata = {0};
 
     if (command_type_parse(take(in), &step.type) != 0) {
         return run_fail(r, "a step starts with bet, win or rollback");
@@ -123,13 +127,17 @@ static bool read_step(struct run *r, struct reader *in)
     while (more(in) && !skip(in, ";")) {
         if (!option(in, "bet", &step.target) && !option(in, "of", &step.target) &&
             !option(in, "ref", &step.reference) && !option(in, "amount", &step.amount) &&
-            !option(in, "kind", &kind)) {
+            !option(in, "kind", &kind) && !option(in, PLAY_FREE_STAKE, &free_stake)) {
             return unexpected(r, in);
         }
     }
     if (win_kind_parse(kind, &step.kind) != 0) {
         return run_fail(r, "'%s' is not a kind of win", kind.base);
     }
+    if (free_stake.len > 0) {
+        metadata_add(&metadata, slice_of(PLAY_FREE_STAKE), free_stake);
+    }
+    step.metadata = metadata_packed(&metadata);
     play_step_append(&r->payload, &step);
     return true;
 }
