@@ -133,7 +133,9 @@ int index_inherit_round(const struct state *s, struct record *r, struct fault *f
     if (state_record(s, t.seq, &original, fault) != 0) {
         return -1;
     }
-    r->round = original.round;
+    if (original.type != COMMAND_ROLLBACK) { /* level 1 could not undo a rollback */
+        r->round = original.round;
+    }
     return 0;
 }
 
