@@ -80,6 +80,7 @@ static void publish(struct rig *r)
         .leader_id = 1,
         .applied_seq = machine_sequence(r->ledger.machine),
         .directory_version = machine_directory_version(r->ledger.machine),
+        .feature_level = machine_feature_level(r->ledger.machine),
         .ready = true,
     };
 
@@ -149,6 +150,7 @@ static void furnish(struct rig *r)
     fixture_remove(r->ledger.folder);            /* it is open, and nobody else's */
     r->ledger.time_ms = UINT64_C(1767225600000); /* 2026-01-01 */
     r->commands = 0;
+    must(fixture_upgrade(&r->ledger, FEATURE_LEVEL_MAX) == 0);
     apply(r, (struct command){
                  .type = COMMAND_CURRENCY_CREATE, .name = slice_of("EUR"), .scale = SCALE_DEFAULT});
     apply(r, (struct command){.type = COMMAND_PRINCIPAL_CREATE,

@@ -364,5 +364,6 @@ int main(void)
         cmocka_unit_test(msgpack_in_and_out),
     };
 
-    return cmocka_run_group_tests(tests, rig_open, rig_close);
+    return cmocka_run_group_tests(tests, rig_open, rig_close) +
+           cmocka_run_group_tests(tests, rig_open_level_1, rig_close);
 }

@@ -240,7 +240,7 @@ static inline void backend_create(struct backend *b, enum command_type type, con
 }
 
 /* The keys are named as their principals' roles; every secret is 0123456789abcdef. */
-static inline void backend_open(struct backend *b)
+static inline void backend_open_at(struct backend *b, unsigned level)
 {
     struct gate_options options = {.node_id = 2,
                                    .max_tickets = 64,
@@ -256,6 +256,9 @@ static inline void backend_open(struct backend *b)
     b->ledger.time_ms = UINT64_C(1767225600000); /* 2026-01-01 */
     b->leader = b->successor = 3;
     b->gate = gate_new(&options);
+    if (level > FEATURE_LEVEL_1) {
+        backend_upgrade(b, level);
+    }
     backend_create(b, COMMAND_CURRENCY_CREATE, "EUR", ROLE_NONE);
     backend_create(b, COMMAND_PRINCIPAL_CREATE, "demo", ROLE_PROVIDER);
     backend_create(b, COMMAND_PRINCIPAL_CREATE, "other", ROLE_PROVIDER);
@@ -268,6 +271,11 @@ static inline void backend_open(struct backend *b)
     backend_key(b, "operator", "ops", ROLE_OPERATOR);
     backend_key(b, "auditor", "eyes", ROLE_AUDITOR);
     pthread_create(&b->thread, NULL, backend_run, b);
+}
+
+static inline void backend_open(struct backend *b)
+{
+    backend_open_at(b, FEATURE_LEVEL_MAX);
 }
 
 static inline void backend_set_mode(struct backend *b, enum backend_mode mode)

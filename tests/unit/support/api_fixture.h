@@ -46,7 +46,8 @@ static inline void rig_take_line(struct reporter *reporter, enum level level, co
 }
 
 /* vault NULL: the server has none. `patience_ms` is how long a request may take to come. */
-static inline int rig_open_for(void **state, const struct vault *vault, unsigned patience_ms)
+static inline int rig_open_for(void **state, const struct vault *vault, unsigned patience_ms,
+                               unsigned level)
 {
     struct rig *r = calloc(1, sizeof *r);
     struct api_server_options options = {.listen = "127.0.0.1:0",
@@ -61,7 +62,7 @@ static inline int rig_open_for(void **state, const struct vault *vault, unsigned
         abort();
     }
     curl_global_init(CURL_GLOBAL_DEFAULT);
-    backend_open(&r->backend);
+    backend_open_at(&r->backend, level);
     r->reporter = (struct reporter){.line = rig_take_line, .least = LEVEL_INFO};
     options.gate = r->backend.gate;
     options.reporter = &r->reporter;
@@ -77,7 +78,7 @@ static inline int rig_open_for(void **state, const struct vault *vault, unsigned
 
 static inline int rig_open_with(void **state, const struct vault *vault)
 {
-    return rig_open_for(state, vault, 500);
+    return rig_open_for(state, vault, 500, FEATURE_LEVEL_MAX);
 }
 
 static inline int rig_open(void **state)
@@ -85,10 +86,16 @@ static inline int rig_open(void **state)
     return rig_open_with(state, NULL);
 }
 
+/* A cluster from release 0.1.0 whose feature level has not been raised. */
+static inline int rig_open_level_1(void **state)
+{
+    return rig_open_for(state, NULL, 500, FEATURE_LEVEL_1);
+}
+
 /* For requests that come slowly: a machine that stands still is no slow client. */
 static inline int rig_open_patient(void **state)
 {
-    return rig_open_for(state, NULL, 60000);
+    return rig_open_for(state, NULL, 60000, FEATURE_LEVEL_MAX);
 }
 
 static inline int rig_close(void **state)
