@@ -365,10 +365,11 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
-tsan: ## unit tests under TSan
+tsan: ## unit tests and the shard, report and dialect end-to-end tests under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
-	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS))
+	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
 	@$(MAKE) --no-print-directory BUILD=$(BUILD)/tsan SANITIZE=thread unit
+	@$(MAKE) --no-print-directory -j$(JOBS) e2e-sanitized NODE_BUILD=tsan
 
 cluster-test: $(BINARIES) $(CLUSTER_TESTS) $(POWER) ## kill, restart and replace real nodes under load
 	@TEST_LIMIT=420 TEST_JOBS=3 tests/run.sh cluster \

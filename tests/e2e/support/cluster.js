@@ -5,7 +5,8 @@
 //   await cluster.addPlayer('alice', '100');
 //   const bet = await cluster.ok('provider', 'POST', '/v1/bets', { id: 'b1', ... });
 //
-// BUILD names the directory of the binaries. KEEP=1 keeps the data and logs.
+// BUILD names the directory of the binaries, and FLORIND another florind, such as one with
+// sanitizers. KEEP=1 keeps the data and logs.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -21,6 +22,9 @@ import { run, waitFor } from './util.js';
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 export const BUILD = resolve(ROOT, process.env.BUILD ?? 'build');
+const FLORIND = resolve(ROOT, process.env.FLORIND ?? join(BUILD, 'florind'));
+
+const SANITIZER_REPORT = /^.*(\wSanitizer:|: runtime error: )[^]{0,6000}/m;
 
 const secret = () => randomBytes(32).toString('hex');
 
@@ -33,7 +37,7 @@ class Node {
     this.url = `http://127.0.0.1:${this.port}`;
     this.peerAddress = `127.0.0.1:${this.port + 10}`;
     this.dataDir = cluster.path(`node${id}`);
-    this.binary = cluster.options.binary ?? join(BUILD, 'florind');
+    this.binary = cluster.options.binary ?? FLORIND;
     this.config = { ...cluster.options.config };
     this.env = { ...cluster.options.env };
     this.process = null;
@@ -71,7 +75,8 @@ class Node {
   start() {
     const log = openSync(this.cluster.path(`node${this.id}.log`), 'a');
     const args = ['--pdeathsig', 'KILL', this.binary, '--config', this.writeConfig()];
-    const env = { ...process.env, ...this.env };
+    // By default ASan refuses to start behind a preloaded library such as libfaketime.
+    const env = { ASAN_OPTIONS: 'verify_asan_link_order=0', ...process.env, ...this.env };
     this.process = spawn('setpriv', args, { stdio: ['ignore', log, log], env });
     closeSync(log);
     this.exited = once(this.process, 'exit').then(([code, signal]) => {
@@ -237,9 +242,13 @@ class Cluster {
     return stdout;
   }
 
-  /** Ends the nodes and removes their data. Fails if a node crashed during the test. */
+  /** Ends the nodes and removes their data. Fails if a node crashed or a sanitizer reported. */
   async stop() {
     const ends = await Promise.all(this.nodes.map((node) => node.kill()));
+    for (const node of this.nodes.filter(({ exited }) => exited)) {
+      const report = SANITIZER_REPORT.exec(node.log());
+      assert.ok(!report, `sanitizer report of node ${node.id} in ${this.dir}:\n${report?.[0]}`);
+    }
     const crashed = this.nodes.find((_, i) => /^(1|SIGSEGV|SIGABRT|SIGBUS)$/.test(ends[i]));
     assert.ok(!crashed, `a node in ${this.dir} crashed:\n${crashed?.log().slice(-4000)}`);
     if (process.env.KEEP) console.log(`kept ${this.dir}`);
