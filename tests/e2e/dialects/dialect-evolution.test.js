@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from './support/cluster.js';
-import { Evolution } from './support/providers/evolution.js';
-import { staffOf } from './support/providers/staff.js';
+import { startCluster } from '../support/cluster.js';
+import { Evolution } from '../support/providers/evolution.js';
+import { staffOf } from '../support/providers/staff.js';
 
 // A retry has another status than a first attempt, so a slow machine must not cause one.
 const cluster = await startCluster({ nodes: 1, config: { request_timeout: '30s' } });

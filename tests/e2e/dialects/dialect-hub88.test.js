@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from './support/cluster.js';
-import { Hub88 } from './support/providers/hub88.js';
-import { staffOf } from './support/providers/staff.js';
+import { startCluster } from '../support/cluster.js';
+import { Hub88 } from '../support/providers/hub88.js';
+import { staffOf } from '../support/providers/staff.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());

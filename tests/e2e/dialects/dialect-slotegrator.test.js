@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from './support/cluster.js';
-import { Slotegrator } from './support/providers/slotegrator.js';
-import { staffOf } from './support/providers/staff.js';
+import { startCluster } from '../support/cluster.js';
+import { Slotegrator } from '../support/providers/slotegrator.js';
+import { staffOf } from '../support/providers/staff.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { after, test } from 'node:test';
 
-import { startCluster } from './support/cluster.js';
-import { Stripe, dispute, event, payment, refund } from './support/providers/stripe.js';
-import { staffOf } from './support/providers/staff.js';
-import { seededRandom } from './support/util.js';
+import { startCluster } from '../support/cluster.js';
+import { Stripe, dispute, event, payment, refund } from '../support/providers/stripe.js';
+import { staffOf } from '../support/providers/staff.js';
+import { seededRandom } from '../support/util.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from './support/cluster.js';
-import { Beexar } from './support/providers/beexar.js';
-import { Evolution } from './support/providers/evolution.js';
-import { Hub88 } from './support/providers/hub88.js';
-import { Slotegrator } from './support/providers/slotegrator.js';
-import { Stripe, payment } from './support/providers/stripe.js';
-import { run, waitFor } from './support/util.js';
+import { startCluster } from '../support/cluster.js';
+import { Beexar } from '../support/providers/beexar.js';
+import { Evolution } from '../support/providers/evolution.js';
+import { Hub88 } from '../support/providers/hub88.js';
+import { Slotegrator } from '../support/providers/slotegrator.js';
+import { Stripe, payment } from '../support/providers/stripe.js';
+import { run, waitFor } from '../support/util.js';
 
 const cluster = await startCluster();
 after(() => cluster.stop());
