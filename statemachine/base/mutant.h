@@ -48,6 +48,12 @@ enum mutant {
     MUTANT_EXCEED_DEPOSIT,    /* forget what earlier chargebacks took of a deposit */
     MUTANT_KEEP_DEBT,         /* leave a credit with the player instead of repaying debt */
     MUTANT_SETTLE_TWICE,      /* under settlement once, roll back a bet that has a win */
+    /* One for each money law; tests/laws must find these. */
+    MUTANT_FORGIVE_DEBT,     /* a reversal forgets the debt that its original repaid */
+    MUTANT_SKIP_NETTING,     /* each step of an operation meets the shortfall policy alone */
+    MUTANT_FIRST_ROLLBACK,   /* undoing one of a bet's rollbacks takes the stake again */
+    MUTANT_RECORD_REJECTION, /* a rejection uses up an id that its caller cannot change */
+    MUTANT_COUNT_HELD,       /* a held win lowers the loss at once */
 };
 
 #ifdef FLORIN_MUTANTS

@@ -20,7 +20,7 @@ static void use(struct money *m, enum command_type effect, unsigned periods, int
 /* A held win is not yet won. Below level 3 it counted when it was paid. */
 static bool counts_on_release(const struct state *s, const struct record *win)
 {
-    return win->held && state_is_level_3(s, win->seq);
+    return win->held && state_is_level_3(s, win->seq) && !MUTANT(s, MUTANT_COUNT_HELD);
 }
 
 /* For an original from below level 3. After a move west, the purse's date is ahead of the player's,

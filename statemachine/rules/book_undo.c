@@ -50,6 +50,7 @@ static int take(struct money *m, const struct record *credit, enum verdict *verd
     /* What the credit did not make available repaid debt. Its repayment posting can be larger: that
      * also takes the money of expired holds. */
     repaid = MAX(owed - (credit->balance_minor - row.unavailable_minor), 0);
+    repaid = MUTANT(m->state, MUTANT_FORGIVE_DEBT) ? 0 : repaid;
     if (netting != NULL && credit->seq < netting->first_seq) {
         netting_measure(netting, r->currency, -repaid);
     }

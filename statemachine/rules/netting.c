@@ -49,7 +49,7 @@ int netting_decide(struct state *s, struct draft *draft, netted_steps *steps, vo
     n.provisional = n.measured = false;
     n.n_nets = 0;
     draft_begin(s, draft);
-    rc = steps(context, s->level >= FEATURE_LEVEL_3 ? &n : NULL);
+    rc = steps(context, s->level >= FEATURE_LEVEL_3 && !MUTANT(s, MUTANT_SKIP_NETTING) ? &n : NULL);
     if (rc != 1 || !n.provisional) {
         return rc;
     }

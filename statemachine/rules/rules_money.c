@@ -129,7 +129,8 @@ static bool stays_payable(const struct money *m)
 {
     const struct command *c = m->command;
 
-    if (m->state->level < FEATURE_LEVEL_3 || m->tombstoned) {
+    if (m->state->level < FEATURE_LEVEL_3 || m->tombstoned ||
+        MUTANT(m->state, MUTANT_RECORD_REJECTION)) {
         return false;
     }
     return c->of_dialect ? c->type != COMMAND_BET : takes_back(c) && m->principal.policy.shared_ids;

@@ -51,7 +51,7 @@ static int has_other_rollback(const struct money *m, const struct entry_ref *bet
     struct record first;
 
     if (m->state->level < FEATURE_LEVEL_3 || bet->transaction.repeats > 0) {
-        return bet->transaction.repeats > 0;
+        return bet->transaction.repeats > 0 && !MUTANT(m->state, MUTANT_FIRST_ROLLBACK);
     }
     if (!state_is_level_3(m->state, bet->transaction.rolled_by)) {
         return has_other_old_rollback(m, bet, fault);
