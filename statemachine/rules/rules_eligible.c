@@ -5,6 +5,8 @@
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
+enum { RECENT_RECORDS = 100 }; /* of a player, searched for the bet of a win that names none */
+
 static bool is_new_business(const struct money *m)
 {
     return m->effect == COMMAND_BET || m->effect == COMMAND_DEPOSIT ||
@@ -66,6 +68,27 @@ static enum verdict check_status(const struct money *m)
     return VERDICT_APPLIED;
 }
 
+/* Whether a win can belong to a bet that was accepted under an earlier policy: 1, 0 or -1. */
+static int follows_bet(const struct money *m, struct fault *fault)
+{
+    const struct record *win = &m->record;
+    struct record r = {.previous = m->player.last_seq};
+
+    if (win->bet.len > 0 || win->round.len > 0) {
+        return m->has_bet || (m->has_round && m->round.bets > 0);
+    }
+    for (unsigned n = 0; n < RECENT_RECORDS && r.previous != 0; n++) {
+        if (state_record(m->state, r.previous, &r, fault) != 0) {
+            return -1;
+        }
+        if (r.type == COMMAND_BET && r.verdict == VERDICT_APPLIED &&
+            slice_equal(r.principal, win->principal) && slice_equal(r.currency, win->currency)) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
 /* Whether require_session is satisfied: 1, 0 or -1. */
 static int has_session(const struct money *m, struct fault *fault)
 {
@@ -77,12 +100,12 @@ static int has_session(const struct money *m, struct fault *fault)
     if (is_stake(c)) {
         return state_has_live_session(m->state, c->player, c->principal, c->currency, fault);
     }
-    if (c->type == COMMAND_WIN && m->state->level >= FEATURE_LEVEL_3 &&
-        (m->has_bet || (m->has_round && m->round.bets > 0))) {
-        return 1; /* its bet was accepted, perhaps under an earlier policy */
-    }
     if (c->type == COMMAND_WIN || c->type == COMMAND_ADJUST) {
-        return state_had_session(m->state, c->player, c->principal, fault);
+        int rc = state_had_session(m->state, c->player, c->principal, fault);
+
+        return rc == 0 && c->type == COMMAND_WIN && m->state->level >= FEATURE_LEVEL_3
+                   ? follows_bet(m, fault)
+                   : rc;
     }
     return 1;
 }
