@@ -1,4 +1,4 @@
-/* Verifies the secondary indexes and the bets' win counts, as far as they are backfilled.
+/* Verifies the secondary indexes and the bets' counts, as far as they are backfilled.
  *
  * Both grow with the ledger, so they are compared as multiset hashes: add the keyed hash of each
  * stored entry, and subtract that of each expected one. The currency index depends on when the
@@ -92,6 +92,29 @@ static int check_currency_indexed(const struct audit *a, const struct record *r,
     return rc < 0 ? -1 : 0;
 }
 
+/* Expects a rollback that found its bet reversed, and still stands, among that bet's repeats. */
+static int expect_repeat(struct audit *a, struct id_space ids, const struct record *r,
+                         struct fault *fault)
+{
+    struct transaction own = {0};
+    struct entry_ref bet;
+    int rc;
+
+    if (r->type != COMMAND_ROLLBACK || r->verdict != VERDICT_APPLIED || r->amount_minor != 0 ||
+        !state_is_level_3(a->state, r->seq)) {
+        return 0;
+    }
+    rc = state_entry(a->state, ids, r->original, &bet, fault);
+    if (rc < 0 || state_transaction_of(a->state, r, &own, fault) < 0) {
+        return -1;
+    }
+    if (rc == 1 && bet.record.type == COMMAND_BET && bet.transaction.rolled_by != r->seq &&
+        own.rolled_by == 0) {
+        a->repeats_sum -= hash_of(a, &bet.record.seq, sizeof bet.record.seq);
+    }
+    return 0;
+}
+
 int audit_index_record(struct audit *a, struct record *r, struct fault *fault)
 {
     struct id_space ids;
@@ -102,7 +125,7 @@ int audit_index_record(struct audit *a, struct record *r, struct fault *fault)
         return 0;
     }
     if (state_id_space(a->state, r->principal, r->player, &ids, fault) != 0 ||
-        index_inherit_round(a->state, r, fault) != 0) {
+        index_inherit_round(a->state, r, fault) != 0 || expect_repeat(a, ids, r, fault) != 0) {
         return -1;
     }
     index_record_keys(r, ids, (struct index_sink){expect, a});
@@ -122,13 +145,19 @@ void audit_index_session(struct audit *a, const struct session_info *session)
 
 void audit_index_row(struct audit *a, const struct transaction *t)
 {
-    a->wins_sum += t->wins * hash_of(a, &t->seq, sizeof t->seq);
+    uint64_t hash = hash_of(a, &t->seq, sizeof t->seq);
+
+    a->wins_sum += t->wins * hash;
+    a->repeats_sum += t->repeats * hash;
 }
 
 int audit_index_end(const struct audit *a, struct fault *fault)
 {
     if (a->wins_sum != 0) {
         return fault_set(fault, "audit: a bet's count of wins differs from the ledger");
+    }
+    if (a->repeats_sum != 0) {
+        return fault_set(fault, "audit: a bet's count of rollbacks differs from the ledger");
     }
     return a->index_sum == 0 ? 0 : mismatch(fault);
 }

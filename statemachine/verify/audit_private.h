@@ -38,7 +38,7 @@ struct audit {
 
     struct index_progress backfill;
     /* Checksums of what is stored less what the ledger implies: zero at the end. */
-    uint64_t index_sum, wins_sum;
+    uint64_t index_sum, wins_sum, repeats_sum;
 };
 
 /* The fault of this record; -1. */
