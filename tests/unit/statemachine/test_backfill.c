@@ -142,6 +142,20 @@ static void the_audit_finds_a_wrong_count_of_wins(void **state)
     expect_audit_error(f, "count of wins");
 }
 
+static void the_audit_finds_a_wrong_count_of_rollbacks(void **state)
+{
+    struct fixture *f = *state;
+    struct id_space ids = {.principal = slice_of("demo")};
+    struct transaction t;
+
+    assert_int_equal(fixture_upgrade(f, 3), 0);
+    apply(f, bet("b1"));
+    assert_int_equal(state_transaction(&f->machine->state, ids, slice_of("b1"), &t, &f->fault), 1);
+    t.repeats = 1;
+    state_put_transaction(&f->machine->state, ids, slice_of("b1"), &t);
+    expect_audit_error(f, "count of rollbacks");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -150,6 +164,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(the_audit_finds_a_missing_entry, setup, teardown),
         cmocka_unit_test(the_audit_finds_a_stray_entry),
         cmocka_unit_test_setup_teardown(the_audit_finds_a_wrong_count_of_wins, setup, teardown),
+        cmocka_unit_test_setup_teardown(the_audit_finds_a_wrong_count_of_rollbacks, setup,
+                                        teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
