@@ -7,7 +7,7 @@
 void coverage_add(struct coverage *seen, const struct model *m, const struct command *c,
                   enum verdict verdict)
 {
-    if (verdict != VERDICT_APPLIED || c->dry_run || m->level < FEATURE_LEVEL_2) {
+    if (verdict != VERDICT_APPLIED || c->dry_run || m->level != FEATURE_LEVEL_MAX) {
         return;
     }
     seen->types[c->type]++;

@@ -379,6 +379,11 @@ static void character(struct generator *g, size_t n)
     }
     g->upgrade_step =
         40 + chance_below(&g->chance, (unsigned)(generator_percent(g, 70) ? n / 4 : 2 * n) + 1);
+    g->level_3_step =
+        g->upgrade_step +
+        (generator_percent(g, 25)
+             ? 0
+             : chance_below(&g->chance, (unsigned)(generator_percent(g, 70) ? n / 3 : 2 * n) + 1));
     g->time_ms = 1700000000000u + (chance_next(&g->chance) >> 28);
 }
 

@@ -25,10 +25,12 @@ struct generator {
     unsigned wins, deposits, atomic, round_closes, holds, session_commands, updates; /* weights */
 
     size_t upgrade_step;        /* at or beyond the script's end: it stays at level 1 */
+    size_t level_3_step;        /* likewise; if equal, level 2 is skipped */
     unsigned long_percent;      /* ids that need level 2 */
     unsigned reference_percent; /* steps of a play that have a reference */
     unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
     bool level_2; /* set a little before the upgrade, so that some commands come too early */
+    bool level_3; /* likewise */
 
     /* All that were made so far, those held back too. */
     const struct command **made;

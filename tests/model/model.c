@@ -310,8 +310,10 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         break;
     case COMMAND_UPGRADE:
         m->level_1_seq = m->level_2 ? m->level_1_seq : m->seq;
+        m->level_2_seq = m->level_3 ? m->level_2_seq : m->seq;
         m->level = c->scale > m->level ? c->scale : m->level;
         m->level_2 = true;
+        m->level_3 = m->level >= FEATURE_LEVEL_3;
         break;
     case COMMAND_PLAY:
         model_play(m, c, o);

@@ -19,6 +19,7 @@ struct m_currency {
     bool exists;
     uint8_t scale;
     uint64_t origin;
+    wide_sum uncovered_minor; /* the net shortage of the operation that is being decided */
 };
 
 struct m_principal {
@@ -59,8 +60,9 @@ struct m_player {
 struct m_account {
     wide_sum minor;
     /* Players only. */
-    int64_t review_minor;  /* held wins */
-    uint32_t earliest_day; /* a change of zone never moves the date before this one */
+    int64_t review_minor;                /* held wins */
+    uint32_t earliest_day;               /* a change of zone never moves the date before this one */
+    uint32_t old_periods[LIMIT_PERIODS]; /* as in m_note, for its last change below level 3 */
     bool used;
     bool has_opening_balance;
 };
@@ -76,10 +78,11 @@ struct m_transaction {
 struct m_note {
     int64_t available_minor; /* right after it */
     uint64_t deposit_seq;    /* of a chargeback or refund */
-    uint64_t subject_seq;    /* the bet or win that a rollback reverses or reinstates */
+    uint64_t subject_seq;    /* the record that it reverses, reinstates or releases */
     int64_t reported_minor;  /* the whole refund or dispute of an unallocated payment */
-    bool inherited;          /* a rollback whose round or game is not the command's */
-    uint32_t original_day;   /* of a rollback's original, in the zone at the rollback */
+    bool inherited;          /* a record whose round or game is not the command's */
+    unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
+    bool is_fee;
     uint32_t day;
     struct reached_limit limit;
     uint32_t periods[LIMIT_PERIODS]; /* the first local day of each limit period that counts it */
@@ -88,7 +91,9 @@ struct m_note {
 struct m_round {
     bool exists;
     bool closed, voided;
-    uint64_t closed_by; /* the newest record when it was closed */
+    uint64_t closed_by;   /* the newest record when it was closed */
+    uint64_t reopened_by; /* the last bet that reopened it at level 3 */
+    uint64_t leg_since;   /* its current leg begins with this seq; 0 if it opened below level 3 */
     struct slice currency;
     uint64_t opened_at_ms;
     uint32_t bets;
@@ -149,8 +154,8 @@ struct model {
     struct m_note *notes;   /* likewise */
     uint64_t n_limits;
     unsigned level;
-    bool level_2;         /* or higher */
-    uint64_t level_1_seq; /* the last record before the upgrade */
+    bool level_2, level_3;             /* or higher */
+    uint64_t level_1_seq, level_2_seq; /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
     bool indexing;            /* commands that need the indexes are deferred */
@@ -182,7 +187,9 @@ struct model {
     struct m_context {
         enum command_type type;
         unsigned flags; /* of a play */
+        bool has_fees;  /* an atomic command with a win or rollback */
         uint64_t seq_before;
+        enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;
 
     struct undo *undo; /* old bytes, newest first */
@@ -259,6 +266,11 @@ static inline struct account player_account(struct slice name)
     return (struct account){ACCOUNT_PLAYER, name};
 }
 
+static inline struct account shortfall_account(void)
+{
+    return (struct account){ACCOUNT_HOUSE, slice_of("shortfall")};
+}
+
 static inline int64_t model_balance(struct model *m, struct slice player, struct slice currency)
 {
     return (int64_t)model_account(m, player_account(player), currency)->minor;
@@ -287,7 +299,6 @@ struct deed {
     struct slice actor;
     uint64_t subject_seq;
     bool reinstates;
-    uint32_t original_day;
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */
     struct reached_limit limit;
@@ -297,6 +308,8 @@ struct deed {
 enum verdict model_decide(struct model *m, struct deed *d);
 /* Plans the reversal of an applied bet or win. */
 enum verdict model_reverse(struct model *m, struct deed *d, const struct record *original);
+/* Makes the deed a rollback that takes the stake of `bet` again. */
+void model_reinstate(struct deed *d, const struct record *bet);
 /* Adds a move to the deed, unless an account would not hold it. Zero moves nothing. */
 enum verdict model_move(struct model *m, struct deed *d, struct account debit,
                         struct account credit, int64_t amount);
@@ -330,6 +343,9 @@ bool model_acted_before(struct model *m, const struct command *c, struct outcome
 bool model_may_act(struct model *m, const struct command *c, struct outcome *o);
 void model_write_action(struct model *m, const struct command *c, const struct outcome *o);
 void model_sessions(struct model *m, const struct command *c, struct outcome *o);
+
+/* Notes how the newest record, an applied one, counts towards limits. */
+void model_note_usage(struct model *m);
 
 /* True when a limit of this kind would be exceeded. */
 bool model_over_limit(struct model *m, struct deed *d);

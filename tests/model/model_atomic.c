@@ -1,6 +1,6 @@
 /* Atomic commands: the items one after the other, for real; if one is refused all is undone, and
  * only that one's refusal is written down. */
-#include "tests/model/model.h"
+#include "tests/model/level3/rules.h"
 
 static void refuse(struct outcome *o, const struct outcome *item, unsigned i)
 {
@@ -95,7 +95,9 @@ static bool other_end(struct model *m, const struct command *c)
     struct slice last = c->items[c->n_items - 1].id;
 
     if (c->close_round) {
-        return !round->closed;
+        uint64_t seq = place_of(m, c, last)->seq;
+
+        return !round->closed && !(m->level_3 && (is_old(m, seq) || round->reopened_by > seq));
     }
     return c->enters_id && c->round.len > 0 && round->closed &&
            round->closed_by == place_of(m, c, last)->seq;
@@ -227,41 +229,63 @@ static void close_round_after(struct model *m, const struct command *c)
         round->exists = true;
         round->currency = c->currency;
         round->opened_at_ms = m->clock_ms;
+        round->leg_since = m->level_3 ? m->seq : 0;
     }
     model_close_round(m, round);
 }
 
+struct atomic_run {
+    const struct command *c;
+    struct m_outcome *out;
+    unsigned passed; /* items; the next one was rejected, and the fields below are its */
+    struct command item;
+    struct deed deed;
+};
+
+static bool decide_items(struct model *m, void *context)
+{
+    struct atomic_run *run = context;
+
+    for (run->passed = 0; run->passed < run->c->n_items; run->passed++) {
+        struct outcome *o = &run->out->items[run->passed];
+
+        command_of_item(run->c, run->passed, &run->item);
+        *o = (struct outcome){.at_ms = m->clock_ms};
+        model_money_deed(m, &run->item, &run->deed, o);
+        if (!verdict_is_success(o->verdict)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void model_atomic(struct model *m, const struct command *c, struct m_outcome *out)
 {
-    struct outcome blank = out->outcome, *o = &out->outcome;
+    struct atomic_run run = {.c = c, .out = out};
+    struct outcome *o = &out->outcome;
     struct m_mark mark;
-    struct command item;
-    struct deed d;
-    unsigned i;
 
     if (seen_before(m, c, out)) {
         return;
     }
+    for (unsigned i = 0; i < c->n_items; i++) {
+        m->call.has_fees |= c->items[i].type == COMMAND_WIN || c->items[i].type == COMMAND_ROLLBACK;
+    }
     mark = model_try(m);
     begin_items(m, c);
-    for (i = 0; i < c->n_items; i++) {
-        command_of_item(c, i, &item);
-        out->items[i] = blank;
-        model_money_deed(m, &item, &d, &out->items[i]);
-        if (!verdict_is_success(out->items[i].verdict)) {
-            struct outcome *refused = &out->items[i];
+    if (!model_net(m, c->player, decide_items, &run)) {
+        struct outcome *refused = &out->items[run.passed];
 
-            model_undo(m, mark);
-            if (verdict_is_recorded(refused->verdict)) {
-                d.marks = NULL;
-                model_write_down(m, &d, refused->verdict, refused);
-                if (c->enters_id) {
-                    take_id(m, c, m->seq, 0);
-                }
+        model_undo(m, mark);
+        if (verdict_is_recorded(refused->verdict)) {
+            run.deed.marks = NULL;
+            model_write_down(m, &run.deed, refused->verdict, refused);
+            if (c->enters_id) {
+                take_id(m, c, m->seq, 0);
             }
-            refuse(o, refused, i);
-            return;
         }
+        refuse(o, refused, run.passed);
+        return;
     }
     if (c->close_round) {
         close_round_after(m, c);

@@ -1,7 +1,6 @@
 /* The verdict of a money command whose names exist: the rules in the order of verdict.h, and what
  * would move. */
-#include "statemachine/types/zone_rules.h"
-#include "tests/model/level2/rules.h"
+#include "tests/model/level3/rules.h"
 
 enum { HOLDS_MAX = 64 }; /* of one player in one currency, at one time */
 
@@ -58,12 +57,15 @@ enum verdict model_reverse(struct model *m, struct deed *d, const struct record 
     const struct command *c = d->c;
     struct account player = player_account(c->player);
     struct account provider = {ACCOUNT_PROVIDER, c->principal};
-    struct account house = {ACCOUNT_HOUSE, slice_of("shortfall")};
+    struct account house = shortfall_account();
     enum verdict verdict;
     int64_t taken;
 
-    d->original_day = zone_rules_day(model_player(m, c->player)->zone_rules, original->at_ms);
     d->subject_seq = original->seq;
+    if (m->level_3) {
+        return original->type == COMMAND_BET ? model_undo_bet(m, d, original)
+                                             : model_undo_win(m, d, original);
+    }
     if (original->type == COMMAND_BET && !d->reinstates) {
         return model_move(m, d, provider, player, d->asked);
     }
@@ -103,33 +105,52 @@ static enum verdict decide_call_rollback(struct model *m, struct deed *d, struct
     return VERDICT_TOMBSTONE;
 }
 
-/* The rollback of a rollback: if that one reversed a bet, the stake is taken again. */
-static enum verdict decide_undo(struct model *m, struct deed *d, const struct record *rollback)
+void model_reinstate(struct deed *d, const struct record *bet)
+{
+    d->debit = bet->debit;
+    d->credit = bet->credit;
+    d->asked = bet->amount_minor;
+    d->subject_seq = bet->seq;
+    d->reinstates = true;
+}
+
+/* Only the rollback that reversed a bet counts. */
+static enum verdict undo_at_level_2(struct model *m, struct deed *d, const struct record *rollback)
 {
     const struct record *bet = model_record(m, d->c, rollback->original);
-    enum verdict verdict;
 
-    if (rollback->verdict == VERDICT_APPLIED &&
-        transaction_of(m, bet)->rolled_by == rollback->seq) {
-        if (bet->type != COMMAND_BET ||
-            model_round(m, bet->principal, bet->player, bet->round)->voided) {
-            return VERDICT_NOT_REVERSIBLE;
-        }
-        d->debit = bet->debit;
-        d->credit = bet->credit;
-        d->asked = bet->amount_minor;
-        d->reinstates = true;
-        verdict = model_reverse(m, d, bet);
-        if (verdict != VERDICT_APPLIED) {
-            d->reinstates = false;
-            return verdict;
-        }
-        d->marks = transaction_of(m, rollback);
-        model_touch(m, transaction_of(m, bet), sizeof(struct m_transaction));
-        transaction_of(m, bet)->rolled_by = 0;
+    if (rollback->verdict != VERDICT_APPLIED ||
+        transaction_of(m, bet)->rolled_by != rollback->seq) {
+        return VERDICT_APPLIED;
     }
-    d->round = d->reinstates ? bet->round : rollback->round;
-    d->game = d->reinstates ? bet->game : rollback->game;
+    if (bet->type != COMMAND_BET ||
+        model_round(m, bet->principal, bet->player, bet->round)->voided) {
+        return VERDICT_NOT_REVERSIBLE;
+    }
+    d->marks = transaction_of(m, rollback);
+    model_reinstate(d, bet);
+    return model_reverse(m, d, bet);
+}
+
+/* The rollback of a rollback. */
+static enum verdict decide_undo(struct model *m, struct deed *d, const struct record *rollback)
+{
+    enum verdict verdict =
+        m->level_3 ? model_undo_rollback(m, d, rollback) : undo_at_level_2(m, d, rollback);
+    const struct record *subject =
+        d->marks != NULL ? model_record(m, d->c, rollback->original) : rollback;
+
+    if (verdict != VERDICT_APPLIED) {
+        d->reinstates = false;
+        d->marks = NULL;
+        return verdict;
+    }
+    if (d->reinstates) {
+        model_touch(m, transaction_of(m, subject), sizeof(struct m_transaction));
+        transaction_of(m, subject)->rolled_by = 0;
+    }
+    d->round = subject->round;
+    d->game = subject->game;
     return VERDICT_APPLIED;
 }
 
@@ -185,8 +206,6 @@ static enum verdict decide_rollback(struct model *m, struct deed *d)
     verdict = model_reverse(m, d, original);
     if (verdict == VERDICT_APPLIED) {
         d->marks = t;
-    } else {
-        d->round = d->game = slice_of("");
     }
     return verdict;
 }
@@ -227,9 +246,6 @@ static enum verdict bet_stopped(struct model *m, const struct command *c)
 {
     const struct m_round *round = model_round(m, c->principal, c->player, c->round);
 
-    if (model_status(m, model_player(m, c->player)) != PLAYER_ACTIVE) {
-        return VERDICT_PLAYER_BLOCKED;
-    }
     if (c->session.len > 0) {
         const struct session_info *s = &model_session(m, c->session)->info;
 
@@ -284,7 +300,7 @@ enum verdict model_decide(struct model *m, struct deed *d)
     struct slice only = model_session(m, c->session)->info.currency;
     bool stakes = c->type == COMMAND_BET || (c->type == COMMAND_ADJUST && c->negative);
     bool new_play =
-        c->type == COMMAND_BET || c->type == COMMAND_DEPOSIT || c->type == COMMAND_OPENING_BALANCE;
+        acts_as_bet(m, c) || c->type == COMMAND_DEPOSIT || c->type == COMMAND_OPENING_BALANCE;
 
     name_accounts(d);
     if (d->own->rolled_by != 0 ||
@@ -312,6 +328,9 @@ enum verdict model_decide(struct model *m, struct deed *d)
     }
     if (player->closed && new_play) {
         return VERDICT_PLAYER_CLOSED;
+    }
+    if (acts_as_bet(m, c) && model_status(m, player) != PLAYER_ACTIVE) {
+        return VERDICT_PLAYER_BLOCKED;
     }
     if (takes_back_deposit(c->type)) {
         return model_decide_chargeback(m, d);

@@ -1,6 +1,6 @@
 /* A money command from beginning to end: the same id again, names that nobody knows, the verdict,
  * and writing it down. */
-#include "tests/model/level2/rules.h"
+#include "tests/model/level3/rules.h"
 
 /* --- the same id again --- */
 
@@ -37,14 +37,15 @@ static bool amount_differs(const struct command *c, const struct record *r)
 
 static unsigned differences(const struct model *m, const struct command *c, const struct record *r)
 {
-    bool inherits = m->notes[r->seq - 1].inherited;
+    bool inherits = m->notes[r->seq - 1].inherited && r->type == COMMAND_ROLLBACK;
+    bool has_bets_round = m->notes[r->seq - 1].inherited && c->round.len == 0;
     unsigned bits = 0;
 
     bits |= c->type == r->type ? 0 : CONFLICT_TYPE;
     bits |= slice_equal(c->player, r->player) ? 0 : CONFLICT_PLAYER;
     bits |= ends_round(c->type) || slice_equal(c->currency, r->currency) ? 0 : CONFLICT_CURRENCY;
     bits |= amount_differs(c, r) ? CONFLICT_AMOUNT : 0;
-    bits |= inherits || slice_equal(c->round, r->round) ? 0 : CONFLICT_ROUND;
+    bits |= inherits || has_bets_round || slice_equal(c->round, r->round) ? 0 : CONFLICT_ROUND;
     bits |= inherits || slice_equal(c->game, r->game) ? 0 : CONFLICT_GAME;
     bits |= slice_equal(c->session, r->session) ? 0 : CONFLICT_SESSION;
     bits |= slice_equal(c->bet, r->bet) ? 0 : CONFLICT_BET;
@@ -237,13 +238,17 @@ static void follow_round(struct model *m, const struct deed *d)
         round->exists = true;
         round->currency = c->currency;
         round->opened_at_ms = m->clock_ms;
+        round->leg_since = m->level_3 ? m->seq + 1 : 0;
+    }
+    if (c->type == COMMAND_BET) {
+        model_join_leg(m, round, c);
     }
     round->bets += c->type == COMMAND_BET || d->reinstates ? 1 : 0;
     round->bets -= c->type == COMMAND_ROLLBACK && !d->reinstates ? 1 : 0;
     if (c->type == COMMAND_ROUND_VOID ? !round->voided : ends_round(c->type) && !round->closed) {
         round->closed_by = m->seq + 1;
     }
-    round->closed = (round->closed && c->type != COMMAND_BET) || ends_round(c->type);
+    round->closed = round->closed || ends_round(c->type);
     round->voided = round->voided || c->type == COMMAND_ROUND_VOID;
 }
 
@@ -308,7 +313,9 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     m->notes[r.seq - 1].limit = d->limit;
     m->notes[r.seq - 1].deposit_seq = d->deposit_seq;
     m->notes[r.seq - 1].subject_seq = d->subject_seq;
-    m->notes[r.seq - 1].original_day = d->original_day;
+    if (verdict == VERDICT_APPLIED) {
+        model_note_usage(m);
+    }
     m->notes[r.seq - 1].inherited =
         !slice_equal(r.round, c->round) || !slice_equal(r.game, c->game);
     model_touch(m, d->own, sizeof *d->own);
@@ -332,6 +339,18 @@ void model_decline(struct model *m, struct deed *d, enum verdict verdict, struct
     memset(o->record.hash, 0, HASH_BYTES);
 }
 
+/* Law 4: a sender that cannot choose another id must be able to try again. */
+static bool stays_payable(struct model *m, const struct command *c, enum verdict verdict)
+{
+    if (!m->level_3 || verdict_is_success(verdict) || verdict == VERDICT_ROLLED_BACK) {
+        return false;
+    }
+    if (takes_back_deposit(c->type)) {
+        return m->call.type == COMMAND_PAYMENT || model_principal(m, c->gateway)->policy.shared_ids;
+    }
+    return m->call.type == COMMAND_PLAY && c->type != COMMAND_BET;
+}
+
 void model_money_deed(struct model *m, const struct command *c, struct deed *d, struct outcome *o)
 {
     const struct m_transaction *first;
@@ -347,7 +366,15 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
     if (o->verdict == VERDICT_APPLIED) {
         o->verdict = model_decide(m, d);
     }
-    if (verdict_is_recorded(o->verdict)) {
+    if (!verdict_is_success(o->verdict)) { /* it inherits nothing */
+        d->round = d->game = slice_of("");
+    }
+    if (!verdict_is_recorded(o->verdict)) {
+        return;
+    }
+    if (stays_payable(m, c, o->verdict)) {
+        model_decline(m, d, o->verdict, o);
+    } else {
         model_write_down(m, d, o->verdict, o);
     }
 }

@@ -1,6 +1,7 @@
 /* A player's state and limits. What a limit has used is counted anew from the player's records of
  * the period, every time. */
-#include "tests/model/level2/rules.h"
+#include "statemachine/types/zone_rules.h"
+#include "tests/model/level3/rules.h"
 
 enum player_status model_status(const struct model *m, const struct m_player *p)
 {
@@ -61,36 +62,79 @@ static void change_limit(struct model *m, struct slice player, const struct limi
     limit->effective_at_ms = m->clock_ms + COOLING_OFF_MS;
 }
 
+/* The record with which a bet or win counts towards limits; 0 while it is held. */
+static uint64_t counted_with(struct model *m, const struct record *r)
+{
+    return r->held && !is_old(m, r->seq) ? model_end(m, r, "release")->transaction.seq : r->seq;
+}
+
+/* Whether the newest record, a rollback, falls into the period in which its original counts. Below
+ * level 3 nothing says when a period began, so in such a period the original's date decides. */
+static bool shares_period(struct model *m, const struct record *original, enum limit_period period)
+{
+    const struct m_account *account =
+        model_account(m, player_account(original->player), original->currency);
+    struct slice zone = model_player(m, original->player)->zone_rules;
+    uint32_t now = m->notes[m->seq - 1].periods[period];
+    uint32_t by_date = model_period(zone_rules_day(zone, original->at_ms), period);
+    uint64_t seq = counted_with(m, original);
+
+    if (!m->level_3) {
+        return by_date == now;
+    }
+    if (is_old(m, original->seq) && account->old_periods[period] == now) {
+        return by_date == now || by_date == model_period(zone_rules_day(zone, m->clock_ms), period);
+    }
+    return seq != 0 && m->notes[seq - 1].periods[period] == now;
+}
+
+void model_note_usage(struct model *m)
+{
+    const struct record *r = &m->records[m->seq - 1];
+    struct m_note *note = &m->notes[m->seq - 1];
+    bool changes_funds =
+        r->amount_minor > 0 || model_owed(r) > 0 || r->type == COMMAND_BET ||
+        r->type == COMMAND_WITHDRAW || r->type == COMMAND_WITHDRAW_CANCEL ||
+        r->type == COMMAND_WIN_RELEASE ||
+        (r->n_postings > 0 && posting_repays_debt(&r->postings[r->n_postings - 1]));
+
+    note->is_fee = r->type == COMMAND_ADJUST && m->call.has_fees;
+    for (int period = 0; period < LIMIT_PERIODS; period++) {
+        if (r->type == COMMAND_ROLLBACK && note->subject_seq != 0 &&
+            shares_period(m, &m->records[note->subject_seq - 1], period)) {
+            note->undoes_in |= 1U << period;
+        }
+        if (!m->level_3 && changes_funds) {
+            model_account(m, player_account(r->player), r->currency)->old_periods[period] =
+                note->periods[period];
+        }
+    }
+}
+
 /* What one record adds to what is used of a limit. */
 static int64_t counts(struct model *m, const struct record *r, enum limit_kind kind,
                       enum limit_period period)
 {
     const struct m_note *note = &m->notes[r->seq - 1];
-    const struct record *original;
+    const struct record *subject = note->subject_seq == 0 ? r : &m->records[note->subject_seq - 1];
+    bool is_stake = subject->debit.kind == ACCOUNT_PLAYER;
+    bool is_play = subject->type == COMMAND_BET || subject->type == COMMAND_WIN ||
+                   (subject->type == COMMAND_ADJUST && !is_old(m, subject->seq));
 
-    if (r->verdict != VERDICT_APPLIED) {
-        return 0;
-    }
     if (kind == LIMIT_DEPOSIT) {
         return r->type == COMMAND_DEPOSIT ? r->amount_minor : 0;
     }
-    if (r->type == COMMAND_BET) {
-        return r->amount_minor;
-    }
-    if (r->type == COMMAND_WIN && kind == LIMIT_LOSS) {
-        return -r->amount_minor;
-    }
-    if (r->type != COMMAND_ROLLBACK || note->subject_seq == 0) {
+    if (r->verdict != VERDICT_APPLIED || !is_play ||
+        (kind == LIMIT_STAKE && (!is_stake || note->is_fee))) {
         return 0;
     }
-    original = &m->records[note->subject_seq - 1];
-    if (model_period(note->original_day, period) != model_period(note->day, period)) {
+    if (counted_with(m, subject) == r->seq) {
+        return is_stake ? subject->amount_minor : -subject->amount_minor;
+    }
+    if ((note->undoes_in & 1U << period) == 0) {
         return 0;
     }
-    if (original->type == COMMAND_BET) {
-        return r->reinstates ? r->amount_minor + model_owed(r) : -r->amount_minor;
-    }
-    return kind == LIMIT_LOSS ? r->amount_minor + model_owed(r) : 0;
+    return r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor + model_owed(r) : -r->amount_minor;
 }
 
 /* Newest first the player's link shows them, oldest first they are counted: a sum that an int64
@@ -135,7 +179,7 @@ bool model_over_limit(struct model *m, struct deed *d)
     int kind, period;
 
     for (kind = 0; kind < LIMIT_KINDS && d->asked > 0 && !d->limit.known; kind++) {
-        if (c->type != (kind == LIMIT_DEPOSIT ? COMMAND_DEPOSIT : COMMAND_BET)) {
+        if (kind == LIMIT_DEPOSIT ? c->type != COMMAND_DEPOSIT : !acts_as_bet(m, c)) {
             continue;
         }
         for (period = 0; period < LIMIT_PERIODS; period++) {

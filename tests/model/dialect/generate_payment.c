@@ -71,12 +71,16 @@ static void by_staff(struct generator *g, struct command *c)
 
 void generator_payment(struct generator *g, struct command *c)
 {
+    enum { LEVEL_2_EVENTS = 10 };
     static const char events[] = {
-        PAYMENT_RECEIVED,     PAYMENT_RECEIVED,     PAYMENT_REFUNDED,   PAYMENT_REFUNDED,
-        PAYMENT_DISPUTED,     PAYMENT_DISPUTED,     PAYMENT_REINSTATED, PAYMENT_REINSTATED,
-        PAYMENT_STAFF_ASSIGN, PAYMENT_STAFF_REFUND,
+        PAYMENT_RECEIVED,          PAYMENT_RECEIVED,          PAYMENT_REFUNDED,
+        PAYMENT_REFUNDED,          PAYMENT_DISPUTED,          PAYMENT_DISPUTED,
+        PAYMENT_REINSTATED,        PAYMENT_REINSTATED,        PAYMENT_STAFF_ASSIGN,
+        PAYMENT_STAFF_REFUND,      PAYMENT_REFUND_FAILED,     PAYMENT_PARTLY_REINSTATED,
+        PAYMENT_PARTLY_REINSTATED, PAYMENT_PARTLY_REINSTATED,
     };
-    const char *event = &events[chance_below(&g->chance, sizeof events)];
+    const char *event =
+        &events[chance_below(&g->chance, g->level_3 ? sizeof events : LEVEL_2_EVENTS)];
     enum command_type charge = *event == PAYMENT_REFUNDED ? COMMAND_REFUND : COMMAND_CHARGEBACK;
 
     c->payload = (struct slice){event, 1};
@@ -97,6 +101,13 @@ void generator_payment(struct generator *g, struct command *c)
     case PAYMENT_REINSTATED:
         pick_charge(g, c, generator_percent(g, 50) ? COMMAND_REFUND : COMMAND_CHARGEBACK);
         c->currency = slice_of("");
+        break;
+    case PAYMENT_REFUND_FAILED:
+        pick_charge(g, c, COMMAND_REFUND);
+        break;
+    case PAYMENT_PARTLY_REINSTATED:
+        pick_charge(g, c, COMMAND_CHARGEBACK);
+        c->amount.digits /= 1 + chance_below(&g->chance, 5);
         break;
     default:
         by_staff(g, c);

@@ -34,8 +34,9 @@ static unsigned some_flags(struct generator *g)
         enum play_flag flag;
         unsigned percent;
     } flags[] = {
-        {PLAY_NEEDS_TOKEN, 8},    {PLAY_REVERSES_BETS_ONLY, 8},  {PLAY_REVERSES_ROLLBACKS, 80},
-        {PLAY_FIRST_BALANCE, 30}, {PLAY_CLOSES_EMPTY_ROUND, 30},
+        {PLAY_NEEDS_TOKEN, 8},         {PLAY_REVERSES_BETS_ONLY, 8},
+        {PLAY_REVERSES_ROLLBACKS, 80}, {PLAY_FIRST_BALANCE, 30},
+        {PLAY_CLOSES_EMPTY_ROUND, 30}, {PLAY_SETTLES_ROUND, g->level_3 ? 15 : 0},
     };
     unsigned set = 0;
 
@@ -52,6 +53,14 @@ static struct slice reference_of(struct generator *g, const struct command *bet)
         return slice_of("");
     }
     return bet->amount.digits % 4 == 0 ? bet->round : bet->id;
+}
+
+/* As a dialect sends a free bet that it does not debit. */
+static void waive_stake(struct generator *g, struct play_step *step)
+{
+    step->metadata = generator_text(g, "free_stake%c%.*s%c", 0, (int)step->amount.len,
+                                    step->amount.len > 0 ? step->amount.base : "", 0);
+    step->amount = slice_of("0");
 }
 
 static struct play_step some_step(struct generator *g, const struct command *c,
@@ -76,6 +85,9 @@ static struct play_step some_step(struct generator *g, const struct command *c,
         step.amount = amount_text(g, known->amount);
     } else if (named != NULL && generator_percent(g, 15)) {
         step.amount = amount_text(g, named->amount);
+    }
+    if (type == COMMAND_BET && step.kind == WIN_FREESPIN && generator_percent(g, 50)) {
+        waive_stake(g, &step);
     }
     return step;
 }
@@ -159,7 +171,7 @@ void generator_alter_play(struct generator *g, struct command *c)
         add_token(g, c);
         break;
     case 5:
-        step->amount = slice_of("0");
+        waive_stake(g, step);
         break;
     case 6:
         c->round = generator_round(g);

@@ -160,18 +160,25 @@ static enum verdict charge_player(struct m_event *e, enum command_type type, str
     return e->o->verdict;
 }
 
+static enum verdict read_amount(const struct m_event *e, struct slice currency, int64_t *minor)
+{
+    if (!slice_equal(currency, e->c->currency)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    return decimal_to_minor(e->c->amount, model_currency(e->m, currency)->scale, minor) == 0
+               ? VERDICT_APPLIED
+               : VERDICT_BAD_AMOUNT;
+}
+
 static enum verdict charge_house(struct m_event *e, enum command_type type)
 {
     struct unallocated next = *e->payment;
     char text[AMOUNT_TEXT_MAX];
     int64_t minor, confirmed;
-    enum verdict verdict;
+    enum verdict verdict = read_amount(e, next.currency, &minor);
 
-    if (!slice_equal(next.currency, e->c->currency)) {
-        return VERDICT_CURRENCY_MISMATCH;
-    }
-    if (decimal_to_minor(e->c->amount, next.scale, &minor) != 0) {
-        return VERDICT_BAD_AMOUNT;
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
     confirmed = type == COMMAND_REFUND ? smaller(minor, next.unconfirmed_minor) : 0;
     if (next.player.len > 0 && minor - confirmed > model_remaining(e->m, &next)) {
@@ -188,12 +195,34 @@ static enum verdict charge_house(struct m_event *e, enum command_type type)
     return verdict;
 }
 
+static struct slice reversal_id(const struct m_event *e)
+{
+    return model_derived_id(e->m, e->c->id, "reverse");
+}
+
+/* A refund that its reversal overtook: what staff have booked for it comes back. */
+static enum verdict reopen(struct m_event *e)
+{
+    struct unallocated next = *e->payment;
+    int64_t minor;
+
+    if (read_amount(e, next.currency, &minor) != VERDICT_APPLIED) {
+        return VERDICT_APPLIED;
+    }
+    minor = smaller(minor, next.unconfirmed_minor);
+    next.unconfirmed_minor -= minor;
+    return book_house(e, next, e->c->id, ACCOUNT_HOUSE, minor,
+                      model_with_pair(e->m, slice_of(""), "reopens", e->c->id));
+}
+
 static enum verdict take_back(struct m_event *e, enum command_type type)
 {
     const struct record *known = find(e, e->c->id);
 
-    if (is_taken(e, model_derived_id(e->m, e->c->id, "reverse"))) {
-        return VERDICT_APPLIED;
+    if (is_taken(e, reversal_id(e))) {
+        return e->m->level_3 && type == COMMAND_REFUND && known == NULL && e->payment->seq != 0
+                   ? reopen(e)
+                   : VERDICT_APPLIED;
     }
     if (known == NULL) {
         return e->payment->seq != 0 ? charge_house(e, type)
@@ -206,33 +235,104 @@ static enum verdict take_back(struct m_event *e, enum command_type type)
                                : VERDICT_IDEMPOTENCY_CONFLICT;
 }
 
+static int64_t full_amount(const struct m_event *e, const struct record *charge)
+{
+    return charge->type == COMMAND_UNALLOCATED ? e->m->notes[charge->seq - 1].reported_minor
+                                               : charge->requested_minor;
+}
+
+static enum verdict return_to_house(struct m_event *e, const struct record *charge, struct slice id,
+                                    int64_t minor)
+{
+    struct slice none = slice_of("");
+    uint64_t seq = charge->seq;
+    enum verdict verdict;
+
+    if (full_amount(e, charge) == 0 || !slice_equal(charge->original, e->payment->id)) {
+        return VERDICT_IDEMPOTENCY_CONFLICT;
+    }
+    verdict = book_house(e, *e->payment, id, ACCOUNT_HOUSE, minor,
+                         e->m->level_3 ? model_with_pair(e->m, none, "reverses", e->c->id) : none);
+    if (verdict == VERDICT_APPLIED) {
+        e->m->notes[e->m->seq - 1].subject_seq = seq;
+    }
+    return verdict;
+}
+
+/* Without an amount, all that is left. `owner` is the charge or, for a tombstone, its deposit. */
+static enum verdict return_to_player(struct m_event *e, const struct record *owner, struct slice id,
+                                     int64_t minor)
+{
+    struct command reversal = native(e, COMMAND_REVERSAL);
+
+    reversal.id = id;
+    reversal.original = e->c->id;
+    reversal.player = owner->player;
+    reversal.currency = owner->currency;
+    reversal.amount = (struct decimal){.digits = minor};
+    model_reversal(e->m, &reversal, e->o);
+    return e->o->verdict;
+}
+
 static enum verdict reinstate(struct m_event *e)
 {
-    struct slice id = model_derived_id(e->m, e->c->id, "reverse");
-    const struct record *taken = find(e, e->c->id), *deposit = find_deposit(e, e->c->original);
-    struct command reversal = native(e, COMMAND_REVERSAL);
+    const struct record *charge = find(e, e->c->id);
+    const struct record *owner = charge != NULL ? charge : find_deposit(e, e->c->original);
+    struct slice id = reversal_id(e);
 
     if (is_taken(e, id)) {
         return VERDICT_APPLIED;
     }
-    if (taken == NULL ? e->payment->seq != 0 : taken->type == COMMAND_UNALLOCATED) {
-        int64_t minor = taken == NULL ? 0 : e->m->notes[taken->seq - 1].reported_minor;
+    if (charge == NULL && e->payment->seq != 0) {
+        return book_house(e, *e->payment, id, ACCOUNT_HOUSE, 0, slice_of(""));
+    }
+    if (charge != NULL && charge->type == COMMAND_UNALLOCATED) {
+        return return_to_house(e, charge, id,
+                               full_amount(e, charge) - model_returned(e->m, charge));
+    }
+    return owner == NULL ? VERDICT_UNKNOWN_TRANSACTION
+                         : return_to_player(e, owner, slice_of(""), 0);
+}
 
-        if (taken != NULL && (minor == 0 || !slice_equal(taken->original, e->payment->id))) {
-            return VERDICT_IDEMPOTENCY_CONFLICT;
+static enum verdict fail_refund(struct m_event *e)
+{
+    if (e->payment->seq != 0 && find(e, e->c->id) == NULL) {
+        enum verdict verdict = take_back(e, COMMAND_REFUND);
+
+        if (verdict != VERDICT_APPLIED) {
+            return verdict;
         }
-        return book_house(e, *e->payment, id, ACCOUNT_HOUSE, minor, slice_of(""));
+        *e->o = (struct outcome){.at_ms = e->m->clock_ms};
     }
-    if (taken == NULL && deposit == NULL) {
-        return VERDICT_UNKNOWN_TRANSACTION;
+    return reinstate(e);
+}
+
+static enum verdict reinstate_part(struct m_event *e)
+{
+    const struct record *charge = find(e, e->c->id);
+    struct slice id = model_numbered_id(e->m, e->c->id, "part");
+    enum verdict verdict;
+    int64_t total, part;
+
+    if (is_taken(e, reversal_id(e)) ||
+        (charge != NULL &&
+         model_transaction(e->m, charge->principal, charge->player, e->c->id)->rolled_by != 0)) {
+        return VERDICT_APPLIED;
     }
-    if (taken == NULL) {
-        reversal.player = deposit->player;
-        reversal.currency = deposit->currency;
+    verdict =
+        charge == NULL ? VERDICT_UNKNOWN_TRANSACTION : read_amount(e, charge->currency, &total);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
-    reversal.original = e->c->id;
-    model_reversal(e->m, &reversal, e->o);
-    return e->o->verdict;
+    if (total >= full_amount(e, charge)) {
+        return reinstate(e);
+    }
+    part = total - model_returned(e->m, charge);
+    if (part <= 0) {
+        return VERDICT_APPLIED;
+    }
+    return charge->type == COMMAND_UNALLOCATED ? return_to_house(e, charge, id, part)
+                                               : return_to_player(e, charge, id, part);
 }
 
 static enum verdict staff_assign(struct m_event *e)
@@ -292,6 +392,10 @@ static enum verdict decide(struct m_event *e)
         return take_back(e, COMMAND_CHARGEBACK);
     case PAYMENT_REINSTATED:
         return reinstate(e);
+    case PAYMENT_REFUND_FAILED:
+        return fail_refund(e);
+    case PAYMENT_PARTLY_REINSTATED:
+        return reinstate_part(e);
     case PAYMENT_STAFF_ASSIGN:
         return e->payment->seq == 0 ? VERDICT_UNKNOWN_TRANSACTION : staff_assign(e);
     default:

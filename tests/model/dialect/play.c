@@ -83,16 +83,51 @@ static enum verdict find_wallet(struct model *m, struct m_play *p, const struct 
     return model_currency(m, c->currency)->exists ? VERDICT_APPLIED : VERDICT_UNKNOWN_CURRENCY;
 }
 
+enum { TURNS = 3 };
+
+/* A list of rollbacks is decided in turns, by what each one names. */
+static unsigned turn_of(struct model *m, const struct m_play *p, const struct play_step *step)
+{
+    const struct record *named;
+
+    for (unsigned i = 0; i < p->steps.n; i++) {
+        if (!m->level_3 || p->steps.at[i].type != COMMAND_ROLLBACK) {
+            return 0;
+        }
+    }
+    named = model_record(m, &p->c, step->target);
+    if (named != NULL && named->type == COMMAND_WIN &&
+        model_principal(m, p->c.principal)->policy.settlement == SETTLEMENT_ONCE) {
+        return 0;
+    }
+    return named != NULL && named->type == COMMAND_BET ? 1 : 2;
+}
+
+static bool run_steps(struct model *m, void *context)
+{
+    struct m_play *p = context;
+
+    p->rejected = NULL;
+    for (unsigned turn = 0; turn < TURNS; turn++) {
+        for (unsigned i = 0; i < p->steps.n && p->rejected == NULL; i++) {
+            struct m_step *s = &p->decided[i];
+
+            if (turn_of(m, p, &p->steps.at[i]) == turn) {
+                model_play_step(m, &p->c, &p->steps.at[i], s);
+                p->rejected = verdict_is_success(s->outcome.verdict) ? NULL : s;
+            }
+        }
+    }
+    return p->rejected == NULL;
+}
+
 /* All steps, or only the record of the first rejection. */
 static void decide_steps(struct model *m, struct m_play *p)
 {
     struct m_mark mark = model_try(m);
     struct m_step *s;
 
-    for (unsigned i = 0; i < p->steps.n && p->rejected == NULL; i++) {
-        model_play_step(m, &p->c, &p->steps.at[i], &p->decided[i]);
-        p->rejected = verdict_is_success(p->decided[i].outcome.verdict) ? NULL : &p->decided[i];
-    }
+    model_net(m, p->c.player, run_steps, p);
     s = p->rejected;
     if (s == NULL) {
         model_keep(m);
@@ -135,12 +170,15 @@ static struct wallet wallet_of(struct model *m, const struct m_play *p, enum ver
     const struct m_step *newest = &p->decided[0];
     struct wallet wallet = {c->currency, model_currency(m, c->currency)->scale,
                             model_available(m, c->player, c->currency)};
+    bool finishes_play;
 
-    if (verdict == VERDICT_UNKNOWN_SESSION || model_lacks_session(m, c)) {
-        return (struct wallet){0};
-    }
     for (unsigned i = 0; i < p->steps.n; i++) {
         newest = p->decided[i].result.seq > newest->result.seq ? &p->decided[i] : newest;
+    }
+    finishes_play = m->level_3 && verdict == VERDICT_APPLIED && newest->outcome.has_record &&
+                    newest->outcome.verdict == VERDICT_APPLIED;
+    if (verdict == VERDICT_UNKNOWN_SESSION || (model_lacks_session(m, c) && !finishes_play)) {
+        return (struct wallet){0};
     }
     if (verdict == VERDICT_APPLIED && (p->steps.flags & PLAY_FIRST_BALANCE) &&
         newest->outcome.has_record) {

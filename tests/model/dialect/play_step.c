@@ -3,6 +3,7 @@
 
 struct amount {
     int64_t minor; /* rounded down */
+    uint8_t scale;
     bool fits, exact;
 };
 
@@ -23,8 +24,8 @@ static struct amount amount_of(struct slice text, uint8_t scale)
     for (unsigned i = 0; i < scale; i++) {
         numerator *= 10;
     }
-    return (struct amount){(int64_t)(numerator / denominator), numerator / denominator <= INT64_MAX,
-                           numerator % denominator == 0};
+    return (struct amount){(int64_t)(numerator / denominator), scale,
+                           numerator / denominator <= INT64_MAX, numerator % denominator == 0};
 }
 
 /* The id of the bet that has the step's reference; empty if none has. */
@@ -36,13 +37,40 @@ static struct slice *referenced(struct model *m, const struct command *c,
     return table_at(&m->references, &key);
 }
 
-struct slice model_step_target(struct model *m, const struct command *c,
-                               const struct play_step *step)
+static struct slice target_of(struct model *m, const struct command *c,
+                              const struct play_step *step)
 {
     struct slice bet = *referenced(m, c, step);
 
     return bet.len > 0 || (step->type == COMMAND_WIN && step->reference.len > 0) ? bet
                                                                                  : step->target;
+}
+
+/* The stake of a free bet, whether it is debited or only noted. */
+static int64_t free_stake(int64_t debited_minor, struct slice metadata, uint8_t scale)
+{
+    struct amount noted = amount_of(metadata_get(metadata, "free_stake"), scale);
+
+    return debited_minor == 0 && noted.fits ? noted.minor : debited_minor;
+}
+
+/* The step's amount. The retry of a free bet may differ from the first attempt in being debited. */
+static struct amount step_amount(struct model *m, const struct command *c,
+                                 const struct play_step *step)
+{
+    const struct record *first = model_record(m, c, step->id);
+
+    if (m->level_3 && step->type == COMMAND_BET && first != NULL &&
+        first->win_kind == WIN_FREESPIN) {
+        struct amount now = amount_of(step->amount, first->scale);
+
+        if (now.fits && (now.minor == 0) != (first->requested_minor == 0) &&
+            free_stake(now.minor, step->metadata, first->scale) ==
+                free_stake(first->requested_minor, first->metadata, first->scale)) {
+            return (struct amount){first->requested_minor, first->scale, true, true};
+        }
+    }
+    return amount_of(step->amount, model_currency(m, c->currency)->scale);
 }
 
 static void to_native(struct model *m, const struct command *c, const struct play_step *step,
@@ -59,16 +87,19 @@ static void to_native(struct model *m, const struct command *c, const struct pla
     native->currency = c->currency;
     native->metadata = step->metadata;
     if (step->type == COMMAND_ROLLBACK) {
-        native->original = model_step_target(m, c, step);
+        native->original = target_of(m, c, step);
         return;
     }
-    native->amount = (struct decimal){amount.minor, model_currency(m, c->currency)->scale};
+    native->amount = (struct decimal){amount.minor, amount.scale};
     native->win_kind = step->kind;
     native->round = c->round;
     native->game = c->game;
     native->session = first != NULL ? first->session : c->session;
     if (step->type == COMMAND_WIN) {
-        native->bet = model_step_target(m, c, step);
+        native->bet = target_of(m, c, step);
+    }
+    if (m->level_3 && first != NULL && step->kind == WIN_PROMO) {
+        native->bet = first->bet;
     }
     if (!amount.exact) {
         native->metadata = model_with_pair(m, step->metadata, "exact_amount", step->amount);
@@ -179,7 +210,7 @@ static enum verdict rollback(struct model *m, const struct play_step *step, stru
 void model_play_step(struct model *m, const struct command *c, const struct play_step *step,
                      struct m_step *out)
 {
-    struct amount amount = amount_of(step->amount, model_currency(m, c->currency)->scale);
+    struct amount amount = step_amount(m, c, step);
     struct slice *holder = referenced(m, c, step);
     uint64_t seq_before = m->seq;
     enum verdict verdict = VERDICT_BAD_AMOUNT;

@@ -6,7 +6,7 @@
 #define FLORIN_MODEL_DIALECT_RULES_H
 
 #include "tests/model/dialect/steps.h"
-#include "tests/model/level2/rules.h"
+#include "tests/model/level3/rules.h"
 
 /* play.c; the outcome's payload is valid until the next play. */
 void model_play(struct model *m, const struct command *c, struct outcome *o);
@@ -22,9 +22,6 @@ struct m_step {
 /* play_step.c: `c` is the play with its player, currency, game and session filled in. */
 void model_play_step(struct model *m, const struct command *c, const struct play_step *step,
                      struct m_step *out);
-/* The id of the bet or win that a step refers to; may be empty. */
-struct slice model_step_target(struct model *m, const struct command *c,
-                               const struct play_step *step);
 
 /* texts.c: ID:WORD; ID:WORD:SEQ for the next record; packed metadata with one more pair. */
 struct slice model_derived_id(struct model *m, struct slice id, const char *word);

@@ -27,6 +27,11 @@ int64_t model_available(struct model *m, struct slice player, struct slice curre
     return minor > 0 ? minor : 0;
 }
 
+int64_t model_deficit(struct model *m, struct slice player, struct slice currency)
+{
+    return -smaller(0, not_held(m, player, currency) - model_debt(m, player, currency));
+}
+
 bool model_is_square(struct model *m, struct slice player, struct slice currency)
 {
     int64_t balance = model_balance(m, player, currency);

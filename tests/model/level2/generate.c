@@ -274,6 +274,11 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
         g->reference_percent = generator_percent(g, 30) ? 90 : 3;
         g->updates += g->tight ? 0 : chance_below(&g->chance, 20);
     }
+    g->level_3 = step + EARLY_STEPS >= g->level_3_step;
+    if (step == g->level_3_step) {
+        command_upgrade(c, FEATURE_LEVEL_3);
+        return true;
+    }
     if (step < g->upgrade_step || step > g->upgrade_step + SET_UP_STEPS) {
         return false;
     }

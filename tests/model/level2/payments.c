@@ -90,6 +90,16 @@ const struct m_transaction *model_lookup(struct model *m, const struct query *q)
     return other != NULL ? other : own;
 }
 
+int64_t model_returned(const struct model *m, const struct record *charge)
+{
+    int64_t minor = 0;
+
+    for (uint64_t i = charge->seq; i < m->seq; i++) {
+        minor += m->notes[i].subject_seq == charge->seq ? m->records[i].amount_minor : 0;
+    }
+    return minor;
+}
+
 enum verdict model_decide_chargeback(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -109,9 +119,8 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     for (uint64_t i = t->seq; i < m->seq; i++) {
         const struct record *r = &m->records[i];
 
-        if (m->notes[i].deposit_seq == t->seq && r->verdict == VERDICT_APPLIED &&
-            transaction_of(m, r)->rolled_by == 0) {
-            taken += r->requested_minor;
+        if (m->notes[i].deposit_seq == t->seq && r->verdict == VERDICT_APPLIED) {
+            taken += r->requested_minor - model_returned(m, r);
         }
     }
     d->deposit_seq = t->seq;
@@ -153,6 +162,7 @@ static void leave_tombstone(struct model *m, const struct command *c, struct out
 void model_reversal(struct model *m, const struct command *c, struct outcome *o)
 {
     struct m_transaction *t = model_payment(m, c, c->original, true);
+    bool is_part = command_has_amount(c);
     struct record original;
     struct command full;
     struct deed d;
@@ -162,8 +172,9 @@ void model_reversal(struct model *m, const struct command *c, struct outcome *o)
         return;
     }
     original = *model_evidence(m, t);
-    original.id = c->original;
+    original.id = is_part ? c->id : c->original;
     d = model_follow_up(c, &original, model_end(m, &original, "reverse"), &full);
+    full.original = c->original;
     if (c->player.len > 0 && !slice_equal(c->player, original.player)) {
         o->verdict = VERDICT_UNKNOWN_TRANSACTION;
     } else if (d.own->seq != 0) {
@@ -173,7 +184,9 @@ void model_reversal(struct model *m, const struct command *c, struct outcome *o)
     } else {
         d.debit = original.credit;
         d.credit = original.debit;
-        d.marks = t;
+        d.marks = is_part ? NULL : t;
+        d.subject_seq = original.seq;
+        d.asked = is_part ? c->amount.digits : d.asked - model_returned(m, &original);
         o->verdict = model_move(m, &d, d.debit, d.credit, d.asked);
         if (o->verdict == VERDICT_APPLIED) {
             model_write_down(m, &d, VERDICT_APPLIED, o);

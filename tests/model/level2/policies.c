@@ -1,5 +1,5 @@
 /* Provider policies: sessions, settlement and max_win. */
-#include "tests/model/level2/rules.h"
+#include "tests/model/level3/rules.h"
 
 enum verdict model_update_policy(struct model *m, const struct command *c, struct policy *p)
 {
@@ -57,7 +57,7 @@ static bool has_standing_win(struct model *m, const struct record *bet)
 {
     uint64_t seq = model_player(m, bet->player)->last_seq;
 
-    for (; seq > bet->seq; seq = m->records[seq - 1].previous) {
+    for (; seq > bet->seq || !is_old(m, seq); seq = m->records[seq - 1].previous) {
         const struct record *r = &m->records[seq - 1];
 
         if (r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED &&
@@ -78,26 +78,30 @@ bool model_bet_is_final(struct model *m, const struct record *bet)
 
 static enum verdict check_named_bet(struct model *m, const struct command *c)
 {
-    const struct m_transaction *t = model_transaction(m, c->principal, c->player, c->bet);
-    const struct record *bet = t->seq == 0 || t->items > 0 ? NULL : &m->records[t->seq - 1];
+    const struct record *bet = model_named_bet(m, c);
 
-    if (bet == NULL || bet->type != COMMAND_BET || bet->verdict != VERDICT_APPLIED ||
-        !slice_equal(bet->player, c->player) || !slice_equal(bet->currency, c->currency)) {
-        return VERDICT_INVALID_BET;
-    }
-    if (model_bet_is_final(m, bet)) {
+    if (bet != NULL && model_bet_is_final(m, bet)) {
         return VERDICT_ALREADY_SETTLED;
     }
-    return t->rolled_by != 0 ? VERDICT_INVALID_BET : VERDICT_APPLIED;
+    return bet != NULL && model_stands(m, bet) ? VERDICT_APPLIED : VERDICT_INVALID_BET;
 }
 
 enum verdict model_provider_policy(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct policy *p = &model_principal(m, c->principal)->policy;
+    bool pays = c->type == COMMAND_WIN || (m->level_3 && c->type == COMMAND_ADJUST && !c->negative);
+    enum verdict verdict;
 
-    if (model_lacks_session(m, c)) {
+    if (model_lacks_session(m, c) &&
+        !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c))) {
         return VERDICT_SESSION_REQUIRED;
+    }
+    for (unsigned i = 0; pays && i < p->n_max_wins; i++) {
+        if (slice_equal(p->max_wins[i].currency, c->currency) &&
+            d->asked > p->max_wins[i].amount_minor) {
+            d->review_minor = d->asked;
+        }
     }
     if (c->type != COMMAND_WIN) {
         return VERDICT_APPLIED;
@@ -105,12 +109,8 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     if (model_round(m, c->principal, c->player, c->round)->voided) {
         return VERDICT_ROUND_CLOSED;
     }
-    for (unsigned i = 0; i < p->n_max_wins; i++) {
-        if (slice_equal(p->max_wins[i].currency, c->currency) &&
-            d->asked > p->max_wins[i].amount_minor) {
-            d->review_minor = d->asked;
-        }
-    }
-    return p->settlement == SETTLEMENT_UNCHECKED || c->bet.len == 0 ? VERDICT_APPLIED
-                                                                    : check_named_bet(m, c);
+    verdict = m->level_3 ? model_check_win_round(m, d) : VERDICT_APPLIED;
+    return verdict != VERDICT_APPLIED || p->settlement == SETTLEMENT_UNCHECKED || c->bet.len == 0
+               ? verdict
+               : check_named_bet(m, c);
 }

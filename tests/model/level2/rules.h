@@ -45,6 +45,8 @@ struct deed model_follow_up(const struct command *c, const struct record *origin
 /* funds.c; amounts are in minor units. */
 int64_t model_available(struct model *m, struct slice player, struct slice currency);
 int64_t model_debt(struct model *m, struct slice player, struct slice currency);
+/* The debt that the unheld balance does not cover. */
+int64_t model_deficit(struct model *m, struct slice player, struct slice currency);
 /* Whether nothing is held and neither side owes anything. */
 bool model_is_square(struct model *m, struct slice player, struct slice currency);
 int64_t model_owed(const struct record *r); /* the debt that the record added */
@@ -63,6 +65,9 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
 /* What QUERY_TRANSACTION finds; never NULL. */
 const struct m_transaction *model_lookup(struct model *m, const struct query *q);
 enum verdict model_decide_chargeback(struct model *m, struct deed *d);
+/* What has been reversed of a chargeback or refund. */
+int64_t model_returned(const struct model *m, const struct record *charge);
+/* With an id and an amount in minor units, it reverses that part. */
 void model_reversal(struct model *m, const struct command *c, struct outcome *o);
 
 /* policies.c */
@@ -76,6 +81,8 @@ enum verdict model_provider_policy(struct model *m, struct deed *d);
 
 /* staff.c */
 bool model_staff_known(struct model *m, const struct command *c);
+/* Whether the record is an applied bet, win or held adjustment that is not reversed. */
+bool model_stands(struct model *m, const struct record *r);
 bool model_win_is_held(struct model *m, const struct record *win);
 void model_review(struct model *m, const struct command *c, struct outcome *o); /* void, release */
 /* Appends the rollbacks of a round void: all of them, or none. */

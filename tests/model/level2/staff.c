@@ -1,5 +1,5 @@
 /* Staff commands on a provider's transactions: release, void and round void. */
-#include "tests/model/level2/rules.h"
+#include "tests/model/level3/rules.h"
 
 enum { VOID_ENTRIES_MAX = 1000 };
 
@@ -9,15 +9,15 @@ bool model_staff_known(struct model *m, const struct command *c)
            (c->provider.len == 0 || model_principal(m, c->provider)->role == ROLE_PROVIDER);
 }
 
-static bool stands(struct model *m, const struct record *r)
+bool model_stands(struct model *m, const struct record *r)
 {
-    return (r->type == COMMAND_BET || r->type == COMMAND_WIN) && r->verdict == VERDICT_APPLIED &&
-           transaction_of(m, r)->rolled_by == 0;
+    return (r->type == COMMAND_BET || r->type == COMMAND_WIN || r->held) &&
+           r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0;
 }
 
 bool model_win_is_held(struct model *m, const struct record *win)
 {
-    return win->held && stands(m, win) && model_end(m, win, "release")->transaction.seq == 0;
+    return win->held && model_stands(m, win) && model_end(m, win, "release")->transaction.seq == 0;
 }
 
 static void release(struct model *m, const struct command *c, const struct record *win,
@@ -31,6 +31,7 @@ static void release(struct model *m, const struct command *c, const struct recor
     } else if (!model_win_is_held(m, win)) {
         o->verdict = VERDICT_WIN_NOT_HELD;
     } else {
+        d.subject_seq = win->seq;
         d.review_minor = -win->amount_minor;
         model_write_down(m, &d, VERDICT_APPLIED, o);
     }
@@ -41,6 +42,8 @@ static void void_one(struct model *m, const struct command *c, const struct reco
 {
     struct command full;
     struct deed d = model_follow_up(c, original, model_end(m, original, "void"), &full);
+    bool can_void = original->type == COMMAND_ADJUST ? model_win_is_held(m, original)
+                                                     : model_stands(m, original);
 
     if (d.own->seq != 0) {
         model_first_answer(m, d.own, c->origin, o);
@@ -50,7 +53,7 @@ static void void_one(struct model *m, const struct command *c, const struct reco
     d.debit = original->credit;
     d.credit = original->debit;
     d.marks = transaction_of(m, original);
-    o->verdict = stands(m, original) ? model_reverse(m, &d, original) : VERDICT_INVALID_STATE;
+    o->verdict = can_void ? model_reverse(m, &d, original) : VERDICT_INVALID_STATE;
     if (o->verdict == VERDICT_APPLIED) {
         model_write_down(m, &d, VERDICT_APPLIED, o);
     } else if (o->verdict != VERDICT_INVALID_STATE) {
@@ -75,40 +78,77 @@ void model_review(struct model *m, const struct command *c, struct outcome *o)
     }
 }
 
+struct round_void {
+    const struct command *c;
+    uint64_t seqs[VOID_ENTRIES_MAX + 1];
+    size_t n;
+    struct outcome last;
+};
+
+static bool is_in_round(const struct record *r, const struct command *c)
+{
+    return slice_equal(r->round, c->round) && slice_equal(r->player, c->player) &&
+           slice_equal(record_provider(r), c->provider);
+}
+
+/* The round's records, then bet by bet the wins that only name one. */
+static void list_round(struct model *m, struct round_void *v)
+{
+    const struct record *end = m->records + m->seq;
+
+    for (const struct record *r = m->records; r < end && v->n <= VOID_ENTRIES_MAX; r++) {
+        if (is_in_round(r, v->c)) {
+            v->seqs[v->n++] = r->seq;
+        }
+    }
+    for (size_t i = 0; m->level_3 && i < v->n; i++) {
+        const struct record *bet = &m->records[v->seqs[i] - 1];
+
+        if (bet->type != COMMAND_BET || bet->verdict != VERDICT_APPLIED) {
+            continue;
+        }
+        for (const struct record *r = m->records; r < end && v->n <= VOID_ENTRIES_MAX; r++) {
+            if (slice_equal(r->bet, bet->id) && model_bet_of(m, r) == bet &&
+                !is_in_round(r, v->c)) {
+                v->seqs[v->n++] = r->seq;
+            }
+        }
+    }
+}
+
+/* Bets first: the returned stakes help to pay the wins back. */
+static bool void_each(struct model *m, void *context)
+{
+    struct round_void *v = context;
+
+    v->last.verdict = VERDICT_APPLIED;
+    for (size_t i = 0; i < 2 * v->n && v->last.verdict == VERDICT_APPLIED; i++) {
+        const struct record *r = &m->records[v->seqs[i % v->n] - 1];
+
+        if (r->type == (i < v->n ? COMMAND_BET : COMMAND_WIN) && model_stands(m, r)) {
+            void_one(m, v->c, r, &v->last);
+        }
+    }
+    return v->last.verdict == VERDICT_APPLIED;
+}
+
 enum verdict model_void_round(struct model *m, const struct command *c)
 {
-    uint64_t seqs[VOID_ENTRIES_MAX];
-    struct outcome o = {0};
+    struct round_void v = {.c = c};
     struct m_mark mark;
-    size_t n = 0;
 
     if (m->indexing) {
         return VERDICT_INDEXING;
     }
-    for (uint64_t i = 0; i < m->seq; i++) {
-        const struct record *r = &m->records[i];
-
-        if (slice_equal(r->round, c->round) && slice_equal(r->player, c->player) &&
-            slice_equal(record_provider(r), c->provider)) {
-            if (n == VOID_ENTRIES_MAX) {
-                return VERDICT_ROUND_TOO_LARGE;
-            }
-            seqs[n++] = r->seq;
-        }
+    list_round(m, &v);
+    if (v.n > VOID_ENTRIES_MAX) {
+        return VERDICT_ROUND_TOO_LARGE;
     }
     mark = model_try(m);
-    /* Bets first: the returned stakes help to pay the wins back. */
-    for (size_t i = 0; i < 2 * n && o.verdict == VERDICT_APPLIED; i++) {
-        const struct record *r = &m->records[seqs[i % n] - 1];
-
-        if (r->type == (i < n ? COMMAND_BET : COMMAND_WIN) && stands(m, r)) {
-            void_one(m, c, r, &o);
-        }
-    }
-    if (o.verdict == VERDICT_APPLIED) {
+    if (model_net(m, c->player, void_each, &v)) {
         model_keep(m);
     } else {
         model_undo(m, mark);
     }
-    return o.verdict;
+    return v.last.verdict;
 }

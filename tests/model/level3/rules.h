@@ -1,0 +1,70 @@
+/* The model's rules for feature level 3, following docs/concepts/money-laws.md.
+ *
+ * Every answer is worked out from the player's records. Amounts are in minor units. Pointers to
+ * records are valid until the next record is appended. One thread. */
+#ifndef FLORIN_MODEL_LEVEL3_RULES_H
+#define FLORIN_MODEL_LEVEL3_RULES_H
+
+#include "tests/model/level2/rules.h"
+
+/* Whether the record was made below level 3. */
+static inline bool is_old(const struct model *m, uint64_t seq)
+{
+    return !m->level_3 || seq <= m->level_2_seq;
+}
+
+/* A player's records, newest first; NULL at the end. */
+static inline const struct record *newest_of(struct model *m, struct slice player)
+{
+    uint64_t seq = model_player(m, player)->last_seq;
+
+    return seq == 0 ? NULL : &m->records[seq - 1];
+}
+
+static inline const struct record *older_than(const struct model *m, const struct record *r)
+{
+    return r->previous == 0 ? NULL : &m->records[r->previous - 1];
+}
+
+/* Whether the protections of a bet apply to the command. */
+static inline bool acts_as_bet(const struct model *m, const struct command *c)
+{
+    return c->type == COMMAND_BET ||
+           (m->level_3 && c->type == COMMAND_ADJUST && c->negative && !m->call.has_fees);
+}
+
+/* undo.c: these plan the postings of a rollback. */
+enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet);
+enum verdict model_undo_win(struct model *m, struct deed *d, const struct record *win);
+enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback);
+
+/* netting.c */
+/* Plans to take back what `credit` gave the player, under the provider's shortfall policy. */
+enum verdict model_take_credit(struct model *m, struct deed *d, const struct record *credit,
+                               int64_t minor);
+/* Runs the steps of one operation, which return false at a rejection and undo nothing. From level 3
+ * on, they first run as a trial that finds the net shortage. */
+bool model_net(struct model *m, struct slice player, bool (*steps)(struct model *m, void *context),
+               void *context);
+
+/* rounds.c */
+/* The applied bet of the same player and currency that a win names, or NULL. */
+const struct record *model_named_bet(struct model *m, const struct command *win);
+const struct record *model_bet_of(struct model *m, const struct record *win);
+/* Whether the win is owed for an accepted bet, whatever the session policy. */
+bool model_win_is_owed(struct model *m, const struct command *win);
+/* Gives a win its round, and rejects it if that is voided or settled for good. */
+enum verdict model_check_win_round(struct model *m, struct deed *d);
+/* What stands of a round's current leg. All zero if the round opened below level 3. */
+struct m_leg {
+    uint64_t first_bet;
+    unsigned bets;
+    wide_sum stake_minor;
+    bool settled;
+};
+struct m_leg model_leg(struct model *m, struct slice provider, struct slice player,
+                       struct slice round);
+/* Before an accepted bet is recorded: it may start a leg and reopen its round. */
+void model_join_leg(struct model *m, struct m_round *round, const struct command *bet);
+
+#endif

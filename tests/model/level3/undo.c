@@ -1,0 +1,70 @@
+/* Reversals start from the postings of what they undo (law 1). */
+#include "tests/model/level3/rules.h"
+
+/* The newest rollback that reversed or reinstated the bet, or else the bet. */
+static const struct record *last_movement(struct model *m, const struct record *bet)
+{
+    const struct record *r = newest_of(m, bet->player);
+
+    while (r != bet &&
+           (r->verdict != VERDICT_APPLIED || m->notes[r->seq - 1].subject_seq != bet->seq)) {
+        r = older_than(m, r);
+    }
+    return r;
+}
+
+enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet)
+{
+    const struct record *stake = last_movement(m, bet);
+    int64_t own = stake->amount_minor + model_owed(stake);
+    enum verdict verdict = model_move(m, d, d->debit, d->credit, own);
+
+    model_move(m, d, d->debit, shortfall_account(), d->asked - own);
+    return verdict;
+}
+
+enum verdict model_undo_win(struct model *m, struct deed *d, const struct record *win)
+{
+    uint64_t seq = win->held ? model_end(m, win, "release")->transaction.seq : win->seq;
+
+    if (seq == 0) {
+        d->review_minor = -d->asked;
+        return model_move(m, d, d->debit, d->credit, d->asked);
+    }
+    return model_take_credit(m, d, &m->records[seq - 1], d->asked);
+}
+
+/* Whether `r` is one of the rollbacks that keep `original` reversed. */
+static bool keeps_reversed(struct model *m, const struct record *r, const struct record *original)
+{
+    uint64_t first = transaction_of(m, original)->rolled_by;
+
+    return first != 0 && r->seq >= first && r->type == COMMAND_ROLLBACK &&
+           r->verdict == VERDICT_APPLIED && slice_equal(r->principal, original->principal) &&
+           slice_equal(r->original, original->id) &&
+           (r->actor.len > 0 || transaction_of(m, r)->rolled_by == 0);
+}
+
+enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback)
+{
+    const struct record *bet = model_record(m, d->c, rollback->original), *refund;
+    unsigned standing = 0;
+
+    if (bet == NULL || !keeps_reversed(m, rollback, bet)) {
+        return VERDICT_APPLIED;
+    }
+    if (bet->type != COMMAND_BET) { /* a repeated rollback did nothing that could be undone */
+        return transaction_of(m, bet)->rolled_by == rollback->seq ? VERDICT_NOT_REVERSIBLE
+                                                                  : VERDICT_APPLIED;
+    }
+    d->marks = transaction_of(m, rollback);
+    for (const struct record *r = newest_of(m, bet->player); r != bet; r = older_than(m, r)) {
+        standing += keeps_reversed(m, r, bet);
+    }
+    if (standing > 1 || model_round(m, bet->principal, bet->player, bet->round)->voided) {
+        return VERDICT_APPLIED;
+    }
+    refund = last_movement(m, bet);
+    model_reinstate(d, bet);
+    return model_take_credit(m, d, refund, refund->amount_minor);
+}
