@@ -1,0 +1,68 @@
+/* What the rules of a payment event share. Return values and threads are as in rules.h. */
+#ifndef FLORIN_GATEWAY_EVENT_H
+#define FLORIN_GATEWAY_EVENT_H
+
+#include "statemachine/rules/dialect/rules_dialect.h"
+
+struct event {
+    struct state *state;
+    const struct command *command;
+    struct decision *decision;
+    struct fault *fault;
+    bool is_unallocated; /* now or in the past */
+    struct unallocated payment;
+    struct command step; /* for the ordinary money rules */
+    char player[ID_MAX], currency[ID_MAX];
+};
+
+enum direction { TO_HOUSE, TO_GATEWAY };
+
+/* Ends the decision with a verdict, or passes on the failure of a look-up. */
+static inline int event_conclude(struct event *e, int rc, enum verdict verdict)
+{
+    *e->decision = (struct decision){.verdict = verdict};
+    return rc < 0 ? -1 : 0;
+}
+
+static inline bool event_rejected(const struct event *e)
+{
+    return !verdict_is_success(e->decision->verdict);
+}
+
+static inline int event_id_taken(struct event *e, struct slice id)
+{
+    struct id_space ids = {.principal = e->command->principal};
+    struct transaction t;
+
+    return state_transaction(e->state, ids, id, &t, e->fault);
+}
+
+static inline struct command *event_begin_step(struct event *e, enum command_type type,
+                                               struct slice id)
+{
+    const struct command *c = e->command;
+
+    command_init(&e->step);
+    e->step.type = type;
+    e->step.id = id;
+    e->step.origin = c->origin;
+    e->step.principal = e->step.gateway = c->principal;
+    e->step.player = c->player;
+    e->step.currency = c->currency;
+    e->step.amount = c->amount;
+    e->step.key = c->key;
+    e->step.reason = c->reason;
+    return &e->step;
+}
+
+/* Moves money between the gateway and house:unallocated, and stores the payment. That ends the
+ * slices of e->payment. */
+int unallocated_book(struct event *e, struct slice id, enum direction direction,
+                     int64_t amount_minor, struct slice metadata);
+/* Books the received payment as unallocated. */
+int unallocated_set_aside(struct event *e, enum verdict cause);
+/* What staff do with e->payment. */
+int unallocated_assign(struct event *e);
+int unallocated_refund(struct event *e);
+
+#endif

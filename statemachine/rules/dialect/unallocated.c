@@ -1,0 +1,129 @@
+/* Payments that could not be credited, and their resolution by staff.
+ *
+ * Every record of type `unallocated` names the payment as its original. */
+#include "statemachine/rules/book.h"
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+int unallocated_book(struct event *e, struct slice id, enum direction direction,
+                     int64_t amount_minor, struct slice metadata)
+{
+    struct unallocated *payment = &e->payment;
+    const struct account gateway = {ACCOUNT_GATEWAY, payment->gateway};
+    const struct account house = {ACCOUNT_HOUSE, slice_of("unallocated")};
+    struct record r = {.type = COMMAND_UNALLOCATED,
+                       .principal = payment->gateway,
+                       .gateway = payment->gateway,
+                       .id = id,
+                       .original = payment->id,
+                       .currency = payment->currency,
+                       .requested_minor = amount_minor,
+                       .debit = direction == TO_HOUSE ? gateway : house,
+                       .credit = direction == TO_HOUSE ? house : gateway,
+                       .key = e->command->key,
+                       .reason = e->command->reason,
+                       .metadata = metadata};
+    int rc = event_id_taken(e, id);
+
+    if (rc != 0) {
+        return event_conclude(e, rc, VERDICT_IDEMPOTENCY_CONFLICT);
+    }
+    if (!money_add(payment->remaining_minor, direction == TO_HOUSE ? amount_minor : -amount_minor,
+                   &payment->remaining_minor)) {
+        return event_conclude(e, 0, VERDICT_BALANCE_OVERFLOW);
+    }
+    if (money_book_house(e->state, &r, e->command->origin, e->fault) != 0) {
+        return -1;
+    }
+    state_put_unallocated(e->state, payment);
+    return event_conclude(e, 0, VERDICT_APPLIED);
+}
+
+/* The record takes the payment's id, so that a platform cannot credit it as well, unless a rejected
+ * deposit has that id already. */
+int unallocated_set_aside(struct event *e, enum verdict cause)
+{
+    const struct command *c = e->command;
+    struct currency *currency;
+    char derived[ID_MAX + 1];
+    struct slice id = verdict_is_recorded(cause)
+                          ? foreign_id_derive(c->id, slice_of("unallocated"), derived)
+                          : c->id;
+    int rc = state_currency(e->state, c->currency, &currency, e->fault);
+
+    if (rc < 1) {
+        return event_conclude(e, rc, VERDICT_UNKNOWN_CURRENCY);
+    }
+    e->payment = (struct unallocated){.gateway = c->principal,
+                                      .id = c->id,
+                                      .currency = c->currency,
+                                      .named_player = c->player,
+                                      .cause = cause,
+                                      .scale = currency->scale,
+                                      .seq = e->state->seq + 1,
+                                      .at_ms = e->state->clock_ms};
+    if (decimal_to_minor(c->amount, currency->scale, &e->payment.amount_minor) != 0) {
+        return event_conclude(e, 0, VERDICT_BAD_AMOUNT);
+    }
+    return unallocated_book(e, id, TO_HOUSE, e->payment.amount_minor, slice_of(""));
+}
+
+/* An ordinary deposit, so that limits, exclusions, reports and later chargebacks apply. The house
+ * pays the gateway's account the same amount. */
+int unallocated_assign(struct event *e)
+{
+    struct unallocated *payment = &e->payment;
+    char deposit_id[ID_MAX + 1], release_id[ID_MAX + 1];
+    struct command *deposit = event_begin_step(
+        e, COMMAND_DEPOSIT, id_for_next_record(e->state, payment->id, "assign", deposit_id));
+    struct draft draft;
+    int rc;
+
+    /* A payment has one player, who also bears its refunds and chargebacks. */
+    if (payment->player.len > 0 && !slice_equal(payment->player, deposit->player)) {
+        return event_conclude(e, 0, VERDICT_PAYMENT_RESOLVED);
+    }
+    if (payment->remaining_minor <= 0) {
+        return event_conclude(e, 0,
+                              payment->player.len > 0 ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+    }
+    rc = event_id_taken(e, deposit->id);
+    if (rc != 0) {
+        return event_conclude(e, rc, VERDICT_IDEMPOTENCY_CONFLICT);
+    }
+    deposit->currency = payment->currency;
+    deposit->amount = (struct decimal){payment->remaining_minor, payment->scale};
+    payment->player = deposit->player;
+    payment->deposit = deposit->id;
+    draft_begin(e->state, &draft);
+    rc = rules_money(e->state, deposit, e->decision, e->fault);
+    if (rc == 0 && !event_rejected(e)) {
+        rc = unallocated_book(e, id_for_next_record(e->state, payment->id, "release", release_id),
+                              TO_GATEWAY, payment->remaining_minor, slice_of(""));
+    }
+    if (rc == 0 && !event_rejected(e)) {
+        draft_keep(e->state);
+    } else {
+        draft_drop(e->state, &draft);
+    }
+    return event_conclude(e, rc, e->decision->verdict);
+}
+
+int unallocated_refund(struct event *e)
+{
+    struct unallocated *payment = &e->payment;
+    char id[ID_MAX + 1];
+
+    if (payment->remaining_minor <= 0) {
+        bool refunded = payment->player.len == 0 || payment->unconfirmed_minor > 0;
+
+        return event_conclude(e, 0, refunded ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+    }
+    if (!money_add(payment->unconfirmed_minor, payment->remaining_minor,
+                   &payment->unconfirmed_minor)) {
+        return event_conclude(e, 0, VERDICT_BALANCE_OVERFLOW);
+    }
+    return unallocated_book(e, id_for_next_record(e->state, payment->id, "refund", id), TO_GATEWAY,
+                            payment->remaining_minor, slice_of(""));
+}
