@@ -35,6 +35,8 @@ bool compare_names(struct engine *e, struct model *m);
 
 /* level2/compare.c: the lists of withdrawals and held wins; `bytes` is scratch space. */
 bool compare_lists(struct engine *e, struct model *m, struct bytes *bytes);
+/* level3/compare.c: the rounds that the last command may have changed. */
+bool compare_touched_rounds(struct engine *e, struct model *m);
 /* dialect/compare.c: grants and unallocated payments. */
 bool compare_dialects(struct engine *e, struct model *m, struct bytes *bytes);
 /* Whether the checks of `florinctl ledger --verify` pass on the ledger. */

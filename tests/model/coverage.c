@@ -1,10 +1,50 @@
 #include "tests/model/coverage.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "statemachine/types/command_spec.h"
+#include "statemachine/types/zone_rules.h"
+#include "tests/model/level3/rules.h"
 
-void coverage_add(struct coverage *seen, const struct model *m, const struct command *c,
+struct situation {
+    const char *name;
+    bool met;
+};
+
+static void count_situations(struct coverage *seen, struct model *m, const struct record *r)
+{
+    const struct m_note *note = &m->notes[r->seq - 1];
+    const struct record *subject = &m->records[note->subject_seq - 1];
+    const struct record *bet = model_bet_of(m, subject);
+    enum shortfall policy = model_principal(m, r->principal)->policy.shortfall;
+    bool is_rollback = r->type == COMMAND_ROLLBACK, in_list = m->seq > m->call.seq_before + 1;
+    bool with_house = is_rollback && r->amount_minor + model_owed(r) < r->requested_minor;
+    bool old = is_old(m, subject->seq), is_part = r->requested_minor < subject->requested_minor;
+    const struct situation situations[SITUATIONS] = {
+        {"debt and shortfall in a list", in_list && with_house && model_owed(r) > 0},
+        {"debt under reject", policy == SHORTFALL_REJECT && model_owed(r) > 0},
+        {"refund undone", r->reinstates},
+        {"old bet reinstated", r->reinstates && old},
+        {"shortfall returned", with_house && r->credit.kind == ACCOUNT_PLAYER},
+        {"early win reversed", is_rollback && bet != NULL && bet->seq > subject->seq},
+        {"released win reversed", subject->held && note->undoes_in != 0 && !old},
+        {"old held win ended", subject->held && old},
+        {"held adjustment ended", subject->type == COMMAND_ADJUST},
+        {"rollback after a move west",
+         is_rollback &&
+             note->day > zone_rules_day(model_player(m, r->player)->zone_rules, r->at_ms)},
+        {"part of a dispute returned", r->type == COMMAND_REVERSAL && is_part},
+        {"part returned to the house", r->type == COMMAND_UNALLOCATED && is_part},
+    };
+
+    for (size_t i = 0; i < SITUATIONS; i++) {
+        seen->situations[i].name = situations[i].name;
+        seen->situations[i].count += situations[i].met;
+    }
+}
+
+void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict)
 {
     if (verdict != VERDICT_APPLIED || c->dry_run || m->level != FEATURE_LEVEL_MAX) {
@@ -17,6 +57,9 @@ void coverage_add(struct coverage *seen, const struct model *m, const struct com
         /* These two are never sent on their own. */
         seen->types[type] += type == COMMAND_ADJUST || type == COMMAND_UNALLOCATED;
         seen->play_flags |= m->call.flags;
+        if (m->notes[i].subject_seq != 0) {
+            count_situations(seen, m, &m->records[i]);
+        }
     }
     if (c->type == COMMAND_PAYMENT) {
         seen->payment_events[(uint8_t)c->payload.base[0]]++;
@@ -52,6 +95,14 @@ unsigned coverage_report_gaps(const struct coverage *seen)
 {
     unsigned gaps = 0;
 
+    for (size_t i = 0; i < SITUATIONS; i++) {
+        const char *name = seen->situations[i].name;
+
+        printf("%s%s %" PRIu64, i == 0 ? "model: " : ", ", name != NULL ? name : "reversal",
+               seen->situations[i].count);
+        gaps += seen->situations[i].count == 0;
+    }
+    printf("\n%s", gaps > 0 ? "model: one of these situations never arose\n" : "");
     for (unsigned i = 0; i <= UINT8_MAX; i++) {
         if (is_money_command(i) && seen->types[i] == 0) {
             printf("model: command %s was never applied\n", command_type_name(i));

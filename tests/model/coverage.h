@@ -5,17 +5,23 @@
 
 #include "tests/model/model.h"
 
+enum { SITUATIONS = 12 };
+
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */
     uint64_t payment_events[UINT8_MAX + 1];
     unsigned play_flags;
+    struct {
+        const char *name;
+        uint64_t count;
+    } situations[SITUATIONS]; /* hard combinations of rules */
 };
 
 /* Counts the command that the model has just decided. */
-void coverage_add(struct coverage *seen, const struct model *m, const struct command *c,
+void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict);
 
-/* Prints a line for everything that was never applied, and returns their number. */
+/* Prints the situations' counts and a line for each gap. Returns the number of gaps. */
 unsigned coverage_report_gaps(const struct coverage *seen);
 
 #endif

@@ -126,7 +126,7 @@ static int checkpoint(struct engine *e, unsigned before)
 int engine_step(struct engine *e)
 {
     const struct step *s = &e->script->steps[e->n];
-    struct applied *applied = &e->applied[e->n];
+    struct applied_step *applied = &e->applied[e->n];
 
     if (checkpoint(e, s->before) != 0 ||
         ((s->before & STEP_REOPEN) && !e->in_entry && engine_reopen(e) != 0)) {

@@ -9,7 +9,7 @@
 enum checkpoint_phase { PHASE_NONE, PHASE_BEGUN, PHASE_WRITTEN };
 
 /* What applying a step answered the first time: answering it again must give the same. */
-struct applied {
+struct applied_step {
     uint64_t index;
     uint64_t outcome_hash;
 };
@@ -21,7 +21,7 @@ struct engine {
     const struct script *script;
     struct bytes commands[ENGINE_AHEAD]; /* encoded, by step */
     size_t expected;                     /* steps that the machine was told, or that are over */
-    struct applied *applied;             /* for each step */
+    struct applied_step *applied;        /* for each step */
     size_t n;                            /* steps applied */
     enum checkpoint_phase phase;
     bool in_entry;

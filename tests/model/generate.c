@@ -11,16 +11,17 @@
 const struct command *generator_earlier(struct generator *g, enum command_type type)
 {
     unsigned recent = g->focused ? 15 : 60;
+    size_t end = g->past != 0 ? g->past : g->n_made;
     int looks;
 
     for (looks = 0; looks < 16 && g->n_made > 0; looks++) {
         unsigned back = chance_below(&g->chance, looks < 12 ? recent : (unsigned)g->n_made);
         const struct command *c;
 
-        if (back >= g->n_made) {
+        if (back >= end) {
             continue;
         }
-        c = g->made[g->n_made - 1 - back];
+        c = g->made[end - 1 - back];
         if (c->type == type) {
             return c;
         }
@@ -31,8 +32,10 @@ const struct command *generator_earlier(struct generator *g, enum command_type t
 const struct command *generator_nearby(struct generator *g, const struct command *place,
                                        enum command_type type)
 {
-    for (size_t back = 1; back <= g->n_made && back < 200; back++) {
-        const struct command *c = g->made[g->n_made - back];
+    size_t end = g->past != 0 ? g->past : g->n_made;
+
+    for (size_t back = 1; back <= end && back < 200; back++) {
+        const struct command *c = g->made[end - back];
 
         if (c->type == type && slice_equal(c->principal, place->principal) &&
             slice_equal(c->player, place->player) && slice_equal(c->currency, place->currency) &&
@@ -209,6 +212,7 @@ void generator_command(struct generator *g, struct command *c)
     for (i = 0; at >= kinds[i].weight; i++) {
         at -= kinds[i].weight;
     }
+    g->past = generator_percent(g, 12) ? chance_below(&g->chance, (unsigned)g->n_old + 1) : 0;
     c->type = kinds[i].type;
     kinds[i].make(g, c);
     generator_extend(g, c);
@@ -266,7 +270,7 @@ static const struct command *next_command(struct generator *g)
     struct command c;
     const struct command *made;
 
-    if (g->n_late > 0 && generator_percent(g, 5)) {
+    if (g->n_late > 0 && generator_percent(g, g->tight ? 25 : 5)) {
         unsigned i = chance_below(&g->chance, g->n_late);
 
         made = g->late[i];
@@ -374,7 +378,7 @@ static void character(struct generator *g, size_t n)
         g->deposits = 20;
         g->holds = 10;
         g->atomic = 150;
-        g->late_percent = 10;
+        g->late_percent = 22;
         g->updates = g->huge_percent = 0;
     }
     g->upgrade_step =

@@ -35,6 +35,8 @@ struct generator {
     /* All that were made so far, those held back too. */
     const struct command **made;
     size_t n_made, made_room;
+    size_t n_old; /* made before the upgrade to level 3; 0 until then */
+    size_t past;  /* if not 0, the next command continues what was recent at this n_made */
     const struct command *payment; /* the newest payment event that brought money, as a deposit */
     const struct command *grant;   /* the newest */
     const struct command *late[LATE_MAX];

@@ -17,8 +17,9 @@ static void remember(struct generator *g, const struct command *c, enum command_
 /* Sets the gateway, the payment's id as `original`, and its currency and amount. */
 static void pick_payment(struct generator *g, struct command *c)
 {
-    const struct command *known =
-        generator_percent(g, 70) ? g->payment : generator_earlier(g, COMMAND_DEPOSIT);
+    const struct command *known = g->past == 0 && generator_percent(g, 70)
+                                      ? g->payment
+                                      : generator_earlier(g, COMMAND_DEPOSIT);
 
     if (known != NULL) {
         c->principal = known->gateway;

@@ -197,6 +197,9 @@ static void extend_win(struct generator *g, struct command *c)
 {
     const struct command *bet = generator_earlier(g, COMMAND_BET);
 
+    for (unsigned i = 0; i < g->n_late; i++) { /* it overtakes a bet that is held back */
+        bet = g->late[i]->type == COMMAND_BET && generator_percent(g, 15) ? g->late[i] : bet;
+    }
     if (bet != NULL && generator_percent(g, 60)) {
         c->principal = bet->principal;
         c->bet = bet->id;
@@ -276,6 +279,7 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
     }
     g->level_3 = step + EARLY_STEPS >= g->level_3_step;
     if (step == g->level_3_step) {
+        g->n_old = g->n_made;
         command_upgrade(c, FEATURE_LEVEL_3);
         return true;
     }

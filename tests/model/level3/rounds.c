@@ -1,6 +1,8 @@
 /* How wins, bets and rounds belong together (laws 3, 4 and 6). */
 #include "tests/model/level3/rules.h"
 
+enum { RECENT_RECORDS = 100 };
+
 const struct record *model_bet_of(struct model *m, const struct record *win)
 {
     const struct m_transaction *t;
@@ -26,8 +28,24 @@ const struct record *model_named_bet(struct model *m, const struct command *win)
                                             .bet = win->bet});
 }
 
+static bool has_recent_bet(struct model *m, const struct command *c)
+{
+    const struct record *r = newest_of(m, c->player);
+
+    for (unsigned i = 0; i < RECENT_RECORDS && r != NULL; i++, r = older_than(m, r)) {
+        if (r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED &&
+            slice_equal(r->principal, c->principal) && slice_equal(r->currency, c->currency)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool model_win_is_owed(struct model *m, const struct command *win)
 {
+    if (win->bet.len == 0 && win->round.len == 0) {
+        return has_recent_bet(m, win);
+    }
     return model_named_bet(m, win) != NULL ||
            model_round(m, win->principal, win->player, win->round)->bets > 0;
 }
@@ -93,6 +111,7 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
             leg.first_bet = r->seq;
             leg.bets += model_stands(m, r);
             leg.stake_minor += model_stands(m, r) ? r->amount_minor : 0;
+            leg.gross_minor += r->amount_minor;
             leg.settled |= has_early_win(m, r);
         } else if (r->type == COMMAND_WIN) {
             leg.settled |= settles(r->bet, r->win_kind) && model_stands(m, r);

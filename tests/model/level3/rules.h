@@ -60,6 +60,7 @@ struct m_leg {
     uint64_t first_bet;
     unsigned bets;
     wide_sum stake_minor;
+    wide_sum gross_minor; /* with the reversed bets */
     bool settled;
 };
 struct m_leg model_leg(struct model *m, struct slice provider, struct slice player,
