@@ -48,6 +48,8 @@ enum mutant {
     MUTANT_EXCEED_DEPOSIT,    /* forget what earlier chargebacks took of a deposit */
     MUTANT_KEEP_DEBT,         /* leave a credit with the player instead of repaying debt */
     MUTANT_SETTLE_TWICE,      /* under settlement once, roll back a bet that has a win */
+    MUTANT_FORGET_PAYOUT,     /* leave a grant open after its payout */
+    MUTANT_ASSIGN_TWICE,      /* leave an unallocated payment open after its assignment */
     /* One for each money law; tests/laws must find these. */
     MUTANT_FORGIVE_DEBT,     /* a reversal forgets the debt that its original repaid */
     MUTANT_SKIP_NETTING,     /* each step of an operation meets the shortfall policy alone */

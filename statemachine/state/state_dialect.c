@@ -81,6 +81,9 @@ int state_grant(const struct state *s, struct slice provider, struct slice id, s
 void state_put_grant(struct state *s, struct slice provider, struct slice id,
                      const struct grant *grant)
 {
+    if (MUTANT(s, MUTANT_FORGET_PAYOUT) && grant->status == GRANT_PAID) {
+        return;
+    }
     bytes_clear(&s->value);
     grant_append(&s->value, grant);
     put(s, 'g', provider, id);
@@ -127,6 +130,9 @@ int state_unallocated(const struct state *s, struct slice gateway, struct slice 
 
 void state_put_unallocated(struct state *s, const struct unallocated *payment)
 {
+    if (MUTANT(s, MUTANT_ASSIGN_TWICE) && payment->player.len > 0) {
+        return;
+    }
     bytes_clear(&s->value);
     unallocated_append(&s->value, payment);
     put(s, 'u', payment->gateway, payment->id);

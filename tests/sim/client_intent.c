@@ -267,6 +267,11 @@ static void add_attempt(struct world *w, struct client *c, uint64_t origin)
         add_session(w, c, a, origin);
         return;
     }
+    if (upgrade_has_principals(w) && random_chance(&w->random, 400)) {
+        *a = (struct attempt){.of_story = true, .request = stories_ask(w, &c->ticket->in)};
+        c->ticket->n_commands++;
+        return;
+    }
 
     *a = (struct attempt){.intent = all->n_intents};
     if (all->n_intents > 0 && random_chance(&w->random, 250)) {
@@ -486,6 +491,8 @@ void intents_answered(struct world *w, struct client *c)
         }
         if (c->setup && !verdict_is_success(o.verdict)) {
             world_fail(w, "set-up: %s", verdict_code(o.verdict));
+        } else if (n < c->n_attempts && c->attempts[n].of_story) {
+            stories_answered(w, c->attempts[n].request, frame);
         } else if (!c->setup && n < c->n_attempts) {
             take_outcome(w, c, &c->attempts[n], &o);
         }
@@ -515,6 +522,12 @@ void intents_unanswered(struct world *w, struct client *c, enum ticket_result re
 
     for (n = 0; n < c->n_attempts; n++) {
         const struct attempt *a = &c->attempts[n];
+        if (a->of_story) {
+            if (certain) {
+                stories_not_applied(w, a->request);
+            }
+            continue;
+        }
         const struct intent *i = &w->clients->intents[a->intent];
         count_attempt(w->clients, a, true, certain);
         for (at = 0; certain && a->end == 0 && at < i->n_items; at++) {

@@ -5,6 +5,7 @@
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_client.h"
 #include "tests/sim/sim_upgrade.h"
+#include "tests/sim/stories/stories.h"
 
 enum { BATCH_MAX = 4, GROUP_MAX = 3 };
 
@@ -53,6 +54,8 @@ struct attempt {
      * intent itself. */
     enum command_type end;
     uint64_t session;
+    bool of_story; /* then only `request` is set */
+    uint64_t request;
     bool conflicting;     /* the id is decided and the amount another */
     bool decided_earlier; /* before the ticket was handed in */
 };

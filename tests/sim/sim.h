@@ -92,6 +92,10 @@ enum sim_count {
     COUNT_CHARGEBACK,
     COUNT_DEBT,
     COUNT_ALREADY_SETTLED,
+    COUNT_PLAY,
+    COUNT_PAYMENT_EVENT,
+    COUNT_ROUND_VOID,
+    COUNT_WIN_RELEASE,
     COUNT_UNKNOWN, /* a client that will never hear */
     SIM_COUNTS,
 };
@@ -146,6 +150,7 @@ struct world {
     struct upgrade *upgrade;
     struct net *net;
     struct clients *clients;
+    struct stories *stories;
     struct check *check;
     uint64_t counts[SIM_COUNTS];
     bool calm; /* the second phase: no more misfortune */

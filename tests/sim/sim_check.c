@@ -6,6 +6,7 @@
 
 #include "consensus/replica/replica_private.h"
 #include "tests/sim/sim_client.h"
+#include "tests/sim/stories/stories.h"
 
 struct check *check_new(void)
 {
@@ -59,24 +60,28 @@ int check_player(struct slice name)
 
 /* ---- entries ---- */
 
-static void add_record(struct world *w, const struct record *r, bool of_refused, unsigned level)
+void check_add_record(struct world *w, const struct record *r)
 {
     struct check *c = w->check;
-    int player = check_player(r->player);
     struct seq_fact *fact;
 
-    if (r->seq != c->n_ledger + 1 || player < 0) {
-        world_fail(w, "record %llu comes after %llu", (unsigned long long)r->seq,
-                   (unsigned long long)c->n_ledger);
-        return;
-    }
     c->ledger = grown(c->ledger, c->n_ledger, &c->cap_ledger, sizeof *c->ledger);
     fact = &c->ledger[c->n_ledger++];
     memcpy(fact->hash, r->hash, HASH_BYTES);
-    fact->player = (uint32_t)player;
+    fact->player = (uint32_t)check_player(r->player);
     fact->balance_minor = r->balance_minor;
+}
+
+static void add_record(struct world *w, const struct record *r, bool of_refused, unsigned level)
+{
+    if (r->seq != w->check->n_ledger + 1 || check_player(r->player) < 0) {
+        world_fail(w, "record %llu comes after %llu", (unsigned long long)r->seq,
+                   (unsigned long long)w->check->n_ledger);
+        return;
+    }
+    check_add_record(w, r);
     clients_recorded(w, r, level);
-    sim_ledger_record(w, r, of_refused);
+    sim_ledger_record(w, r, of_refused, level);
 }
 
 static void see_outcome(struct world *w, struct node *n, struct outcome *o)
@@ -104,13 +109,17 @@ static void see_outcome(struct world *w, struct node *n, struct outcome *o)
     }
 }
 
-void check_outcome(struct world *w, struct node *n, uint64_t index, struct slice outcome)
+void check_outcome(struct world *w, struct node *n, uint64_t index, struct slice command,
+                   struct slice outcome)
 {
     struct outcome o;
     struct fault fault;
 
     if (index <= w->check->n_indexes) {
         return; /* known: check_entry compares the hashes */
+    }
+    if (stories_applied(w, n, command, outcome)) {
+        return;
     }
     if (outcome_decode(outcome.base, outcome.len, &o, &fault) != 0) {
         world_fail(w, "node %u gives an outcome that can't be read: %s", (unsigned)n->id,

@@ -5,7 +5,7 @@
  * - a state that was written, or copied, knows the term of its last entry;
  * - logs match: one index and term is one entry, behind one entry before it, in every log; nothing
  *   is written over an entry that anybody has applied;
- * - each record is what the rules say (sim_ledger.h);
+ * - each record is what the rules say (sim_ledger.h, stories/stories.h);
  * - no term has two leaders;
  * - what was acknowledged is in the ledger, once, with the outcome that was told, for ever;
  * - what was said to be certainly not applied is not there;
@@ -42,7 +42,7 @@ struct log_fact {
 /* One ledger record, by seq. */
 struct seq_fact {
     uint8_t hash[HASH_BYTES];
-    uint32_t player;
+    uint32_t player;       /* UINT32_MAX: none */
     int64_t balance_minor; /* the player's, right after */
 };
 
@@ -74,8 +74,12 @@ struct check *check_new(void);
 void check_free(struct check *c);
 
 /* sim_fsm.c tells what is applied. */
-void check_outcome(struct world *w, struct node *n, uint64_t index, struct slice outcome);
+void check_outcome(struct world *w, struct node *n, uint64_t index, struct slice command,
+                   struct slice outcome);
 void check_entry(struct world *w, struct node *n, uint64_t index);
+
+/* Notes the next record, for the checks of reads. */
+void check_add_record(struct world *w, const struct record *r);
 
 /* A state was opened, its own or a copy: it must know the term of its last entry. */
 void check_opened(struct world *w, const struct node *n);

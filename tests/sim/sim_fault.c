@@ -45,6 +45,10 @@ const char *count_name(enum sim_count c)
         [COUNT_CHARGEBACK] = "chargeback",
         [COUNT_DEBT] = "debt",
         [COUNT_ALREADY_SETTLED] = "already-settled",
+        [COUNT_PLAY] = "play",
+        [COUNT_PAYMENT_EVENT] = "payment-event",
+        [COUNT_ROUND_VOID] = "round-void",
+        [COUNT_WIN_RELEASE] = "win-release",
         [COUNT_UNKNOWN] = "unknown",
     };
 

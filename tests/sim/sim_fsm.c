@@ -50,7 +50,8 @@ static int fsm_apply(void *impl, uint64_t index, uint64_t time_ms, struct slice 
         return -1;
     }
     n->outcomes = mix_bytes(n->outcomes, out->base + at, out->len - at);
-    check_outcome(n->world, n, index, (struct slice){(const char *)out->base + at, out->len - at});
+    check_outcome(n->world, n, index, command,
+                  (struct slice){(const char *)out->base + at, out->len - at});
     return 0;
 }
 

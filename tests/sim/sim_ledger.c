@@ -15,10 +15,11 @@ struct decided {
     enum verdict verdict;
     uint32_t player;
     int64_t amount_minor;
-    bool foreign;        /* not an id of the provider "games" */
-    bool won;            /* strict bet: it has a win that was not rolled back */
-    uint64_t original;   /* a chargeback's deposit, a strict win's bet */
-    int64_t taken_minor; /* deposit: chargebacks and refunds that were not reversed */
+    bool foreign;         /* not an id of the provider "games" */
+    bool won;             /* strict bet: it has a win that was not rolled back */
+    uint64_t original;    /* a chargeback's deposit, a strict win's bet */
+    int64_t taken_minor;  /* deposit: chargebacks and refunds that were not reversed */
+    int64_t repaid_minor; /* win: the part that repaid debt */
 };
 
 struct hold {
@@ -32,11 +33,33 @@ struct round {
     bool closed;
 };
 
+/* The accounts that belong to no player. */
+enum { SHORTFALL, UNALLOCATED };
+static const struct {
+    enum account_kind kind;
+    const char *name;
+} others[] = {
+    [SHORTFALL] = {ACCOUNT_HOUSE, "shortfall"},
+    [UNALLOCATED] = {ACCOUNT_HOUSE, "unallocated"},
+    {ACCOUNT_HOUSE, "adjustment"},
+    {ACCOUNT_HOUSE, "migration"},
+    {ACCOUNT_PROVIDER, "games"},
+    {ACCOUNT_PROVIDER, SIM_STRICT_PROVIDER},
+    {ACCOUNT_PROVIDER, SIM_DIALECT_PROVIDER},
+    {ACCOUNT_GATEWAY, "bank"},
+    {ACCOUNT_GATEWAY, SIM_DIALECT_GATEWAY},
+};
+enum { OTHERS = sizeof others / sizeof *others };
+
 struct ledger {
+    unsigned level;
     struct round rounds[SIM_PLAYERS][SIM_ROUNDS];
     int64_t players_minor[SIM_PLAYERS];
     int64_t debts_minor[SIM_PLAYERS]; /* the accounts: negative while in debt */
-    int64_t games_minor, strict_minor, bank_minor, shortfall_minor;
+    int64_t review_minor[SIM_PLAYERS];
+    bool migrated[SIM_PLAYERS];
+    bool repays; /* a story's command has an applied record of the player */
+    int64_t others_minor[OTHERS];
     struct hold holds[SIM_PLAYERS][64];
     size_t n_holds[SIM_PLAYERS];
     struct decided *ids;
@@ -108,7 +131,7 @@ static void settle(struct ledger *l, uint32_t player)
 
 static int64_t not_held(const struct ledger *l, uint32_t player)
 {
-    int64_t minor = l->players_minor[player];
+    int64_t minor = l->players_minor[player] - l->review_minor[player];
     size_t i;
 
     for (i = 0; i < l->n_holds[player]; i++) {
@@ -164,7 +187,10 @@ static void expect_rollback(struct ledger *l, uint32_t player, uint64_t own, uin
         e->to_player_minor = o->type == COMMAND_BET ? o->amount_minor : -o->amount_minor;
         if (o->type == COMMAND_WIN && there < o->amount_minor) {
             e->to_player_minor = -there;
-            e->shortfall_minor = o->amount_minor - there;
+            if (l->level >= FEATURE_LEVEL_3) {
+                e->owed_minor = smaller(o->amount_minor - there, o->repaid_minor);
+            }
+            e->shortfall_minor = o->amount_minor - there - e->owed_minor;
         }
     }
 }
@@ -335,20 +361,15 @@ static struct expected expect(const struct world *w, struct ledger *l, uint32_t 
 
 static int64_t *account_of(struct ledger *l, uint32_t player, const struct account *a)
 {
-    switch (a->kind) {
-    case ACCOUNT_DEBT:
-        return (uint32_t)check_player(a->name) == player ? &l->debts_minor[player] : NULL;
-    case ACCOUNT_PLAYER:
-        return (uint32_t)check_player(a->name) == player ? &l->players_minor[player] : NULL;
-    case ACCOUNT_PROVIDER:
-        if (slice_is(a->name, SIM_STRICT_PROVIDER)) {
-            return &l->strict_minor;
+    if (a->kind == ACCOUNT_PLAYER || a->kind == ACCOUNT_DEBT) {
+        int64_t *accounts = a->kind == ACCOUNT_DEBT ? l->debts_minor : l->players_minor;
+
+        return (uint32_t)check_player(a->name) == player ? &accounts[player] : NULL;
+    }
+    for (unsigned i = 0; i < OTHERS; i++) {
+        if (a->kind == others[i].kind && slice_is(a->name, others[i].name)) {
+            return &l->others_minor[i];
         }
-        return slice_equal(a->name, slice_of("games")) ? &l->games_minor : NULL;
-    case ACCOUNT_GATEWAY:
-        return slice_equal(a->name, slice_of("bank")) ? &l->bank_minor : NULL;
-    case ACCOUNT_HOUSE:
-        return slice_equal(a->name, slice_of("shortfall")) ? &l->shortfall_minor : NULL;
     }
     return NULL;
 }
@@ -377,7 +398,7 @@ static const char *compare(struct ledger *l, uint32_t player, const struct recor
                            const struct expected *e)
 {
     int64_t before = l->players_minor[player];
-    int64_t shortfall = l->shortfall_minor;
+    int64_t shortfall = l->others_minor[SHORTFALL];
     int64_t debt = e->owed_minor - l->debts_minor[player];
     int64_t repaid =
         e->verdict == VERDICT_APPLIED ? smaller(debt, not_held(l, player) + e->to_player_minor) : 0;
@@ -395,7 +416,7 @@ static const char *compare(struct ledger *l, uint32_t player, const struct recor
         return "another debt";
     }
     if (l->players_minor[player] - before != e->to_player_minor - repaid ||
-        shortfall - l->shortfall_minor != e->shortfall_minor ||
+        shortfall - l->others_minor[SHORTFALL] != e->shortfall_minor ||
         (e->verdict == VERDICT_APPLIED && r->amount_minor != moved && moved != 0)) {
         return "another movement";
     }
@@ -404,7 +425,70 @@ static const char *compare(struct ledger *l, uint32_t player, const struct recor
                                                           : NULL;
 }
 
-void sim_ledger_record(struct world *w, const struct record *r, bool of_refused)
+static void extend_chain(struct world *w, struct ledger *l, const struct record *r)
+{
+    if (memcmp(r->prev_hash, l->hash, HASH_BYTES) != 0 || r->at_ms < l->at_ms) {
+        world_fail(w, "record %llu does not continue the one before it: %s",
+                   (unsigned long long)r->seq, r->at_ms < l->at_ms ? "time" : "hash");
+    }
+    memcpy(l->hash, r->hash, HASH_BYTES);
+    l->at_ms = r->at_ms;
+}
+
+struct position ledger_position(struct ledger *l, uint32_t player, uint64_t at_ms)
+{
+    l->at_ms = at_ms > l->at_ms ? at_ms : l->at_ms;
+    l->repays = false;
+    settle(l, player);
+    return (struct position){
+        .net_minor = l->players_minor[player] + l->debts_minor[player],
+        .withdrawing_minor =
+            l->players_minor[player] - l->review_minor[player] - not_held(l, player),
+        .review_minor = l->review_minor[player],
+        .unallocated_minor = l->others_minor[UNALLOCATED],
+        .migrated = l->migrated[player],
+    };
+}
+
+void sim_ledger_post(struct world *w, uint32_t player, const struct record *r)
+{
+    struct ledger *l = w->check->rules;
+    const char *wrong = post(l, player, r);
+
+    extend_chain(w, l, r);
+    if (r->type != COMMAND_UNALLOCATED) {
+        l->repays |= r->verdict == VERDICT_APPLIED;
+        if (r->balance_minor != l->players_minor[player] ||
+            r->debt_minor != -l->debts_minor[player]) {
+            wrong = "a wrong balance or debt";
+        }
+    }
+    if (wrong != NULL) {
+        world_fail(w, "record %llu has %s", (unsigned long long)r->seq, wrong);
+    }
+}
+
+int ledger_reach(struct ledger *l, uint32_t player, const struct position *p, struct fault *fault)
+{
+    int64_t excess = l->players_minor[player] + l->debts_minor[player] - p->net_minor;
+    int64_t house_excess = l->others_minor[UNALLOCATED] - p->unallocated_minor;
+
+    l->review_minor[player] = p->review_minor;
+    l->migrated[player] = p->migrated;
+    if (excess != 0 || house_excess != 0) {
+        return fault_set(fault, "the player is off by %lld, and house:unallocated by %lld",
+                         (long long)excess, (long long)house_excess);
+    }
+    if (not_held(l, player) < 0) {
+        return fault_set(fault, "it took held money");
+    }
+    if (l->repays && not_held(l, player) > 0 && l->debts_minor[player] < 0) {
+        return fault_set(fault, "available money did not repay the debt");
+    }
+    return 0;
+}
+
+void sim_ledger_record(struct world *w, const struct record *r, bool of_refused, unsigned level)
 {
     struct ledger *l = w->check->rules;
     uint32_t player = (uint32_t)check_player(r->player);
@@ -414,13 +498,8 @@ void sim_ledger_record(struct world *w, const struct record *r, bool of_refused)
     struct expected e;
     const char *wrong;
 
-    if (memcmp(r->prev_hash, l->hash, HASH_BYTES) != 0 || r->at_ms < l->at_ms) {
-        world_fail(w, "record %llu does not continue the one before it: %s",
-                   (unsigned long long)r->seq, r->at_ms < l->at_ms ? "time" : "hash");
-        return;
-    }
-    memcpy(l->hash, r->hash, HASH_BYTES);
-    l->at_ms = r->at_ms;
+    extend_chain(w, l, r);
+    l->level = level;
     (void)clients_number(r->id, &number);
     (void)clients_number(r->bet.len > 0 ? r->bet : r->original, &original);
     decided_of(l, number)->rolled &= !foreign;
@@ -445,6 +524,10 @@ void sim_ledger_record(struct world *w, const struct record *r, bool of_refused)
     w->counts[COUNT_ALREADY_SETTLED] += r->verdict == VERDICT_ALREADY_SETTLED;
     note_round(l, player, r);
     wrong = compare(l, player, r, &e);
+    if (r->type == COMMAND_WIN) {
+        l->ids[number].repaid_minor =
+            r->amount_minor - smaller(r->amount_minor, available(l, player));
+    }
     if (wrong != NULL) {
         world_fail(w, "record %llu (%s of %.*s) should be %s, %lld to the player, and is: %s",
                    (unsigned long long)r->seq, command_type_name(r->type), (int)r->id.len,

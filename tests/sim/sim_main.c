@@ -81,6 +81,8 @@ static const struct {
     {"exceed-deposit", MUTANT_EXCEED_DEPOSIT},
     {"keep-debt", MUTANT_KEEP_DEBT},
     {"settle-twice", MUTANT_SETTLE_TWICE},
+    {"forget-payout", MUTANT_FORGET_PAYOUT},
+    {"assign-twice", MUTANT_ASSIGN_TWICE},
 };
 enum { MUTANTS = sizeof mutant_names / sizeof mutant_names[0] };
 

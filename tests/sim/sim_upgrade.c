@@ -2,16 +2,19 @@
 
 #include <stdlib.h>
 
+#include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/level.h"
+#include "tests/sim/client_private.h"
 
 enum { TIMEOUT_MS = 2000, POLL_US = 5000, PAUSE_MAX_US = 2000000 };
 
 struct upgrade {
-    uint64_t activate_at_us;
-    bool acknowledged;
-    bool has_strict_provider;
+    uint64_t activate_at_us[FEATURE_LEVEL_MAX + 1];
+    unsigned level;
+    bool has_principals;
     struct ticket *ticket; /* NULL: none in flight */
-    bool activates;        /* the ticket holds the upgrade command, not the probe */
+    enum { ACTIVATION, SETUP, PROBE } purpose;
+    unsigned ticket_level; /* which it activates or needs */
     uint64_t give_up_us;
 };
 
@@ -20,14 +23,17 @@ static void submit(struct world *w, const struct event *e);
 static void finish(struct world *w, enum ticket_result result)
 {
     struct upgrade *u = w->upgrade;
-    bool activated = u->activates && result == RESULT_OK;
+    bool activated = u->purpose == ACTIVATION && result == RESULT_OK;
 
-    world_say(w, "%s: result %u", u->activates ? "activation" : "level 2 probe", (unsigned)result);
-    if (result == RESULT_MALFORMED || (result == RESULT_UPGRADE_REQUIRED && u->acknowledged)) {
-        world_fail(w, "a level 2 request is wrongly rejected (result %u)", (unsigned)result);
+    world_say(w, "level %u %s: result %u", u->ticket_level,
+              u->purpose == ACTIVATION ? "activation" : "request", (unsigned)result);
+    if (result == RESULT_MALFORMED ||
+        (result == RESULT_UPGRADE_REQUIRED && u->ticket_level <= u->level)) {
+        world_fail(w, "a level %u request is wrongly rejected (result %u)", u->ticket_level,
+                   (unsigned)result);
     }
-    u->has_strict_provider |= u->acknowledged && result == RESULT_OK;
-    u->acknowledged = u->acknowledged || activated;
+    u->has_principals |= u->purpose == SETUP && result == RESULT_OK;
+    u->level = activated ? u->ticket_level : u->level;
     w->counts[COUNT_ACTIVATION] += activated;
     w->counts[COUNT_LEVEL_REJECTED] += result == RESULT_UPGRADE_REQUIRED;
     ticket_release(u->ticket);
@@ -48,50 +54,94 @@ static void poll_ticket(struct world *w, const struct event *e)
     }
 }
 
-/* A clock reset to the far future needs level 2 and changes nothing but the audit log. */
-static void make_probe(struct command *c)
+static void add(struct world *w, struct command *c)
 {
-    struct slice name = slice_of("sim");
+    struct upgrade *u = w->upgrade;
+    struct bytes encoded;
 
-    command_init(c);
-    c->type = COMMAND_CLOCK_RESET;
-    c->until_ms = INT64_MAX;
-    c->by[0] = (struct actor){
-        .principal = name, .key = name, .address = name, .request = name, .role = ROLE_OPERATOR};
-    c->n_by = 1;
+    c->origin = random_next(&w->random);
+    bytes_init(&encoded);
+    command_encode(c, &encoded);
+    frame_append(&u->ticket->in, encoded.base, encoded.len);
+    bytes_release(&encoded);
+    u->ticket->n_commands++;
+    u->ticket_level = c->type == COMMAND_UPGRADE ? c->scale : command_level(c);
+}
+
+/* No probe moves money: the clock is reset to the far future, and the gateway does not exist. */
+static void add_probe(struct world *w)
+{
+    static const char event = PAYMENT_REFUND_FAILED;
+    struct slice name = slice_of("sim");
+    struct command c = {.type = COMMAND_REINDEX};
+
+    if (random_chance(&w->random, 400)) {
+        c.type = COMMAND_PAYMENT;
+        c.principal = c.id = c.original = c.currency = name;
+        c.amount.digits = 1;
+        c.payload = (struct slice){&event, 1};
+    } else if (random_chance(&w->random, 500)) {
+        c.type = COMMAND_CLOCK_RESET;
+        c.until_ms = INT64_MAX;
+        c.by[c.n_by++] = (struct actor){name, name, name, name, .role = ROLE_OPERATOR};
+    }
+    add(w, &c);
+}
+
+static void add_principals(struct world *w)
+{
+    static const uint8_t secret_hash[SECRET_HASH_BYTES] = {1};
+
+    add(w, &(struct command){.type = COMMAND_KEY_CREATE,
+                             .name = slice_of("staff"),
+                             .principal = slice_of(SIM_PLATFORM),
+                             .role = ROLE_PLATFORM,
+                             .secret_hash = secret_hash});
+    add(w, &(struct command){.type = COMMAND_PRINCIPAL_CREATE,
+                             .name = slice_of(SIM_STRICT_PROVIDER),
+                             .role = ROLE_PROVIDER,
+                             .settlement = SETTLEMENT_ONCE,
+                             .shortfall = SHORTFALL_DEBT});
+    add(w, &(struct command){
+               .type = COMMAND_PRINCIPAL_CREATE,
+               .name = slice_of(SIM_DIALECT_PROVIDER),
+               .role = ROLE_PROVIDER,
+               .shortfall = SHORTFALL_DEBT,
+               .n_max_wins = 1,
+               .max_wins = {{.currency = slice_of("EUR"), .amount = {SIM_MAX_WIN_MINOR, 2}}}});
+    add(w, &(struct command){.type = COMMAND_PRINCIPAL_CREATE,
+                             .name = slice_of(SIM_DIALECT_GATEWAY),
+                             .role = ROLE_GATEWAY,
+                             .shared_ids = true});
+    add(w, &(struct command){.type = COMMAND_REINDEX});
 }
 
 static void submit(struct world *w, const struct event *e)
 {
     struct upgrade *u = w->upgrade;
     struct node *n = &w->nodes[random_below(&w->random, w->n_nodes)];
+    unsigned due = FEATURE_LEVEL_MAX;
     struct command c;
-    struct bytes encoded;
 
     (void)e;
     if (w->calm) {
         return;
     }
-    u->activates =
-        !u->acknowledged && w->now_us >= u->activate_at_us && random_chance(&w->random, 700);
-    if (u->activates) {
-        command_upgrade(&c, FEATURE_LEVEL_MAX);
-    } else if (u->acknowledged && !u->has_strict_provider) {
-        c = (struct command){.type = COMMAND_PRINCIPAL_CREATE,
-                             .name = slice_of(SIM_STRICT_PROVIDER),
-                             .role = ROLE_PROVIDER,
-                             .settlement = SETTLEMENT_ONCE,
-                             .shortfall = SHORTFALL_DEBT};
-    } else {
-        make_probe(&c);
+    while (w->now_us < u->activate_at_us[due]) {
+        due--;
     }
-    c.origin = random_next(&w->random);
-    bytes_init(&encoded);
-    command_encode(&c, &encoded);
     u->ticket = ticket_new(TICKET_COMMANDS);
-    u->ticket->n_commands = 1;
-    frame_append(&u->ticket->in, encoded.base, encoded.len);
-    bytes_release(&encoded);
+    if (due > u->level && random_chance(&w->random, 700)) {
+        u->purpose = ACTIVATION;
+        command_upgrade(&c, due);
+        add(w, &c);
+    } else if (u->level > FEATURE_LEVEL_1 && !u->has_principals && w->clients->ready) {
+        u->purpose = SETUP;
+        add_principals(w);
+    } else {
+        u->purpose = PROBE;
+        add_probe(w);
+    }
     if (!n->up || gate_hand_in(n->gate, u->ticket, TIMEOUT_MS) != RESULT_OK) {
         finish(w, RESULT_UNAVAILABLE);
         return;
@@ -100,9 +150,14 @@ static void submit(struct world *w, const struct event *e)
     world_schedule(w, POLL_US, (struct event){.run = poll_ticket});
 }
 
-bool upgrade_has_strict_provider(const struct world *w)
+bool upgrade_has_principals(const struct world *w)
 {
-    return w->upgrade->has_strict_provider;
+    return w->upgrade->has_principals;
+}
+
+unsigned upgrade_level(const struct world *w)
+{
+    return w->upgrade->level;
 }
 
 void upgrade_start(struct world *w)
@@ -111,9 +166,13 @@ void upgrade_start(struct world *w)
     if (w->upgrade == NULL) {
         abort();
     }
-    /* Some runs activate at once, and some never do. */
-    if (!random_chance(&w->random, 250)) {
-        w->upgrade->activate_at_us = random_below(&w->random, w->profile.trouble_us / 4 * 5);
+    /* Some runs activate a level at once, some skip one, and some never reach the last. */
+    w->upgrade->level = FEATURE_LEVEL_1;
+    for (unsigned level = FEATURE_LEVEL_2; level <= FEATURE_LEVEL_MAX; level++) {
+        uint64_t *at_us = w->upgrade->activate_at_us;
+        uint64_t pause_us = random_below(&w->random, w->profile.trouble_us / 3 * 2);
+
+        at_us[level] = at_us[level - 1] + (random_chance(&w->random, 300) ? 0 : pause_us);
     }
     world_schedule(w, 0, (struct event){.run = submit});
 }

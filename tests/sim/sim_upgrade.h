@@ -1,5 +1,5 @@
-/* An operator who raises the feature level at a random moment, and a client that sends a level 2
- * command before, during and after that.
+/* An operator who raises the feature level at random moments, and a client that sends commands of
+ * each level before, during and after that.
  *
  * Checked: no command above the level reaches the log (sim_fsm.c); after an acknowledged activation
  * no node rejects a request for its level; and the level survives crashes and snapshot transfers.
@@ -9,9 +9,16 @@
 
 #include "tests/sim/sim_node.h"
 
-/* A provider with settlement "once" and shortfall "debt", created after the activation. */
-#define SIM_STRICT_PROVIDER "strict"
-bool upgrade_has_strict_provider(const struct world *w);
+/* These principals are created after the first activation. */
+#define SIM_STRICT_PROVIDER  "strict" /* settlement "once", shortfall "debt" */
+#define SIM_DIALECT_PROVIDER "studio" /* shortfall "debt", and a max_win */
+#define SIM_DIALECT_GATEWAY  "psp"    /* shared_ids */
+#define SIM_PLATFORM         "office"
+enum { SIM_MAX_WIN_MINOR = 3500 };
+bool upgrade_has_principals(const struct world *w);
+
+/* The highest level whose activation was acknowledged. */
+unsigned upgrade_level(const struct world *w);
 
 void upgrade_start(struct world *w);
 void upgrade_free(struct world *w);

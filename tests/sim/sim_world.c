@@ -12,6 +12,7 @@
 #include "tests/sim/sim_net.h"
 #include "tests/sim/sim_node.h"
 #include "tests/sim/sim_upgrade.h"
+#include "tests/sim/stories/stories.h"
 
 /* After the trouble: by then there is a leader and all connections are back; by then every ticket
  * is answered; by then everybody has everything. */
@@ -199,6 +200,7 @@ static void begin(struct world *w)
     for (i = 0; i < w->n_nodes && !w->failed; i++) {
         node_start(&w->nodes[i]);
     }
+    w->stories = stories_new();
     clients_new(w);
     faults_start(w);
     operator_start(w);
@@ -264,6 +266,7 @@ void world_release(struct world *w)
     clients_free(w->clients);
     operator_free(w);
     upgrade_free(w);
+    stories_free(w->stories);
     check_free(w->check);
     net_free(w->net);
     free(w->nodes);

@@ -41,7 +41,7 @@ bool disputes_choose(struct world *w, struct intent *i)
     struct intent next = *i;
     uint64_t kind;
 
-    if (!upgrade_has_strict_provider(w) || !random_chance(&w->random, 400)) {
+    if (!upgrade_has_principals(w) || !random_chance(&w->random, 400)) {
         return false;
     }
     kind = random_below(&w->random, sizeof kinds / sizeof *kinds);

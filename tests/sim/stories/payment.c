@@ -1,0 +1,154 @@
+/* A payment with a refund and a dispute, which together may exceed it. */
+#include "statemachine/types/dialect/payment.h"
+#include "tests/sim/stories/story.h"
+
+/* The parts are totals of the dispute that have been returned. */
+enum { PAYMENT, REFUND, DISPUTE, PART, OTHER_PART };
+
+static const struct message {
+    enum payment_event event;
+    unsigned slot;
+    bool by_platform; /* a native deposit instead, if the player is known */
+} messages[] = {
+    {PAYMENT_RECEIVED, PAYMENT, false},
+    {PAYMENT_RECEIVED, PAYMENT, true},
+    {PAYMENT_DISPUTED, DISPUTE, false},
+    {PAYMENT_REFUNDED, REFUND, false},
+    {PAYMENT_REINSTATED, REFUND, false},
+    {PAYMENT_REINSTATED, DISPUTE, false},
+    {PAYMENT_STAFF_ASSIGN, PAYMENT, false},
+    {PAYMENT_STAFF_REFUND, PAYMENT, false},
+    {PAYMENT_REFUND_FAILED, REFUND, false},
+    {PAYMENT_PARTLY_REINSTATED, PART, false},
+    {PAYMENT_PARTLY_REINSTATED, OTHER_PART, false},
+};
+
+static void write_message(const struct story *s, unsigned number, struct command *c,
+                          struct bytes *payload)
+{
+    struct message m = messages[number];
+    bool by_staff = m.event == PAYMENT_STAFF_ASSIGN || m.event == PAYMENT_STAFF_REFUND;
+
+    story_write_money(s, m.slot, c);
+    if (m.by_platform && !s->variant) {
+        c->type = COMMAND_DEPOSIT;
+        c->principal = slice_of(SIM_PLATFORM);
+        c->gateway = slice_of(SIM_DIALECT_GATEWAY);
+        return;
+    }
+    c->type = COMMAND_PAYMENT;
+    c->principal = slice_of(SIM_DIALECT_GATEWAY);
+    c->id = slice_of(s->ids[m.slot >= PART ? DISPUTE : m.slot]);
+    c->original = slice_of(m.slot == PAYMENT ? "" : s->ids[PAYMENT]);
+    if (m.event != PAYMENT_STAFF_ASSIGN && (m.event != PAYMENT_RECEIVED || s->variant)) {
+        c->player = slice_of("");
+    }
+    if (by_staff || m.event == PAYMENT_REINSTATED) {
+        c->currency = slice_of("");
+        c->amount = (struct decimal){0};
+    }
+    bytes_append_u8(payload, (uint8_t)m.event);
+}
+
+static int64_t smaller(int64_t a, int64_t b)
+{
+    return a < b ? a : b;
+}
+
+static void credit(struct turn *t, bool house, int64_t minor)
+{
+    t->position.net_minor += house ? 0 : minor;
+    t->position.unallocated_minor += house ? minor : 0;
+    t->story->remaining_minor += house ? minor : 0;
+}
+
+/* A refund confirms what staff have refunded, and that part does not move again. */
+static void take_back(struct turn *t, unsigned slot)
+{
+    struct story *p = t->story;
+    struct slot *s = &p->slots[slot];
+    int64_t confirmed_minor = slot == REFUND ? smaller(p->unconfirmed_minor, s->amount_minor) : 0;
+
+    if (s->decided || (s->barred && t->level < FEATURE_LEVEL_3)) {
+        return;
+    }
+    s->decided = true;
+    if (s->barred) { /* it has failed, so what staff refunded is back */
+        p->unconfirmed_minor -= confirmed_minor;
+        credit(t, true, confirmed_minor);
+        return;
+    }
+    s->from_house =
+        p->variant && (!p->assigned || s->amount_minor - confirmed_minor <= p->remaining_minor);
+    confirmed_minor = s->from_house ? confirmed_minor : 0;
+    p->unconfirmed_minor -= confirmed_minor;
+    credit(t, s->from_house, confirmed_minor - s->amount_minor);
+}
+
+static void give_back(struct turn *t, struct slot *s, int64_t total_minor)
+{
+    total_minor = smaller(total_minor, s->amount_minor);
+    s->barred |= !s->decided;
+    if (!s->barred && total_minor > s->returned_minor) {
+        credit(t, s->from_house, total_minor - s->returned_minor);
+        s->returned_minor = total_minor;
+    }
+}
+
+static enum verdict resolve(struct turn *t, bool assigns)
+{
+    struct story *p = t->story;
+    int64_t minor = p->remaining_minor;
+
+    if (!p->variant) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
+    if (minor <= 0) {
+        bool repeated = assigns ? p->assigned : !p->assigned || p->unconfirmed_minor > 0;
+
+        return repeated ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED;
+    }
+    credit(t, true, -minor);
+    credit(t, false, assigns ? minor : 0);
+    p->assigned |= assigns;
+    p->unconfirmed_minor += assigns ? 0 : minor;
+    return VERDICT_APPLIED;
+}
+
+static enum verdict decide(struct turn *t, unsigned number)
+{
+    struct message m = messages[number];
+    struct slot *slots = t->story->slots, *s = &slots[m.slot];
+
+    if (m.event != PAYMENT_RECEIVED && !slots[PAYMENT].decided) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
+    switch (m.event) {
+    case PAYMENT_RECEIVED:
+        credit(t, t->story->variant, s->decided ? 0 : s->amount_minor);
+        s->decided = true;
+        break;
+    case PAYMENT_REFUNDED:
+    case PAYMENT_DISPUTED:
+        take_back(t, m.slot);
+        break;
+    case PAYMENT_REFUND_FAILED:
+        take_back(t, m.slot);
+        give_back(t, s, s->amount_minor);
+        break;
+    case PAYMENT_REINSTATED:
+        give_back(t, s, s->amount_minor);
+        break;
+    case PAYMENT_PARTLY_REINSTATED:
+        if (!slots[DISPUTE].decided && !slots[DISPUTE].barred) {
+            return VERDICT_UNKNOWN_TRANSACTION;
+        }
+        give_back(t, &slots[DISPUTE], s->amount_minor);
+        break;
+    default:
+        return resolve(t, m.event == PAYMENT_STAFF_ASSIGN);
+    }
+    return VERDICT_APPLIED;
+}
+
+const struct story_kind story_payment = {sizeof messages / sizeof *messages, write_message, decide};

@@ -1,0 +1,315 @@
+#include "tests/sim/stories/stories.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "statemachine/machine_private.h"
+#include "statemachine/types/level.h"
+#include "tests/sim/stories/story.h"
+
+enum { RECORDS_MAX = 64, ACTIVE_STORIES = 3, NEW_STORY_PER_MILLE = 70 };
+
+/* A request's origin is this plus its number. */
+#define FIRST_ORIGIN (UINT64_C(1) << 32)
+
+struct tracked {
+    const struct story_kind *kind;
+    struct story story;
+    struct {
+        uint64_t id_hash, seq;
+    } records[RECORDS_MAX];
+    unsigned n_records;
+};
+
+struct request {
+    uint64_t story;
+    unsigned message;
+    bool applied, denied;
+};
+
+/* A node may put a request into the log more than once. */
+struct application {
+    uint64_t request, outcome_hash, head_seq;
+};
+
+struct stories {
+    struct bytes tracked, requests, applications; /* arrays of the three types above */
+};
+
+struct stories *stories_new(void)
+{
+    struct stories *all = calloc(1, sizeof *all);
+
+    if (all == NULL) {
+        abort();
+    }
+    return all;
+}
+
+void stories_free(struct stories *all)
+{
+    bytes_release(&all->tracked);
+    bytes_release(&all->requests);
+    bytes_release(&all->applications);
+    free(all);
+}
+
+static struct tracked *tracked_at(const struct world *w, uint64_t number)
+{
+    return (struct tracked *)w->stories->tracked.base + number;
+}
+
+static struct request *request_at(const struct world *w, uint64_t number)
+{
+    return (struct request *)w->stories->requests.base + number;
+}
+
+static uint64_t request_count(const struct world *w)
+{
+    return w->stories->requests.len / sizeof(struct request);
+}
+
+static uint64_t hash_of(struct slice text)
+{
+    return mix_bytes(0, text.base, text.len);
+}
+
+static void fail(struct world *w, const struct request *r, const char *what)
+{
+    world_fail(w, "message %u of %s: %s", r->message, tracked_at(w, r->story)->story.name, what);
+}
+
+/* ---- For the kinds ---- */
+
+void story_write_money(const struct story *s, unsigned slot, struct command *c)
+{
+    c->id = slice_of(s->ids[slot]);
+    c->player = slice_of(s->player_name);
+    c->currency = slice_of("EUR");
+    c->amount = (struct decimal){s->slots[slot].amount_minor, 2};
+}
+
+void story_write_step(const struct story *s, unsigned slot, struct play_step step,
+                      struct bytes *payload)
+{
+    char amount[AMOUNT_TEXT_MAX];
+
+    money_format(s->slots[slot].amount_minor, 2, amount);
+    step.id = slice_of(s->ids[slot]);
+    step.amount = slice_of(step.type == COMMAND_ROLLBACK ? "" : amount);
+    play_step_append(payload, &step);
+}
+
+enum verdict story_transfer(struct turn *t, unsigned slot, int sign)
+{
+    struct slot *s = &t->story->slots[slot];
+
+    if (!s->decided && sign < 0 && position_available(&t->position) < s->amount_minor) {
+        s->verdict = VERDICT_INSUFFICIENT_FUNDS;
+    } else if (!s->decided) {
+        t->position.net_minor += sign * s->amount_minor;
+    }
+    s->decided = true;
+    return s->verdict;
+}
+
+/* ---- Clients ---- */
+
+static void begin_story(struct world *w, unsigned number)
+{
+    static const struct story_kind *const kinds[] = {&story_round, &story_round, &story_payment,
+                                                     &story_payment, &story_grant};
+    struct tracked t = {.kind = kinds[random_below(&w->random, sizeof kinds / sizeof kinds[0])]};
+    struct story *s = &t.story;
+
+    s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
+    s->variant = random_chance(&w->random, 500);
+    snprintf(s->name, sizeof s->name, "story%u", number);
+    snprintf(s->player_name, sizeof s->player_name, "player%u", s->player);
+    for (unsigned i = 0; i < STORY_SLOTS; i++) {
+        snprintf(s->ids[i], sizeof s->ids[i], "story%u.%u", number, i);
+        s->slots[i].amount_minor = (int64_t)random_between(&w->random, 1, STORY_AMOUNT_MAX);
+    }
+    bytes_append(&w->stories->tracked, &t, sizeof t);
+}
+
+uint64_t stories_ask(struct world *w, struct bytes *frames)
+{
+    unsigned n = (unsigned)(w->stories->tracked.len / sizeof(struct tracked));
+    struct bytes payload = {0}, encoded = {0};
+    struct request r = {0};
+    struct command c;
+
+    if (n == 0 || random_chance(&w->random, NEW_STORY_PER_MILLE)) {
+        begin_story(w, n++);
+    }
+    /* Now and then a very late message, which may be for a story of an earlier level. */
+    bool late = n < ACTIVE_STORIES || random_chance(&w->random, 100);
+
+    r.story = n - 1 - random_below(&w->random, late ? n : ACTIVE_STORIES);
+    do {
+        const struct tracked *t = tracked_at(w, r.story);
+        /* Favours the first messages, on which the others depend. */
+        bool early = random_chance(&w->random, 300);
+
+        r.message = (unsigned)random_below(&w->random, t->kind->n_messages / (early ? 3 : 1));
+        command_init(&c);
+        bytes_clear(&payload);
+        t->kind->write(&t->story, r.message, &c, &payload);
+        c.payload = (struct slice){(const char *)payload.base, payload.len};
+    } while (command_level(&c) > upgrade_level(w));
+    c.origin = FIRST_ORIGIN + request_count(w);
+    command_encode(&c, &encoded);
+    frame_append(frames, encoded.base, encoded.len);
+    bytes_release(&encoded);
+    bytes_release(&payload);
+    bytes_append(&w->stories->requests, &r, sizeof r);
+    return request_count(w) - 1;
+}
+
+void stories_answered(struct world *w, uint64_t request, struct slice outcome)
+{
+    const struct application *list = (const struct application *)w->stories->applications.base;
+    uint64_t hash = hash_of(outcome), head_seq = UINT64_MAX;
+
+    for (size_t i = 0; head_seq == UINT64_MAX && i < w->stories->applications.len / sizeof *list;
+         i++) {
+        if (list[i].request == request && list[i].outcome_hash == hash) {
+            head_seq = list[i].head_seq;
+        }
+    }
+    if (head_seq == UINT64_MAX) {
+        fail(w, request_at(w, request), "the client got an outcome that is not in the log");
+    } else if (head_seq > w->check->acknowledged) {
+        w->check->acknowledged = head_seq;
+    }
+    w->hash = mix(w->hash, hash);
+}
+
+static void check_denial(struct world *w, const struct request *r)
+{
+    if (r->applied && r->denied) {
+        fail(w, r, "it was reported as not applied, but is in the log");
+    }
+}
+
+void stories_not_applied(struct world *w, uint64_t request)
+{
+    request_at(w, request)->denied = true;
+    check_denial(w, request_at(w, request));
+}
+
+/* ---- The log ---- */
+
+/* 0 if the story has no record with this id. */
+static uint64_t seq_of(const struct tracked *t, struct slice id)
+{
+    uint64_t hash = hash_of(id);
+
+    for (unsigned i = 0; i < t->n_records; i++) {
+        if (t->records[i].id_hash == hash) {
+            return t->records[i].seq;
+        }
+    }
+    return 0;
+}
+
+/* The outcomes of plays and of staff commands leave records out, so they come from the node. */
+static void add_records(struct world *w, struct node *n, const struct request *r)
+{
+    struct tracked *t = tracked_at(w, r->story);
+    struct record record;
+    struct fault fault;
+
+    while (!w->failed && w->check->n_ledger < machine_sequence(n->machine)) {
+        if (state_record(&n->machine->state, w->check->n_ledger + 1, &record, &fault) != 0) {
+            fail(w, r, fault.text);
+        } else if (seq_of(t, record.id) != 0 || t->n_records == RECORDS_MAX) {
+            fail(w, r, "it is recorded more than once");
+        } else {
+            t->records[t->n_records].id_hash = hash_of(record.id);
+            t->records[t->n_records++].seq = record.seq;
+            check_add_record(w, &record);
+            sim_ledger_post(w, t->story.player, &record);
+        }
+    }
+}
+
+static void check_play(struct world *w, const struct request *r, const struct command *c,
+                       const struct outcome *o, int64_t available_minor)
+{
+    struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
+    struct cursor results = cursor_of(o->payload.base, o->payload.len);
+
+    if (o->verdict == VERDICT_UNKNOWN_GRANT || o->verdict == VERDICT_GRANT_CANCELLED) {
+        return; /* there is no wallet */
+    }
+    if (wallet_take(&results).available_minor != available_minor || results.failed) {
+        fail(w, r, "the play reports a wrong balance");
+    }
+    while (o->verdict == VERDICT_APPLIED && steps.left > 0) {
+        uint64_t seq = seq_of(tracked_at(w, r->story), play_step_take(&steps).id);
+
+        if (step_result_take(&results).seq != seq || seq == 0) {
+            fail(w, r, "the play reports a wrong record");
+        }
+    }
+}
+
+static void check_command(struct world *w, struct node *n, const struct request *r,
+                          const struct command *c, const struct outcome *o)
+{
+    struct tracked *tracked = tracked_at(w, r->story);
+    struct story *s = &tracked->story;
+    struct turn t = {s, machine_feature_level(n->machine),
+                     ledger_position(w->check->rules, s->player, o->at_ms)};
+    /* A round void waits for the index of what was recorded at level 1. */
+    bool waits = c->type == COMMAND_ROUND_VOID && o->verdict == VERDICT_INDEXING;
+    enum verdict expected = waits ? VERDICT_INDEXING : tracked->kind->decide(&t, r->message);
+    uint64_t head_seq = w->check->n_ledger;
+    struct fault fault;
+
+    world_say(w, "message %u of %s, a %s at level %u: %s", r->message, s->name,
+              command_type_name(c->type), t.level, verdict_code(o->verdict));
+    if (expected != (verdict_is_success(o->verdict) ? VERDICT_APPLIED : o->verdict)) {
+        fault_set(&fault, "expected %s, got %s", verdict_code(expected), verdict_code(o->verdict));
+        fail(w, r, fault.text);
+    }
+    add_records(w, n, r);
+    bool booked = expected == VERDICT_APPLIED && w->check->n_ledger > head_seq;
+
+    if (ledger_reach(w->check->rules, s->player, &t.position, &fault) != 0) {
+        fail(w, r, fault.text);
+    }
+    if (c->type == COMMAND_PLAY) {
+        check_play(w, r, c, o, position_available(&t.position));
+    } else if (o->has_funds && o->funds.available_minor != position_available(&t.position)) {
+        fail(w, r, "it reports a wrong balance");
+    }
+    w->counts[COUNT_PLAY] += booked && c->type == COMMAND_PLAY;
+    w->counts[COUNT_PAYMENT_EVENT] += booked && c->type == COMMAND_PAYMENT;
+    w->counts[COUNT_ROUND_VOID] += booked && c->type == COMMAND_ROUND_VOID;
+    w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
+}
+
+bool stories_applied(struct world *w, struct node *n, struct slice command, struct slice outcome)
+{
+    struct command c;
+    struct outcome o;
+    struct fault fault;
+
+    if (command_decode(command.base, command.len, &c, &fault) != 0 ||
+        c.origin - FIRST_ORIGIN >= request_count(w) ||
+        outcome_decode(outcome.base, outcome.len, &o, &fault) != 0) {
+        return false;
+    }
+    struct application a = {c.origin - FIRST_ORIGIN, hash_of(outcome),
+                            machine_sequence(n->machine)};
+    struct request *r = request_at(w, a.request);
+
+    r->applied = true;
+    check_denial(w, r);
+    check_command(w, n, r, &c, &o);
+    bytes_append(&w->stories->applications, &a, sizeof a);
+    return true;
+}

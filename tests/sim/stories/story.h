@@ -1,0 +1,60 @@
+/* What each kind of story implements. */
+#ifndef FLORIN_SIM_STORY_H
+#define FLORIN_SIM_STORY_H
+
+#include "statemachine/types/dialect/play.h"
+#include "tests/sim/sim_check.h"
+#include "tests/sim/sim_upgrade.h"
+
+enum { STORY_SLOTS = 10, STORY_NAME_MAX = 24, STORY_AMOUNT_MAX = 5000 };
+
+/* One transaction of a story, as far as the log has decided it. */
+struct slot {
+    int64_t amount_minor;
+    bool decided;
+    enum verdict verdict;
+    bool barred; /* its reversal came first */
+    bool reversed;
+    bool moved; /* a rollback: it reversed its original */
+    bool held, released, voided;
+    bool from_house;        /* a refund or dispute of an unallocated payment */
+    int64_t returned_minor; /* of a refund or dispute */
+};
+
+struct story {
+    char name[STORY_NAME_MAX], ids[STORY_SLOTS][STORY_NAME_MAX], player_name[STORY_NAME_MAX];
+    uint32_t player;
+    bool variant; /* a round that plays close; a payment that names no player */
+    struct slot slots[STORY_SLOTS];
+    bool opened, ended; /* a round, and its void; a grant, and its cancellation */
+    bool assigned;
+    int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
+};
+
+/* One command while its story decides it. */
+struct turn {
+    struct story *story;
+    unsigned level;
+    struct position position; /* before the command; the story updates it */
+};
+
+struct story_kind {
+    unsigned n_messages;
+    /* Completes the command and its payload. Slices borrow from the story. */
+    void (*write)(const struct story *s, unsigned message, struct command *c,
+                  struct bytes *payload);
+    /* Returns the expected verdict; VERDICT_APPLIED stands for a tombstone too. */
+    enum verdict (*decide)(struct turn *t, unsigned message);
+};
+
+extern const struct story_kind story_round, story_payment, story_grant;
+
+/* Sets the id, player, currency and amount of the slot's transaction. */
+void story_write_money(const struct story *s, unsigned slot, struct command *c);
+/* Appends the step with the slot's id and, unless it is a rollback, its amount. */
+void story_write_step(const struct story *s, unsigned slot, struct play_step step,
+                      struct bytes *payload);
+/* Moves the slot's amount to (sign 1) or from (sign -1) the player, the first time only. */
+enum verdict story_transfer(struct turn *t, unsigned slot, int sign);
+
+#endif
