@@ -3,6 +3,8 @@
 #include <sodium.h>
 #include <sys/param.h>
 
+#include "node/reporting/movement.h"
+
 #define SUM(measure) REPORT_BIT(SUM_##measure)
 
 enum {
@@ -69,32 +71,15 @@ static void add_to_trial_balance(struct effect *e, struct account account, int64
 }
 
 /* A reversal counts under the movement that it reverses. */
-static enum measure movement_of(const struct feed_context *context)
+static enum measure measure_of(const struct feed_context *context)
 {
-    switch (context->subject_type) {
-    case COMMAND_BET:
-        return SUM_BETS;
-    case COMMAND_WIN:
-        return context->subject_kind == WIN_PROMO || context->subject_kind == WIN_FREESPIN
-                   ? SUM_PROMO_WINS
-                   : SUM_WINS;
-    case COMMAND_ADJUST:
-        return SUM_ADJUSTMENTS;
-    case COMMAND_DEPOSIT:
-        return SUM_DEPOSITS;
-    case COMMAND_WITHDRAW:
-        return SUM_WITHDRAWALS;
-    case COMMAND_REFUND:
-        return SUM_REFUNDS;
-    case COMMAND_CHARGEBACK:
-        return SUM_CHARGEBACKS;
-    case COMMAND_UNALLOCATED:
-        return SUM_UNALLOCATED;
-    case COMMAND_OPENING_BALANCE:
-        return SUM_MIGRATIONS;
-    default:
-        return SUM_CORRECTIONS;
+    const struct movement *movement = movement_of(context->subject_type);
+
+    if (context->subject_type == COMMAND_WIN &&
+        (context->subject_kind == WIN_PROMO || context->subject_kind == WIN_FREESPIN)) {
+        return SUM_PROMO_WINS;
     }
+    return movement == NULL ? NO_MEASURE : movement->measure;
 }
 
 /* One side of a posting. Every side but the player's own counts as exactly one movement, so the
@@ -102,7 +87,7 @@ static enum measure movement_of(const struct feed_context *context)
 static void post(struct effect *e, struct account account, int64_t credit_minor)
 {
     bool house = account.kind == ACCOUNT_HOUSE;
-    enum measure movement = movement_of(e->context);
+    enum measure movement = measure_of(e->context);
 
     add_to_trial_balance(e, account, credit_minor);
     if (account.kind == ACCOUNT_PLAYER) {
@@ -111,6 +96,8 @@ static void post(struct effect *e, struct account account, int64_t credit_minor)
         add(e, SUM_DEBT_CHANGE, -credit_minor);
     } else if (house && slice_is(account.name, "shortfall")) {
         add(e, SUM_SHORTFALLS, -credit_minor);
+    } else if (movement == NO_MEASURE) {
+        database_invalidate(e->db, "a ledger entry moves money that no report column counts");
     } else if (!house || movement != SUM_UNALLOCATED) { /* that account stands in for the player */
         add(e, movement, OUTFLOWS & REPORT_BIT(movement) ? credit_minor : -credit_minor);
     }

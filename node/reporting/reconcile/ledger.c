@@ -3,6 +3,8 @@
 
 #include <ctype.h>
 
+#include "node/reporting/movement.h"
+
 /* Removes ":SUFFIX" from the end of *id. */
 static bool strip_suffix(struct slice *id, struct slice suffix)
 {
@@ -67,33 +69,6 @@ static int round_of(struct run *run, const struct record *r, struct slice *round
     }
     *round = slice_of(run->round);
     return found < 0 ? -1 : 1;
-}
-
-static enum item_type type_of(enum command_type type)
-{
-    switch (type) {
-    case COMMAND_BET:
-        return ITEM_BET;
-    case COMMAND_WIN:
-        return ITEM_WIN;
-    case COMMAND_ROLLBACK:
-        return ITEM_ROLLBACK;
-    case COMMAND_ADJUST:
-        return ITEM_ADJUST;
-    case COMMAND_DEPOSIT:
-    case COMMAND_UNALLOCATED:
-        return ITEM_DEPOSIT;
-    case COMMAND_WITHDRAW_CONFIRM:
-        return ITEM_WITHDRAWAL;
-    case COMMAND_REFUND:
-        return ITEM_REFUND;
-    case COMMAND_CHARGEBACK:
-        return ITEM_CHARGEBACK;
-    case COMMAND_REVERSAL:
-        return ITEM_REVERSAL;
-    default:
-        return ITEM_SKIP;
-    }
 }
 
 /* What the counterparty paid. Unlike the record's amount, the postings include a shortfall or debt.
@@ -193,18 +168,18 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
 int ledger_item(struct run *run, const struct record *r, struct item *item)
 {
     struct account counterparty = run->request->counterparty;
+    enum item_type type = movement_of(r->type)->item;
     bool gateway = counterparty.kind == ACCOUNT_GATEWAY;
     struct slice id = r->id;
 
-    if (!slice_equal(gateway ? r->gateway : r->principal, counterparty.name) ||
-        type_of(r->type) == ITEM_SKIP) {
+    if (!slice_equal(gateway ? r->gateway : r->principal, counterparty.name) || type == ITEM_SKIP) {
         return 0;
     }
     *item = (struct item){.amounts.net = net_of(r),
                           .time_ms = (int64_t)r->at_ms,
                           .shard = run->request->ledger->shard,
                           .verdict = r->verdict,
-                          .type = type_of(r->type),
+                          .type = type,
                           .position = r->seq};
     int rc = gateway ? gateway_item(run, r, item, &id) : provider_item(run, r, item, &id);
     if (rc == 1) {

@@ -6,6 +6,8 @@
 #include <cmocka.h>
 
 #include "node/reporting/indexer.h"
+#include "node/reporting/movement.h"
+#include "statemachine/types/command_spec.h"
 #include "tests/unit/support/ledger_fixture.h"
 
 static wide_sum stored_stakes(struct database *db)
@@ -80,9 +82,25 @@ static void test_asks_for_a_flush_and_loses_nothing(void **state)
     expect_one_flush(33000, 1, 0);     /* too many round events */
 }
 
+static void test_every_recorded_type_has_a_movement(void **state)
+{
+    (void)state;
+    for (unsigned type = 0; type <= UINT8_MAX; type++) {
+        const struct command_spec *spec = command_spec(type);
+        bool recorded = spec != NULL && spec->flow != FLOW_UNRECORDED;
+
+        if (recorded != (movement_of(type) != NULL)) {
+            fail_msg("node/reporting/movement.c and command_spec.c disagree on type %u", type);
+        }
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing),
+        cmocka_unit_test(test_every_recorded_type_has_a_movement),
+    };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,28 @@
+#include "node/reporting/movement.h"
+
+static const struct movement movements[] = {
+    [COMMAND_BET] = {SUM_BETS, ITEM_BET},
+    [COMMAND_WIN] = {SUM_WINS, ITEM_WIN},
+    [COMMAND_ROLLBACK] = {NO_MEASURE, ITEM_ROLLBACK},
+    [COMMAND_ADJUST] = {SUM_ADJUSTMENTS, ITEM_ADJUST},
+    [COMMAND_WIN_RELEASE] = {NO_MEASURE, ITEM_SKIP},
+    [COMMAND_ROUND_CLOSE] = {NO_MEASURE, ITEM_SKIP},
+    [COMMAND_ROUND_VOID] = {NO_MEASURE, ITEM_SKIP},
+    [COMMAND_DEPOSIT] = {SUM_DEPOSITS, ITEM_DEPOSIT},
+    [COMMAND_UNALLOCATED] = {SUM_UNALLOCATED, ITEM_DEPOSIT},
+    [COMMAND_WITHDRAW] = {SUM_WITHDRAWALS, ITEM_SKIP},
+    [COMMAND_WITHDRAW_CONFIRM] = {NO_MEASURE, ITEM_WITHDRAWAL},
+    [COMMAND_WITHDRAW_CANCEL] = {NO_MEASURE, ITEM_SKIP},
+    [COMMAND_REFUND] = {SUM_REFUNDS, ITEM_REFUND},
+    [COMMAND_CHARGEBACK] = {SUM_CHARGEBACKS, ITEM_CHARGEBACK},
+    [COMMAND_REVERSAL] = {NO_MEASURE, ITEM_REVERSAL},
+    [COMMAND_CORRECTION] = {SUM_CORRECTIONS, ITEM_SKIP},
+    [COMMAND_OPENING_BALANCE] = {SUM_MIGRATIONS, ITEM_SKIP},
+};
+
+const struct movement *movement_of(enum command_type type)
+{
+    bool in_range = (unsigned)type < sizeof movements / sizeof *movements;
+
+    return in_range && movements[type].item != ITEM_UNTYPED ? &movements[type] : NULL;
+}
