@@ -98,7 +98,7 @@ static void post(struct effect *e, struct account account, int64_t credit_minor)
         add(e, SUM_SHORTFALLS, -credit_minor);
     } else if (movement == NO_MEASURE) {
         database_invalidate(e->db, "a ledger entry moves money that no report column counts");
-    } else if (!house || movement != SUM_UNALLOCATED) { /* that account stands in for the player */
+    } else if (!house || e->record->type != COMMAND_UNALLOCATED) { /* the house is the payee */
         add(e, movement, OUTFLOWS & REPORT_BIT(movement) ? credit_minor : -credit_minor);
     }
 }
@@ -123,13 +123,14 @@ static void track_holds(struct effect *e)
     bool withdrawal = context->subject_type == COMMAND_WITHDRAW;
     enum exception_kind kind = withdrawal ? EXCEPTION_EXPIRED_HOLD : EXCEPTION_HELD_WIN;
 
-    if (r->type == COMMAND_WITHDRAW || (r->type == COMMAND_WIN && r->held)) {
+    if (r->type == COMMAND_WITHDRAW || r->held) {
         int64_t at_ms = withdrawal ? (int64_t)MIN(context->hold_expires_ms, INT64_MAX) : e->at_ms;
 
         exception_add(e->db, kind, r, at_ms, r->requested_minor);
         add(e, SUM_HELD, r->requested_minor);
     } else if (context->subject_seq != r->seq &&
-               (withdrawal || context->subject_type == COMMAND_WIN)) {
+               (withdrawal || context->subject_type == COMMAND_WIN ||
+                context->subject_type == COMMAND_ADJUST)) {
         add(e, SUM_HELD, -exception_remove(e->db, kind, context->subject_seq));
     }
 }
@@ -194,8 +195,10 @@ static void add_applied(struct effect *e)
     if (e->change.of[SUM_CORRECTIONS] != 0) {
         flag(e, EXCEPTION_CORRECTION, e->change.of[SUM_CORRECTIONS]);
     }
-    add_to_series(e, SERIES_ALL_PLAYERS, none, none, PLAYER_MEASURES);
-    add_to_series(e, SERIES_PLAYER, r->player, none, PLAYER_MEASURES);
+    if (r->player.len > 0) {
+        add_to_series(e, SERIES_ALL_PLAYERS, none, none, PLAYER_MEASURES);
+        add_to_series(e, SERIES_PLAYER, r->player, none, PLAYER_MEASURES);
+    }
     add_to_series(e, SERIES_PROVIDER, r->principal, none, PROVIDER_MEASURES);
     add_to_series(e, SERIES_GAME, r->principal, e->context->game, PROVIDER_MEASURES);
     add_to_series(e, SERIES_GATEWAY, r->gateway, none, GATEWAY_MEASURES);

@@ -20,7 +20,8 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
                     const struct feed_entry *entry)
 {
     const struct record *r = &entry->record;
-    bool of_provider = r->debit.kind == ACCOUNT_PROVIDER || r->credit.kind == ACCOUNT_PROVIDER;
+    bool of_provider = r->debit.kind == ACCOUNT_PROVIDER || r->credit.kind == ACCOUNT_PROVIDER ||
+                       entry->context.subject_type == COMMAND_ADJUST;
     char at[TIME_TEXT_MAX], seq[24];
 
     time_render((uint64_t)exception->at_ms, at);

@@ -1,5 +1,6 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
+#include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/feed.h"
 
 /* Reads the transaction that `r` refers to as `id`. Returns 1, 0 if none preceded r, or -1. */
@@ -20,12 +21,27 @@ static int find_earlier(const struct state *s, const struct record *r, struct sl
     return state_record(s, transaction.seq, found, fault) == 0 ? 1 : -1;
 }
 
-static bool acts_on_original(const struct record *r)
+/* The id of the transaction that a record reverses, ends or releases; or empty. */
+static struct slice acts_on(const struct record *r)
 {
-    return r->verdict == VERDICT_APPLIED &&
-           (r->type == COMMAND_ROLLBACK || r->type == COMMAND_REVERSAL ||
-            r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_CANCEL ||
-            r->type == COMMAND_WIN_RELEASE);
+    bool follows = r->type == COMMAND_ROLLBACK || r->type == COMMAND_REVERSAL ||
+                   r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_CANCEL ||
+                   r->type == COMMAND_WIN_RELEASE;
+
+    if (r->type == COMMAND_UNALLOCATED) {
+        return unallocated_entry_of(r).reversed;
+    }
+    return follows && r->verdict == VERDICT_APPLIED ? r->original : slice_of("");
+}
+
+static enum command_type type_of_subject(const struct record *r)
+{
+    if (r->type != COMMAND_UNALLOCATED) {
+        return r->type;
+    }
+    enum command_type type = unallocated_entry_of(r).acts_as;
+
+    return type == COMMAND_REVERSAL ? r->type : type; /* what it reverses is unknown */
 }
 
 /* Returns `r`, or `storage` filled with its subject, or NULL on error. A rollback of a rollback
@@ -33,9 +49,9 @@ static bool acts_on_original(const struct record *r)
 static const struct record *find_subject(const struct state *s, const struct record *r,
                                          struct record *storage, struct fault *fault)
 {
-    while (acts_on_original(r)) {
+    for (struct slice id = acts_on(r); id.len > 0; id = acts_on(r)) {
         struct record original;
-        int rc = find_earlier(s, r, r->original, &original, fault);
+        int rc = find_earlier(s, r, id, &original, fault);
 
         if (rc != 1) {
             return rc < 0 ? NULL : r;
@@ -117,7 +133,7 @@ static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *en
     entry->context = (struct feed_context){
         .effective_ms = state_effective_ms(s, seq, entry->record.at_ms),
         .subject_seq = subject->seq,
-        .subject_type = subject->type,
+        .subject_type = type_of_subject(subject),
         .subject_kind = subject->win_kind,
         .game = subject->game,
         .round = subject->round,

@@ -12,7 +12,7 @@
 struct feed_context {
     uint64_t effective_ms; /* the record's time, capped by later clock resets */
     uint64_t subject_seq;
-    enum command_type subject_type;
+    enum command_type subject_type; /* for an `unallocated` record, the type that it acts as */
     enum win_kind subject_kind;
     struct slice game, round; /* of the subject, or of the bet that a win names */
     uint64_t round_opened_ms; /* 0: no round */

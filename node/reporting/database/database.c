@@ -12,7 +12,7 @@
 enum {
     /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
      * another version is rebuilt. */
-    SCHEMA_VERSION = 2,
+    SCHEMA_VERSION = 3,
     STATEMENTS_MAX = 32,
     BUSY_TIMEOUT_MS = 1000,
 };

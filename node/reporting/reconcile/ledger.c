@@ -4,6 +4,7 @@
 #include <ctype.h>
 
 #include "node/reporting/movement.h"
+#include "statemachine/types/dialect/unallocated_entry.h"
 
 /* Removes ":SUFFIX" from the end of *id. */
 static bool strip_suffix(struct slice *id, struct slice suffix)
@@ -113,24 +114,22 @@ static bool strip_staff_suffix(struct slice *id, const char *word)
     return true;
 }
 
-/* All records of an unallocated payment name it as their original. Those of the gateway's refunds
- * and chargebacks have their type and full amount as metadata. The other outgoing ones are staff's,
- * which the gateway knows nothing about. */
 static int unallocated_item(const struct run *run, const struct record *r, struct item *item,
                             struct slice *id)
 {
-    struct slice metadata = r->metadata, type, amount;
+    const struct unallocated_entry entry = unallocated_entry_of(r);
     wide_sum minor;
     uint8_t scale;
 
-    if (r->debit.kind == ACCOUNT_GATEWAY) {
-        item->type = strip_suffix(id, slice_of("reverse")) ? ITEM_REVERSAL : ITEM_DEPOSIT;
-    } else if (metadata_next(&metadata, &type, &amount) &&
-               money_parse(amount, &minor, &scale) == 0) {
-        item->type = item_type_parse(type, ACCOUNT_GATEWAY);
-        item->amounts.net = -minor * nanos_unit(scale);
-    } else {
+    if (entry.internal) {
         return 0;
+    }
+    item->type = movement_of(entry.acts_as)->item;
+    if (entry.full_amount.len > 0 && money_parse(entry.full_amount, &minor, &scale) == 0) {
+        item->amounts.net = -minor * nanos_unit(scale);
+    }
+    if (entry.reversed.len > 0) {
+        *id = entry.reversed;
     }
     if (item->type == ITEM_DEPOSIT || run->statement.settings.original_ids) {
         *id = r->original;

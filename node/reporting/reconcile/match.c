@@ -103,9 +103,9 @@ static int pair(struct run *run, struct side *file, struct side *ledger)
 /* True if a transaction can have several items of this type under its id. */
 static bool can_recur(const struct run *run, enum item_type type)
 {
-    return run->statement.settings.original_ids &&
-           (type == ITEM_REFUND || type == ITEM_CHARGEBACK || type == ITEM_REVERSAL ||
-            type == ITEM_ROLLBACK);
+    return type == ITEM_REVERSAL ||
+           (run->statement.settings.original_ids &&
+            (type == ITEM_REFUND || type == ITEM_CHARGEBACK || type == ITEM_ROLLBACK));
 }
 
 /* An earlier or paired item of the same side that sides[i] repeats, or NULL. */
