@@ -2547,6 +2547,7 @@ components:
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         expires_at: {$ref: "#/components/schemas/Time"}
         reversed_by: {type: string}
+        lifecycle: {$ref: "#/components/schemas/Lifecycle"}
         provider: {$ref: "#/components/schemas/Id"}
         settled_by: {type: string}
         related: {type: array, items: {$ref: "#/components/schemas/Entry"}, description: "For staff: the entries that name this one."}
@@ -2622,6 +2623,7 @@ components:
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         expires_at: {$ref: "#/components/schemas/Time"}
         reversed_by: {type: string}
+        lifecycle: {$ref: "#/components/schemas/Lifecycle"}
         shard: {$ref: "#/components/schemas/ShardId"}
     Action:
       type: object
@@ -2733,6 +2735,20 @@ components:
       properties:
         wins: {type: array, items: {$ref: "#/components/schemas/Entry"}}
         next: {type: string, nullable: true}
+    Lifecycle:
+      type: string
+      enum: [open, settled, reversed, credited, partly_returned, returned, debited, partly_reversed, assigned, refunded]
+      description: >-
+        The current state of an applied transaction in lookups, search and rounds, from feature level 3.
+        A bet is `open`, `settled` or `reversed`. A deposit is `credited`, `partly_returned` or `returned`.
+        A refund or chargeback is `debited`, `partly_reversed` or `reversed`. An unallocated payment is
+        `open`, `assigned` or `refunded`. Other transactions have it only once they are `reversed`.
+    RoundLifecycle:
+      type: string
+      enum: [waiting, settled, closed, voided]
+      description: >-
+        From feature level 3. An open round is `waiting` while it has bets without a result, and
+        `settled` otherwise. Absent while a round from an earlier level is open.
     RoundDetail:
       type: object
       required: [round, provider, player, currency, state, bet, won, transactions, next]
@@ -2742,6 +2758,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         state: {type: string, enum: [open, closed, voided, rejected]}
+        lifecycle: {$ref: "#/components/schemas/RoundLifecycle"}
         opened_at: {$ref: "#/components/schemas/Time"}
         closed_at: {$ref: "#/components/schemas/Time"}
         bet: {$ref: "#/components/schemas/SignedAmount"}
@@ -2757,6 +2774,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         state: {type: string, enum: [open, closed, voided, rejected]}
+        lifecycle: {$ref: "#/components/schemas/RoundLifecycle"}
         opened_at: {$ref: "#/components/schemas/Time"}
         game: {$ref: "#/components/schemas/LongId"}
     SearchResults:

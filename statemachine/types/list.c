@@ -2,6 +2,8 @@
 
 #include "statemachine/types/texts.h"
 
+enum { HAS_LIFECYCLE = 0x80 }; /* in an item's state byte: two more bytes follow */
+
 const char *item_state_name(enum item_state state)
 {
     static const char *const names[ITEM_STATES] = {
@@ -24,6 +26,28 @@ const char *item_state_name(enum item_state state)
     };
 
     return names[state];
+}
+
+const char *lifecycle_name(enum lifecycle lifecycle)
+{
+    static const char *const names[LIFECYCLES] = {
+        [LIFECYCLE_NONE] = "",
+        [LIFECYCLE_OPEN] = "open",
+        [LIFECYCLE_WAITING] = "waiting",
+        [LIFECYCLE_SETTLED] = "settled",
+        [LIFECYCLE_CLOSED] = "closed",
+        [LIFECYCLE_VOIDED] = "voided",
+        [LIFECYCLE_REVERSED] = "reversed",
+        [LIFECYCLE_CREDITED] = "credited",
+        [LIFECYCLE_PARTLY_RETURNED] = "partly_returned",
+        [LIFECYCLE_RETURNED] = "returned",
+        [LIFECYCLE_DEBITED] = "debited",
+        [LIFECYCLE_PARTLY_REVERSED] = "partly_reversed",
+        [LIFECYCLE_ASSIGNED] = "assigned",
+        [LIFECYCLE_REFUNDED] = "refunded",
+    };
+
+    return names[lifecycle];
 }
 
 void list_filter_append(const struct list_filter *f, struct bytes *out)
@@ -63,7 +87,13 @@ void list_filter_take(struct cursor *in, struct list_filter *f)
 
 void list_item_append(const struct list_item *item, struct bytes *out)
 {
-    bytes_append_u8(out, (uint8_t)item->state);
+    if (item->lifecycle == LIFECYCLE_NONE && item->round_lifecycle == LIFECYCLE_NONE) {
+        bytes_append_u8(out, (uint8_t)item->state);
+    } else {
+        bytes_append_u8(out, (uint8_t)(item->state | HAS_LIFECYCLE));
+        bytes_append_u8(out, (uint8_t)item->lifecycle);
+        bytes_append_u8(out, (uint8_t)item->round_lifecycle);
+    }
     bytes_append_u64(out, item->ends_at_ms);
     text_append(out, item->name);
     bytes_append_u32(out, (uint32_t)item->body.len);
@@ -96,7 +126,12 @@ int list_step_next(struct list_step *step, struct list_item *item)
     if (in->left == 0 && !in->failed) {
         return 0;
     }
-    item->state = cursor_u8(in);
+    uint8_t state = cursor_u8(in);
+
+    item->state = state & (HAS_LIFECYCLE - 1);
+    item->lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
+    item->round_lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
+    in->failed |= item->lifecycle >= LIFECYCLES || item->round_lifecycle >= LIFECYCLES;
     item->ends_at_ms = cursor_u64(in);
     item->name = text_take(in);
     item->body.len = cursor_u32(in);

@@ -55,6 +55,25 @@ enum item_state {
     ITEM_STATES
 };
 
+/* See state/lifecycle.h. Sent between nodes: never renumber. */
+enum lifecycle {
+    LIFECYCLE_NONE = 0,
+    LIFECYCLE_OPEN,
+    LIFECYCLE_WAITING,
+    LIFECYCLE_SETTLED,
+    LIFECYCLE_CLOSED,
+    LIFECYCLE_VOIDED,
+    LIFECYCLE_REVERSED,
+    LIFECYCLE_CREDITED,
+    LIFECYCLE_PARTLY_RETURNED,
+    LIFECYCLE_RETURNED,
+    LIFECYCLE_DEBITED,
+    LIFECYCLE_PARTLY_REVERSED,
+    LIFECYCLE_ASSIGNED,
+    LIFECYCLE_REFUNDED,
+    LIFECYCLES
+};
+
 /* Zero or empty members match everything. The query's player and principal filter too. */
 struct list_filter {
     enum list_kind kind;
@@ -72,6 +91,9 @@ struct list_item {
     uint64_t ends_at_ms; /* when a hold expires or a round was closed; or 0 */
     struct slice name;
     struct slice body;
+    /* Of the record and of its round. Set only from level 3 on, when every node of every shard can
+     * decode them. */
+    enum lifecycle lifecycle, round_lifecycle;
 };
 
 /* The payload of the answer: u64 unindexed, text cursor, then the items. */
@@ -82,6 +104,7 @@ struct list_step {
 };
 
 const char *item_state_name(enum item_state state);
+const char *lifecycle_name(enum lifecycle lifecycle);
 
 void list_filter_append(const struct list_filter *f, struct bytes *out);
 /* Sets in->failed if the filter is malformed. */

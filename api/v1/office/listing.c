@@ -227,6 +227,11 @@ int listing_await_backfill(struct exchange *x, struct slice player)
     return listing_run(&l, ignore);
 }
 
+void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle)
+{
+    writer_put_given(w, "lifecycle", slice_of(lifecycle_name(lifecycle)));
+}
+
 void listing_put_state(struct writer *w, const struct list_item *item)
 {
     writer_put_given(w, "state", slice_of(item_state_name(item->state)));
@@ -234,6 +239,7 @@ void listing_put_state(struct writer *w, const struct list_item *item)
         render_put_time(w, "expires_at", item->ends_at_ms);
     }
     writer_put_given(w, "reversed_by", item->name);
+    listing_put_lifecycle(w, item->lifecycle);
 }
 
 void listing_write_entry(struct listing *l, const struct listed *listed)

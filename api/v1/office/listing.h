@@ -53,8 +53,9 @@ int listing_write(struct listing *l, const char *member, listing_visit_fn *visit
 /* Drives the backfill to its end, for a command that needs it. 503 if that takes too long. */
 int listing_await_backfill(struct exchange *x, struct slice player);
 
-/* The members that say what became of a record: state, expires_at, reversed_by. */
+/* The members that say what became of a record: state, expires_at, reversed_by, lifecycle. */
 void listing_put_state(struct writer *w, const struct list_item *item);
+void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle);
 
 /* Visitors that write one element. */
 listing_visit_fn listing_write_entry, listing_write_player;

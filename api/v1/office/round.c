@@ -16,6 +16,7 @@ struct round_view {
 
     /* From every transaction, whichever page it is on. */
     enum item_state state; /* ITEM_NONE: there is none */
+    enum lifecycle lifecycle;
     uint64_t opened_at_ms, closed_at_ms;
     char currency[ID_MAX + 1];
     uint8_t scale;
@@ -85,6 +86,7 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     struct writer *w = &l->x->w;
 
     v->state = listed->item.state;
+    v->lifecycle = listed->item.round_lifecycle;
     v->closed_at_ms = listed->item.ends_at_ms;
     if (v->opened_at_ms == 0 && r->verdict == VERDICT_APPLIED) {
         v->opened_at_ms = r->at_ms;
@@ -103,6 +105,7 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     }
     writer_open_map(w);
     (l->x->who.role == ROLE_PROVIDER ? render_decided : render_entry)(w, r);
+    listing_put_lifecycle(w, listed->item.lifecycle);
     writer_close_map(w);
     v->last_written = r->seq;
     v->room--;
@@ -111,6 +114,7 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
 static void put_summary(struct writer *w, const struct round_view *v)
 {
     writer_put_string(w, "state", item_state_name(v->state));
+    listing_put_lifecycle(w, v->lifecycle);
     writer_put_string(w, "currency", v->currency);
     render_put_money(w, "bet", v->bet_minor, v->scale);
     render_put_money(w, "won", v->won_minor, v->scale);

@@ -18,6 +18,7 @@ static void write_round(struct listing *l, const struct listed *listed)
     writer_put_text(w, "currency", r->currency);
     writer_put_given(w, "game", r->game);
     writer_put_string(w, "state", item_state_name(listed->item.state));
+    listing_put_lifecycle(w, listed->item.round_lifecycle);
     render_put_time(w, "opened_at", r->at_ms);
     writer_close_map(w);
 }

@@ -16,12 +16,16 @@ static const char *const balance_columns[] = {"currency", "balance", "available"
 static const char *const entry_columns[] = {"seq",      "at",       "type",      "id",
                                             "amount",   "currency", "balance",   "outcome",
                                             "provider", "round",    "requested", NULL};
-static const char *const found_columns[] = {"seq",      "at",     "type",     "id",      "player",
-                                            "provider", "amount", "currency", "outcome", NULL};
+static const char *const found_columns[] = {"seq",     "at",        "type",   "id",
+                                            "player",  "provider",  "amount", "currency",
+                                            "outcome", "lifecycle", NULL};
+static const char *const related_columns[] = {
+    "seq",     "at",       "type",  "id",        "amount",    "currency", "balance",
+    "outcome", "provider", "round", "requested", "lifecycle", NULL};
 static const char *const posting_columns[] = {"debit", "credit", "amount", NULL};
 static const char *const player_columns[] = {"id", "status", "until", "frozen", "created_at", NULL};
-static const char *const round_columns[] = {"round", "provider",  "player", "currency",
-                                            "state", "opened_at", NULL};
+static const char *const round_columns[] = {"round", "provider",  "player",    "currency",
+                                            "state", "opened_at", "lifecycle", NULL};
 static const char *const open_round_columns[] = {"round", "player",    "currency",
                                                  "bets",  "opened_at", NULL};
 static const char *const principal_columns[] = {"id", "disabled", "ids_scope", "currencies", NULL};
@@ -31,7 +35,7 @@ static const char *const session_columns[] = {"id",    "player",    "provider", 
 static const char *const withdrawal_columns[] = {
     "at", "id", "player", "gateway", "requested", "currency", "state", "expires_at", NULL};
 static const char *const win_columns[] = {"at",       "id",    "player", "provider", "amount",
-                                          "currency", "state", "round",  NULL};
+                                          "currency", "state", "round",  "type",     NULL};
 
 /* `continued`: `start` already has the limit and the cursor. */
 static int fetch(struct ctl *ctl, const char *start, bool continued, struct ctl_reply *reply)
@@ -212,8 +216,9 @@ static bool path_of_any_id(const struct ctl *ctl, char path[static CTL_PATH_MAX]
 
 static int transaction(struct ctl *ctl, char **args, int n_args)
 {
-    static const struct table tables[TABLES_MAX] = {
-        {"postings", posting_columns}, {"related", entry_columns}, {"transactions", entry_columns}};
+    static const struct table tables[TABLES_MAX] = {{"postings", posting_columns},
+                                                    {"related", related_columns},
+                                                    {"transactions", entry_columns}};
     char path[CTL_PATH_MAX];
 
     (void)n_args;
@@ -223,7 +228,7 @@ static int transaction(struct ctl *ctl, char **args, int n_args)
 
 static int round_show(struct ctl *ctl, char **args, int n_args)
 {
-    static const struct table tables[TABLES_MAX] = {{"transactions", entry_columns}};
+    static const struct table tables[TABLES_MAX] = {{"transactions", related_columns}};
     char path[CTL_PATH_MAX];
 
     (void)n_args;

@@ -1,5 +1,6 @@
 /* Lists of ledger records that are found by id, by round or by what they hold. */
 #include "statemachine/queries/lists/step.h"
+#include "statemachine/state/lifecycle.h"
 
 static int indexed_record(const struct step *step, struct slice key, struct record *r)
 {
@@ -63,6 +64,42 @@ static int record_state(const struct step *step, const struct record *r, struct 
     return 0;
 }
 
+static int read_lifecycle(const struct step *step, const struct record *r, enum lifecycle *out)
+{
+    const struct state *s = step->state;
+    struct unallocated payment;
+    struct transaction row;
+    struct round round;
+    int rc = state_transaction_of(s, r, &row, step->fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    if (r->type == COMMAND_BET) {
+        rc = r->round.len == 0
+                 ? 0
+                 : state_round(s, r->principal, r->player, r->round, &round, step->fault);
+        *out = lifecycle_of_bet(&row, rc == 1 ? &round : NULL);
+    } else if (r->gateway.len > 0) {
+        rc = r->type != COMMAND_UNALLOCATED
+                 ? 0
+                 : state_unallocated(s, r->gateway, r->original, &payment, step->fault);
+        *out = lifecycle_of_payment(r, &row, rc == 1 ? &payment : NULL);
+    } else if (row.rolled_by != 0) {
+        *out = LIFECYCLE_REVERSED;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+static int add_with_lifecycle(struct step *step, struct list_item item, const struct record *r)
+{
+    if (step->state->level >= FEATURE_LEVEL_3 && r->verdict == VERDICT_APPLIED &&
+        read_lifecycle(step, r, &item.lifecycle) != 0) {
+        return -1;
+    }
+    return step_add_record(step, item, r->seq);
+}
+
 static int add_if_wanted(struct step *step, const struct record *r)
 {
     struct list_item item = {.state = ITEM_NONE};
@@ -73,7 +110,7 @@ static int add_if_wanted(struct step *step, const struct record *r)
     if (record_state(step, r, &item) != 0) {
         return -1;
     }
-    return step_wants_state(step, item.state) ? step_add_record(step, item, r->seq) : 0;
+    return step_wants_state(step, item.state) ? add_with_lifecycle(step, item, r) : 0;
 }
 
 static int record_row(struct step *step, struct slice key)
@@ -185,6 +222,9 @@ static int load_round(const struct step *step, struct slice key, struct record *
         item->state = round->voided ? ITEM_VOIDED : item->state;
         item->ends_at_ms = round->closed_at_ms;
         item->name = round->currency;
+        if (step->state->level >= FEATURE_LEVEL_3) {
+            item->round_lifecycle = lifecycle_of_round(round);
+        }
     }
     return rc < 0 ? -1 : 1;
 }
@@ -196,7 +236,7 @@ static int round_row(struct step *step, struct slice key)
     struct record r;
     int rc = load_round(step, key, &r, &round, &item);
 
-    return rc == 1 ? step_add_record(step, item, r.seq) : rc;
+    return rc == 1 ? add_with_lifecycle(step, item, &r) : rc;
 }
 
 int list_round(struct step *step)

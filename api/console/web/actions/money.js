@@ -102,18 +102,21 @@ const entryFacts = ({ id, player, amount, currency }) =>
 /** @param {Entry} entry */
 const owner = ({ provider, player }) => ({ provider, player });
 
-/** @param {Entry} win */
+/** @param {Entry} entry */
+export const nounOf = ({ type }) => (type === 'adjust' ? 'adjustment' : type);
+
+/** @param {Entry} win A held win or adjustment. */
 export const releaseWin = (win) => withReason({
-  title: 'Release win',
+  title: `Release ${nounOf(win)}`,
   effect: 'The player can then stake or withdraw this amount.',
-  success: 'Win released.',
+  success: `${label(nounOf(win))} released.`,
 }, path`/wins/${win.id}/release`, () => owner(win), entryFacts(win));
 
-/** @param {Entry} entry A bet or a win. */
+/** @param {Entry} entry A bet, a win or a held adjustment. */
 export const voidTransaction = (entry) => withReason({
-  title: `Void ${entry.type}`,
-  effect: `${entry.type === 'bet' ? 'Returns the stake' : 'Takes back the win'} permanently.`,
-  success: `${label(entry.type)} voided.`,
+  title: `Void ${nounOf(entry)}`,
+  effect: `${entry.type === 'bet' ? 'Returns the stake' : 'Takes back the amount'} permanently.`,
+  success: `${label(nounOf(entry))} voided.`,
   danger: true,
 }, path`/transactions/${entry.id}/void`, () => owner(entry), entryFacts(entry));
 

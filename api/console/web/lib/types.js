@@ -15,11 +15,11 @@
  *   round?: string, game?: string, session?: string, bet?: string, original?: string,
  *   kind?: string, held?: boolean, state?: string, expires_at?: string, reversed_by?: string,
  *   settled_by?: string, actor?: string, key?: string, reason?: string, metadata?: Params,
- *   hash: string, prev_hash: string, shard?: string, related?: Entry[],
+ *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
  *   transactions?: Entry[]}} Entry
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
- *   transactions: Entry[], next: number | null}} Round
+ *   transactions: Entry[], next: number | null, lifecycle?: string}} Round
  * @typedef {{id: string, gateway: string, cause: string, currency: string, remaining: string,
  *   named_player?: string, at: string}} Unallocated
  */

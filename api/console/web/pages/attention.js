@@ -30,7 +30,8 @@ const reader = (path, member, filter) => async (limit, query) => {
 /** @returns {(Column<Entry> | false)[]} */
 const heldWinColumns = () => [
   { title: 'Time', cell: (win) => time(win.at) },
-  { title: 'Win', cell: (win) => transactionLink(win.id, win) },
+  { title: 'Type', cell: (win) => label(win.type), class: 'wide' },
+  { title: 'Transaction', cell: (win) => transactionLink(win.id, win) },
   { title: 'Player', cell: (win) => playerLink(win.player) },
   { title: 'Provider', cell: sourceOf, class: 'wide' },
   { title: 'Amount', amount: (win) => win.amount, currency: (win) => win.currency },

@@ -27,7 +27,7 @@ export function roundPage({ id, provider, player }) {
   return load(read, (round) => [
     pageHeader(round.round, {
       above: 'Round',
-      beside: badge(round.state),
+      beside: badge(round.lifecycle ?? round.state),
       actions: can('support') && actions(round),
     }),
     div('card', stats([

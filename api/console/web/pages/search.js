@@ -33,7 +33,7 @@ function results({ players, transactions, rounds, more }) {
     transactions.length > 0 && card('Transactions', entryTable(transactions)),
     rounds.length > 0 && card('Rounds', table(rounds, [
       { title: 'Round', cell: (round) => roundLink(round.round, round) },
-      { title: 'State', cell: (round) => badge(round.state) },
+      { title: 'State', cell: (round) => badge(round.lifecycle ?? round.state) },
       { title: 'Player', cell: (round) => playerLink(round.player) },
       { title: 'Provider', cell: (round) => idLink('provider', round.provider) },
       { title: 'Game', cell: (round) => clipped(round.game), class: 'wide' },

@@ -1,6 +1,6 @@
 // One transaction, with the entries that settled or reversed it.
 /** @import {Entry, Params} from '../lib/types.js' */
-import { releaseWin, voidTransaction } from '../actions/money.js';
+import { nounOf, releaseWin, voidTransaction } from '../actions/money.js';
 import { formatMoney } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
@@ -17,9 +17,10 @@ import {
 function actions(entry) {
   const stands = entry.outcome === 'applied' && !entry.reversed_by;
   return [
-    stands && ['bet', 'win'].includes(entry.type) &&
-      button(`Void ${entry.type}`, () => voidTransaction(entry), 'danger'),
-    entry.state === 'held' && button('Release win', () => releaseWin(entry), 'primary'),
+    stands && (['bet', 'win'].includes(entry.type) || entry.state === 'held') &&
+      button(`Void ${nounOf(entry)}`, () => voidTransaction(entry), 'danger'),
+    entry.state === 'held' &&
+      button(`Release ${nounOf(entry)}`, () => releaseWin(entry), 'primary'),
   ];
 }
 
@@ -27,7 +28,7 @@ function actions(entry) {
 function explanation({ outcome, state }) {
   if (state === 'held') {
     return notice('warn',
-      'This win exceeds the provider’s maximum. It is not available until released.');
+      'This amount exceeds the provider’s maximum. It is not available until released.');
   }
   if (outcome === 'tombstone') {
     return notice('info', 'There was nothing to reverse. A late original will be rejected.');

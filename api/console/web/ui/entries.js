@@ -14,7 +14,9 @@ export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'with
 /** @param {Entry} entry */
 export function stateOf(entry) {
   if (entry.outcome !== 'applied') return entry.outcome;
-  if (entry.state || entry.reversed_by) return entry.state ?? 'reversed';
+  const state = entry.state ?? entry.lifecycle;
+  if (state) return state;
+  if (entry.reversed_by) return 'reversed'; // below feature level 3
   return entry.held ? 'sent_for_review' : 'applied'; // only a lookup says how the review ended
 }
 
@@ -22,7 +24,7 @@ export function stateOf(entry) {
  * The game provider. `entry.provider` is whoever owns the id, which can be the platform.
  * @param {Entry} entry
  */
-export const providerOf = ({ debit, credit }) =>
+export const providerOf = ({ type, provider, debit, credit }) => type === 'adjust' ? provider :
   [debit, credit].find((account) => account.startsWith('provider:'))?.slice('provider:'.length);
 
 /** @param {Entry} entry */

@@ -11,11 +11,13 @@ import { icon } from './icons.js';
 
 /** @type {Record<Exclude<Tone, 'bad'>, string[]>} Any other code is a failure or a rejection. */
 const TONES = {
-  good: ['active', 'applied', 'confirmed', 'connected', 'released', 'up'],
-  warn: ['duplicated', 'held', 'mismatched', 'pending', 'restored', 'sent_for_review', 'tombstone'],
-  info: ['asked', 'leader', 'open'],
-  plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'reversed', 'spare', 'standby',
-    'voided', 'voter'],
+  good: ['active', 'applied', 'assigned', 'confirmed', 'connected', 'credited', 'debited',
+    'released', 'settled', 'up'],
+  warn: ['duplicated', 'held', 'mismatched', 'partly_returned', 'partly_reversed', 'pending',
+    'restored', 'sent_for_review', 'tombstone'],
+  info: ['asked', 'leader', 'open', 'waiting'],
+  plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'refunded', 'returned',
+    'reversed', 'spare', 'standby', 'voided', 'voter'],
 };
 
 /** @param {string} code A state or outcome. */

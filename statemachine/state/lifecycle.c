@@ -1,0 +1,59 @@
+#include "statemachine/state/lifecycle.h"
+
+enum lifecycle lifecycle_of_round(const struct round *round)
+{
+    if (round->closed_by != 0) {
+        return round->voided ? LIFECYCLE_VOIDED : LIFECYCLE_CLOSED;
+    }
+    if (round->leg.since == 0) {
+        return LIFECYCLE_NONE;
+    }
+    return round->leg.bets > 0 && round->leg.wins == 0 ? LIFECYCLE_WAITING : LIFECYCLE_SETTLED;
+}
+
+enum lifecycle lifecycle_of_bet(const struct transaction *bet, const struct round *round)
+{
+    enum lifecycle of_round = round == NULL ? LIFECYCLE_WAITING : lifecycle_of_round(round);
+
+    if (bet->rolled_by != 0) {
+        return LIFECYCLE_REVERSED;
+    }
+    if (bet->wins > 0 || (round != NULL && bet->seq < round->leg.since)) {
+        return LIFECYCLE_SETTLED;
+    }
+    if (of_round == LIFECYCLE_NONE) {
+        return LIFECYCLE_NONE;
+    }
+    return of_round == LIFECYCLE_WAITING ? LIFECYCLE_OPEN : LIFECYCLE_SETTLED;
+}
+
+static enum lifecycle of_unallocated(const struct unallocated *payment)
+{
+    enum unallocated_status status = unallocated_status(payment);
+
+    if (status == UNALLOCATED_ASSIGNED) {
+        return LIFECYCLE_ASSIGNED;
+    }
+    return status == UNALLOCATED_REFUNDED ? LIFECYCLE_REFUNDED : LIFECYCLE_OPEN;
+}
+
+enum lifecycle lifecycle_of_payment(const struct record *r, const struct transaction *row,
+                                    const struct unallocated *unallocated)
+{
+    if (unallocated != NULL) {
+        return unallocated->seq == r->seq ? of_unallocated(unallocated) : LIFECYCLE_NONE;
+    }
+    if (r->type == COMMAND_DEPOSIT) {
+        if (row->taken_minor == 0) {
+            return LIFECYCLE_CREDITED;
+        }
+        return row->taken_minor < r->amount_minor ? LIFECYCLE_PARTLY_RETURNED : LIFECYCLE_RETURNED;
+    }
+    if (r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) {
+        return LIFECYCLE_NONE;
+    }
+    if (row->rolled_by != 0) {
+        return LIFECYCLE_REVERSED;
+    }
+    return row->taken_minor > 0 ? LIFECYCLE_PARTLY_REVERSED : LIFECYCLE_DEBITED;
+}
