@@ -96,11 +96,13 @@ static int scan_response(const struct bytes *response, const struct feed_scan *s
     return rc < 0 ? -1 : answer.payload.len > 0;
 }
 
-static int scan_memory(struct feed_source *source, const struct feed_scan *scan,
-                       struct fault *fault)
+int feed_source_scan_current(struct feed_source *source, const struct feed_scan *scan,
+                             struct slice seqs, struct fault *fault)
 {
-    const struct query query = {
-        .type = QUERY_FEED, .seq = scan->seq, .limit = MIN(scan->limit, LOOP_ENTRIES_MAX)};
+    const struct query query = {.type = QUERY_FEED,
+                                .seq = scan->seq,
+                                .limit = MIN(scan->limit, LOOP_ENTRIES_MAX),
+                                .payload = seqs};
     struct ticket *ticket = ask_question(TICKET_STALE_QUERY, &query, &asker);
     bool answered = gate_submit(source->gate, ticket, asker.timeout_ms) == RESULT_OK;
     int rc = answered ? scan_response(&ticket->out, scan, fault) : 0;
@@ -113,7 +115,7 @@ int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, s
 {
     int rc = scan_checkpoint(source, scan, fault);
 
-    return rc == 0 ? scan_memory(source, scan, fault) : rc;
+    return rc == 0 ? feed_source_scan_current(source, scan, slice_of(""), fault) : rc;
 }
 
 int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buffer,

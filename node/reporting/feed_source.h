@@ -33,6 +33,11 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
  * visitor must be brief, because the main loop may be waiting for it. */
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
 
+/* The same from the main loop, so that contexts are current. Unless `seqs` is empty, it lists the
+ * entries as u64 values and replaces scan->seq. */
+int feed_source_scan_current(struct feed_source *source, const struct feed_scan *scan,
+                             struct slice seqs, struct fault *fault);
+
 /* The same for one entry, which borrows from the caller's reusable `buffer`. */
 int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buffer,
                     struct feed_entry *entry, struct fault *fault);

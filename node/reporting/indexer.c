@@ -146,28 +146,16 @@ static struct round_id identify_round(const struct effect *e)
         crypto_shorthash(hash, (const uint8_t *)parts[i].base, parts[i].len, key);
         memcpy(key, hash, sizeof hash);
     }
-    return (struct round_id){(int64_t)e->context->round_opened_ms, (int64_t)load_le64(hash)};
+    return (struct round_id){(int64_t)e->context->in_round.opened_ms, (int64_t)load_le64(hash)};
 }
 
 static void track_round(struct effect *e)
 {
-    const struct record *r = e->record;
-    const struct feed_context *context = e->context;
+    if (e->context->in_round.opened_ms != 0) {
+        const struct round_event event = {identify_round(e), e->record->seq, e->context->in_round};
 
-    if (context->round_opened_ms == 0) {
-        return;
+        rollup_add_round_event(e->rollup, &event);
     }
-    struct round_event event = {identify_round(e), ROUND_BET, r->seq, r->requested_minor};
-
-    if (context->round_closed || r->type == COMMAND_WIN) {
-        event.type = ROUND_SETTLED;
-    } else if (r->type == COMMAND_ROLLBACK) {
-        event.type = ROUND_ROLLBACK;
-        event.seq = context->subject_seq;
-    } else if (r->type != COMMAND_BET) {
-        return;
-    }
-    rollup_add_round_event(e->rollup, &event);
 }
 
 static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_minor)

@@ -7,9 +7,12 @@
 #include "api/codec/time.h"
 #include "node/reporting/rows.h"
 
+enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
+
 struct listing {
     struct feed_source *source;
-    struct bytes buffer;
+    struct exception batch[BATCH_MAX];
+    uint32_t n_batched, n_read;
     struct report_table *table;
     size_t n_rows; /* added by the current scan */
     struct fault *fault;
@@ -45,26 +48,53 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
                             &(struct sums){.of[SUM_AMOUNT] = exception->amount_minor});
 }
 
+/* A round can be closed without an entry of its own, so its current state has the last word. */
+static bool visit_entry(void *context, const struct feed_entry *entry)
+{
+    struct listing *listing = context;
+    const struct exception *exception = &listing->batch[listing->n_read++];
+    const struct feed_round *round = &entry->context.in_round;
+
+    if (exception->kind != EXCEPTION_STUCK_ROUND ||
+        !(round->closed || round->change == STAKES_SETTLED)) {
+        listing->n_rows += add_row(listing->table, exception, entry);
+    }
+    return true;
+}
+
+static void read_batch(struct listing *listing)
+{
+    const struct feed_scan scan = {0, listing->n_batched, visit_entry, listing};
+    struct bytes seqs = {0};
+
+    if (listing->n_batched == 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < listing->n_batched; i++) {
+        bytes_append_u64(&seqs, listing->batch[i].seq);
+    }
+    int rc =
+        feed_source_scan_current(listing->source, &scan, slice_of_bytes(&seqs), listing->fault);
+
+    if (rc >= 0 && listing->n_read < listing->n_batched) {
+        rc = fault_set(listing->fault, "ledger entry %" PRIu64 " was not read in time",
+                       listing->batch[listing->n_read].seq);
+    }
+    listing->failed = rc < 0;
+    listing->n_batched = listing->n_read = 0;
+    bytes_release(&seqs);
+}
+
 /* One row beyond the limit tells the table that there is another page. */
 static bool visit(void *context, const struct exception *exception)
 {
     struct listing *listing = context;
-    struct feed_entry entry;
-    int rc =
-        feed_source_get(listing->source, exception->seq, &listing->buffer, &entry, listing->fault);
 
-    if (rc == 0) {
-        fault_set(listing->fault, "ledger entry %" PRIu64 " was not read in time", exception->seq);
+    listing->batch[listing->n_batched++] = *exception;
+    if (listing->n_batched == BATCH_MAX) {
+        read_batch(listing);
     }
-    if (rc != 1) {
-        listing->failed = true;
-        return false;
-    }
-    /* A round can be closed without an entry of its own. */
-    if (exception->kind != EXCEPTION_STUCK_ROUND || !entry.context.round_closed) {
-        listing->n_rows += add_row(listing->table, exception, &entry);
-    }
-    return listing->n_rows <= listing->table->limit;
+    return !listing->failed && listing->n_rows <= listing->table->limit;
 }
 
 static struct exception_range range_of(const struct report_query *query, struct slice after)
@@ -95,11 +125,12 @@ int rows_of_exceptions(struct database *db, struct feed_source *source,
     unsigned kinds = kind.len > 0 ? REPORT_BIT(exception_kind_parse(kind)) : ~0U;
 
     exception_scan(db, range, kinds, visit, &listing);
+    read_batch(&listing);
     if (!listing.failed && (kinds & REPORT_BIT(EXCEPTION_STUCK_ROUND))) {
         listing.n_rows = 0;
         range.end_ms = MIN(range.end_ms, query->now_ms - query->stuck_after_ms + 1);
         open_round_scan(db, range, visit, &listing);
+        read_batch(&listing);
     }
-    bytes_release(&listing.buffer);
     return listing.failed ? -1 : 0;
 }

@@ -1,5 +1,6 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
+#include "statemachine/queries/feed_round.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/feed.h"
 
@@ -62,37 +63,29 @@ static const struct record *find_subject(const struct state *s, const struct rec
     return r;
 }
 
-/* A round dated after one of its records was opened before the preceding clock reset. */
-static uint64_t effective_opening_ms(const struct state *s, const struct record *r,
-                                     uint64_t opened_ms)
+/* A win has the round and game of its bet. If the bet came later, the win's rollback still changes
+ * the bet's round, but counts under the same game as the win. */
+static int describe_play(const struct state *s, const struct record *subject,
+                         struct feed_entry *entry, struct fault *fault)
 {
-    uint64_t seq = r->seq;
-
-    for (unsigned i = 0; opened_ms > r->at_ms && i < s->n_resets && s->resets[i].seq < r->seq;
-         i++) {
-        seq = s->resets[i].seq;
-    }
-    return state_effective_ms(s, seq, opened_ms);
-}
-
-static int describe_round(const struct state *s, const struct record *r,
-                          struct feed_context *context, struct fault *fault)
-{
+    bool inherits = subject->bet.len > 0 && (subject->round.len == 0 || subject->game.len == 0);
+    const struct record *member = subject;
     struct record bet;
-    struct round round;
-    int rc = 0;
+    int rc = inherits ? find_earlier(s, &entry->record, subject->bet, &bet, fault) : 0;
 
-    if ((r->round.len == 0 || r->game.len == 0) && r->bet.len > 0 &&
-        (rc = find_earlier(s, r, r->bet, &bet, fault)) == 1 && slice_equal(bet.player, r->player)) {
-        context->round = r->round.len > 0 ? r->round : bet.round;
-        context->game = r->game.len > 0 ? r->game : bet.game;
+    if (rc < 0) {
+        return -1;
     }
-    if (rc >= 0 && context->round.len > 0 && verdict_is_success(r->verdict) &&
-        (rc = state_round(s, record_provider(r), r->player, context->round, &round, fault)) == 1) {
-        context->round_opened_ms = effective_opening_ms(s, r, round.opened_at_ms);
-        context->round_closed = round.closed_by != 0;
+    if (rc == 1 && slice_equal(bet.player, subject->player)) {
+        member = subject->round.len > 0 ? subject : &bet;
+        if (subject->game.len == 0 && bet.seq < subject->seq) {
+            entry->context.game = bet.game;
+        }
     }
-    return rc < 0 ? -1 : 0;
+    entry->context.round = member->round;
+    return member->round.len > 0 && verdict_is_success(subject->verdict)
+               ? feed_describe_round(s, subject, member, entry, fault)
+               : 0;
 }
 
 static int describe_hold(const struct state *s, const struct record *r,
@@ -136,9 +129,8 @@ static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *en
         .subject_type = type_of_subject(subject),
         .subject_kind = subject->win_kind,
         .game = subject->game,
-        .round = subject->round,
     };
-    if (describe_round(s, subject, &entry->context, fault) != 0) {
+    if (describe_play(s, subject, entry, fault) != 0) {
         return -1;
     }
     return describe_hold(s, subject, &entry->context, fault);
@@ -167,10 +159,15 @@ uint64_t machine_clock_epoch(const struct machine *m)
 
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
 {
-    if (machine_feed(m, &(struct feed_scan){q->seq, q->limit, feed_append, &m->records}, fault) !=
-        0) {
-        return -1;
+    struct feed_scan scan = {q->seq, q->limit, feed_append, &m->records};
+    struct cursor seqs = cursor_of(q->payload.base, q->payload.len);
+    int rc = seqs.left == 0 ? machine_feed(m, &scan, fault) : 0;
+
+    for (uint32_t n = 0; rc == 0 && n < q->limit && seqs.left >= sizeof scan.seq; n++) {
+        scan.seq = cursor_u64(&seqs);
+        scan.limit = 1;
+        rc = machine_feed(m, &scan, fault);
     }
-    a->payload = (struct slice){(const char *)m->records.base, m->records.len};
-    return 0;
+    a->payload = slice_of_bytes(&m->records);
+    return rc;
 }

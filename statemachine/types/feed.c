@@ -14,8 +14,11 @@ bool feed_append(void *out, const struct feed_entry *entry)
     bytes_append_u8(out, (uint8_t)context->subject_kind);
     text_append(out, context->game);
     text_append(out, context->round);
-    bytes_append_u64(out, context->round_opened_ms);
-    bytes_append_u8(out, context->round_closed);
+    bytes_append_u64(out, context->in_round.opened_ms);
+    bytes_append_u64(out, context->in_round.bet_seq);
+    bytes_append_u64(out, (uint64_t)context->in_round.stake_minor);
+    bytes_append_u8(out, (uint8_t)context->in_round.change);
+    bytes_append_u8(out, context->in_round.closed);
     bytes_append_u64(out, context->hold_expires_ms);
     return true;
 }
@@ -35,8 +38,11 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     context->subject_kind = cursor_u8(in);
     context->game = text_take(in);
     context->round = text_take(in);
-    context->round_opened_ms = cursor_u64(in);
-    context->round_closed = cursor_u8(in) != 0;
+    context->in_round.opened_ms = cursor_u64(in);
+    context->in_round.bet_seq = cursor_u64(in);
+    context->in_round.stake_minor = (int64_t)cursor_u64(in);
+    context->in_round.change = cursor_u8(in);
+    context->in_round.closed = cursor_u8(in) != 0;
     context->hold_expires_ms = cursor_u64(in);
     if (in->failed) {
         return fault_set(fault, "ledger feed: truncated entry");

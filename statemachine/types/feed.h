@@ -1,11 +1,26 @@
 /* The ledger feed (QUERY_FEED): records, each with the context that only the state has.
  *
  * A node asks only itself for the feed, so the encoding is private and works at every feature
- * level. Pure; any thread. */
+ * level. A query with a payload gets the entries that it lists as u64 seqs. Pure; any thread. */
 #ifndef FLORIN_FEED_H
 #define FLORIN_FEED_H
 
 #include "statemachine/types/record.h"
+
+/* What an entry does to the stakes that wait for a result in its round. */
+struct feed_round {
+    uint64_t opened_ms; /* 0: no round */
+    uint64_t bet_seq;
+    int64_t stake_minor;
+    enum stakes_change {
+        STAKES_KEPT,
+        STAKES_SETTLED, /* none is left */
+        STAKES_SET,     /* stake_minor is their total, and bet_seq the first bet */
+        STAKE_ADDED,    /* these two: of bet_seq, in a round that has no leg */
+        STAKE_REMOVED,
+    } change;
+    bool closed; /* at the time of the query, as is the change to a round that has a leg */
+};
 
 /* The subject is the transaction that an applied record reverses, ends or releases. Any other
  * record is its own subject. */
@@ -15,8 +30,7 @@ struct feed_context {
     enum command_type subject_type; /* for an `unallocated` record, the type that it acts as */
     enum win_kind subject_kind;
     struct slice game, round; /* of the subject, or of the bet that a win names */
-    uint64_t round_opened_ms; /* 0: no round */
-    bool round_closed;        /* at the time of the query */
+    struct feed_round in_round;
     uint64_t hold_expires_ms; /* of an applied withdrawal */
 };
 

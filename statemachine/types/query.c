@@ -50,7 +50,7 @@ static const struct query_spec specs[] = {
     [QUERY_CATALOGUE] = {.level = 2},
     [QUERY_DIRECTORY] = {.level = 2, .tail = TAIL_PAYLOAD},
     [QUERY_OWNER] = {.level = 2, .needs = PRINCIPAL | ID},
-    [QUERY_FEED] = {.level = 2, .paging = PAGED, .local = true},
+    [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},
 };
 
 /* An unknown type gets an empty row. */

@@ -26,8 +26,8 @@ static const char schema[] =
     "  PRIMARY KEY (seq, kind)) WITHOUT ROWID;"
     "CREATE INDEX exception_by_time ON exception (at_ms);"
     "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"
-    "CREATE TABLE open_bet (opened_ms, round, seq, amount,"
-    "  PRIMARY KEY (opened_ms, round, seq)) WITHOUT ROWID;";
+    "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount,"
+    "  PRIMARY KEY (closed, opened_ms, round, seq)) WITHOUT ROWID;";
 
 /* A power loss may undo the last commits, which are then indexed again. */
 static const char writer_settings[] = "PRAGMA journal_mode = WAL;"

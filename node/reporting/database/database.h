@@ -11,7 +11,7 @@
 #define FLORIN_DATABASE_H
 
 #include "api/backend/reports.h"
-#include "statemachine/types/record.h"
+#include "statemachine/types/feed.h"
 
 enum { BUCKET_MS = 15 * 60 * 1000 };
 
@@ -111,12 +111,14 @@ struct round_id {
 
 struct round_event {
     struct round_id round;
-    enum { ROUND_BET, ROUND_ROLLBACK, ROUND_SETTLED } type;
-    uint64_t seq; /* of the entry; for a rollback, of its original */
-    int64_t amount_minor;
+    uint64_t seq; /* of the entry */
+    struct feed_round effect;
 };
 
-/* Updates the bets that no win, rollback or close has followed. Overwrites `events`. */
+/* Updates the bets that wait for a result. Overwrites `events`.
+ *
+ * The ledger does not show every close of a round, so a rebuild cannot tell which bets preceded a
+ * reopening. A closed round without a leg therefore keeps its rows, where no scan passes them. */
 void open_bets_update(struct database *db, struct round_event *events, size_t n);
 
 /* From (from_ms, from_seq) up to, but excluding, end_ms. */

@@ -32,16 +32,12 @@ static int compare_rounds(struct round_id a, struct round_id b)
     return a.opened_ms != b.opened_ms ? COMPARE(a.opened_ms, b.opened_ms) : COMPARE(a.hash, b.hash);
 }
 
-/* The table's order, with a rollback right after its bet. */
 static int compare_events(const void *left, const void *right)
 {
     const struct round_event *a = left, *b = right;
     int order = compare_rounds(a->round, b->round);
 
-    if (order != 0) {
-        return order;
-    }
-    return a->seq != b->seq ? COMPARE(a->seq, b->seq) : COMPARE(a->type, b->type);
+    return order != 0 ? order : COMPARE(a->seq, b->seq);
 }
 
 #define FOUR_TIMES(text) text "," text "," text "," text
@@ -50,10 +46,10 @@ static int compare_events(const void *left, const void *right)
 static void insert_bets(struct database *db, const struct round_event *bets, size_t n)
 {
     enum { MANY = 4 * 4 * 4 };
-    static const char one[] = "INSERT INTO open_bet VALUES (?, ?, ?, ?)";
+    static const char one[] = "INSERT INTO open_bet VALUES (?, ?, ?, ?, ?)";
     /* OR FAIL needs no statement journal. */
-    static const char many[] =
-        "INSERT OR FAIL INTO open_bet VALUES " FOUR_TIMES(FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?)")));
+    static const char many[] = "INSERT OR FAIL INTO open_bet VALUES " FOUR_TIMES(
+        FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?)")));
 
     while (n > 0) {
         sqlite3_stmt *insert = sql_bind(db, n >= MANY ? many : one, "");
@@ -62,50 +58,89 @@ static void insert_bets(struct database *db, const struct round_event *bets, siz
             return;
         }
         for (int bound = 0; bound < sqlite3_bind_parameter_count(insert); bets++, n--) {
+            sqlite3_bind_int(insert, ++bound, bets->effect.closed);
             sqlite3_bind_int64(insert, ++bound, bets->round.opened_ms);
             sqlite3_bind_int64(insert, ++bound, bets->round.hash);
-            sqlite3_bind_int64(insert, ++bound, (int64_t)bets->seq);
-            sqlite3_bind_int64(insert, ++bound, bets->amount_minor);
+            sqlite3_bind_int64(insert, ++bound, (int64_t)bets->effect.bet_seq);
+            sqlite3_bind_int64(insert, ++bound, bets->effect.stake_minor);
         }
         sql_step(db, insert);
     }
 }
 
-static bool ends_bet(const struct round_event *event, const struct round_event *bet)
+static void update_stored(struct database *db, const struct round_event *event)
 {
-    return compare_rounds(event->round, bet->round) == 0 &&
-           (event->type == ROUND_SETTLED || event->seq == bet->seq);
+    const struct feed_round *effect = &event->effect;
+    bool all = effect->change == STAKES_SETTLED || effect->change == STAKES_SET;
+
+    if (all || effect->change == STAKE_REMOVED) {
+        SQL_RUN(db,
+                "DELETE FROM open_bet "
+                "WHERE closed IN (0, 1) AND opened_ms = ? AND round = ? AND seq BETWEEN ? AND ?",
+                "iiii", event->round.opened_ms, event->round.hash, all ? 0 : effect->bet_seq,
+                all ? event->seq : effect->bet_seq);
+    }
+    if (!all) {
+        SQL_RUN(db,
+                "UPDATE open_bet SET closed = ?1 "
+                "WHERE closed = 1 - ?1 AND opened_ms = ?2 AND round = ?3",
+                "iii", (int64_t)effect->closed, event->round.opened_ms, event->round.hash);
+    }
 }
 
-static void delete_bets(struct database *db, const struct round_event *event)
+/* Applies an event to the `n` buffered bets of its round. Returns their new number. */
+static size_t update_buffered(struct round_event *bets, size_t n, struct round_event event)
 {
-    SQL_RUN(db, "DELETE FROM open_bet WHERE opened_ms = ? AND round = ? AND seq BETWEEN ? AND ?",
-            "iiii", event->round.opened_ms, event->round.hash,
-            event->type == ROUND_SETTLED ? 0 : event->seq, event->seq);
+    enum stakes_change change = event.effect.change;
+
+    if (change == STAKES_SETTLED || change == STAKES_SET) {
+        n = 0;
+    }
+    for (size_t i = n; change == STAKE_REMOVED && i > 0; i--) {
+        if (bets[i - 1].effect.bet_seq == event.effect.bet_seq) {
+            bets[i - 1] = bets[--n];
+            break;
+        }
+    }
+    for (size_t i = 0; i < n && bets[i].effect.closed != event.effect.closed; i++) {
+        bets[i].effect.closed = event.effect.closed;
+    }
+    if (change == STAKES_SET || change == STAKE_ADDED) {
+        bets[n++] = event;
+    }
+    return n;
+}
+
+static int64_t newest_opening_ms(struct database *db, int64_t closed)
+{
+    sqlite3_stmt *row =
+        sql_bind(db, "SELECT max(opened_ms) FROM open_bet WHERE closed = ?", "i", closed);
+    int64_t opened_ms = sql_step(db, row) ? sqlite3_column_int64(row, 0) : 0;
+
+    sqlite3_reset(row);
+    return opened_ms;
 }
 
 /* Most rounds open and end within one call, and never reach SQLite. */
 void open_bets_update(struct database *db, struct round_event *events, size_t n)
 {
-    sqlite3_stmt *row = sql_bind(db, "SELECT max(opened_ms) FROM open_bet", "");
-    int64_t newest_stored_ms = sql_step(db, row) ? sqlite3_column_int64(row, 0) : 0;
-    size_t n_open = 0; /* the bets to insert collect at the front */
+    int64_t newest_open_ms = newest_opening_ms(db, 0), newest_closed_ms = newest_opening_ms(db, 1);
+    size_t n_bets = 0; /* the bets to insert collect at the front */
 
-    sqlite3_reset(row);
     qsort(events, n, sizeof *events, compare_events);
-    for (size_t i = 0; i < n; i++) {
-        if (events[i].type == ROUND_BET) {
-            events[n_open++] = events[i];
-            continue;
+    for (size_t i = 0; i < n;) {
+        const struct round_id round = events[i].round;
+        size_t n_of_round = 0;
+
+        for (; i < n && compare_rounds(events[i].round, round) == 0; i++) {
+            if (round.opened_ms <= newest_open_ms || round.opened_ms <= newest_closed_ms) {
+                update_stored(db, &events[i]);
+            }
+            n_of_round = update_buffered(events + n_bets, n_of_round, events[i]);
         }
-        while (n_open > 0 && ends_bet(&events[i], &events[n_open - 1])) {
-            n_open--;
-        }
-        if (events[i].round.opened_ms <= newest_stored_ms) {
-            delete_bets(db, &events[i]);
-        }
+        n_bets += n_of_round;
     }
-    insert_bets(db, events, n_open);
+    insert_bets(db, events, n_bets);
 }
 
 static void visit_rows(struct database *db, sqlite3_stmt *row, exception_visitor *visit,
@@ -156,8 +191,8 @@ void expired_hold_scan(struct database *db, struct slice currency, struct slice 
 static wide_sum open_stake(struct database *db, struct round_id round)
 {
     sqlite3_stmt *row =
-        sql_bind(db, "SELECT amount FROM open_bet WHERE opened_ms = ? AND round = ?", "ii",
-                 round.opened_ms, round.hash);
+        sql_bind(db, "SELECT amount FROM open_bet WHERE closed = 0 AND opened_ms = ? AND round = ?",
+                 "ii", round.opened_ms, round.hash);
     wide_sum stake = 0;
 
     while (sql_step(db, row)) {
@@ -171,8 +206,9 @@ void open_round_scan(struct database *db, struct exception_range range, exceptio
 {
     static const char sql[] =
         "SELECT opened_ms, round, seq FROM open_bet AS bet "
-        "WHERE (opened_ms, seq) >= (?, ?) AND opened_ms < ? AND seq = "
-        "  (SELECT min(seq) FROM open_bet WHERE opened_ms = bet.opened_ms AND round = bet.round) "
+        "WHERE closed = 0 AND (opened_ms, seq) >= (?, ?) AND opened_ms < ? AND seq = "
+        "  (SELECT min(seq) FROM open_bet "
+        "   WHERE closed = 0 AND opened_ms = bet.opened_ms AND round = bet.round) "
         "ORDER BY opened_ms, seq";
     sqlite3_stmt *row = sql_bind(db, sql, "iii", range.from_ms, range.from_seq, range.end_ms);
     bool wanted = true;

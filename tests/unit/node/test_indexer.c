@@ -40,7 +40,7 @@ static struct feed_entry bet_of_one(uint64_t seq, const char *player, uint64_t a
                     .subject_seq = seq,
                     .subject_type = COMMAND_BET,
                     .round = slice_of("r"),
-                    .round_opened_ms = 1},
+                    .in_round = {.opened_ms = 1, .bet_seq = seq, .change = STAKE_ADDED}},
     };
 }
 

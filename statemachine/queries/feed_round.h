@@ -1,0 +1,16 @@
+/* The part of a feed entry that finds stuck rounds.
+ *
+ * Nodes read an entry at different times, and must still agree once they have read all. A round
+ * with a leg reports its current state, so its last entry decides. An older round reports changes
+ * that depend only on the ledger. */
+#ifndef FLORIN_FEED_ROUND_H
+#define FLORIN_FEED_ROUND_H
+
+#include "statemachine/state/state.h"
+#include "statemachine/types/feed.h"
+
+/* Fills entry->context.in_round. `member` names the round: the subject, or its bet. 0 or -1. */
+int feed_describe_round(const struct state *s, const struct record *subject,
+                        const struct record *member, struct feed_entry *entry, struct fault *fault);
+
+#endif
