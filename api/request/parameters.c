@@ -76,6 +76,14 @@ int parameters_decode_foreign_id(struct slice text, char id[static ID_MAX + 1])
     return n > 0 && foreign_id((struct slice){decoded, (size_t)n}, id).len > 0 ? 0 : -1;
 }
 
+struct slice parameters_decode_suffixed_id(struct slice text, char id[static RECORD_ID_MAX + 1])
+{
+    char decoded[HEAD_MAX + 1];
+    int n = decode(text, '+', decoded, HEAD_MAX);
+
+    return foreign_id_with_suffix((struct slice){decoded, n < 0 ? 0 : (size_t)n}, id);
+}
+
 static int read_text(struct slice value, char text[static PARAMETER_TEXT_MAX + 1])
 {
     int n = decode(value, ' ', text, PARAMETER_TEXT_MAX);

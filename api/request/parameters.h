@@ -46,5 +46,7 @@ int parameters_decode_long_id(struct slice text, char id[static ID_MAX + 1]);
 
 /* A provider's id of any length that fits a request, mapped as its dialect maps it. */
 int parameters_decode_foreign_id(struct slice text, char id[static ID_MAX + 1]);
+/* Likewise by foreign_id_with_suffix, whose result it returns. */
+struct slice parameters_decode_suffixed_id(struct slice text, char id[static RECORD_ID_MAX + 1]);
 
 #endif

@@ -1,5 +1,6 @@
 #include "statemachine/types/query.h"
 
+#include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/level.h"
 #include "statemachine/types/texts.h"
 
@@ -22,11 +23,12 @@ struct query_spec {
     unsigned together; /* names of which all or none must be given */
     enum paging paging;
     enum tail tail;
-    bool local; /* never sent to another node, so it works at every level */
+    bool record_id; /* `id` may have a suffix that takes it beyond ID_MAX */
+    bool local;     /* never sent to another node, so it works at every level */
 };
 
 static const struct query_spec specs[] = {
-    [QUERY_TRANSACTION] = {.level = 1, .needs = PRINCIPAL | ID},
+    [QUERY_TRANSACTION] = {.level = 1, .needs = PRINCIPAL | ID, .record_id = true},
     [QUERY_BALANCES] = {.level = 1, .needs = PLAYER},
     [QUERY_HISTORY] = {.level = 1, .needs = PLAYER, .paging = PAGED},
     [QUERY_LEDGER] = {.level = 1, .paging = PAGED},
@@ -45,11 +47,11 @@ static const struct query_spec specs[] = {
     [QUERY_WALLET] = {.level = 2, .needs = PRINCIPAL},
     [QUERY_UNALLOCATED] = {.level = 2, .paging = PAGED_OR_ZERO},
     [QUERY_GRANT] = {.level = 2, .needs = PRINCIPAL | ID},
-    [QUERY_LIST] = {.level = 2, .paging = PAGED, .tail = TAIL_LIST_FILTER},
+    [QUERY_LIST] = {.level = 2, .paging = PAGED, .tail = TAIL_LIST_FILTER, .record_id = true},
     [QUERY_SHARD] = {.level = 2},
     [QUERY_CATALOGUE] = {.level = 2},
     [QUERY_DIRECTORY] = {.level = 2, .tail = TAIL_PAYLOAD},
-    [QUERY_OWNER] = {.level = 2, .needs = PRINCIPAL | ID},
+    [QUERY_OWNER] = {.level = 2, .needs = PRINCIPAL | ID, .record_id = true},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},
 };
 
@@ -125,6 +127,16 @@ static bool complete(const struct query *q)
            (spec->tail != TAIL_LIST_FILTER || list_complete(q));
 }
 
+static struct slice take_record_id(struct cursor *in)
+{
+    char mapped[RECORD_ID_MAX + 1];
+    struct slice id = text_take(in);
+
+    in->failed |=
+        id.len > 0 && !long_id_valid(id) && !slice_equal(id, foreign_id_with_suffix(id, mapped));
+    return id;
+}
+
 int query_decode(const void *data, size_t len, struct query *q, struct fault *fault)
 {
     struct cursor in = cursor_of(data, len);
@@ -134,7 +146,7 @@ int query_decode(const void *data, size_t len, struct query *q, struct fault *fa
     q->seq = cursor_u64(&in);
     q->limit = cursor_u32(&in);
     q->principal = text_take_id(&in);
-    q->id = text_take_long_id(&in);
+    q->id = spec_of(q)->record_id ? take_record_id(&in) : text_take_long_id(&in);
     q->player = text_take_long_id(&in);
     q->name = text_take_long_id(&in);
     if (spec_of(q)->tail == TAIL_LIST_FILTER) {

@@ -211,6 +211,15 @@ int listing_write(struct listing *l, const char *member, listing_visit_fn *visit
     return rc;
 }
 
+bool listing_id_was_too_long(const struct listing *l)
+{
+    struct gate_view view;
+
+    gate_view(l->x->api->gate, &view);
+    return l->query.id.len > ID_MAX && l->x->problem.status == 500 &&
+           view.feature_level < FEATURE_LEVEL_3;
+}
+
 static void ignore(struct listing *l, const struct listed *listed)
 {
     (void)l;

@@ -50,6 +50,10 @@ int listing_run_kind(struct listing *l, enum list_kind kind, listing_visit_fn *v
 /* listing_run inside a response member that is a list. */
 int listing_write(struct listing *l, const char *member, listing_visit_fn *visit);
 
+/* After a failure: whether a 0.2.0 node may have been unable to decode the query's id. That release
+ * finds no record by such an id, so the caller treats it as unknown. */
+bool listing_id_was_too_long(const struct listing *l);
+
 /* Drives the backfill to its end, for a command that needs it. 503 if that takes too long. */
 int listing_await_backfill(struct exchange *x, struct slice player);
 

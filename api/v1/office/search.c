@@ -23,17 +23,44 @@ static void write_round(struct listing *l, const struct listed *listed)
     writer_close_map(w);
 }
 
-/* Writes the lists of kinds `first` to `last` as one member. */
-static int write_matches(struct listing *l, const char *member, enum list_kind first,
-                         enum list_kind last, listing_visit_fn *write, bool *more)
+static int write_matches(struct listing *l, const char *member, enum list_kind kind,
+                         listing_visit_fn *write, bool *more)
 {
-    writer_key(&l->x->w, member);
-    writer_open_list(&l->x->w);
-    for (enum list_kind kind = first; kind <= last; kind++) {
-        if (listing_run_kind(l, kind, write) != 0) {
-            return -1;
-        }
+    l->query.list.kind = kind;
+    l->cursor_len = 0;
+    int rc = listing_write(l, member, write);
+
+    *more = *more || l->cursor_len > 0;
+    return rc;
+}
+
+static int write_by_id(struct listing *l, struct slice id, bool *more)
+{
+    int rc = 0;
+
+    l->query.id = id;
+    for (enum list_kind kind = LIST_BY_ID; rc == 0 && kind <= LIST_BY_SCOPED_ID; kind++) {
+        rc = listing_run_kind(l, kind, listing_write_entry);
         *more = *more || l->cursor_len > 0;
+    }
+    if (rc != 0 && listing_id_was_too_long(l)) {
+        l->x->problem = (struct problem){.status = 0};
+        rc = 0;
+    }
+    l->query.id = slice_of("");
+    return rc;
+}
+
+static int write_transactions(struct listing *l, struct slice text, struct slice id, bool *more)
+{
+    char storage[RECORD_ID_MAX + 1];
+    struct slice suffixed = foreign_id_with_suffix(text, storage);
+
+    writer_key(&l->x->w, "transactions");
+    writer_open_list(&l->x->w);
+    if (write_by_id(l, id, more) != 0 ||
+        (suffixed.len > 0 && write_by_id(l, suffixed, more) != 0)) {
+        return -1;
     }
     writer_close_list(&l->x->w);
     return 0;
@@ -58,16 +85,14 @@ int handle_search(struct exchange *x)
         return problem_set(&x->problem, PROBLEM_BAD_ID,
                            "q: expected the id of a player, transaction or round");
     }
-    l.query.list.prefix = l.query.id = id;
+    l.query.list.prefix = id;
     writer_open_map(&x->w);
-    if (write_matches(&l, "players", LIST_PLAYERS, LIST_PLAYERS, listing_write_player, &more) !=
-            0 ||
-        write_matches(&l, "transactions", LIST_BY_ID, LIST_BY_SCOPED_ID, listing_write_entry,
-                      &more) != 0) {
+    if (write_matches(&l, "players", LIST_PLAYERS, listing_write_player, &more) != 0 ||
+        write_transactions(&l, slice_trimmed(slice_of(text)), id, &more) != 0) {
         return -1;
     }
     l.query.list.round = id;
-    if (write_matches(&l, "rounds", LIST_ROUNDS, LIST_ROUNDS, write_round, &more) != 0) {
+    if (write_matches(&l, "rounds", LIST_ROUNDS, write_round, &more) != 0) {
         return -1;
     }
     writer_put_bool(&x->w, "more", more);

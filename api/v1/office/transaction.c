@@ -11,7 +11,7 @@ struct lookup {
     /* The transaction's id space, once it is known. */
     char principal[ID_MAX + 1], player[ID_MAX + 1];
     unsigned shard, n_candidates;
-    char settled_by[RECORD_ID_MAX + 1];
+    char settled_by[RECORD_ID_MAX + 1], suffixed_id[RECORD_ID_MAX + 1];
 };
 
 static void copy_text(char *out, size_t size, struct slice text)
@@ -117,6 +117,32 @@ static int find(struct lookup *lookup, struct ticket **held, struct answer *a)
     return find_owner(lookup) != 0 ? -1 : ask_owner(lookup, held, a);
 }
 
+/* An overlong id is one that a dialect has shortened, or else one that the ledger has derived. */
+static int find_either_form(struct lookup *lookup, struct ticket **held, struct answer *a)
+{
+    struct listing *l = &lookup->listing;
+    struct exchange *x = l->x;
+    struct slice in_path = slice_of(strrchr(x->path, '/') + 1);
+    struct slice suffixed = parameters_decode_suffixed_id(in_path, lookup->suffixed_id);
+    unsigned shard = x->shard;
+    int rc = find(lookup, held, a);
+
+    if (rc == 0 || suffixed.len == 0 || x->problem.status != 404 ||
+        x->problem.rolled_back_by[0] != '\0') {
+        return rc;
+    }
+    const struct problem not_found = x->problem;
+
+    x->problem = (struct problem){.status = 0};
+    x->shard = shard;
+    l->query.id = suffixed;
+    rc = find(lookup, held, a);
+    if (rc != 0 && listing_id_was_too_long(l)) {
+        x->problem = not_found;
+    }
+    return rc;
+}
+
 static void put_record(const struct lookup *lookup, const struct record *r)
 {
     (lookup->staff ? render_entry : render_decided)(&lookup->listing.x->w, r);
@@ -211,7 +237,7 @@ int handle_transaction(struct exchange *x)
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "Give `provider` or `gateway`, not both.");
     }
-    if (find(&lookup, &held, &a) != 0) {
+    if (find_either_form(&lookup, &held, &a) != 0) {
         return -1;
     }
     rc = next_record(x, &a, &r);

@@ -209,8 +209,14 @@ static bool path_of_any_id(const struct ctl *ctl, char path[static CTL_PATH_MAX]
                            const char *collection, const char *id)
 {
     bool foreign = ctl_option(ctl, "provider") != NULL || ctl_option(ctl, "gateway") != NULL;
-    char mapped[ID_MAX + 1];
+    char mapped[RECORD_ID_MAX + 1];
 
+    /* Only the node knows which of two forms the ledger has. */
+    if (strlen(id) < CTL_PATH_MAX / 4 && foreign_id_with_suffix(slice_of(id), mapped).len > 0) {
+        snprintf(path, CTL_PATH_MAX, "%s", collection);
+        ctl_path_escape(path, CTL_PATH_MAX, id);
+        return true;
+    }
     return ctl_path_of(path, collection, foreign ? foreign_id(slice_of(id), mapped).base : id, "");
 }
 

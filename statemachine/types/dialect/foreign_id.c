@@ -2,6 +2,8 @@
 
 #include <sodium.h>
 
+#include "statemachine/types/command_spec.h"
+
 enum { READABLE_BYTES = 48 };
 
 struct slice foreign_id(struct slice id, char out[static ID_MAX + 1])
@@ -37,4 +39,23 @@ struct slice foreign_id_derive(struct slice id, struct slice suffix, char out[st
     result = foreign_id((struct slice){(const char *)joined.base, joined.len}, out);
     bytes_release(&joined);
     return result;
+}
+
+struct slice foreign_id_with_suffix(struct slice id, char out[static RECORD_ID_MAX + 1])
+{
+    for (unsigned type = 0; id.len > ID_MAX && type <= UINT8_MAX; type++) {
+        const struct command_spec *spec = command_spec(type);
+        struct slice word = slice_of(spec == NULL ? NULL : spec->id_suffix);
+        struct slice stem = {id.base, id.len - word.len - 1};
+
+        if (word.len > 0 && id.base[stem.len] == ':' &&
+            memcmp(id.base + stem.len + 1, word.base, word.len) == 0) {
+            size_t len = foreign_id(stem, out).len;
+
+            out[len] = ':';
+            memcpy(out + len + 1, word.base, word.len + 1);
+            return slice_of(out);
+        }
+    }
+    return slice_of("");
 }
