@@ -25,7 +25,7 @@ consensus/          statemachine/base/
 api/                $wallet consensus/submit.h
 cluster-config/     $wallet
 node/               statemachine/ consensus/ api/ cluster-config/config/
-jepsen/             $wallet cluster-config/verify/ tests/cluster/ tests/model/"
+jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
 
 mapfile -t tops < <(awk 'NF { print $1 }' <<<"$layers")
 own=$(IFS='|' && echo "${tops[*]}|tests")

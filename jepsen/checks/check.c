@@ -210,7 +210,9 @@ void check_run(struct check *c, const struct history *h, struct ledger *l,
                                           .answered = NOBODY};
     }
     check_ledgers(&k, ledgers, ledger_names, n_ledgers);
+    check_dialects_resolve(&k);
     check_answers(&k);
+    check_dialects(&k);
     check_rules(&k);
     check_disputes(&k);
     check_order(&k);

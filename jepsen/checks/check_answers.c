@@ -398,8 +398,9 @@ static void find_twice(struct checking *k)
         if (r.type == COMMAND_WITHDRAW_CONFIRM || r.type == COMMAND_WITHDRAW_CANCEL) {
             continue; /* ledger_verify knows when those are ended twice */
         }
-        first = r.type == COMMAND_REVERSAL ? ledger_find(k->l, r.principal, r.original, true, &slot)
-                                           : ledger_find(k->l, r.principal, r.id, false, &slot);
+        first = r.type == COMMAND_REVERSAL
+                    ? ledger_find(k->l, ledger_owner(&r), r.original, true, &slot)
+                    : ledger_find(k->l, ledger_owner(&r), r.id, false, &slot);
         if (first != seq) {
             anomaly_tell(k, ANOMALY_DECIDED_TWICE, k->facts[seq - 1].known_by,
                          k->facts[first - 1].known_by, first, seq,

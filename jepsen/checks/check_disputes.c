@@ -4,7 +4,7 @@
  * full amount of a transaction, and a player in debt has no money besides what is held.
  *
  * As in the workloads, a player has one currency, and the principal that reported a deposit also
- * reports its chargebacks. */
+ * reports its chargebacks, unless the gateway has shared_ids. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -46,7 +46,7 @@ static void expect(const struct disputes *d, enum verdict verdict, uint64_t othe
 static struct record find_applied(const struct disputes *d, struct slice id)
 {
     size_t slot = 0;
-    uint64_t seq = ledger_find(d->k->l, d->now.principal, id, false, &slot);
+    uint64_t seq = ledger_find(d->k->l, ledger_owner(&d->now), id, false, &slot);
     struct record r;
 
     if (seq != 0 && seq < d->now.seq) {
@@ -93,10 +93,10 @@ static int64_t check_rollback(const struct disputes *d)
     struct record original = find_applied(d, d->now.original);
     struct fate *fate = &d->fates[original.seq];
 
-    if (original.type == COMMAND_BET) {
+    if (original.type == COMMAND_BET && slice_is(original.principal, STRICT_PROVIDER)) {
         check_settles(d, original.seq);
-    } else if (original.type == COMMAND_WIN) {
-        expect(d, VERDICT_APPLIED, original.seq, "a win can always be rolled back");
+    } else if (original.type == COMMAND_WIN || original.type == COMMAND_BET) {
+        expect(d, VERDICT_APPLIED, original.seq, "it can always be rolled back");
     }
     if (d->now.verdict != VERDICT_APPLIED || fate->reversed_by != 0) {
         return 0;
@@ -114,8 +114,12 @@ static int64_t check_chargeback(const struct disputes *d)
     const struct record *r = &d->now;
     struct record deposit = find_applied(d, r->original);
     wide_sum left_minor = deposit.amount_minor - d->fates[deposit.seq].taken_minor;
+    size_t slot = 0;
+    uint64_t reversal = ledger_find(d->k->l, ledger_owner(r), r->id, true, &slot);
 
-    if (deposit.type != COMMAND_DEPOSIT) {
+    if (reversal != 0 && reversal < r->seq) {
+        expect(d, VERDICT_ROLLED_BACK, reversal, "its reversal came first");
+    } else if (deposit.type != COMMAND_DEPOSIT) {
         expect(d, VERDICT_INVALID_DEPOSIT, 0, "it names no applied deposit");
     } else if (left_minor > 0 && d->fates[r->seq].takes_rest && r->requested_minor != left_minor) {
         violation(d, deposit.seq, "it does not take the rest of the deposit");
@@ -135,6 +139,12 @@ static int64_t check_reversal(const struct disputes *d)
 {
     struct record original = find_applied(d, d->now.original);
 
+    if (d->now.verdict == VERDICT_TOMBSTONE) {
+        if (original.seq != 0) {
+            violation(d, original.seq, "its original was applied");
+        }
+        return 0;
+    }
     if (original.type != COMMAND_CHARGEBACK && original.type != COMMAND_REFUND) {
         violation(d, original.seq, "it names no applied chargeback or refund");
     }
@@ -153,7 +163,7 @@ static int64_t check_entry(const struct disputes *d)
     if (r->type == COMMAND_REVERSAL) {
         return check_reversal(d);
     }
-    if (r->type == COMMAND_ROLLBACK && strict) {
+    if (r->type == COMMAND_ROLLBACK && (strict || slice_is(r->principal, DIALECT_PROVIDER))) {
         return check_rollback(d);
     }
     if (r->type == COMMAND_WIN && strict) {
@@ -220,7 +230,9 @@ void check_disputes(struct checking *k)
     }
     for (uint64_t seq = 1; balanced && seq <= k->l->n; seq++) {
         ledger_record(k->l, seq, &d.now);
-        check_debt(&d, check_entry(&d));
+        if (!slice_is(d.now.gateway, UNALLOCATED_GATEWAY)) {
+            check_debt(&d, check_entry(&d));
+        }
     }
     free(d.fates);
 }

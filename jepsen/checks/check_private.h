@@ -40,7 +40,14 @@ void anomaly_tell(struct checking *k, enum anomaly_kind kind, uint32_t call_a, u
  * not there. */
 uint64_t check_conflict_seq(const struct checking *k, const struct call *c);
 
+/* Whether the entry is right without a call of its own in the history: the end of a dialect's
+ * round, or a payment that its workload judges. */
+bool check_needs_no_call(const struct record *r);
+
+/* First: completes the history, where a dialect's acknowledgement has no seq, from the ledger. */
+void check_dialects_resolve(struct checking *k);
 void check_answers(struct checking *k);
+void check_dialects(struct checking *k); /* after check_answers */
 void check_rules(struct checking *k);
 void check_disputes(struct checking *k); /* after check_rules */
 void check_order(struct checking *k);

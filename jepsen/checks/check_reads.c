@@ -325,7 +325,7 @@ static void end_money(struct reads *in, uint32_t call)
 
         if (p->answered && p->seq <= in->k->l->n) {
             low = low > p->seq ? low : p->seq;
-            if (p->replayed && p->got_balance_now.len > 0) {
+            if ((p->replayed || c->dialect) && p->got_balance_now.len > 0) {
                 low = place_repeat(in, call, p, low);
             }
             in->now = raise(in->now, low, call);

@@ -228,7 +228,8 @@ static bool judge_tombstone(struct rules *in)
 static void judge_round(struct rules *in)
 {
     const struct record *r = in->now;
-    uint64_t closed = r->round.len == 0 ? 0 : *closing_of(in, r);
+    bool reopens = slice_is(r->principal, DIALECT_PROVIDER);
+    uint64_t closed = r->round.len == 0 || reopens ? 0 : *closing_of(in, r);
 
     if (closed == 0 && r->verdict == VERDICT_ROUND_CLOSED) {
         tell(in, 0, "its round was open");

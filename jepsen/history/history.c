@@ -165,6 +165,7 @@ static int read_names(const struct line *in, struct call *c)
                    take_text(in, v, "game", &c->game) != 0 ||
                    take_text(in, v, "session", &c->session) != 0 ||
                    take_text(in, v, "gateway", &c->gateway) != 0 ||
+                   take_text(in, v, "payment", &c->payment) != 0 ||
                    take_number(in, v, "from", INT64_MAX, &c->from) != 0 ||
                    take_number(in, v, "limit", INT64_MAX, &c->limit) != 0
                ? -1
@@ -214,6 +215,7 @@ static int read_invoke(const struct line *in, struct slice f, uint32_t process)
     }
     c.first_part = (uint32_t)h->n_parts;
     c.stale = take_true(in, in->value, "stale");
+    c.dialect = take_true(in, in->value, "dialect");
     p.type = types[c.f];
     if (take_number(in, in->value, "node", NODES_MAX - 1, &node) != 0 || read_names(in, &c) != 0 ||
         read_part(in, in->value, &p) != 0 || check_names(in, &c, &p) != 0) {
@@ -301,7 +303,7 @@ static int read_end(const struct line *in, struct call *c, enum ending end)
     if (read_answer(in, in->value, p) != 0) {
         return -1;
     }
-    if (!fn_is_read(c->f) && !p->answered) {
+    if (!fn_is_read(c->f) && !p->answered && !c->dialect) {
         return wrong(in, "seq");
     }
     return c->f == FN_BALANCE && p->got_balance.len == 0 ? wrong(in, "balance") : 0;

@@ -58,8 +58,14 @@ static inline bool fn_takes_back_deposit(enum fn f)
     return f == FN_CHARGEBACK || f == FN_REFUND;
 }
 
-/* The provider with settlement "once" and shortfall "debt". All others have the default policy. */
+/* The provider with settlement "once" and shortfall "debt". */
 #define STRICT_PROVIDER "strict"
+/* Beexar, with shortfall "debt". All other providers have the default policy. */
+#define DIALECT_PROVIDER "studio"
+#define DIALECT_GAME     "slots"
+/* Stripe, with shared_ids. The calls of the second are in no history. */
+#define DIALECT_GATEWAY     "psp"
+#define UNALLOCATED_GATEWAY "till"
 
 enum ending { END_UNKNOWN, END_OK, END_FAIL }; /* unknown: :info, or no end at all */
 
@@ -85,7 +91,9 @@ struct call {
     uint32_t process, node;
     enum fn f;
     enum ending end;
-    bool stale; /* a read that asked for consistency=stale */
+    bool stale;         /* a read that asked for consistency=stale */
+    bool dialect;       /* it went to a dialect's endpoint */
+    struct ref payment; /* FN_REVERSE through a dialect: the deposit */
     struct ref provider, id, player, currency, round, game, session, gateway, error;
     uint64_t from, limit, count; /* FN_LEDGER */
     uint32_t first_part, n_parts;

@@ -7,6 +7,7 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
+#include "jepsen/history/history.h"
 
 static void *must(void *memory)
 {
@@ -77,6 +78,14 @@ static struct slice name_of(const struct record *r)
     return is_end(r) ? r->original : r->id;
 }
 
+struct slice ledger_owner(const struct record *r)
+{
+    bool shared =
+        slice_is(r->gateway, DIALECT_GATEWAY) || slice_is(r->gateway, UNALLOCATED_GATEWAY);
+
+    return shared ? r->gateway : r->principal;
+}
+
 static size_t table_size(uint64_t n)
 {
     size_t size = 16;
@@ -95,7 +104,7 @@ uint64_t ledger_find(const struct ledger *l, struct slice provider, struct slice
 
     for (; l->by_id[at] != 0; at = (at + 1) & l->by_id_mask) {
         ledger_record(l, l->by_id[at], &r);
-        if (is_end(&r) == end && slice_equal(r.principal, provider) &&
+        if (is_end(&r) == end && slice_equal(ledger_owner(&r), provider) &&
             slice_equal(name_of(&r), id)) {
             /* Never zero: the table is larger than any place in it, plus its own size. */
             *slot = ((at + 1) & l->by_id_mask) + l->by_id_mask + 1;
@@ -129,7 +138,7 @@ const struct ledger_account *ledger_account(const struct ledger *l, struct slice
 
 static void index_record(struct ledger *l, uint64_t seq, const struct record *r)
 {
-    size_t at = hash_of(r->principal, name_of(r), is_end(r) ? '/' : ' ') & l->by_id_mask;
+    size_t at = hash_of(ledger_owner(r), name_of(r), is_end(r) ? '/' : ' ') & l->by_id_mask;
     size_t slot = account_slot(l, r->player, r->currency);
 
     while (l->by_id[at] != 0) {

@@ -40,6 +40,9 @@ int ledger_read(struct ledger *l, struct slice text, struct fault *fault);
 /* The record's slices borrow from the ledger. 1 <= seq <= l->n. */
 void ledger_record(const struct ledger *l, uint64_t seq, struct record *r);
 
+/* Whose ids the record has: its principal's, or those of a gateway with shared_ids. */
+struct slice ledger_owner(const struct record *r);
+
 /* All that has been decided under a name: call with *slot = 0, until it returns zero. An end of a
  * withdrawal is found by the withdrawal's id, with `end`; a reversal likewise. */
 uint64_t ledger_find(const struct ledger *l, struct slice provider, struct slice id, bool end,

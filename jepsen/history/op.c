@@ -24,8 +24,28 @@ enum op_key op_key(const struct op *op)
     case FN_LEDGER:
         return KEY_PLATFORM;
     default:
+        if (op->channel != CHANNEL_NATIVE) {
+            return KEY_DIALECT;
+        }
         return op->strict ? KEY_STRICT : KEY_PROVIDER;
     }
+}
+
+/* Whose ids the call uses. */
+static const char *owner_of(const struct op *op)
+{
+    if (op->channel == CHANNEL_NATIVE) {
+        return principals[op_key(op)];
+    }
+    return op_key(op) == KEY_PLATFORM ? DIALECT_GATEWAY : DIALECT_PROVIDER;
+}
+
+void op_make_reversal(struct op *op)
+{
+    op->of_refund = op->f == FN_REFUND;
+    op->f = FN_REVERSE;
+    memcpy(op->payment, op->original, sizeof op->payment);
+    memcpy(op->original, op->id, sizeof op->original);
 }
 
 const char *op_method(const struct op *op)
@@ -35,6 +55,10 @@ const char *op_method(const struct op *op)
 
 void op_path(const struct op *op, char path[static OP_PATH_MAX])
 {
+    if (op->channel == CHANNEL_DIALECT) {
+        snprintf(path, OP_PATH_MAX, "/%s/%s", op_key(op) == KEY_PLATFORM ? "g" : "p", owner_of(op));
+        return;
+    }
     switch (op->f) {
     case FN_BET:
     case FN_WIN:
@@ -114,10 +138,14 @@ static json_t *content(const struct op *op)
         op->f != FN_LEDGER) {
         put(map, "currency", CURRENCY);
     }
-    put(map, "amount", op->amount);
+    put(map, "amount", op->f == FN_REVERSE ? "" : op->amount);
+    put(map, "payment", op->payment);
+    if (op->channel != CHANNEL_NATIVE && (op->f == FN_BET || op->f == FN_WIN)) {
+        put(map, "game", DIALECT_GAME);
+    }
     put(map, "bet", op->bet);
     if (op->f == FN_DEPOSIT || op->f == FN_WITHDRAW || fn_takes_back_deposit(op->f)) {
-        put(map, "gateway", GATEWAY);
+        put(map, "gateway", op->channel == CHANNEL_NATIVE ? GATEWAY : DIALECT_GATEWAY);
     }
     if (op->f == FN_ROLLBACK || fn_takes_back_deposit(op->f)) {
         put(map, "original", op->original);
@@ -147,12 +175,15 @@ json_t *op_invoked(const struct op *op, unsigned node)
         json_object_set_new(map, "from", json_integer((json_int_t)op->from));
         json_object_set_new(map, "limit", json_integer((json_int_t)op->limit));
     } else if (op->f != FN_BALANCE) {
-        put(map, "provider", principals[op_key(op)]);
+        put(map, "provider", owner_of(op));
     }
     if (op->f == FN_CLOSE) {
         put(map, "round", op->round);
     } else if (fn_ends_original(op->f)) {
         put(map, "original", op->original);
+    }
+    if (op->channel == CHANNEL_DIALECT) {
+        json_object_set_new(map, "dialect", json_true());
     }
     if (op->stale) {
         json_object_set_new(map, "stale", json_true());

@@ -16,8 +16,13 @@ struct op_item {
     char id[OP_TEXT_MAX], amount[OP_TEXT_MAX], original[OP_TEXT_MAX];
 };
 
+/* The last two are for DIALECT_PROVIDER or DIALECT_GATEWAY: its endpoint, or the native API. */
+enum channel { CHANNEL_NATIVE, CHANNEL_DIALECT, CHANNEL_BESIDE_DIALECT };
+
 struct op {
     enum fn f;
+    enum channel channel;
+    char payment[OP_TEXT_MAX]; /* FN_REVERSE through a dialect: the deposit */
     char id[OP_TEXT_MAX], player[OP_TEXT_MAX], amount[OP_TEXT_MAX], round[OP_TEXT_MAX];
     char original[OP_TEXT_MAX], bet[OP_TEXT_MAX];
     struct op_item items[OP_ITEMS_MAX];
@@ -29,8 +34,11 @@ struct op {
     const char *shard;    /* FN_LEDGER: a static name; NULL in an unsharded cluster */
 };
 
+/* Turns a dialect's refund or chargeback into its reversal. */
+void op_make_reversal(struct op *op);
+
 /* Whose key a call needs. */
-enum op_key { KEY_PROVIDER, KEY_PLATFORM, KEY_STRICT };
+enum op_key { KEY_PROVIDER, KEY_PLATFORM, KEY_STRICT, KEY_DIALECT };
 enum op_key op_key(const struct op *op);
 
 enum { OP_PATH_MAX = 160 };

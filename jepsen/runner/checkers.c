@@ -53,18 +53,34 @@ static int check_reports(const struct run *run)
     return exit_code_of(argv);
 }
 
+static int check_payments(const struct run *run)
+{
+    unsigned long judged = atomic_load(&run->judged_payments),
+                  wrong = atomic_load(&run->wrong_payments);
+
+    if (judged + wrong > 0) {
+        printf("unallocated payments: %s: %lu completed, %lu wrong\n",
+               wrong == 0 ? "PASSED" : "FAILED", judged, wrong);
+    }
+    return wrong > 0;
+}
+
+static int worse(int a, int b)
+{
+    return a > b ? a : b;
+}
+
 int run_check(const struct run *run)
 {
-    if (run->options.shards == 1) {
-        return check_history(run, 0);
-    }
-    int worst = check_reports(run);
+    int worst = run->options.shards == 1 ? check_history(run, 0) : check_reports(run);
 
+    worst = worse(worst, check_payments(run));
+    if (run->options.shards == 1) {
+        return worst;
+    }
     for (unsigned shard = 0; shard < run->options.shards; shard++) {
         printf("\nshard %s: ", shard_name(shard));
-        int code = check_history(run, shard);
-
-        worst = code > worst ? code : worst;
+        worst = worse(worst, check_history(run, shard));
     }
     printf("\njepsen: %s\n", worst == 0 ? "all shards and reports PASSED" : "FAILED; see above");
     return worst;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "jepsen/runner/dialect.h"
 #include "jepsen/runner/run.h"
 
 enum { TRIES = 4, REFUSED_PAUSE_US = 50000, FIRST_NODE_ID = 1 };
@@ -23,23 +24,29 @@ static void record(struct client *c, const struct op *op, const char *type, json
     json_decref(value);
 }
 
+/* Takes over `ended`. */
+static struct answer_seen record_result(struct client *c, const struct op *op, unsigned node,
+                                        enum ending end, json_t *ended)
+{
+    struct answer_seen seen = {end, end == END_OK && !fn_is_read(op->f), page_end(op, ended)};
+    uint64_t seq = (uint64_t)json_integer_value(json_object_get(ended, "seq"));
+
+    record(c, op, endings[end], ended);
+    if (seen.applied) {
+        shard_acknowledge(&c->run->shards[shard_of_op(c->run, op)], node, seq);
+    }
+    atomic_fetch_add(&c->run->ended[end], 1);
+    return seen;
+}
+
 static struct answer_seen record_end(struct client *c, const struct op *op, unsigned node,
                                      long status, const json_t *answer)
 {
-    struct answer_seen seen;
     json_t *ended;
+    enum ending end = op_ended(op, node + FIRST_NODE_ID, status, !c->http.reached, answer,
+                               c->http.applied, &ended);
 
-    seen.end = op_ended(op, node + FIRST_NODE_ID, status, !c->http.reached, answer, c->http.applied,
-                        &ended);
-    seen.applied = seen.end == END_OK && !fn_is_read(op->f);
-    seen.last = page_end(op, ended);
-    record(c, op, endings[seen.end], ended);
-    if (seen.applied) {
-        shard_acknowledge(&c->run->shards[shard_of_op(c->run, op)], node,
-                          (uint64_t)json_integer_value(json_object_get(answer, "seq")));
-    }
-    atomic_fetch_add(&c->run->ended[seen.end], 1);
-    return seen;
+    return record_result(c, op, node, end, ended);
 }
 
 static void retire_process(struct client *c)
@@ -53,19 +60,27 @@ struct answer_seen client_call(struct client *c, const struct op *op, unsigned n
     struct run *run = c->run;
     const char *const keys[] = {[KEY_PROVIDER] = run->cluster.provider_key,
                                 [KEY_PLATFORM] = run->cluster.platform_key,
-                                [KEY_STRICT] = STRICT_KEY_ID "." STRICT_KEY_SECRET};
+                                [KEY_STRICT] = STRICT_KEY_ID "." STRICT_KEY_SECRET,
+                                [KEY_DIALECT] = DIALECT_PROVIDER "." STRICT_KEY_SECRET};
     json_t *body = op_body(op);
     char *text = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
     json_t *answer = NULL;
+    struct answer_seen seen;
     char path[OP_PATH_MAX];
     char url[URL_MAX];
 
     op_path(op, path);
     cluster_url(&run->cluster, (int)node, url, "%s", path);
     record(c, op, "invoke", op_invoked(op, node + FIRST_NODE_ID));
-    long status = http_call(&c->http, op_method(op), url, keys[op_key(op)], text, &answer);
-    struct answer_seen seen = record_end(c, op, node, status, answer);
+    if (op->channel == CHANNEL_DIALECT) {
+        json_t *ended = json_pack("{si}", "node", node + FIRST_NODE_ID);
 
+        seen = record_result(c, op, node, dialect_call(&c->http, url, op, ended), ended);
+    } else {
+        long status = http_call(&c->http, op_method(op), url, keys[op_key(op)], text, &answer);
+
+        seen = record_end(c, op, node, status, answer);
+    }
     if (seen.end == END_UNKNOWN) {
         retire_process(c);
     }

@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "jepsen/runner/dialect.h"
 #include "jepsen/runner/nemesis.h"
 #include "jepsen/power/power.h"
 #include "jepsen/runner/reports.h"
@@ -155,6 +156,23 @@ void run_create(struct run *run, const char *key, const char *path, const char *
     http_release(&http);
 }
 
+#define DIALECT(name) "\"dialect\":{\"name\":\"" name "\",\"secret\":\"" DIALECT_SECRET "\"}"
+
+static void create_dialects(struct run *run)
+{
+    const char *key = run->cluster.operator_key;
+
+    run_create(run, key, "/v1/providers",
+               "{\"id\":\"" DIALECT_PROVIDER "\",\"shortfall\":\"debt\"," DIALECT("beexar") "}");
+    run_create(run, key, "/v1/keys",
+               "{\"principal\":\"" DIALECT_PROVIDER "\",\"role\":\"provider\","
+               "\"key\":\"" DIALECT_PROVIDER "\",\"secret\":\"" STRICT_KEY_SECRET "\"}");
+    run_create(run, key, "/v1/gateways",
+               "{\"id\":\"" DIALECT_GATEWAY "\",\"shared_ids\":true," DIALECT("stripe") "}");
+    run_create(run, key, "/v1/gateways",
+               "{\"id\":\"" UNALLOCATED_GATEWAY "\",\"shared_ids\":true," DIALECT("stripe") "}");
+}
+
 static void make_cluster(struct run *run)
 {
     struct cluster *c = &run->cluster;
@@ -167,6 +185,7 @@ static void make_cluster(struct run *run)
         furnish(run, i);
     }
     c->shard_size = run->options.shards > 1 ? (int)run->options.nodes : 0;
+    c->secret_box = true;
     c->config = "http_threads = 320\ncheckpoint_interval = 2s\nraft_trailing = 2000\n";
     c->before_run = enter_node;
     c->context = run;
@@ -181,6 +200,7 @@ static void make_cluster(struct run *run)
     run_create(run, c->operator_key, "/v1/keys",
                "{\"principal\":\"" STRICT_PROVIDER "\",\"role\":\"provider\","
                "\"key\":\"" STRICT_KEY_ID "\",\"secret\":\"" STRICT_KEY_SECRET "\"}");
+    create_dialects(run);
     members_init(run);
 }
 

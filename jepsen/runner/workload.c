@@ -6,7 +6,7 @@
 #include "jepsen/runner/run.h"
 
 _Static_assert(BANK_PLAYERS + REGISTER_PLAYERS + IDEMPOTENCY_PLAYERS + APPEND_PLAYERS +
-                       SETTLEMENT_PLAYERS + CHARGEBACK_PLAYERS ==
+                       SETTLEMENT_PLAYERS + CHARGEBACK_PLAYERS + DIALECT_PLAYERS ==
                    PLAYERS,
                "each workload has players of its own");
 
@@ -20,9 +20,9 @@ enum {
 
 const struct workload *workload_nth(unsigned n)
 {
-    static const struct workload *const all[] = {&workload_bank,        &workload_register,
-                                                 &workload_idempotency, &workload_append,
-                                                 &workload_settlement,  &workload_chargeback};
+    static const struct workload *const all[] = {
+        &workload_bank,       &workload_register,   &workload_idempotency, &workload_append,
+        &workload_settlement, &workload_chargeback, &workload_dialects,    &workload_unallocated};
 
     return n < sizeof all / sizeof *all ? all[n] : NULL;
 }

@@ -24,14 +24,20 @@ extern const struct workload workload_settlement;
 /* Two clients spend one deposit and race to take it back, which leaves the player in debt. */
 extern const struct workload workload_chargeback;
 
+/* Rounds through Beexar's endpoint and payments through Stripe's, mixed with native calls. */
+extern const struct workload workload_dialects;
+/* Payments without a player, which staff assign to a player of any shard. */
+extern const struct workload workload_unallocated;
+
 /* One batch with an item for each shard. A sharded run mixes this step into every workload. */
 void workload_split_batch(struct client *c);
 
 /* The n-th, NULL after the last. */
 const struct workload *workload_nth(unsigned n);
 
-enum { PLAYERS = 16 }; /* p0 ..: the first BANK_PLAYERS for the bank, then registers, then others */
+enum { PLAYERS = 20 }; /* p0 ..: the first BANK_PLAYERS for the bank, then registers, then others */
 enum { BANK_PLAYERS = 6, REGISTER_PLAYERS = 3, IDEMPOTENCY_PLAYERS = 2, APPEND_PLAYERS = 1 };
 enum { SETTLEMENT_PLAYERS = 2, CHARGEBACK_PLAYERS = 2 };
+enum { DIALECT_PLAYERS = 4, FIRST_DIALECT = PLAYERS - DIALECT_PLAYERS };
 
 #endif

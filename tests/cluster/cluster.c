@@ -89,7 +89,7 @@ static void write_config(struct cluster *c, int i, const char *cluster_id)
         cluster_id, i + 1, i + 1, c->nodes[i].host, c->nodes[i].peer_port, c->nodes[i].host,
         c->nodes[i].http_port,
         c->config == NULL ? CLUSTER_CONFIG "checkpoint_interval = 1s\n" : c->config);
-    if (c->shard_size > 0) {
+    if (c->shard_size > 0 || c->secret_box) {
         len += (size_t)snprintf(text + len, sizeof text - len, "secret_box_file = box.key\n");
     }
     for (j = 0; j < c->n_first; j++) {
@@ -181,7 +181,7 @@ void cluster_make(struct cluster *c, const char *florind, int n)
     write_file(c, "cluster.secret", 0600,
                "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n");
     write_file(c, "operator.key", 0600, c->operator_key);
-    if (c->shard_size > 0) {
+    if (c->shard_size > 0 || c->secret_box) {
         write_file(c, "box.key", 0600,
                    "202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f\n");
     }

@@ -33,6 +33,7 @@ struct cluster {
     /* If set before cluster_make, each run of so many nodes is a cluster of its own, and all have
      * one secret_box_file, so that they can be joined as shards. */
     int shard_size;
+    bool secret_box; /* the nodes have a secret_box_file even without shards */
     struct cluster_node nodes[CLUSTER_NODES_MAX];
     int held[3 * CLUSTER_NODES_MAX]; /* sockets that keep the nodes' ports for them */
     int n_held;

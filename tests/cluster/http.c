@@ -88,6 +88,9 @@ long http_call(struct http *h, const char *method, const char *url, const char *
     h->content_type[0] = '\0';
     headers = curl_slist_append(headers, "Content-Type: application/json");
     headers = curl_slist_append(headers, "Expect:");
+    for (const struct curl_slist *more = h->headers; more != NULL; more = more->next) {
+        headers = curl_slist_append(headers, more->data);
+    }
     if (key != NULL) {
         snprintf(authorization, sizeof authorization, "Authorization: Bearer %s", key);
         headers = curl_slist_append(headers, authorization);

@@ -9,7 +9,7 @@
 
 struct http {
     CURL *curl;
-    struct curl_slist *headers;
+    struct curl_slist *headers; /* further request headers; borrowed */
     char *body;
     size_t len, cap;
     long timeout_ms;  /* for a whole call */

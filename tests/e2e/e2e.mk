@@ -4,7 +4,7 @@ CHECK_SUITES += e2e-check
 e2e_matching = $(foreach t,$(2),$(if $(findstring $(1),$(t)),$(t)))
 E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test.js))
 # Unit tests hardly reach the code behind these, so they run on nodes with sanitizers.
-E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialect%),$(E2E_TESTS))
+E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/%),$(E2E_TESTS))
 E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=3 tests/run.sh
 
 e2e: $(BINARIES) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path

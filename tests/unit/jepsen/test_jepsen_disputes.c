@@ -1,5 +1,5 @@
-/* Violations of the rules for chargebacks, debt and settle-once, planted in ledgers whose hashes
- * and books are correct. Player p0 starts with the deposit d0 of 10000 minor units. */
+/* Violations of the rules for chargebacks, debt, settle-once and dialects, planted in ledgers whose
+ * hashes and books are correct. Player p0 starts with the deposit d0 of 10000 minor units. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -20,11 +20,14 @@ struct step {
     enum verdict verdict;
     bool no_amount;
     const char *response; /* more fields of the response */
+    bool dialect;         /* its response has no seq */
+    bool by_platform;     /* recorded under the platform's name */
+    bool unrecorded, fails;
 };
 
 struct script {
     struct rig *g;
-    int64_t provider_minor, debt_account_minor;
+    int64_t provider_minor, psp_minor, debt_account_minor;
 };
 
 static int64_t *balance_of(struct script *s, struct account account)
@@ -33,7 +36,7 @@ static int64_t *balance_of(struct script *s, struct account account)
     case ACCOUNT_PLAYER:
         return &s->g->players[0];
     case ACCOUNT_GATEWAY:
-        return &s->g->bank;
+        return slice_is(account.name, "bank") ? &s->g->bank : &s->psp_minor;
     case ACCOUNT_DEBT:
         return &s->debt_account_minor;
     default:
@@ -78,38 +81,49 @@ static void append_call(struct rig *g, const struct step *step, const struct rec
     const char *f = step->type == COMMAND_REVERSAL   ? "reverse"
                     : step->type == COMMAND_WITHDRAW ? "withdraw"
                                                      : command_type_name(step->type);
+    const char *response = step->response == NULL ? "" : step->response;
     char amount[AMOUNT_TEXT_MAX];
 
     money_format(r->requested_minor, RIG_SCALE, amount);
     rig_line(g, 1, "invoke", f,
              ":node 1 :provider \"%s\" :id \"%s\" :player \"p0\" :currency \"EUR\" :amount \"%s\" "
-             ":%s \"%s\" :gateway \"%s\"",
-             r->principal.base, step->id, step->no_amount ? "" : amount,
+             ":%s \"%s\" :gateway \"%s\" :dialect %s",
+             ledger_owner(r).base, step->id, step->no_amount ? "" : amount,
              step->type == COMMAND_WIN ? "bet" : "original", step->refers_to,
-             r->gateway.len > 0 ? "bank" : "");
-    rig_ok(g, 1, 1, f, r->seq, false, step->response == NULL ? "" : step->response);
+             r->gateway.len > 0 ? r->gateway.base : "", step->dialect ? "true" : "false");
+    if (step->dialect) {
+        rig_line(g, 1, step->fails ? "fail" : "ok", f, ":node 1 %s", response);
+    } else {
+        rig_ok(g, 1, 1, f, r->seq, false, response);
+    }
 }
 
 static void run_step(struct script *s, const struct step *step)
 {
     bool play = step->type <= COMMAND_ROLLBACK;
     struct account player = {ACCOUNT_PLAYER, slice_of("p0")}, debt = {ACCOUNT_DEBT, player.name};
+    const char *provider = step->dialect ? DIALECT_PROVIDER : STRICT_PROVIDER;
+    const char *gateway = step->dialect ? DIALECT_GATEWAY : "bank";
     struct account other = {play ? ACCOUNT_PROVIDER : ACCOUNT_GATEWAY,
-                            slice_of(play ? STRICT_PROVIDER : "bank")};
+                            slice_of(play ? provider : gateway)};
     struct record r = {.at_ms = UINT64_C(1767225600000),
                        .type = step->type,
                        .verdict = step->verdict,
                        .scale = RIG_SCALE,
                        .requested_minor = llabs(step->change),
-                       .principal = other.name,
+                       .principal = step->by_platform ? slice_of("casino") : other.name,
                        .id = slice_of(step->id),
                        .player = player.name,
                        .currency = slice_of("EUR"),
-                       .gateway = slice_of(play ? NULL : "bank"),
+                       .gateway = slice_of(play ? NULL : gateway),
                        .debit = step->change < 0 ? player : other,
                        .credit = step->change < 0 ? other : player};
 
     *(step->type == COMMAND_WIN ? &r.bet : &r.original) = slice_of(step->refers_to);
+    if (step->unrecorded) {
+        append_call(s->g, step, &r);
+        return;
+    }
     if (step->verdict == VERDICT_APPLIED && step->type != COMMAND_WITHDRAW) {
         r.amount_minor = r.requested_minor - step->owed;
         post(s, &r, r.debit, r.credit, r.amount_minor);
@@ -211,12 +225,74 @@ static void catches_held_money_shown_as_available(void **state)
               ANOMALY_WRONG_ANSWER, 1, "10.00 as available");
 }
 
+#define EVENT(kind, name, other, ...)                                                              \
+    {                                                                                              \
+        COMMAND_##kind, name, other, __VA_ARGS__, .dialect = true                                  \
+    }
+#define PAYMENT        EVENT(DEPOSIT, "pi", "", 500)
+#define REJECTED(code) .unrecorded = true, .fails = true, .response = ":error " #code
+
+static void accepts_events_in_any_order(void **state)
+{
+    clean(RUN(EVENT(REFUND, "re", "pi", -100, REJECTED("unknown_transaction")),
+              EVENT(DEPOSIT, "pi", "", 500, .by_platform = true),
+              EVENT(DEPOSIT, "pi", "", 500, .unrecorded = true), EVENT(REFUND, "re", "pi", -100),
+              EVENT(REVERSAL, "dp:reverse", "dp", 0, .verdict = VERDICT_TOMBSTONE),
+              EVENT(CHARGEBACK, "dp", "pi", -100, .unrecorded = true),
+              EVENT(ROLLBACK, "r", "w", 0, .verdict = VERDICT_TOMBSTONE),
+              EVENT(WIN, "w", "", 100, .verdict = VERDICT_ROLLED_BACK)));
+}
+
+static void catches_wrong_dialect_results(void **state)
+{
+    static const struct {
+        enum anomaly_kind kind;
+        const char *words;
+        struct step steps[4];
+    } cases[] = {
+        {ANOMALY_LOST, "deposit pi", {EVENT(DEPOSIT, "pi", "", 500, .unrecorded = true)}},
+        {ANOMALY_LOST, "refund re", {PAYMENT, EVENT(REFUND, "re", "pi", -1, .unrecorded = true)}},
+        {ANOMALY_DECIDED_TWICE,
+         "twice",
+         {PAYMENT, EVENT(DEPOSIT, "pi", "", 500, .by_platform = true)}},
+        {ANOMALY_WRONG_ANSWER,
+         "another balance",
+         {EVENT(BET, "b", "", -100, .response = ":balance \"100.00\"")}},
+        {ANOMALY_IMPOSSIBLE_READ,
+         "never was",
+         {EVENT(BET, "b", "", -20000, .verdict = VERDICT_INSUFFICIENT_FUNDS,
+                .response = ":balance-now \"1.00\"")}},
+        {ANOMALY_FAILED_APPLIED,
+         "not applied",
+         {EVENT(BET, "b", "", -100, .fails = true, .response = ":error \"unavailable\"")}},
+        {ANOMALY_WRONG_REFUSAL,
+         "no reason",
+         {PAYMENT, EVENT(REFUND, "re", "pi", -1, REJECTED("unknown_transaction"))}},
+        {ANOMALY_WRONG_ANSWER,
+         "another outcome",
+         {EVENT(WIN, "w", "", 1, .response = ":outcome \"rolled_back\"")}},
+        {ANOMALY_BROKEN_RULE,
+         "its reversal came first",
+         {PAYMENT, EVENT(REVERSAL, "re:reverse", "re", 0, .verdict = VERDICT_TOMBSTONE),
+          EVENT(REFUND, "re", "pi", -1)}},
+    };
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        set_up(state);
+        condemned(run_steps(*state, cases[i].steps), NULL, cases[i].kind,
+                  cases[i].kind == ANOMALY_BROKEN_RULE ? 0 : 1, cases[i].words);
+        tear_down(state);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(accepts_debt_and_its_repayment, set_up, tear_down),
         cmocka_unit_test_setup_teardown(accepts_one_settlement_at_a_time, set_up, tear_down),
         cmocka_unit_test(catches_broken_rules),
+        cmocka_unit_test_setup_teardown(accepts_events_in_any_order, set_up, tear_down),
+        cmocka_unit_test(catches_wrong_dialect_results),
         cmocka_unit_test_setup_teardown(catches_a_second_reversal, set_up, tear_down),
         cmocka_unit_test_setup_teardown(catches_a_response_that_hides_debt, set_up, tear_down),
         cmocka_unit_test_setup_teardown(catches_held_money_shown_as_available, set_up, tear_down),
