@@ -282,7 +282,7 @@ haproxy-test: $(BINARIES) ## test the sample HAProxy configuration (as root: ins
 CHECK_SEEDS ?= 1..300
 
 # `asan` runs the unit tests; `make unit`, without sanitizers, is for in between.
-check: ## run the test suites, except tsan, sim-mutants, fuzz, deb-test and chroot-test
+check: ## run the test suites, except tsan, sim-mutants, laws-mutants, fuzz, deb-test and chroot-test
 	@$(MAKE) --no-print-directory test-deps
 	@$(MAKE) --no-print-directory -j$(JOBS) all tests
 	@$(MAKE) --no-print-directory tidy

@@ -3,9 +3,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "statemachine/types/command_spec.h"
 #include "statemachine/types/zone_rules.h"
 #include "tests/model/level3/rules.h"
+#include "tests/model/money_commands.h"
 
 struct situation {
     const char *name;
@@ -64,31 +64,6 @@ void coverage_add(struct coverage *seen, struct model *m, const struct command *
     if (c->type == COMMAND_PAYMENT) {
         seen->payment_events[(uint8_t)c->payload.base[0]]++;
     }
-}
-
-static bool is_money_command(unsigned type)
-{
-    const struct command_spec *spec = command_spec(type);
-
-    return spec != NULL &&
-           (type < COMMAND_CURRENCY_CREATE || spec->roles != 0 || spec->flow != FLOW_UNRECORDED);
-}
-
-/* Whether the product accepts this event with some choice of fields. */
-static bool is_payment_event(char event)
-{
-    for (unsigned fields = 0; fields < 8; fields++) {
-        struct command c = {.payload = {&event, 1},
-                            .player = slice_of(fields & 1 ? "alice" : ""),
-                            .original = slice_of(fields & 2 ? "payment" : ""),
-                            .currency = slice_of(fields & 4 ? "EUR" : ""),
-                            .amount.digits = fields & 4};
-
-        if (payment_command_valid(&c)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 unsigned coverage_report_gaps(const struct coverage *seen)

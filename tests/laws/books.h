@@ -1,0 +1,44 @@
+/* The figures that the laws compare, read from a trial's state. */
+#ifndef FLORIN_LAWS_BOOKS_H
+#define FLORIN_LAWS_BOOKS_H
+
+#include "tests/laws/trial.h"
+
+enum figure {
+    NET, /* balance less debt */
+    AVAILABLE,
+    DEBT, /* less the money of expired holds, which the next record uses to repay it */
+    WITHDRAWING,
+    HELD_WINS,
+    SHORTFALL,
+    UNALLOCATED,
+    PROVIDER,
+    GATEWAY,
+    DEPOSITED, /* limit usage: one figure for each period */
+    STAKED = DEPOSITED + LIMIT_PERIODS,
+    LOST = STAKED + LIMIT_PERIODS,
+    FIGURES = LOST + LIMIT_PERIODS,
+};
+
+/* Sets of figures. */
+#define ONLY(figure)  (1U << (figure))
+#define USAGE(figure) (((1U << LIMIT_PERIODS) - 1) << (figure))
+#define EVERYTHING    (ONLY(FIGURES) - 1)
+#define OF_PLAYER     (EVERYTHING & ~(ONLY(UNALLOCATED) | ONLY(PROVIDER) | ONLY(GATEWAY)))
+
+/* In minor units. */
+struct books {
+    int64_t of[FIGURES];    /* in the trial's currency */
+    int64_t other[FIGURES]; /* in the other one */
+};
+
+struct books books_now(struct trial *t);
+/* How much a figure has risen in the trial's currency. */
+int64_t rise(struct trial *t, const struct books *since, enum figure figure);
+/* Expects these figures to be as in `expected`, in both currencies. */
+void expect_books(struct trial *t, const struct books *expected, unsigned figures);
+
+/* Its lists borrow from the state until the next command. */
+struct policy policy_of(struct trial *t, const char *principal);
+
+#endif

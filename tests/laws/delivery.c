@@ -1,0 +1,261 @@
+/* Law 3: the events of one payment, or of one accepted bet, give the same balance less debt in
+ * every order that their protocol allows, once all have been resent. */
+#include <assert.h>
+
+#include "tests/laws/laws.h"
+
+enum { EVENTS_MAX = 16, ORDERS = 3 };
+
+struct events {
+    struct text lines[EVENTS_MAX];
+    unsigned n;
+};
+
+static void add(struct events *e, struct text line)
+{
+    assert(e->n < EVENTS_MAX);
+    e->lines[e->n++] = line;
+}
+
+/* Adds the event to one trial in `n`, and returns whether it did. */
+static bool add_one_in(struct trial *t, unsigned n, struct events *e, struct text line)
+{
+    bool added = one_in(t, n);
+
+    if (added) {
+        add(e, line);
+    }
+    return added;
+}
+
+/* Sends all events, and resends them until that records nothing more. Returns whether the player
+ * was short of money for one: the house paid, or it is still rejected. */
+static bool deliver_all(struct trial *t, const struct events *e)
+{
+    struct books before = books_now(t);
+    bool progress = true, unpaid = false;
+
+    for (unsigned pass = 0; progress && pass < 6; pass++) {
+        uint64_t seq = machine_sequence(t->run.memory.machine);
+
+        unpaid = false;
+        for (unsigned i = 0; i < e->n; i++) {
+            deliver(t, e->lines[i]);
+            unpaid |= last_verdict(t) == VERDICT_INSUFFICIENT_FUNDS;
+        }
+        progress = machine_sequence(t->run.memory.machine) > seq;
+        sometimes(t, progress && pass > 0, "an event takes effect only when it is resent");
+    }
+    expect(t, !progress, "resending comes to an end");
+    return unpaid || rise(t, &before, SHORTFALL) != 0;
+}
+
+static void expect_any_order(struct trial *t, struct events *e, unsigned figures)
+{
+    upgrade(t);
+    unsigned start = t->n_lines;
+    bool in_debt = books_now(t).of[DEBT] > 0;
+    bool first_short = deliver_all(t, e);
+    struct books first = books_now(t);
+
+    for (unsigned i = 1; i < ORDERS; i++) {
+        rewind_to(t, start);
+        shuffle(t, e->lines, e->n);
+        bool was_short = deliver_all(t, e) || first_short;
+
+        /* Exception: order decides which credit repays a debt, and so whether `clamp` or `reject`
+         * applies when the credits are taken back. */
+        if (!in_debt || !was_short) {
+            expect_books(t, &first, figures);
+        }
+    }
+}
+
+/* ---- Bets ---- */
+
+static void events_after_a_bet(struct trial *t)
+{
+    enum route route = one_in(t, 2) ? PLAY : any_route(t);
+    struct events e = {.n = 0};
+
+    if (!deliver(t, bet(t, route, "b", any_amount(t), "round r"))) {
+        return;
+    }
+    history(t, 3);
+    enum settlement settlement = policy_of(t, "game").settlement;
+    bool refunded = add_one_in(t, 2, &e, rollback(t, route, "u1", "b"));
+
+    if (refunded) {
+        bool twice = add_one_in(t, 2, &e, rollback(t, route, "u2", "b"));
+
+        if (route == PLAY && add_one_in(t, 2, &e, undo_rollback(t, "un-u1", "u1")) && twice) {
+            add_one_in(t, 2, &e, undo_rollback(t, "un-u2", "u2"));
+        }
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        struct text id = expand(t, "w%u", i);
+        struct text line = win(t, route, id.chars, any_amount(t), "{round r|}", "bet b");
+        /* Exception: under `once`, the first win or rollback to arrive ends the bet. */
+        if ((settlement == SETTLEMENT_ONCE && (refunded || i > 0)) ||
+            !add_one_in(t, i + 1, &e, line)) {
+            continue;
+        }
+        /* Exception: under `checked`, a win is paid before its bet's rollback but not after it, so
+         * the provider must roll back both. */
+        bool must_go = settlement == SETTLEMENT_CHECKED && refunded;
+
+        add_one_in(t, must_go ? 1 : 2, &e,
+                   rollback(t, route, expand(t, "un-w%u", i).chars, id.chars));
+        add_one_in(t, 3, &e, release(t, id.chars));
+        add_one_in(t, 6, &e, staff_void(t, id.chars));
+    }
+    add_one_in(t, 3, &e, expand(t, "{close c game ann r|play game ann @ round r close round}"));
+    add_one_in(t, 5, &e, round_void(t));
+    expect_any_order(t, &e, ONLY(NET));
+}
+
+/* The bet itself may be overtaken. It is one that the player can afford in any order. */
+static void events_before_a_bet(struct trial *t)
+{
+    enum route route = any_route(t);
+    unsigned stake = any_amount(t);
+    struct events e = {.n = 0};
+
+    upgrade(t);
+    if (!submit(t, "bet b game ann @ %u dry run", stake)) {
+        return;
+    }
+    add(&e, bet(t, route, "b", stake, "round r"));
+    bool cancelled = add_one_in(t, 2, &e, rollback(t, route, "u", "b"));
+    enum settlement settlement = policy_of(t, "game").settlement;
+
+    /* The native protocol lets a win overtake its bet only if settlement is unchecked. */
+    if (route == PLAY || settlement == SETTLEMENT_UNCHECKED) {
+        add(&e, win(t, route, "w", any_amount(t), "{round r|}", "bet b"));
+        add_one_in(t, cancelled ? 1 : 3, &e, rollback(t, route, "un-w", "w"));
+    }
+    add_one_in(t, 4, &e, round_void(t));
+    expect_any_order(t, &e, ONLY(NET));
+}
+
+/* ---- Payments ---- */
+
+/* At a shared_ids gateway, the platform may report the same refund or chargeback. */
+static void add_platform_report(struct trial *t, struct events *e, const char *type, const char *id,
+                                unsigned amount, bool reversed)
+{
+    if (policy_of(t, "psp").shared_ids && one_in(t, 2)) {
+        add(e,
+            expand(t, "do office %s id=%s player=ann currency=@ gateway=psp original=p amount=%u",
+                   type, id, amount));
+        if (reversed) {
+            add_one_in(t, 2, e, expand(t, "do office reversal original=%s gateway=psp", id));
+        }
+    }
+}
+
+static void add_refund(struct trial *t, struct events *e, const char *id, unsigned amount)
+{
+    add(e, expand(t, "payment psp refunded %s of p @ %u", id, amount));
+    bool failed = add_one_in(
+        t, 2, e,
+        expand(t, "payment psp {reinstated %s of p|refund_failed %s of p @ %u}", id, id, amount));
+
+    add_platform_report(t, e, "refund", id, amount, failed);
+}
+
+static void add_dispute(struct trial *t, struct events *e)
+{
+    unsigned amount = one_in(t, 2) ? 100 : any_amount(t);
+
+    add(e, expand(t, "payment psp disputed c of p @ %u", amount));
+    add_one_in(t, 3, e, expand(t, "payment psp partly_reinstated c of p @ $"));
+    add_one_in(t, 4, e, expand(t, "payment psp partly_reinstated c of p @ $"));
+    bool won = add_one_in(t, 3, e, expand(t, "payment psp reinstated c of p"));
+
+    add_platform_report(t, e, "chargeback", "c", amount, won);
+}
+
+static void add_refunds_and_dispute(struct trial *t, struct events *e)
+{
+    if (one_in(t, 2)) {
+        add_refund(t, e, "f1", 30);
+    }
+    if (one_in(t, 3)) {
+        add_refund(t, e, "f2", one_in(t, 2) ? 70 : 20);
+    }
+    if (!one_in(t, 3)) {
+        add_dispute(t, e);
+    }
+}
+
+static void events_of_a_payment(struct trial *t)
+{
+    struct events e = {.n = 0};
+    bool named = !one_in(t, 3);
+
+    add(&e, expand(t, "payment psp received p @ 100 %s", named ? "player ann" : ""));
+    optional(t, "{%s||}", e.lines[0].chars);
+    bool reported_twice = policy_of(t, "psp").shared_ids &&
+                          add_one_in(t, 2, &e, expand(t, "deposit p ann @ 100 via psp by office"));
+
+    add_refunds_and_dispute(t, &e);
+    /* Exception: a payment that is first reported without a player stays unallocated. */
+    expect_any_order(t, &e,
+                     reported_twice && !named ? ONLY(GATEWAY) : ONLY(NET) | ONLY(UNALLOCATED));
+}
+
+/* Staff act on what they see, so their decision is not one of the events that change places. */
+static void events_after_assignment(struct trial *t)
+{
+    struct events e = {.n = 0};
+
+    submit(t, "payment psp received p @ 100");
+    struct books received = books_now(t);
+
+    add_refunds_and_dispute(t, &e);
+    for (unsigned i = 0; i < e.n; i++) {
+        optional(t, "{%s|||}", e.lines[i].chars);
+    }
+    bool whole = rise(t, &received, UNALLOCATED) == 0;
+
+    submit(t, "payment psp staff_assign p player ann key k");
+    history(t, 2);
+    /* Exception: what the house bore before the assignment returns to the house, which then bears
+     * later events in the player's place. Only the sum of both is independent of order. */
+    expect_any_order(t, &e, whole ? ONLY(NET) | ONLY(UNALLOCATED) : ONLY(GATEWAY));
+}
+
+static void events_after_staff_refund(struct trial *t)
+{
+    struct events e = {.n = 0};
+    unsigned part = one_in(t, 2) ? 100 : 30;
+
+    submit(t, "payment psp received p @ 100");
+    submit(t, "payment psp staff_refund p key k");
+    add_refund(t, &e, "f1", part);
+    if (one_in(t, 2)) { /* the rest, or a second attempt */
+        add_refund(t, &e, "f2", part < 100 ? 100 - part : 100);
+    }
+    if (one_in(t, 3)) {
+        add_dispute(t, &e);
+    }
+    expect_any_order(t, &e, ONLY(NET) | ONLY(UNALLOCATED));
+}
+
+static void events_of_a_withdrawal(struct trial *t)
+{
+    struct events e = {.n = 0};
+
+    add(&e, expand(t, "withdraw x ann @ {20|50} via bank"));
+    add(&e, expand(t, "{confirm x bank {10|}|cancel x bank} player ann"));
+    expect_any_order(t, &e, EVERYTHING);
+}
+
+const struct law law_delivery = {
+    "delivery order does not matter",
+    MUTANT_FIRST_ROLLBACK,
+    {PROPERTY(events_after_a_bet), PROPERTY(events_before_a_bet), PROPERTY(events_of_a_payment),
+     PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
+     PROPERTY(events_of_a_withdrawal)},
+};

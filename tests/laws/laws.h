@@ -1,0 +1,30 @@
+/* The money laws as properties. A property compares the state machine with itself, so it cannot
+ * share a mistake with the rules as a reference model can. */
+#ifndef FLORIN_LAWS_H
+#define FLORIN_LAWS_H
+
+#include "statemachine/base/mutant.h"
+#include "tests/laws/world.h"
+
+enum { PROPERTIES_MAX = 12 };
+
+struct property {
+    const char *name;
+    /* Starts from a random world, and calls `upgrade` before the commands that it judges. */
+    void (*run)(struct trial *t);
+};
+
+#define PROPERTY(function)                                                                         \
+    {                                                                                              \
+#function, function                                                                        \
+    }
+
+struct law {
+    const char *name;
+    enum mutant mutant;                             /* an injected bug that breaks it */
+    struct property properties[PROPERTIES_MAX + 1]; /* up to an empty one */
+};
+
+extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection;
+
+#endif

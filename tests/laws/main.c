@@ -1,0 +1,150 @@
+/* laws TRIALS SEED [PROPERTY]
+ *
+ * Runs each property with the seeds from SEED on. A full run also shows that the properties can
+ * fail: each law must reject the rules of level 2 and, with -DFLORIN_MUTANTS, its injected bug. */
+#include "tests/laws/laws.h"
+
+enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
+
+static const struct law *const laws[] = {&law_undo, &law_netting,    &law_delivery,
+                                         &law_owed, &law_protection, NULL};
+
+static struct trial *run_trial(const struct property *p, const struct plan *plan,
+                               struct tally *tally)
+{
+    struct trial *t = trial_open(plan, tally);
+
+    world_create(t);
+    p->run(t);
+    return t;
+}
+
+static bool holds(const struct property *p, const struct plan *plan, struct tally *tally)
+{
+    struct trial *t = run_trial(p, plan, tally);
+    bool held = t->violation_line == 0;
+
+    trial_close(t);
+    return held;
+}
+
+/* Prints the trial without the optional lines that the violation does not need. */
+static void report_violation(const struct law *law, const struct property *p, struct plan plan)
+{
+    struct tally ignored = {0};
+    struct trial *t = run_trial(p, &plan, &ignored);
+
+    for (bool shrunk = true; shrunk;) {
+        shrunk = false;
+        for (unsigned i = t->n_optional; i-- > 0;) {
+            if (!plan.skipped[i]) {
+                plan.skipped[i] = true;
+                plan.skipped[i] = !holds(p, &plan, &ignored);
+                shrunk |= plan.skipped[i];
+            }
+        }
+    }
+    trial_close(t);
+    t = run_trial(p, &plan, &ignored);
+    printf("# Violation of \"%s\": make laws ONLY=%s N=1 SEED=%llu\n", law->name, p->name,
+           (unsigned long long)plan.seed);
+    trial_print(t);
+    printf("# Expected: %s\n\n", t->violation.chars);
+    trial_close(t);
+}
+
+static bool check(const struct law *law, const struct property *p, struct plan plan,
+                  uint64_t trials, struct tally *tally)
+{
+    uint64_t judged = 0;
+
+    for (uint64_t i = 0; i < trials; i++, plan.seed++) {
+        uint64_t checks = tally->checks;
+
+        if (!holds(p, &plan, tally)) {
+            report_violation(law, p, plan);
+            return false;
+        }
+        judged += tally->checks > checks;
+    }
+    if (trials >= FULL_RUN_TRIALS && judged < trials / 4) {
+        printf("laws: only %llu trials of %s checked anything\n", (unsigned long long)judged,
+               p->name);
+        return false;
+    }
+    return true;
+}
+
+static bool detects(const struct law *law, struct plan plan, uint64_t trials, const char *what)
+{
+    struct tally ignored = {0};
+
+    for (uint64_t i = 0; i < trials; i++, plan.seed++) {
+        for (const struct property *p = law->properties; p->name != NULL; p++) {
+            if (!holds(p, &plan, &ignored)) {
+                printf("laws: \"%s\" detects %s (%s, seed %llu)\n", law->name, what, p->name,
+                       (unsigned long long)plan.seed);
+                return true;
+            }
+        }
+    }
+    printf("laws: \"%s\" FAILED to detect %s\n", law->name, what);
+    return false;
+}
+
+static bool can_fail(const struct law *law, struct plan plan, uint64_t trials)
+{
+#ifdef FLORIN_MUTANTS
+    plan.mutant = law->mutant;
+    return detects(law, plan, trials, "its injected bug");
+#else
+    plan.level = FEATURE_LEVEL_2;
+    return detects(law, plan, trials, "the mistakes of level 2");
+#endif
+}
+
+static bool parse_number(const char *text, uint64_t *number)
+{
+    char *end;
+
+    *number = strtoull(text, &end, 10);
+    return text[0] >= '0' && text[0] <= '9' && *end == '\0';
+}
+
+int main(int argc, char **argv)
+{
+    struct plan plan = {.level = FEATURE_LEVEL_MAX};
+    struct tally tally = {0};
+    const char *only = argc == 4 ? argv[3] : NULL;
+    unsigned properties = 0, failures = 0;
+    uint64_t trials;
+
+    if (argc < 3 || argc > 4 || !parse_number(argv[1], &trials) || trials == 0 ||
+        !parse_number(argv[2], &plan.seed)) {
+        fprintf(stderr, "usage: laws TRIALS SEED [PROPERTY]\n");
+        return 2;
+    }
+    bool full = only == NULL && trials >= FULL_RUN_TRIALS;
+
+    for (unsigned i = 0; laws[i] != NULL; i++) {
+        for (const struct property *p = laws[i]->properties; p->name != NULL; p++) {
+            if (only == NULL || strcmp(only, p->name) == 0) {
+                properties++;
+                failures += !check(laws[i], p, plan, trials, &tally);
+            }
+        }
+        failures += full && !can_fail(laws[i], plan, trials);
+    }
+    if (properties == 0) {
+        fprintf(stderr, "laws: unknown property '%s'\n", argv[3]);
+        return 2;
+    }
+    if (only != NULL) {
+        tally_print(&tally);
+    } else if (full && failures == 0) {
+        failures = tally_report_gaps(&tally);
+    }
+    printf("laws: %u properties, %llu trials each, %llu checks, %u failed\n", properties,
+           (unsigned long long)trials, (unsigned long long)tally.checks, failures);
+    return failures == 0 ? 0 : 1;
+}

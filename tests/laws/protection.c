@@ -1,0 +1,139 @@
+/* Law 5: protection follows the effect, not the command's type. Money that is held is not yet
+ * won. */
+#include "tests/laws/laws.h"
+
+/* Each is a pattern that takes the amount. The first of a table is the reference for the others. */
+static const char *const stakes[] = {
+    "bet x game ann @ %u",
+    "together game ann @ : bet x %u",
+    "play game ann @ : bet x %u {kind freespin|}",
+    "play game ann @ : bet x %u ; win y 0",
+    "together game ann @ : adjust x -%u",
+};
+
+static const char *const prizes[] = {
+    "win x game ann @ %u",
+    "together game ann @ : win x %u kind {win|jackpot|promo|freespin}",
+    "play game ann @ {settles_round|} : win x %u kind {win|jackpot|promo|freespin}",
+    "play game - - pays_grant : win x %u ref g kind freespin",
+    "together game ann @ : adjust x %u", /* must be last */
+};
+
+static const char *const deposits[] = {
+    "deposit x ann @ %u via psp",
+    "deposit x ann @ %u via psp by office",
+    "payment psp received x @ %u player ann",
+    "payment psp staff_assign p%u player ann key k",
+};
+
+/* Returns the verdict of the first command. */
+static enum verdict expect_same_effect(struct trial *t, const char *const *commands, unsigned n,
+                                       unsigned amount)
+{
+    upgrade(t);
+    unsigned start = t->n_lines;
+
+    submit(t, commands[0], amount);
+    enum verdict verdict = last_verdict(t);
+    struct books first = books_now(t);
+
+    for (unsigned i = 1; i < n; i++) {
+        rewind_to(t, start);
+        submit(t, commands[i], amount);
+        expect_books(t, &first, OF_PLAYER);
+    }
+    return verdict;
+}
+
+static void stakes_are_alike(struct trial *t)
+{
+    restrict_player(t);
+    enum verdict verdict = expect_same_effect(t, stakes, COUNT_OF(stakes), any_amount(t));
+
+    sometimes(t, verdict == VERDICT_APPLIED, "a stake is accepted");
+    sometimes(t, verdict == VERDICT_LIMIT_REACHED, "a limit stops a stake");
+    sometimes(t, verdict == VERDICT_PLAYER_BLOCKED, "a block stops a stake");
+    sometimes(t, verdict == VERDICT_SESSION_REQUIRED, "require_session stops a stake");
+}
+
+static void prizes_are_alike(struct trial *t)
+{
+    struct books before = books_now(t);
+
+    if (submit(t, "grant game g ann @")) {
+        restrict_player(t);
+        /* Exception: these two policies let a win pass because it may be owed for an earlier bet.
+         * An adjustment is never owed. */
+        bool only_if_owed =
+            policy_of(t, "game").n_currencies > 0 || policy_of(t, "game").require_session;
+
+        expect_same_effect(t, prizes, COUNT_OF(prizes) - only_if_owed, any_amount(t));
+        sometimes(t, rise(t, &before, HELD_WINS) > 0, "max_win holds a prize");
+    }
+}
+
+static void deposits_are_alike(struct trial *t)
+{
+    unsigned amount = any_amount(t);
+
+    submit(t, "payment psp received p%u @ %u", amount, amount);
+    restrict_player(t);
+    enum verdict verdict = expect_same_effect(t, deposits, COUNT_OF(deposits), amount);
+
+    sometimes(t, verdict == VERDICT_LIMIT_REACHED, "a limit stops a deposit");
+    sometimes(t, verdict == VERDICT_SELF_EXCLUDED, "a self-exclusion stops a deposit");
+}
+
+/* Exception: a negative adjustment beside a win is a fee. No limit stops it, because that would
+ * stop the win too, and it is no stake. */
+static void fee_is_a_loss(struct trial *t)
+{
+    upgrade(t);
+    struct books after = books_now(t);
+
+    if (submit(t, "together game ann @ : {win w 20 ; adjust f -$|adjust f -$ ; win w 20}")) {
+        for (unsigned period = 0; period < LIMIT_PERIODS; period++) {
+            after.of[LOST + period] -= rise(t, &after, NET);
+        }
+        expect_books(t, &after, USAGE(LOST) | USAGE(STAKED));
+    }
+}
+
+/* Whatever follows a held win goes as it would without the win. Its release then acts as a win of
+ * that moment, and its void as if it had never come. */
+static void held_is_not_won(struct trial *t)
+{
+    upgrade(t);
+    submit(t, "policy provider game max_win @:25");
+    optional(t, "grant game g ann @\n{limit ann loss {day|week|month} @ $|}");
+    /* Opens the balance in both runs. */
+    submit(t, "do office correction id=o player=ann currency=@ amount=1 reason=x");
+    unsigned won_at = t->n_lines;
+
+    if (!submit(t, prizes[chance_below(&t->chance, COUNT_OF(prizes))], 300)) {
+        return;
+    }
+    history(t, 4);
+    submit(t, "{bet y game ann @ $|withdraw y ann @ $ via bank}");
+    sometimes(t, last_verdict(t) == VERDICT_LIMIT_REACHED, "a limit stops a bet beside a held win");
+    struct books held = books_now(t);
+    bool released = one_in(t, 2);
+
+    expect(t, deliver(t, released ? release(t, "x") : staff_void(t, "x")), "staff can decide");
+    struct books decided = books_now(t);
+
+    rewind_to(t, t->n_lines - 1);
+    forget(t, won_at, won_at + 1);
+    expect_books(t, &held, OF_PLAYER & ~(ONLY(NET) | ONLY(HELD_WINS)));
+    if (released) {
+        submit(t, "win x other ann @ 300");
+    }
+    expect_books(t, &decided, OF_PLAYER);
+}
+
+const struct law law_protection = {
+    "protection follows the effect",
+    MUTANT_COUNT_HELD,
+    {PROPERTY(stakes_are_alike), PROPERTY(prizes_are_alike), PROPERTY(deposits_are_alike),
+     PROPERTY(fee_is_a_loss), PROPERTY(held_is_not_won)},
+};
