@@ -135,10 +135,10 @@ static void track_holds(struct effect *e)
     }
 }
 
-/* Only rounds opened in the same millisecond can collide, so 64 bits are enough. */
-static struct round_id identify_round(const struct effect *e)
+/* Of a round or bet. A collision could only hide a stuck round, so 64 bits are enough. */
+static int64_t hash_name(const struct record *r, struct slice name)
 {
-    const struct slice parts[] = {record_provider(e->record), e->record->player, e->context->round};
+    const struct slice parts[] = {record_provider(r), r->player, name};
     uint8_t key[crypto_shorthash_KEYBYTES] = {0};
     uint8_t hash[crypto_shorthash_BYTES];
 
@@ -146,16 +146,23 @@ static struct round_id identify_round(const struct effect *e)
         crypto_shorthash(hash, (const uint8_t *)parts[i].base, parts[i].len, key);
         memcpy(key, hash, sizeof hash);
     }
-    return (struct round_id){(int64_t)e->context->in_round.opened_ms, (int64_t)load_le64(hash)};
+    return (int64_t)load_le64(hash);
 }
 
-static void track_round(struct effect *e)
+static void track_round(struct effect *e, struct feed_round effect)
 {
-    if (e->context->in_round.opened_ms != 0) {
-        const struct round_event event = {identify_round(e), e->record->seq, e->context->in_round};
+    const struct record *r = e->record;
 
-        rollup_add_round_event(e->rollup, &event);
+    if (effect.opened_ms == 0) {
+        return;
     }
+    const struct round_id round = {(int64_t)effect.opened_ms, hash_name(r, effect.name)};
+
+    if (effect.change == STAKE_ADDED && early_win_exists(e->db, hash_name(r, r->id), r->currency)) {
+        effect.change = STAKES_KEPT;
+    }
+    effect.name = slice_of(""); /* the event outlives the entry */
+    rollup_add_round_event(e->rollup, &(struct round_event){round, r->seq, effect});
 }
 
 static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_minor)
@@ -211,7 +218,11 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     } else if (r->verdict == VERDICT_TOMBSTONE) {
         flag(&effect, EXCEPTION_TOMBSTONE, 0);
     }
-    track_round(&effect);
+    if (entry->context.early_win) {
+        early_win_add(db, hash_name(r, r->bet), r->currency);
+    }
+    track_round(&effect, entry->context.in_round);
+    track_round(&effect, entry->context.in_bets_round);
     position->first_ms = position->seq == 0 ? at_ms : position->first_ms;
     position->last_ms = at_ms;
     position->seq = r->seq;

@@ -84,7 +84,7 @@ bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
         rollup->bucket = bucket;
     }
     return rollup->bucket == bucket && rollup->n_pending + n_series <= PENDING_MAX &&
-           rollup->n_round_events < ROUND_EVENTS_MAX;
+           rollup->n_round_events + 2 <= ROUND_EVENTS_MAX;
 }
 
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event)

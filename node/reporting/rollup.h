@@ -12,7 +12,7 @@ struct rollup *rollup_new(struct database *db);
 /* Discards whatever was not flushed. */
 void rollup_free(struct rollup *rollup);
 
-/* Prepares for changes to `n_series` series in `bucket`, and for one round event. Returns false if
+/* Prepares for changes to `n_series` series in `bucket`, and for two round events. Returns false if
  * the rollup is full or holds another bucket; it succeeds after a flush. */
 bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series);
 

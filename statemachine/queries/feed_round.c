@@ -18,8 +18,7 @@ static uint64_t effective_opening_ms(const struct state *s, const struct record 
     return state_effective_ms(s, seq, opened_ms);
 }
 
-/* Whether a win that names the bet, or that opened its round, came first: 1, 0 or -1. Looks back to
- * the player's previous bet in the round, or else to the last one before the round. */
+/* Whether the bet is the first of its round, and a win came before it: 1, 0 or -1. */
 static int was_overtaken(const struct state *s, const struct record *bet, const struct round *round,
                          struct fault *fault)
 {
@@ -31,19 +30,17 @@ static int was_overtaken(const struct state *s, const struct record *bet, const 
         if (state_record(s, seq, &r, fault) != 0) {
             return -1;
         }
-        if (r.verdict != VERDICT_APPLIED || !slice_equal(r.principal, bet->principal)) {
+        if (r.at_ms < round->opened_at_ms) {
+            break;
+        }
+        if (r.verdict != VERDICT_APPLIED || !slice_equal(r.principal, bet->principal) ||
+            !slice_equal(r.round, bet->round)) {
             continue;
         }
-        bool in_round = slice_equal(r.round, bet->round);
-
-        if (r.type == COMMAND_BET && (in_round || r.at_ms < round->opened_at_ms)) {
-            return round_has_win && !in_round;
+        if (r.type == COMMAND_BET) {
+            return 0;
         }
-        if (r.type == COMMAND_WIN && slice_equal(r.bet, bet->id) &&
-            slice_equal(r.currency, bet->currency)) {
-            return 1;
-        }
-        round_has_win |= r.type == COMMAND_WIN && in_round && win_settles(&r);
+        round_has_win |= r.type == COMMAND_WIN && win_settles(&r);
     }
     return round_has_win;
 }
@@ -62,16 +59,18 @@ static enum stakes_change change_without_leg(const struct record *r, const struc
 }
 
 int feed_describe_round(const struct state *s, const struct record *subject,
-                        const struct record *member, struct feed_entry *entry, struct fault *fault)
+                        const struct record *member, const struct record *r, struct feed_round *out,
+                        struct fault *fault)
 {
-    const struct record *r = &entry->record;
-    struct feed_round *out = &entry->context.in_round;
     struct round round;
-    int rc = state_round(s, record_provider(member), r->player, member->round, &round, fault);
+    int rc = member->round.len == 0
+                 ? 0
+                 : state_round(s, record_provider(member), r->player, member->round, &round, fault);
 
     if (rc < 1) {
         return rc;
     }
+    out->name = member->round;
     out->opened_ms = effective_opening_ms(s, member, round.opened_at_ms);
     out->closed = round.closed_by != 0;
     if (round.leg.since != 0) {

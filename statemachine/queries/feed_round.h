@@ -9,8 +9,9 @@
 #include "statemachine/state/state.h"
 #include "statemachine/types/feed.h"
 
-/* Fills entry->context.in_round. `member` names the round: the subject, or its bet. 0 or -1. */
+/* The effect of `r`. `member` names the round: the subject of `r`, or its bet. 0 or -1. */
 int feed_describe_round(const struct state *s, const struct record *subject,
-                        const struct record *member, struct feed_entry *entry, struct fault *fault);
+                        const struct record *member, const struct record *r, struct feed_round *out,
+                        struct fault *fault);
 
 #endif

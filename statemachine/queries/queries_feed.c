@@ -68,24 +68,28 @@ static const struct record *find_subject(const struct state *s, const struct rec
 static int describe_play(const struct state *s, const struct record *subject,
                          struct feed_entry *entry, struct fault *fault)
 {
-    bool inherits = subject->bet.len > 0 && (subject->round.len == 0 || subject->game.len == 0);
-    const struct record *member = subject;
+    const struct record *r = &entry->record, *member = subject;
+    struct feed_context *context = &entry->context;
     struct record bet;
-    int rc = inherits ? find_earlier(s, &entry->record, subject->bet, &bet, fault) : 0;
+    int rc = subject->bet.len > 0 ? find_earlier(s, r, subject->bet, &bet, fault) : 0;
+    bool has_bet = rc == 1 && slice_equal(bet.player, subject->player);
 
-    if (rc < 0) {
+    if (has_bet && subject->round.len == 0) {
+        member = &bet;
+    }
+    if (has_bet && subject->game.len == 0 && bet.seq < subject->seq) {
+        context->game = bet.game;
+    }
+    context->round = member->round;
+    if (rc < 0 || !verdict_is_success(subject->verdict)) {
+        return rc < 0 ? -1 : 0;
+    }
+    context->early_win = r->bet.len > 0 && rc == 0;
+    if (has_bet && bet.seq > subject->seq && !slice_equal(bet.round, member->round) &&
+        feed_describe_round(s, subject, &bet, r, &context->in_bets_round, fault) != 0) {
         return -1;
     }
-    if (rc == 1 && slice_equal(bet.player, subject->player)) {
-        member = subject->round.len > 0 ? subject : &bet;
-        if (subject->game.len == 0 && bet.seq < subject->seq) {
-            entry->context.game = bet.game;
-        }
-    }
-    entry->context.round = member->round;
-    return member->round.len > 0 && verdict_is_success(subject->verdict)
-               ? feed_describe_round(s, subject, member, entry, fault)
-               : 0;
+    return feed_describe_round(s, subject, member, r, &context->in_round, fault);
 }
 
 static int describe_hold(const struct state *s, const struct record *r,

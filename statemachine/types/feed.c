@@ -2,6 +2,26 @@
 
 #include "statemachine/types/texts.h"
 
+static void append_round(struct bytes *out, const struct feed_round *round)
+{
+    text_append(out, round->name);
+    bytes_append_u64(out, round->opened_ms);
+    bytes_append_u64(out, round->bet_seq);
+    bytes_append_u64(out, (uint64_t)round->stake_minor);
+    bytes_append_u8(out, (uint8_t)round->change);
+    bytes_append_u8(out, round->closed);
+}
+
+static void take_round(struct cursor *in, struct feed_round *round)
+{
+    round->name = text_take(in);
+    round->opened_ms = cursor_u64(in);
+    round->bet_seq = cursor_u64(in);
+    round->stake_minor = (int64_t)cursor_u64(in);
+    round->change = cursor_u8(in);
+    round->closed = cursor_u8(in) != 0;
+}
+
 bool feed_append(void *out, const struct feed_entry *entry)
 {
     const struct feed_context *context = &entry->context;
@@ -14,11 +34,9 @@ bool feed_append(void *out, const struct feed_entry *entry)
     bytes_append_u8(out, (uint8_t)context->subject_kind);
     text_append(out, context->game);
     text_append(out, context->round);
-    bytes_append_u64(out, context->in_round.opened_ms);
-    bytes_append_u64(out, context->in_round.bet_seq);
-    bytes_append_u64(out, (uint64_t)context->in_round.stake_minor);
-    bytes_append_u8(out, (uint8_t)context->in_round.change);
-    bytes_append_u8(out, context->in_round.closed);
+    append_round(out, &context->in_round);
+    append_round(out, &context->in_bets_round);
+    bytes_append_u8(out, context->early_win);
     bytes_append_u64(out, context->hold_expires_ms);
     return true;
 }
@@ -38,11 +56,9 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     context->subject_kind = cursor_u8(in);
     context->game = text_take(in);
     context->round = text_take(in);
-    context->in_round.opened_ms = cursor_u64(in);
-    context->in_round.bet_seq = cursor_u64(in);
-    context->in_round.stake_minor = (int64_t)cursor_u64(in);
-    context->in_round.change = cursor_u8(in);
-    context->in_round.closed = cursor_u8(in) != 0;
+    take_round(in, &context->in_round);
+    take_round(in, &context->in_bets_round);
+    context->early_win = cursor_u8(in) != 0;
     context->hold_expires_ms = cursor_u64(in);
     if (in->failed) {
         return fault_set(fault, "ledger feed: truncated entry");

@@ -9,6 +9,7 @@
 
 /* What an entry does to the stakes that wait for a result in its round. */
 struct feed_round {
+    struct slice name;
     uint64_t opened_ms; /* 0: no round */
     uint64_t bet_seq;
     int64_t stake_minor;
@@ -31,7 +32,9 @@ struct feed_context {
     enum win_kind subject_kind;
     struct slice game, round; /* of the subject, or of the bet that a win names */
     struct feed_round in_round;
-    uint64_t hold_expires_ms; /* of an applied withdrawal */
+    struct feed_round in_bets_round; /* if the subject is an early win of another round */
+    bool early_win;                  /* the record names a bet that has not arrived */
+    uint64_t hold_expires_ms;        /* of an applied withdrawal */
 };
 
 struct feed_entry {

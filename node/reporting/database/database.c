@@ -26,6 +26,7 @@ static const char schema[] =
     "  PRIMARY KEY (seq, kind)) WITHOUT ROWID;"
     "CREATE INDEX exception_by_time ON exception (at_ms);"
     "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"
+    "CREATE TABLE early_win (bet, currency, PRIMARY KEY (bet, currency)) WITHOUT ROWID;"
     "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount,"
     "  PRIMARY KEY (closed, opened_ms, round, seq)) WITHOUT ROWID;";
 

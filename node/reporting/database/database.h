@@ -103,6 +103,10 @@ void exception_add(struct database *db, enum exception_kind kind, const struct r
 /* Returns the amount of the removed exception, or 0. */
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq);
 
+/* The bets that a win named before they arrived. A round without a leg does not know them. */
+void early_win_add(struct database *db, int64_t bet_hash, struct slice currency);
+bool early_win_exists(struct database *db, int64_t bet_hash, struct slice currency);
+
 /* The opening time comes first, so that the rows being changed share a few pages. */
 struct round_id {
     int64_t opened_ms;

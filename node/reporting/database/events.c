@@ -25,6 +25,21 @@ int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t
     return amount_minor;
 }
 
+void early_win_add(struct database *db, int64_t bet_hash, struct slice currency)
+{
+    SQL_RUN(db, "INSERT OR IGNORE INTO early_win VALUES (?, ?)", "ib", bet_hash, currency);
+}
+
+bool early_win_exists(struct database *db, int64_t bet_hash, struct slice currency)
+{
+    sqlite3_stmt *row = sql_bind(db, "SELECT 1 FROM early_win WHERE bet = ? AND currency = ?", "ib",
+                                 bet_hash, currency);
+    bool found = sql_step(db, row);
+
+    sqlite3_reset(row);
+    return found;
+}
+
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 static int compare_rounds(struct round_id a, struct round_id b)

@@ -40,7 +40,8 @@ static struct feed_entry bet_of_one(uint64_t seq, const char *player, uint64_t a
                     .subject_seq = seq,
                     .subject_type = COMMAND_BET,
                     .round = slice_of("r"),
-                    .in_round = {.opened_ms = 1, .bet_seq = seq, .change = STAKE_ADDED}},
+                    .in_round = {slice_of("r"), .opened_ms = 1, .bet_seq = seq,
+                                 .change = STAKE_ADDED}},
     };
 }
 
