@@ -22,7 +22,7 @@ const struct command *generator_earlier(struct generator *g, enum command_type t
             continue;
         }
         c = g->made[end - 1 - back];
-        if (c->type == type) {
+        if (c->type == type && generator_is_promising(g, end - 1 - back)) {
             return c;
         }
     }
@@ -39,7 +39,7 @@ const struct command *generator_nearby(struct generator *g, const struct command
 
         if (c->type == type && slice_equal(c->principal, place->principal) &&
             slice_equal(c->player, place->player) && slice_equal(c->currency, place->currency) &&
-            generator_percent(g, 35)) {
+            generator_percent(g, 40) && generator_is_promising(g, end - back)) {
             return c;
         }
     }
@@ -177,11 +177,11 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_CHARGEBACK, g->disputes, generator_chargeback},
         {COMMAND_REFUND, g->disputes / 2, generator_chargeback},
         {COMMAND_REVERSAL, g->disputes / 2, generator_reversal},
-        {COMMAND_CORRECTION, g->staff / 2, generator_correction},
+        {COMMAND_CORRECTION, g->tight ? 2 * g->staff : g->staff / 2, generator_correction},
         {COMMAND_OPENING_BALANCE, g->staff / 8, generator_correction},
         {COMMAND_WIN_RELEASE, g->staff, generator_review},
         {COMMAND_VOID, g->staff, generator_review},
-        {COMMAND_ROUND_VOID, g->staff / 3, generator_round_close},
+        {COMMAND_ROUND_VOID, g->staff / (g->tight ? 6 : 3), generator_round_close},
         {COMMAND_PLAY, g->plays, generator_play},
         {COMMAND_GRANT, g->plays / 25, generator_grant},
         {COMMAND_PAYMENT, g->payments, generator_payment},
@@ -270,7 +270,7 @@ static const struct command *next_command(struct generator *g)
     struct command c;
     const struct command *made;
 
-    if (g->n_late > 0 && generator_percent(g, g->tight ? 25 : 5)) {
+    if (g->n_late > 0 && generator_percent(g, g->tight ? 15 : 5)) {
         unsigned i = chance_below(&g->chance, g->n_late);
 
         made = g->late[i];
@@ -282,7 +282,8 @@ static const struct command *next_command(struct generator *g)
     }
     generator_command(g, &c);
     made = generator_remember(g, &c);
-    if (g->n_late < LATE_MAX && generator_percent(g, g->late_percent)) {
+    if (g->n_late < LATE_MAX &&
+        generator_percent(g, g->tight && c.type == COMMAND_BET ? 40 : g->late_percent)) {
         g->late[g->n_late++] = made;
         return next_command(g);
     }
@@ -375,10 +376,10 @@ static void character(struct generator *g, size_t n)
     g->tight = g->focused && generator_percent(g, 60);
     if (g->tight) {
         g->ids = 50 * (unsigned)n;
+        g->currencies += generator_percent(g, 20);
         g->deposits = 20;
         g->holds = 10;
         g->atomic = 150;
-        g->late_percent = 22;
         g->updates = g->huge_percent = 0;
     }
     g->upgrade_step =
@@ -415,6 +416,7 @@ void script_generate(struct script *s, uint64_t seed, size_t n)
         fprintf(stderr, "model: out of memory\n");
         exit(1);
     }
+    model_init(&g.model);
     character(&g, n);
     for (i = 0; i < n; i++) {
         struct step *step = &s->steps[i];
@@ -432,8 +434,15 @@ void script_generate(struct script *s, uint64_t seed, size_t n)
             step->command = next_command(&g);
         }
         must_be_well_formed(s, step->command);
+        if (g.tight) {
+            struct m_outcome ignored;
+
+            model_apply(&g.model, step->time_ms, step->command, &ignored);
+        }
+        g.n_sent = g.n_made;
         step->before = before_step(&g);
         step->ends_entry = i + 1 == n || chance_in(&g.chance, 1, g.commands_per_entry);
     }
+    model_release(&g.model);
     free(g.made);
 }

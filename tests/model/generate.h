@@ -2,6 +2,7 @@
 #ifndef FLORIN_MODEL_GENERATE_H
 #define FLORIN_MODEL_GENERATE_H
 
+#include "tests/model/model.h"
 #include "tests/model/script.h"
 
 enum { LATE_MAX = 16, INSTANTS = 8 };
@@ -9,6 +10,7 @@ enum { LATE_MAX = 16, INSTANTS = 8 };
 struct generator {
     struct script *script;
     struct chance chance;
+    struct model model; /* follows a tight episode, so that commands can aim at its state */
 
     /* This episode's character. */
     unsigned players, providers, gateways, currencies; /* how many of the names there are */
@@ -35,9 +37,11 @@ struct generator {
     /* All that were made so far, those held back too. */
     const struct command **made;
     size_t n_made, made_room;
-    size_t n_old; /* made before the upgrade to level 3; 0 until then */
-    size_t past;  /* if not 0, the next command continues what was recent at this n_made */
+    size_t n_sent; /* n_made when the last step was complete */
+    size_t n_old;  /* made before the upgrade to level 3; 0 until then */
+    size_t past;   /* if not 0, the next command continues what was recent at this n_made */
     const struct command *payment; /* the newest payment event that brought money, as a deposit */
+    const struct command *charge;  /* likewise, the newest refund or dispute */
     const struct command *grant;   /* the newest */
     const struct command *late[LATE_MAX];
     unsigned n_late;
@@ -125,6 +129,12 @@ void generator_pressure(struct generator *g, struct command *c);
 void generator_extend(struct generator *g, struct command *c);
 /* The gateway or one of the platforms. */
 struct slice generator_reporter(struct generator *g, struct slice gateway);
+
+/* level3/generate.c: in a tight episode, these aim a new command at the model's state. */
+void generator_steer_balance(struct generator *g, struct command *correction);
+void generator_aim_review(struct generator *g, struct command *c);
+/* Mostly false for g->made[i] if it is a bet, win or rollback that was not applied. */
+bool generator_is_promising(struct generator *g, size_t i);
 
 /* dialect/generate_play.c and dialect/generate_payment.c */
 void generator_play(struct generator *g, struct command *c);

@@ -3,7 +3,8 @@
 #include "tests/model/generate.h"
 
 /* The native command that reports the same fact. */
-static void remember(struct generator *g, const struct command *c, enum command_type type)
+static const struct command *remember(struct generator *g, const struct command *c,
+                                      enum command_type type)
 {
     struct command native = *c;
 
@@ -11,7 +12,7 @@ static void remember(struct generator *g, const struct command *c, enum command_
     native.gateway = c->principal;
     native.player = c->player.len > 0 ? c->player : generator_player(g);
     native.payload = slice_of("");
-    generator_remember(g, &native);
+    return generator_remember(g, &native);
 }
 
 /* Sets the gateway, the payment's id as `original`, and its currency and amount. */
@@ -34,6 +35,9 @@ static void pick_charge(struct generator *g, struct command *c, enum command_typ
 {
     const struct command *known = generator_percent(g, 30) ? generator_earlier(g, type) : NULL;
 
+    if (g->charge != NULL && g->charge->type == type && g->past == 0 && generator_percent(g, 50)) {
+        known = g->charge;
+    }
     if (known != NULL) {
         c->principal = known->gateway;
         c->id = known->id;
@@ -57,8 +61,7 @@ static void receive(struct generator *g, struct command *c)
     }
     c->original = slice_of("");
     c->player = generator_percent(g, 50) ? generator_player(g) : c->player;
-    remember(g, c, COMMAND_DEPOSIT);
-    g->payment = g->made[g->n_made - 1];
+    g->payment = remember(g, c, COMMAND_DEPOSIT);
 }
 
 static void by_staff(struct generator *g, struct command *c)
@@ -97,7 +100,7 @@ void generator_payment(struct generator *g, struct command *c)
     case PAYMENT_REFUNDED:
     case PAYMENT_DISPUTED:
         pick_charge(g, c, charge);
-        remember(g, c, charge);
+        g->charge = remember(g, c, charge);
         break;
     case PAYMENT_REINSTATED:
         pick_charge(g, c, generator_percent(g, 50) ? COMMAND_REFUND : COMMAND_CHARGEBACK);

@@ -75,6 +75,11 @@ static struct play_step some_step(struct generator *g, const struct command *c,
         named = generator_step(g, c, type, &fresh);
         known = generator_remember(g, &fresh);
     }
+    if (type == COMMAND_WIN && named == NULL && known->bet.len > 0 &&
+        generator_percent(g, g->reference_percent)) { /* a second win, same id */
+        return (struct play_step){type, known->win_kind, known->id, .reference = known->bet,
+                                  .amount = amount_text(g, generator_amount(g))};
+    }
     step = (struct play_step){.type = type,
                               .kind = known->win_kind,
                               .id = known->id,
@@ -115,13 +120,33 @@ static void pay_grant(struct generator *g, struct command *c, struct steps *step
     c->player = c->currency = slice_of("");
 }
 
+/* A bet and its refund; the money is staked again; the refund is undone; the bet is refunded. The
+ * play ends after some of these. */
+static void undo_refund(struct generator *g, const struct command *c, struct steps *steps)
+{
+    static const int names[] = {-1, 0, -1, 1, 0, 4}; /* the step that each rolls back, if any */
+    unsigned n = 3 + chance_below(&g->chance, 4);
+
+    for (; steps->n < n; steps->n++) {
+        int named = names[steps->n];
+        struct command one;
+
+        generator_step(g, c, named < 0 ? COMMAND_BET : COMMAND_ROLLBACK, &one);
+        one.original = named < 0 ? one.original : steps->at[named].id;
+        generator_remember(g, &one);
+        steps->at[steps->n] =
+            (struct play_step){one.type, one.win_kind, one.id, one.original,
+                               .amount = named < 0 ? amount_text(g, one.amount) : slice_of("")};
+    }
+}
+
 void generator_play(struct generator *g, struct command *c)
 {
     static const enum command_type types[] = {COMMAND_BET, COMMAND_BET, COMMAND_WIN,
                                               COMMAND_ROLLBACK};
     const struct command *bet = generator_percent(g, 60) ? generator_earlier(g, COMMAND_BET) : NULL;
     struct steps steps = {.flags = some_flags(g)};
-    bool only_rollbacks = generator_percent(g, 25);
+    bool only_rollbacks = generator_percent(g, g->tight ? 40 : 25);
     unsigned n = generator_percent(g, 50) ? 1 : chance_below(&g->chance, 5);
 
     c->principal = bet != NULL ? bet->principal : generator_provider(g);
@@ -136,6 +161,8 @@ void generator_play(struct generator *g, struct command *c)
     if (generator_percent(g, 4)) {
         pay_grant(g, c, &steps);
         n = 1;
+    } else if (n > 1 && generator_percent(g, 25)) {
+        undo_refund(g, c, &steps);
     }
     while (steps.n < n) {
         steps.at[steps.n++] =

@@ -84,6 +84,9 @@ void generator_correction(struct generator *g, struct command *c)
     c->amount = generator_amount(g);
     c->negative = c->type == COMMAND_CORRECTION && generator_percent(g, 50);
     c->dry_run = generator_percent(g, 5);
+    if (g->tight && c->type == COMMAND_CORRECTION) {
+        generator_steer_balance(g, c);
+    }
 }
 
 void generator_review(struct generator *g, struct command *c)
@@ -98,6 +101,9 @@ void generator_review(struct generator *g, struct command *c)
     c->original = known ? original->id : generator_id(g);
     if (generator_percent(g, 70)) {
         c->player = known && generator_percent(g, 95) ? original->player : generator_player(g);
+    }
+    if (g->tight && generator_percent(g, 60)) {
+        generator_aim_review(g, c);
     }
 }
 
@@ -175,7 +181,9 @@ void generator_pressure(struct generator *g, struct command *c)
         }
         limit.kind = generator_percent(g, 70) ? LIMIT_LOSS : LIMIT_STAKE;
         limit.period = chance_below(&g->chance, LIMIT_PERIODS);
-        limit.amount.digits = generator_percent(g, 10) ? 50 : 1000000; /* usage is still compared */
+        limit.amount.digits = generator_percent(g, 20) && limit.period == PERIOD_DAY
+                                  ? 100
+                                  : 1000000; /* usage is still compared */
         c->limits[c->n_limits++] = limit;
     } else if (generator_percent(g, 3)) {
         c->role = ROLE_GATEWAY;
@@ -185,7 +193,7 @@ void generator_pressure(struct generator *g, struct command *c)
         c->role = ROLE_PROVIDER;
         c->name = generator_provider(g);
         c->sets = SET_SHORTFALL | SET_SETTLEMENT | SET_MAX_WINS | SET_REQUIRE_SESSION;
-        c->shortfall = chance_below(&g->chance, 3);
+        c->shortfall = generator_percent(g, 25) ? SHORTFALL_CLAMP : chance_below(&g->chance, 3);
         c->settlement = generator_percent(g, 60) ? chance_below(&g->chance, 3) : 0;
         c->require_session = generator_percent(g, 8);
         limit.amount.digits = 10 + chance_below(&g->chance, 40);
@@ -198,7 +206,7 @@ static void extend_win(struct generator *g, struct command *c)
     const struct command *bet = generator_earlier(g, COMMAND_BET);
 
     for (unsigned i = 0; i < g->n_late; i++) { /* it overtakes a bet that is held back */
-        bet = g->late[i]->type == COMMAND_BET && generator_percent(g, 15) ? g->late[i] : bet;
+        bet = g->late[i]->type == COMMAND_BET && generator_percent(g, 30) ? g->late[i] : bet;
     }
     if (bet != NULL && generator_percent(g, 60)) {
         c->principal = bet->principal;
@@ -272,7 +280,7 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
         g->long_percent = generator_percent(g, 50) ? chance_below(&g->chance, 30) : 0;
         g->disputes = chance_below(&g->chance, g->deposits);
         g->staff = g->tight ? 120 : chance_below(&g->chance, 80);
-        g->plays = (g->tight + chance_below(&g->chance, 4)) * 400;
+        g->plays = g->hoards ? 0 : (g->tight + chance_below(&g->chance, 4)) * 400;
         g->payments = chance_below(&g->chance, 4) * 100;
         g->reference_percent = generator_percent(g, 30) ? 90 : 3;
         g->updates += g->tight ? 0 : chance_below(&g->chance, 20);

@@ -1,0 +1,74 @@
+/* Aims commands at what the generator's own model holds. Left to chance, a balance drifts away from
+ * zero and most commands name a transaction that was rejected. */
+#include "tests/model/generate.h"
+
+#include "tests/model/level3/rules.h"
+
+bool generator_is_promising(struct generator *g, size_t i)
+{
+    const struct command *c = g->made[i];
+    const struct record *r;
+
+    if (!g->tight || c->type > COMMAND_ROLLBACK || i >= g->n_sent || generator_percent(g, 10)) {
+        return true;
+    }
+    r = model_record(&g->model, c, c->id);
+    return r != NULL && r->verdict == VERDICT_APPLIED;
+}
+
+/* Turns a correction into a dispute, which can leave debt, if the player has a deposit. */
+static void dispute_instead(struct generator *g, struct command *c)
+{
+    static const char event = PAYMENT_DISPUTED;
+struct model *m = &g->model;
+
+    for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
+        if (r->type == COMMAND_DEPOSIT && r->amount_minor > 0 && slice_equal(r->principal, r->gateway) && slice_equal(r->currency, c->currency)) {
+            c->type = COMMAND_PAYMENT;
+            c->payload = (struct slice){&event, 1};
+            c->principal = r->gateway;
+            c->original = generator_bytes(g, r->id.base, r->id.len); /* it may be the model's text */
+            c->negative = c->dry_run = false;
+            c->player = slice_of("");
+            return;
+        }
+    }
+}
+
+/* Leaves the player with the correction's random amount, or owing it. */
+void generator_steer_balance(struct generator *g, struct command *correction)
+{
+    struct slice player = correction->player, currency = correction->currency;
+    uint8_t scale = model_currency(&g->model, currency)->scale;
+bool owes = generator_percent(g, 40);
+    int64_t minor;
+
+    if (decimal_to_minor(correction->amount, scale, &minor) != 0) {
+        minor = 0;
+    }
+minor = owes ? -minor : minor;
+    minor +=
+        model_deficit(&g->model, player, currency) - model_available(&g->model, player, currency);
+    correction->negative = minor < 0;
+    correction->amount = (struct decimal){minor < 0 ? -minor : minor, scale};
+if (owes && minor < 0) {
+dispute_instead(g, correction);
+}
+}
+
+/* Picks a credit that is or was held. */
+void generator_aim_review(struct generator *g, struct command *c)
+{
+    struct model *m = &g->model;
+
+    for (uint64_t seq = g->past != 0 ? m->level_2_seq : m->seq; seq > 0; seq--) {
+        const struct record *r = &m->records[seq - 1];
+
+        if (r->held && model_stands(m, r) && generator_percent(g, 30)) {
+            c->provider = r->principal;
+            c->original = r->id;
+            c->player = r->player;
+            return;
+        }
+    }
+}
