@@ -8,7 +8,7 @@
 // BUILD names the directory of the binaries, and FLORIND another florind, such as one with
 // sanitizers. KEEP=1 keeps the data and logs.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,6 +25,10 @@ export const BUILD = resolve(ROOT, process.env.BUILD ?? 'build');
 const FLORIND = resolve(ROOT, process.env.FLORIND ?? join(BUILD, 'florind'));
 
 const SANITIZER_REPORT = /^.*(\wSanitizer:|: runtime error: )[^]{0,6000}/m;
+
+// It must be loaded first: libfaketime would hide from TSan that a timed wait unlocks its mutex.
+const sanitizerOf = (binary) =>
+  /\/\S*lib[at]san\.so\S*/.exec(spawnSync('ldd', [binary]).stdout)?.[0] ?? '';
 
 const secret = () => randomBytes(32).toString('hex');
 
@@ -74,9 +78,10 @@ class Node {
   /** Starts the process, which never outlives the test. See also `ready`. */
   start() {
     const log = openSync(this.cluster.path(`node${this.id}.log`), 'a');
-    const args = ['--pdeathsig', 'KILL', this.binary, '--config', this.writeConfig()];
-    // By default ASan refuses to start behind a preloaded library such as libfaketime.
-    const env = { ASAN_OPTIONS: 'verify_asan_link_order=0', ...process.env, ...this.env };
+    // Only florind gets the preloaded libraries: setpriv hangs with a sanitizer among them.
+    const { LD_PRELOAD: libraries, ...env } = { ...process.env, ...this.env };
+    const preload = libraries ? ['env', `LD_PRELOAD=${sanitizerOf(this.binary)} ${libraries}`] : [];
+    const args = ['--pdeathsig', 'KILL', ...preload, this.binary, '--config', this.writeConfig()];
     this.process = spawn('setpriv', args, { stdio: ['ignore', log, log], env });
     closeSync(log);
     this.exited = once(this.process, 'exit').then(([code, signal]) => {
