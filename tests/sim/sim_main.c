@@ -83,6 +83,8 @@ static const struct {
     {"settle-twice", MUTANT_SETTLE_TWICE},
     {"forget-payout", MUTANT_FORGET_PAYOUT},
     {"assign-twice", MUTANT_ASSIGN_TWICE},
+    {"forgive-debt", MUTANT_FORGIVE_DEBT},
+    {"record-rejection", MUTANT_RECORD_REJECTION},
 };
 enum { MUTANTS = sizeof mutant_names / sizeof mutant_names[0] };
 

@@ -65,6 +65,7 @@ static inline void condemned(struct rig *g, const struct bytes *copy, enum anoma
     a = check_smallest(&j.c);
     if (a == NULL) {
         fail_msg("%s is not found", anomaly_name(kind));
+        abort(); /* cmocka does not declare that fail_msg never returns */
     }
     bytes_init(&text);
     check_explain(&j.c, a, &text);
