@@ -1,9 +1,7 @@
 #include "tests/laws/world.h"
 
 /* From UTC+14 to UTC-11. Zones with daylight saving time take too long to compile. */
-#define MOVE                                                                                       \
-    "update ann zone "                                                                             \
-    "{Pacific/Kiritimati|Asia/Seoul|Asia/Kolkata|America/Phoenix|Pacific/Pago_Pago}"
+#define MOVE "update ann zone {Pacific/{Kiritimati|Pago_Pago}|Asia/{Seoul|Kolkata}|America/Phoenix}"
 
 static const char *const events[] = {
     "deposit h& ann @ $ via bank",
