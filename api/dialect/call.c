@@ -110,6 +110,7 @@ void call_step(struct call *call, struct play_step step)
     if (!long_id_valid(step.id)) {
         call_annotate(call, "provider_id", step.id);
     }
+    call->names_original |= step.target.len > 0 || step.reference.len > 0;
     step.id = foreign_id(step.id, id);
     step.target = foreign_id(step.target, target);
     step.reference = foreign_id(step.reference, reference);
@@ -140,9 +141,39 @@ void call_take_result(struct call *call, struct slice payload)
     }
 }
 
-bool call_is_retryable(const struct call *call)
+bool call_is_denied(const struct call *call)
 {
-    return call->x->problem.status >= 500 || call->x->problem.status == 429;
+    return call->x->problem.status == 401 || call->x->problem.status == 403;
+}
+
+/* Whether a change of settings or funds can make the same win or rollback succeed. */
+static bool has_remedy(const struct call *call)
+{
+    switch (call->x->problem.verdict) {
+    case VERDICT_SESSION_REQUIRED:
+    case VERDICT_INSUFFICIENT_FUNDS: /* under the shortfall policy `reject` */
+    case VERDICT_LIMIT_REACHED:      /* too many held wins */
+    case VERDICT_BALANCE_OVERFLOW:
+    case VERDICT_UNKNOWN_PROVIDER: /* the shard's catalogue lags */
+        return true;
+    case VERDICT_UNKNOWN_CURRENCY:
+    case VERDICT_CURRENCY_MISMATCH:
+        return !call->names_original; /* whose currency cannot change */
+    default:
+        return call_is_denied(call);
+    }
+}
+
+bool call_is_retryable(struct call *call)
+{
+    const struct problem *problem = &call->x->problem;
+
+    if (problem->status >= 500 || problem->status == 429 ||
+        problem->verdict == VERDICT_UPGRADE_REQUIRED) {
+        return true;
+    }
+    return has_remedy(call) && call->route != NULL && call->route->must_complete != NULL &&
+           call->route->must_complete(call_body(call));
 }
 
 bool call_has_no_route(const struct call *call)

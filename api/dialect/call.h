@@ -14,6 +14,7 @@
 #include "statemachine/types/dialect/settings.h"
 
 struct dialect;
+struct dialect_route;
 
 enum call_kind { CALL_ACKNOWLEDGE, CALL_COMMAND, CALL_QUERY };
 enum presence { OPTIONAL, REQUIRED };
@@ -22,6 +23,7 @@ struct call {
     struct exchange *x;
     const struct dialect *dialect;
     const struct dialect_settings *settings;
+    const struct dialect_route *route; /* NULL if the path is unknown */
     struct tree body;
     bool wrong_type; /* the problem is a field of the wrong JSON type */
 
@@ -31,6 +33,7 @@ struct call {
     struct query query;
     struct slice token;
     unsigned n_steps;
+    bool names_original; /* a step has a target or a reference */
 
     /* The result, also of a rejection. */
     struct wallet wallet;
@@ -109,8 +112,11 @@ void call_payment(struct call *call, enum payment_event event, struct slice id,
 /* Takes the result from the payload of an outcome or answer, which must outlive the rendering. */
 void call_take_result(struct call *call, struct slice payload);
 
-/* True if the request may succeed when sent again. This includes an unknown outcome. */
-bool call_is_retryable(const struct call *call);
+/* True if the provider must send the request again: after a temporary error or an unknown outcome,
+ * and if a request that must complete meets an obstacle that the operator can remove. */
+bool call_is_retryable(struct call *call);
+/* True if the problem is a wrong credential, a barred address or a disabled provider. */
+bool call_is_denied(const struct call *call);
 /* True if the problem is an unknown path or method. */
 bool call_has_no_route(const struct call *call);
 

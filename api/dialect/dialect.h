@@ -16,7 +16,16 @@ struct dialect_route {
     void (*parse)(struct call *call, const struct value *body);
     /* Writes the members of the JSON object that reports success. */
     void (*render)(struct call *call, struct writer *w);
+    /* True for a request that the provider must not abandon, such as a win or rollback. The body
+     * may be unauthenticated, or NULL. NULL: the route has no such request. */
+    bool (*must_complete)(const struct value *body);
 };
+
+static inline bool every_request(const struct value *body)
+{
+    (void)body;
+    return true;
+}
 
 /* A boolean setting. Its position in the dialect's list is stored: append, never reorder. */
 struct dialect_option {

@@ -219,6 +219,7 @@ static int handle(struct exchange *x)
     if (route->path == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
+    call->route = route;
     if (exchange_check_size(x, x->body.len, call->dialect->body_max) != 0 ||
         authenticate(x, r) != 0) {
         return -1;

@@ -169,7 +169,10 @@ static void serve(struct rig *r, struct slice line)
         route++;
     }
     call_init(&call, &x, r->dialect, &settings);
+    call.route = route;
     r->dialect->authenticate(&call, r->key);
+    problem_set(&x.problem, PROBLEM_BAD_SIGNATURE, "%s", "");
+    respond(r, &call, route);
     x.problem.status = 0;
     route->parse(&call, call_body(&call));
     if (!call_failed(&call) && call.kind != CALL_ACKNOWLEDGE) {

@@ -103,6 +103,17 @@ static void parse_betwin(struct call *call, const struct value *body)
     }
 }
 
+/* A list with a bet is rejected as a whole, so its wins are not owed. */
+static bool has_only_wins(const struct value *body)
+{
+    const struct value *first = value_first(value_get(body, "transactions")), *t = first;
+
+    while (t != NULL && slice_is(value_text(value_get(t, "type")), "win")) {
+        t = t->next;
+    }
+    return first != NULL && t == NULL;
+}
+
 static void parse_rollback(struct call *call, const struct value *body)
 {
     const struct value *t = begin_list(call, body, names.rollback_round);
@@ -185,14 +196,14 @@ static int reject(struct call *call, const struct problem *problem, struct write
         {"forbidden", "403"},
         {"not_found", "404"},
         {"rolled_back", "409"},
-        {"internal", "500"},
-        {"unavailable", "503"},
-        {"overloaded", "503"},
-        {"rate_limited", "503"},
-        {"outcome_unknown", "504"},
         {"grant_cancelled", "605"},
         {"unknown_grant", "610"},
         {NULL, "400"},
+    };
+    static const struct code_mapping retry_codes[] = {
+        {"internal", "500"},
+        {"outcome_unknown", "504"},
+        {NULL, "503"},
     };
     bool retryable = call_is_retryable(call);
 
@@ -200,7 +211,8 @@ static int reject(struct call *call, const struct problem *problem, struct write
     writer_put_string(w, "msg", call_message(call));
     writer_key(w, "meta");
     writer_open_map(w);
-    writer_put_string(w, "api_code", code_translate(api_codes, problem->code));
+    writer_put_string(w, "api_code",
+                      code_translate(retryable ? retry_codes : api_codes, problem->code));
     writer_put_string(w, "api_message", problem->title);
     if (call->wallet.currency.len > 0) {
         render_balance(call, w);
@@ -210,11 +222,11 @@ static int reject(struct call *call, const struct problem *problem, struct write
 }
 
 static const struct dialect_route routes[] = {
-    {"betwin", parse_betwin, render_list},
-    {"rollback", parse_rollback, render_list},
-    {"balance", parse_balance, render_balance},
-    {"finish", parse_finish, render_balance},
-    {"freespins/finish", parse_freespins, render_balance},
+    {"betwin", parse_betwin, render_list, has_only_wins},
+    {"rollback", parse_rollback, render_list, every_request},
+    {"balance", parse_balance, render_balance, NULL},
+    {"finish", parse_finish, render_balance, every_request},
+    {"freespins/finish", parse_freespins, render_balance, every_request},
     {0},
 };
 

@@ -184,7 +184,14 @@ static int reject(struct call *call, const struct problem *problem, struct write
         {"balance_overflow", "UNKNOWN_ERROR"},        {NULL, "INVALID_PARAMETER"},
     };
     const char *status = code_translate(statuses, problem->code);
+    bool is_debit = call->route != NULL && call->route->parse == parse_debit;
 
+    /* Evolution retries on any HTTP status but 200. A debit may repeat one that was applied, and
+     * Evolution would not cancel it after a final error. */
+    if (call_is_denied(call) && (call_is_retryable(call) || is_debit)) {
+        write_status(call, w, status);
+        return problem->status;
+    }
     if (call_is_retryable(call)) {
         status = "TEMPORARY_ERROR";
     } else if (strcmp(problem->code, "limit_reached") == 0) {
@@ -201,13 +208,13 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"debit", parse_debit, render_debit},
-    {"credit", parse_credit, render_settlement},
-    {"cancel", parse_cancel, render_settlement},
-    {"promo_payout", parse_promo, render_settlement},
-    {"balance", parse_balance, render_balance},
-    {"check", parse_check, render_sid},
-    {"sid", parse_sid, render_sid},
+    {"debit", parse_debit, render_debit, NULL},
+    {"credit", parse_credit, render_settlement, every_request},
+    {"cancel", parse_cancel, render_settlement, every_request},
+    {"promo_payout", parse_promo, render_settlement, every_request},
+    {"balance", parse_balance, render_balance, NULL},
+    {"check", parse_check, render_sid, NULL},
+    {"sid", parse_sid, render_sid, NULL},
     {0},
 };
 

@@ -174,11 +174,11 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"transaction/bet", parse_bet, render_ok},
-    {"transaction/win", parse_win, render_ok},
-    {"transaction/rollback", parse_rollback, render_ok},
-    {"user/balance", parse_balance, render_ok},
-    {"user/info", parse_info, render_info},
+    {"transaction/bet", parse_bet, render_ok, NULL},
+    {"transaction/win", parse_win, render_ok, every_request},
+    {"transaction/rollback", parse_rollback, render_ok, every_request},
+    {"user/balance", parse_balance, render_ok, NULL},
+    {"user/info", parse_info, render_info, NULL},
     {0},
 };
 

@@ -157,6 +157,13 @@ static void parse_callback(struct call *call, const struct value *form)
     }
 }
 
+static bool is_win_or_reversal(const struct value *form)
+{
+    struct slice action = value_text(value_get(form, "action"));
+
+    return slice_is(action, "win") || slice_is(action, "refund") || slice_is(action, "rollback");
+}
+
 static void render_callback(struct call *call, struct writer *w)
 {
     const struct value *form = call_body(call), *field = value_first(form);
@@ -182,17 +189,15 @@ static void render_callback(struct call *call, struct writer *w)
 /* The protocol has one code for every error, retryable or final. */
 static int reject(struct call *call, const struct problem *problem, struct writer *w)
 {
-    static const struct code_mapping codes[] = {
-        {"insufficient_funds", "INSUFFICIENT_FUNDS"},
-        {NULL, "INTERNAL_ERROR"},
-    };
+    bool retryable = call_is_retryable(call);
+    bool uncovered = !retryable && problem->verdict == VERDICT_INSUFFICIENT_FUNDS;
     char description[32 + sizeof problem->detail];
 
-    snprintf(description, sizeof description, "%s%s",
-             call_is_retryable(call) ? "Temporary error. " : "", call_message(call));
-    writer_put_string(w, "error_code", code_translate(codes, problem->code));
+    snprintf(description, sizeof description, "%s%s", retryable ? "Temporary error. " : "",
+             call_message(call));
+    writer_put_string(w, "error_code", uncovered ? "INSUFFICIENT_FUNDS" : "INTERNAL_ERROR");
     writer_put_string(w, "error_description", description);
-    if (call_is_retryable(call) && call_option(call, OPTION_HTTP_ERRORS)) {
+    if (retryable && call_option(call, OPTION_HTTP_ERRORS)) {
         return problem->status;
     }
     return call_has_no_route(call) ? problem->status : 200;
@@ -206,7 +211,7 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"callback", parse_callback, render_callback},
+    {"callback", parse_callback, render_callback, is_win_or_reversal},
     {0},
 };
 

@@ -171,7 +171,7 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"webhook", parse_event, render_receipt},
+    {"webhook", parse_event, render_receipt, every_request},
     {0},
 };
 

@@ -13,6 +13,7 @@ static const struct checklist checklists[] = {
         .dialect = "evolution",
         .checks = game_checks,
         .bad_signature = "INVALID_TOKEN_ID",
+        .retries_denied_bet = true,
         .insufficient_funds = "INSUFFICIENT_FUNDS",
         .bet_after_rollback = "FINAL_ERROR_ACTION_FAILED",
         .expired_token = "INVALID_SID",

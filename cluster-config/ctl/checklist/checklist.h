@@ -26,6 +26,7 @@ struct checklist {
     const char *expired_token;    /* NULL: the protocol has no token */
     const char *unknown_rollback; /* NULL: it succeeds */
     enum repeat_balance repeat_balance;
+    bool retries_denied_bet;     /* a final error would leave an earlier attempt uncancelled */
     unsigned signature_window_s; /* 0: no time is signed */
 };
 
@@ -59,7 +60,8 @@ void step_repeated(struct trial *t, const char *what, struct provider_call call,
                    const struct provider_result *first);
 /* Sends several copies at once. All must succeed, and the balance must change once. */
 void step_concurrent(struct trial *t, const char *what, struct provider_call call, int64_t change);
-/* Sends the call with a wrong signature, and with an old one if the protocol signs a time. */
+/* Sends the call with a wrong signature, and with an old one if the protocol signs a time. A
+ * win or rollback must get an error that is retried. */
 void step_unauthenticated(struct trial *t, struct provider_call call);
 /* Fails the check unless `rc`, the exit code of a request to /v1, is CTL_OK. */
 void step_require(struct trial *t, const char *what, int rc);

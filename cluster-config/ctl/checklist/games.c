@@ -120,8 +120,10 @@ static void bad_signature(struct trial *t)
     struct test_round r;
 
     new_round(t, &r);
+    step_unauthenticated(t, balance_call(t));
     step_unauthenticated(t, r.bet);
     step_accepted(t, "correctly signed bet", r.bet, -r.stake);
+    step_unauthenticated(t, r.rollback);
     step_unauthenticated(t, r.win);
     step_accepted(t, "correctly signed win", r.win, r.stake);
 }

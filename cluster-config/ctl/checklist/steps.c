@@ -138,13 +138,23 @@ void step_concurrent(struct trial *t, const char *what, struct provider_call cal
     expect_ledger(t, what, change);
 }
 
+static void step_denied(struct trial *t, const char *what, struct provider_call call)
+{
+    if (call.action == PROVIDER_WIN || call.action == PROVIDER_ROLLBACK ||
+        (call.action == PROVIDER_BET && t->list->retries_denied_bet)) {
+        step_deferred(t, what, call);
+    } else {
+        step_rejected(t, what, call, t->list->bad_signature);
+    }
+}
+
 void step_unauthenticated(struct trial *t, struct provider_call call)
 {
     call.bad_signature = true;
-    step_rejected(t, "wrong credential", call, t->list->bad_signature);
+    step_denied(t, "wrong credential", call);
     if (t->list->signature_window_s > 0) {
         call.bad_signature = false;
         call.age_s = 2 * t->list->signature_window_s;
-        step_rejected(t, "old timestamp", call, t->list->bad_signature);
+        step_denied(t, "old timestamp", call);
     }
 }

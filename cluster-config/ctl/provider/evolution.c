@@ -59,8 +59,12 @@ static enum provider_outcome outcome_of(struct slice status)
 
 static enum provider_outcome decode(const struct attempt *a, struct provider_result *r)
 {
-    if (a->status != 200 || !protocol_copy(a->json, "status", r->code)) {
+    if (!protocol_copy(a->json, "status", r->code)) {
         return protocol_expected(a, r, "HTTP 200 with a status");
+    }
+    if (a->status != 200) {
+        snprintf(r->detail, sizeof r->detail, "HTTP %ld", a->status);
+        return PROVIDER_UNKNOWN;
     }
     enum provider_outcome outcome = outcome_of(slice_of(r->code));
 

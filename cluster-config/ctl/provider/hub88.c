@@ -32,8 +32,12 @@ static enum provider_outcome decode(const struct attempt *a, struct provider_res
 {
     const json_t *balance = json_object_get(a->json, "balance");
 
-    if (a->status != 200 || !protocol_copy(a->json, "status", r->code)) {
+    if (!protocol_copy(a->json, "status", r->code)) {
         return protocol_expected(a, r, "HTTP 200 with a status");
+    }
+    if (a->status != 200) {
+        snprintf(r->detail, sizeof r->detail, "HTTP %ld", a->status);
+        return PROVIDER_UNKNOWN;
     }
     if (!protocol_member_is(a->json, "user", a->call->player) ||
         !protocol_member_is(a->json, "request_uuid", a->nonce.text)) {

@@ -66,6 +66,10 @@ static void encode(struct attempt *a)
 
 static enum provider_outcome decode(const struct attempt *a, struct provider_result *r)
 {
+    if (a->status != 200 && protocol_copy(a->json, "error_code", r->code)) {
+        protocol_copy(a->json, "error_description", r->detail);
+        return PROVIDER_UNKNOWN;
+    }
     if (a->status != 200) {
         return protocol_expected(a, r, "HTTP 200");
     }

@@ -91,6 +91,8 @@ const DEFECTS = [
   [hub88, () => ({ status: 404, text: '<html>' }), /balance: .*HTTP 404/],
   [hub88, () => ({ status: 200, text: ' '.repeat(2 ** 21) }), /balance: .*at most 1 MiB/],
   [evolution, replacing(/3\.850*/, '3.8499999999999999'), /normal round: .* 3\.84999, expected 3\.85/],
+  [hub88, acknowledging, /bad signature: .*expected a retryable error/],
+  [evolution, acknowledging, /bad signature: .*expected a retryable error/],
   [evolution, replacing('FINAL_ERROR_ACTION_FAILED', 'OK'), /rollback before bet: late bet/],
   [slotegrator, replacing(/("balance":)([\d.]+)/, '$1"$2"'), /balance: .*as a number/],
   [slotegrator, replacing(/(?<=transaction_id":")/, () => randomUUID()), /duplicates: .*id changed/],

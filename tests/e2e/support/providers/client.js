@@ -56,6 +56,14 @@ export class Client {
     return send(url, 'POST', signed.path, { body, headers: { ...signed.headers, ...headers } });
   }
 
+  /** Resolves to the first HTTP response to the one request that `call(client)` makes. */
+  firstResponse(call) {
+    return new Promise((resolve) => {
+      const post = (...request) => new Promise(() => resolve(this.attempt(...request)));
+      call(Object.assign(Object.create(this), { post }));
+    });
+  }
+
   /** Repeats the request until the response is final. */
   post(route, fields, headers) {
     return waitFor(`a final response to ${route}`, async () => {
