@@ -3001,6 +3001,7 @@ components:
         exact_refunds: {type: boolean, description: "For slotegrator."}
         http_errors: {type: boolean, description: "For slotegrator."}
         test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
+        game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
         livemode: {type: boolean, description: "For stripe. If false, test-mode events count too."}
     Dialect:
       type: object
@@ -3015,6 +3016,7 @@ components:
         exact_refunds: {type: boolean, description: "For slotegrator."}
         http_errors: {type: boolean, description: "For slotegrator."}
         test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
+        game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
         livemode: {type: boolean, description: "For stripe. If false, test-mode events count too."}
     GrantCreate:
       type: object

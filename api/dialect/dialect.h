@@ -31,6 +31,7 @@ static inline bool every_request(const struct value *body)
 struct dialect_option {
     const char *name;
     bool initially;
+    unsigned level; /* the feature level that turning it on needs */
 };
 
 struct dialect {

@@ -14,6 +14,7 @@ struct setup {
     const struct endpoint *current; /* NULL: the principal has no dialect yet */
     const struct dialect *dialect;
     struct dialect_change change;
+    unsigned level; /* the highest of the options that it turns on */
     uint8_t encrypted[DIALECT_SECRET_MAX + BOX_OVERHEAD];
     char summary[NOTE_MAX + 1];
 };
@@ -167,6 +168,9 @@ static int read_option(struct setup *s, const struct value *value)
         if (!value_is(value, VALUE_BOOL)) {
             return expect(s, name, "true or false");
         }
+        if (value->boolean && dialect->options[i].level > s->level) {
+            s->level = dialect->options[i].level;
+        }
         s->change.options_mask |= 1U << i;
         s->change.to.options |= (unsigned)value->boolean << i;
         summarize(s, name, value->boolean ? "true" : "false");
@@ -309,8 +313,10 @@ static int read_setup(struct setup *s, struct command *c, struct bytes *storage)
     return 0;
 }
 
-int dialect_setup_read(struct exchange *x, struct command *c, struct bytes *storage)
+int dialect_setup_read(struct exchange *x, struct command *c, struct bytes *storage,
+                       unsigned *level)
 {
+    struct setup s = {.x = x};
     struct endpoint *current = NULL;
     int result;
 
@@ -319,7 +325,9 @@ int dialect_setup_read(struct exchange *x, struct command *c, struct bytes *stor
         endpoint_read(x, TICKET_QUERY, c->name, &current) < 0) {
         return -1;
     }
-    result = read_setup(&(struct setup){.x = x, .current = current}, c, storage);
+    s.current = current;
+    result = read_setup(&s, c, storage);
+    *level = s.level;
     endpoint_release(current);
     return result;
 }

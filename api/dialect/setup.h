@@ -9,8 +9,10 @@
 /* Completes a principal's creation or update, whose other fields have been read from x->tree: adds
  * the settings, with any secret encrypted, and the policies that the dialect selects. It also
  * refuses a policy that would break the protocol. c->payload borrows from *storage, which the
- * caller initialises and releases. */
-int dialect_setup_read(struct exchange *x, struct command *c, struct bytes *storage);
+ * caller initialises and releases. *level is the feature level that the new settings need on every
+ * shard, or 0. */
+int dialect_setup_read(struct exchange *x, struct command *c, struct bytes *storage,
+                       unsigned *level);
 
 /* Writes the member, without secrets, if the principal has a dialect. */
 int dialect_setup_render(struct exchange *x, enum ticket_kind kind, struct slice principal);

@@ -6,6 +6,7 @@
 #include "api/v1/render.h"
 #include "api/v1/similar_name.h"
 #include "api/dialect/setup.h"
+#include "api/v1/shards/levels.h"
 
 struct principal_request {
     struct command command;
@@ -91,14 +92,33 @@ static int read_policies(struct exchange *x, struct principal_request *request)
     return 0;
 }
 
+/* The ledger stores a dialect's options without reading them, so it cannot check their level. */
+static int check_dialect_level(struct exchange *x, unsigned level)
+{
+    struct shard_levels levels;
+
+    for (unsigned shard = 0; level > FEATURE_LEVEL_2 && shard < routing_shard_count(x); shard++) {
+        if (shard_levels_read(x, shard, &levels) != 0) {
+            return -1;
+        }
+        if (levels.active < level) {
+            problem_of_verdict(&x->problem, VERDICT_UPGRADE_REQUIRED);
+            return -1;
+        }
+    }
+    return 0;
+}
+
 static int submit(struct exchange *x, struct command *c)
 {
     struct outcome outcome;
     struct bytes dialect = {0};
     struct ticket *held;
+    unsigned level;
     int result = -1;
 
-    if (dialect_setup_read(x, c, &dialect) == 0 && commands_run(x, c, &held, &outcome) == 0) {
+    if (dialect_setup_read(x, c, &dialect, &level) == 0 && check_dialect_level(x, level) == 0 &&
+        commands_run(x, c, &held, &outcome) == 0) {
         ticket_release(held);
         result = 0;
     }

@@ -6,7 +6,7 @@
 #include "api/request/routing.h"
 
 enum { EVOLUTION_SCALE = 6, TEST_SID_TTL_S = 3600 };
-enum { OPTION_TEST_SID_ROUTE };
+enum { OPTION_TEST_SID_ROUTE, OPTION_GAME_WISE_SETTLEMENT };
 
 /* The secret may arrive percent-encoded, or pasted into the URL as it is. */
 static bool authenticate(struct call *call, const struct dialect_key *key)
@@ -76,16 +76,21 @@ static void parse_sid(struct call *call, const struct value *body)
     call->command.ttl_s = TEST_SID_TTL_S;
 }
 
-/* `game.id` is the round, and the table is the game. No request closes a round, so a win does. */
-static void begin_play(struct call *call, const struct value *body, enum command_type type)
+/* `game.id` is the round, and the table is the game. No request closes a round, so a credit does.
+ */
+static void begin_play(struct call *call, const struct value *body, enum command_type type,
+                       bool is_credit)
 {
     const struct value *game = call_field(call, body, "game", VALUE_MAP, OPTIONAL);
     const struct value *table = value_get(value_get(game, "details"), "table");
     struct slice round = call_text(call, game, "id", OPTIONAL);
+    unsigned flags = PLAY_NEEDS_TOKEN | PLAY_REVERSES_BETS_ONLY | PLAY_CLOSES_EMPTY_ROUND;
 
+    if (is_credit && call_option(call, OPTION_GAME_WISE_SETTLEMENT)) {
+        flags |= PLAY_SETTLES_ROUND;
+    }
     read_wallet(call, body, REQUIRED, type == COMMAND_BET ? REQUIRED : OPTIONAL);
-    call_play(call, PLAY_NEEDS_TOKEN | PLAY_REVERSES_BETS_ONLY | PLAY_CLOSES_EMPTY_ROUND, round,
-              call_text(call, table, "id", OPTIONAL), type == COMMAND_WIN);
+    call_play(call, flags, round, call_text(call, table, "id", OPTIONAL), is_credit);
 }
 
 static void parse_transaction(struct call *call, const struct value *body, enum command_type type)
@@ -93,7 +98,7 @@ static void parse_transaction(struct call *call, const struct value *body, enum 
     const struct value *transaction = call_field(call, body, "transaction", VALUE_MAP, REQUIRED);
     struct play_step step = {type, .id = call_text(call, transaction, "id", REQUIRED)};
 
-    begin_play(call, body, type);
+    begin_play(call, body, type, type == COMMAND_WIN);
     step.reference = call_text(call, transaction, "refId", REQUIRED);
     if (type == COMMAND_ROLLBACK) { /* a cancel carries the id of its debit */
         step.target = step.id;
@@ -125,7 +130,7 @@ static void parse_promo(struct call *call, const struct value *body)
     const struct value *promo = call_field(call, body, "promoTransaction", VALUE_MAP, REQUIRED);
     struct play_step win = {COMMAND_WIN, WIN_PROMO, .id = call_text(call, promo, "id", REQUIRED)};
 
-    begin_play(call, body, COMMAND_WIN);
+    begin_play(call, body, COMMAND_WIN, false);
     win.amount = call_amount_number(call, promo, "amount");
     if (value_first(value_get(promo, "jackpots")) != NULL) {
         win.kind = WIN_JACKPOT;
@@ -203,7 +208,8 @@ static int reject(struct call *call, const struct problem *problem, struct write
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_TEST_SID_ROUTE] = {"test_sid_route", false},
+    [OPTION_TEST_SID_ROUTE] = {"test_sid_route", false, FEATURE_LEVEL_2},
+    [OPTION_GAME_WISE_SETTLEMENT] = {"game_wise_settlement", false, FEATURE_LEVEL_3},
     {0},
 };
 
@@ -211,7 +217,7 @@ static const struct dialect_route routes[] = {
     {"debit", parse_debit, render_debit, NULL},
     {"credit", parse_credit, render_settlement, every_request},
     {"cancel", parse_cancel, render_settlement, every_request},
-    {"promo_payout", parse_promo, render_settlement, every_request},
+    {"promo_payout", parse_promo, render_balance, every_request},
     {"balance", parse_balance, render_balance, NULL},
     {"check", parse_check, render_sid, NULL},
     {"sid", parse_sid, render_sid, NULL},

@@ -204,9 +204,9 @@ static int reject(struct call *call, const struct problem *problem, struct write
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_DEBIT_FREE_BETS] = {"debit_free_bets", false},
-    [OPTION_EXACT_REFUNDS] = {"exact_refunds", false},
-    [OPTION_HTTP_ERRORS] = {"http_errors", false},
+    [OPTION_DEBIT_FREE_BETS] = {"debit_free_bets", false, FEATURE_LEVEL_2},
+    [OPTION_EXACT_REFUNDS] = {"exact_refunds", false, FEATURE_LEVEL_2},
+    [OPTION_HTTP_ERRORS] = {"http_errors", false, FEATURE_LEVEL_2},
     {0},
 };
 

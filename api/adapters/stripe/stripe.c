@@ -166,7 +166,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_LIVEMODE] = {"livemode", true},
+    [OPTION_LIVEMODE] = {"livemode", true, FEATURE_LEVEL_2},
     {0},
 };
 

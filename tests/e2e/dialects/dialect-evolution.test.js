@@ -119,7 +119,7 @@ test('a jackpot with six decimals is paid once, rounded down', async () => {
   const promoTransaction = { type: 'JackpotWin', id: 'p1', amount: '1.234569', jackpots: [{}] };
   const payout = () => evolution.call('promo_payout', w, { game: null, promoTransaction });
   await expect(payout(), 'OK', 101.23456);
-  await expect(payout(), SETTLED, 101.23456);
+  await expect(payout(), 'OK', 101.23456);
   const { kind, metadata } = await staff.transaction('p1');
   assert.deepEqual([kind, metadata.exact_amount], ['jackpot', '1.234569']);
 });
@@ -155,6 +155,33 @@ test('the secret may be encoded or not, and guessing is throttled', async () => 
   let guesses = 0;
   while ((await wrong.attempt('balance', {})).body.status !== 'TEMPORARY_ERROR') {
     assert.ok(++guesses < 200);
+  }
+});
+
+test('a promotional payout leaves the round waiting for its credit', async () => {
+  const w = await evolution.newWallet();
+  await evolution.debit(w, 'd1', 10);
+  await expect(evolution.promo(w, 'd2', 1), 'OK', 91);
+  await expect(evolution.promo(w, 'd3', 2, { jackpots: [{}] }), 'OK', 93);
+  assert.deepEqual(await staff.openRounds(w), ['round']);
+  await expect(evolution.credit(w, 'd1', 20), 'OK', 113);
+  await expect(evolution.promo(w, 'd4', 4), 'OK', 117);
+  assert.deepEqual(await staff.openRounds(w), []);
+});
+
+test('game-wise settlement pays one credit in a round, and any promotion', async () => {
+  for (const [setting, second, balance] of [[false, 'OK', 161], [true, SETTLED, 121]]) {
+    const settings = { deadline_ms: 30_000, game_wise_settlement: setting };
+    const client = await new Evolution(cluster).create(settings);
+    const w = await client.newWallet();
+    for (const ref of ['a', 'b']) await client.debit(w, ref, 10);
+    await client.promo(w, 'before', 1);
+    await expect(client.credit(w, 'b', 40), 'OK', 121);
+    await expect(client.credit(w, 'b', 40), SETTLED, 121);
+    await expect(client.credit(w, 'a', 40), second, balance);
+    await expect(client.promo(w, 'after', 1), 'OK', balance + 1);
+    await client.debit({ ...w, round: 'next' }, 'c', 1);
+    await expect(client.credit({ ...w, round: 'next' }, 'c', 5), 'OK', balance + 5);
   }
 });
 

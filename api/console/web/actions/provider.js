@@ -69,6 +69,7 @@ export function addPrincipal(kind) {
     choice.value === 'slotegrator' &&
       field('Merchant ID', input('merchant_id', { required: true })),
     choice.value && credentialField(choice.value),
+    choice.value === 'evolution' && checkbox('One credit settles a whole round', 'gameWise'),
     choice.value === 'stripe' && checkbox('Also credit test-mode payments', 'test')));
   return perform({
     title: `Add ${kind}`,
@@ -81,8 +82,12 @@ export function addPrincipal(kind) {
       settings,
       checkbox('Use the strict policies (recommended)', 'strict', true),
     ],
-    prepare({ id, strict, test, ...given }) {
-      const dialect = given.name ? { ...given, ...(test && { livemode: false }) } : undefined;
+    prepare({ id, strict, test, gameWise, ...given }) {
+      const options = {
+        ...(test && { livemode: false }),
+        ...(gameWise && { game_wise_settlement: true }),
+      };
+      const dialect = given.name ? { ...given, ...options } : undefined;
       return {
         call: {
           method: 'POST',
@@ -93,6 +98,7 @@ export function addPrincipal(kind) {
           ['ID', id],
           ['Dialect', dialectName(given.name)],
           ['Policies', strict ? 'Strict' : 'Default'],
+          ['Settlement', gameWise && 'Game-wise'],
           ['Test payments', test && 'Credited as real money'],
         ],
       };

@@ -46,6 +46,11 @@ export class Evolution extends Client {
     return this.transact('credit', wallet, { id, refId, amount });
   }
 
+  promo(wallet, id, amount, more) {
+    const promoTransaction = { type: 'FreeRoundPlayableSpent', id, amount, ...more };
+    return this.call('promo_payout', wallet, { game: { id: 'round' }, promoTransaction });
+  }
+
   cancel(wallet, refId, amount, id = `D${refId}`) {
     return this.transact('cancel', wallet, { id, refId, amount });
   }
