@@ -133,6 +133,28 @@ void call_payment(struct call *call, enum payment_event event, struct slice id,
     call->command.original = foreign_id(original, call->storage.original);
 }
 
+bool call_prefer(struct call *call, enum verdict verdict)
+{
+    call->falls_back_on = verdict;
+    return !call->fell_back;
+}
+
+bool call_fall_back(struct call *call)
+{
+    const struct dialect_route *route = call->route;
+
+    if (call->fell_back || call->falls_back_on == VERDICT_APPLIED ||
+        call->falls_back_on != call->x->problem.verdict) {
+        return false;
+    }
+    call_release(call);
+    call_init(call, call->x, call->dialect, call->settings);
+    call->route = route;
+    call->fell_back = true;
+    call->x->problem = (struct problem){0};
+    return true;
+}
+
 void call_take_result(struct call *call, struct slice payload)
 {
     if (payload.len > 0) {

@@ -35,6 +35,10 @@ struct call {
     unsigned n_steps;
     bool names_original; /* a step has a target or a reference */
 
+    /* See call_prefer. */
+    enum verdict falls_back_on;
+    bool fell_back;
+
     /* The result, also of a rejection. */
     struct wallet wallet;
     struct cursor details; /* what follows the wallet in the result: see play.h */
@@ -106,6 +110,13 @@ void call_step(struct call *call, struct play_step step);
 /* Reports a gateway's event. The caller adds the event's other fields to call->command. */
 void call_payment(struct call *call, enum payment_event event, struct slice id,
                   struct slice original);
+
+/* Chooses between two translations of a request. True: prepare the preferred one. If the ledger
+ * rejects that with `verdict`, which must leave no record, the request is parsed again and this
+ * returns false. A request may make one such choice. */
+bool call_prefer(struct call *call, enum verdict verdict);
+/* After a rejection: if the parser has a second translation, resets the call and returns true. */
+bool call_fall_back(struct call *call);
 
 /* ---- Rendering ---- */
 

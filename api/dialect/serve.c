@@ -196,8 +196,16 @@ static int submit_query(struct exchange *x, struct request *r)
     return 0;
 }
 
-static int submit(struct exchange *x, struct request *r)
+static int parse_and_submit(struct exchange *x, struct request *r)
 {
+    if (r->ticket != NULL) {
+        ticket_release(r->ticket);
+        r->ticket = NULL;
+    }
+    r->call.route->parse(&r->call, call_body(&r->call));
+    if (call_failed(&r->call)) {
+        return -1;
+    }
     if (r->call.kind == CALL_ACKNOWLEDGE) {
         return 0;
     }
@@ -224,9 +232,10 @@ static int handle(struct exchange *x)
         authenticate(x, r) != 0) {
         return -1;
     }
-    route->parse(call, call_body(call));
-    if (call_failed(call) || submit(x, r) != 0) {
-        return -1;
+    while (parse_and_submit(x, r) != 0) {
+        if (!call_fall_back(call)) {
+            return -1;
+        }
     }
     writer_open_map(&x->w);
     route->render(call, &x->w);

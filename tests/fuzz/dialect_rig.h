@@ -84,7 +84,7 @@ static void open_ledger(struct rig *r)
     fixture_open(&r->ledger, 7);
     fixture_remove(r->ledger.folder);
     must(r,
-         fixture_upgrade(&r->ledger, FEATURE_LEVEL_2) == 0 &&
+         fixture_upgrade(&r->ledger, FEATURE_LEVEL_MAX) == 0 &&
              fixture_world(&r->ledger, &alice.base, 1) == 0,
          "the ledger opens");
     token_hash(slice_of("token"), hash);
@@ -174,14 +174,16 @@ static void serve(struct rig *r, struct slice line)
     problem_set(&x.problem, PROBLEM_BAD_SIGNATURE, "%s", "");
     respond(r, &call, route);
     x.problem.status = 0;
-    route->parse(&call, call_body(&call));
-    if (!call_failed(&call) && call.kind != CALL_ACKNOWLEDGE) {
-        enum verdict verdict = submit(r, &call);
+    do {
+        route->parse(&call, call_body(&call));
+        if (!call_failed(&call) && call.kind != CALL_ACKNOWLEDGE) {
+            enum verdict verdict = submit(r, &call);
 
-        if (!verdict_is_success(verdict)) {
-            problem_of_verdict(&x.problem, verdict);
+            if (!verdict_is_success(verdict)) {
+                problem_of_verdict(&x.problem, verdict);
+            }
         }
-    }
+    } while (call_fall_back(&call));
     respond(r, &call, route);
     call_release(&call);
     free(credential);

@@ -61,10 +61,23 @@ static struct play_step read_transaction(struct call *call, const struct value *
     return step;
 }
 
+/* A supplier's prize starts with a bet of zero, perhaps long after the session. */
+static bool announces_prize(const struct value *body)
+{
+    const struct value *amount = value_get(body, "amount");
+
+    return is_supplier_promo(body) && value_is(amount, VALUE_INTEGER) && amount->integer == 0;
+}
+
 static void parse_bet(struct call *call, const struct value *body)
 {
     struct play_step bet = read_transaction(call, body, COMMAND_BET);
 
+    /* Without a step the play only reports the balance, and leaves no bet that a win could name. */
+    if (announces_prize(body)) {
+        call->command.close_round = false;
+        return;
+    }
     if (call_flag(call, body, "is_free")) {
         call_free_bet(call, &bet, call_option(call, OPTION_DEBIT_FREE_BETS));
     }
@@ -82,6 +95,10 @@ static void parse_win(struct call *call, const struct value *body)
     }
     win.target = call_text(call, body, "reference_transaction_uuid",
                            win.kind == WIN_PLAIN ? REQUIRED : OPTIONAL);
+    /* A prize has no recorded bet. Release 0.2.0 linked one, and level 2 compares it on a retry. */
+    if (win.kind == WIN_PROMO && call_prefer(call, VERDICT_IDEMPOTENCY_CONFLICT)) {
+        win.target = slice_of("");
+    }
     call_step(call, win);
 }
 
@@ -174,7 +191,7 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"transaction/bet", parse_bet, render_ok, NULL},
+    {"transaction/bet", parse_bet, render_ok, announces_prize},
     {"transaction/win", parse_win, render_ok, every_request},
     {"transaction/rollback", parse_rollback, render_ok, every_request},
     {"user/balance", parse_balance, render_ok, NULL},

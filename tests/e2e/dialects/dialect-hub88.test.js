@@ -161,4 +161,35 @@ test('a public key rotates with an overlap', async () => {
   for (const client of [hub88, next]) await expect(client.balance(w), 'OK', 100);
 });
 
+test("a supplier's prize is paid in any state of token and player, and allows no bet", async () => {
+  const client = await new Hub88(cluster).create({}, { profile: 'strict' });
+  const promo = { is_supplier_promo: true, is_free: true };
+  const changes = {
+    ended: staff.endSession,
+    rotated: (w) => cluster.ok('platform', 'POST', `/v1/sessions/${w.session}/rotate`),
+    unknown: (w) => (w.token = 'unknown'),
+    blocked: (w) => staff.update(w, { status: 'blocked' }),
+    excluded: (w) => staff.update(w, { status: 'self_excluded' }),
+    frozen: (w) => staff.update(w, { frozen: true }),
+    closed: (w) => staff.update(w, { status: 'closed' }),
+  };
+  for (const [id, change] of Object.entries(changes)) {
+    const w = await client.newWallet('1');
+    await client.bet(w, `${id}-lost`, EUR, { round_closed: true });
+    await change(w);
+    for (const before of [0, 5]) {
+      await expect(client.bet(w, id, 0, promo), 'OK', before);
+      await expect(client.win(w, `${id}-prize`, id, 5 * EUR, promo), 'OK', 5);
+    }
+    assert.deepEqual(await staffOf(client).openRounds(w), []);
+    await expect(client.win(w, `${id}-prize`, id, EUR, promo), 'DUPLICATE_TRANSACTION', 5);
+    await expect(client.win(w, `${id}-win`, id, EUR), 'TRANSACTION_DOES_NOT_EXIST', 5);
+    const bets = [[EUR, promo], [EUR, { is_supplier_promo: true }], [0, { is_free: true }]];
+    for (const [n, bet] of bets.entries()) {
+      assert.match((await client.bet(w, `${id}${n}`, ...bet)).status, /TOKEN|USER_DISABLED/);
+    }
+    await expect(client.rollback(w, `${id}-undo`, `${id}-prize`), 'OK', 0);
+  }
+});
+
 test('the ledger verifies', () => staff.verify());
