@@ -7,7 +7,7 @@
 #include "statemachine/base/split.h"
 
 enum { SIGNATURE_AGE_MAX_S = 300, CURRENCY_LEN = 3 };
-enum { OPTION_LIVEMODE };
+enum { OPTION_LIVEMODE, OPTION_UNCAPTURED_REFUNDS };
 
 /* Consumes a Stripe-Signature header up to its next item of this name. */
 static bool next_item(struct slice *header, const char *name, struct slice *value)
@@ -65,9 +65,20 @@ static struct decimal shortest(struct decimal amount)
     return amount;
 }
 
-static void read_money(struct call *call, const struct value *object, const char *amount_field)
+static int64_t read_amount(struct call *call, const struct value *object, const char *field)
 {
-    const struct value *amount = call_field(call, object, amount_field, VALUE_INTEGER, REQUIRED);
+    const struct value *amount = call_field(call, object, field, VALUE_INTEGER, REQUIRED);
+
+    if (amount == NULL || amount->integer < 0) {
+        call_expect(call, field, "an amount that is not negative");
+        return 0;
+    }
+    return amount->integer;
+}
+
+/* Gives the command an amount in the object's currency. */
+static void set_money(struct call *call, const struct value *object, int64_t amount)
+{
     struct slice currency = call_text(call, object, "currency", REQUIRED);
     char *code = call->storage.currency;
 
@@ -76,37 +87,66 @@ static void read_money(struct call *call, const struct value *object, const char
     }
     if (!id_valid(slice_of(code))) {
         call_expect(call, "currency", "a code of three letters");
-    } else if (amount == NULL || amount->integer < 0) {
-        call_expect(call, amount_field, "an amount that is not negative");
-    } else if (amount->integer == 0) {
+    } else if (amount == 0) {
         call->kind = CALL_ACKNOWLEDGE;
     } else {
         call->command.currency = slice_of(code);
-        call->command.amount = shortest((struct decimal){amount->integer, currency_decimals(code)});
+        call->command.amount = shortest((struct decimal){amount, currency_decimals(code)});
     }
+}
+
+/* Before the API version Basil, Stripe releases an authorization by making a refund. */
+static bool predates_basil(struct call *call)
+{
+    static const char basil[] = "2025-03-31";
+    struct slice version = value_text(value_get(call_body(call), "api_version"));
+
+    return version.len >= strlen(basil) && memcmp(version.base, basil, strlen(basil)) < 0;
 }
 
 static void parse_payment(struct call *call, const struct value *intent)
 {
     struct slice player = value_text(value_get(value_get(intent, "metadata"), "player"));
+    int64_t amount = read_amount(call, intent, "amount_received");
 
+    /* The refund of an uncaptured part looks like any other. Stripe's own books therefore have the
+     * authorized amount as the payment, and so must the ledger. */
+    if (call_option(call, OPTION_UNCAPTURED_REFUNDS) && predates_basil(call) && amount > 0 &&
+        value_get(intent, "amount") != NULL) {
+        int64_t authorized = read_amount(call, intent, "amount");
+
+        amount = authorized > amount ? authorized : amount;
+    }
     call_payment(call, PAYMENT_RECEIVED, call_text(call, intent, "id", REQUIRED), slice_of(""));
     call->command.player = foreign_id(player, call->storage.player);
-    read_money(call, intent, "amount_received");
+    set_money(call, intent, amount);
 }
 
-/* A refund or dispute. Without a payment intent, its charge was never booked here. */
-static void parse_follow_up(struct call *call, const struct value *object, enum payment_event event)
+/* A refund or dispute. False without a payment intent: its charge was never booked here. */
+static bool begin_follow_up(struct call *call, const struct value *object, enum payment_event event)
 {
     struct slice id = call_text(call, object, "id", REQUIRED);
     struct slice intent = call_text(call, object, "payment_intent", OPTIONAL);
 
-    if (intent.len == 0) {
-        return;
+    if (intent.len > 0) {
+        call_payment(call, event, id, intent);
     }
-    call_payment(call, event, id, intent);
-    if (event != PAYMENT_REINSTATED) {
-        read_money(call, object, "amount");
+    return intent.len > 0;
+}
+
+static void parse_follow_up(struct call *call, const struct value *object, enum payment_event event)
+{
+    if (begin_follow_up(call, object, event)) {
+        set_money(call, object, read_amount(call, object, "amount"));
+    }
+}
+
+static void parse_failed_refund(struct call *call, const struct value *refund)
+{
+    if (value_get(refund, "amount") != NULL && call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
+        parse_follow_up(call, refund, PAYMENT_REFUND_FAILED);
+    } else {
+        begin_follow_up(call, refund, PAYMENT_REINSTATED);
     }
 }
 
@@ -114,10 +154,73 @@ static void parse_refund(struct call *call, const struct value *refund)
 {
     struct slice status = call_text(call, refund, "status", OPTIONAL);
 
+    /* A cancelled authorization has such a refund, and its payment will never come. */
+    if (predates_basil(call) && slice_is(status, "succeeded") &&
+        value_is(value_member(refund, "balance_transaction"), VALUE_NULL) &&
+        !call_prefer(call, VERDICT_UNKNOWN_TRANSACTION)) {
+        return;
+    }
     if (slice_is(status, "pending") || slice_is(status, "succeeded")) {
         parse_follow_up(call, refund, PAYMENT_REFUNDED);
     } else if (slice_is(status, "failed") || slice_is(status, "canceled")) {
-        parse_follow_up(call, refund, PAYMENT_REINSTATED);
+        parse_failed_refund(call, refund);
+    }
+}
+
+/* The sums of a dispute's balance transactions, without fees. */
+struct dispute_funds {
+    int64_t withdrawn, returned;
+    struct slice currency; /* of the Stripe account */
+};
+
+static struct dispute_funds read_funds(struct call *call, const struct value *dispute)
+{
+    static const char field[] = "balance_transactions";
+    const struct value *t = value_first(call_field(call, dispute, field, VALUE_LIST, REQUIRED));
+    struct dispute_funds funds = {.currency = call_text(call, t, "currency", OPTIONAL)};
+
+    for (; t != NULL; t = t->next) {
+        const struct value *amount = call_field(call, t, "amount", VALUE_INTEGER, REQUIRED);
+
+        if (amount == NULL || amount->integer == INT64_MIN ||
+            !(amount->integer < 0 ? money_add(funds.withdrawn, -amount->integer, &funds.withdrawn)
+                                  : money_add(funds.returned, amount->integer, &funds.returned))) {
+            call_expect(call, field, "amounts whose sum fits in 64 bits");
+        }
+    }
+    if (funds.withdrawn == 0) {
+        call_expect(call, field, "the withdrawal of the disputed funds");
+    }
+    return funds;
+}
+
+/* The returned part in the dispute's currency: after a conversion, the same share of the dispute.
+ * Less must have been returned than withdrawn. */
+static int64_t returned_part(struct call *call, const struct value *dispute,
+                             struct dispute_funds funds)
+{
+    struct slice currency = call_text(call, dispute, "currency", REQUIRED);
+    int64_t unit = slice_is(currency, "isk") || slice_is(currency, "ugx") ? 100 : 1;
+    __int128 units = read_amount(call, dispute, "amount") / unit;
+
+    if (slice_equal(funds.currency, currency)) {
+        return funds.returned;
+    }
+    return (int64_t)((units * funds.returned + funds.withdrawn / 2) / funds.withdrawn) * unit;
+}
+
+/* A dispute that is partly won has the status `lost`. */
+static void parse_reinstatement(struct call *call, const struct value *dispute)
+{
+    struct dispute_funds funds = {0};
+
+    if (slice_is(call_text(call, dispute, "status", OPTIONAL), "lost")) {
+        funds = read_funds(call, dispute);
+    }
+    if (call_failed(call) || funds.returned >= funds.withdrawn) {
+        begin_follow_up(call, dispute, PAYMENT_REINSTATED);
+    } else if (begin_follow_up(call, dispute, PAYMENT_PARTLY_REINSTATED)) {
+        set_money(call, dispute, returned_part(call, dispute, funds));
     }
 }
 
@@ -138,9 +241,10 @@ static void parse_event(struct call *call, const struct value *event)
         parse_refund(call, object);
     } else if (slice_is(type, "charge.dispute.funds_withdrawn")) {
         parse_follow_up(call, object, PAYMENT_DISPUTED);
-    } else if (slice_is(type, "refund.failed") ||
-               slice_is(type, "charge.dispute.funds_reinstated")) {
-        parse_follow_up(call, object, PAYMENT_REINSTATED);
+    } else if (slice_is(type, "refund.failed")) {
+        parse_failed_refund(call, object);
+    } else if (slice_is(type, "charge.dispute.funds_reinstated")) {
+        parse_reinstatement(call, object);
     }
 }
 
@@ -159,6 +263,8 @@ static int reject(struct call *call, const struct problem *problem, struct write
         shown.status = 400;
     } else if (problem->status == 404 && call->kind == CALL_COMMAND) {
         shown.status = 503; /* the payment or the currency may still come */
+    } else if (problem->verdict == VERDICT_UPGRADE_REQUIRED) {
+        shown.status = 503;
     }
     call->x->content_type = "application/problem+json";
     problem_write(&shown, w);
@@ -167,6 +273,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
 
 static const struct dialect_option options[] = {
     [OPTION_LIVEMODE] = {"livemode", true, FEATURE_LEVEL_2},
+    [OPTION_UNCAPTURED_REFUNDS] = {"uncaptured_refunds", true, FEATURE_LEVEL_2},
     {0},
 };
 

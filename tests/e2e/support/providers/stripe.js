@@ -49,3 +49,16 @@ export function refund(id, intent, amount, status = 'succeeded') {
 export function dispute(id, intent, amount, change = 'funds_withdrawn') {
   return event(`charge.dispute.${change}`, { id, amount, currency: 'eur', payment_intent: intent });
 }
+
+/** The event with further fields in its object. */
+export function amended(original, fields) {
+  return { ...original, data: { object: { ...original.data.object, ...fields } } };
+}
+
+/** `moved` has the amounts of the balance transactions, in the account's `currency`. */
+export function partlyWon(id, intent, amount, moved, currency = 'eur') {
+  return amended(dispute(id, intent, amount, 'funds_reinstated'), {
+    status: 'lost',
+    balance_transactions: moved.map((each) => ({ amount: each, currency, fee: 1500 })),
+  });
+}

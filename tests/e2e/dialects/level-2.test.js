@@ -1,0 +1,77 @@
+// The dialects before and during the activation of feature level 3. The tests run in order.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { Evolution } from '../support/providers/evolution.js';
+import { Hub88 } from '../support/providers/hub88.js';
+import { staffOf } from '../support/providers/staff.js';
+import { Stripe, dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
+import { startShards } from '../support/shards.js';
+
+const site = await startShards(2, { nodes: 1, config: { initial_feature_level: 2 } });
+after(() => site.stop());
+const { home, s2 } = site.shards;
+const stripe = await new Stripe(home).create();
+const net = (player) => staffOf(stripe).net({ player });
+const upgrade = (shard) => home.ctlOk('cluster', 'upgrade', '--yes', '--shard', shard);
+const gameWise = (cluster, on) => new Evolution(cluster).create({ game_wise_settlement: on });
+
+// Each shard has a player and a payment of its own name.
+const IDS = ['home', 's2'];
+const reinstatement = (id) => partlyWon(`dp-${id}`, id, 100_00, [-100_00, 30_00]);
+
+test('a failed refund is returned in either order', async () => {
+  for (const id of IDS) {
+    await site.addPlayer(id, id);
+    await stripe.deliver(payment(id, id, 100_00));
+    for (const order of [['pending', 'failed'], ['failed', 'pending']]) {
+      for (const status of order) {
+        assert.equal(await stripe.deliver(refund(`${order[0]}-${id}`, id, 10_00, status)), 200);
+      }
+      assert.equal(await net(id), 100);
+    }
+  }
+});
+
+test('a partly won dispute asks for the upgrade', async () => {
+  for (const id of IDS) {
+    await stripe.deliver(dispute(`dp-${id}`, id, 100_00));
+    const { status, body } = await stripe.attempt('webhook', reinstatement(id));
+    assert.deepEqual([status, body.code, await net(id)], [503, 'upgrade_required', 0]);
+    assert.match(body.detail, /florinctl cluster upgrade/);
+  }
+});
+
+test("a supplier's prize is paid, and one that is linked to its bet replays", async () => {
+  const hub88 = await new Hub88(home).create({}, { require_session: true });
+  const w = await hub88.newWallet();
+  const promo = { is_supplier_promo: true };
+  await hub88.bet(w, 'old', 0);
+  // The record that release 0.2.0 makes for a prize.
+  await home.ok(await home.addKey(hub88.id, 'provider'), 'POST', '/v1/wins', {
+    id: 'old-prize', player: w.player, currency: 'EUR', amount: '5', kind: 'promo',
+    bet: 'old', round: 'round', game: 'slot',
+  });
+  await staffOf(hub88).endSession(w);
+  for (const id of ['old', 'new']) {
+    assert.equal((await hub88.bet(w, id, 0, promo)).status, 'RS_OK');
+    assert.equal((await hub88.win(w, `${id}-prize`, id, 500_000, promo)).status, 'RS_OK');
+  }
+  assert.equal(await net(w.player), 110);
+});
+
+test('game-wise settlement needs level 3 on every shard', async () => {
+  const client = await gameWise(home, false);
+  const turnOn = () => client.update({ dialect: { game_wise_settlement: true } });
+  await assert.rejects(turnOn(), /409.*upgrade_required/);
+  await upgrade('s2');
+  await assert.rejects(gameWise(s2, true), /409.*upgrade_required/);
+  await upgrade('home');
+  assert.equal((await turnOn()).dialect.game_wise_settlement, true);
+});
+
+test('the partly won dispute is booked when Stripe resends it', async () => {
+  for (const id of IDS) {
+    assert.deepEqual([await stripe.deliver(reinstatement(id)), await net(id)], [200, 30]);
+  }
+});
