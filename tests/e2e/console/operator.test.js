@@ -72,6 +72,14 @@ test('an operator adds, promotes and removes a member, and transfers leadership'
   await added.exited;
 });
 
+test('an operator adds a provider with game-wise settlement', async (t) => {
+  const tab = await testTab(t, browser, cluster.nodes[0], 'operator');
+  await tab.open('providers');
+  const fields = { ID: 'tables', Dialect: 'evolution', Secret: 'secret' };
+  await tab.perform('Add provider', { ...fields, 'One credit settles a whole round': true });
+  assert.equal((await read('/providers/tables')).dialect.game_wise_settlement, true);
+});
+
 test('an operator adds a gateway, and is warned before disabling a provider', async (t) => {
   const tab = await testTab(t, browser, cluster.nodes[0], 'operator');
   await tab.open('providers');

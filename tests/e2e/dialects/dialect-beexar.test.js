@@ -140,4 +140,28 @@ test('the order of checks is size, signature, fields', async () => {
   await fails(post('x'.repeat(1_100_000)), 400);
 });
 
+test('the order of a rollback list does not matter when the win is spent', async () => {
+  for (const order of [['bet', 'win'], ['win', 'bet']]) {
+    const w = await beexar.newWallet();
+    const id = (name) => `${name}-${w.session}`;
+    await beexar.betwin(w, [bet(id('bet'), '100'), win(id('win'), '100')]);
+    await beexar.betwin(w, [bet(id('lost'), '100')], { round_id: 'other' });
+    await succeeds(beexar.rollback(w, order.map((name) => [id(`undo-${name}`), id(name)])), 0);
+    assert.equal(await staff.net(w), 0);
+  }
+});
+
+test('an atomic transaction that closed a round replays after a bet reopened it', async () => {
+  const w = await beexar.newWallet();
+  const key = await cluster.addKey(beexar.id, 'provider');
+  const atomic = () => cluster.ok(key, 'POST', '/v1/transactions', {
+    id: 'atomic', player: w.player, currency: 'EUR', round: 'round', close_round: true,
+    items: [{ type: 'bet', id: 'atomic-bet', amount: '10' }],
+  });
+  await atomic();
+  await succeeds(beexar.betwin(w, [bet('reopening', '1')]), 89);
+  await atomic();
+  assert.deepEqual([await staff.net(w), await staff.openRounds(w)], [89, ['round']]);
+});
+
 test('the ledger verifies', () => staff.verify());

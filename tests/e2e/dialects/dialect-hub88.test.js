@@ -126,6 +126,9 @@ test('a free bet takes nothing unless the setting says so', async () => {
   assert.equal((await staff.transaction('j1')).metadata.free_stake, '500.00000');
   await hub88.update({ dialect: { debit_free_bets: true } });
   await expect(hub88.bet(w, 'j6', EUR, { is_free: true }), 'OK', 101);
+  await expect(hub88.bet(w, 'j1', 500 * EUR, { is_free: true }), 'OK', 101);
+  await hub88.update({ dialect: { debit_free_bets: false } });
+  await expect(hub88.bet(w, 'j6', EUR, { is_free: true }), 'OK', 101);
 });
 
 test('limits, blocked players and user info', async () => {

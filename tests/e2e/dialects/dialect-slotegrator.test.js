@@ -146,4 +146,24 @@ test('bad requests move nothing', async () => {
   assert.equal(await staff.net(w), 99);
 });
 
+test('a bet that was rolled back stays undone when its refund is rolled back', async () => {
+  const w = await slotegrator.newWallet();
+  await slotegrator.bet(w, 'x1', '40');
+  await slotegrator.refund(w, 'x2', 'x1', '40');
+  await expect(slotegrator.rollback(w, 'x3', [['bet', 'x1', '40']]), 100);
+  await expect(slotegrator.rollback(w, 'x4', [['refund', 'x2', '40']]), 100);
+});
+
+test('a free bet replays after debit_free_bets has changed', async () => {
+  for (const debited of [false, true]) {
+    const client = await new Slotegrator(cluster).create({ debit_free_bets: debited });
+    const w = await client.newWallet();
+    const bet = (amount) => client.bet(w, 'free', amount, { type: 'freespin' });
+    const id = await expect(bet('1'), debited ? 99 : 100);
+    await client.update({ dialect: { debit_free_bets: !debited } });
+    assert.equal(await expect(bet('1'), debited ? 99 : 100), id);
+    await expect(bet('2'), 'INTERNAL_ERROR');
+  }
+});
+
 test('the ledger verifies', () => staff.verify());
