@@ -1,13 +1,15 @@
-// Reports cover a ledger that release 0.1.0 wrote, also after a downgrade in between.
+// Reports cover a ledger that an earlier release wrote, also after a downgrade in between.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { compare, secondsUntil } from '../e2e/reports/compare.js';
+import { allRows } from '../e2e/reports/support.js';
 import { Traffic } from '../e2e/reports/traffic.js';
 import { fakeClock } from '../e2e/support/clock.js';
-import { createCluster } from '../e2e/support/cluster.js';
+import { createCluster, startCluster } from '../e2e/support/cluster.js';
+import { Stripe, dispute, payment } from '../e2e/support/providers/stripe.js';
 import { seededRandom } from '../e2e/support/util.js';
-import { NEW, V1, restartAs } from './support.js';
+import { NEW, V1, V2, lead, restartAs } from './support.js';
 
 test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
   const cluster = await createCluster({ nodes: 1, binary: V1 });
@@ -26,4 +28,32 @@ test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
     const seen = await compare(cluster, traffic, Date.parse(clock.now()), ['Europe/Malta']);
     assert.ok(['shortfalls', 'rollback_count', 'expired_hold'].every((what) => seen.has(what)));
   }
+});
+
+test('a node rebuilds the reports of 0.2.0, and both releases serve lookups', async (t) => {
+  const cluster = await startCluster({ binary: V2 });
+  t.after(() => cluster.stop());
+  const [upgraded, old] = cluster.nodes;
+  const stripe = await new Stripe(cluster).create();
+  await stripe.deliver(payment('pi', 'nobody', 1000));
+  await stripe.deliver(dispute('dp', 'pi', 700));
+  const chargebacks = async () =>
+    Number((await allRows(upgraded, 'payments', { group_by: 'currency' }))[0].chargebacks);
+  assert.equal(await chargebacks(), 0);
+  await restartAs(upgraded, NEW);
+  assert.equal(await chargebacks(), 7);
+
+  const derived = `${'x'.repeat(128)}:void`;
+  const statuses = { 'search?q=pi': 200, [`search?q=${derived}`]: 200, [`transactions/${derived}`]: 404 };
+  for (const leader of [old, upgraded]) {
+    await lead(leader);
+    for (const [path, status] of Object.entries(statuses)) {
+      // Requests go to the nodes in turn.
+      for (let n = 0; n < cluster.nodes.length; n++) {
+        assert.equal((await cluster.request('auditor', 'GET', `/v1/${path}`)).status, status, path);
+      }
+    }
+  }
+  await restartAs(upgraded, V2);
+  assert.equal(await chargebacks(), 0);
 });

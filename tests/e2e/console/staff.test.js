@@ -186,6 +186,28 @@ test('support works through what needs attention', async (t) => {
   assert.equal((await funds('player-1041')).balance, '205.00000');
 });
 
+test('support sees the state of a round, and reviews held adjustments', async (t) => {
+  const tab = await signIn(t, 'platform');
+  const policy = { id: 'capped', max_win: [{ currency: 'EUR', amount: '5' }] };
+  await cluster.ok('operator', 'POST', '/v1/providers', policy);
+  await cluster.addPlayer('adjusted', '10');
+  const long = 'a'.repeat(128);
+  const items = [['bet', 'stake-1'], ['win', 'result'], ['bet', 'stake-2'], ['adjust', 'gift'], ['adjust', long]]
+    .map(([type, id]) => ({ type, id, amount: type === 'adjust' ? '50' : '1' }));
+  await cluster.ok(await cluster.addKey('capped', 'provider'), 'POST', '/v1/transactions',
+    { id: 'all', player: 'adjusted', currency: 'EUR', round: 'two-bets', items });
+
+  await tab.open('round', { id: 'two-bets' });
+  await tab.see(/Waiting.*BetSettled.*BetOpen/);
+  await tab.follow(long);
+  await tab.perform('Void adjustment', { Reason: 'A mistake' });
+  await tab.follow(`${long}:void`);
+  await tab.see('Rollback', tab.card('Timeline'));
+  await tab.open('attention');
+  await tab.perform('Release', { Reason: 'Agreed' }, tab.main.getByRole('row', { name: 'gift' }));
+  assert.equal((await funds('adjusted')).available, '59.00000');
+});
+
 test('support freezes, limits and excludes a player', async (t) => {
   const tab = await signIn(t, 'platform');
   const Reason = 'Ticket 4711';

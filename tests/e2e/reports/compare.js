@@ -68,7 +68,10 @@ export async function compare(cluster, traffic, now, zones) {
         const ask = (node) => exactRows(node, name, { ...parameters, tz });
         const [rows, ...others] = await Promise.all(cluster.nodes.map(ask));
         const title = `${name} ${tz} ${JSON.stringify(parameters)}`;
-        assert.deepEqual([title, ...canonical(rows)], [title, ...canonical(expected)]);
+        const [got, wanted] = [canonical(rows), canonical(expected)];
+        const without = (list, other) => [title, ...list.filter((row) => !other.includes(row))];
+        assert.deepEqual(without(got, wanted), without(wanted, got)); // for a short message
+        assert.deepEqual(got, wanted);
         for (const other of others) assert.deepEqual(other, rows);
         assertBalanced(name, rows);
         for (const [key, value] of rows.flatMap(Object.entries)) {

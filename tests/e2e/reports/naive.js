@@ -29,6 +29,7 @@ const totals = (entries, names) =>
   Object.fromEntries(names.map((name) => [name, sum(entries, (e) => e.moved[name])]));
 const count = (entries, type) => entries.filter((e) => e.type === type).length;
 const requested = (entry) => minor(entry.requested ?? entry.amount);
+const settles = (e) => e.type === 'win' && (e.bet || !/^(promo|jackpot)$/.test(e.kind));
 
 function groups(items, keys) {
   const found = new Map();
@@ -40,7 +41,15 @@ function groups(items, keys) {
   return [...found].map(([id, members]) => [JSON.parse(id), members]);
 }
 
-function movements(entry, { type, kind }) {
+/** The record of an unallocated payment may be a refund, by the gateway or staff, or a dispute. */
+function typeOf({ type, id, metadata = {} }) {
+  if (type !== 'unallocated') return type;
+  if (metadata.refund || metadata.reopens || /:refund:\d+$/.test(id)) return 'refund';
+  return metadata.chargeback ? 'chargeback' : type;
+}
+
+function movements(entry, subject) {
+  const [type, kind] = [typeOf(subject), subject.kind];
   const when = (condition, prefix) => (condition ? credited(entry, prefix) : 0n);
   const promo = kind === 'promo' || kind === 'freespin';
   return {
@@ -56,25 +65,34 @@ function movements(entry, { type, kind }) {
     migrations: -credited(entry, 'house:migration'),
     shortfalls: -credited(entry, 'house:shortfall'),
     debt_change: -credited(entry, 'debt:'),
-    unallocated: credited(entry, 'house:unallocated'),
+    unallocated: when(type === 'unallocated', 'house:unallocated'),
   };
 }
 
 export class NaiveReports {
-  /** The ledger lacks two facts: `expiresS` by withdrawal id, and `closing`, ids that close a round. */
-  constructor(ledger, { tz, now, expiresS = new Map(), closing = new Set() }) {
+  /**
+   * The ledger lacks three facts: `expiresS` by withdrawal id, `closing`, ids that close a round, and
+   * `level3Seq`, the first entry of that level.
+   */
+  constructor(ledger, { tz, now, expiresS = new Map(), closing = new Set(), level3Seq }) {
     const calendar = new Intl.DateTimeFormat('sv-SE', { timeZone: tz });
-    Object.assign(this, { now, closing, dayOf: (time) => calendar.format(new Date(time)) });
+    const dayOf = (time) => calendar.format(new Date(time));
+    Object.assign(this, { now, closing, level3Seq, dayOf });
     this.entries = ledger.map((entry) => ({ ...entry, day: this.dayOf(entry.at) }));
     this.applied = this.entries.filter((e) => e.outcome === 'applied');
-    const byId = new Map(this.applied.map((e) => [`${e.provider}/${e.id}`, e]));
+    const byId = new Map(this.entries.map((e) => [`${e.provider}/${e.id}`, e]));
     for (const e of this.applied) {
       const follows = /^(rollback|reversal|withdrawal_|win_release)/.test(e.type);
       e.subject = follows ? byId.get(`${e.provider}/${e.original}`).subject : e;
       if (follows) e.subject.ended ??= e;
       if (expiresS.has(e.id)) e.expires = Date.parse(e.at) + expiresS.get(e.id) * 1000;
       e.month = e.day.slice(0, 7);
-      e.game = e.subject.game ?? byId.get(`${e.provider}/${e.subject.bet}`)?.game;
+      if (e.type === 'unallocated') {
+        e.subject = byId.get(`${e.provider}/${e.id.replace(/:(reverse|part:\d+)$/, '')}`) ?? e;
+      }
+      const bet = byId.get(`${e.provider}/${e.subject.bet}`);
+      e.game = e.subject.game ?? (bet?.seq < e.subject.seq ? bet.game : undefined);
+      e.inRound = e.subject.round ?? (bet?.seq < e.seq ? bet.round : undefined);
       e.owner = e.credit.match(/^provider:(.*)/)?.[1] ?? e.provider;
       e.moved = movements(e, e.subject);
     }
@@ -86,7 +104,7 @@ export class NaiveReports {
 
   ggr(period, keys) {
     const played = this.#between(period).filter(
-      (e) => /^(bet|win|adjust)$/.test(e.type) || (e.type === 'rollback' && credited(e, 'provider:')),
+      (e) => /^(bet|win|adjust)$/.test(e.type) || (e.type === 'rollback' && e.postings.length),
     );
     return groups(played, keys).map(([key, entries]) => {
       const row = totals(entries, ['bets', 'wins', 'promo_wins', 'adjustments', 'shortfalls']);
@@ -116,7 +134,7 @@ export class NaiveReports {
 
   #heldAt(e, day) {
     const expired = e.expires <= this.now && this.dayOf(e.expires) <= day;
-    const held = (e.type === 'withdrawal' || (e.type === 'win' && e.held)) && !expired;
+    const held = (e.type === 'withdrawal' || e.held) && !expired;
     return held && !(e.ended?.day <= day) ? requested(e) : 0n;
   }
 
@@ -181,16 +199,62 @@ export class NaiveReports {
     });
   }
 
+  #standsAt(entry, seq) {
+    const changes = (e) => e.subject === entry && (e.reinstates || e.original === entry.id);
+    const last = this.applied.findLast((e) => e.type === 'rollback' && e.seq < seq && changes(e));
+    return !last || last.reinstates;
+  }
+
+  #earlyWins(bet) {
+    return this.applied.filter((e) => e.bet === bet.id && e.seq < bet.seq);
+  }
+
+  #closes(entry) {
+    return entry.type.startsWith('round_') || this.closing.has(entry.id);
+  }
+
+  /** Below level 3: the standing bets since the last result, except those whose win came first. */
+  #waitingInOldRound(entries) {
+    const first = entries.findIndex((e) => e.type === 'bet');
+    const overtaken = (e) =>
+      this.#earlyWins(e).length || (e === entries[first] && entries.slice(0, first).some(settles));
+    const last = entries.findLast(
+      (e) => this.#closes(e) || (e.type === 'bet' && !(e.seq >= this.level3Seq && overtaken(e))),
+    );
+    const open = entries
+      .slice(entries.findLastIndex((e) => settles(e) || e.type === 'round_close') + 1)
+      .flatMap((e) => (e.type === 'bet' && !overtaken(e) ? e : e.reinstates ? e.subject : []))
+      .filter((e) => this.#standsAt(e, Infinity));
+    const bets = last && this.#closes(last) ? [] : entries.filter((e) => open.includes(e));
+    return [bets[0], bets];
+  }
+
+  #waitingInRound(entries) {
+    const standing = (list, seq) => list.filter((e) => this.#standsAt(e, seq));
+    let [bets, wins, closed] = [[], [], false];
+    for (const e of entries) {
+      if (e.type === 'bet') {
+        const early = standing(this.#earlyWins(e), e.seq);
+        const won = standing(wins, e.seq).length > 0;
+        if (!early.length && bets.length && (won || closed)) [bets, wins, closed] = [[], [], false];
+        if (!early.length && !won) closed = false;
+        bets.push(e);
+        wins.push(...early);
+      }
+      if (settles(e)) wins.push(e);
+      closed ||= this.#closes(e);
+    }
+    return [bets[0], closed || standing(wins, Infinity).length ? [] : standing(bets, Infinity)];
+  }
+
   #stuckRounds(stuckAfterMs) {
-    const inRounds = this.applied.filter((e) => e.round);
-    return groups(inRounds, ['owner', 'player', 'round']).flatMap(([, entries]) => {
-      const closed = entries.some((e) => e.type.startsWith('round_') || this.closing.has(e.id));
+    const inRounds = this.applied.filter((e) => e.inRound);
+    return groups(inRounds, ['owner', 'player', 'inRound']).flatMap(([, entries]) => {
       const opened = entries.find((e) => e.type === 'bet' || e.type === 'win');
-      const open = entries
-        .slice(entries.findLastIndex((e) => e.type === 'win') + 1)
-        .filter((e) => e.type === 'bet' && !e.ended);
-      if (closed || !open.length || Date.parse(opened.at) > this.now - stuckAfterMs) return [];
-      return [[open[0], 'stuck_round', sum(open, requested), opened.at]];
+      const [first, bets] =
+        opened?.seq >= this.level3Seq ? this.#waitingInRound(entries) : this.#waitingInOldRound(entries);
+      if (!bets.length || Date.parse(opened.at) > this.now - stuckAfterMs) return [];
+      return [[first, 'stuck_round', sum(bets, requested), opened.at]];
     });
   }
 
@@ -198,10 +262,10 @@ export class NaiveReports {
     const found = this.#stuckRounds(3_600_000);
     for (const e of this.entries) {
       if (e.outcome === 'tombstone') found.push([e, 'tombstone', 0n]);
-      if (e.moved?.shortfalls) found.push([e, 'shortfall', e.moved.shortfalls]);
+      if (e.moved?.shortfalls > 0n) found.push([e, 'shortfall', e.moved.shortfalls]);
       if (e.moved?.debt_change > 0n) found.push([e, 'debt', e.moved.debt_change]);
       if (e.moved?.corrections) found.push([e, 'correction', e.moved.corrections]);
-      if (e.type === 'win' && e.held && !e.ended) found.push([e, 'held_win', requested(e)]);
+      if (e.held && !e.ended) found.push([e, 'held_win', requested(e)]);
       if (e.expires <= this.now && !e.ended) {
         found.push([e, 'expired_hold', requested(e), new Date(e.expires).toISOString()]);
       }
@@ -213,8 +277,8 @@ export class NaiveReports {
         kind,
         amount,
         ...pick(e, copied),
-        provider: /^(bet|win|rollback)$/.test(e.type) ? e.provider : null,
-        round: (e.subject ?? e).round ?? null,
+        provider: /^(bet|win|rollback|adjust)$/.test(e.type) ? e.provider : null,
+        round: (e.subject ? e.inRound : e.round) ?? null,
       }))
       .filter((row) => this.dayOf(row.at) >= from && this.dayOf(row.at) <= to);
   }

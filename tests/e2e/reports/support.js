@@ -30,3 +30,6 @@ export async function reportMetric(node, name) {
   const { text } = await node.request(null, 'GET', '/metrics');
   return Number(text.match(new RegExp(`^florin_reports_${name} (.*)$`, 'm'))[1]);
 }
+
+export const upgrade = (cluster) =>
+  waitFor('the upgrade', () => cluster.ctlOk('cluster', 'upgrade', '--yes'));

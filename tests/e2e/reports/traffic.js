@@ -2,12 +2,14 @@
 import assert from 'node:assert/strict';
 
 import { Slotegrator } from '../support/providers/slotegrator.js';
-import { Stripe, dispute, payment } from '../support/providers/stripe.js';
+import { Stripe, dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
 
 const PROVIDERS = ['demo', 'acme'];
 const GATEWAYS = ['bank', 'cards'];
 const GAMES = ['slots', 'dice', undefined];
 const CURRENCIES = ['EUR', 'JPY'];
+
+const offsetS = (now) => Math.round((now() - Date.now()) / 1000);
 
 export class Traffic {
   /** What the naive reports cannot learn from the ledger. */
@@ -16,6 +18,7 @@ export class Traffic {
   #sent = { play: [], deposits: [], withdrawals: [], chargebacks: [], refunds: [], held: [] };
   #actions = [];
   #ids = 0;
+  #slots;
 
   constructor(cluster, random) {
     Object.assign(this, { cluster, random });
@@ -43,7 +46,7 @@ export class Traffic {
     }
     this.#actions.push(this.#bet, this.#bet, this.#win, this.#rollback, this.#spendAndRollBack);
     this.#actions.push(this.#atomic, this.#closeRound, this.#deposit, this.#deposit);
-    this.#actions.push(this.#withdraw, this.#endWithdrawal);
+    this.#actions.push(this.#withdraw, this.#endWithdrawal, this.#betAndWin);
   }
 
   /** `now` returns the cluster's time in milliseconds. */
@@ -58,18 +61,51 @@ export class Traffic {
     this.#actions.push(this.#correct, this.#takeBack, this.#reverse, this.#heldWin);
     const stripe = await new Stripe(cluster, 'stripe').create();
     this.#actions.push(this.#void, this.#endRoundAsStaff, () => this.#unallocated(stripe, now));
-    await this.#reinstateBet(now);
+    const slots = await new Slotegrator(cluster, 'slots').create();
+    this.#slots = () => Object.assign(slots, { clockOffsetS: offsetS(now) });
+    this.#actions.push(this.#playDialect);
+    await this.#reinstateBet();
+  }
+
+  async useLevel3() {
+    this.#actions.push(this.#heldAdjustment);
+    for (const end of ['release', 'void', 'none']) await this.#heldAdjustment(end);
+  }
+
+  /** The house covers part of a reinstated stake, and gets it back with the next refund. */
+  async returnShortfall() {
+    const slots = this.#slots();
+    const wallet = await slots.newWallet('10');
+    await slots.bet(wallet, 'covered', '10');
+    await slots.refund(wallet, 'first', 'covered', '10');
+    this.facts.closing.add('first'); // it leaves the round empty
+    await slots.bet(wallet, 'spent', '7');
+    await slots.rollback(wallet, 'again', [['refund', 'first', '10']]);
+    assert.equal((await slots.refund(wallet, 'second', 'covered', '10')).balance, 3);
+  }
+
+  /** Only a dialect can reopen a round. */
+  async #playDialect() {
+    const { pick, int } = this.random;
+    const slots = this.#slots();
+    const wallet = await slots.launch({ player: this.#players.at(-1), currency: 'EUR' });
+    for (let n = 0; n < 3; n++) {
+      const [id, finished] = [this.#id(), pick([0, 0, 1])];
+      const more = { round_id: `d${(this.#ids >> 7) + int(3)}`, finished };
+      if (finished) this.facts.closing.add(id);
+      await slots[pick(['bet', 'bet', 'win'])](wallet, id, `0.0${1 + int(9)}`, more);
+    }
   }
 
   /** Only a dialect can roll back a rollback. */
-  async #reinstateBet(now) {
-    const provider = await new Slotegrator(this.cluster, 'slots').create();
-    provider.clockOffsetS = Math.round((now() - Date.now()) / 1000);
+  async #reinstateBet() {
+    const provider = this.#slots();
     const wallet = await provider.launch({ player: this.#players.at(-1), currency: 'EUR' });
     await provider.bet(wallet, 'bet', '5');
+    await provider.bet(wallet, 'keeps-round-open', '1');
     await provider.refund(wallet, 'refund', 'bet', '5');
     const { balance } = await provider.rollback(wallet, 'undo', [['refund', 'refund', '5']]);
-    assert.equal(balance, 72.5);
+    assert.equal(balance, 71.5);
   }
 
   async #post(who, path, body) {
@@ -115,6 +151,17 @@ export class Traffic {
   #win() {
     const kind = this.random.pick(['win', 'win', 'jackpot', 'promo', 'freespin']);
     return this.#play('wins', { kind, ...(this.random.int(5) === 0 && { amount: '0' }) });
+  }
+
+  /** A win that names only its bet, and may overtake it. */
+  async #betAndWin() {
+    const { id, player, currency } = this.#money();
+    const steps = [
+      ['bets', { id, player, currency, round: `of-${id}`, amount: '1' }],
+      ['wins', { bet: id, player, currency, round: undefined, amount: '3' }],
+    ];
+    if (this.random.int(2)) steps.reverse();
+    for (const [path, more] of steps) await this.#play(path, more, 'demo');
   }
 
   #rollback({ id, provider, player, currency } = this.#earlier('play')) {
@@ -174,12 +221,24 @@ export class Traffic {
 
   async #unallocated(stripe, now) {
     const { id, player } = this.#money();
-    stripe.clockOffsetS = Math.round((now() - Date.now()) / 1000);
-    assert.equal(await stripe.deliver(payment(id, 'nobody', 1250)), 200);
-    if (this.random.int(2)) {
-      await this.#post('platform', `unallocated/stripe/${id}/assign`, { player, reason: 'found' });
-    }
-    if (this.random.int(2)) assert.equal(await stripe.deliver(dispute(this.#id(), id, 300)), 200);
+    const deliver = async (event) => assert.equal(await stripe.deliver(event), 200);
+    const staff = (action, more) =>
+      this.#post('platform', `unallocated/${id}/${action}`, { gateway: 'stripe', ...more });
+    const steps = [
+      () => staff('assign', { player, reason: 'found' }),
+      () => staff('refund'),
+      () => deliver(refund(`re-${id}`, id, 200)),
+      () => deliver(refund(`re-${id}`, id, 200, 'failed')),
+      () => deliver(dispute(`dp-${id}`, id, 300)),
+      () => deliver(dispute(`dp-${id}`, id, 300, 'funds_reinstated')),
+      async () => {
+        await deliver(dispute(`dp-${id}`, id, 300));
+        if (this.facts.level3Seq) await deliver(partlyWon(`dp-${id}`, id, 300, [-300, 70]));
+      },
+    ];
+    stripe.clockOffsetS = offsetS(now);
+    await deliver(payment(id, 'nobody', 1250));
+    for (let n = this.random.int(6); n > 0; n--) await this.random.pick(steps)();
   }
 
   #correct() {
@@ -203,6 +262,15 @@ export class Traffic {
     this.#sent.held.push(await this.#play('wins', { currency: 'EUR', amount: '30' }, 'acme'));
     const { id, provider, player } = this.#earlier('held');
     await this.#post('platform', `wins/${id}/release`, { provider, player });
+  }
+
+  async #heldAdjustment(end = this.random.pick(['release', 'void', 'none'])) {
+    const { amount, ...call } = this.#inGame({ currency: 'EUR', amount: '45', round: undefined });
+    const id = this.#id();
+    await this.#post('acme', 'transactions', { ...call, items: [{ type: 'adjust', id, amount }] });
+    const path = { release: `wins/${id}/release`, void: `transactions/${id}/void` }[end];
+    const body = { provider: 'acme', player: call.player, reason: 'reviewed' };
+    if (path) await this.cluster.ok('platform', 'POST', `/v1/${path}`, body);
   }
 
   #void() {
