@@ -280,7 +280,10 @@ static int add_to_group(struct group *g, struct item *item)
             return 0;
         }
     }
-    if (item->continues && merge(sides, *n, &s)) {
+    /* The step that has the list's own id need not be the first in the ledger. */
+    bool in_list = item->continues || (*n > 0 && sides[0].item.continues &&
+                                       slice_equal(sides[0].item.shard, item->shard));
+    if (in_list && merge(sides, *n, &s)) {
         return 0;
     }
     if (*n > g->n_reported && sides[*n - 1].item.in_progress &&
