@@ -53,6 +53,16 @@ async function leaveUnfinished(writer) {
   });
 }
 
+/** Each node merges the rows of both shards, whichever release computed them. */
+async function assertSameReports() {
+  const path = '/v1/reports/ggr';
+  const rowsAt = (node) =>
+    waitFor(path, async () => (await node.request('auditor', 'GET', path)).body.rows);
+  const [first, ...others] = await Promise.all(site.nodes.map(rowsAt));
+  assert.ok(first.length > 0);
+  for (const other of others) assert.deepEqual(other, first);
+}
+
 async function underLoad(work) {
   const stop = startLoad(home);
   await work().finally(stop);
@@ -78,17 +88,20 @@ test('mixed versions keep the level 2 results, whichever leads', async () => {
     await sendRandomTraffic();
   }
   await leaveUnfinished('mixed');
+  await assertSameReports();
   await onBoth(assertSameDigest);
 });
 
-test('0.2.0 reads the backup and the data directory of this build', () =>
-  onBoth(async (cluster, shard) => {
+test('0.2.0 reads the backup and the data directory of this build', async () => {
+  await onBoth(async (cluster, shard) => {
     const [node] = cluster.nodes;
     await oldCtl(cluster, 'backup', 'level2.backup', '--shard', shard, '--endpoints', node.url);
     await oldCtl(cluster, 'verify', 'level2.backup');
     await restartAs(node, V2);
     await oldCtl(cluster, 'verify', '--shard', shard, '--endpoints', node.url);
-  }));
+  });
+  await assertSameReports();
+});
 
 test('a shard is raised only when every node of every shard is upgraded', () =>
   underLoad(async () => {

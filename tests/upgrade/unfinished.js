@@ -75,6 +75,18 @@ export const UNFINISHED = {
     };
   },
 
+  async 'a reinstated stake that the house partly covered'(d) {
+    const client = await d.startPlay({ shortfall: 'clamp' }, Slotegrator);
+    await client.bet(d.wallet, 'b', '40');
+    await client.refund(d.wallet, 'r', 'b', '40');
+    await d.bet('lost', 90);
+    await client.rollback(d.wallet, 'x', [['refund', 'r', '40']]);
+    return async () => {
+      await d.staff('transactions/b/void');
+      assert.equal(await d.net(), 10);
+    };
+  },
+
   async 'a debt'(d) {
     await d.startPlay();
     await d.runIntoDebt();
