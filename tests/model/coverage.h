@@ -21,7 +21,8 @@ struct coverage {
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict);
 
-/* Prints the situations' counts, and a line for each command, event or flag that was never applied. Returns the number of those. */
+/* Prints the situations' counts, and a line for each command, event or flag that was never applied.
+ * Returns the number of those. */
 unsigned coverage_report_gaps(const struct coverage *seen);
 
 #endif

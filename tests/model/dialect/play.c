@@ -127,12 +127,12 @@ static void decide_steps(struct model *m, struct m_play *p)
     struct m_mark mark = model_try(m);
     struct m_step *s;
 
-if (p->steps.n > 1 ? model_net(m, p->c.player, run_steps, p) : run_steps(m, p)) {
+    if (p->steps.n > 1 ? model_net(m, p->c.player, run_steps, p) : run_steps(m, p)) {
         model_keep(m);
         return;
     }
     model_undo(m, mark);
-s = p->rejected;
+    s = p->rejected;
     if (s->outcome.record.seq > m->seq && verdict_is_recorded(s->outcome.verdict)) {
         model_write_down(m, &s->deed, s->outcome.verdict, &s->outcome);
     }

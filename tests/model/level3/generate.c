@@ -20,14 +20,16 @@ bool generator_is_promising(struct generator *g, size_t i)
 static void dispute_instead(struct generator *g, struct command *c)
 {
     static const char event = PAYMENT_DISPUTED;
-struct model *m = &g->model;
+    struct model *m = &g->model;
 
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
-        if (r->type == COMMAND_DEPOSIT && r->amount_minor > 0 && slice_equal(r->principal, r->gateway) && slice_equal(r->currency, c->currency)) {
+        if (r->type == COMMAND_DEPOSIT && r->amount_minor > 0 &&
+            slice_equal(r->principal, r->gateway) && slice_equal(r->currency, c->currency)) {
             c->type = COMMAND_PAYMENT;
             c->payload = (struct slice){&event, 1};
             c->principal = r->gateway;
-            c->original = generator_bytes(g, r->id.base, r->id.len); /* it may be the model's text */
+            c->original =
+                generator_bytes(g, r->id.base, r->id.len); /* it may be the model's text */
             c->negative = c->dry_run = false;
             c->player = slice_of("");
             return;
@@ -40,20 +42,20 @@ void generator_steer_balance(struct generator *g, struct command *correction)
 {
     struct slice player = correction->player, currency = correction->currency;
     uint8_t scale = model_currency(&g->model, currency)->scale;
-bool owes = generator_percent(g, 40);
+    bool owes = generator_percent(g, 40);
     int64_t minor;
 
     if (decimal_to_minor(correction->amount, scale, &minor) != 0) {
         minor = 0;
     }
-minor = owes ? -minor : minor;
+    minor = owes ? -minor : minor;
     minor +=
         model_deficit(&g->model, player, currency) - model_available(&g->model, player, currency);
     correction->negative = minor < 0;
     correction->amount = (struct decimal){minor < 0 ? -minor : minor, scale};
-if (owes && minor < 0) {
-dispute_instead(g, correction);
-}
+    if (owes && minor < 0) {
+        dispute_instead(g, correction);
+    }
 }
 
 /* Picks a credit that is or was held. */
