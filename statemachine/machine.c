@@ -131,6 +131,10 @@ static rule_fn *cluster_rule_of(enum command_type type)
         return rules_catalogue;
     case COMMAND_PLACE:
         return rules_place;
+    case COMMAND_CLAIM:
+        return rules_claim;
+    case COMMAND_HANDOVER:
+        return rules_handover;
     case COMMAND_REINDEX:
         return rules_reindex;
     case COMMAND_UPGRADE:

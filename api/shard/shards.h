@@ -60,8 +60,7 @@ struct shard_call {
 /* This node's own shard, even in an unsharded cluster. */
 enum { SHARD_LOCAL = SHARD_NONE };
 
-/* Sets of shards. */
-#define SHARD_BIT(shard) (UINT64_C(1) << (shard))
+/* The set of all shards. */
 uint64_t shards_all(const struct topology *topology);
 
 /* Updates call->topology from this node's state; no query if nothing has changed. */
@@ -80,6 +79,13 @@ int shard_query(const struct shard_call *call, unsigned shard, enum ticket_kind 
                 const struct query *q, struct bytes *payload);
 int shard_command(const struct shard_call *call, unsigned shard, struct command *c,
                   struct bytes *payload);
+/* shard_command for a command that has only a payload. */
+int shard_send(const struct shard_call *call, unsigned shard, enum command_type type,
+               const struct bytes *payload, struct bytes *reply);
+/* True if the call's problem is that a shard's feature level is too low. */
+bool shard_call_needs_upgrade(const struct shard_call *call);
+/* Sets the call's problem and returns -1. */
+int shard_call_reject(const struct shard_call *call, enum verdict verdict);
 /* QUERY_SHARD. The slices of *state are cleared. */
 int shard_read_state(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                      struct shard_state *state);

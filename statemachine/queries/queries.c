@@ -313,6 +313,9 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
     case QUERY_CATALOGUE:
     case QUERY_DIRECTORY:
     case QUERY_OWNER:
+    case QUERY_CLAIM:
+    case QUERY_SWEEP:
+    case QUERY_HANDOVER:
         return query_for_shard(m, q, a, fault);
     case QUERY_LIST:
         return query_list(m, q, a, fault);

@@ -4,6 +4,7 @@
 
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/state/profile.h"
+#include "statemachine/state/state_handover.h"
 #include "statemachine/store/scan.h"
 #include "statemachine/types/texts.h"
 
@@ -173,6 +174,10 @@ static int read_payment(struct reading *r)
     if (rc < 1) {
         return decline(r, rc, VERDICT_UNKNOWN_TRANSACTION);
     }
+    rc = state_handover(r->state, payment.gateway, payment.id, &(struct handover){0}, r->fault);
+    if (rc < 0 || rc == HANDOVER_SENT) {
+        return decline(r, rc, VERDICT_HANDED_OVER);
+    }
     unallocated_append(r->out, &payment);
     return 0;
 }
@@ -193,10 +198,13 @@ static int list_payments(struct reading *r)
                    PAYMENTS_SCANNED_MAX + 1);
     while ((rc = scan_next(&scan, &key, &value, r->fault)) == 1 && listed < q->limit &&
            scanned++ < PAYMENTS_SCANNED_MAX &&
-           (rc = unallocated_decode(value, &payment, r->fault)) == 1) {
+           (rc = unallocated_decode(value, &payment, r->fault)) == 1 &&
+           (rc = state_handover(r->state, payment.gateway, payment.id, &(struct handover){0},
+                                r->fault)) >= 0) {
         gateway = id_copy(payment.gateway, last_gateway);
         id = id_copy(payment.id, last_id);
-        if (q->seq == UNALLOCATED_ANY || q->seq == unallocated_status(&payment)) {
+        if (rc != HANDOVER_SENT &&
+            (q->seq == UNALLOCATED_ANY || q->seq == unallocated_status(&payment))) {
             bytes_append_u8(r->out, 1);
             bytes_append(r->out, value.base, value.len);
             listed++;

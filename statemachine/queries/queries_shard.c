@@ -1,6 +1,6 @@
 #include "statemachine/queries/queries_shard.h"
 
-#include "statemachine/state/state_dialect.h"
+#include "statemachine/state/state_handover.h"
 #include "statemachine/state/state_shard.h"
 
 static int read_state(const struct state *s, struct bytes *out, struct fault *fault)
@@ -45,6 +45,53 @@ static int read_directory(const struct state *s, struct slice players, struct by
     return 0;
 }
 
+static int read_handover(const struct state *s, const struct query *q, struct bytes *out,
+                         struct fault *fault)
+{
+    struct handover_index index;
+    struct handover handover;
+    int rc;
+
+    if (q->id.len == 0 && q->seq == 0) {
+        rc = state_handover_index(s, &index, fault);
+        bytes_append_u8(out, index.from_seq > index.wanted_seq);
+        return rc;
+    }
+    rc = q->id.len > 0 ? state_handover(s, q->principal, q->id, &handover, fault)
+                       : state_handover_at(s, q->seq, &handover, fault);
+    bytes_append_u8(out, (uint8_t)rc);
+    if (rc > HANDOVER_NONE) {
+        handover_append(out, &handover);
+    }
+    return rc;
+}
+
+/* The matches of level 3; else MATCH_NONE, or -1. Level 2 could book a payment on two shards, and
+ * its events then belong where a player got the money. */
+static int match_payment(struct state *s, const struct query *q, struct fault *fault)
+{
+    const struct payment_name name = {q->principal, q->id, .gateway = q->principal};
+    struct unallocated payment;
+    struct entry_ref found;
+    int rc = state_unallocated(s, q->principal, q->id, &payment, fault);
+
+    if (rc == 1 && payment.player.len > 0) {
+        return MATCH_CREDITED;
+    }
+    if (rc == 1) {
+        rc = state_handover(s, q->principal, q->id, &(struct handover){0}, fault);
+        if (rc > HANDOVER_NONE) {
+            return rc == HANDOVER_RECEIVED ? MATCH_TAKEN_OVER : MATCH_HANDED_OVER;
+        }
+    } else if (rc == 0 && q->seq == OWNED_PAYMENT &&
+               (rc = state_payment(s, &name, &found, fault)) == 1 &&
+               found.record.type == COMMAND_DEPOSIT && found.record.verdict == VERDICT_APPLIED) {
+        return slice_equal(found.record.principal, q->principal) ? MATCH_CREDITED
+                                                                 : MATCH_CREDITED_BY_OTHER;
+    }
+    return rc < 0 ? -1 : MATCH_NONE;
+}
+
 /* Returns an enum owner_match, or -1. */
 static int match_owner(struct state *s, const struct query *q, struct fault *fault)
 {
@@ -53,6 +100,10 @@ static int match_owner(struct state *s, const struct query *q, struct fault *fau
     struct entry_ref found;
     int rc;
 
+    if (s->level >= FEATURE_LEVEL_3 && (q->seq == OWNED_UNALLOCATED || q->seq == OWNED_PAYMENT) &&
+        (rc = match_payment(s, q, fault)) != MATCH_NONE) {
+        return rc;
+    }
     if (q->seq == OWNED_GRANT) {
         rc = state_grant(s, q->principal, q->id, &(struct grant){0}, fault);
     } else if (q->seq == OWNED_UNALLOCATED) {
@@ -85,6 +136,12 @@ int query_for_shard(struct machine *m, const struct query *q, struct answer *a, 
         rc = read_catalogue(&m->state, q->seq, &m->records, fault);
     } else if (q->type == QUERY_DIRECTORY) {
         rc = read_directory(&m->state, q->payload, &m->records, fault);
+    } else if (q->type == QUERY_CLAIM) {
+        rc = query_claim(&m->state, q, &m->records, fault);
+    } else if (q->type == QUERY_SWEEP) {
+        rc = query_sweep(&m->state, q, &m->records, fault);
+    } else if (q->type == QUERY_HANDOVER) {
+        rc = read_handover(&m->state, q, &m->records, fault);
     } else {
         rc = match_owner(&m->state, q, fault);
         bytes_append_u8(&m->records, (uint8_t)rc);

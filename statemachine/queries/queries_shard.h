@@ -1,5 +1,4 @@
-/* QUERY_SHARD, QUERY_CATALOGUE, QUERY_DIRECTORY and QUERY_OWNER. Their payloads are described in
- * statemachine/types/shard/shard.h. Loop thread. */
+/* The queries of sharding. statemachine/types/shard describes their payloads. Loop thread. */
 #ifndef FLORIN_QUERIES_SHARD_H
 #define FLORIN_QUERIES_SHARD_H
 
@@ -8,5 +7,10 @@
 /* 0, or -1 if the replica is broken. The payload borrows until the next query. */
 int query_for_shard(struct machine *m, const struct query *q, struct answer *a,
                     struct fault *fault);
+
+/* Its parts for QUERY_CLAIM and QUERY_SWEEP. */
+int query_claim(struct state *s, const struct query *q, struct bytes *out, struct fault *fault);
+int query_sweep(const struct state *s, const struct query *q, struct bytes *out,
+                struct fault *fault);
 
 #endif

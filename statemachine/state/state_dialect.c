@@ -2,8 +2,8 @@
 
 #include "statemachine/state/state_private.h"
 
-static struct slice key_of(char kind, struct slice principal, struct slice id,
-                           char out[static STORE_KEY_MAX])
+struct slice dialect_key(char kind, struct slice principal, struct slice id,
+                         char out[static STORE_KEY_MAX])
 {
     size_t len = principal.len == 0 ? 1 : put_key_text(out, 1, principal);
 
@@ -19,14 +19,15 @@ static int get(const struct state *s, char kind, struct slice principal, struct 
 {
     char key[STORE_KEY_MAX];
 
-    return layers_get(&s->layers, TABLE_DIALECT, key_of(kind, principal, id, key), value, fault);
+    return layers_get(&s->layers, TABLE_DIALECT, dialect_key(kind, principal, id, key), value,
+                      fault);
 }
 
 static void put(struct state *s, char kind, struct slice principal, struct slice id)
 {
     char key[STORE_KEY_MAX];
 
-    state_put(s, TABLE_DIALECT, key_of(kind, principal, id, key));
+    state_put(s, TABLE_DIALECT, dialect_key(kind, principal, id, key));
 }
 
 static int decoded(const struct cursor *in, const char *what, struct slice name,
@@ -60,7 +61,7 @@ void state_put_dialect(struct state *s, struct slice principal,
 
 struct slice dialect_settings_key(struct slice principal, char out[static STORE_KEY_MAX])
 {
-    return key_of('s', principal, slice_of(""), out);
+    return dialect_key('s', principal, slice_of(""), out);
 }
 
 int state_grant(const struct state *s, struct slice provider, struct slice id, struct grant *grant,
@@ -108,7 +109,7 @@ void state_put_reference(struct state *s, struct slice provider, struct slice pl
 
 struct slice unallocated_key(struct slice gateway, struct slice id, char out[static STORE_KEY_MAX])
 {
-    return key_of('u', gateway, id, out);
+    return dialect_key('u', gateway, id, out);
 }
 
 int unallocated_decode(struct slice value, struct unallocated *payment, struct fault *fault)

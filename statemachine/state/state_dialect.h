@@ -5,6 +5,7 @@
  *   'g' provider, id    grant
  *   'u' gateway, id     unallocated payment
  *
+ * state_handover.h lists further rows of that table.
  * TABLE_REFERENCE maps (provider, player, reference) to the id of a bet, and is written once.
  * It also holds the early wins of settlement.h.
  * Return values, borrowing and threads are as in state.h. */
@@ -15,6 +16,10 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/settings.h"
+
+/* Without an id, or without both names, the key is a prefix. */
+struct slice dialect_key(char kind, struct slice principal, struct slice id,
+                         char out[static STORE_KEY_MAX]);
 
 int state_dialect(const struct state *s, struct slice principal, struct dialect_settings *settings,
                   struct fault *fault);

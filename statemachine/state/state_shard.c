@@ -89,6 +89,101 @@ void state_put_placement(struct state *s, struct placement placement)
     layers_put(&s->layers, TABLE_DIRECTORY, placement.player, (struct slice){&shard, 1});
 }
 
+int state_shard_identity(const struct state *s, struct shard_identity *identity,
+                         struct fault *fault)
+{
+    struct shard_state shard;
+    struct shard_map map;
+    int rc = state_shard(s, &shard, fault);
+
+    *identity = (struct shard_identity){0};
+    if (rc < 1) {
+        return rc;
+    }
+    if (shard_map_decode(shard.map, &map) != 0) {
+        return state_damaged(fault, "shard map of", shard.name);
+    }
+    *identity = (struct shard_identity){shard_map_find(&map, shard.name), map.count, map.epoch};
+    return 0;
+}
+
+int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault)
+{
+    struct principal gateway;
+    int rc = state_principal(s, principal, &gateway, fault);
+
+    return rc < 1 ? rc
+                  : gateway.role == ROLE_GATEWAY && gateway.policy.shared_ids &&
+                        gateway.policy.ids_scope != IDS_PER_PLAYER;
+}
+
+static struct slice claim_key(const struct claim *claim, char out[static STORE_KEY_MAX])
+{
+    out[0] = (char)claim->kind;
+    return (struct slice){out,
+                          put_key_text(out, put_key_text(out, 1, claim->principal), claim->id)};
+}
+
+static int has_id(struct state *s, const struct claim *claim, struct fault *fault)
+{
+    const struct payment_name name = {claim->principal, claim->id, .gateway = claim->principal};
+
+    if (claim->kind == CLAIM_GRANT) {
+        return state_grant(s, claim->principal, claim->id, &(struct grant){0}, fault);
+    }
+    int rc = state_unallocated(s, claim->principal, claim->id, &(struct unallocated){0}, fault);
+
+    return rc != 0 ? rc : state_payment(s, &name, &(struct entry_ref){0}, fault);
+}
+
+int state_claim(struct state *s, const struct claim *claim, unsigned self, unsigned *shard,
+                struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_DIRECTORY, claim_key(claim, key), &value, fault);
+
+    *shard = SHARD_NONE;
+    if (rc == 1 && value.len != 1) {
+        return state_damaged(fault, "claim of", claim->id);
+    }
+    if (rc == 1) {
+        *shard = (uint8_t)value.base[0];
+    } else if (rc == 0 && (rc = has_id(s, claim, fault)) == 1) {
+        *shard = self;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+void state_put_claim(struct state *s, const struct claim *claim, unsigned shard)
+{
+    char key[STORE_KEY_MAX], value = (char)shard;
+
+    layers_put(&s->layers, TABLE_DIRECTORY, claim_key(claim, key), (struct slice){&value, 1});
+}
+
+int state_sweep(const struct state *s, unsigned shard, uint32_t epoch, struct sweep *sweep,
+                struct fault *fault)
+{
+    struct slice value;
+    int rc = get(s, (const char[]){'s', (char)shard, '\0'}, &value, fault);
+    struct cursor in = cursor_over(value);
+
+    *sweep = rc == 1 && cursor_u32(&in) == epoch ? sweep_take(&in) : (struct sweep){0};
+    if (rc < 0) {
+        return -1;
+    }
+    return in.failed ? fault_set(fault, "state: the sweep of shard %u is corrupt", shard) : 0;
+}
+
+void state_put_sweep(struct state *s, const struct claim_page *page)
+{
+    bytes_clear(&s->value);
+    bytes_append_u32(&s->value, page->epoch);
+    sweep_append(&s->value, &page->next);
+    state_put(s, TABLE_SHARD, slice_of((const char[]){'s', (char)page->shard, '\0'}));
+}
+
 static struct slice entry_key(uint64_t version, char out[static STORE_KEY_MAX])
 {
     uint64_t ordered = htobe64(version);

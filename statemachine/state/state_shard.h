@@ -4,14 +4,16 @@
  *                    "map"                     the shard map
  *                    "version"                 u64: the length of the catalogue log
  *                    'c', u64 big-endian       a catalogue entry
+ *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
+ *                    an encoded claim          likewise; no player id begins with such a byte
  *
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_STATE_SHARD_H
 #define FLORIN_STATE_SHARD_H
 
 #include "statemachine/state/state.h"
-#include "statemachine/types/shard/shard.h"
+#include "statemachine/types/shard/claim.h"
 
 /* Fills all but `empty`. Returns 0 in an unsharded cluster. */
 int state_shard(const struct state *s, struct shard_state *shard, struct fault *fault);
@@ -23,6 +25,29 @@ int state_is_empty(const struct state *s, struct fault *fault);
  * that predate sharding therefore need no entry. Returns 0 or -1. */
 int state_locate(const struct state *s, struct slice player, unsigned *shard, struct fault *fault);
 void state_put_placement(struct state *s, struct placement placement);
+
+/* What the shard map says about this cluster. All zero without shards. */
+struct shard_identity {
+    unsigned self; /* SHARD_NONE while it is joining */
+    unsigned count;
+    uint32_t epoch;
+};
+
+/* 0 or -1. */
+int state_shard_identity(const struct state *s, struct shard_identity *identity,
+                         struct fault *fault);
+
+/* 1 if the principal is a gateway whose payment ids are claimed. */
+int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault);
+/* *shard is the directory's entry, else `self` if this shard has the id, else SHARD_NONE. The home
+ * shard's own ids therefore need no sweep. Returns 0 or -1. */
+int state_claim(struct state *s, const struct claim *claim, unsigned self, unsigned *shard,
+                struct fault *fault);
+void state_put_claim(struct state *s, const struct claim *claim, unsigned shard);
+/* Each epoch begins at the start. Returns 0 or -1. */
+int state_sweep(const struct state *s, unsigned shard, uint32_t epoch, struct sweep *sweep,
+                struct fault *fault);
+void state_put_sweep(struct state *s, const struct claim_page *page);
 
 int state_catalogue_entry(const struct state *s, uint64_t version, struct slice *encoded,
                           struct fault *fault);

@@ -87,6 +87,8 @@ enum command_type {
     COMMAND_SHARD_JOIN = 57,
     COMMAND_CATALOGUE = 58,
     COMMAND_PLACE = 59,
+    COMMAND_CLAIM = 60,    /* see types/shard/claim.h */
+    COMMAND_HANDOVER = 61, /* see types/shard/handover.h */
 };
 
 /* A bet is WIN_PLAIN or WIN_FREESPIN. */
@@ -307,6 +309,9 @@ struct command {
     bool deny_adjust;
     bool shared_ids;
     enum settlement settlement;
+
+    /* Level 3. The epoch of the shard map in which the id was found to be this shard's; or 0. */
+    uint32_t claim_epoch;
 
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */

@@ -52,6 +52,9 @@ static const struct query_spec specs[] = {
     [QUERY_CATALOGUE] = {.level = 2},
     [QUERY_DIRECTORY] = {.level = 2, .tail = TAIL_PAYLOAD},
     [QUERY_OWNER] = {.level = 2, .needs = PRINCIPAL | ID, .record_id = true},
+    [QUERY_CLAIM] = {.level = 3, .tail = TAIL_PAYLOAD},
+    [QUERY_SWEEP] = {.level = 3, .together = PRINCIPAL | ID},
+    [QUERY_HANDOVER] = {.level = 3, .together = PRINCIPAL | ID},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},
 };
 

@@ -48,6 +48,11 @@ enum query_type {
     QUERY_DIRECTORY = 30,   /* payload */
     QUERY_OWNER = 31,       /* principal, id, seq; optional name (gateway) */
 
+    /* Feature level 3, answered likewise. See claim.h and handover.h in types/shard. */
+    QUERY_CLAIM = 32,    /* optional payload, seq */
+    QUERY_SWEEP = 33,    /* seq, principal, id: a struct sweep */
+    QUERY_HANDOVER = 34, /* optional principal and id, or seq */
+
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
 };
 
@@ -58,7 +63,7 @@ struct query {
     uint32_t limit; /* 1 to QUERY_RECORDS_MAX; only for _HISTORY, _LEDGER, _ROUNDS, _ACTIONS... and
                        _KEYS */
     struct list_filter list; /* encoded only for QUERY_LIST, after the names */
-    struct slice payload;    /* likewise for QUERY_DIRECTORY */
+    struct slice payload;    /* likewise for QUERY_DIRECTORY and QUERY_CLAIM */
 };
 
 struct balance {

@@ -82,6 +82,9 @@ enum verdict {
     VERDICT_SHARD_MAP_CHANGED = 111,
     VERDICT_SHARD_UNAVAILABLE = 112, /* these two come from the API, for a part of a batch */
     VERDICT_SHARD_TIMEOUT = 113,
+    VERDICT_UNCLAIMED = 114, /* the API claims the id and submits the command again */
+    VERDICT_HANDED_OVER = 115,
+    VERDICT_CANNOT_HAND_OVER = 116,
 
     VERDICT_UPGRADE_REQUIRED = 120, /* 409: the command needs a higher feature level */
     VERDICT_UNTIL_IN_PAST = 121,    /* 422: a self-exclusion that would have no effect */

@@ -10,12 +10,32 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* Also finds what a platform has reported for this gateway. 1, 0 or -1. */
+/* Also finds what a platform has reported for this gateway, and what the payment's former shards
+ * have booked. 1, 0 or -1. */
 static int find(struct event *e, struct slice id, struct entry_ref *found)
 {
     struct payment_name name = {e->command->principal, id, .gateway = e->command->principal};
+    struct carried_entry carried;
+    int rc = state_carried(e->state, name.gateway, id, &carried, e->fault);
 
-    return state_payment(e->state, &name, found, e->fault);
+    if (rc == 1) {
+        *found = (struct entry_ref){.transaction.taken_minor = carried.entry.returned_minor,
+                                    .record = {.type = COMMAND_UNALLOCATED,
+                                               .original = carried.payment,
+                                               .currency = e->payment.currency,
+                                               .scale = e->payment.scale,
+                                               .metadata = carried.entry.metadata}};
+    }
+    return rc != 0 ? rc : state_payment(e->state, &name, found, e->fault);
+}
+
+/* Whether the gateway has used the id, here or on the payment's former shards. 1, 0 or -1. */
+static int is_booked(struct event *e, struct slice id)
+{
+    int rc =
+        state_carried(e->state, e->command->principal, id, &(struct carried_entry){0}, e->fault);
+
+    return rc != 0 ? rc : event_id_taken(e, id);
 }
 
 /* ---- Payments ---- */
@@ -154,7 +174,7 @@ static int take_back(struct event *e, enum command_type type)
 {
     char id[ID_MAX + 1];
     struct entry_ref known;
-    int rc = event_id_taken(e, reversal_id(e, id));
+    int rc = is_booked(e, reversal_id(e, id));
 
     if (rc == 1 && type == COMMAND_REFUND && e->is_unallocated &&
         e->state->level >= FEATURE_LEVEL_3) {
@@ -193,8 +213,28 @@ static int64_t amount_taken(const struct record *r)
     return text.len > 0 && play_amount_to_minor(text, r->scale, &minor, &exact) == 0 ? minor : -1;
 }
 
+/* A record's row counts this shard's reversals, and a carried entry those of all shards. */
+static int count_returned(struct event *e, int64_t amount_minor)
+{
+    const struct command *c = e->command;
+    const struct id_space ids = {.principal = c->principal};
+    struct carried_entry carried;
+    struct transaction row;
+    int rc = state_transaction(e->state, ids, c->id, &row, e->fault);
+
+    if (rc == 1 && row.seq != 0) {
+        row.taken_minor += amount_minor;
+        state_put_transaction(e->state, ids, c->id, &row);
+    }
+    if (rc >= 0 && (rc = state_carried(e->state, c->principal, c->id, &carried, e->fault)) == 1) {
+        carried.entry.returned_minor += amount_minor;
+        state_put_carried(e->state, c->principal, &carried);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 /* Returns a part of what take_from_house took or, with zero, all that is left of it. */
-static int return_to_house(struct event *e, struct slice id, struct entry_ref *taken,
+static int return_to_house(struct event *e, struct slice id, const struct entry_ref *taken,
                            int64_t part_minor)
 {
     int64_t left_minor = amount_taken(&taken->record) - taken->transaction.taken_minor;
@@ -207,11 +247,8 @@ static int return_to_house(struct event *e, struct slice id, struct entry_ref *t
     if (give_to_house(e, id, amount_minor, UNALLOCATED_REVERSES) != 0) {
         return -1;
     }
-    if (!event_rejected(e) && e->state->level >= FEATURE_LEVEL_3) {
-        taken->transaction.taken_minor += amount_minor;
-        state_put_transaction(e->state, taken->ids, e->command->id, &taken->transaction);
-    }
-    return 0;
+    return event_rejected(e) || e->state->level < FEATURE_LEVEL_3 ? 0
+                                                                  : count_returned(e, amount_minor);
 }
 
 static int reinstate(struct event *e)
@@ -220,7 +257,7 @@ static int reinstate(struct event *e)
     char storage[ID_MAX + 1];
     struct slice id = reversal_id(e, storage);
     struct entry_ref taken;
-    int rc = event_id_taken(e, id);
+    int rc = is_booked(e, id);
 
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_APPLIED);
@@ -270,7 +307,7 @@ static int reinstate_part(struct event *e)
     struct entry_ref taken;
     struct command *step;
     int64_t total_minor, part_minor;
-    int rc = event_id_taken(e, reversal_id(e, storage));
+    int rc = is_booked(e, reversal_id(e, storage));
 
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_APPLIED);
@@ -315,6 +352,12 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
         return -1;
     }
     e.is_unallocated = rc == 1;
+    if (e.is_unallocated && c->payload.base[0] != PAYMENT_RECEIVED) {
+        rc = state_handover(s, c->principal, e.payment.id, &(struct handover){0}, fault);
+        if (rc != HANDOVER_NONE && rc != HANDOVER_RECEIVED) {
+            return event_conclude(&e, rc, VERDICT_HANDED_OVER);
+        }
+    }
     switch ((enum payment_event)c->payload.base[0]) {
     case PAYMENT_RECEIVED:
         return receive(&e);

@@ -3,6 +3,7 @@
 #define FLORIN_GATEWAY_EVENT_H
 
 #include "statemachine/rules/dialect/rules_dialect.h"
+#include "statemachine/state/state_handover.h"
 
 struct event {
     struct state *state;

@@ -9,6 +9,8 @@
 int rules_play(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
 int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
                         struct fault *fault);
+int rules_handover(struct state *s, const struct command *c, struct decision *d,
+                   struct fault *fault);
 int rules_grant(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
 
 /* Applies the payload, if any, of a principal's creation or update. Call it after every other

@@ -24,7 +24,8 @@ int unallocated_book(struct event *e, struct slice id, enum direction direction,
                        .key = e->command->key,
                        .reason = e->command->reason,
                        .metadata = metadata};
-    int rc = event_id_taken(e, id);
+    int rc = state_transaction(e->state, (struct id_space){.principal = payment->gateway}, id,
+                               &(struct transaction){0}, e->fault);
 
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_IDEMPOTENCY_CONFLICT);
@@ -34,6 +35,10 @@ int unallocated_book(struct event *e, struct slice id, enum direction direction,
         return event_conclude(e, 0, VERDICT_BALANCE_OVERFLOW);
     }
     if (money_book_house(e->state, &r, e->command->origin, e->fault) != 0) {
+        return -1;
+    }
+    if (e->state->level >= FEATURE_LEVEL_3 && e->command->type != COMMAND_HANDOVER &&
+        state_add_entry_id(e->state, payment->gateway, payment->id, id, e->fault) != 0) {
         return -1;
     }
     state_put_unallocated(e->state, payment);

@@ -226,7 +226,7 @@ static int check_shard(const struct state *s, const struct command *c, enum verd
         return rc;
     }
     if (slice_is(shard.name, SHARD_HOME_NAME)) {
-        return rules_check_placement(s, c->player, verdict, fault);
+        return c->claim_epoch != 0 ? 0 : rules_check_placement(s, c->player, verdict, fault);
     }
     if (command_changes_catalogue(c->type) ||
         (c->type == COMMAND_PLAYER_CREATE && !slice_equal(c->payload, shard.name))) {
@@ -235,12 +235,54 @@ static int check_shard(const struct state *s, const struct command *c, enum verd
     return 0;
 }
 
+/* 1 if the ids that an upgrade or a policy change concerns need claims. */
+static int needs_claims(const struct state *s, const struct command *c, struct fault *fault)
+{
+    if (s->level < FEATURE_LEVEL_3) {
+        return 0;
+    }
+    return c->type == COMMAND_PRINCIPAL_UPDATE ? state_claims_payments(s, c->name, fault) : 1;
+}
+
+/* Existing ids now need claims, so the home shard must sweep the others again. */
+static int begin_epoch(struct state *s, struct fault *fault)
+{
+    struct shard_state shard;
+    struct shard_map map;
+    int rc = state_shard(s, &shard, fault);
+
+    if (rc < 1 || !slice_is(shard.name, SHARD_HOME_NAME)) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (shard_map_decode(shard.map, &map) != 0) {
+        return fault_set(fault, "state: the shard map is corrupt");
+    }
+    map.epoch++;
+    map.revision++;
+    bytes_clear(&s->spare);
+    shard_map_encode(&map, &s->spare);
+    state_put_shard(s, slice_of(SHARD_HOME_NAME), slice_of_bytes(&s->spare));
+    return state_publish(s, CATALOGUE_MAP, slice_of(""), fault);
+}
+
 int rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,
                             struct decision *d, struct fault *fault)
 {
-    if (check_shard(s, c, &d->verdict, fault) != 0 ||
-        (d->verdict != VERDICT_WRONG_SHARD && rule(s, c, d, fault) != 0)) {
+    int needed = needs_claims(s, c, fault), needs;
+
+    if (needed < 0 || check_shard(s, c, &d->verdict, fault) != 0) {
         return -1;
     }
-    return d->verdict == VERDICT_APPLIED ? publish_change(s, c, fault) : 0;
+    if (d->verdict == VERDICT_WRONG_SHARD) {
+        return 0;
+    }
+    if (c->type == COMMAND_PAYMENT) {
+        return rules_check_claim(rule, s, c, d, fault);
+    }
+    if (rule(s, c, d, fault) != 0 ||
+        (d->verdict == VERDICT_APPLIED && publish_change(s, c, fault) != 0) ||
+        (needs = needs_claims(s, c, fault)) < 0) {
+        return -1;
+    }
+    return needs > needed ? begin_epoch(s, fault) : 0;
 }

@@ -16,6 +16,12 @@ rule_fn rules_shard_join;
 rule_fn rules_catalogue;
 /* Enters players in the directory, unless they have a shard already. */
 rule_fn rules_place;
+/* Likewise for the ids of payments and grants. */
+rule_fn rules_claim;
+
+/* Runs the rule of a payment or grant, unless it would take an id that may be another shard's. */
+int rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
+                      struct fault *fault);
 
 /* Sets *verdict to VERDICT_WRONG_SHARD if the directory places the player on another shard. */
 int rules_check_placement(const struct state *s, struct slice player, enum verdict *verdict,
@@ -31,11 +37,13 @@ static inline int rules_on_shard(rule_fn *rule, struct state *s, const struct co
                                  struct decision *d, struct fault *fault)
 {
     if ((command_changes_catalogue(c->type) || c->type == COMMAND_PLAYER_CREATE ||
-         c->type == COMMAND_PAYMENT) &&
+         c->type == COMMAND_PAYMENT || c->type == COMMAND_UPGRADE) &&
         s->level >= FEATURE_LEVEL_2) {
         return rules_check_and_publish(rule, s, c, d, fault);
     }
-    int rc = rule(s, c, d, fault);
+    int rc = (c->gateway.len > 0 && c->id.len > 0) || c->type == COMMAND_GRANT
+                 ? rules_check_claim(rule, s, c, d, fault)
+                 : rule(s, c, d, fault);
 
     return rc == 0 && d->verdict != VERDICT_APPLIED && verdict_status(d->verdict) == 404
                ? rules_check_placement(s, c->player, &d->verdict, fault)

@@ -259,6 +259,8 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
     case COMMAND_SHARD_JOIN:
     case COMMAND_CATALOGUE:
     case COMMAND_PLACE:
+    case COMMAND_CLAIM:
+    case COMMAND_HANDOVER:
         return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
     case COMMAND_PLAY:
         return play_command_valid(c) ? 0 : fault_set(fault, "command: the play is malformed");

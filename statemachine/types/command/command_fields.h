@@ -71,6 +71,8 @@ enum field_key {
     KEY_SHARED_IDS = 75,
     KEY_SETTLEMENT = 76,
     KEY_MAX_WINS = 77,
+    /* Level 3. */
+    KEY_CLAIM_EPOCH = 78,
     KEY_COUNT,
 };
 

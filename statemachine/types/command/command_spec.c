@@ -55,6 +55,7 @@ static const struct command_spec specs[] = {
                          .level = 1,
                          .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_GATEWAY),
                          .since[2] = WHY | BIT(KEY_DRY_RUN),
+                         .since[3] = BIT(KEY_CLAIM_EPOCH),
                          .roles = PAYERS,
                          .counterparty = ACCOUNT_GATEWAY,
                          .flow = FLOW_TO_PLAYER,
@@ -187,12 +188,14 @@ static const struct command_spec specs[] = {
                          .level = 2,
                          .needs = BY | BIT(KEY_ID) | BIT(KEY_PAYLOAD),
                          .may_have = WHY | BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_AMOUNT) |
-                                     BIT(KEY_ORIGINAL) | BIT(KEY_GATEWAY)},
+                                     BIT(KEY_ORIGINAL) | BIT(KEY_GATEWAY),
+                         .since[3] = BIT(KEY_CLAIM_EPOCH)},
     [COMMAND_GRANT] = {.name = "grant",
                        .level = 2,
                        .needs = BY | BIT(KEY_ID),
                        .may_have =
-                           BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_GAME) | BIT(KEY_DISABLED)},
+                           BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_GAME) | BIT(KEY_DISABLED),
+                       .since[3] = BIT(KEY_CLAIM_EPOCH)},
     [COMMAND_CURRENCY_CREATE] = {.name = "currency_create",
                                  .level = 1,
                                  .needs = NAMED | BIT(KEY_SCALE),
@@ -268,6 +271,11 @@ static const struct command_spec specs[] = {
     [COMMAND_SHARD_JOIN] = {.name = "shard_join", .level = 2, .needs = NAMED | BIT(KEY_PAYLOAD)},
     [COMMAND_CATALOGUE] = {.name = "catalogue", .level = 2, .needs = ALL | BIT(KEY_PAYLOAD)},
     [COMMAND_PLACE] = {.name = "place", .level = 2, .needs = ALL | BIT(KEY_PAYLOAD)},
+    [COMMAND_CLAIM] = {.name = "claim", .level = 3, .needs = ALL | BIT(KEY_PAYLOAD)},
+    [COMMAND_HANDOVER] = {.name = "handover",
+                          .level = 3,
+                          .needs = ALL | BIT(KEY_PAYLOAD),
+                          .may_have = BIT(KEY_PRINCIPAL) | BIT(KEY_ID)},
 };
 
 enum { TYPES = sizeof specs / sizeof *specs };

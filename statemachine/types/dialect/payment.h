@@ -29,6 +29,9 @@ enum payment_event {
 #define UNALLOCATED_REVERSES "reverses" /* which has a record of its own */
 #define UNALLOCATED_REOPENS  "reopens"  /* which only staff had booked */
 
+/* Marks a transfer between shards. The value is the handover's generation. */
+#define UNALLOCATED_HANDOVER "handover"
+
 enum unallocated_status {
     UNALLOCATED_ANY = 0, /* only as a filter */
     UNALLOCATED_OPEN = 1,

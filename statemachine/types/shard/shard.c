@@ -1,5 +1,7 @@
 #include "statemachine/types/shard/shard.h"
 
+#include "statemachine/types/shard/claim.h"
+#include "statemachine/types/shard/handover.h"
 #include "statemachine/types/texts.h"
 
 static void blob_append(struct bytes *out, struct slice blob)
@@ -124,6 +126,12 @@ bool shard_command_valid(const struct command *c)
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct shard_map map;
 
+    if (c->type == COMMAND_CLAIM) {
+        return claim_command_valid(c);
+    }
+    if (c->type == COMMAND_HANDOVER) {
+        return handover_command_valid(c);
+    }
     if (c->type == COMMAND_SHARD_UPDATE || c->type == COMMAND_SHARD_JOIN) {
         return shard_map_decode(c->payload, &map) == 0;
     }

@@ -22,6 +22,8 @@ enum {
 };
 
 #define SHARD_HOME_NAME "home"
+/* For sets of shards. */
+#define SHARD_BIT(shard) (UINT64_C(1) << (shard))
 
 struct shard {
     struct slice name;
@@ -32,7 +34,7 @@ struct shard {
 
 /* The payload of COMMAND_SHARD_UPDATE and COMMAND_SHARD_JOIN. */
 struct shard_map {
-    uint32_t epoch;    /* grows with each repair, which invalidates cached placements */
+    uint32_t epoch;    /* a new one invalidates cached placements, sweeps and claims in flight */
     uint32_t revision; /* grows by one with each change */
     uint8_t secret[SHARD_SECRET_BYTES]; /* random; identifies the deployment */
     unsigned count;
@@ -87,7 +89,12 @@ void placement_append(struct bytes *out, struct placement placement);
 struct placement placement_take(struct cursor *in);
 
 /* What QUERY_OWNER looks for, in its `seq`. */
-enum owned_kind { OWNED_TRANSACTION = 0, OWNED_GRANT = 1, OWNED_UNALLOCATED = 2 };
+enum owned_kind {
+    OWNED_TRANSACTION = 0,
+    OWNED_GRANT = 1,
+    OWNED_UNALLOCATED = 2,
+    OWNED_PAYMENT = 3, /* for a gateway's events; below level 3, the same as OWNED_TRANSACTION */
+};
 /* Its answer, as a byte. The shard with the best match owns the id. */
 enum owner_match {
     MATCH_NONE,
@@ -95,10 +102,15 @@ enum owner_match {
     MATCH_OTHER_REPORTER, /* may be an unrelated payment with the same id */
     MATCH_SHARED_ID,      /* another reporter's, at the caller's gateway, which has shared_ids */
     MATCH_EXACT,
+    /* Level 3, for payments. Several shards may answer with the first two. */
+    MATCH_HANDED_OVER, /* the shard knows where it went */
+    MATCH_TAKEN_OVER,
+    MATCH_CREDITED_BY_OTHER, /* to a player, on a platform's report */
+    MATCH_CREDITED,
     MATCH_CONCLUSIVE = MATCH_SHARED_ID, /* a weaker match counts only if every shard answered */
 };
 
-/* True if the payload of one of the four commands above is well formed. */
+/* True if the payload of a sharding command is well formed. */
 bool shard_command_valid(const struct command *c);
 /* True for the commands that only the home shard accepts. */
 static inline bool command_changes_catalogue(enum command_type type)

@@ -1,0 +1,51 @@
+/* The state of handovers (feature level 3), in TABLE_DIALECT with the keys of state_dialect.h:
+ *
+ *   'h' gateway, payment   u8 state, and the latest handover
+ *   'n' gateway, payment   the ids of its records on all shards, without transfers
+ *   'e' gateway, id        the payment's id, and an entry that a handover brought
+ *   'l' u64                gateway and payment of the shard's nth handover; for 0, their number
+ *   'i'                    struct handover_index
+ *
+ * An unsharded cluster has only 'n'. Return values, borrowing and threads are as in state.h. */
+#ifndef FLORIN_STATE_HANDOVER_H
+#define FLORIN_STATE_HANDOVER_H
+
+#include "statemachine/state/state_dialect.h"
+#include "statemachine/types/shard/handover.h"
+
+/* Both return an enum handover_state, or -1. With HANDOVER_NONE, *handover is zero. */
+int state_handover(const struct state *s, struct slice gateway, struct slice payment,
+                   struct handover *handover, struct fault *fault);
+int state_handover_at(const struct state *s, uint64_t position, struct handover *handover,
+                      struct fault *fault);
+/* Also gives it the next position. 0 or -1. */
+int state_put_handover(struct state *s, enum handover_state state, const struct handover *handover,
+                       struct fault *fault);
+
+/* *ids is a sequence of texts, which stops growing beyond HANDOVER_ENTRIES_MAX. Both 0 or -1. */
+int state_entry_ids(const struct state *s, struct slice gateway, struct slice payment,
+                    struct cursor *ids, struct fault *fault);
+int state_add_entry_id(struct state *s, struct slice gateway, struct slice payment, struct slice id,
+                       struct fault *fault);
+
+struct carried_entry {
+    struct slice payment;
+    struct handover_entry entry;
+};
+
+/* It is newer than a local record of that id, which a payment has if it has come back. */
+int state_carried(const struct state *s, struct slice gateway, struct slice id,
+                  struct carried_entry *carried, struct fault *fault);
+void state_put_carried(struct state *s, struct slice gateway, const struct carried_entry *carried);
+
+/* Level 2 wrote no 'n' rows. They are filled in on demand, backwards through the ledger. */
+struct handover_index {
+    uint64_t from_seq;   /* the records from here on are covered */
+    uint64_t wanted_seq; /* of the oldest payment that was to be reserved */
+};
+
+/* 0 or -1. */
+int state_handover_index(const struct state *s, struct handover_index *index, struct fault *fault);
+void state_put_handover_index(struct state *s, const struct handover_index *index);
+
+#endif
