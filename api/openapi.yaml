@@ -1325,6 +1325,8 @@ paths:
       description: |
         Deposits what remains. The player's limits and exclusions apply. A repeat succeeds; a
         payment that was refunded or assigned to another player gets 409 `payment_resolved`.
+        With shards, all must be up. The payment moves to the player's shard, and stays there even if
+        the deposit is rejected. Below feature level 3 it cannot move: 409 `shard_conflict`.
       x-florin-roles: [platform]
       requestBody:
         required: true
@@ -3237,6 +3239,11 @@ components:
         detail: {type: string, description: Why the shard is not up.}
         seq: {type: integer}
         catalogue_version: {type: integer, description: Equal on all shards unless one lags.}
+        ids_indexed:
+          type: boolean
+          description: |
+            False while the home shard indexes this shard's payment and grant ids; every new id then
+            needs this shard. Absent below feature level 3 and while the home shard is down.
         shards: {$ref: "#/components/schemas/ShardsApplied"}
     Shards:
       type: object

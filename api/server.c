@@ -17,7 +17,7 @@
 #include "api/adapters/registry.h"
 #include "api/dialect/endpoints.h"
 #include "api/metrics/principals.h"
-#include "api/shard/catalogue.h"
+#include "api/shard/poller.h"
 
 enum {
     HEADER_MAX = 2 * HEAD_MAX, /* head_check answers 413; CivetWeb would answer 400 */
@@ -37,10 +37,10 @@ struct api_server {
     uint8_t box_key[BOX_KEY_BYTES];
     struct worker_shared shared;
     struct mg_context *context;
-    struct catalogue_poller *poller; /* NULL without api.shards */
-    struct https *https;             /* NULL without HTTPS */
-    struct https *ipv6;              /* NULL unless the plain listener is IPv6 */
-    char listen[128];                /* the plain listener as numeric HOST:PORT; empty if IPv6 */
+    struct shard_poller *poller; /* NULL without api.shards */
+    struct https *https;         /* NULL without HTTPS */
+    struct https *ipv6;          /* NULL unless the plain listener is IPv6 */
+    char listen[128];            /* the plain listener as numeric HOST:PORT; empty if IPv6 */
     unsigned port, inner_port;
     struct fault last_message; /* CivetWeb's, while it starts: why it could not */
     atomic_bool started;
@@ -282,7 +282,7 @@ static void release(struct api_server *s)
     https_close(s->ipv6);
     mg_exit_library();
     if (s->api.shards != NULL) {
-        catalogue_poller_stop(s->poller);
+        shard_poller_stop(s->poller);
         shards_free(s->api.shards);
     }
     seats_free(s->shared.seats);
@@ -342,7 +342,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     if (options->cluster_id != NULL) {
         s->api.shards =
             shards_new(options->gate, &s->origins, options->cluster_id, options->box_key, threads);
-        s->poller = catalogue_poller_start(s->api.shards, options->reporter);
+        s->poller = shard_poller_start(s->api.shards, options->reporter);
     }
     s->shared = (struct worker_shared){
         .api = &s->api,

@@ -100,6 +100,7 @@ struct exchange {
     const struct topology *topology;     /* NULL: unsharded */
     unsigned shard;                      /* where the request's work goes; 0: this node's shard */
     uint64_t shards_used, shards_behind; /* sets of shards */
+    bool authoritative;                  /* the command must not go to a restored shard */
     bool covers_all_shards;
     bool relayed;              /* another shard's node has authenticated it (relay.h) */
     const struct sink *client; /* for a response that bypasses exchange_render */

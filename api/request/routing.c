@@ -3,6 +3,7 @@
 #include "api/codec/time.h"
 #include "api/request/parameters.h"
 #include "api/shard/catalogue.h"
+#include "api/shard/claims.h"
 #include "api/shard/directory.h"
 #include "api/shard/owner.h"
 #include "api/shard/split.h"
@@ -146,7 +147,10 @@ int routing_command(struct exchange *x, struct command *c)
         return 0;
     }
     struct shard_call call = routing_call(x);
-    return conclude(x, &call, owner_of_command(&call, c, &x->shard));
+    int rc = owner_of_command(&call, c, &x->shard);
+
+    x->authoritative = call.authoritative;
+    return conclude(x, &call, rc);
 }
 
 int routing_submit(struct exchange *x, struct ticket *t)
@@ -156,9 +160,12 @@ int routing_submit(struct exchange *x, struct ticket *t)
     }
     struct shard_call call = routing_call(x);
 
-    call.authoritative = x->route->scope == ON_HOME;
+    call.authoritative = x->authoritative || x->route->scope == ON_HOME;
+    int rc = claims_submit(&call, &x->shard, t);
+
+    x->topology = call.topology;
     x->shards_used |= SHARD_BIT(x->shard);
-    return shard_submit(&call, x->shard, t);
+    return rc;
 }
 
 int routing_submit_many(struct exchange *x, struct ticket *t, bool creates)

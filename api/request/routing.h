@@ -19,7 +19,7 @@ int routing_select(struct exchange *x, struct slice name);
 
 /* Sets x->shard for a command. For a new player this is the placement step. */
 int routing_command(struct exchange *x, struct command *c);
-/* ask_submit at x->shard. */
+/* ask_submit for one command, at x->shard or at the shard that owns its id. */
 int routing_submit(struct exchange *x, struct ticket *t);
 /* ask_submit for commands of many players; see shards_split. */
 int routing_submit_many(struct exchange *x, struct ticket *t, bool creates);

@@ -183,6 +183,24 @@ int shard_command(const struct shard_call *call, unsigned shard, struct command 
     return rc;
 }
 
+int shard_send(const struct shard_call *call, unsigned shard, enum command_type type,
+               const struct bytes *payload, struct bytes *reply)
+{
+    return shard_command(call, shard, &(struct command){type, .payload = slice_of_bytes(payload)},
+                         reply);
+}
+
+bool shard_call_needs_upgrade(const struct shard_call *call)
+{
+    return strcmp(call->problem->code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0;
+}
+
+int shard_call_reject(const struct shard_call *call, enum verdict verdict)
+{
+    problem_of_verdict(call->problem, verdict);
+    return -1;
+}
+
 int shard_read_state(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                      struct shard_state *state)
 {

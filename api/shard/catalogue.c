@@ -1,14 +1,6 @@
-#define _GNU_SOURCE 1 /* pthread_setname_np */
 #include "api/shard/catalogue.h"
 
-#include <poll.h>
 #include <stdlib.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
-
-#include "api/codec/time.h"
-
-enum { POLL_INTERVAL_MS = 500, POLL_TIMEOUT_US = 2000000 };
 
 static uint64_t last_version(const struct bytes *page)
 {
@@ -74,68 +66,8 @@ uint64_t catalogue_push(const struct shard_call *call)
                           NULL);
 }
 
-struct catalogue_poller {
-    struct shards *shards;
-    struct reporter *reporter;
-    pthread_t thread;
-    int stop_fd;
-    bool failing;
-};
-
-static void poll_home(struct catalogue_poller *poller)
+/* A linearizable read would add a barrier to the home shard's log each time. */
+int catalogue_poll(const struct shard_call *call)
 {
-    struct problem problem = {0};
-    struct shard_call call = {poller->shards, NULL, "catalogue", time_steady_us() + POLL_TIMEOUT_US,
-                              .problem = &problem};
-    struct gate_view view;
-
-    gate_view(poller->shards->gate, &view);
-    if (view.stopping || shards_load(&call) != 0 || call.topology == NULL ||
-        call.topology->self == SHARD_HOME || view.leader_id != view.node_id) {
-        return;
-    }
-    /* A linearizable read would add a barrier to the home shard's log each time. */
-    bool failing = catch_up(&call, TICKET_STALE_QUERY, SHARD_LOCAL) != 0;
-
-    if (failing && !poller->failing) {
-        report(poller->reporter, LEVEL_WARN, "shard", "cannot follow the home shard's catalogue",
-               "why=\"%s\"", problem.detail);
-    } else if (!failing && poller->failing) {
-        report(poller->reporter, LEVEL_INFO, "shard", "following the home shard's catalogue again",
-               "shard=%s", call.topology->self_name);
-    }
-    poller->failing = failing;
-}
-
-static void *run_poller(void *context)
-{
-    struct catalogue_poller *poller = context;
-
-    pthread_setname_np(pthread_self(), "catalogue");
-    while (poll(&(struct pollfd){poller->stop_fd, POLLIN, 0}, 1, POLL_INTERVAL_MS) != 1) {
-        poll_home(poller);
-    }
-    return NULL;
-}
-
-struct catalogue_poller *catalogue_poller_start(struct shards *shards, struct reporter *reporter)
-{
-    struct catalogue_poller *poller = malloc(sizeof *poller);
-
-    if (poller == NULL) {
-        abort();
-    }
-    *poller = (struct catalogue_poller){shards, reporter, .stop_fd = eventfd(0, EFD_CLOEXEC)};
-    if (poller->stop_fd < 0 || pthread_create(&poller->thread, NULL, run_poller, poller) != 0) {
-        abort();
-    }
-    return poller;
-}
-
-void catalogue_poller_stop(struct catalogue_poller *poller)
-{
-    eventfd_write(poller->stop_fd, 1);
-    pthread_join(poller->thread, NULL);
-    close(poller->stop_fd);
-    free(poller);
+    return catch_up(call, TICKET_STALE_QUERY, SHARD_LOCAL);
 }

@@ -14,10 +14,7 @@ int catalogue_copy(const struct shard_call *call, enum ticket_kind kind, unsigne
 /* Brings every shard up to date. Returns the set that may still be behind; sets no problem. */
 uint64_t catalogue_push(const struct shard_call *call);
 
-struct catalogue_poller;
-
-/* Starts the polling thread, which sends nothing in an unsharded cluster. Borrows both. */
-struct catalogue_poller *catalogue_poller_start(struct shards *shards, struct reporter *reporter);
-void catalogue_poller_stop(struct catalogue_poller *poller);
+/* Brings this node's shard up to date. */
+int catalogue_poll(const struct shard_call *call);
 
 #endif

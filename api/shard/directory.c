@@ -235,7 +235,7 @@ static int check_asked_all(struct shard_call *call)
 }
 
 int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const struct query *q,
-                         unsigned *shard)
+                         struct owner *owner)
 {
     struct search search = {kind, .query = q};
     struct shard_call part = shard_call_part(call, 2);
@@ -244,23 +244,23 @@ int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const s
         shards_fan_out(&part, shards_all(call->topology) & ~last, match_shard, &search);
     bool tied = false;
 
-    if (!atomic_load(&search.found)) {
+    if (!atomic_load(&search.found) || call->authoritative) {
         failed |= shards_fan_out(&part, last, match_shard, &search);
     }
 
-    *shard = SHARD_HOME;
+    *owner = (struct owner){SHARD_HOME, search.matches[SHARD_HOME]};
     for (unsigned other = SHARD_HOME + 1; other <= SHARDS_MAX; other++) {
-        if (search.matches[other] > search.matches[*shard]) {
-            *shard = other;
+        if (search.matches[other] > owner->match) {
+            *owner = (struct owner){other, search.matches[other]};
             tied = false;
-        } else if (search.matches[other] == search.matches[*shard]) {
-            tied = true;
+        } else if (search.matches[other] == owner->match) {
+            tied = owner->match != MATCH_HANDED_OVER && owner->match != MATCH_TAKEN_OVER;
         }
     }
-    if (failed != 0 && search.matches[*shard] < MATCH_CONCLUSIVE) {
+    if (failed != 0 && (owner->match < MATCH_CONCLUSIVE || call->authoritative)) {
         return -1;
     }
-    if (search.matches[*shard] == MATCH_NONE) {
+    if (owner->match == MATCH_NONE) {
         return kind == TICKET_QUERY ? check_asked_all(call) : 0;
     }
     *call->problem = (struct problem){0};

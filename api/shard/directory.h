@@ -13,10 +13,15 @@ int directory_locate(struct shard_call *call, struct placement *players, size_t 
  * before stays there. Each shard is overwritten with the result. */
 int directory_place(struct shard_call *call, struct placement *players, size_t n);
 
-/* Asks every shard a QUERY_OWNER. *shard is SHARD_HOME if none knows the id. Fails if several do,
- * or if a shard that might is unavailable. */
+struct owner {
+    unsigned shard; /* SHARD_HOME if none knows the id */
+    enum owner_match match;
+};
+
+/* Asks every shard a QUERY_OWNER. Fails if several match equally well, or if a shard that might is
+ * unavailable. An authoritative call needs the answers of all. */
 int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const struct query *q,
-                         unsigned *shard);
+                         struct owner *owner);
 
 /* Makes sure that call->topology has this shard. Returns 1 if no such shard exists. */
 int directory_learn_shard(struct shard_call *call, unsigned shard);

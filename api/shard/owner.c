@@ -1,6 +1,9 @@
 #include "api/shard/owner.h"
 
+#include <stdio.h>
+
 #include "api/shard/directory.h"
+#include "api/shard/handovers.h"
 #include "api/shard/placement_cache.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
@@ -38,13 +41,23 @@ static int place(struct shard_call *call, struct slice player, unsigned *shard)
     return 0;
 }
 
+static int find_shard(struct shard_call *call, enum ticket_kind kind, const struct query *q,
+                      unsigned *shard)
+{
+    struct owner owner;
+    int rc = directory_find_owner(call, kind, q, &owner);
+
+    *shard = owner.shard;
+    return rc;
+}
+
 static int owner_of_id(struct shard_call *call, enum owned_kind kind, const struct command *c,
                        struct slice id, unsigned *shard)
 {
     const struct query q = {QUERY_OWNER, c->provider.len > 0 ? c->provider : c->principal, id,
                             .name = c->gateway, .seq = kind};
 
-    return directory_find_owner(call, TICKET_QUERY, &q, shard);
+    return find_shard(call, TICKET_QUERY, &q, shard);
 }
 
 /* A payment for an unknown player is booked as unallocated. Placing the id makes a redelivery reach
@@ -59,30 +72,82 @@ static int owner_of_payee(struct shard_call *call, struct slice player, unsigned
                                                                        : place(call, player, shard);
 }
 
+/* Makes the call authoritative: a restored shard may have forgotten that the payment has left. */
+static int find_payment(struct shard_call *call, enum owned_kind kind, const struct command *c,
+                        struct owner *owner)
+{
+    const struct query q = {QUERY_OWNER, c->principal, c->original.len > 0 ? c->original : c->id,
+                            .name = c->gateway, .seq = kind};
+
+    if (directory_find_owner(call, TICKET_QUERY, &q, owner) != 0) {
+        return -1;
+    }
+    call->authoritative |= owner->match < MATCH_CREDITED_BY_OTHER;
+    return owner->match == MATCH_HANDED_OVER
+               ? handover_follow(call, q.principal, q.id, &owner->shard)
+               : 0;
+}
+
+static int reject_duplicate(const struct shard_call *call, unsigned credited)
+{
+    struct slice name = call->topology->map.shards[credited].name;
+
+    problem_of_verdict(call->problem, VERDICT_PAYMENT_RESOLVED);
+    snprintf(call->problem->detail, sizeof call->problem->detail,
+             "Shard %.*s has already credited this payment to a player. Clear the duplicate with "
+             "florinctl unallocated refund, and refund nothing at the gateway.",
+             (int)name.len, name.base);
+    return -1;
+}
+
+/* Brings the payment to the player's shard. Every shard must answer, as level 2 may have credited
+ * the payment on any of them. */
+static int owner_of_assignment(struct shard_call *call, const struct command *c, unsigned *shard)
+{
+    const struct query player = {QUERY_PLAYER, .player = c->player};
+    struct owner best, holder;
+
+    call->authoritative = true;
+    if (owner_of_player(call, c->player, shard) != 0 ||
+        find_payment(call, OWNED_PAYMENT, c, &best) != 0 ||
+        find_payment(call, OWNED_UNALLOCATED, c, &holder) != 0) {
+        return -1;
+    }
+    if (holder.match == MATCH_NONE) {
+        return shard_call_reject(call, VERDICT_UNKNOWN_TRANSACTION);
+    }
+    if (best.match >= MATCH_CREDITED_BY_OTHER && best.shard != holder.shard) {
+        return reject_duplicate(call, best.shard);
+    }
+    if (holder.shard == *shard ||
+        (shard_query(call, *shard, TICKET_QUERY, &player, NULL) == 0 &&
+         handover_run(call, c->principal, c->id, holder.shard, *shard) == 0)) {
+        return 0;
+    }
+    return !shard_call_needs_upgrade(call)
+               ? -1
+               : problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
+                             "The payment and the player are on different shards, which needs "
+                             "feature level 3. Run: florinctl cluster upgrade --shard home");
+}
+
 static int owner_of_payment(struct shard_call *call, const struct command *c, unsigned *shard)
 {
     enum payment_event event = (uint8_t)c->payload.base[0];
-    bool staff = event == PAYMENT_STAFF_ASSIGN || event == PAYMENT_STAFF_REFUND;
-    unsigned of_player;
+    struct owner owner;
 
-    if (event == PAYMENT_RECEIVED && c->player.len > 0) {
-        return owner_of_payee(call, c->player, shard);
+    if (event == PAYMENT_RECEIVED) {
+        return c->player.len > 0 ? owner_of_payee(call, c->player, shard)
+                                 : owner_of_id(call, OWNED_PAYMENT, c, c->id, shard);
     }
-    if (owner_of_id(call, staff ? OWNED_UNALLOCATED : OWNED_TRANSACTION, c,
-                    c->original.len > 0 ? c->original : c->id, shard) != 0) {
-        return -1;
+    if (event == PAYMENT_STAFF_ASSIGN) {
+        return owner_of_assignment(call, c, shard);
     }
-    if (event != PAYMENT_STAFF_ASSIGN) {
-        return 0;
-    }
-    if (owner_of_player(call, c->player, &of_player) != 0) {
-        return -1;
-    }
-    return of_player == *shard
-               ? 0
-               : problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
-                             "No shard has both this payment and this player, and money does not "
-                             "move between shards. Check both ids, or refund the payment.");
+    int rc = find_payment(call, event == PAYMENT_STAFF_REFUND ? OWNED_UNALLOCATED : OWNED_PAYMENT,
+                          c, &owner);
+
+    *shard = owner.shard;
+    return rc;
 }
 
 int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard)
@@ -128,5 +193,5 @@ int owner_of_query(struct shard_call *call, enum ticket_kind kind, const struct 
     } else if (q->type != QUERY_TRANSACTION) {
         return 0;
     }
-    return *shard != SHARD_LOCAL ? 0 : directory_find_owner(call, kind, &search, shard);
+    return *shard != SHARD_LOCAL ? 0 : find_shard(call, kind, &search, shard);
 }

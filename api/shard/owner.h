@@ -8,7 +8,8 @@
 #include "api/shard/shards.h"
 
 int owner_of_player(struct shard_call *call, struct slice player, unsigned *shard);
-/* Places the player of a COMMAND_PLAYER_CREATE, and adds the evidence to the command. */
+/* Places the player of a COMMAND_PLAYER_CREATE, and adds the evidence to the command. Moves a
+ * payment that is being assigned. Sets call->authoritative if the submission must be so. */
 int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard);
 int owner_of_query(struct shard_call *call, enum ticket_kind kind, const struct query *q,
                    unsigned *shard);

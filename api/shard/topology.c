@@ -94,7 +94,7 @@ static int read_map(struct shard_call *call, unsigned shard, enum ticket_kind ki
     struct cursor in = cursor_of(payload.base, payload.len);
     struct shard_state state = shard_state_take(&in);
 
-    if (rc != 0 && strcmp(call->problem->code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0) {
+    if (rc != 0 && shard_call_needs_upgrade(call)) {
         *call->problem = (struct problem){0}; /* feature level 1 has no shards */
         rc = 0;
     } else if (rc == 0 && state.map.len > 0) {

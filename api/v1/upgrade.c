@@ -101,6 +101,7 @@ int handle_upgrade(struct exchange *x)
         raise_shard(x, shard, &own, level) != 0) {
         return -1;
     }
+    routing_publish(x); /* the home shard's upgrade begins an epoch */
     writer_open_map(&x->w);
     writer_put_u64(&x->w, "feature_level", level);
     writer_close_map(&x->w);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "api/request/parameters.h"
+#include "api/shard/claims.h"
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/map_edit.h"
 
@@ -36,6 +37,8 @@ int handle_shard_list(struct exchange *x)
     struct health health[SHARDS_MAX + 1] = {[SHARD_HOME] = {.status = "up"}};
     struct shard_call call = routing_call(x), part = shard_call_part(&call, 4);
     struct problem ignored;
+    bool has_claims = false;
+    uint64_t unswept = 0;
 
     if (parameters_read(x, NULL, 0) != 0) {
         return -1;
@@ -44,7 +47,8 @@ int handle_shard_list(struct exchange *x)
     part.authoritative = true;
     /* Without the home shard, this node's copy of the map has to do. */
     if (call.shards != NULL && shards_load(&part) == 0) {
-        shards_refresh(&part, SHARD_HOME);
+        has_claims = shards_refresh(&part, SHARD_HOME) == 0 && part.topology != NULL &&
+                     claims_unswept(&part, TICKET_QUERY, &unswept) == 0;
         x->topology = call.topology = part.topology;
     }
     if (x->topology != NULL) {
@@ -59,6 +63,9 @@ int handle_shard_list(struct exchange *x)
         shard_put_config(&x->w, x->topology == NULL ? &only : &x->topology->map.shards[shard]);
         writer_put_string(&x->w, "status", health[shard].status);
         writer_put_given(&x->w, "detail", slice_of(health[shard].detail));
+        if (has_claims) {
+            writer_put_bool(&x->w, "ids_indexed", (unswept & SHARD_BIT(shard)) == 0);
+        }
         if (health[shard].state.catalogue_version > 0) {
             writer_put_u64(&x->w, "seq", health[shard].state.seq);
             writer_put_u64(&x->w, "catalogue_version", health[shard].state.catalogue_version);

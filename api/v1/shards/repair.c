@@ -1,17 +1,23 @@
 /* POST /v1/shards/repair: readmits the shards that were restored from backups.
  *
  * A restored home shard first recovers the catalogue from the shard with the longest log, then
- * enters every other shard's players in its directory. A request does a bounded part of that and
- * returns a cursor. The last step records the new cluster ids, which lifts the restrictions. */
+ * enters every other shard's players in its directory. Then every restored shard regains its
+ * feature level and its handovers. A request does a bounded part of that and returns a cursor. The
+ * last step records the new cluster ids, which lifts the restrictions. */
 #include <sodium.h>
 
 #include "api/request/fields.h"
 #include "api/shard/catalogue.h"
 #include "api/shard/directory.h"
+#include "api/shard/handovers.h"
 #include "api/v1/shards/handlers.h"
+#include "api/v1/shards/levels.h"
 #include "api/v1/shards/map_edit.h"
 #include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/level.h"
 #include "statemachine/types/texts.h"
+
+enum { PAYMENTS = 2 * SHARDS_MAX };
 
 struct repair {
     struct map_edit edit;
@@ -19,7 +25,8 @@ struct repair {
     uint64_t versions[SHARDS_MAX + 1];
     uint64_t restored; /* a set of shards */
     uint64_t n_players;
-    /* The shard being read (SHARD_NONE: the catalogue), then the position among its players. */
+    /* The shard being read (SHARD_NONE: the catalogue), then the position among its players.
+     * Later, PAYMENTS plus the shard, then the u64 number of its handovers that are done. */
     uint8_t cursor[1 + LIST_CURSOR_MAX];
     size_t cursor_len;
 };
@@ -72,7 +79,8 @@ static int recover_catalogue(struct repair *r)
     return 0;
 }
 
-/* An unallocated payment has placed the player that it names, who may not exist. */
+/* An unallocated payment has placed the player that it names, who may not exist. This follows
+ * the players of all shards, because the payment may have moved away from one who does. */
 static int enter_payees(struct repair *r, unsigned shard)
 {
     struct query q = {QUERY_UNALLOCATED, .seq = UNALLOCATED_ANY, .limit = DIRECTORY_PAGE_MAX};
@@ -110,8 +118,7 @@ static int enter_players(struct repair *r, struct list_step step)
     while (n < DIRECTORY_PAGE_MAX && list_step_next(&step, &item) == 1) {
         players[n++] = (struct placement){item.name, shard};
     }
-    if (directory_place(&r->edit.call, players, n) != 0 ||
-        (step.cursor.len == 0 && enter_payees(r, shard) != 0)) {
+    if (directory_place(&r->edit.call, players, n) != 0) {
         return -1;
     }
     for (size_t i = 0; i < n; i++) {
@@ -149,14 +156,76 @@ static int recover_directory(struct repair *r)
     return rc;
 }
 
+static void seek_payments(struct repair *r, unsigned shard, uint64_t done)
+{
+    r->cursor[0] = (uint8_t)(PAYMENTS + shard);
+    store_le64(r->cursor + 1, done);
+    r->cursor_len = 1 + sizeof done;
+}
+
+/* A backup from before an upgrade would ignore claims and handovers. */
+static int recover_levels(struct repair *r)
+{
+    unsigned count = r->edit.draft.map.count, level = FEATURE_LEVEL_2;
+    struct shard_levels levels[SHARDS_MAX + 1];
+    struct command upgrade;
+
+    for (unsigned shard = SHARD_HOME; shard <= count; shard++) {
+        if (shard_levels_read(r->edit.x, shard, &levels[shard]) != 0) {
+            return -1;
+        }
+        level = levels[shard].active > level ? levels[shard].active : level;
+    }
+    command_upgrade(&upgrade, level);
+    for (unsigned shard = count; shard >= SHARD_HOME; shard--) {
+        if (levels[shard].active < level &&
+            shard_command(&r->edit.call, shard, &upgrade, NULL) != 0) {
+            return -1;
+        }
+    }
+    seek_payments(r, SHARD_HOME, 0);
+    /* The home shard's upgrade changes the map. */
+    return map_edit_begin(&r->edit, r->edit.x, true) != 0 ? -1 : inspect(r);
+}
+
+/* Returns 1 when the time for this request is used up. */
+static int recover_payments(struct repair *r)
+{
+    struct shard_call call = r->edit.call;
+
+    for (unsigned shard; (shard = r->cursor[0] - (unsigned)PAYMENTS) <= r->edit.draft.map.count;) {
+        uint64_t position = load_le64(r->cursor + 1) + 1;
+        int rc = handover_repeat(&call, shard, position, r->restored);
+
+        if (rc < 0 ||
+            (rc == 1 && (r->restored & SHARD_BIT(SHARD_HOME)) && enter_payees(r, shard) != 0)) {
+            return -1;
+        }
+        seek_payments(r, rc == 1 ? shard + 1 : shard, rc == 1 ? 0 : position);
+        if (shard_call_left_ms(&call) <= r->edit.x->timeout_ms / 2) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
 static int advance(struct repair *r)
 {
+    if (r->restored == 0) {
+        r->cursor_len = 0;
+        return 0;
+    }
     if ((r->restored & SHARD_BIT(SHARD_HOME)) && r->cursor[0] <= r->edit.draft.map.count) {
         return r->cursor[0] == SHARD_NONE ? recover_catalogue(r) : recover_directory(r);
     }
+    int rc = r->cursor[0] <= PAYMENTS && recover_levels(r) != 0 ? -1 : recover_payments(r);
+
+    if (rc != 0) {
+        return rc < 0 ? -1 : 0;
+    }
     r->cursor_len = 0;
     r->edit.draft.map.epoch++;
-    return r->restored == 0 ? 0 : map_edit_commit(&r->edit, slice_of(SHARD_HOME_NAME), "repair");
+    return map_edit_commit(&r->edit, slice_of(SHARD_HOME_NAME), "repair");
 }
 
 static void write_progress(struct writer *w, const struct repair *r)

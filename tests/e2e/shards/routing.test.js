@@ -160,5 +160,6 @@ test('Stripe events follow their payment', async () => {
     assert.equal(await balance(home, id), 6);
   }
   await deliver(payment('pi_anonymous', undefined, 500));
-  assert.equal((await assign('pi_anonymous', player)).body.code, 'shard_conflict');
+  assert.equal((await assign('pi_anonymous', player)).body.shard, 's2');
+  assert.equal(await balance(home, player), 113);
 });

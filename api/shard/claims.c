@@ -1,0 +1,200 @@
+#include "api/shard/claims.h"
+
+#include "api/shard/directory.h"
+#include "statemachine/types/shard/claim.h"
+
+/* The slices of *status borrow from *reply. */
+static int read_status(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
+                       const struct query *q, struct bytes *reply, struct claim_status *status)
+{
+    int rc = shard_query(call, shard, kind, q, reply);
+    struct cursor in = cursor_of(reply->base, reply->len);
+
+    *status = claim_status_take(&in);
+    return rc == 0 && in.failed
+               ? problem_set(call->problem, PROBLEM_INTERNAL, "A claim is malformed.")
+               : rc;
+}
+
+struct inquiry {
+    struct claim claim;
+    struct claim_status of[SHARDS_MAX + 1]; /* without their slices */
+};
+
+/* A shard that lacks the home shard's epoch might still take the id after it has answered. */
+static int inquire(struct shard_call *call, unsigned shard, void *context)
+{
+    struct inquiry *i = context;
+    struct bytes claim = {0}, reply = {0};
+
+    claim_append(&claim, &i->claim);
+    int rc = read_status(call, shard, TICKET_QUERY,
+                         &(struct query){QUERY_CLAIM, .payload = slice_of_bytes(&claim)}, &reply,
+                         &i->of[shard]);
+
+    bytes_release(&claim);
+    bytes_release(&reply);
+    return rc == 0 && i->of[shard].epoch != i->of[SHARD_HOME].epoch
+               ? shard_call_reject(call, VERDICT_UNCLAIMED)
+               : rc;
+}
+
+/* Proposes *shard, unless a shard that has not been swept has the id already. */
+static int enter(struct shard_call *call, struct inquiry *i, unsigned *shard)
+{
+    const struct claim_status *home = &i->of[SHARD_HOME];
+    struct claim_page page = {home->epoch, .shard = *shard};
+    struct bytes payload = {0}, reply = {0};
+
+    if ((home->unswept & ~shards_all(call->topology)) != 0) {
+        return shard_call_reject(call, VERDICT_WRONG_SHARD);
+    }
+    if (shards_fan_out(call, home->unswept, inquire, i) != 0) {
+        return -1;
+    }
+    for (unsigned other = SHARD_HOME + 1; other <= SHARDS_MAX; other++) {
+        page.shard = i->of[other].owner != SHARD_NONE ? other : page.shard;
+    }
+    claim_page_append(&payload, &page);
+    claim_append(&payload, &i->claim);
+    int rc = shard_send(call, SHARD_HOME, COMMAND_CLAIM, &payload, &reply);
+
+    *shard = reply.len == 1 ? reply.base[0] : *shard;
+    bytes_release(&payload);
+    bytes_release(&reply);
+    return rc;
+}
+
+/* Sets *shard to the owner, and adds the evidence to the command. */
+static int claim(struct shard_call *call, struct command *c, unsigned *shard)
+{
+    struct inquiry i = {0};
+    const struct claim_status *home = &i.of[SHARD_HOME];
+
+    claim_of_command(c, &i.claim);
+    if (inquire(call, SHARD_HOME, &i) != 0) {
+        /* A home shard at level 2 keeps no claims. Its upgrade ends this epoch. */
+        c->claim_epoch = call->topology->map.epoch;
+        return shard_call_needs_upgrade(call) ? 0 : -1;
+    }
+    c->claim_epoch = home->epoch;
+    if (home->owner != SHARD_NONE) {
+        *shard = home->owner;
+    } else if (enter(call, &i, shard) != 0) {
+        return -1;
+    }
+    return directory_learn_shard(call, *shard) == 0 ? 0
+                                                    : shard_call_reject(call, VERDICT_WRONG_SHARD);
+}
+
+static struct slice first_frame(const struct bytes *frames)
+{
+    struct cursor in = cursor_of(frames->base, frames->len);
+    struct slice frame;
+
+    return frame_next(&in, &frame) ? frame : slice_of("");
+}
+
+static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
+{
+    struct slice frame = first_frame(&t->in);
+    struct command c;
+    struct fault fault;
+
+    if (command_decode(frame.base, frame.len, &c, &fault) != 0) {
+        return problem_set(call->problem, PROBLEM_INTERNAL, "%s", fault.text);
+    }
+    call->authoritative = true;
+    if (claim(call, &c, shard) != 0) {
+        const struct problem cause = *call->problem;
+
+        /* A claim alone books nothing, so its outcome does not matter to the client. */
+        return problem_set(call->problem, PROBLEM_UNAVAILABLE,
+                           "The home shard did not register the new id. %s",
+                           cause.detail[0] != '\0' ? cause.detail : "Retry.");
+    }
+    struct ticket *again = ticket_new(TICKET_COMMANDS);
+
+    *call->problem = (struct problem){0};
+    again->n_commands = 1;
+    ticket_name(again, call->request_id);
+    int rc = commands_append(&c, &again->in, call->problem) != 0
+                 ? -1
+                 : shard_submit(call, *shard, again);
+
+    if (rc == 0) {
+        bytes_clear(&t->out);
+        bytes_append(&t->out, again->out.base, again->out.len);
+    }
+    ticket_release(again);
+    return rc;
+}
+
+int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t)
+{
+    if (shard_submit(call, *shard, t) != 0) {
+        return -1;
+    }
+    struct slice frame = first_frame(&t->out);
+    struct cursor outcome = cursor_of(frame.base, frame.len); /* begins with the verdict */
+
+    return cursor_u16(&outcome) == VERDICT_UNCLAIMED ? resubmit(call, shard, t) : 0;
+}
+
+int claims_unswept(const struct shard_call *call, enum ticket_kind kind, uint64_t *set)
+{
+    struct claim_status status;
+    struct bytes reply = {0};
+    int rc =
+        read_status(call, SHARD_HOME, kind, &(struct query){.type = QUERY_CLAIM}, &reply, &status);
+
+    *set = status.unswept;
+    bytes_release(&reply);
+    return rc;
+}
+
+/* A position is valid only in its own epoch. */
+static int sweep_page(const struct shard_call *call, unsigned shard, const struct claim_status *at)
+{
+    const struct query q = {QUERY_SWEEP, at->sweep.provider, at->sweep.grant, .seq = at->sweep.seq};
+    struct bytes page = {0};
+    int rc = shard_query(call, shard, TICKET_QUERY, &q, &page);
+    struct cursor in = cursor_of(page.base, page.len);
+
+    if (rc == 0) {
+        rc = claim_page_take(&in).epoch == at->epoch && !in.failed
+                 ? shard_send(call, SHARD_HOME, COMMAND_CLAIM, &page, NULL)
+                 : shard_call_reject(call, VERDICT_WRONG_SHARD);
+    }
+    bytes_release(&page);
+    return rc;
+}
+
+static int sweep_shard(struct shard_call *call, unsigned shard, void *context)
+{
+    const struct query q = {QUERY_CLAIM, .seq = shard};
+    unsigned reserve_ms = shard_call_left_ms(call) / 2 + 1;
+    struct claim_status at;
+    struct bytes reply = {0};
+    int rc = 0;
+
+    (void)context;
+    while (rc == 0 && shard_call_left_ms(call) > reserve_ms &&
+           (rc = read_status(call, SHARD_HOME, TICKET_STALE_QUERY, &q, &reply, &at)) == 0 &&
+           at.sweep.seq != SWEEP_DONE) {
+        rc = sweep_page(call, shard, &at);
+        bytes_clear(&reply);
+    }
+    bytes_release(&reply);
+    return rc;
+}
+
+int claims_sweep(const struct shard_call *call)
+{
+    uint64_t set;
+
+    return claims_unswept(call, TICKET_STALE_QUERY, &set) != 0 ||
+                   shards_fan_out(call, set & shards_all(call->topology), sweep_shard, NULL) != 0
+               ? -1
+               : 0;
+}

@@ -1,0 +1,117 @@
+#define _GNU_SOURCE 1 /* pthread_setname_np */
+#include "api/shard/poller.h"
+
+#include <poll.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "api/codec/time.h"
+#include "api/shard/catalogue.h"
+#include "api/shard/claims.h"
+#include "api/shard/handovers.h"
+
+enum { POLL_INTERVAL_MS = 500, POLL_TIMEOUT_US = 2000000 };
+
+enum job { JOB_CATALOGUE, JOB_SWEEP, JOB_HANDOVERS, JOBS };
+
+static const struct {
+    const char *name, *failed, *recovered;
+} jobs[JOBS] = {
+    [JOB_CATALOGUE] = {"catalogue", "cannot follow the home shard's catalogue",
+                       "following the home shard's catalogue again"},
+    [JOB_SWEEP] = {"sweep",
+                   "cannot index a shard's ids: new payments and grants need that shard; see "
+                   "florinctl shard list",
+                   "indexing the shards' ids again"},
+    [JOB_HANDOVERS] =
+        {"handovers",
+         "cannot complete a handover: the payment's events get 503; see florinctl shard list",
+         "completing handovers again"},
+};
+
+struct shard_poller {
+    struct shards *shards;
+    struct reporter *reporter;
+    pthread_t thread;
+    int stop_fd;
+    bool failing[JOBS];
+    uint64_t settled_handovers;
+};
+
+static int run_job(struct shard_poller *poller, enum job job, struct shard_call *call,
+                   unsigned level)
+{
+    bool home = call->topology->self == SHARD_HOME;
+
+    if (job == JOB_CATALOGUE) {
+        return home ? 0 : catalogue_poll(call);
+    }
+    if (level < FEATURE_LEVEL_3 || call->topology->restored) {
+        return 0;
+    }
+    call->authoritative = true;
+    if (job == JOB_SWEEP) {
+        return home ? claims_sweep(call) : 0;
+    }
+    return handovers_resume(call, &poller->settled_handovers);
+}
+
+static void poll_job(struct shard_poller *poller, enum job job)
+{
+    struct problem problem = {0};
+    struct shard_call call = {poller->shards, NULL, jobs[job].name,
+                              time_steady_us() + POLL_TIMEOUT_US, .problem = &problem};
+    struct gate_view view;
+
+    gate_view(poller->shards->gate, &view);
+    if (view.stopping || shards_load(&call) != 0 || call.topology == NULL ||
+        view.leader_id != view.node_id) {
+        return;
+    }
+    bool failing = run_job(poller, job, &call, view.feature_level) != 0;
+
+    if (failing && !poller->failing[job]) {
+        report(poller->reporter, LEVEL_WARN, "shard", jobs[job].failed, "why=\"%s\"",
+               problem.detail[0] != '\0' ? problem.detail : problem.title);
+    } else if (!failing && poller->failing[job]) {
+        report(poller->reporter, LEVEL_INFO, "shard", jobs[job].recovered, "shard=%s",
+               call.topology->self_name);
+    }
+    poller->failing[job] = failing;
+}
+
+static void *run_poller(void *context)
+{
+    struct shard_poller *poller = context;
+
+    pthread_setname_np(pthread_self(), "shard-poller");
+    while (poll(&(struct pollfd){poller->stop_fd, POLLIN, 0}, 1, POLL_INTERVAL_MS) != 1) {
+        for (enum job job = 0; job < JOBS; job++) {
+            poll_job(poller, job);
+        }
+    }
+    return NULL;
+}
+
+struct shard_poller *shard_poller_start(struct shards *shards, struct reporter *reporter)
+{
+    struct shard_poller *poller = malloc(sizeof *poller);
+
+    if (poller == NULL) {
+        abort();
+    }
+    *poller = (struct shard_poller){shards, reporter, .stop_fd = eventfd(0, EFD_CLOEXEC)};
+    if (poller->stop_fd < 0 || pthread_create(&poller->thread, NULL, run_poller, poller) != 0) {
+        abort();
+    }
+    return poller;
+}
+
+void shard_poller_stop(struct shard_poller *poller)
+{
+    eventfd_write(poller->stop_fd, 1);
+    pthread_join(poller->thread, NULL);
+    close(poller->stop_fd);
+    free(poller);
+}
