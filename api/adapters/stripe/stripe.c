@@ -261,10 +261,9 @@ static int reject(struct call *call, const struct problem *problem, struct write
 
     if (problem->status == 401) {
         shown.status = 400;
-    } else if (problem->status == 404 && call->kind == CALL_COMMAND) {
-        shown.status = 503; /* the payment or the currency may still come */
-    } else if (problem->verdict == VERDICT_UPGRADE_REQUIRED) {
-        shown.status = 503;
+    } else if ((problem->status == 404 && call->kind == CALL_COMMAND) ||
+               problem->verdict == VERDICT_UPGRADE_REQUIRED) {
+        shown.status = 503; /* the payment, the currency or the upgrade may still come */
     }
     call->x->content_type = "application/problem+json";
     problem_write(&shown, w);
