@@ -96,7 +96,8 @@ class Tab {
     for (const [name, value] of Object.entries(values)) {
       const control = scope.getByLabel(name, { exact: true });
       const isSelect = await control.evaluate((element) => element.matches('select'));
-      await (isSelect ? control.selectOption(value) : control.fill(value));
+      if (typeof value === 'boolean') await control.setChecked(value);
+      else await (isSelect ? control.selectOption(value) : control.fill(value));
     }
   }
 
