@@ -187,6 +187,13 @@ int ledger_item(struct run *run, const struct record *r, struct item *item)
     return rc;
 }
 
+bool ledger_may_omit(const struct run *run, const struct item *row)
+{
+    /* The bet before a supplier's prize. */
+    return speaks(run, "hub88") && row->amounts.net == 0 &&
+           (row->type == ITEM_BET || row->type == ITEM_UNTYPED);
+}
+
 int ledger_find_distant(struct run *run, const struct item *row, struct item *item)
 {
     const struct reconcile_request *request = run->request;

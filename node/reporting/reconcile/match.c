@@ -204,6 +204,10 @@ static int report_lone_row(struct group *g, size_t i)
 
             return pair(g->run, file, &ledger);
         }
+        if (ledger_may_omit(g->run, &file->item)) {
+            g->run->skipped++;
+            return 0;
+        }
     }
     return result_add(g->run, &c);
 }

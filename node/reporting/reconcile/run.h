@@ -79,6 +79,8 @@ static inline int run_storage_failed(struct run *run)
 int ledger_item(struct run *run, const struct record *r, struct item *item);
 /* The same for a row's transaction, if it was booked outside the scanned time. */
 int ledger_find_distant(struct run *run, const struct item *row, struct item *item);
+/* Whether the dialect may have accepted this row's transaction without a record. */
+bool ledger_may_omit(const struct run *run, const struct item *row);
 
 /* match.c. Consumes run->items. */
 int match_items(struct run *run);

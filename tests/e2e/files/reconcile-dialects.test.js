@@ -4,6 +4,7 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { Evolution } from '../support/providers/evolution.js';
+import { Hub88 } from '../support/providers/hub88.js';
 import { Slotegrator } from '../support/providers/slotegrator.js';
 import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
 import { brief, reconcile } from './support.js';
@@ -28,6 +29,16 @@ test("evolution: a cancel has its debit's id, and ids may be of any length", asy
   const rows = ['D1,debit,5', `D${long},debit,2`, `D${long},cancel,2`, 'C1,credit,9'];
   await assertAgrees(client, 'id,type,amount', rows);
   await assertAgrees(client, 'round,bet,win', ['round,5,9']);
+});
+
+test("hub88: the zero bet before a supplier's prize needs no entry", async () => {
+  const client = await new Hub88(cluster).create();
+  const wallet = await client.newWallet();
+  await client.bet(wallet, 'b', 0, { is_supplier_promo: true });
+  await client.win(wallet, 'w', 'b', 500_000, { is_supplier_promo: true });
+  const lines = ['id,type,amount', 'b,bet,0', 'w,win,5', 'lost,bet,1'];
+  const result = await reconcile(cluster, { provider: client.id, currency: 'EUR' }, lines);
+  assert.deepEqual([brief(result), result.skipped], [['missing_in_ledger lost'], 1]);
 });
 
 test('slotegrator: one rollback reverses a list', async () => {
