@@ -38,6 +38,12 @@ static void remove_stake(struct round *round, const struct record *bet)
     }
 }
 
+static void reopen(struct round *round, const struct state *s)
+{
+    round->closed_by = round->closed_at_ms = 0;
+    round->reopened_by = s->level >= FEATURE_LEVEL_3 ? s->seq : 0;
+}
+
 /* Only a dialect's bet reaches a closed round. It reopens it, unless its win has overtaken it. */
 static void add_bet(struct money *m)
 {
@@ -47,13 +53,12 @@ static void add_bet(struct money *m)
     bool overtaken = m->transaction.wins > 0 || (leg->first_bet == 0 && leg->wins > 0);
 
     if (overtaken) {
-        leg->wins = MAX(leg->wins, 1);
+        leg->wins += (uint32_t)m->transaction.wins;
     } else if (leg->first_bet != 0 && (leg->wins > 0 || round->closed_by != 0)) {
         *leg = (struct leg){.since = seq};
     }
     if (!overtaken && round->closed_by != 0 && m->command->of_dialect) {
-        round->closed_by = round->closed_at_ms = 0;
-        round->reopened_by = m->state->level >= FEATURE_LEVEL_3 ? seq : 0;
+        reopen(round, m->state);
     }
     if (leg->first_bet == 0) {
         leg->first_bet = seq;
@@ -66,37 +71,49 @@ static bool counts_as_win(const struct state *s, const struct record *r)
     return r->type == COMMAND_WIN && state_is_level_3(s, r->seq) && win_settles(r);
 }
 
-static int count_rollback(struct money *m, struct fault *fault)
+/* `member` is the record through which the original joined a round: itself, or its later bet. */
+static int count_rollback_in(struct money *m, const struct record *member, struct fault *fault)
 {
     const struct record *original = &m->original.record;
-    const struct record *member = original; /* the record through which it joined the round */
-    struct entry_ref bet;
     struct round round;
-    int rc = 0;
+    int rc = member->round.len == 0 ? 0
+                                    : state_round(m->state, member->principal, member->player,
+                                                  member->round, &round, fault);
 
-    if (original->type != COMMAND_BET && !counts_as_win(m->state, original)) {
-        return 0;
-    }
-    if (original->round.len == 0) {
-        rc = settlement_find_bet(m->state, m->ids, original, &bet, fault);
-        member = rc == 1 ? &bet.record : original;
-    }
-    if (member->round.len > 0) {
-        rc = state_round(m->state, member->principal, member->player, member->round, &round, fault);
-    }
-    if (rc < 1 || member->round.len == 0) {
-        return rc < 0 ? -1 : 0;
+    if (rc < 1) {
+        return rc;
     }
     if (original->type == COMMAND_WIN) {
         round.wins -= member == original;
-        round.leg.wins -= in_leg(&round, member->seq) && round.leg.wins > 0;
+        round.leg.wins -= in_leg(&round, member->seq);
     } else if (m->record.reinstates) {
+        /* The refund of a round's last bet closes it. */
+        if (round.closed_by != 0 && round.bets == 0 && round.leg.wins == 0 &&
+            in_leg(&round, original->seq)) {
+            reopen(&round, m->state);
+        }
         add_stake(&round, original);
     } else {
         remove_stake(&round, original);
     }
     state_put_round(m->state, member->principal, member->player, member->round, &round);
     return 0;
+}
+
+static int count_rollback(struct money *m, struct fault *fault)
+{
+    const struct record *original = &m->original.record;
+    struct entry_ref bet;
+    int rc;
+
+    if (original->type != COMMAND_BET && !counts_as_win(m->state, original)) {
+        return 0;
+    }
+    rc = settlement_find_bet(m->state, m->ids, original, &bet, fault);
+    if (rc == 1 && bet.record.seq > original->seq) {
+        rc = count_rollback_in(m, &bet.record, fault);
+    }
+    return rc < 0 ? -1 : count_rollback_in(m, original, fault);
 }
 
 int money_count_round(struct money *m, struct fault *fault)

@@ -43,14 +43,16 @@ static int find_movement(const struct money *m, uint64_t *seq, struct fault *fau
 {
     const struct record *original = &m->original.record;
     const struct transaction *t = &m->original.transaction;
+    const struct account house = {ACCOUNT_HOUSE, slice_of("shortfall")};
+    wide_sum written_off = 0;
 
     *seq = MAX(original->seq, MAX(t->released_by, t->reinstated_by));
     if (original->type == COMMAND_BET && m->state->level >= FEATURE_LEVEL_3 &&
-        !state_is_level_3(m->state, *seq) && m->command->of_dialect &&
-        m->principal.policy.shortfall == SHORTFALL_CLAMP) {
-        return rules_find_old_reinstatement(m, seq, fault);
+        !state_is_level_3(m->state, *seq) &&
+        state_balance(m->state, house, original->currency, &written_off, fault) < 0) {
+        return -1;
     }
-    return 0;
+    return written_off == 0 ? 0 : rules_find_old_reinstatement(m, seq, fault);
 }
 
 int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)

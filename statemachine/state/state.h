@@ -204,7 +204,7 @@ struct round {
     bool voided;        /* by staff: it takes no wins either */
 
     /* Level 3. */
-    uint64_t reopened_by; /* seq of the last bet that reopened it, or 0 */
+    uint64_t reopened_by; /* seq of the last record that reopened it, or 0 */
     uint32_t wins;        /* unreversed ones of level 3 that settle (settlement.h) */
     struct leg leg;
 };
