@@ -2,6 +2,8 @@
  *
  * A void is recorded as an ordinary rollback of the provider, with the actor, key and reason, so
  * reports and limits treat both alike and the provider's own later rollback moves nothing. */
+#include <stdlib.h>
+
 #include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/related.h"
@@ -85,6 +87,13 @@ struct round_records {
     size_t n;
 };
 
+static int compare_seqs(const void *a, const void *b)
+{
+    const uint64_t *x = a, *y = b;
+
+    return (*x > *y) - (*x < *y);
+}
+
 /* A win belongs to the round of its bet, even if its record names no round or another one. */
 static int list_wins_of_bets(const struct state *s, const struct command *c,
                              struct round_records *list, enum verdict *verdict, struct fault *fault)
@@ -113,6 +122,7 @@ static int list_wins_of_bets(const struct state *s, const struct command *c,
         }
     }
     related_close(&related);
+    qsort(list->seqs, list->n, sizeof *list->seqs, compare_seqs);
     return rc < 0 ? -1 : 0;
 }
 

@@ -1,46 +1,74 @@
 /* Decides a play of several steps as a whole. */
+#include <stdlib.h>
+
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/netting.h"
 
-/* From level 3, a list of rollbacks is decided in these turns, whatever order it was sent in. Under
- * settlement `once`, a win must go before its bet can. Otherwise stakes return first, so that no
- * entry shows a debt that the next one repays. */
-enum turn { TURN_WINS_UNDER_ONCE, TURN_BETS, TURN_OTHERS, TURNS };
+/* From level 3, a list of rollbacks is decided in these turns, oldest target first, whatever order
+ * it was sent in. Under settlement `once`, a win must go before its bet can. Otherwise stakes
+ * return first, so that no entry shows a debt that the next one repays. */
+enum turn { TURN_WINS_UNDER_ONCE, TURN_BETS, TURN_OTHERS, TURN_UNKNOWN };
+
+struct place {
+    enum turn turn;
+    unsigned index; /* as sent */
+    uint64_t target_seq;
+    struct cursor step;
+};
 
 struct list {
     struct play *play;
-    struct cursor steps;
     struct decision *decision;
     unsigned n;
-    uint8_t turns[PLAY_STEPS_MAX];
+    struct place order[PLAY_STEPS_MAX];
     struct step_result results[PLAY_STEPS_MAX];
 };
 
-static int assign_turns(struct list *list)
+static int compare_places(const void *a, const void *b)
 {
-    const struct play *p = list->play;
-    bool sorted = p->state->level >= FEATURE_LEVEL_3;
+    const struct place *x = a, *y = b;
 
-    list->n = 0;
-    for (struct cursor steps = list->steps; steps.left > 0; list->n++) {
+    if (x->turn != y->turn) {
+        return x->turn < y->turn ? -1 : 1;
+    }
+    if (x->target_seq != y->target_seq) {
+        return x->target_seq < y->target_seq ? -1 : 1;
+    }
+    return (int)x->index - (int)y->index;
+}
+
+static enum turn turn_of(const struct play *p, const struct record *target)
+{
+    if (target->type == COMMAND_WIN && p->settlement == SETTLEMENT_ONCE) {
+        return TURN_WINS_UNDER_ONCE;
+    }
+    return target->type == COMMAND_BET ? TURN_BETS : TURN_OTHERS;
+}
+
+static int order_steps(struct list *list, struct cursor steps)
+{
+    bool sorted = list->play->state->level >= FEATURE_LEVEL_3;
+
+    for (list->n = 0; steps.left > 0; list->n++) {
+        struct place place = {TURN_UNKNOWN, list->n, .step = steps};
         struct play_step step = play_step_take(&steps);
         struct transaction row;
         struct record target;
         int rc;
 
         sorted = sorted && step.type == COMMAND_ROLLBACK;
-        rc = sorted ? play_lookup(p, step.target, &row, &target) : 0;
+        rc = sorted ? play_lookup(list->play, step.target, &row, &target) : 0;
         if (rc < 0) {
             return -1;
         }
-        if (rc == 1 && target.type == COMMAND_WIN && p->settlement == SETTLEMENT_ONCE) {
-            list->turns[list->n] = TURN_WINS_UNDER_ONCE;
-        } else {
-            list->turns[list->n] = rc == 1 && target.type == COMMAND_BET ? TURN_BETS : TURN_OTHERS;
+        if (rc == 1) {
+            place.turn = turn_of(list->play, &target);
+            place.target_seq = target.seq;
         }
+        list->order[list->n] = place;
     }
-    if (!sorted) {
-        memset(list->turns, TURN_OTHERS, list->n);
+    if (sorted) {
+        qsort(list->order, list->n, sizeof *list->order, compare_places);
     }
     return 0;
 }
@@ -51,27 +79,22 @@ static int decide_steps(void *context, struct netting *netting)
     uint64_t newest_seq = 0;
 
     list->play->netting = netting;
-    for (enum turn turn = 0; turn < TURNS; turn++) {
-        struct cursor steps = list->steps;
+    for (unsigned i = 0; i < list->n; i++) {
+        struct place place = list->order[i];
+        struct play_step step = play_step_take(&place.step);
+        struct step_result *result = &list->results[place.index];
+        struct decision latest;
 
-        for (unsigned i = 0; i < list->n; i++) {
-            struct play_step step = play_step_take(&steps);
-            struct decision latest;
-
-            if (list->turns[i] != turn) {
-                continue;
-            }
-            if (play_step_decide(list->play, &step, &latest, &list->results[i]) != 0) {
-                return -1;
-            }
-            if (!verdict_is_success(latest.verdict)) {
-                *list->decision = latest;
-                return 0;
-            }
-            if (list->results[i].seq > newest_seq) {
-                newest_seq = list->results[i].seq;
-                *list->decision = latest;
-            }
+        if (play_step_decide(list->play, &step, &latest, result) != 0) {
+            return -1;
+        }
+        if (!verdict_is_success(latest.verdict)) {
+            *list->decision = latest;
+            return 0;
+        }
+        if (result->seq > newest_seq) {
+            newest_seq = result->seq;
+            *list->decision = latest;
         }
     }
     return 1;
@@ -103,9 +126,8 @@ int play_list_decide(struct play *p, struct cursor steps, struct decision *d)
     int rc;
 
     list.play = p;
-    list.steps = steps;
     list.decision = d;
-    if (assign_turns(&list) != 0) {
+    if (order_steps(&list, steps) != 0) {
         return -1;
     }
     rc = netting_decide(p->state, &draft, decide_steps, &list);
