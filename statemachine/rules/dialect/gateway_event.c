@@ -336,6 +336,31 @@ static int reinstate_part(struct event *e)
     return rules_reversal(e->state, step, e->decision, e->fault);
 }
 
+static int decide(struct event *e)
+{
+    switch ((enum payment_event)e->command->payload.base[0]) {
+    case PAYMENT_RECEIVED:
+        return receive(e);
+    case PAYMENT_REFUNDED:
+        return take_back(e, COMMAND_REFUND);
+    case PAYMENT_DISPUTED:
+        return take_back(e, COMMAND_CHARGEBACK);
+    case PAYMENT_REINSTATED:
+        return reinstate(e);
+    case PAYMENT_REFUND_FAILED:
+        return fail_refund(e);
+    case PAYMENT_PARTLY_REINSTATED:
+        return reinstate_part(e);
+    case PAYMENT_STAFF_ASSIGN:
+        return e->is_unallocated ? unallocated_assign(e)
+                                 : event_conclude(e, 0, VERDICT_UNKNOWN_TRANSACTION);
+    case PAYMENT_STAFF_REFUND:
+        return e->is_unallocated ? unallocated_refund(e)
+                                 : event_conclude(e, 0, VERDICT_UNKNOWN_TRANSACTION);
+    }
+    return fault_set(e->fault, "state machine: a payment event was not validated");
+}
+
 int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
                         struct fault *fault)
 {
@@ -358,25 +383,10 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
             return event_conclude(&e, rc, VERDICT_HANDED_OVER);
         }
     }
-    switch ((enum payment_event)c->payload.base[0]) {
-    case PAYMENT_RECEIVED:
-        return receive(&e);
-    case PAYMENT_REFUNDED:
-        return take_back(&e, COMMAND_REFUND);
-    case PAYMENT_DISPUTED:
-        return take_back(&e, COMMAND_CHARGEBACK);
-    case PAYMENT_REINSTATED:
-        return reinstate(&e);
-    case PAYMENT_REFUND_FAILED:
-        return fail_refund(&e);
-    case PAYMENT_PARTLY_REINSTATED:
-        return reinstate_part(&e);
-    case PAYMENT_STAFF_ASSIGN:
-        return e.is_unallocated ? unallocated_assign(&e)
-                                : event_conclude(&e, 0, VERDICT_UNKNOWN_TRANSACTION);
-    case PAYMENT_STAFF_REFUND:
-        return e.is_unallocated ? unallocated_refund(&e)
-                                : event_conclude(&e, 0, VERDICT_UNKNOWN_TRANSACTION);
+    if (e.is_unallocated && e.payment.player.len > 0 && s->level >= FEATURE_LEVEL_3) {
+        int64_t before_minor = e.payment.remaining_minor;
+
+        return decide(&e) != 0 ? -1 : unallocated_pass_on(&e, before_minor);
     }
-    return fault_set(fault, "state machine: a payment event was not validated");
+    return decide(&e);
 }

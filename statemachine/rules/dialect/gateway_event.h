@@ -66,4 +66,8 @@ int unallocated_set_aside(struct event *e, enum verdict cause);
 int unallocated_assign(struct event *e);
 int unallocated_refund(struct event *e);
 
+/* If the event has raised the house's share of an assigned payment above `before_minor`, assigns
+ * that share to the same player. A rejected deposit leaves the payment open for staff. */
+int unallocated_pass_on(const struct event *e, int64_t before_minor);
+
 #endif

@@ -115,6 +115,24 @@ int unallocated_assign(struct event *e)
     return event_conclude(e, rc, e->decision->verdict);
 }
 
+int unallocated_pass_on(const struct event *e, int64_t before_minor)
+{
+    const struct command *c = e->command;
+    struct decision ignored = {.verdict = VERDICT_APPLIED};
+    struct command assign = *c;
+    struct event next = {e->state, &assign, &ignored, e->fault, .is_unallocated = true};
+
+    if (event_rejected(e) || e->payment.remaining_minor <= before_minor) {
+        return 0;
+    }
+    if (state_unallocated(e->state, c->principal, c->original.len > 0 ? c->original : c->id,
+                          &next.payment, e->fault) != 1) {
+        return -1;
+    }
+    assign.player = id_copy(next.payment.player, next.player);
+    return unallocated_assign(&next);
+}
+
 int unallocated_refund(struct event *e)
 {
     struct unallocated *payment = &e->payment;
