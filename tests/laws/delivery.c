@@ -221,9 +221,13 @@ static void events_after_assignment(struct trial *t)
 
     submit(t, "payment psp staff_assign p player ann key k");
     history(t, 2);
-    /* Exception: what the house bore before the assignment returns to the house, which then bears
-     * later events in the player's place. Only the sum of both is independent of order. */
-    expect_any_order(t, &e, whole ? ONLY(NET) | ONLY(UNALLOCATED) : ONLY(GATEWAY));
+    bool may_deposit = submit(
+        t, "do psp deposit id=probe player=ann currency=@ amount=1000 gateway=psp dry_run=yes");
+
+    sometimes(t, !whole && may_deposit, "the house bore a refund before the assignment");
+    /* Exception: money that returns while the player cannot deposit stays with the house, which
+     * then bears later events. Only the sum of both is independent of order. */
+    expect_any_order(t, &e, whole || may_deposit ? ONLY(NET) | ONLY(UNALLOCATED) : ONLY(GATEWAY));
 }
 
 static void events_after_staff_refund(struct trial *t)

@@ -49,8 +49,8 @@ static enum route any_list_route(struct trial *t)
     return one_in(t, 2) && policy_of(t, "game").settlement != SETTLEMENT_ONCE ? ATOMIC : PLAY;
 }
 
-/* Exception: under `clamp`, order decides which item the house covers, and that part of an item
- * stays in the limit usage. */
+/* Exception: under `clamp`, the order of atomic items decides which one the house covers, and that
+ * part of an item stays in the limit usage. */
 static unsigned order_free(const struct books *before, const struct books *after)
 {
     bool clamped = before->of[SHORTFALL] != after->of[SHORTFALL] ||
@@ -85,7 +85,7 @@ static void list_in_any_order(struct trial *t)
         shuffle(t, p.ids, n);
         expect(t, deliver(t, rollback_list(t, route, p.ids, n)) == accepted,
                "every order is accepted, or none");
-        expect_books(t, &first, order_free(&before, &first));
+        expect_books(t, &first, route == ATOMIC ? order_free(&before, &first) : EVERYTHING);
     }
 }
 
@@ -138,7 +138,7 @@ static void void_equals_lists(struct trial *t)
     rewind_to(t, start);
     expect(t, deliver(t, round_void(t)) == accepted,
            "a void is accepted exactly if the list of each currency is");
-    expect_books(t, accepted ? &after : &before, order_free(&before, &after));
+    expect_books(t, accepted ? &after : &before, EVERYTHING);
 }
 
 const struct law law_netting = {
