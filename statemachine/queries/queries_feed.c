@@ -1,8 +1,24 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/feed_round.h"
+#include "statemachine/state/state_handover.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/feed.h"
+
+/* Makes up the refund or chargeback that a payment's former shard has recorded. 1, 0 or -1. */
+static int find_carried(const struct state *s, const struct record *reversal, struct record *found,
+                        struct fault *fault)
+{
+    struct slice id = metadata_get(reversal->metadata, UNALLOCATED_REVERSES);
+    struct carried_entry carried;
+    int rc = state_carried(s, reversal->gateway, id, &carried, fault);
+
+    *found = *reversal;
+    found->debit = reversal->credit;
+    found->credit = reversal->debit;
+    found->metadata = carried.entry.metadata;
+    return rc;
+}
 
 /* Reads the transaction that `r` refers to as `id`. Returns 1, 0 if none preceded r, or -1. */
 static int find_earlier(const struct state *s, const struct record *r, struct slice id,
@@ -54,6 +70,9 @@ static const struct record *find_subject(const struct state *s, const struct rec
         struct record original;
         int rc = find_earlier(s, r, id, &original, fault);
 
+        if (rc == 0 && r->type == COMMAND_UNALLOCATED) {
+            rc = find_carried(s, r, &original, fault);
+        }
         if (rc != 1) {
             return rc < 0 ? NULL : r;
         }

@@ -7,7 +7,7 @@
 
 struct unallocated_entry {
     /* COMMAND_REFUND, COMMAND_CHARGEBACK or COMMAND_REVERSAL. COMMAND_UNALLOCATED is the payment
-     * itself or, if internal, its assignment. */
+     * itself or, if internal, its assignment or handover. */
     enum command_type acts_as;
     bool internal; /* a booking by staff, or its undoing: the gateway does not list it */
     /* Of a gateway's refund or chargeback. The record moves less if staff had booked a part. */
