@@ -204,6 +204,11 @@ struct search {
     atomic_bool found;
 };
 
+static bool is_conclusive(enum owner_match match)
+{
+    return match >= MATCH_CONCLUSIVE && match != MATCH_MAYBE_DUPLICATE;
+}
+
 static int match_shard(struct shard_call *call, unsigned shard, void *context)
 {
     struct search *search = context;
@@ -211,7 +216,7 @@ static int match_shard(struct shard_call *call, unsigned shard, void *context)
     int rc = shard_query(call, shard, search->kind, search->query, &reply);
 
     search->matches[shard] = reply.len == 1 ? reply.base[0] : MATCH_NONE;
-    if (search->matches[shard] >= MATCH_CONCLUSIVE) {
+    if (is_conclusive(search->matches[shard]) && search->matches[shard] != MATCH_HANDED_OVER) {
         atomic_store(&search->found, true);
     }
     bytes_release(&reply);
@@ -257,7 +262,7 @@ int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const s
             tied = owner->match != MATCH_HANDED_OVER && owner->match != MATCH_TAKEN_OVER;
         }
     }
-    if (failed != 0 && (owner->match < MATCH_CONCLUSIVE || call->authoritative)) {
+    if (failed != 0 && (!is_conclusive(owner->match) || call->authoritative)) {
         return -1;
     }
     if (owner->match == MATCH_NONE) {

@@ -83,6 +83,9 @@ static int match_payment(struct state *s, const struct query *q, struct fault *f
         if (rc > HANDOVER_NONE) {
             return rc == HANDOVER_RECEIVED ? MATCH_TAKEN_OVER : MATCH_HANDED_OVER;
         }
+        if (rc == HANDOVER_NONE && q->seq == OWNED_PAYMENT && payment.seq < s->level_3_seq) {
+            return MATCH_MAYBE_DUPLICATE;
+        }
     } else if (rc == 0 && q->seq == OWNED_PAYMENT &&
                (rc = state_payment(s, &name, &found, fault)) == 1 &&
                found.record.type == COMMAND_DEPOSIT && found.record.verdict == VERDICT_APPLIED) {

@@ -36,40 +36,20 @@ int rules_claim(struct state *s, const struct command *c, struct decision *d, st
 }
 
 /* Whether a handover has brought the id of a native command here, without its record. */
-static int is_carried(const struct state *s, const struct command *c, struct fault *fault)
+static int is_carried(struct state *s, const struct command *c, struct fault *fault)
 {
+    const struct payment_name name = {c->principal, c->id, .gateway = c->gateway};
     int rc = state_carried(s, c->gateway, c->id, &(struct carried_entry){0}, fault);
 
     rc = rc != 0 ? rc : state_handover(s, c->gateway, c->id, &(struct handover){0}, fault);
+    if (rc > 0 && !slice_equal(c->principal, c->gateway)) {
+        rc = state_claims_payments(s, c->gateway, fault);
+    }
     if (rc < 1) {
         return rc;
     }
-    return slice_equal(c->principal, c->gateway) ? 1 : state_claims_payments(s, c->gateway, fault);
-}
-
-/* The answer to the command if it would use up its id here; VERDICT_APPLIED if it may. */
-static int find_objection(const struct state *s, const struct command *c,
-                          struct decision *objection, struct fault *fault)
-{
-    struct shard_identity shard;
-    struct claim claim;
-    int rc = state_shard_identity(s, &shard, fault);
-
-    if (shard.count == 0 || c->dry_run) {
-        return rc;
-    }
-    if (c->type != COMMAND_PAYMENT && c->gateway.len > 0 && (rc = is_carried(s, c, fault)) != 0) {
-        objection->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
-        objection->conflicts = CONFLICT_TYPE | CONFLICT_PLAYER;
-    } else if (claim_of_command(c, &claim) && c->claim_epoch < shard.epoch) {
-        bool needed =
-            claim.kind == CLAIM_GRANT
-                ? (rc = state_grant(s, c->principal, c->id, &(struct grant){0}, fault)) == 0
-                : (rc = state_claims_payments(s, claim.principal, fault)) == 1;
-
-        objection->verdict = needed ? VERDICT_UNCLAIMED : VERDICT_APPLIED;
-    }
-    return rc < 0 ? -1 : 0;
+    rc = state_payment(s, &name, &(struct entry_ref){0}, fault);
+    return rc < 0 ? -1 : rc == 0;
 }
 
 /* Tries the command and discards the result. A retry or an unrecorded rejection gives 0. */
@@ -87,17 +67,43 @@ static int would_use_id(rule_fn *rule, struct state *s, const struct command *c,
     return rc != 0 ? -1 : used;
 }
 
+/* Returns 1 and sets *d if the command may not use its id on this shard. */
+static int check_id(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
+                    struct fault *fault)
+{
+    struct shard_identity shard;
+    struct claim claim;
+    int rc = state_shard_identity(s, &shard, fault);
+
+    if (shard.count == 0) {
+        return rc;
+    }
+    if (c->type != COMMAND_PAYMENT && c->gateway.len > 0 && (rc = is_carried(s, c, fault)) != 0) {
+        d->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
+        d->conflicts = CONFLICT_TYPE | CONFLICT_PLAYER;
+        d->dry_run = c->dry_run;
+        return rc;
+    }
+    if (!claim_of_command(c, &claim) || c->claim_epoch >= shard.epoch) {
+        return 0;
+    }
+    if (claim.kind == CLAIM_PAYMENT) {
+        rc = state_claims_payments(s, claim.principal, fault);
+    } else if ((rc = state_grant(s, c->principal, c->id, &(struct grant){0}, fault)) >= 0) {
+        rc = !rc;
+    }
+    if (rc == 1 && (rc = would_use_id(rule, s, c, fault)) == 1) {
+        d->verdict = VERDICT_UNCLAIMED;
+    }
+    return rc;
+}
+
 int rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
                       struct fault *fault)
 {
-    struct decision objection = {.verdict = VERDICT_APPLIED};
-    int rc = s->level < FEATURE_LEVEL_3 ? 0 : find_objection(s, c, &objection, fault);
+    int rc = s->level < FEATURE_LEVEL_3 ? 0 : check_id(rule, s, c, d, fault);
 
-    if (rc == 0 && objection.verdict != VERDICT_APPLIED) {
-        rc = would_use_id(rule, s, c, fault);
-    }
     if (rc != 0) {
-        *d = objection;
         return rc < 0 ? -1 : 0;
     }
     rc = rule(s, c, d, fault);

@@ -102,8 +102,9 @@ enum owner_match {
     MATCH_OTHER_REPORTER, /* may be an unrelated payment with the same id */
     MATCH_SHARED_ID,      /* another reporter's, at the caller's gateway, which has shared_ids */
     MATCH_EXACT,
-    /* Level 3, for payments. Several shards may answer with the first two. */
-    MATCH_HANDED_OVER, /* the shard knows where it went */
+    /* Level 3, for payments. */
+    MATCH_MAYBE_DUPLICATE, /* unallocated since level 2; counts only if every shard answered */
+    MATCH_HANDED_OVER,     /* several shards may answer with this or the next */
     MATCH_TAKEN_OVER,
     MATCH_CREDITED_BY_OTHER, /* to a player, on a platform's report */
     MATCH_CREDITED,
