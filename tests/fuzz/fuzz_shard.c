@@ -2,6 +2,8 @@
 #include <assert.h>
 
 #include "api/request/relay.h"
+#include "statemachine/types/shard/claim.h"
+#include "statemachine/types/shard/handover.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -54,6 +56,18 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     shard_state_take(&in);
     shard_command_valid(&(struct command){COMMAND_CATALOGUE, .payload = input});
     shard_command_valid(&(struct command){COMMAND_PLACE, .payload = input});
+    shard_command_valid(&(struct command){COMMAND_CLAIM, .payload = input});
+    in = cursor_of(data, size);
+    claim_status_take(&in);
+    if (shard_command_valid(&(struct command){COMMAND_HANDOVER, .payload = input}) &&
+        data[0] == HANDOVER_COMMIT) {
+        in = cursor_of(data + 1, size - 1);
+        const struct handover handover = handover_take(&in);
+
+        bytes_clear(&again);
+        handover_append(&again, &handover);
+        assert(again.len == size - 1 && memcmp(again.base, data + 1, again.len) == 0);
+    }
     check_envelope(input);
     bytes_release(&again);
     return 0;

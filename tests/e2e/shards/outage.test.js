@@ -1,12 +1,11 @@
 // A shard that is down, hangs or was restored from a backup.
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { Stripe, payment, refund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
-import { balance, bet, statuses } from './support.js';
+import { balance, bet, restore, statuses } from './support.js';
 
 const WORKERS = 32;
 const site = await startShards(3, { nodes: 1, config: { http_threads: WORKERS } });
@@ -15,16 +14,6 @@ const { home, s2, s3 } = site.shards;
 const once = (cluster, ...request) => cluster.nodes[0].request(...request);
 const create = (cluster, body) => once(cluster, 'platform', 'POST', '/v1/players', body);
 for (const shard of ['home', 's2', 's3']) await site.addPlayer(`of-${shard}`, shard, '1000');
-
-async function restore(cluster) {
-  const [node] = cluster.nodes;
-  await node.kill();
-  rmSync(node.dataDir, { recursive: true });
-  const { stderr } = await cluster.ctl('restore', 'backup', '--config', node.writeConfig());
-  [cluster.id] = stderr.match(/(?<=ends with )restored-[0-9a-f]+/);
-  await cluster.ctlOk('restore', 'backup', '--config', node.writeConfig());
-  await node.start().ready();
-}
 
 test('without the home shard, the others serve their players, even after a restart', async () => {
   await home.nodes[0].kill();

@@ -1,5 +1,8 @@
 // Helpers of the sharding tests.
 import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
+
+import { waitFor } from '../support/util.js';
 
 /** The body of a new bet of 1 EUR. */
 export const bet = (player) => ({ id: randomUUID(), player, currency: 'EUR', amount: '1' });
@@ -13,3 +16,30 @@ export async function statuses(cluster) {
   const { shards } = await cluster.ok('auditor', 'GET', '/v1/shards');
   return shards.map(({ status }) => status).join();
 }
+
+/** Replaces the data of a one-node shard by its file "backup". */
+export async function restore(cluster) {
+  const [node] = cluster.nodes;
+  await node.kill();
+  rmSync(node.dataDir, { recursive: true });
+  const { stderr } = await cluster.ctl('restore', 'backup', '--config', node.writeConfig());
+  [cluster.id] = stderr.match(/(?<=ends with )restored-[0-9a-f]+/);
+  await cluster.ctlOk('restore', 'backup', '--config', node.writeConfig());
+  await node.start().ready();
+}
+
+/** Runs `body` while a one-node shard is down. */
+export async function without({ nodes: [node] }, body) {
+  await node.kill();
+  try {
+    await body();
+  } finally {
+    await node.start().ready();
+  }
+}
+
+export const idsIndexed = (cluster) =>
+  waitFor('the sweep', async () => {
+    const { shards } = await cluster.ok('auditor', 'GET', '/v1/shards');
+    return shards.every((shard) => shard.ids_indexed);
+  });
