@@ -138,7 +138,10 @@ static void void_equals_lists(struct trial *t)
     rewind_to(t, start);
     expect(t, deliver(t, round_void(t)) == accepted,
            "a void is accepted exactly if the list of each currency is");
-    expect_books(t, accepted ? &after : &before, EVERYTHING);
+    bool wins_first = policy_of(t, "game").settlement == SETTLEMENT_ONCE; /* only in a list */
+
+    expect_books(t, accepted ? &after : &before,
+                 wins_first ? order_free(&before, &after) : EVERYTHING);
 }
 
 const struct law law_netting = {
