@@ -179,9 +179,14 @@ static void undo_chargeback(struct trial *t)
                                   disputed ? "partly_reinstated" : "refund_failed", amount);
 
     submit(t, "payment psp received p @ {100|150} {player ann|}");
-    optional(t, "{payment psp refunded c0 of p @ 30||}\n"
-                "{payment psp staff_assign p player ann key k|}\n"
-                "{payment psp reinstated c0 of p|}");
+    optional(t, "{payment psp refunded c0 of p @ 30||}");
+    bool assigned = one_in(t, 2) && submit(t, "payment psp staff_assign p player ann key k");
+    struct books rest = books_now(t);
+
+    optional(t, "{payment psp reinstated c0 of p|}");
+    /* Exception: a reversal also pays out what an assigned payment still has with the house. */
+    bool waiting = assigned && rise(t, &rest, UNALLOCATED) > 0;
+
     history(t, 4);
     struct books before = books_now(t);
 
@@ -198,7 +203,7 @@ static void undo_chargeback(struct trial *t)
     }
     sometimes(t, rise(t, &before, DEBT) > 0, "undo of a chargeback that left debt");
     sometimes(t, rise(t, &before, UNALLOCATED) < 0, "undo of a chargeback that the house bore");
-    expect_undo(t, reversal, &before, EVERYTHING);
+    expect_undo(t, reversal, &before, waiting ? ONLY(GATEWAY) : EVERYTHING);
 }
 
 static void undo_staff_refund(struct trial *t)
