@@ -242,6 +242,8 @@ static void follow_round(struct model *m, const struct deed *d)
     }
     if (c->type == COMMAND_BET) {
         model_join_leg(m, round, c);
+    } else if (d->reinstates) {
+        model_rejoin_leg(m, round, &m->records[d->subject_seq - 1]);
     }
     round->bets += c->type == COMMAND_BET || d->reinstates ? 1 : 0;
     round->bets -= c->type == COMMAND_ROLLBACK && !d->reinstates ? 1 : 0;

@@ -335,7 +335,7 @@ static enum verdict reinstate_part(struct m_event *e)
                                                : return_to_player(e, charge, id, part);
 }
 
-static enum verdict staff_assign(struct m_event *e)
+static enum verdict assign(struct m_event *e, struct slice player)
 {
     struct unallocated next = *e->payment;
     struct command deposit = native(e, COMMAND_DEPOSIT);
@@ -343,13 +343,13 @@ static enum verdict staff_assign(struct m_event *e)
     struct outcome o = {0};
     struct m_mark mark;
 
-    if (next.player.len > 0 ? !slice_equal(next.player, deposit.player) : minor <= 0) {
+    if (next.player.len > 0 ? !slice_equal(next.player, player) : minor <= 0) {
         return VERDICT_PAYMENT_RESOLVED;
     }
     if (minor <= 0) {
         return VERDICT_APPLIED;
     }
-    next.player = deposit.player;
+    next.player = deposit.player = player;
     next.deposit = deposit.id = model_numbered_id(e->m, next.id, "assign");
     deposit.currency = next.currency;
     deposit.amount = (struct decimal){minor, next.scale};
@@ -397,7 +397,7 @@ static enum verdict decide(struct m_event *e)
     case PAYMENT_PARTLY_REINSTATED:
         return reinstate_part(e);
     case PAYMENT_STAFF_ASSIGN:
-        return e->payment->seq == 0 ? VERDICT_UNKNOWN_TRANSACTION : staff_assign(e);
+        return e->payment->seq == 0 ? VERDICT_UNKNOWN_TRANSACTION : assign(e, e->c->player);
     default:
         return e->payment->seq == 0 ? VERDICT_UNKNOWN_TRANSACTION : staff_refund(e);
     }
@@ -408,8 +408,12 @@ void model_payment_event(struct model *m, const struct command *c, struct outcom
     const struct m_principal *gateway = model_principal(m, c->principal);
     struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
     struct m_event e = {m, c, o, table_at(&m->unallocated, &key)};
+    int64_t before = model_remaining(m, e.payment);
 
     o->verdict = gateway->role == ROLE_GATEWAY && gateway->policy.ids_scope == IDS_PER_PRINCIPAL
                      ? decide(&e)
                      : VERDICT_UNKNOWN_GATEWAY;
+    if (m->level_3 && e.payment->player.len > 0 && model_remaining(m, e.payment) > before) {
+        assign(&e, e.payment->player); /* if that is rejected, the money waits for staff */
+    }
 }

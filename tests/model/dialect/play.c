@@ -83,10 +83,9 @@ static enum verdict find_wallet(struct model *m, struct m_play *p, const struct 
     return model_currency(m, c->currency)->exists ? VERDICT_APPLIED : VERDICT_UNKNOWN_CURRENCY;
 }
 
-enum { TURNS = 3 };
-
-/* A list of rollbacks is decided in turns, by what each one names. */
-static unsigned turn_of(struct model *m, const struct m_play *p, const struct play_step *step)
+/* Lower ranks are decided first. A list of rollbacks goes in turns by what each one names, and
+ * within a turn by its age. */
+static uint64_t rank_of(struct model *m, const struct m_play *p, const struct play_step *step)
 {
     const struct record *named;
 
@@ -96,27 +95,35 @@ static unsigned turn_of(struct model *m, const struct m_play *p, const struct pl
         }
     }
     named = model_record(m, &p->c, step->target);
-    if (named != NULL && named->type == COMMAND_WIN &&
-        model_principal(m, p->c.principal)->policy.settlement == SETTLEMENT_ONCE) {
-        return 0;
+    if (named == NULL) {
+        return UINT64_MAX;
     }
-    return named != NULL && named->type == COMMAND_BET ? 1 : 2;
+    if (named->type == COMMAND_WIN &&
+        model_principal(m, p->c.principal)->policy.settlement == SETTLEMENT_ONCE) {
+        return named->seq;
+    }
+    return named->seq + m->seq * (named->type == COMMAND_BET ? 1 : 2);
 }
 
 static bool run_steps(struct model *m, void *context)
 {
     struct m_play *p = context;
+    const struct play_step *steps = p->steps.at;
+    unsigned order[STEPS_MAX] = {0};
 
-    p->rejected = NULL;
-    for (unsigned turn = 0; turn < TURNS; turn++) {
-        for (unsigned i = 0; i < p->steps.n && p->rejected == NULL; i++) {
-            struct m_step *s = &p->decided[i];
+    for (unsigned i = 0; i < p->steps.n; i++) {
+        unsigned at = i;
 
-            if (turn_of(m, p, &p->steps.at[i]) == turn) {
-                model_play_step(m, &p->c, &p->steps.at[i], s);
-                p->rejected = verdict_is_success(s->outcome.verdict) ? NULL : s;
-            }
+        for (; at > 0 && rank_of(m, p, &steps[order[at - 1]]) > rank_of(m, p, &steps[i]); at--) {
+            order[at] = order[at - 1];
         }
+        order[at] = i;
+    }
+    for (unsigned i = 0; i < p->steps.n && p->rejected == NULL; i++) {
+        struct m_step *s = &p->decided[order[i]];
+
+        model_play_step(m, &p->c, &steps[order[i]], s);
+        p->rejected = verdict_is_success(s->outcome.verdict) ? NULL : s;
     }
     return p->rejected == NULL;
 }

@@ -80,40 +80,15 @@ void model_review(struct model *m, const struct command *c, struct outcome *o)
 
 struct round_void {
     const struct command *c;
-    uint64_t seqs[VOID_ENTRIES_MAX + 1];
+    uint64_t seqs[VOID_ENTRIES_MAX];
     size_t n;
     struct outcome last;
 };
 
 static bool is_in_round(const struct record *r, const struct command *c)
 {
-    return slice_equal(r->round, c->round) && slice_equal(r->player, c->player) &&
+    return r != NULL && slice_equal(r->round, c->round) && slice_equal(r->player, c->player) &&
            slice_equal(record_provider(r), c->provider);
-}
-
-/* The round's records, then bet by bet the wins that only name one. */
-static void list_round(struct model *m, struct round_void *v)
-{
-    const struct record *end = m->records + m->seq;
-
-    for (const struct record *r = m->records; r < end && v->n <= VOID_ENTRIES_MAX; r++) {
-        if (is_in_round(r, v->c)) {
-            v->seqs[v->n++] = r->seq;
-        }
-    }
-    for (size_t i = 0; m->level_3 && i < v->n; i++) {
-        const struct record *bet = &m->records[v->seqs[i] - 1];
-
-        if (bet->type != COMMAND_BET || bet->verdict != VERDICT_APPLIED) {
-            continue;
-        }
-        for (const struct record *r = m->records; r < end && v->n <= VOID_ENTRIES_MAX; r++) {
-            if (slice_equal(r->bet, bet->id) && model_bet_of(m, r) == bet &&
-                !is_in_round(r, v->c)) {
-                v->seqs[v->n++] = r->seq;
-            }
-        }
-    }
 }
 
 /* Bets first: the returned stakes help to pay the wins back. */
@@ -140,9 +115,15 @@ enum verdict model_void_round(struct model *m, const struct command *c)
     if (m->indexing) {
         return VERDICT_INDEXING;
     }
-    list_round(m, &v);
-    if (v.n > VOID_ENTRIES_MAX) {
-        return VERDICT_ROUND_TOO_LARGE;
+    for (uint64_t i = 0; i < m->seq; i++) {
+        const struct record *r = &m->records[i];
+
+        if (is_in_round(r, c) || (m->level_3 && is_in_round(model_bet_of(m, r), c))) {
+            if (v.n == VOID_ENTRIES_MAX) {
+                return VERDICT_ROUND_TOO_LARGE;
+            }
+            v.seqs[v.n++] = r->seq;
+        }
     }
     mark = model_try(m);
     if (model_net(m, c->player, void_each, &v)) {

@@ -120,6 +120,14 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
     return leg;
 }
 
+static void reopen(const struct model *m, struct m_round *round)
+{
+    if (round->closed && m->level_3) {
+        round->reopened_by = m->seq + 1;
+    }
+    round->closed = false;
+}
+
 void model_join_leg(struct model *m, struct m_round *round, const struct command *bet)
 {
     struct m_leg leg = model_leg(m, bet->principal, bet->player, bet->round);
@@ -134,8 +142,13 @@ void model_join_leg(struct model *m, struct m_round *round, const struct command
     if (leg.first_bet != 0 && (leg.settled || round->closed)) {
         round->leg_since = m->seq + 1;
     }
-    if (round->closed && m->level_3) {
-        round->reopened_by = m->seq + 1;
+    reopen(m, round);
+}
+
+void model_rejoin_leg(struct model *m, struct m_round *round, const struct record *bet)
+{
+    if (round->bets == 0 && round->leg_since != 0 && bet->seq >= round->leg_since &&
+        !model_leg(m, bet->principal, bet->player, bet->round).settled) {
+        reopen(m, round);
     }
-    round->closed = false;
 }

@@ -67,5 +67,7 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
                        struct slice round);
 /* Before an accepted bet is recorded: it may start a leg and reopen its round. */
 void model_join_leg(struct model *m, struct m_round *round, const struct command *bet);
+/* Before a bet is reinstated: it reopens the round that its refund had left empty. */
+void model_rejoin_leg(struct model *m, struct m_round *round, const struct record *bet);
 
 #endif
