@@ -194,7 +194,7 @@ static void unallocated_step(struct client *c)
     if (!deliver(&p, assignment)) {
         return;
     }
-    /* That assignment may have preceded the payment, or a reversal that reopened it. */
+    /* That assignment may have preceded the payment. */
     if (deliver(&p, assignment) && deliver(&p, reading) && p.balance_minor != expected_minor) {
         violation(&p, p.balance_minor < expected_minor ? "lost money" : "credited too much");
     }

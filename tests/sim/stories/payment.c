@@ -115,9 +115,8 @@ static enum verdict resolve(struct turn *t, bool assigns)
     return VERDICT_APPLIED;
 }
 
-static enum verdict decide(struct turn *t, unsigned number)
+static enum verdict decide_event(struct turn *t, struct message m)
 {
-    struct message m = messages[number];
     struct slot *slots = t->story->slots, *s = &slots[m.slot];
 
     if (m.event != PAYMENT_RECEIVED && !slots[PAYMENT].decided) {
@@ -149,6 +148,19 @@ static enum verdict decide(struct turn *t, unsigned number)
         return resolve(t, m.event == PAYMENT_STAFF_ASSIGN);
     }
     return VERDICT_APPLIED;
+}
+
+/* From level 3, money that returns to an assigned payment goes on to its player. */
+static enum verdict decide(struct turn *t, unsigned number)
+{
+    const struct story *p = t->story;
+    int64_t before_minor = p->remaining_minor;
+    enum verdict verdict = decide_event(t, messages[number]);
+
+    if (t->level >= FEATURE_LEVEL_3 && p->assigned && p->remaining_minor > before_minor) {
+        resolve(t, true);
+    }
+    return verdict;
 }
 
 const struct story_kind story_payment = {sizeof messages / sizeof *messages, write_message, decide};
