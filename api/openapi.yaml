@@ -3004,7 +3004,6 @@ components:
         http_errors: {type: boolean, description: "For slotegrator."}
         test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
         game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
-        uncaptured_refunds: {type: boolean, description: "For stripe before API version 2025-03-31: expect a refund of the uncaptured part of a payment."}
         livemode: {type: boolean, description: "For stripe. If false, test-mode events count too."}
     Dialect:
       type: object
@@ -3020,7 +3019,6 @@ components:
         http_errors: {type: boolean, description: "For slotegrator."}
         test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
         game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
-        uncaptured_refunds: {type: boolean, description: "For stripe before API version 2025-03-31: expect a refund of the uncaptured part of a payment."}
         livemode: {type: boolean, description: "For stripe. If false, test-mode events count too."}
     GrantCreate:
       type: object

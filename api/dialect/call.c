@@ -1,4 +1,5 @@
 /* Builds the command or query of a dialect's request, and renders its result. */
+#include <assert.h>
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -133,24 +134,51 @@ void call_payment(struct call *call, enum payment_event event, struct slice id,
     call->command.original = foreign_id(original, call->storage.original);
 }
 
+void call_capture_hint(struct call *call, struct capture_hint hint)
+{
+    char request[ID_MAX + 1];
+
+    hint.request = foreign_id(hint.request, request);
+    capture_hint_append(&call->storage.payload, &hint);
+    call->command.payload = contents(&call->storage.payload);
+}
+
+/* choices->n if there is none. */
+static unsigned find_choice(const struct call_choices *choices, enum verdict verdict)
+{
+    unsigned i = 0;
+
+    while (i < choices->n && choices->verdicts[i] != verdict) {
+        i++;
+    }
+    return i;
+}
+
 bool call_prefer(struct call *call, enum verdict verdict)
 {
-    call->falls_back_on = verdict;
-    return !call->fell_back;
+    struct call_choices *choices = &call->choices;
+    unsigned i = find_choice(choices, verdict);
+
+    assert(i < CALL_CHOICES_MAX);
+    choices->n += i == choices->n;
+    choices->verdicts[i] = verdict;
+    return !choices->rejected[i];
 }
 
 bool call_fall_back(struct call *call)
 {
     const struct dialect_route *route = call->route;
+    const struct call_choices choices = call->choices;
+    unsigned i = find_choice(&choices, call->x->problem.verdict);
 
-    if (call->fell_back || call->falls_back_on == VERDICT_APPLIED ||
-        call->falls_back_on != call->x->problem.verdict) {
+    if (i == choices.n || choices.rejected[i]) {
         return false;
     }
     call_release(call);
     call_init(call, call->x, call->dialect, call->settings);
     call->route = route;
-    call->fell_back = true;
+    call->choices = choices;
+    call->choices.rejected[i] = true;
     call->x->problem = (struct problem){0};
     return true;
 }

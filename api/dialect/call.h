@@ -16,6 +16,8 @@
 struct dialect;
 struct dialect_route;
 
+enum { CALL_CHOICES_MAX = 2 };
+
 enum call_kind { CALL_ACKNOWLEDGE, CALL_COMMAND, CALL_QUERY };
 enum presence { OPTIONAL, REQUIRED };
 
@@ -36,8 +38,11 @@ struct call {
     bool names_original; /* a step has a target or a reference */
 
     /* See call_prefer. */
-    enum verdict falls_back_on;
-    bool fell_back;
+    struct call_choices {
+        enum verdict verdicts[CALL_CHOICES_MAX];
+        bool rejected[CALL_CHOICES_MAX];
+        unsigned n;
+    } choices;
 
     /* The result, also of a rejection. */
     struct wallet wallet;
@@ -110,10 +115,12 @@ void call_step(struct call *call, struct play_step step);
 /* Reports a gateway's event. The caller adds the event's other fields to call->command. */
 void call_payment(struct call *call, enum payment_event event, struct slice id,
                   struct slice original);
+/* Adds a hint to that event, which then needs feature level 3. */
+void call_capture_hint(struct call *call, struct capture_hint hint);
 
 /* Chooses between two translations of a request. True: prepare the preferred one. If the ledger
  * rejects that with `verdict`, which must leave no record, the request is parsed again and this
- * returns false. A request may make one such choice. */
+ * returns false. A request may make CALL_CHOICES_MAX choices, with different verdicts. */
 bool call_prefer(struct call *call, enum verdict verdict);
 /* After a rejection: if the parser has a second translation, resets the call and returns true. */
 bool call_fall_back(struct call *call);

@@ -138,3 +138,20 @@ void state_put_unallocated(struct state *s, const struct unallocated *payment)
     unallocated_append(&s->value, payment);
     put(s, 'u', payment->gateway, payment->id);
 }
+
+int state_capture(const struct state *s, struct slice gateway, struct slice payment,
+                  struct slice *encoded, struct fault *fault)
+{
+    int rc = get(s, 'c', gateway, payment, encoded, fault);
+
+    *encoded = rc == 1 ? *encoded : slice_of("");
+    return rc;
+}
+
+void state_put_capture(struct state *s, struct slice gateway, struct slice payment,
+                       const struct capture *capture)
+{
+    bytes_clear(&s->value);
+    capture_append(&s->value, capture);
+    put(s, 'c', gateway, payment);
+}

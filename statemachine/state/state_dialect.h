@@ -1,9 +1,10 @@
-/* State that the dialects need, all of feature level 2. Keys in TABLE_DIALECT are a letter, the
+/* State that the dialects need, from feature level 2. Keys in TABLE_DIALECT are a letter, the
  * length-prefixed principal and an id; the values are encoded by statemachine/types/dialect:
  *
  *   's' principal       settings
  *   'g' provider, id    grant
  *   'u' gateway, id     unallocated payment
+ *   'c' gateway, id     capture of a payment (level 3)
  *
  * state_handover.h lists further rows of that table.
  * TABLE_REFERENCE maps (provider, player, reference) to the id of a bet, and is written once.
@@ -43,5 +44,11 @@ void state_put_unallocated(struct state *s, const struct unallocated *payment);
 /* For scans. Without an id, or without both, the key is a prefix. */
 struct slice unallocated_key(struct slice gateway, struct slice id, char out[static STORE_KEY_MAX]);
 int unallocated_decode(struct slice value, struct unallocated *payment, struct fault *fault);
+
+/* *encoded is for capture_decode, and empty if there is no row. */
+int state_capture(const struct state *s, struct slice gateway, struct slice payment,
+                  struct slice *encoded, struct fault *fault);
+void state_put_capture(struct state *s, struct slice gateway, struct slice payment,
+                       const struct capture *capture);
 
 #endif

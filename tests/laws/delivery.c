@@ -247,6 +247,39 @@ static void events_after_staff_refund(struct trial *t)
     expect_any_order(t, &e, ONLY(NET) | ONLY(UNALLOCATED));
 }
 
+/* 60 of 100 are captured. A real refund may have the same amount as the release of the rest. */
+static void events_of_a_partial_capture(struct trial *t)
+{
+    struct events e = {.n = 0};
+    bool named = one_in(t, 2), by_request = !one_in(t, 3), released = !by_request || !one_in(t, 4);
+    int64_t expected = 60, unit = strcmp(t->currency, "EUR") == 0 ? 100 : 1;
+
+    upgrade(t);
+    struct books before = books_now(t);
+
+    add(&e, expand(t, "payment psp received p @ 60 %s uncaptured 40 request %s",
+                   named ? "player ann" : "", by_request ? "q" : "any"));
+    if (named && policy_of(t, "psp").shared_ids) {
+        add(&e, expand(t, "deposit p ann @ 60 via psp by office"));
+    }
+    if (released) {
+        add(&e, expand(t, "payment psp refunded rest of p @ 40 request {q|any}"));
+        add(&e, expand(t, "payment psp refunded rest of p @ 40 {request -|}"));
+    }
+    if (add_one_in(t, 2, &e, expand(t, "payment psp refunded f of p @ 40 request other"))) {
+        add(&e, expand(t, "payment psp refunded f of p @ 40 {request -|}"));
+        expected -=
+            add_one_in(t, 2, &e, expand(t, "payment psp refund_failed f of p @ 40")) ? 0 : 40;
+    }
+    if (!named) {
+        add_one_in(t, 2, &e, expand(t, "payment psp staff_assign p player ann key k"));
+    }
+    shuffle(t, e.lines, e.n);
+    deliver_all(t, &e);
+    expect(t, rise(t, &before, NET) + rise(t, &before, UNALLOCATED) == expected * unit,
+           "the captured amount is left, less real refunds");
+}
+
 static void events_of_a_withdrawal(struct trial *t)
 {
     struct events e = {.n = 0};
@@ -261,5 +294,5 @@ const struct law law_delivery = {
     MUTANT_FIRST_ROLLBACK,
     {PROPERTY(events_after_a_bet), PROPERTY(events_before_a_bet), PROPERTY(events_of_a_payment),
      PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
-     PROPERTY(events_of_a_withdrawal)},
+     PROPERTY(events_of_a_partial_capture), PROPERTY(events_of_a_withdrawal)},
 };

@@ -15,7 +15,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 18 };
+enum { TABLES = 19 };
 
 struct sized {
     struct table *table;
@@ -42,6 +42,7 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->references, sizeof(struct slice)},
         {&m->grants, sizeof(struct grant)},
         {&m->unallocated, sizeof(struct unallocated)},
+        {&m->captures, sizeof(struct capture)},
         {&m->texts, TABLE_KEY_MAX},
     };
 
@@ -319,7 +320,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         model_play(m, c, o);
         break;
     case COMMAND_PAYMENT:
-        model_payment_event(m, c, o);
+        model_capture_event(m, c, o);
         break;
     case COMMAND_GRANT:
         model_grant_command(m, c, o);

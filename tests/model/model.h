@@ -180,6 +180,7 @@ struct model {
     struct table origins;      /* in decimal */
     struct table references;   /* provider, player, reference: the id of a bet */
     struct table grants;       /* provider, id */
+    struct table captures;     /* gateway, payment */
     struct table unallocated;  /* gateway, id; remaining_minor is not kept */
     struct table texts;        /* each is its own key */
 

@@ -173,6 +173,8 @@ bool run_play(struct run *r, struct words *w, struct command *c)
 bool run_payment(struct run *r, struct words *w, struct command *c)
 {
     struct reader in = begin(r, w, COMMAND_PAYMENT, c);
+    struct capture_hint hint = {0};
+    bool hinted = false;
 
     if (value_of(payment_events, peek(&in)) == 0) {
         return unexpected(r, &in);
@@ -180,13 +182,24 @@ bool run_payment(struct run *r, struct words *w, struct command *c)
     bytes_append_u8(&r->payload, value_of(payment_events, take(&in).base));
     c->id = take(&in);
     while (more(&in)) {
-        if (!option(&in, "of", &c->original) && !option(&in, "player", &c->player) &&
-            !option(&in, "key", &c->key) && !option(&in, "reason", &c->reason)) {
+        if (skip(&in, "uncaptured")) {
+            if (!run_amount(r, take(&in).base, &hint.uncaptured)) {
+                return false;
+            }
+        } else if (skip(&in, "request")) {
+            hint.any_request = skip(&in, "any");
+            hint.request = hint.any_request ? slice_of("") : take(&in);
+            hinted = true;
+        } else if (!option(&in, "of", &c->original) && !option(&in, "player", &c->player) &&
+                   !option(&in, "key", &c->key) && !option(&in, "reason", &c->reason)) {
             c->currency = take(&in);
             if (!run_amount(r, take(&in).base, &c->amount)) {
                 return false;
             }
         }
+    }
+    if (hinted) {
+        capture_hint_append(&r->payload, &hint);
     }
     return finish(r, &in, c);
 }

@@ -7,7 +7,9 @@ import assert from 'node:assert/strict';
 import { Beexar } from '../e2e/support/providers/beexar.js';
 import { Hub88 } from '../e2e/support/providers/hub88.js';
 import { Slotegrator } from '../e2e/support/providers/slotegrator.js';
-import { dispute, payment, refund } from '../e2e/support/providers/stripe.js';
+import {
+  dispute, partialCapture, payment, refund, refundCreated,
+} from '../e2e/support/providers/stripe.js';
 import { maxWin } from './desk.js';
 
 export const CORRECTED = {
@@ -145,6 +147,18 @@ export const CORRECTED = {
         const id = `dp_${d.player}`;
         assert.notEqual(await d.pay('chargebacks', id, 105, { original: d.paymentId }), 'ok');
         await d.stripe.deliver(dispute(id, d.paymentId, 105_00));
+        return d.net();
+      };
+    },
+  },
+
+  'the release of the uncaptured part of a payment': {
+    results: { 2: 20, 3: 60 },
+    async prepare(d) {
+      const deliver = await d.startPayments();
+      return async () => {
+        await deliver(partialCapture(d.paymentId, d.player, 60_00, 100_00, 'req_1'));
+        await deliver(refundCreated('re', d.paymentId, 40_00, 'req_1'));
         return d.net();
       };
     },

@@ -7,7 +7,7 @@
 #include "statemachine/base/split.h"
 
 enum { SIGNATURE_AGE_MAX_S = 300, CURRENCY_LEN = 3 };
-enum { OPTION_LIVEMODE, OPTION_UNCAPTURED_REFUNDS };
+enum { OPTION_LIVEMODE };
 
 /* Consumes a Stripe-Signature header up to its next item of this name. */
 static bool next_item(struct slice *header, const char *name, struct slice *value)
@@ -104,22 +104,40 @@ static bool predates_basil(struct call *call)
     return version.len >= strlen(basil) && memcmp(version.base, basil, strlen(basil)) < 0;
 }
 
+/* The API call that caused the event. Its version can differ from the event's, so the version only
+ * decides what an event without a request may match. */
+static struct capture_hint read_cause(struct call *call)
+{
+    struct slice request = value_text(value_get(value_get(call_body(call), "request"), "id"));
+
+    return (struct capture_hint){.request = request,
+                                 .any_request = request.len == 0 && predates_basil(call)};
+}
+
+static void add_hint(struct call *call, struct capture_hint hint)
+{
+    if (call->kind == CALL_COMMAND && (hint.request.len > 0 || predates_basil(call)) &&
+        call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
+        call_capture_hint(call, hint);
+    }
+}
+
 static void parse_payment(struct call *call, const struct value *intent)
 {
     struct slice player = value_text(value_get(value_get(intent, "metadata"), "player"));
-    int64_t amount = read_amount(call, intent, "amount_received");
+    const struct value *authorized = value_get(intent, "amount");
+    int64_t received = read_amount(call, intent, "amount_received");
 
-    /* The refund of an uncaptured part looks like any other. Stripe's own books therefore have the
-     * authorized amount as the payment, and so must the ledger. */
-    if (call_option(call, OPTION_UNCAPTURED_REFUNDS) && predates_basil(call) && amount > 0 &&
-        value_get(intent, "amount") != NULL) {
-        int64_t authorized = read_amount(call, intent, "amount");
-
-        amount = authorized > amount ? authorized : amount;
-    }
     call_payment(call, PAYMENT_RECEIVED, call_text(call, intent, "id", REQUIRED), slice_of(""));
     call->command.player = foreign_id(player, call->storage.player);
-    set_money(call, intent, amount);
+    set_money(call, intent, received);
+    if (value_is(authorized, VALUE_INTEGER) && authorized->integer > received) {
+        struct capture_hint hint = read_cause(call);
+
+        hint.uncaptured = shortest((struct decimal){authorized->integer - received,
+                                                    currency_decimals(call->storage.currency)});
+        add_hint(call, hint);
+    }
 }
 
 /* A refund or dispute. False without a payment intent: its charge was never booked here. */
@@ -150,7 +168,7 @@ static void parse_failed_refund(struct call *call, const struct value *refund)
     }
 }
 
-static void parse_refund(struct call *call, const struct value *refund)
+static void parse_refund(struct call *call, const struct value *refund, bool created)
 {
     struct slice status = call_text(call, refund, "status", OPTIONAL);
 
@@ -162,6 +180,8 @@ static void parse_refund(struct call *call, const struct value *refund)
     }
     if (slice_is(status, "pending") || slice_is(status, "succeeded")) {
         parse_follow_up(call, refund, PAYMENT_REFUNDED);
+        /* The request of an update is not the one that made the refund. */
+        add_hint(call, created ? read_cause(call) : (struct capture_hint){0});
     } else if (slice_is(status, "failed") || slice_is(status, "canceled")) {
         parse_failed_refund(call, refund);
     }
@@ -238,7 +258,7 @@ static void parse_event(struct call *call, const struct value *event)
     if (slice_is(type, "payment_intent.succeeded")) {
         parse_payment(call, object);
     } else if (slice_is(type, "refund.created") || slice_is(type, "refund.updated")) {
-        parse_refund(call, object);
+        parse_refund(call, object, slice_is(type, "refund.created"));
     } else if (slice_is(type, "charge.dispute.funds_withdrawn")) {
         parse_follow_up(call, object, PAYMENT_DISPUTED);
     } else if (slice_is(type, "refund.failed")) {
@@ -272,7 +292,6 @@ static int reject(struct call *call, const struct problem *problem, struct write
 
 static const struct dialect_option options[] = {
     [OPTION_LIVEMODE] = {"livemode", true, FEATURE_LEVEL_2},
-    [OPTION_UNCAPTURED_REFUNDS] = {"uncaptured_refunds", true, FEATURE_LEVEL_2},
     {0},
 };
 

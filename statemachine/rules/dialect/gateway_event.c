@@ -10,34 +10,6 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* Also finds what a platform has reported for this gateway, and what the payment's former shards
- * have booked. 1, 0 or -1. */
-static int find(struct event *e, struct slice id, struct entry_ref *found)
-{
-    struct payment_name name = {e->command->principal, id, .gateway = e->command->principal};
-    struct carried_entry carried;
-    int rc = state_carried(e->state, name.gateway, id, &carried, e->fault);
-
-    if (rc == 1) {
-        *found = (struct entry_ref){.transaction.taken_minor = carried.entry.returned_minor,
-                                    .record = {.type = COMMAND_UNALLOCATED,
-                                               .original = carried.payment,
-                                               .currency = e->payment.currency,
-                                               .scale = e->payment.scale,
-                                               .metadata = carried.entry.metadata}};
-    }
-    return rc != 0 ? rc : state_payment(e->state, &name, found, e->fault);
-}
-
-/* Whether the gateway has used the id, here or on the payment's former shards. 1, 0 or -1. */
-static int is_booked(struct event *e, struct slice id)
-{
-    int rc =
-        state_carried(e->state, e->command->principal, id, &(struct carried_entry){0}, e->fault);
-
-    return rc != 0 ? rc : event_id_taken(e, id);
-}
-
 /* ---- Payments ---- */
 
 static int receive(struct event *e)
@@ -45,7 +17,7 @@ static int receive(struct event *e)
     struct command *deposit = event_begin_step(e, COMMAND_DEPOSIT, e->command->id);
     enum verdict verdict;
     struct entry_ref known;
-    int rc = find(e, deposit->id, &known);
+    int rc = event_find(e, deposit->id, &known);
 
     if (rc < 0 || e->is_unallocated) {
         return event_conclude(e, rc, VERDICT_APPLIED);
@@ -74,7 +46,7 @@ static int receive(struct event *e)
 static int adopt_deposit(struct event *e, struct slice id)
 {
     struct entry_ref deposit;
-    int rc = find(e, id, &deposit);
+    int rc = event_find(e, id, &deposit);
 
     if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||
         deposit.record.verdict != VERDICT_APPLIED) {
@@ -160,7 +132,7 @@ static int reopen(struct event *e)
     struct unallocated *payment = &e->payment;
     struct entry_ref known;
     int64_t amount_minor;
-    int rc = find(e, e->command->id, &known);
+    int rc = event_find(e, e->command->id, &known);
 
     if (rc != 0 || !read_amount(e, payment->currency, payment->scale, &amount_minor)) {
         return event_conclude(e, rc, VERDICT_APPLIED);
@@ -174,7 +146,7 @@ static int take_back(struct event *e, enum command_type type)
 {
     char id[ID_MAX + 1];
     struct entry_ref known;
-    int rc = is_booked(e, reversal_id(e, id));
+    int rc = event_is_booked(e, reversal_id(e, id));
 
     if (rc == 1 && type == COMMAND_REFUND && e->is_unallocated &&
         e->state->level >= FEATURE_LEVEL_3) {
@@ -183,7 +155,7 @@ static int take_back(struct event *e, enum command_type type)
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_APPLIED);
     }
-    rc = find(e, e->command->id, &known);
+    rc = event_find(e, e->command->id, &known);
     if (rc == 0) {
         return e->is_unallocated ? take_from_house(e, type)
                                  : take_from_player(e, type, e->command->original);
@@ -257,12 +229,12 @@ static int reinstate(struct event *e)
     char storage[ID_MAX + 1];
     struct slice id = reversal_id(e, storage);
     struct entry_ref taken;
-    int rc = is_booked(e, id);
+    int rc = event_is_booked(e, id);
 
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_APPLIED);
     }
-    rc = find(e, e->command->id, &taken);
+    rc = event_find(e, e->command->id, &taken);
     if (rc == 1 && taken.record.type == COMMAND_UNALLOCATED) {
         return return_to_house(e, id, &taken, 0);
     }
@@ -286,7 +258,7 @@ static int fail_refund(struct event *e)
 {
     const struct command *c = e->command;
     struct entry_ref known;
-    int rc = e->is_unallocated ? find(e, c->id, &known) : 1;
+    int rc = e->is_unallocated ? event_find(e, c->id, &known) : 1;
 
     if (rc == 0) {
         rc = take_back(e, COMMAND_REFUND);
@@ -307,12 +279,12 @@ static int reinstate_part(struct event *e)
     struct entry_ref taken;
     struct command *step;
     int64_t total_minor, part_minor;
-    int rc = is_booked(e, reversal_id(e, storage));
+    int rc = event_is_booked(e, reversal_id(e, storage));
 
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_APPLIED);
     }
-    rc = find(e, e->command->id, &taken);
+    rc = event_find(e, e->command->id, &taken);
     if (rc < 1 || taken.transaction.rolled_by != 0) {
         return event_conclude(e, rc, rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION);
     }
@@ -361,6 +333,15 @@ static int decide(struct event *e)
     return fault_set(e->fault, "state machine: a payment event was not validated");
 }
 
+static int decide_and_pass_on(struct event *e)
+{
+    bool assigned = e->is_unallocated && e->payment.player.len > 0;
+    int64_t before_minor = e->payment.remaining_minor;
+    int rc = decide(e);
+
+    return rc == 0 && assigned ? unallocated_pass_on(e, before_minor) : rc;
+}
+
 int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
                         struct fault *fault)
 {
@@ -383,10 +364,5 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
             return event_conclude(&e, rc, VERDICT_HANDED_OVER);
         }
     }
-    if (e.is_unallocated && e.payment.player.len > 0 && s->level >= FEATURE_LEVEL_3) {
-        int64_t before_minor = e.payment.remaining_minor;
-
-        return decide(&e) != 0 ? -1 : unallocated_pass_on(&e, before_minor);
-    }
-    return decide(&e);
+    return s->level >= FEATURE_LEVEL_3 ? capture_decide(&e, decide_and_pass_on) : decide(&e);
 }

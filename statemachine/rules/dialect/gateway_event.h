@@ -56,6 +56,16 @@ static inline struct command *event_begin_step(struct event *e, enum command_typ
     return &e->step;
 }
 
+/* Also finds what a platform has reported for this gateway, and what the payment's former shards
+ * have booked. 1, 0 or -1. */
+int event_find(struct event *e, struct slice id, struct entry_ref *found);
+/* Whether the gateway has used the id, here or on the payment's former shards. 1, 0 or -1. */
+int event_is_booked(struct event *e, struct slice id);
+
+/* Decides a level 3 event with `rule`, but keeps the release of an uncaptured amount from moving
+ * money. For that it may give `rule` a further command. */
+int capture_decide(struct event *e, int (*rule)(struct event *e));
+
 /* Moves money between the gateway and house:unallocated, and stores the payment. That ends the
  * slices of e->payment. */
 int unallocated_book(struct event *e, struct slice id, enum direction direction,

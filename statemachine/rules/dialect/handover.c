@@ -55,13 +55,14 @@ static int append_entry(struct event *e, struct slice id, struct bytes *out)
     return 0;
 }
 
-/* Completes the handover with the payment's entries, stores it and returns it. */
-static int freeze(struct event *e, const struct handover *head)
+/* Completes the handover with the payment's capture and entries, stores it and returns it. */
+static int freeze(struct event *e, struct handover *head)
 {
     struct bytes *out = &e->state->spare;
     struct cursor ids;
 
-    if (state_entry_ids(e->state, e->payment.gateway, e->payment.id, &ids, e->fault) != 0) {
+    if (state_entry_ids(e->state, e->payment.gateway, e->payment.id, &ids, e->fault) != 0 ||
+        state_capture(e->state, e->payment.gateway, e->payment.id, &head->capture, e->fault) < 0) {
         return -1;
     }
     bytes_clear(out);
@@ -125,8 +126,13 @@ static int transfer(struct event *e, const struct handover *h, int64_t share_min
                             in ? TO_HOUSE : TO_GATEWAY, amount_minor, metadata_packed(&metadata));
 }
 
-static int carry_entries(struct event *e, const struct handover *h)
+static int carry_history(struct event *e, const struct handover *h)
 {
+    struct capture capture;
+
+    if (h->capture.len > 0 && capture_decode(h->capture, &capture)) {
+        state_put_capture(e->state, h->payment.gateway, h->payment.id, &capture);
+    }
     for (struct cursor in = cursor_of(h->entries.base, h->entries.len); in.left > 0;) {
         const struct carried_entry carried = {h->payment.id, handover_entry_take(&in)};
 
@@ -174,7 +180,7 @@ static int commit(struct event *e, unsigned self, const struct handover *h)
     if (rc != 0 || event_rejected(e)) {
         return rc;
     }
-    if (receives && carry_entries(e, h) != 0) {
+    if (receives && carry_history(e, h) != 0) {
         return -1;
     }
     return state_put_handover(e->state, receives ? HANDOVER_RECEIVED : HANDOVER_SENT, h, e->fault);

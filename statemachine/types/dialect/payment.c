@@ -2,11 +2,22 @@
 
 #include "statemachine/types/texts.h"
 
+bool payment_command_hint(const struct command *c, struct capture_hint *hint)
+{
+    struct cursor in = cursor_of(c->payload.base, c->payload.len);
+    uint8_t event = cursor_u8(&in);
+
+    *hint = capture_hint_take(&in);
+    return !in.failed && in.left == 0 &&
+           event == (hint->uncaptured.digits > 0 ? PAYMENT_RECEIVED : PAYMENT_REFUNDED);
+}
+
 bool payment_command_valid(const struct command *c)
 {
     bool has_money = c->currency.len > 0 && c->amount.digits > 0;
+    struct capture_hint hint;
 
-    switch (c->payload.len == 1 ? c->payload.base[0] : 0) {
+    switch (c->payload.len == 1 || payment_command_hint(c, &hint) ? c->payload.base[0] : 0) {
     case PAYMENT_RECEIVED:
         return has_money && c->original.len == 0;
     case PAYMENT_REFUNDED:
@@ -27,8 +38,10 @@ bool payment_command_valid(const struct command *c)
 
 unsigned payment_command_level(const struct command *c)
 {
-    return c->payload.len > 0 && c->payload.base[0] >= PAYMENT_REFUND_FAILED ? FEATURE_LEVEL_3
-                                                                             : FEATURE_LEVEL_2;
+    return c->payload.len > 1 ||
+                   (c->payload.len == 1 && c->payload.base[0] >= PAYMENT_REFUND_FAILED)
+               ? FEATURE_LEVEL_3
+               : FEATURE_LEVEL_2;
 }
 
 enum unallocated_status unallocated_status(const struct unallocated *payment)

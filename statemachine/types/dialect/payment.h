@@ -3,11 +3,13 @@
  * A gateway such as Stripe reports money that has already moved, so the ledger cannot decline it.
  * A payment that cannot be credited is booked to house:unallocated until staff assign or refund it.
  *
- * The payload is one byte, the event. All functions are pure; decoded slices borrow. */
+ * The payload is one byte, the event, and from level 3 an optional hint (capture.h).
+ * All functions are pure; decoded slices borrow. */
 #ifndef FLORIN_DIALECT_PAYMENT_H
 #define FLORIN_DIALECT_PAYMENT_H
 
 #include "statemachine/types/command.h"
+#include "statemachine/types/dialect/capture.h"
 #include "statemachine/types/verdict.h"
 
 /* Values are in the log. Each comment lists the command's fields besides `principal`. */
@@ -55,6 +57,8 @@ struct unallocated {
 
 /* True if the command has a known event and the fields of that event. */
 bool payment_command_valid(const struct command *c);
+/* True if the command has a well-formed hint that suits its event. */
+bool payment_command_hint(const struct command *c, struct capture_hint *hint);
 /* The feature level that its payload needs. */
 unsigned payment_command_level(const struct command *c);
 

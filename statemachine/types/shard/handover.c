@@ -27,6 +27,8 @@ void handover_append(struct bytes *out, const struct handover *handover)
     bytes_append_u8(out, (uint8_t)handover->holder);
     bytes_append_u64(out, handover->former);
     unallocated_append(out, &handover->payment);
+    bytes_append_u16(out, (uint16_t)handover->capture.len);
+    bytes_append(out, handover->capture.base, handover->capture.len);
     bytes_append(out, handover->entries.base, handover->entries.len);
 }
 
@@ -37,6 +39,17 @@ static bool is_open_and_unassigned(const struct unallocated *p)
            p->deposit.len == 0 && p->remaining_minor > 0 && p->unconfirmed_minor >= 0;
 }
 
+static struct slice take_capture(struct cursor *in)
+{
+    size_t len = cursor_u16(in);
+    const char *at = (const char *)cursor_take(in, len);
+    struct slice encoded = {at, at == NULL ? 0 : len};
+    struct capture capture;
+
+    in->failed |= !capture_decode(encoded, &capture);
+    return encoded;
+}
+
 struct handover handover_take(struct cursor *in)
 {
     struct handover handover;
@@ -45,6 +58,7 @@ struct handover handover_take(struct cursor *in)
     handover.holder = cursor_u8(in);
     handover.former = cursor_u64(in);
     handover.payment = unallocated_take(in);
+    handover.capture = take_capture(in);
     handover.entries = (struct slice){(const char *)in->at, in->left};
     for (unsigned n = 0; n < HANDOVER_ENTRIES_MAX && in->left > 0; n++) {
         handover_entry_take(in);

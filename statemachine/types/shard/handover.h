@@ -33,6 +33,7 @@ struct handover {
     unsigned holder;     /* the shard that gets the payment */
     uint64_t former;     /* the set of shards that had it before */
     struct unallocated payment;
+    struct slice capture; /* encoded, or empty */
     struct slice entries; /* encoded; they end the encoding */
 };
 

@@ -5,7 +5,9 @@ import { after, test } from 'node:test';
 import { Evolution } from '../support/providers/evolution.js';
 import { Hub88 } from '../support/providers/hub88.js';
 import { staffOf } from '../support/providers/staff.js';
-import { Stripe, dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
+import {
+  Stripe, amended, dispute, partialCapture, partlyWon, payment, refund, refundCreated,
+} from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 
 const site = await startShards(2, { nodes: 1, config: { initial_feature_level: 2 } });
@@ -31,6 +33,25 @@ test('a failed refund is returned in either order', async () => {
       assert.equal(await net(id), 100);
     }
   }
+});
+
+async function captureInPart(id) {
+  assert.equal(await stripe.deliver(partialCapture(id, id, 60_00, 100_00, 'req_1')), 200);
+  assert.equal(await stripe.deliver(refundCreated(`re-${id}`, id, 40_00, 'req_1')), 200);
+  return net(id);
+}
+
+test('the release of an uncaptured amount is booked as a refund', async () => {
+  for (const shard of IDS) {
+    await site.addPlayer(`part-${shard}`, shard);
+    assert.equal(await captureInPart(`part-${shard}`), 20);
+  }
+});
+
+test('the refund of a cancelled authorization is acknowledged', async () => {
+  const unfunded = amended(refundCreated('re', 'none', 100, 'req_1'), { balance_transaction: null });
+  const { body } = await stripe.post('webhook', { ...unfunded, api_version: '2025-02-24.acacia' });
+  assert.deepEqual(body, { received: true, ignored: true });
 });
 
 test('a partly won dispute asks for the upgrade', async () => {
@@ -74,4 +95,8 @@ test('the partly won dispute is booked when Stripe resends it', async () => {
   for (const id of IDS) {
     assert.deepEqual([await stripe.deliver(reinstatement(id)), await net(id)], [200, 30]);
   }
+});
+
+test('resending a partial capture of level 2 changes nothing', async () => {
+  for (const shard of IDS) assert.equal(await captureInPart(`part-${shard}`), 20);
 });

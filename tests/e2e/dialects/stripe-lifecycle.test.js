@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { startCluster } from '../support/cluster.js';
 import { staffOf } from '../support/providers/staff.js';
 import {
-  Stripe, amended, dispute, partlyWon, payment, refund,
+  Stripe, amended, dispute, partialCapture, partlyWon, payment, refund, refundCreated,
 } from '../support/providers/stripe.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -16,8 +16,8 @@ const staff = staffOf(stripe);
 
 const acacia = (event) => ({ ...event, api_version: '2025-02-24.acacia' });
 const basil = (event) => ({ ...event, api_version: '2025-03-31.basil' });
-const capture = (id, amount) =>
-  amended(payment(id, id, amount), { amount: 100_00, capture_method: 'manual' });
+const capture = (id, request) => partialCapture(id, id, 60_00, 100_00, request);
+const created = (name, id, request) => refundCreated(`${name}${id}`, id, 40_00, request);
 const unallocated = (id) => cluster.ok('auditor', 'GET', `/v1/unallocated/${id}?gateway=${stripe.id}`);
 
 /** An id for both a player and a payment. */
@@ -64,15 +64,38 @@ const STORIES = [
     partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00]),
     amended(partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00, 70_00]), { status: 'won' }),
   ]],
-  ['an old partial capture and a failed refund', 60, (id) => [
-    capture(id, 60_00),
-    amended(refund(`release${id}`, id, 40_00), { balance_transaction: 'txn_1' }),
+  ['a dispute that is won in full after the exchange rate fell', 100, (id) => [
+    payment(id, id, 100_00),
+    dispute(`dp${id}`, id, 100_00),
+    partlyWon(`dp${id}`, id, 100_00, [-108_44, 30_00], 'usd'),
+    amended(partlyWon(`dp${id}`, id, 100_00, [-108_44, 30_00, 69_00], 'usd'), { status: 'won' }),
+  ]],
+  ...[acacia, basil].flatMap((version) => [
+    [`${version.name}: a partial capture, its release and a refund of as much`, 20, (id) => [
+      capture(id, 'req_1'),
+      created('release', id, 'req_1'),
+      refund(`release${id}`, id, 40_00),
+      created('re', id, 'req_2'),
+    ].map(version)],
+    [`${version.name}: a partial capture without a release, and a refund`, 20, (id) => [
+      capture(id, 'req_1'),
+      created('re', id, 'req_2'),
+      refund(`re${id}`, id, 40_00),
+    ].map(version)],
+  ]),
+  ['an old release without a request id', 60, (id) => [
+    capture(id, 'req_1'),
+    created('release', id),
+  ].map(acacia)],
+  ['an old partial capture and a failed refund, without request ids', 60, (id) => [
+    capture(id),
+    refund(`release${id}`, id, 40_00),
     refund(`re${id}`, id, 40_00, 'pending'),
     refund(`re${id}`, id, 40_00, 'failed'),
   ].map(acacia)],
-  ['a current partial capture and a refund', 20, (id) => [
-    capture(id, 60_00),
-    refund(`re${id}`, id, 40_00),
+  ['a current partial capture and a refund, without request ids', 20, (id) => [
+    capture(id),
+    created('re', id),
   ].map(basil)],
 ];
 
@@ -92,11 +115,15 @@ for (const [name, expected, eventsOf] of STORIES) {
   });
 }
 
-test('without uncaptured_refunds, an old endpoint credits only what was captured', async () => {
-  const id = await newPlayer();
-  const other = await new Stripe(cluster).create({ uncaptured_refunds: false });
-  await other.deliver(acacia(capture(id, 60_00)));
-  assert.equal(await staff.net({ player: id }), 60);
+test('a partial capture agrees with the deposit that the platform reports', async () => {
+  for (const order of permutations([0, 1])) {
+    const id = await newPlayer();
+    const events = [capture(id, 'req_1'), created('release', id, 'req_1')].map(acacia);
+    const deposit = { id, player: id, currency: 'EUR', amount: '60', gateway: stripe.id };
+    await cluster.ok('platform', 'POST', '/v1/deposits', deposit);
+    await deliver(...order.map((n) => events[n]));
+    assert.equal(await staff.net({ player: id }), 60);
+  }
 });
 
 test('the refund of a cancelled authorization is acknowledged, and no other is lost', async () => {

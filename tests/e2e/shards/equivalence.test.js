@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
-import { dispute, partlyWon, payment, refund } from '../support/providers/stripe.js';
+import {
+  dispute, partialCapture, partlyWon, payment, refund, refundCreated,
+} from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { seededRandom } from '../support/util.js';
 import { openCashier } from './cashier.js';
@@ -43,7 +45,9 @@ function randomStep(id, first) {
   const steps = [
     event(payment(id, pick([undefined, 'nobody', rejecting]), 100_00)),
     event(payment(id, pick([undefined, anyone]), 100_00)),
+    event(partialCapture(id, pick([undefined, rejecting, anyone]), 100_00, 130_00, 'req_1')),
     (c) => c.deposit(id, anyone),
+    event(refundCreated(`re-${id}-3000`, id, 30_00, 'req_1')),
     event(refund(re, id, cents)),
     event(refund(re, id, cents, 'failed')),
     event(dispute(dp, id, cents)),
@@ -54,7 +58,7 @@ function randomStep(id, first) {
     (c) => c.assign(id, anyone),
     int(3) ? (c) => reportRefund(c, id, re, cents) : (c) => c.post(`unallocated/${id}/refund`),
   ];
-  return steps[int(first ? 3 : steps.length)];
+  return steps[int(first ? 4 : steps.length)];
 }
 
 async function assertSame(what, read) {

@@ -4,7 +4,9 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import { after, test } from 'node:test';
 
-import { dispute, payment, refund } from '../support/providers/stripe.js';
+import {
+  dispute, partialCapture, payment, refund, refundCreated,
+} from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 import { openCashier } from './cashier.js';
@@ -33,6 +35,22 @@ async function assertAssignedOnce(c) {
   const listed = await site.list(`/v1/unallocated?gateway=${c.gateway}&status=all`, 'payments');
   assert.deepEqual(listed.map(({ shard, status }) => [shard, status]), [['s3', 'assigned']]);
 }
+
+test('a partial capture leaves 60, whichever of its events precede the handover', async () => {
+  const captured = partialCapture('pi', 'blocked', 60_00, 100_00, 'req_1');
+  const release = [refundCreated('re', 'pi', 40_00, 'req_1'), refund('re', 'pi', 40_00)];
+  for (const events of [release, [...release].reverse()]) {
+    for (const early of [0, 1, 2]) {
+      const c = await openCashier(home);
+      const player = `of-${c.gateway}`;
+      await site.addPlayer(player, 's3');
+      await c.deliver(captured, ...events.slice(0, early));
+      assert.equal(await c.assign('pi', player), 'ok');
+      await c.deliver(...events, captured, ...events);
+      assert.deepEqual([await c.net(player), (await c.totals()).net], [60, 60]);
+    }
+  }
+});
 
 test("reports and reconciliation see only the gateway's own movements", async () => {
   const c = await prepare();

@@ -73,6 +73,23 @@ static void by_staff(struct generator *g, struct command *c)
     c->reason = slice_of(generator_percent(g, 50) ? "ticket" : "");
 }
 
+/* Half of an authorization is captured, as many refunds have the amount of their payment. */
+static void add_capture_hint(struct generator *g, struct command *c)
+{
+    static const char *const requests[] = {"", "", "capture", "capture", "other"};
+    struct capture_hint hint = {
+        .request =
+            slice_of(requests[chance_below(&g->chance, sizeof requests / sizeof *requests)])};
+    struct bytes payload = {0};
+
+    hint.any_request = hint.request.len == 0 && generator_percent(g, 70);
+    hint.uncaptured = c->original.len == 0 ? c->amount : hint.uncaptured;
+    bytes_append(&payload, c->payload.base, 1);
+    capture_hint_append(&payload, &hint);
+    c->payload = generator_bytes(g, payload.base, payload.len);
+    bytes_release(&payload);
+}
+
 void generator_payment(struct generator *g, struct command *c)
 {
     enum { LEVEL_2_EVENTS = 10 };
@@ -121,5 +138,9 @@ void generator_payment(struct generator *g, struct command *c)
         c->amount = (struct decimal){0};
     } else if (c->amount.digits == 0) {
         c->amount.digits = 1;
+    }
+    if (g->level_3 && (*event == PAYMENT_RECEIVED || *event == PAYMENT_REFUNDED) &&
+        generator_percent(g, 70)) {
+        add_capture_hint(g, c);
     }
 }

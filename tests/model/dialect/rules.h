@@ -33,7 +33,10 @@ struct slice model_with_pair(struct model *m, struct slice metadata, const char 
 struct grant *model_grant(struct model *m, struct slice provider, struct slice id);
 void model_grant_command(struct model *m, const struct command *c, struct outcome *o);
 
-/* payment_event.c */
+/* capture.c: any payment event, followed by the release that it reveals. */
+void model_capture_event(struct model *m, const struct command *c, struct outcome *o);
+
+/* payment_event.c; ignores capture hints. */
 void model_payment_event(struct model *m, const struct command *c, struct outcome *o);
 /* The payment's share of house:unallocated in minor units, summed from the ledger. */
 int64_t model_remaining(const struct model *m, const struct unallocated *payment);

@@ -117,8 +117,8 @@ enum verdict story_transfer(struct turn *t, unsigned slot, int sign)
 
 static void begin_story(struct world *w, unsigned number)
 {
-    static const struct story_kind *const kinds[] = {&story_round, &story_round, &story_payment,
-                                                     &story_payment, &story_grant};
+    static const struct story_kind *const kinds[] = {&story_round,   &story_round,   &story_payment,
+                                                     &story_payment, &story_capture, &story_grant};
     struct tracked t = {.kind = kinds[random_below(&w->random, sizeof kinds / sizeof kinds[0])]};
     struct story *s = &t.story;
 

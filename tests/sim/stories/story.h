@@ -17,8 +17,9 @@ struct slot {
     bool reversed;
     bool moved; /* a rollback: it reversed its original */
     bool held, released, voided;
-    bool from_house;        /* a refund or dispute of an unallocated payment */
-    int64_t returned_minor; /* of a refund or dispute */
+    bool hinted, ignores_hints; /* of a partial capture */
+    bool from_house;            /* a refund or dispute of an unallocated payment */
+    int64_t returned_minor;     /* of a refund or dispute */
 };
 
 struct story {
@@ -47,7 +48,7 @@ struct story_kind {
     enum verdict (*decide)(struct turn *t, unsigned message);
 };
 
-extern const struct story_kind story_round, story_payment, story_grant;
+extern const struct story_kind story_round, story_payment, story_capture, story_grant;
 
 /* Sets the id, player, currency and amount of the slot's transaction. */
 void story_write_money(const struct story *s, unsigned slot, struct command *c);

@@ -55,6 +55,16 @@ export function amended(original, fields) {
   return { ...original, data: { object: { ...original.data.object, ...fields } } };
 }
 
+/** `request` is the id of the API call that caused the event. */
+export function partialCapture(id, player, captured, authorized, request = null) {
+  const intent = { amount: authorized, capture_method: 'manual' };
+  return { ...amended(payment(id, player, captured), intent), request: { id: request } };
+}
+
+export function refundCreated(id, intent, amount, request = null) {
+  return { ...refund(id, intent, amount), type: 'refund.created', request: { id: request } };
+}
+
 /** `moved` has the amounts of the balance transactions, in the account's `currency`. */
 export function partlyWon(id, intent, amount, moved, currency = 'eur') {
   return amended(dispute(id, intent, amount, 'funds_reinstated'), {

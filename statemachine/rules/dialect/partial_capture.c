@@ -1,0 +1,208 @@
+/* Finds the refund that releases a payment's uncaptured amount. See types/dialect/capture.h.
+ *
+ * The release is the first matching refund that has not failed. It gets an ordinary reversal, which
+ * bars or undoes it. Until it is known to match it is booked like any refund, so a payment never
+ * yields more than was captured. */
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+struct search {
+    struct event *event;
+    int (*rule)(struct event *e);
+    struct slice payment;
+    struct capture capture;
+};
+
+enum refund_status { REFUND_UNSEEN, REFUND_BOOKED, REFUND_REVERSED };
+
+static bool matches(const struct capture_note *payment, const struct capture_note *refund)
+{
+    return payment->amount_minor == refund->amount_minor &&
+           slice_equal(payment->currency, refund->currency) &&
+           (payment->any_request || refund->any_request ||
+            (refund->request.len > 0 && slice_equal(payment->request, refund->request)));
+}
+
+static bool is_released(const struct capture *capture)
+{
+    for (unsigned i = 0; i < capture->n_refunds; i++) {
+        if (capture->refunds[i].role == CAPTURE_RELEASE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct capture_note *find_refund(struct capture *capture, struct slice id)
+{
+    for (unsigned i = 0; i < capture->n_refunds; i++) {
+        if (slice_equal(capture->refunds[i].id, id)) {
+            return &capture->refunds[i];
+        }
+    }
+    return NULL;
+}
+
+/* An enum refund_status, or -1. */
+static int status_of(struct event *e, struct slice refund)
+{
+    char id[ID_MAX + 1];
+    struct entry_ref known;
+    int rc = event_is_booked(e, foreign_id_derive(refund, slice_of("reverse"), id));
+
+    if (rc != 0) {
+        return rc < 0 ? -1 : REFUND_REVERSED;
+    }
+    rc = event_find(e, refund, &known);
+    if (rc < 1) {
+        return rc < 0 ? -1 : REFUND_UNSEEN;
+    }
+    return known.transaction.rolled_by != 0 ? REFUND_REVERSED : REFUND_BOOKED;
+}
+
+/* Replaces the event's decision. After a rejection, the resent event tries again. */
+static int release(struct search *s, struct capture_note *refund)
+{
+    static const char kind = PAYMENT_REINSTATED;
+    const struct event *e = s->event;
+    const struct command c = {.type = COMMAND_PAYMENT,
+                              .origin = e->command->origin,
+                              .principal = e->command->principal,
+                              .id = refund->id,
+                              .original = s->payment,
+                              .reason = slice_of(CAPTURE_REASON),
+                              .payload = {&kind, 1}};
+    struct event reversal = {e->state, &c, e->decision, e->fault, .is_unallocated = false};
+    int rc = state_unallocated(e->state, c.principal, s->payment, &reversal.payment, e->fault);
+
+    reversal.is_unallocated = rc == 1;
+    if (event_conclude(&reversal, rc, VERDICT_APPLIED) != 0 || s->rule(&reversal) != 0) {
+        return -1;
+    }
+    refund->role = event_rejected(e) ? CAPTURE_CANDIDATE : CAPTURE_RELEASE;
+    return 0;
+}
+
+static int release_and_store(struct search *s)
+{
+    struct event *e = s->event;
+    struct capture *capture = &s->capture;
+
+    for (unsigned i = 0; i < capture->n_refunds && !is_released(capture) && !event_rejected(e);
+         i++) {
+        struct capture_note *refund = &capture->refunds[i];
+
+        if (!matches(&capture->payment, refund)) {
+            continue;
+        }
+        int status = status_of(e, refund->id);
+
+        if (status < 0 || (status != REFUND_REVERSED && release(s, refund) != 0)) {
+            return -1;
+        }
+    }
+    if (!event_rejected(e)) {
+        state_put_capture(e->state, e->command->principal, s->payment, capture);
+    }
+    return 0;
+}
+
+/* 1 if the event has a hint whose amount exists in its currency; else 0 or -1. */
+static int read_note(struct event *e, struct capture_note *note)
+{
+    const struct command *c = e->command;
+    struct currency *currency;
+    struct capture_hint hint;
+
+    if (!payment_command_hint(c, &hint)) {
+        return 0;
+    }
+    struct decimal amount = hint.uncaptured.digits > 0 ? hint.uncaptured : c->amount;
+    int rc = state_currency(e->state, c->currency, &currency, e->fault);
+
+    *note =
+        (struct capture_note){c->id, c->currency, hint.request, .any_request = hint.any_request};
+    return rc < 1 ? rc : decimal_to_minor(amount, currency->scale, &note->amount_minor) == 0;
+}
+
+/* A repeated event adds nothing, as the payment may have been handed over. Nor does one for a
+ * payment from before level 3, which staff may have corrected. */
+static int on_payment(struct search *s, const struct capture_note *note)
+{
+    struct event *e = s->event;
+    struct entry_ref known;
+    int rc = event_find(e, note->id, &known);
+    bool ignored = e->is_unallocated || s->capture.payment.id.len > 0 ||
+                   (rc == 1 && !state_is_level_3(e->state, known.record.seq));
+
+    if (rc < 0 || s->rule(e) != 0) {
+        return -1;
+    }
+    if (ignored) {
+        return 0;
+    }
+    s->capture.payment = *note;
+    return release_and_store(s);
+}
+
+/* `noted` is what earlier events said about this refund, or NULL. */
+static int on_refund(struct search *s, const struct capture_note *note, struct capture_note *noted)
+{
+    struct capture *capture = &s->capture;
+    bool match = matches(&capture->payment, note);
+
+    if ((capture->payment.id.len > 0 && !match) ||
+        (noted == NULL && capture->n_refunds == CAPTURE_REFUNDS_MAX)) {
+        return s->rule(s->event);
+    }
+    if (noted == NULL) {
+        capture->refunds[capture->n_refunds++] = *note;
+    } else if (note->request.len > 0 || note->any_request) {
+        *noted = *note;
+    }
+    int status = status_of(s->event, note->id);
+    bool bars = match && status == REFUND_UNSEEN && !is_released(capture);
+
+    return status < 0 || (!bars && s->rule(s->event) != 0) ? -1 : release_and_store(s);
+}
+
+static int decide(struct search *s)
+{
+    struct event *e = s->event;
+    enum payment_event kind = (uint8_t)e->command->payload.base[0];
+    struct capture_note note, *noted = find_refund(&s->capture, e->command->id);
+    bool set_aside = noted != NULL && noted->role != CAPTURE_CANDIDATE;
+
+    if (set_aside && kind == PAYMENT_REFUNDED) {
+        return event_conclude(e, 0, VERDICT_APPLIED);
+    }
+    if (set_aside && (kind == PAYMENT_REFUND_FAILED || kind == PAYMENT_REINSTATED)) {
+        noted->role = CAPTURE_FAILED_RELEASE; /* it was a real refund of the same amount */
+        return release_and_store(s);
+    }
+    int rc = read_note(e, &note);
+
+    if (rc < 1) {
+        return rc < 0 ? -1 : s->rule(e);
+    }
+    return kind == PAYMENT_RECEIVED ? on_payment(s, &note) : on_refund(s, &note, noted);
+}
+
+int capture_decide(struct event *e, int (*rule)(struct event *e))
+{
+    const struct command *c = e->command;
+    struct search s = {e, rule, .payment = c->original.len > 0 ? c->original : c->id};
+    struct bytes copy = {0}; /* the notes must outlive the rule's writes */
+    struct slice row;
+    int rc;
+
+    if (state_capture(e->state, c->principal, s.payment, &row, e->fault) < 0) {
+        return -1;
+    }
+    bytes_append(&copy, row.base, row.len);
+    rc = capture_decode(slice_of_bytes(&copy), &s.capture)
+             ? decide(&s)
+             : fault_set(e->fault, "state: the capture of a payment is corrupt");
+    bytes_release(&copy);
+    return rc;
+}

@@ -1,0 +1,53 @@
+/* Partial captures (feature level 3).
+ *
+ * A gateway may release the uncaptured part of an authorization with what looks like a refund. The
+ * deposit is only the captured part, so that refund must not move money. Hints identify it.
+ *
+ * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
+#ifndef FLORIN_DIALECT_CAPTURE_H
+#define FLORIN_DIALECT_CAPTURE_H
+
+#include "statemachine/types/command.h"
+
+enum { CAPTURE_REFUNDS_MAX = 16 };
+
+/* The reason of the reversal that bars or undoes the release. */
+#define CAPTURE_REASON "uncaptured"
+
+/* May follow PAYMENT_RECEIVED or PAYMENT_REFUNDED in the payload. A refund matches its payment if
+ * it has the uncaptured amount, and either both name the same request or one has `any_request`. */
+struct capture_hint {
+    struct decimal uncaptured; /* zero for a refund */
+    struct slice request;      /* the call to the gateway that made it; empty if unknown */
+    bool any_request;
+};
+
+/* Values are stored. */
+enum capture_role {
+    CAPTURE_CANDIDATE = 0,
+    CAPTURE_RELEASE = 1,
+    CAPTURE_FAILED_RELEASE = 2,
+};
+
+/* What is remembered of an event with a hint. */
+struct capture_note {
+    struct slice id, currency, request;
+    int64_t amount_minor; /* uncaptured or refunded */
+    bool any_request;
+    enum capture_role role; /* of a refund */
+};
+
+struct capture {
+    struct capture_note payment; /* zero until the gateway reports a partial capture */
+    struct capture_note refunds[CAPTURE_REFUNDS_MAX];
+    unsigned n_refunds;
+};
+
+void capture_hint_append(struct bytes *out, const struct capture_hint *hint);
+struct capture_hint capture_hint_take(struct cursor *in);
+
+void capture_append(struct bytes *out, const struct capture *capture);
+/* Empty input gives an empty capture. False if it is malformed. */
+bool capture_decode(struct slice encoded, struct capture *capture);
+
+#endif

@@ -1,0 +1,127 @@
+/* Partial captures: the first standing refund that matches its payment's hint is reinstated. */
+#include "tests/model/dialect/rules.h"
+
+static const struct m_transaction *known(struct model *m, struct slice gateway, struct slice id)
+{
+    return model_payment(m, &(struct command){.principal = gateway, .gateway = gateway}, id, false);
+}
+
+static bool stands(struct model *m, struct slice gateway, struct slice id)
+{
+    const struct m_transaction *t = known(m, gateway, id);
+    struct slice reversal = model_derived_id(m, id, "reverse");
+
+    return (t == NULL || t->rolled_by == 0) &&
+           model_evidence(m, model_transaction(m, gateway, slice_of(""), reversal)) == NULL;
+}
+
+static bool fits(struct capture_note payment, struct capture_note refund)
+{
+    bool same_call = payment.request.len > 0 && slice_equal(payment.request, refund.request);
+
+    return (same_call || payment.any_request || refund.any_request) &&
+           slice_equal(payment.currency, refund.currency) &&
+           payment.amount_minor == refund.amount_minor;
+}
+
+static struct capture_note *due_release(struct model *m, struct slice gateway, struct capture *all)
+{
+    struct capture_note *first = NULL;
+
+    for (struct capture_note *r = all->refunds; r < all->refunds + all->n_refunds; r++) {
+        if (r->role == CAPTURE_RELEASE) {
+            return NULL;
+        }
+        if (first == NULL && fits(all->payment, *r) && stands(m, gateway, r->id)) {
+            first = r;
+        }
+    }
+    return first;
+}
+
+/* Adds the event's hint, if that counts. `place` is that of its refund. */
+static bool take_hint(struct model *m, const struct command *c, struct capture *all, unsigned place)
+{
+    const struct m_transaction *t = known(m, c->principal, c->id);
+    struct table_key key = table_key2(c->principal, c->id);
+    const struct unallocated *unallocated = table_at(&m->unallocated, &key);
+    struct capture_hint hint;
+    bool hinted = payment_command_hint(c, &hint), of_payment = c->original.len == 0;
+    struct capture_note note = {c->id, c->currency, hint.request, .any_request = hint.any_request};
+
+    if (!hinted || !model_currency(m, c->currency)->exists ||
+        decimal_to_minor(of_payment ? hint.uncaptured : c->amount,
+                         model_currency(m, c->currency)->scale, &note.amount_minor) != 0) {
+        return false;
+    }
+    if (of_payment) {
+        if (all->payment.id.len > 0 || unallocated->seq != 0 ||
+            (t != NULL && is_old(m, model_evidence(m, t)->seq))) {
+            return false;
+        }
+        all->payment = note;
+        return true;
+    }
+    if (place == CAPTURE_REFUNDS_MAX || (all->payment.id.len > 0 && !fits(all->payment, note))) {
+        return false;
+    }
+    if (place == all->n_refunds || hint.request.len > 0 || hint.any_request) {
+        all->refunds[place] = note;
+    }
+    all->n_refunds += place == all->n_refunds;
+    return true;
+}
+
+static void release(struct model *m, const struct command *c, struct capture *all,
+                    struct outcome *o)
+{
+    static const char event = PAYMENT_REINSTATED;
+    struct capture_note *refund = due_release(m, c->principal, all);
+
+    if (refund != NULL) {
+        const struct command reversal = {.type = COMMAND_PAYMENT,
+                                         .origin = c->origin,
+                                         .principal = c->principal,
+                                         .id = refund->id,
+                                         .original = all->payment.id,
+                                         .reason = slice_of("uncaptured"),
+                                         .payload = {&event, 1}};
+
+        *o = (struct outcome){.at_ms = m->clock_ms};
+        model_payment_event(m, &reversal, o);
+        refund->role = CAPTURE_RELEASE;
+    }
+}
+
+void model_capture_event(struct model *m, const struct command *c, struct outcome *o)
+{
+    struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
+    struct capture *stored = table_at(&m->captures, &key), next = *stored;
+    char event = c->payload.base[0];
+    unsigned place = 0;
+
+    while (place < next.n_refunds && !slice_equal(next.refunds[place].id, c->id)) {
+        place++;
+    }
+    bool was_release = place < next.n_refunds && next.refunds[place].role != CAPTURE_CANDIDATE;
+
+    o->verdict = VERDICT_APPLIED;
+    if (was_release && event == PAYMENT_REFUNDED) {
+        return;
+    }
+    if (was_release && (event == PAYMENT_REINSTATED || event == PAYMENT_REFUND_FAILED)) {
+        next.refunds[place].role = CAPTURE_FAILED_RELEASE;
+    } else if (!take_hint(m, c, &next, place)) {
+        model_payment_event(m, c, o);
+        return;
+    } else if (event == PAYMENT_RECEIVED || known(m, c->principal, c->id) != NULL ||
+               due_release(m, c->principal, &next) != &next.refunds[place]) {
+        model_payment_event(m, c, o);
+    }
+    if (verdict_is_success(o->verdict)) {
+        release(m, c, &next, o);
+    }
+    if (verdict_is_success(o->verdict)) {
+        *stored = next;
+    }
+}
