@@ -16,6 +16,7 @@ enum item_type {
     ITEM_REFUND,
     ITEM_CHARGEBACK,
     ITEM_REVERSAL,
+    ITEM_UNCAPTURED, /* a row that lowers its deposit from the authorized to the captured amount */
     ITEM_ROUND,
     ITEM_SKIP, /* a row without a counterpart in a wallet, such as a fee */
     ITEM_TYPES,

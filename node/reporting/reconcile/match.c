@@ -227,10 +227,52 @@ static int report_rows(struct group *g)
     return 0;
 }
 
+static struct side *find_unpaired(struct side *sides, size_t n, enum item_type type,
+                                  const nanos *net)
+{
+    for (struct side *s = sides; s < sides + n; s++) {
+        if (!s->paired && s->item.type == type && (net == NULL || s->inside.net == *net)) {
+            return s;
+        }
+    }
+    return NULL;
+}
+
+/* The ledger has only the captured part of a payment. Returns the amount of the rest, or zero. */
+static nanos deduct_uncaptured(struct group *g)
+{
+    struct side *deposit = find_unpaired(g->file, g->n_file, ITEM_DEPOSIT, NULL);
+    struct side *rest = find_unpaired(g->file, g->n_file, ITEM_UNCAPTURED, NULL);
+
+    if (deposit == NULL || rest == NULL ||
+        strcmp(deposit->item.currency, rest->item.currency) != 0) {
+        return 0;
+    }
+    deposit->item.amounts.net += rest->item.amounts.net;
+    *deposit = side_of(g->run, &deposit->item);
+    rest->paired = true;
+    return -rest->item.amounts.net;
+}
+
+/* The release of the uncaptured part may have been booked as a refund, and then reversed. */
+static void cancel_release(struct group *g, nanos uncaptured)
+{
+    struct side *refund = find_unpaired(g->ledger, g->n_ledger, ITEM_REFUND, &(nanos){-uncaptured});
+    struct side *reversal = find_unpaired(g->ledger, g->n_ledger, ITEM_REVERSAL, &uncaptured);
+
+    if (refund != NULL && reversal != NULL) {
+        refund->paired = reversal->paired = true;
+    }
+}
+
 static int finish_group(struct group *g)
 {
+    nanos uncaptured = deduct_uncaptured(g);
     int rc = report_rows(g);
 
+    if (uncaptured != 0) {
+        cancel_release(g, uncaptured);
+    }
     for (size_t i = 0; rc == 0 && i < g->n_ledger; i++) {
         const struct side *ledger = &g->ledger[i];
 

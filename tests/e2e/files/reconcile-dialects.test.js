@@ -6,7 +6,9 @@ import { startCluster } from '../support/cluster.js';
 import { Evolution } from '../support/providers/evolution.js';
 import { Hub88 } from '../support/providers/hub88.js';
 import { Slotegrator } from '../support/providers/slotegrator.js';
-import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
+import {
+  Stripe, dispute, partialCapture, payment, refund, refundCreated,
+} from '../support/providers/stripe.js';
 import { brief, reconcile } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -98,4 +100,24 @@ test("stripe's balance report, with partial refunds and unallocated payments", a
   lines.push(lines[2]);
   const differences = brief(await reconcile(cluster, parameters, lines));
   assert.deepEqual(differences, ['missing_in_ledger pi_1', 'duplicated pi_1']);
+});
+
+test("stripe's balance report lists a partial capture as two rows", async () => {
+  const stripe = await new Stripe(cluster).create();
+  await cluster.addPlayer('ben');
+  const lines = ['payment_intent_id,created_utc,currency,gross,reporting_category'];
+  for (const player of ['ben', 'unknown']) {
+    for (const fate of ['barred', 'reversed', 'booked']) {
+      const id = `${fate}-${player}`;
+      await stripe.deliver(partialCapture(id, player, 60_00, 100_00, 'req_1'));
+      if (fate !== 'barred') await stripe.deliver(refund(`re-${id}`, id, 40_00));
+      if (fate !== 'booked') await stripe.deliver(refundCreated(`re-${id}`, id, 40_00, 'req_1'));
+      lines.push(`${id},2026-03-04 10:00:00,eur,-40.00,partial_capture_reversal`);
+      lines.push(`${id},2026-03-04 10:00:00,eur,100.00,charge`);
+    }
+  }
+  const parameters = { gateway: stripe.id, from: '2020-01-01', to: '2099-01-01' };
+  const result = await reconcile(cluster, parameters, lines);
+  assert.deepEqual(brief(result), ['missing_in_file booked-ben', 'missing_in_file booked-unknown']);
+  assert.deepEqual([result.summary.matched, result.currencies[0].ledger], [6, '280.00000']);
 });
