@@ -133,8 +133,8 @@ test('staff assign a payment once, and later events follow it', async () => {
   assert.equal((await resolve('pi_c', 'refund')).body.code, 'payment_resolved');
   await deliver(payment('pi_c', 'typo', 5000), refund('re_c', 'pi_c', 1000));
   await deliver(dispute('dp_c', 'pi_c', 1500), refund('re_c', 'pi_c', 1000, 'failed'));
-  assert.equal(await staff.net(w), 25);
-  await expectUnallocated('pi_c', 'open', 10);
+  assert.equal(await staff.net(w), 35);
+  await expectUnallocated('pi_c', 'assigned', 0);
   await cluster.ctlOk(...assign);
   await deliver(dispute('dp_c', 'pi_c', 1500), dispute('dp_c', 'pi_c', 1500, 'funds_reinstated'));
   assert.equal(await staff.net(w), 50);
