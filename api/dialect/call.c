@@ -165,6 +165,14 @@ bool call_prefer(struct call *call, enum verdict verdict)
     return !choices->rejected[i];
 }
 
+bool call_assume_unknown(struct call *call, struct slice id)
+{
+    bool assumed = call_prefer(call, VERDICT_ALREADY_EXISTS);
+
+    call->assumed_unknown = assumed ? id : slice_of("");
+    return assumed;
+}
+
 bool call_fall_back(struct call *call)
 {
     const struct dialect_route *route = call->route;

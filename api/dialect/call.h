@@ -43,6 +43,7 @@ struct call {
         bool rejected[CALL_CHOICES_MAX];
         unsigned n;
     } choices;
+    struct slice assumed_unknown; /* a transaction id, or empty */
 
     /* The result, also of a rejection. */
     struct wallet wallet;
@@ -122,6 +123,9 @@ void call_capture_hint(struct call *call, struct capture_hint hint);
  * rejects that with `verdict`, which must leave no record, the request is parsed again and this
  * returns false. A request may make CALL_CHOICES_MAX choices, with different verdicts. */
 bool call_prefer(struct call *call, enum verdict verdict);
+/* The same choice, for a translation that is right only if the player has no transaction or
+ * tombstone with this id. It costs a read before the command. Borrows the id. */
+bool call_assume_unknown(struct call *call, struct slice id);
 /* After a rejection: if the parser has a second translation, resets the call and returns true. */
 bool call_fall_back(struct call *call);
 

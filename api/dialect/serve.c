@@ -196,6 +196,32 @@ static int submit_query(struct exchange *x, struct request *r)
     return 0;
 }
 
+/* Fails with already_exists if call_assume_unknown was wrong. An id that appears after this read is
+ * concurrent with the request, which then counts as the earlier of the two. */
+static int check_assumption(struct exchange *x, struct request *r)
+{
+    char id[ID_MAX + 1];
+    const struct query query = {.type = QUERY_TRANSACTION,
+                                .principal = r->call.command.principal,
+                                .player = r->call.command.player,
+                                .id = foreign_id(r->call.assumed_unknown, id)};
+    struct ticket *held;
+    struct answer answer;
+
+    limit_wait(x, r);
+    if (routing_query(x, TICKET_QUERY, &query, false, &held, &answer) != 0) {
+        return -1;
+    }
+    bool is_tombstone = answer.principal.len > 0; /* the id of its rollback */
+
+    ticket_release(held);
+    if (answer.verdict == VERDICT_APPLIED || is_tombstone) {
+        problem_of_verdict(&x->problem, VERDICT_ALREADY_EXISTS);
+        return -1;
+    }
+    return 0;
+}
+
 static int parse_and_submit(struct exchange *x, struct request *r)
 {
     if (r->ticket != NULL) {
@@ -203,7 +229,7 @@ static int parse_and_submit(struct exchange *x, struct request *r)
         r->ticket = NULL;
     }
     r->call.route->parse(&r->call, call_body(&r->call));
-    if (call_failed(&r->call)) {
+    if (call_failed(&r->call) || (r->call.assumed_unknown.len > 0 && check_assumption(x, r) != 0)) {
         return -1;
     }
     if (r->call.kind == CALL_ACKNOWLEDGE) {

@@ -95,8 +95,8 @@ static void parse_win(struct call *call, const struct value *body)
     }
     win.target = call_text(call, body, "reference_transaction_uuid",
                            win.kind == WIN_PLAIN ? REQUIRED : OPTIONAL);
-    /* A prize has no recorded bet. Release 0.2.0 linked one, and level 2 compares it on a retry. */
-    if (win.kind == WIN_PROMO && call_prefer(call, VERDICT_IDEMPOTENCY_CONFLICT)) {
+    /* A prize's bet of zero is not recorded. A bet that the ledger knows must stand, as usual. */
+    if (win.kind == WIN_PROMO && call_assume_unknown(call, win.target)) {
         win.target = slice_of("");
     }
     call_step(call, win);

@@ -195,4 +195,19 @@ test("a supplier's prize is paid in any state of token and player, and allows no
   }
 });
 
+test('a promotional win needs its bet to stand, if the ledger knows that bet', async () => {
+  const w = await hub88.newWallet();
+  const promo = { is_supplier_promo: true };
+  await expect(hub88.bet(w, 'uncovered', 500 * EUR, promo), 'NOT_ENOUGH_MONEY', 100);
+  await hub88.bet(w, 'refunded', EUR, promo);
+  for (const bet of ['refunded', 'barred']) await hub88.rollback(w, `${bet}-undo`, bet);
+  for (const bet of ['uncovered', 'refunded', 'barred']) {
+    await expect(hub88.win(w, `${bet}-win`, bet, EUR, promo), 'TRANSACTION_DOES_NOT_EXIST', 100);
+  }
+  await hub88.bet(w, 'staked', EUR, promo);
+  await expect(hub88.win(w, 'staked-win', 'staked', 5 * EUR, promo), 'OK', 104);
+  assert.equal((await staff.transaction('staked')).lifecycle, 'settled');
+  await expect(hub88.win({ ...w, player: 'nobody' }, 'stray', 'none', EUR, promo), 'INVALID_TOKEN');
+});
+
 test('the ledger verifies', () => staff.verify());
