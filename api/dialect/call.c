@@ -210,7 +210,6 @@ static bool has_remedy(const struct call *call)
     switch (call->x->problem.verdict) {
     case VERDICT_SESSION_REQUIRED:
     case VERDICT_INSUFFICIENT_FUNDS: /* under the shortfall policy `reject` */
-    case VERDICT_LIMIT_REACHED:      /* too many held wins */
     case VERDICT_BALANCE_OVERFLOW:
     case VERDICT_UNKNOWN_PROVIDER: /* the shard's catalogue lags */
         return true;
