@@ -196,6 +196,19 @@ static int submit_query(struct exchange *x, struct request *r)
     return 0;
 }
 
+/* A rejection of no amount does not count: release 0.2.0 recorded one before a late prize. */
+static bool is_known(struct answer *answer)
+{
+    struct record record;
+    struct fault fault;
+
+    if (answer->verdict != VERDICT_APPLIED) {
+        return answer->principal.len > 0; /* the rollback that left a tombstone */
+    }
+    return answer_next_record(answer, &record, &fault) != 1 || record.verdict == VERDICT_APPLIED ||
+           record.requested_minor > 0;
+}
+
 /* Fails with already_exists if call_assume_unknown was wrong. An id that appears after this read is
  * concurrent with the request, which then counts as the earlier of the two. */
 static int check_assumption(struct exchange *x, struct request *r)
@@ -212,10 +225,10 @@ static int check_assumption(struct exchange *x, struct request *r)
     if (routing_query(x, TICKET_QUERY, &query, false, &held, &answer) != 0) {
         return -1;
     }
-    bool is_tombstone = answer.principal.len > 0; /* the id of its rollback */
+    bool known = is_known(&answer);
 
     ticket_release(held);
-    if (answer.verdict == VERDICT_APPLIED || is_tombstone) {
+    if (known) {
         problem_of_verdict(&x->problem, VERDICT_ALREADY_EXISTS);
         return -1;
     }

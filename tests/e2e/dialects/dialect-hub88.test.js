@@ -210,4 +210,11 @@ test('a promotional win needs its bet to stand, if the ledger knows that bet', a
   await expect(hub88.win({ ...w, player: 'nobody' }, 'stray', 'none', EUR, promo), 'INVALID_TOKEN');
 });
 
+test('a prize is paid although its bet of zero is recorded as rejected, as by 0.2.0', async () => {
+  const w = await hub88.newWallet();
+  await staff.endSession(w);
+  await expect(hub88.bet(w, 'late', 0), 'TOKEN_EXPIRED');
+  await expect(hub88.win(w, 'late-prize', 'late', EUR, { is_supplier_promo: true }), 'OK', 101);
+});
+
 test('the ledger verifies', () => staff.verify());
