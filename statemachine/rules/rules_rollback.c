@@ -93,6 +93,21 @@ static enum verdict of_call(struct money *m, const struct record *item)
     return VERDICT_TOMBSTONE;
 }
 
+/* Under settlement once, a win or a rollback ends a bet. A protocol that can undo the first
+ * rollback needs the second. */
+static bool has_ended(const struct money *m)
+{
+    const struct transaction *bet = &m->original.transaction;
+
+    if (m->principal.policy.settlement != SETTLEMENT_ONCE) {
+        return false;
+    }
+    if (bet->rolled_by != 0) {
+        return !m->command->reverses_rollback || m->state->level < FEATURE_LEVEL_3;
+    }
+    return bet->wins != 0 && !MUTANT(m->state, MUTANT_SETTLE_TWICE);
+}
+
 /* The original is there, as a record. */
 static int of_record(struct money *m, const struct record *original, enum verdict *verdict,
                      struct fault *fault)
@@ -118,8 +133,7 @@ static int of_record(struct money *m, const struct record *original, enum verdic
     if (original->verdict != VERDICT_APPLIED) {
         mark_original(m);
         *verdict = VERDICT_TOMBSTONE;
-    } else if (original->type == COMMAND_BET && m->principal.policy.settlement == SETTLEMENT_ONCE &&
-               (t->rolled_by != 0 || (t->wins != 0 && !MUTANT(m->state, MUTANT_SETTLE_TWICE)))) {
+    } else if (original->type == COMMAND_BET && has_ended(m)) {
         *verdict = VERDICT_ALREADY_SETTLED;
     } else if (t->rolled_by == 0 || MUTANT(m->state, MUTANT_ROLLBACK_TWICE)) {
         return rules_reverse(m, verdict, fault);

@@ -188,7 +188,9 @@ static enum verdict decide_rollback(struct model *m, struct deed *d)
             return VERDICT_CURRENCY_MISMATCH;
         }
         d->asked = original->amount_minor;
-        if (model_bet_is_final(m, original)) {
+        if (model_bet_is_final(m, original) &&
+            !(m->level_3 && (m->call.flags & PLAY_REVERSES_ROLLBACKS) &&
+              transaction_of(m, original)->rolled_by != 0)) {
             return VERDICT_ALREADY_SETTLED;
         }
         if (m->level_2) {
