@@ -14,8 +14,7 @@ int rules_find_old_reinstatement(const struct money *m, uint64_t *seq, struct fa
     struct record r;
     int rc;
 
-    related_open(&related, m->state, bet->principal, bet->player);
-    related_seek(&related, INDEX_REFERENCE, bet->id);
+    related_open_old(&related, m->state, bet, INDEX_REFERENCE, bet->id);
     while ((rc = related_next(&related, &r, fault)) == 1) {
         if (r.type == COMMAND_ROLLBACK) {
             *seq = MAX(*seq, related.rolled_by);
@@ -23,6 +22,26 @@ int rules_find_old_reinstatement(const struct money *m, uint64_t *seq, struct fa
     }
     related_close(&related);
     return rc;
+}
+
+/* Level 2 did not mark a rollback that had moved nothing as undone. Returns 1 if it still stands.
+ */
+static int old_rollback_stands(const struct state *s, const struct record *rollback,
+                               struct fault *fault)
+{
+    struct related related;
+    struct record r;
+    int rc;
+
+    if (rollback->actor.len > 0) {
+        return 1; /* a void */
+    }
+    related_open_old(&related, s, rollback, INDEX_REFERENCE, rollback->id);
+    do {
+        rc = related_next(&related, &r, fault);
+    } while (rc == 1 && r.type != COMMAND_ROLLBACK);
+    related_close(&related);
+    return rc < 0 ? -1 : !rc;
 }
 
 /* Level 2 did not count the rollbacks that moved nothing. */
@@ -33,12 +52,15 @@ static int has_other_old_rollback(const struct money *m, const struct entry_ref 
     struct record r;
     int rc;
 
-    related_open(&related, m->state, bet->record.principal, bet->record.player);
-    related_seek(&related, INDEX_REFERENCE, bet->record.id);
-    do {
-        rc = related_next(&related, &r, fault);
-    } while (rc == 1 && (r.type != COMMAND_ROLLBACK || related.rolled_by != 0 ||
-                         r.seq < bet->transaction.rolled_by || r.seq == m->original.record.seq));
+    related_open_old(&related, m->state, &bet->record, INDEX_REFERENCE, bet->record.id);
+    while ((rc = related_next(&related, &r, fault)) == 1) {
+        bool other = r.type == COMMAND_ROLLBACK && related.rolled_by == 0 &&
+                     r.seq >= bet->transaction.rolled_by && r.seq != m->original.record.seq;
+
+        if (other && (rc = old_rollback_stands(m->state, &r, fault)) != 0) {
+            break;
+        }
+    }
     related_close(&related);
     return rc;
 }

@@ -54,8 +54,7 @@ static int round_is_settled(const struct money *m, struct fault *fault)
     if (m->round.wins > 0 || m->round.leg.since != 0) {
         return m->round.wins > 0;
     }
-    related_open(&related, m->state, m->record.principal, m->record.player);
-    related_seek(&related, INDEX_ROUND, round_of_win(m));
+    related_open_old(&related, m->state, &m->record, INDEX_ROUND, round_of_win(m));
     do {
         rc = related_next(&related, &r, fault);
     } while (rc == 1 && (r.type != COMMAND_WIN || related.rolled_by != 0 || !win_settles(&r)));

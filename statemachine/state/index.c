@@ -156,6 +156,19 @@ int index_progress(const struct state *s, struct index_progress *p, struct fault
     return in.failed || in.left > 0 ? state_damaged(fault, "index row", slice_of("progress")) : 0;
 }
 
+bool index_has_stored_old(const struct state *s)
+{
+    const struct store *store = &s->layers.store;
+    struct fault ignored; /* the slow way meets it again */
+    struct slice row;
+
+    /* The progress row ends with records_left. */
+    return store->get(store->impl, TABLE_META, slice_of("level3"), &row, &ignored) == 1 &&
+           store->get(store->impl, TABLE_INDEX, (struct slice){PROGRESS_KEY, 1}, &row, &ignored) ==
+               1 &&
+           row.len > 8 && load_le64((const uint8_t *)row.base + row.len - 8) == 0;
+}
+
 void index_put_progress(struct state *s, const struct index_progress *p)
 {
     bytes_clear(&s->value);

@@ -75,6 +75,9 @@ static inline bool index_is_complete(const struct index_progress *p)
 }
 
 int index_progress(const struct state *s, struct index_progress *p, struct fault *fault);
+/* True if the last checkpoint has the entries of all records from below level 3. Replicas differ in
+ * this, so it may only save work. */
+bool index_has_stored_old(const struct state *s);
 void index_put_progress(struct state *s, const struct index_progress *p);
 
 #endif

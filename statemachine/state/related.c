@@ -28,6 +28,25 @@ void related_seek(struct related *r, enum index_kind kind, struct slice name)
     scan_seek(&r->scan, (struct slice){r->start.bytes, INDEX_NAMES_BYTES});
 }
 
+static bool has_names(const void *start, struct slice key)
+{
+    return key.len == INDEX_KEY_BYTES && memcmp(key.base, start, INDEX_NAMES_BYTES) == 0;
+}
+
+void related_open_old(struct related *r, const struct state *s, const struct record *of,
+                      enum index_kind kind, struct slice name)
+{
+    *r = (struct related){s, of->principal, of->player,
+                          .start = index_key(kind, name, of->player, 0), .only_old = true};
+    if (index_has_stored_old(s)) {
+        scan_open_stored(&r->scan, &s->layers, TABLE_INDEX);
+    } else {
+        scan_open_filtered(&r->scan, &s->layers, TABLE_INDEX,
+                           (struct scan_filter){has_names, r->start.bytes});
+    }
+    related_seek(r, kind, name);
+}
+
 /* The index holds hashes, and all providers share it. */
 static bool matches(const struct related *r, const struct record *record)
 {
@@ -45,6 +64,9 @@ int related_next(struct related *r, struct record *record, struct fault *fault)
     while ((rc = scan_next(&r->scan, &key, &value, fault)) == 1) {
         struct transaction row = {0};
 
+        if (r->only_old && state_is_level_3(r->state, index_position(key))) {
+            return 0;
+        }
         if (state_record(r->state, index_position(key), record, fault) != 0 ||
             state_transaction_of(r->state, record, &row, fault) < 0) {
             return -1;

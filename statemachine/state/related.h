@@ -13,6 +13,7 @@ struct related {
     struct slice provider, player, name;
     struct index_key start;
     struct scan scan;
+    bool only_old;
     uint64_t rolled_by;
 };
 
@@ -22,6 +23,11 @@ void related_close(struct related *r);
 
 /* Selects the records of a round (INDEX_ROUND), or those that name an id (INDEX_REFERENCE). */
 void related_seek(struct related *r, enum index_kind kind, struct slice name);
+
+/* Opens and seeks for the records from below level 3, of the provider and player of `of`. After the
+ * first checkpoint of that level, it needs no walk. */
+void related_open_old(struct related *r, const struct state *s, const struct record *of,
+                      enum index_kind kind, struct slice name);
 
 /* The next one, oldest first, that was applied; r->rolled_by is its reversal or 0. Returns 1, 0 at
  * the end, or -1 if the replica is broken. */

@@ -32,10 +32,15 @@ static void sort_list(struct scan *scan, int i, const struct changes *set,
     qsort(scan->lists[i], scan->n[i], sizeof(struct change *), compare_changes);
 }
 
+void scan_open_stored(struct scan *scan, const struct layers *l, enum store_table table)
+{
+    *scan = (struct scan){.layers = l, .table = table, .in_store = true};
+}
+
 void scan_open_filtered(struct scan *scan, const struct layers *l, enum store_table table,
                         struct scan_filter filter)
 {
-    *scan = (struct scan){.layers = l, .table = table, .in_store = true};
+    scan_open_stored(scan, l, table);
     sort_list(scan, 0, l->active, filter);
     if (l->frozen) {
         sort_list(scan, 1, l->other, filter);

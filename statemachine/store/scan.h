@@ -38,6 +38,8 @@ struct scan_filter {
 };
 void scan_open_filtered(struct scan *scan, const struct layers *l, enum store_table table,
                         struct scan_filter filter);
+/* The same for the last checkpoint alone. */
+void scan_open_stored(struct scan *scan, const struct layers *l, enum store_table table);
 void scan_seek(struct scan *scan, struct slice prefix);
 
 /* 1 and the next pair (borrowed), 0 at the end, -1 the store failed. */

@@ -45,6 +45,20 @@ static bool keeps_reversed(struct model *m, const struct record *r, const struct
            (r->actor.len > 0 || transaction_of(m, r)->rolled_by == 0);
 }
 
+/* Level 2 accepted the undoing of a repeated rollback, but left no mark. */
+static bool undone_at_level_2(struct model *m, const struct record *rollback)
+{
+    for (const struct record *r = newest_of(m, rollback->player); r != rollback;
+         r = older_than(m, r)) {
+        if (is_old(m, r->seq) && r->type == COMMAND_ROLLBACK && r->verdict == VERDICT_APPLIED &&
+            slice_equal(r->principal, rollback->principal) &&
+            slice_equal(r->original, rollback->id)) {
+            return rollback->actor.len == 0;
+        }
+    }
+    return false;
+}
+
 enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback)
 {
     const struct record *bet = model_record(m, d->c, rollback->original), *refund;
@@ -59,7 +73,7 @@ enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct r
     }
     d->marks = transaction_of(m, rollback);
     for (const struct record *r = newest_of(m, bet->player); r != bet; r = older_than(m, r)) {
-        standing += keeps_reversed(m, r, bet);
+        standing += r == rollback || (keeps_reversed(m, r, bet) && !undone_at_level_2(m, r));
     }
     if (standing > 1 || model_round(m, bet->principal, bet->player, bet->round)->voided) {
         return VERDICT_APPLIED;
