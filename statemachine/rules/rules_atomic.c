@@ -297,19 +297,39 @@ static int look_at_ids(struct state *s, const struct command *c, struct known *k
 
 /* ---- new ones ---- */
 
-static bool finishes_play(const struct command *c)
+/* Whether the call's wins, credits and returned stakes cover its negative adjustments: 1, 0 or -1.
+ */
+static int covers_fees(struct state *s, const struct command *c, struct id_space ids,
+                       struct fault *fault)
 {
-    for (unsigned i = 0; i < c->n_items; i++) {
-        if (c->items[i].type == COMMAND_WIN || c->items[i].type == COMMAND_ROLLBACK) {
-            return true;
+    struct currency *currency = NULL;
+    wide_sum net_minor = 0;
+    int rc = state_currency(s, c->currency, &currency, fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    for (unsigned i = 0; i < c->n_items && rc >= 0; i++) {
+        const struct command_item *item = &c->items[i];
+        struct entry_ref bet;
+        int64_t minor;
+
+        if (item->type == COMMAND_ROLLBACK) {
+            rc = state_entry(s, ids, item->original, &bet, fault);
+            if (rc == 1 && bet.record.type == COMMAND_BET && bet.transaction.rolled_by == 0) {
+                net_minor += bet.record.amount_minor;
+            }
+        } else if (item->type != COMMAND_BET &&
+                   decimal_to_minor(item->amount, currency->scale, &minor) == 0) {
+            net_minor += item->negative ? -minor : minor;
         }
     }
-    return false;
+    return rc < 0 ? -1 : net_minor >= 0;
 }
 
 /* Decides the items in the draft. 1: all applied, 0: one was refused and *d says which. */
 static int decide_items(struct state *s, const struct command *c, struct netting *netting,
-                        struct decision *d, struct fault *fault)
+                        bool has_fees, struct decision *d, struct fault *fault)
 {
     unsigned i;
 
@@ -319,7 +339,7 @@ static int decide_items(struct state *s, const struct command *c, struct netting
 
         command_of_item(c, i, &item);
         item.netting = netting;
-        item.is_fee = item.negative && finishes_play(c);
+        item.is_fee = item.negative && has_fees;
         if (rules_money(s, &item, &of_item, fault) != 0) {
             return -1;
         }
@@ -393,10 +413,15 @@ struct call {
 static int decide_call(void *context, struct netting *netting)
 {
     const struct call *call = context;
+    int has_fees = covers_fees(call->state, call->command, call->known->ids, call->fault);
 
+    if (has_fees < 0) {
+        return -1;
+    }
     bytes_clear(&call->state->items);
     enter(call->state, call->command, call->known);
-    return decide_items(call->state, call->command, netting, call->decision, call->fault);
+    return decide_items(call->state, call->command, netting, has_fees == 1, call->decision,
+                        call->fault);
 }
 
 int rules_atomic(struct state *s, const struct command *c, struct decision *d, struct fault *fault)

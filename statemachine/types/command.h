@@ -315,8 +315,8 @@ struct command {
 
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
-    bool is_fee; /* adjust: it accompanies a win or rollback, which its rejection would stop too */
-    bool settles_round; /* win: the only one that its round may have */
+    bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
+    bool settles_round;     /* win: the only one that its round may have */
     /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
      * round. A chargeback or refund has already happened, so its deposit does not cap it. */
     bool of_dialect;

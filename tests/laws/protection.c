@@ -84,14 +84,15 @@ static void deposits_are_alike(struct trial *t)
     sometimes(t, verdict == VERDICT_SELF_EXCLUDED, "a self-exclusion stops a deposit");
 }
 
-/* Exception: a negative adjustment beside a win is a fee. No limit stops it, because that would
- * stop the win too, and it is no stake. */
+/* Exception: a negative adjustment that a win covers is a fee. No limit stops it, because that
+ * would stop the win too, and it is no stake. */
 static void fee_is_a_loss(struct trial *t)
 {
     upgrade(t);
     struct books after = books_now(t);
 
-    if (submit(t, "together game ann @ : {win w 20 ; adjust f -$|adjust f -$ ; win w 20}")) {
+    if (submit(t,
+               "together game ann @ : {win w 20 ; adjust f -{1|20}|adjust f -{1|20} ; win w 20}")) {
         for (unsigned period = 0; period < LIMIT_PERIODS; period++) {
             after.of[LOST + period] -= rise(t, &after, NET);
         }

@@ -188,7 +188,7 @@ struct model {
     struct m_context {
         enum command_type type;
         unsigned flags; /* of a play */
-        bool has_fees;  /* an atomic command with a win or rollback */
+        bool has_fees;  /* an atomic command that pays as much as its adjustments take */
         uint64_t seq_before;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;

@@ -259,6 +259,26 @@ static bool decide_items(struct model *m, void *context)
     return true;
 }
 
+static bool pays_its_fees(struct model *m, const struct command *c)
+{
+    wide_sum paid = 0, fees = 0;
+
+    for (const struct command_item *item = c->items; item < c->items + c->n_items; item++) {
+        const struct record *bet =
+            item->type == COMMAND_ROLLBACK ? model_record(m, c, item->original) : NULL;
+        int64_t minor;
+
+        if (bet != NULL && bet->type == COMMAND_BET && transaction_of(m, bet)->rolled_by == 0) {
+            paid += bet->amount_minor;
+        }
+        if ((item->type == COMMAND_WIN || item->type == COMMAND_ADJUST) &&
+            decimal_to_minor(item->amount, model_currency(m, c->currency)->scale, &minor) == 0) {
+            *(item->negative ? &fees : &paid) += minor;
+        }
+    }
+    return fees <= paid;
+}
+
 void model_atomic(struct model *m, const struct command *c, struct m_outcome *out)
 {
     struct atomic_run run = {.c = c, .out = out};
@@ -268,9 +288,7 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
     if (seen_before(m, c, out)) {
         return;
     }
-    for (unsigned i = 0; i < c->n_items; i++) {
-        m->call.has_fees |= c->items[i].type == COMMAND_WIN || c->items[i].type == COMMAND_ROLLBACK;
-    }
+    m->call.has_fees = pays_its_fees(m, c);
     mark = model_try(m);
     begin_items(m, c);
     if (!model_net(m, c->player, decide_items, &run)) {
