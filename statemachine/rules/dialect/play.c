@@ -112,7 +112,10 @@ static int pay_grant(struct play *p, struct play_step win, struct decision *d)
 static int end_round(struct play *p, bool has_new_record)
 {
     const struct command *c = p->command;
-    bool if_empty = (p->flags & PLAY_CLOSES_EMPTY_ROUND) && p->step.type == COMMAND_ROLLBACK;
+    bool prize = p->state->level >= FEATURE_LEVEL_3 &&
+                 (p->step.win_kind == WIN_PROMO || p->step.win_kind == WIN_JACKPOT);
+    bool if_empty =
+        (p->flags & PLAY_CLOSES_EMPTY_ROUND) && (p->step.type == COMMAND_ROLLBACK || prize);
     struct decision ignored = {.verdict = VERDICT_APPLIED};
     struct command close;
     char id[ID_MAX + 1];

@@ -29,7 +29,7 @@ enum play_flag {
     PLAY_REVERSES_BETS_ONLY = 1 << 1, /* a rollback may not name a win */
     PLAY_REVERSES_ROLLBACKS = 1 << 2, /* a rollback may name a rollback */
     PLAY_FIRST_BALANCE = 1 << 3,      /* a replay reports the first balance, not the current one */
-    PLAY_CLOSES_EMPTY_ROUND = 1 << 4, /* close the round once all its bets are rolled back */
+    PLAY_CLOSES_EMPTY_ROUND = 1 << 4, /* a rollback or prize closes a round without bets */
     PLAY_PAYS_GRANT = 1 << 5,    /* the first step's reference is a grant, which names the wallet */
     PLAY_SETTLES_ROUND = 1 << 6, /* level 3: one win settles all bets, and a second is rejected */
     PLAY_FLAGS_ALL = (1 << 7) - 1,

@@ -151,7 +151,10 @@ static void end_round(struct model *m, const struct m_play *p)
     struct m_round *round = model_round(m, c->principal, c->player, c->round);
     unsigned n = p->steps.n;
     bool emptied = (p->steps.flags & PLAY_CLOSES_EMPTY_ROUND) && n > 0 &&
-                   p->steps.at[n - 1].type == COMMAND_ROLLBACK && round->bets == 0;
+                   (p->steps.at[n - 1].type == COMMAND_ROLLBACK ||
+                    (m->level_3 && (p->steps.at[n - 1].kind == WIN_PROMO ||
+                                    p->steps.at[n - 1].kind == WIN_JACKPOT))) &&
+                   round->bets == 0;
 
     if (!round->exists || round->closed || !(c->close_round || emptied)) {
         return;
