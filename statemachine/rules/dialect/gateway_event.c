@@ -291,7 +291,7 @@ static int reinstate_part(struct event *e)
     if (!read_amount(e, taken.record.currency, taken.record.scale, &total_minor)) {
         return 0;
     }
-    if (total_minor >= amount_taken(&taken.record)) {
+    if (total_minor >= amount_taken(&taken.record) || taken.record.type == COMMAND_DEPOSIT) {
         return reinstate(e);
     }
     part_minor = total_minor - taken.transaction.taken_minor;
