@@ -130,7 +130,7 @@ static void a_handler_sees_the_raw_request(void **state)
 
 static int set_up(void **state)
 {
-    return rig_open_for(state, NULL, TIMEOUT_MS);
+    return rig_open_for(state, NULL, TIMEOUT_MS, FEATURE_LEVEL_MAX);
 }
 
 int main(void)
