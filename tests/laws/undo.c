@@ -175,8 +175,9 @@ static void undo_chargeback(struct trial *t)
 {
     unsigned amount = any_amount(t);
     bool disputed = one_in(t, 2);
-    struct text reversal = expand(t, "payment psp {reinstated c of p|%s c of p @ %u}",
-                                  disputed ? "partly_reinstated" : "refund_failed", amount);
+    struct text reversal =
+        disputed ? expand(t, "payment psp reinstated c of p")
+                 : expand(t, "payment psp {reinstated c of p|refund_failed c of p @ %u}", amount);
 
     submit(t, "payment psp received p @ {100|150} {player ann|}");
     optional(t, "{payment psp refunded c0 of p @ 30||}");

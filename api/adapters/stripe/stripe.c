@@ -232,15 +232,20 @@ static int64_t returned_part(struct call *call, const struct value *dispute,
 /* A dispute that is partly won has the status `lost`. */
 static void parse_reinstatement(struct call *call, const struct value *dispute)
 {
-    struct dispute_funds funds = {0};
+    int64_t returned = 0, lost = 0;
 
     if (slice_is(call_text(call, dispute, "status", OPTIONAL), "lost")) {
-        funds = read_funds(call, dispute);
+        struct dispute_funds funds = read_funds(call, dispute);
+
+        if (!call_failed(call) && funds.returned < funds.withdrawn) {
+            returned = returned_part(call, dispute, funds);
+            lost = read_amount(call, dispute, "amount") - returned;
+        }
     }
-    if (call_failed(call) || funds.returned >= funds.withdrawn) {
+    if (lost <= 0) {
         begin_follow_up(call, dispute, PAYMENT_REINSTATED);
-    } else if (begin_follow_up(call, dispute, PAYMENT_PARTLY_REINSTATED)) {
-        set_money(call, dispute, returned_part(call, dispute, funds));
+    } else if (returned > 0 && begin_follow_up(call, dispute, PAYMENT_PARTLY_REINSTATED)) {
+        set_money(call, dispute, lost);
     }
 }
 

@@ -272,13 +272,14 @@ static int fail_refund(struct event *e)
     return rc < 0 ? -1 : reinstate(e);
 }
 
-/* The event gives a total, so that it can repeat and be overtaken by a later one. */
+/* The event gives what stays lost. It can therefore repeat, be overtaken by a later one, or meet a
+ * chargeback that a platform has reported with another amount. */
 static int reinstate_part(struct event *e)
 {
     char storage[ID_MAX + 1];
     struct entry_ref taken;
     struct command *step;
-    int64_t total_minor, part_minor;
+    int64_t lost_minor, left_minor;
     int rc = event_is_booked(e, reversal_id(e, storage));
 
     if (rc != 0) {
@@ -288,23 +289,23 @@ static int reinstate_part(struct event *e)
     if (rc < 1 || taken.transaction.rolled_by != 0) {
         return event_conclude(e, rc, rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION);
     }
-    if (!read_amount(e, taken.record.currency, taken.record.scale, &total_minor)) {
+    if (!read_amount(e, taken.record.currency, taken.record.scale, &lost_minor)) {
         return 0;
     }
-    if (total_minor >= amount_taken(&taken.record) || taken.record.type == COMMAND_DEPOSIT) {
-        return reinstate(e);
+    if (taken.record.type == COMMAND_DEPOSIT) {
+        return event_conclude(e, 0, VERDICT_INVALID_STATE);
     }
-    part_minor = total_minor - taken.transaction.taken_minor;
-    if (part_minor <= 0) {
+    left_minor = amount_taken(&taken.record) - taken.transaction.taken_minor;
+    if (left_minor <= lost_minor) {
         return event_conclude(e, 0, VERDICT_APPLIED);
     }
     step = event_begin_step(e, COMMAND_REVERSAL,
                             id_for_next_record(e->state, e->command->id, "part", storage));
     if (taken.record.type == COMMAND_UNALLOCATED) {
-        return return_to_house(e, step->id, &taken, part_minor);
+        return return_to_house(e, step->id, &taken, left_minor - lost_minor);
     }
     step->original = e->command->id;
-    step->amount = (struct decimal){part_minor, taken.record.scale};
+    step->amount = (struct decimal){left_minor - lost_minor, taken.record.scale};
     return rules_reversal(e->state, step, e->decision, e->fault);
 }
 

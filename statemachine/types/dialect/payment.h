@@ -23,7 +23,7 @@ enum payment_event {
     /* Level 3. */
     PAYMENT_REFUND_FAILED = 7,     /* undoes a refund, and has all the fields of PAYMENT_REFUNDED */
     PAYMENT_PARTLY_REINSTATED = 8, /* id of the chargeback, original, currency, and as the amount
-                                      the total returned so far */
+                                      the part that stays lost */
 };
 
 /* Metadata keys of `unallocated` records that return money to the house. The value is the id of the

@@ -312,7 +312,7 @@ static enum verdict reinstate_part(struct m_event *e)
     const struct record *charge = find(e, e->c->id);
     struct slice id = model_numbered_id(e->m, e->c->id, "part");
     enum verdict verdict;
-    int64_t total, part;
+    int64_t lost, part;
 
     if (is_taken(e, reversal_id(e)) ||
         (charge != NULL &&
@@ -320,14 +320,14 @@ static enum verdict reinstate_part(struct m_event *e)
         return VERDICT_APPLIED;
     }
     verdict =
-        charge == NULL ? VERDICT_UNKNOWN_TRANSACTION : read_amount(e, charge->currency, &total);
+        charge == NULL ? VERDICT_UNKNOWN_TRANSACTION : read_amount(e, charge->currency, &lost);
     if (verdict != VERDICT_APPLIED) {
         return verdict;
     }
-    if (total >= full_amount(e, charge)) {
-        return reinstate(e);
+    if (charge->type == COMMAND_DEPOSIT) {
+        return VERDICT_INVALID_STATE;
     }
-    part = total - model_returned(e->m, charge);
+    part = full_amount(e, charge) - model_returned(e->m, charge) - lost;
     if (part <= 0) {
         return VERDICT_APPLIED;
     }

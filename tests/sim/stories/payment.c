@@ -2,7 +2,7 @@
 #include "statemachine/types/dialect/payment.h"
 #include "tests/sim/stories/story.h"
 
-/* The parts are totals of the dispute that have been returned. */
+/* The parts are what stays lost of the dispute. */
 enum { PAYMENT, REFUND, DISPUTE, PART, OTHER_PART };
 
 static const struct message {
@@ -87,7 +87,6 @@ static void take_back(struct turn *t, unsigned slot)
 
 static void give_back(struct turn *t, struct slot *s, int64_t total_minor)
 {
-    total_minor = smaller(total_minor, s->amount_minor);
     s->barred |= !s->decided;
     if (!s->barred && total_minor > s->returned_minor) {
         credit(t, s->from_house, total_minor - s->returned_minor);
@@ -142,7 +141,7 @@ static enum verdict decide_event(struct turn *t, struct message m)
         if (!slots[DISPUTE].decided && !slots[DISPUTE].barred) {
             return VERDICT_UNKNOWN_TRANSACTION;
         }
-        give_back(t, &slots[DISPUTE], s->amount_minor);
+        give_back(t, &slots[DISPUTE], slots[DISPUTE].amount_minor - s->amount_minor);
         break;
     default:
         return resolve(t, m.event == PAYMENT_STAFF_ASSIGN);

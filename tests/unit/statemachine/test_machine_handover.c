@@ -122,14 +122,14 @@ static void a_payment_comes_back_before_its_first_handover_ends(void **state)
     upgrade(s);
     event(s, SHARD_HOME, PAYMENT_RECEIVED, "pi", 100);
     event(s, SHARD_HOME, PAYMENT_DISPUTED, "dp", 60);
-    event(s, SHARD_HOME, PAYMENT_PARTLY_REINSTATED, "dp", 10);
+    event(s, SHARD_HOME, PAYMENT_PARTLY_REINSTATED, "dp", 50);
     assert_int_equal(reserve(s, SHARD_HOME, 1), VERDICT_APPLIED);
     assert_int_equal(reserve(s, SHARD_HOME, 1), VERDICT_HANDED_OVER);
     assert_int_equal(event(s, SHARD_HOME, PAYMENT_REFUNDED, "re", 5), VERDICT_HANDED_OVER);
     assert_int_equal(commit(s, OTHER, 1), VERDICT_WRONG_SHARD);
     copy_catalogue(s);
     assert_int_equal(commit(s, OTHER, 1), VERDICT_APPLIED);
-    event(s, OTHER, PAYMENT_PARTLY_REINSTATED, "dp", 25);
+    event(s, OTHER, PAYMENT_PARTLY_REINSTATED, "dp", 35);
     commit(s, OTHER, 1);
     assert_int_equal(share(s, OTHER), 65);
 
