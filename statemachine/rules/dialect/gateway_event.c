@@ -87,6 +87,33 @@ static bool read_amount(struct event *e, struct slice currency, uint8_t scale, i
     return true;
 }
 
+static int give_to_house(struct event *e, struct slice id, int64_t amount_minor, const char *key)
+{
+    struct metadata_builder metadata = {0};
+
+    if (e->state->level >= FEATURE_LEVEL_3) {
+        metadata_add(&metadata, slice_of(key), e->command->id);
+    }
+    return unallocated_book(e, id, TO_HOUSE, amount_minor, metadata_packed(&metadata));
+}
+
+/* The player pays the whole refund, so the part that staff have booked comes back. */
+static int replace_staff_refund(struct event *e, int64_t booked_minor)
+{
+    const struct command *c = e->command;
+    char id[ID_MAX + 1];
+
+    if (booked_minor == 0 || event_rejected(e) || e->state->level < FEATURE_LEVEL_3) {
+        return 0;
+    }
+    if (state_unallocated(e->state, c->principal, c->original, &e->payment, e->fault) != 1) {
+        return -1;
+    }
+    e->payment.unconfirmed_minor -= booked_minor;
+    return give_to_house(e, id_for_next_record(e->state, c->original, "reopen", id), booked_minor,
+                         UNALLOCATED_REOPENS);
+}
+
 /* The part that staff have booked as refunded does not move again. The record keeps the full
  * amount as its only metadata, for its reversal. */
 static int take_from_house(struct event *e, enum command_type type)
@@ -101,7 +128,9 @@ static int take_from_house(struct event *e, enum command_type type)
     }
     booked_minor = booked_minor < amount_minor ? booked_minor : amount_minor;
     if (payment->deposit.len > 0 && amount_minor - booked_minor > payment->remaining_minor) {
-        return take_from_player(e, type, payment->deposit);
+        return take_from_player(e, type, payment->deposit) != 0
+                   ? -1
+                   : replace_staff_refund(e, booked_minor);
     }
     payment->unconfirmed_minor -= booked_minor;
     money_format(amount_minor, payment->scale, text);
@@ -113,16 +142,6 @@ static int take_from_house(struct event *e, enum command_type type)
 static struct slice reversal_id(const struct event *e, char out[static ID_MAX + 1])
 {
     return foreign_id_derive(e->command->id, slice_of("reverse"), out);
-}
-
-static int give_to_house(struct event *e, struct slice id, int64_t amount_minor, const char *key)
-{
-    struct metadata_builder metadata = {0};
-
-    if (e->state->level >= FEATURE_LEVEL_3) {
-        metadata_add(&metadata, slice_of(key), e->command->id);
-    }
-    return unallocated_book(e, id, TO_HOUSE, amount_minor, metadata_packed(&metadata));
 }
 
 /* A refund arrives after its reversal, which had no amount. If staff have booked that refund, the

@@ -129,6 +129,7 @@ int unallocated_pass_on(const struct event *e, int64_t before_minor)
                           &next.payment, e->fault) != 1) {
         return -1;
     }
+    *e->decision = ignored; /* a record in it would not outlive the deposit */
     assign.player = id_copy(next.payment.player, next.player);
     return unallocated_assign(&next);
 }

@@ -182,7 +182,13 @@ static enum verdict charge_house(struct m_event *e, enum command_type type)
     }
     confirmed = type == COMMAND_REFUND ? smaller(minor, next.unconfirmed_minor) : 0;
     if (next.player.len > 0 && minor - confirmed > model_remaining(e->m, &next)) {
-        return charge_player(e, type, next.deposit);
+        verdict = charge_player(e, type, next.deposit);
+        if (!e->m->level_3 || verdict != VERDICT_APPLIED || confirmed == 0) {
+            return verdict;
+        }
+        next.unconfirmed_minor -= confirmed;
+        return book_house(e, next, model_numbered_id(e->m, next.id, "reopen"), ACCOUNT_HOUSE,
+                          confirmed, model_with_pair(e->m, slice_of(""), "reopens", e->c->id));
     }
     next.unconfirmed_minor -= confirmed;
     money_format(minor, next.scale, text);
@@ -414,6 +420,7 @@ void model_payment_event(struct model *m, const struct command *c, struct outcom
                      ? decide(&e)
                      : VERDICT_UNKNOWN_GATEWAY;
     if (m->level_3 && e.payment->player.len > 0 && model_remaining(m, e.payment) > before) {
+        *o = (struct outcome){.verdict = VERDICT_APPLIED, .at_ms = m->clock_ms};
         assign(&e, e.payment->player); /* if that is rejected, the money waits for staff */
     }
 }

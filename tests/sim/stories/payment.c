@@ -80,9 +80,10 @@ static void take_back(struct turn *t, unsigned slot)
     }
     s->from_house =
         p->variant && (!p->assigned || s->amount_minor - confirmed_minor <= p->remaining_minor);
-    confirmed_minor = s->from_house ? confirmed_minor : 0;
+    confirmed_minor = s->from_house || t->level >= FEATURE_LEVEL_3 ? confirmed_minor : 0;
     p->unconfirmed_minor -= confirmed_minor;
-    credit(t, s->from_house, confirmed_minor - s->amount_minor);
+    credit(t, true, confirmed_minor);
+    credit(t, s->from_house, -s->amount_minor);
 }
 
 static void give_back(struct turn *t, struct slot *s, int64_t total_minor)
