@@ -104,22 +104,31 @@ static bool predates_basil(struct call *call)
     return version.len >= strlen(basil) && memcmp(version.base, basil, strlen(basil)) < 0;
 }
 
-/* The API call that caused the event. Its version can differ from the event's, so the version only
- * decides what an event without a request may match. */
-static struct capture_hint read_cause(struct call *call)
+static void add_hint(struct call *call, struct capture_hint hint)
+{
+    if (call->kind == CALL_COMMAND && call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
+        call_capture_hint(call, hint);
+    }
+}
+
+/* Names the API call that caused the event. Its version can differ from the event's, so the version
+ * only decides what an event without a request may match. */
+static void add_cause(struct call *call, struct decimal uncaptured)
 {
     struct slice request = value_text(value_get(value_get(call_body(call), "request"), "id"));
 
-    return (struct capture_hint){.request = request,
-                                 .any_request = request.len == 0 && predates_basil(call)};
+    if (request.len > 0 || predates_basil(call)) {
+        add_hint(call, (struct capture_hint){uncaptured, request, .any_request = request.len == 0});
+    }
 }
 
-static void add_hint(struct call *call, struct capture_hint hint)
+/* A person asked for it, so it is no release. */
+static bool was_requested(const struct value *refund)
 {
-    if (call->kind == CALL_COMMAND && (hint.request.len > 0 || predates_basil(call)) &&
-        call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
-        call_capture_hint(call, hint);
-    }
+    struct slice reason = value_text(value_get(refund, "reason"));
+
+    return slice_is(reason, "requested_by_customer") || slice_is(reason, "duplicate") ||
+           slice_is(reason, "fraudulent");
 }
 
 static void parse_payment(struct call *call, const struct value *intent)
@@ -132,11 +141,8 @@ static void parse_payment(struct call *call, const struct value *intent)
     call->command.player = foreign_id(player, call->storage.player);
     set_money(call, intent, received);
     if (value_is(authorized, VALUE_INTEGER) && authorized->integer > received) {
-        struct capture_hint hint = read_cause(call);
-
-        hint.uncaptured = shortest((struct decimal){authorized->integer - received,
-                                                    currency_decimals(call->storage.currency)});
-        add_hint(call, hint);
+        add_cause(call, shortest((struct decimal){authorized->integer - received,
+                                                  currency_decimals(call->storage.currency)}));
     }
 }
 
@@ -180,8 +186,14 @@ static void parse_refund(struct call *call, const struct value *refund, bool cre
     }
     if (slice_is(status, "pending") || slice_is(status, "succeeded")) {
         parse_follow_up(call, refund, PAYMENT_REFUNDED);
-        /* The request of an update is not the one that made the refund. */
-        add_hint(call, created ? read_cause(call) : (struct capture_hint){0});
+        if (was_requested(refund)) {
+            return;
+        }
+        if (created) {
+            add_cause(call, (struct decimal){0});
+        } else { /* the request of an update is not the one that made the refund */
+            add_hint(call, (struct capture_hint){0});
+        }
     } else if (slice_is(status, "failed") || slice_is(status, "canceled")) {
         parse_failed_refund(call, refund);
     }

@@ -145,12 +145,27 @@ static int on_payment(struct search *s, const struct capture_note *note)
     return release_and_store(s);
 }
 
+/* Whether a refund of unknown cause may be the release of a payment that staff have refunded. It
+ * would confirm their refund, which its reversal would then reopen. */
+static bool must_await_cause(const struct search *s, const struct capture_note *note)
+{
+    const struct unallocated *payment = &s->event->payment;
+
+    return note->request.len == 0 && !note->any_request &&
+           note->amount_minor == s->capture.payment.amount_minor && !is_released(&s->capture) &&
+           payment->unconfirmed_minor > 0 && unallocated_status(payment) == UNALLOCATED_REFUNDED;
+}
+
 /* `noted` is what earlier events said about this refund, or NULL. */
 static int on_refund(struct search *s, const struct capture_note *note, struct capture_note *noted)
 {
     struct capture *capture = &s->capture;
     bool match = matches(&capture->payment, note);
+    int status = status_of(s->event, note->id);
 
+    if (status < 0 || (status == REFUND_UNSEEN && !match && must_await_cause(s, note))) {
+        return event_conclude(s->event, status, VERDICT_UNKNOWN_TRANSACTION);
+    }
     if ((capture->payment.id.len > 0 && !match) ||
         (noted == NULL && capture->n_refunds == CAPTURE_REFUNDS_MAX)) {
         return s->rule(s->event);
@@ -160,10 +175,9 @@ static int on_refund(struct search *s, const struct capture_note *note, struct c
     } else if (note->request.len > 0 || note->any_request) {
         *noted = *note;
     }
-    int status = status_of(s->event, note->id);
     bool bars = match && status == REFUND_UNSEEN && !is_released(capture);
 
-    return status < 0 || (!bars && s->rule(s->event) != 0) ? -1 : release_and_store(s);
+    return !bars && s->rule(s->event) != 0 ? -1 : release_and_store(s);
 }
 
 static int decide(struct search *s)

@@ -72,6 +72,25 @@ static bool take_hint(struct model *m, const struct command *c, struct capture *
     return true;
 }
 
+/* An update that may be the release waits, if staff have refunded the whole payment. */
+static bool waits(struct model *m, const struct command *c, const struct capture *all)
+{
+    struct table_key key = table_key2(c->principal, c->original);
+    const struct unallocated *p = table_at(&m->unallocated, &key);
+    struct capture alone = {0};
+    const struct capture_note *note = alone.refunds;
+
+    for (unsigned i = 0; i < all->n_refunds; i++) {
+        if (all->refunds[i].role == CAPTURE_RELEASE) {
+            return false;
+        }
+    }
+    return p->unconfirmed_minor > 0 && p->player.len == 0 && model_remaining(m, p) <= 0 &&
+           take_hint(m, c, &alone, 0) && note->request.len == 0 && !note->any_request &&
+           note->amount_minor == all->payment.amount_minor && !fits(all->payment, *note) &&
+           known(m, c->principal, c->id) == NULL && stands(m, c->principal, c->id);
+}
+
 static void release(struct model *m, const struct command *c, struct capture *all,
                     struct outcome *o)
 {
@@ -111,6 +130,8 @@ void model_capture_event(struct model *m, const struct command *c, struct outcom
     }
     if (was_release && (event == PAYMENT_REINSTATED || event == PAYMENT_REFUND_FAILED)) {
         next.refunds[place].role = CAPTURE_FAILED_RELEASE;
+    } else if (event == PAYMENT_REFUNDED && waits(m, c, &next)) {
+        o->verdict = VERDICT_UNKNOWN_TRANSACTION;
     } else if (!take_hint(m, c, &next, place)) {
         model_payment_event(m, c, o);
         return;

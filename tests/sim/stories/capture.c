@@ -6,7 +6,7 @@ enum { PAYMENT, RELEASE, REFUND };
 
 static const struct message {
     unsigned slot;
-    const char *request; /* NULL: no hint, as in an update or at level 2 */
+    const char *request; /* NULL: no hint, as at level 2 */
 } messages[] = {
     {PAYMENT, "capture"}, {RELEASE, "capture"}, {PAYMENT, NULL}, {RELEASE, NULL}, {REFUND, "other"},
 };
