@@ -93,6 +93,11 @@ const STORIES = [
     refund(`re${id}`, id, 40_00, 'pending'),
     refund(`re${id}`, id, 40_00, 'failed'),
   ].map(acacia)],
+  ['an old partial capture and a refund with a reason, without request ids', 20, (id) => [
+    capture(id),
+    amended(created('re', id), { reason: 'requested_by_customer' }),
+    amended(refund(`re${id}`, id, 40_00), { reason: 'requested_by_customer' }),
+  ].map(acacia)],
   ['a current partial capture and a refund, without request ids', 20, (id) => [
     capture(id),
     created('re', id),
@@ -168,6 +173,41 @@ test('a failure reopens a refund by staff, even before the refund is reported', 
     await deliver(refund(`re${id}`, id, 50_00, status));
     const found = await unallocated(id);
     assert.deepEqual([found.status, Number(found.remaining)], ['open', 50]);
+  }
+});
+
+test('a partly won dispute does not return what the platform never took', async () => {
+  const id = await newPlayer();
+  await deliver(payment(id, id, 100_00), refund(`re${id}`, id, 30_00));
+  const report = { id: `dp${id}`, original: id, player: id, currency: 'EUR', gateway: stripe.id };
+  await cluster.ok('platform', 'POST', '/v1/chargebacks', report);
+  assert.equal(await stripe.deliver(dispute(`dp${id}`, id, 100_00)), 409);
+  await deliver(partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00]));
+  assert.equal(await staff.net({ player: id }), 0);
+});
+
+test('a player does not pay for the part of a refund that staff have booked', async () => {
+  for (const [status, expected] of [['succeeded', 0], ['failed', 100]]) {
+    const id = await newPlayer();
+    await deliver(payment(id, undefined, 100_00), refund(`first${id}`, id, 70_00));
+    await cluster.ctlOk('unallocated', 'refund', stripe.id, id);
+    await deliver(refund(`first${id}`, id, 70_00, 'failed'));
+    await cluster.ctlOk('unallocated', 'assign', stripe.id, id, id);
+    const whole = refund(`re${id}`, id, 100_00, status);
+    await deliver(whole, whole);
+    assert.equal(await staff.net({ player: id }), expected);
+    assert.equal(Number((await unallocated(id)).unconfirmed_refund), 0);
+  }
+});
+
+test('a release whose update comes first does not reopen a refund by staff', async () => {
+  for (const version of [acacia, basil]) {
+    const id = randomUUID();
+    await deliver(version(capture(id, 'req_1')));
+    await cluster.ctlOk('unallocated', 'refund', stripe.id, id);
+    await deliverAll([refund(`re${id}`, id, 40_00), created('re', id, 'req_1')].map(version));
+    const found = await unallocated(id);
+    assert.deepEqual([found.status, Number(found.unconfirmed_refund)], ['refunded', 60]);
   }
 });
 
