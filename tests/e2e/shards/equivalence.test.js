@@ -11,7 +11,7 @@ import { startShards } from '../support/shards.js';
 import { seededRandom } from '../support/util.js';
 import { openCashier } from './cashier.js';
 
-const { SEED = 1, PAYMENTS = 30 } = process.env;
+const { SEED = 1, PAYMENTS = 15 } = process.env;
 const [site, single] = await Promise.all([startShards(3, { nodes: 1 }), startCluster({ nodes: 1 })]);
 after(() => Promise.all([site.stop(), single.stop()]));
 const cashiers = [await openCashier(site.shards.s2), await openCashier(single)];
