@@ -17,7 +17,7 @@ static int read_status(const struct shard_call *call, unsigned shard, enum ticke
 }
 
 struct inquiry {
-    struct claim claim;
+    struct claimed_id claim;
     struct claim_status of[SHARDS_MAX + 1]; /* without their slices */
 };
 

@@ -10,7 +10,7 @@ enum { RECORDS_SCANNED_MAX = 4096 }; /* bounds the time of one query */
 int query_claim(struct state *s, const struct query *q, struct bytes *out, struct fault *fault)
 {
     struct cursor in = cursor_of(q->payload.base, q->payload.len);
-    const struct claim claim = claim_take(&in);
+    const struct claimed_id claim = claim_take(&in);
     struct claim_status status = {0};
     struct shard_identity shard;
 
@@ -50,7 +50,7 @@ static int sweep_grants(const struct state *s, struct sweep *at, char last[stati
 
         at->provider = text_take(&names);
         at->grant = (struct slice){(const char *)names.at, names.left};
-        claim_append(claims, &(struct claim){CLAIM_GRANT, at->provider, at->grant});
+        claim_append(claims, &(struct claimed_id){CLAIM_GRANT, at->provider, at->grant});
     }
     scan_close(&scan);
     if (rc == 0) {
@@ -74,8 +74,9 @@ static int sweep_ledger(const struct state *s, struct sweep *at, struct bytes *c
             return -1;
         }
         if (rc == 1) {
-            claim_append(claims, &(struct claim){CLAIM_PAYMENT, r.gateway,
-                                                 r.type == COMMAND_DEPOSIT ? r.id : r.original});
+            claim_append(claims,
+                         &(struct claimed_id){CLAIM_PAYMENT, r.gateway,
+                                              r.type == COMMAND_DEPOSIT ? r.id : r.original});
             n++;
         }
     }

@@ -117,14 +117,14 @@ int state_claims_payments(const struct state *s, struct slice principal, struct 
                         gateway.policy.ids_scope != IDS_PER_PLAYER;
 }
 
-static struct slice claim_key(const struct claim *claim, char out[static STORE_KEY_MAX])
+static struct slice claim_key(const struct claimed_id *claim, char out[static STORE_KEY_MAX])
 {
     out[0] = (char)claim->kind;
     return (struct slice){out,
                           put_key_text(out, put_key_text(out, 1, claim->principal), claim->id)};
 }
 
-static int has_id(struct state *s, const struct claim *claim, struct fault *fault)
+static int has_id(struct state *s, const struct claimed_id *claim, struct fault *fault)
 {
     const struct payment_name name = {claim->principal, claim->id, .gateway = claim->principal};
 
@@ -136,7 +136,7 @@ static int has_id(struct state *s, const struct claim *claim, struct fault *faul
     return rc != 0 ? rc : state_payment(s, &name, &(struct entry_ref){0}, fault);
 }
 
-int state_claim(struct state *s, const struct claim *claim, unsigned self, unsigned *shard,
+int state_claim(struct state *s, const struct claimed_id *claim, unsigned self, unsigned *shard,
                 struct fault *fault)
 {
     char key[STORE_KEY_MAX];
@@ -155,7 +155,7 @@ int state_claim(struct state *s, const struct claim *claim, unsigned self, unsig
     return rc < 0 ? -1 : 0;
 }
 
-void state_put_claim(struct state *s, const struct claim *claim, unsigned shard)
+void state_put_claim(struct state *s, const struct claimed_id *claim, unsigned shard)
 {
     char key[STORE_KEY_MAX], value = (char)shard;
 

@@ -41,9 +41,9 @@ int state_shard_identity(const struct state *s, struct shard_identity *identity,
 int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault);
 /* *shard is the directory's entry, else `self` if this shard has the id, else SHARD_NONE. The home
  * shard's own ids therefore need no sweep. Returns 0 or -1. */
-int state_claim(struct state *s, const struct claim *claim, unsigned self, unsigned *shard,
+int state_claim(struct state *s, const struct claimed_id *claim, unsigned self, unsigned *shard,
                 struct fault *fault);
-void state_put_claim(struct state *s, const struct claim *claim, unsigned shard);
+void state_put_claim(struct state *s, const struct claimed_id *claim, unsigned shard);
 /* Each epoch begins at the start. Returns 0 or -1. */
 int state_sweep(const struct state *s, unsigned shard, uint32_t epoch, struct sweep *sweep,
                 struct fault *fault);

@@ -16,7 +16,7 @@ int rules_claim(struct state *s, const struct command *c, struct decision *d, st
     }
     bytes_clear(&s->spare);
     while (in.left > 0) {
-        const struct claim claim = claim_take(&in);
+        const struct claimed_id claim = claim_take(&in);
         unsigned owner;
 
         if (state_claim(s, &claim, SHARD_HOME, &owner, fault) != 0) {
@@ -72,7 +72,7 @@ static int check_id(rule_fn *rule, struct state *s, const struct command *c, str
                     struct fault *fault)
 {
     struct shard_identity shard;
-    struct claim claim;
+    struct claimed_id claim;
     int rc = state_shard_identity(s, &shard, fault);
 
     if (shard.count == 0) {

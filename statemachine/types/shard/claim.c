@@ -3,25 +3,25 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
 
-bool claim_of_command(const struct command *c, struct claim *claim)
+bool claim_of_command(const struct command *c, struct claimed_id *claim)
 {
-    *claim = (struct claim){c->type == COMMAND_GRANT ? CLAIM_GRANT : CLAIM_PAYMENT,
-                            c->type == COMMAND_DEPOSIT ? c->gateway : c->principal, c->id};
+    *claim = (struct claimed_id){c->type == COMMAND_GRANT ? CLAIM_GRANT : CLAIM_PAYMENT,
+                                 c->type == COMMAND_DEPOSIT ? c->gateway : c->principal, c->id};
     return (c->type == COMMAND_DEPOSIT && !c->dry_run) ||
            (c->type == COMMAND_GRANT && !c->disabled) ||
            (c->type == COMMAND_PAYMENT && c->payload.base[0] == PAYMENT_RECEIVED);
 }
 
-void claim_append(struct bytes *out, const struct claim *claim)
+void claim_append(struct bytes *out, const struct claimed_id *claim)
 {
     bytes_append_u8(out, (uint8_t)claim->kind);
     text_append(out, claim->principal);
     text_append(out, claim->id);
 }
 
-struct claim claim_take(struct cursor *in)
+struct claimed_id claim_take(struct cursor *in)
 {
-    struct claim claim;
+    struct claimed_id claim;
 
     claim.kind = cursor_u8(in);
     claim.principal = text_take_id(in);

@@ -12,16 +12,16 @@ enum { CLAIM_PAGE_MAX = 256 };
 /* Values are in the log. */
 enum claim_kind { CLAIM_PAYMENT = 1, CLAIM_GRANT = 2 };
 
-struct claim {
+struct claimed_id {
     enum claim_kind kind;
     struct slice principal; /* the gateway or provider */
     struct slice id;
 };
 
 /* False unless the command can create a payment or a grant. */
-bool claim_of_command(const struct command *c, struct claim *claim);
-void claim_append(struct bytes *out, const struct claim *claim);
-struct claim claim_take(struct cursor *in);
+bool claim_of_command(const struct command *c, struct claimed_id *claim);
+void claim_append(struct bytes *out, const struct claimed_id *claim);
+struct claimed_id claim_take(struct cursor *in);
 
 /* A position in the sweep that enters a shard's existing ids: its grants, then its ledger. */
 struct sweep {

@@ -167,7 +167,7 @@ static enum verdict claim(struct site *s, uint32_t epoch, unsigned shard)
 {
     bytes_clear(&s->buffer);
     claim_page_append(&s->buffer, &(struct claim_page){epoch, .shard = shard});
-    claim_append(&s->buffer, &(struct claim){CLAIM_GRANT, slice_of("demo"), slice_of("g")});
+    claim_append(&s->buffer, &(struct claimed_id){CLAIM_GRANT, slice_of("demo"), slice_of("g")});
     return decide(s, SHARD_HOME,
                   (struct command){COMMAND_CLAIM, .payload = slice_of_bytes(&s->buffer)});
 }
