@@ -31,17 +31,20 @@ test('without the home shard, the others serve their players, even after a resta
   assert.equal(await balance(s2, 'of-home'), 1000);
 });
 
-test('a shard that hangs gets 504s and a bounded share of the workers', async () => {
+test('a shard that hangs gets 504s and a bounded share of the workers', async (t) => {
   const send = (body, ms) =>
     once(home, 'provider', 'POST', '/v1/bets', body, { 'florin-timeout-ms': ms, connection: 'close' });
   const before = await balance(home, 'of-s3');
   const uncertain = bet('of-s3');
   s3.nodes[0].process.kill('SIGSTOP');
+  t.after(() => s3.nodes[0].process.kill('SIGCONT'));
   await waitFor('a 504', async () => (await send(uncertain, 300)).status === 504);
 
   const codes = [];
   const flood = Array.from({ length: 2 * WORKERS }, async () => {
-    codes.push((await send(bet('of-s3'), 30000)).body.code ?? 'applied');
+    const body = bet('of-s3');
+    // While all workers are busy, the node closes connections whose request is late.
+    codes.push((await waitFor('a response', () => send(body, 30000))).body.code ?? 'applied');
   });
   await waitFor('the excess to be rejected', () => codes.length >= 1.5 * WORKERS);
   await home.ok('provider', 'POST', '/v1/bets', bet('of-home'));
