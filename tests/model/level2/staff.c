@@ -98,7 +98,7 @@ static bool void_each(struct model *m, void *context)
 
     v->last.verdict = VERDICT_APPLIED;
     for (size_t i = 0; i < 2 * v->n && v->last.verdict == VERDICT_APPLIED; i++) {
-        const struct record *r = &m->records[v->seqs[i % v->n] - 1];
+        const struct record *r = &m->records[v->seqs[i < v->n ? i : i - v->n] - 1];
 
         if (r->type == (i < v->n ? COMMAND_BET : COMMAND_WIN) && model_stands(m, r)) {
             void_one(m, v->c, r, &v->last);
