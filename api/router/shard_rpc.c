@@ -7,6 +7,7 @@
 #include "api/codec/time.h"
 #include "api/request/relay.h"
 #include "api/router/routes.h"
+#include "api/shard/claims.h"
 
 struct rpc {
     struct exchange *x;
@@ -143,6 +144,11 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     t->urgent = (r->header.flags & RPC_URGENT) != 0;
     t->exempt = (r->header.flags & RPC_EXEMPT) != 0;
     ticket_name(t, call->request_id);
+    if (claims_await_repair(call, t)) {
+        send_tagged(r, RPC_DECLINED, slice_of("it " SHARD_RESTORED_TEXT));
+        ticket_release(t);
+        return;
+    }
     enum ticket_result result = understood(r)
                                     ? gate_submit(call->shards->gate, t, shard_call_left_ms(call))
                                     : RESULT_MALFORMED;

@@ -130,8 +130,38 @@ static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
     return rc;
 }
 
+static int probe_level_3(struct shard_call *call, unsigned shard, void *context)
+{
+    (void)context;
+    return shard_query(call, shard, TICKET_QUERY, &(struct query){.type = QUERY_CLAIM}, NULL);
+}
+
+bool claims_await_repair(const struct shard_call *call, const struct ticket *t)
+{
+    if (call->topology == NULL || !call->topology->restored || t->kind != TICKET_COMMANDS) {
+        return false;
+    }
+    uint64_t others = shards_all(call->topology) & ~SHARD_BIT(call->topology->self);
+    struct shard_call probe = shard_call_part(call, 2);
+    struct slice frame = first_frame(&t->in);
+    struct problem ignored = {0};
+    struct gate_view view;
+    struct command c;
+    struct fault fault;
+
+    probe.problem = &ignored;
+    gate_view(call->shards->gate, &view);
+    return view.feature_level < FEATURE_LEVEL_3 &&
+           command_decode(frame.base, frame.len, &c, &fault) == 0 &&
+           claim_of_command(&c, &(struct claimed_id){0}) &&
+           shards_fan_out(&probe, others, probe_level_3, NULL) != others;
+}
+
 int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t)
 {
+    if (*shard == SHARD_LOCAL || *shard == call->topology->self) {
+        call->authoritative |= claims_await_repair(call, t);
+    }
     if (shard_submit(call, *shard, t) != 0) {
         return -1;
     }

@@ -137,7 +137,13 @@ test('a repair raises shards restored to level 2, and rebuilds the claims', asyn
   await restore(home);
   await restore(s3);
   assert.equal(await once(s2, 'grants', grantBody('new', 'of-s2')), 503);
+  const duplicate = { ...bet('of-s3'), id: 'between', gateway: old.gateway };
+  for (const via of [s2, s3]) assert.equal(await once(via, 'deposits', duplicate), 503);
+  await s3.ok('provider', 'POST', '/v1/bets', bet('of-s3'));
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  for (const [name, shard] of Object.entries(site.shards)) {
+    assert.equal((await shard.ok('operator', 'GET', `/v1/cluster?shard=${name}`)).feature_level, 3);
+  }
   await assertOwnedByS2(['between']);
   await idsIndexed(home);
   await assertOwnedByS2(OLD_IDS.slice(0, 2));
