@@ -140,14 +140,16 @@ static void events_before_a_bet(struct trial *t)
 
 /* ---- Payments ---- */
 
-/* At a shared_ids gateway, the platform may report the same refund or chargeback. */
+/* At a shared_ids gateway, the platform may report the same refund or chargeback, with any amount.
+ */
 static void add_platform_report(struct trial *t, struct events *e, const char *type, const char *id,
                                 unsigned amount, bool reversed)
 {
     if (policy_of(t, "psp").shared_ids && one_in(t, 2)) {
-        add(e,
-            expand(t, "do office %s id=%s player=ann currency=@ gateway=psp original=p amount=%u",
-                   type, id, amount));
+        add(e, expand(t,
+                      "do office %s id=%s player=ann currency=@ gateway=psp original=p "
+                      "{amount=%u|amount=$|}",
+                      type, id, amount));
         if (reversed) {
             add_one_in(t, 2, e, expand(t, "do office reversal original=%s gateway=psp", id));
         }

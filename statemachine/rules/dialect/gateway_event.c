@@ -362,6 +362,20 @@ static int decide_and_pass_on(struct event *e)
     return rc == 0 && assigned ? unallocated_pass_on(e, before_minor) : rc;
 }
 
+static int decide_or_amend(struct event *e)
+{
+    return amend_decide(e, decide_and_pass_on);
+}
+
+int event_decide_other(const struct event *e, const struct command *c, event_rule *rule)
+{
+    struct event other = {e->state, c, e->decision, e->fault, .is_unallocated = false};
+    int rc = state_unallocated(e->state, c->principal, c->original, &other.payment, e->fault);
+
+    other.is_unallocated = rc == 1;
+    return event_conclude(&other, rc, VERDICT_APPLIED) != 0 ? -1 : rule(&other);
+}
+
 int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
                         struct fault *fault)
 {
@@ -384,5 +398,5 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
             return event_conclude(&e, rc, VERDICT_HANDED_OVER);
         }
     }
-    return s->level >= FEATURE_LEVEL_3 ? capture_decide(&e, decide_and_pass_on) : decide(&e);
+    return s->level >= FEATURE_LEVEL_3 ? capture_decide(&e, decide_or_amend) : decide(&e);
 }

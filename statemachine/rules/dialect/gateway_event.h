@@ -62,9 +62,18 @@ int event_find(struct event *e, struct slice id, struct entry_ref *found);
 /* Whether the gateway has used the id, here or on the payment's former shards. 1, 0 or -1. */
 int event_is_booked(struct event *e, struct slice id);
 
+typedef int event_rule(struct event *e);
+
+/* Decides a further event of the same payment, and replaces the decision of `e`. */
+int event_decide_other(const struct event *e, const struct command *c, event_rule *rule);
+
+/* Decides a level 3 event with `rule`. If a platform has reported another amount for it, `rule`
+ * gets the events that correct that instead. */
+int amend_decide(struct event *e, event_rule *rule);
+
 /* Decides a level 3 event with `rule`, but keeps the release of an uncaptured amount from moving
  * money. For that it may give `rule` a further command. */
-int capture_decide(struct event *e, int (*rule)(struct event *e));
+int capture_decide(struct event *e, event_rule *rule);
 
 /* Moves money between the gateway and house:unallocated, and stores the payment. That ends the
  * slices of e->payment. */

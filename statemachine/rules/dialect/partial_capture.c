@@ -8,7 +8,7 @@
 
 struct search {
     struct event *event;
-    int (*rule)(struct event *e);
+    event_rule *rule;
     struct slice payment;
     struct capture capture;
 };
@@ -72,11 +72,8 @@ static int release(struct search *s, struct capture_note *refund)
                               .original = s->payment,
                               .reason = slice_of(CAPTURE_REASON),
                               .payload = {&kind, 1}};
-    struct event reversal = {e->state, &c, e->decision, e->fault, .is_unallocated = false};
-    int rc = state_unallocated(e->state, c.principal, s->payment, &reversal.payment, e->fault);
 
-    reversal.is_unallocated = rc == 1;
-    if (event_conclude(&reversal, rc, VERDICT_APPLIED) != 0 || s->rule(&reversal) != 0) {
+    if (event_decide_other(e, &c, s->rule) != 0) {
         return -1;
     }
     refund->role = event_rejected(e) ? CAPTURE_CANDIDATE : CAPTURE_RELEASE;
@@ -202,7 +199,7 @@ static int decide(struct search *s)
     return kind == PAYMENT_RECEIVED ? on_payment(s, &note) : on_refund(s, &note, noted);
 }
 
-int capture_decide(struct event *e, int (*rule)(struct event *e))
+int capture_decide(struct event *e, event_rule *rule)
 {
     const struct command *c = e->command;
     struct search s = {e, rule, .payment = c->original.len > 0 ? c->original : c->id};

@@ -181,7 +181,7 @@ test('a partly won dispute does not return what the platform never took', async 
   await deliver(payment(id, id, 100_00), refund(`re${id}`, id, 30_00));
   const report = { id: `dp${id}`, original: id, player: id, currency: 'EUR', gateway: stripe.id };
   await cluster.ok('platform', 'POST', '/v1/chargebacks', report);
-  assert.equal(await stripe.deliver(dispute(`dp${id}`, id, 100_00)), 409);
+  assert.equal(await stripe.deliver(dispute(`dp${id}`, id, 100_00)), 200);
   await deliver(partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00]));
   assert.equal(await staff.net({ player: id }), 0);
 });

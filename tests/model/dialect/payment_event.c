@@ -409,7 +409,7 @@ static enum verdict decide(struct m_event *e)
     }
 }
 
-void model_payment_event(struct model *m, const struct command *c, struct outcome *o)
+static void decide_and_pass_on(struct model *m, const struct command *c, struct outcome *o)
 {
     const struct m_principal *gateway = model_principal(m, c->principal);
     struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
@@ -422,5 +422,61 @@ void model_payment_event(struct model *m, const struct command *c, struct outcom
     if (m->level_3 && e.payment->player.len > 0 && model_remaining(m, e.payment) > before) {
         *o = (struct outcome){.verdict = VERDICT_APPLIED, .at_ms = m->clock_ms};
         assign(&e, e.payment->player); /* if that is rejected, the money waits for staff */
+    }
+}
+
+/* Sends the event that leaves `minor` of a charge lost, or that first books it. */
+static void leave_lost(struct m_event *e, struct slice id, int kind, int64_t minor, uint8_t scale)
+{
+    const char payload = (char)(minor > 0 ? kind : PAYMENT_REINSTATED);
+    struct command c = *e->c;
+
+    c.id = id;
+    c.amount = (struct decimal){minor > 0 ? minor : 0, scale};
+    c.payload = (struct slice){&payload, 1};
+    *e->o = (struct outcome){.at_ms = e->m->clock_ms};
+    decide_and_pass_on(e->m, &c, e->o);
+}
+
+/* The gateway's amount replaces the one that a platform has reported. */
+static bool amend(struct m_event *e, struct record report)
+{
+    char kind = e->c->payload.base[0],
+         first = report.type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED;
+    struct slice rest = model_derived_id(e->m, report.id, "rest");
+    int64_t lost = 0;
+
+    if (kind != PAYMENT_REINSTATED && kind != PAYMENT_REFUND_FAILED &&
+        (read_amount(e, report.currency, &lost) != VERDICT_APPLIED ||
+         (kind != PAYMENT_PARTLY_REINSTATED && kind != first))) {
+        return false;
+    }
+    bool same = kind == first && lost == report.requested_minor;
+
+    if (is_taken(e, rest)) {
+        leave_lost(e, rest, PAYMENT_PARTLY_REINSTATED, lost - report.requested_minor, report.scale);
+    } else if (!same && lost >= report.requested_minor &&
+               transaction_of(e->m, &report)->rolled_by == 0 &&
+               model_returned(e->m, &e->m->records[report.seq - 1]) == 0) {
+        leave_lost(e, rest, first, lost - report.requested_minor, report.scale);
+    }
+    if (verdict_is_success(e->o->verdict)) {
+        leave_lost(e, report.id, same ? first : PAYMENT_PARTLY_REINSTATED, lost, report.scale);
+    }
+    return true;
+}
+
+void model_payment_event(struct model *m, const struct command *c, struct outcome *o)
+{
+    struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
+    struct m_event e = {m, c, o, table_at(&m->unallocated, &key)};
+    const struct record *r = m->level_3 && c->original.len > 0 ? find(&e, c->id) : NULL;
+
+    if (r == NULL || (r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) ||
+        r->verdict != VERDICT_APPLIED || is_old(m, r->seq) ||
+        slice_equal(r->principal, c->principal) ||
+        (!slice_equal(r->original, c->original) && !slice_equal(r->player, e.payment->player)) ||
+        !amend(&e, *r)) {
+        decide_and_pass_on(m, c, o);
     }
 }

@@ -1,0 +1,96 @@
+/* Brings a refund or chargeback that a platform has reported to the gateway's amount (level 3).
+ *
+ * The gateway has moved the money, so its amount counts whoever reports first. An excess is partly
+ * reversed. What is missing is booked as ID:rest, which follows the later events of ID. */
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+/* Decides a copy of the event with another id, kind and amount. */
+static int decide_as(const struct event *e, event_rule *rule, struct slice id,
+                     enum payment_event kind, struct decimal amount)
+{
+    const char payload = (char)kind;
+    struct command c = *e->command;
+
+    c.id = id;
+    c.amount = amount;
+    c.payload = (struct slice){&payload, 1};
+    return event_decide_other(e, &c, rule);
+}
+
+static enum payment_event event_of(const struct record *r)
+{
+    return r->type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED;
+}
+
+/* What stays lost by the event; -1 if it does not amend the report. */
+static int64_t lost_minor(const struct event *e, const struct record *report)
+{
+    const struct command *c = e->command;
+    enum payment_event kind = (uint8_t)c->payload.base[0];
+    int64_t minor;
+
+    if (kind == PAYMENT_REINSTATED || kind == PAYMENT_REFUND_FAILED) {
+        return 0;
+    }
+    if (!slice_equal(c->currency, report->currency) ||
+        decimal_to_minor(c->amount, report->scale, &minor) != 0) {
+        return -1;
+    }
+    return kind == PAYMENT_PARTLY_REINSTATED || kind == event_of(report) ? minor : -1;
+}
+
+static bool agrees(const struct event *e, const struct record *report, int64_t lost)
+{
+    return (uint8_t)e->command->payload.base[0] == event_of(report) &&
+           lost == report->requested_minor;
+}
+
+/* The lowest amount of any event counts, so no rest is added after a reversal. */
+static int decide_rest(struct event *e, event_rule *rule, const struct entry_ref *report,
+                       int64_t lost)
+{
+    const struct decimal rest = {lost - report->record.requested_minor, report->record.scale};
+    bool whole = report->transaction.rolled_by == 0 && report->transaction.taken_minor == 0;
+    char storage[ID_MAX + 1];
+    struct slice id = foreign_id_derive(e->command->id, slice_of("rest"), storage);
+    int booked = event_is_booked(e, id);
+
+    if (booked < 0 ||
+        (booked == 0 && (!whole || rest.digits < 0 || agrees(e, &report->record, lost)))) {
+        return booked;
+    }
+    if (rest.digits <= 0) {
+        return decide_as(e, rule, id, PAYMENT_REINSTATED, (struct decimal){0});
+    }
+    return decide_as(e, rule, id, booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record),
+                     rest);
+}
+
+int amend_decide(struct event *e, event_rule *rule)
+{
+    const struct command *c = e->command;
+    struct entry_ref report;
+    int rc = c->original.len > 0 ? event_find(e, c->id, &report) : 0;
+    /* Staff may have corrected a report from below level 3. */
+    bool by_platform =
+        rc == 1 && report.transaction.deposit_seq != 0 &&
+        !slice_equal(report.record.principal, c->principal) &&
+        state_is_level_3(e->state, report.record.seq) &&
+        (slice_equal(report.record.original, c->original) ||
+         (e->is_unallocated && slice_equal(report.record.player, e->payment.player)));
+    int64_t lost = by_platform ? lost_minor(e, &report.record) : -1;
+
+    if (lost < 0) {
+        return rc < 0 ? -1 : rule(e);
+    }
+    rc = decide_rest(e, rule, &report, lost);
+    if (rc != 0 || event_rejected(e)) {
+        return rc;
+    }
+    if (agrees(e, &report.record, lost)) {
+        return event_decide_other(e, c, rule); /* a replay */
+    }
+    return decide_as(e, rule, c->id, lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED,
+                     c->amount);
+}
