@@ -144,7 +144,7 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     t->urgent = (r->header.flags & RPC_URGENT) != 0;
     t->exempt = (r->header.flags & RPC_EXEMPT) != 0;
     ticket_name(t, call->request_id);
-    if (claims_await_repair(call, t)) {
+    if (!claims_admit(call, t)) {
         send_tagged(r, RPC_DECLINED, slice_of("it " SHARD_RESTORED_TEXT));
         ticket_release(t);
         return;

@@ -73,7 +73,8 @@ static int claim(struct shard_call *call, struct command *c, unsigned *shard)
 
     claim_of_command(c, &i.claim);
     if (inquire(call, SHARD_HOME, &i) != 0) {
-        /* A home shard at level 2 keeps no claims. Its upgrade ends this epoch. */
+        /* A home shard at level 2 keeps no claims. Its upgrade ends this epoch. One that was
+         * restored to level 2 declines instead, because the call is authoritative. */
         c->claim_epoch = call->topology->map.epoch;
         return shard_call_needs_upgrade(call) ? 0 : -1;
     }
@@ -130,37 +131,58 @@ static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
     return rc;
 }
 
-static int probe_level_3(struct shard_call *call, unsigned shard, void *context)
+static bool has_id(const struct shard_call *call, const struct command *c)
 {
-    (void)context;
-    return shard_query(call, shard, TICKET_QUERY, &(struct query){.type = QUERY_CLAIM}, NULL);
+    const struct query q = {QUERY_OWNER, c->principal, c->id, .name = c->gateway,
+                            .seq = c->type == COMMAND_GRANT ? OWNED_GRANT : OWNED_TRANSACTION};
+    struct bytes match = {0};
+    bool found = shard_query(call, SHARD_LOCAL, TICKET_QUERY, &q, &match) == 0 && match.len == 1 &&
+                 match.base[0] >= MATCH_CONCLUSIVE;
+
+    bytes_release(&match);
+    return found;
 }
 
-bool claims_await_repair(const struct shard_call *call, const struct ticket *t)
+/* The home shard reaches level 3 last, so any unrestored shard at level 2 rules claims out. */
+static bool claims_may_exist(const struct shard_call *call)
+{
+    for (unsigned shard = SHARD_HOME; shard <= call->topology->map.count; shard++) {
+        const struct query q = {.type = QUERY_CLAIM};
+        struct shard_call part = shard_call_part(call, 4);
+
+        part.authoritative = true;
+        if (shard_query(&part, shard, TICKET_QUERY, &q, NULL) == 0) {
+            return true;
+        }
+        if (shard_call_needs_upgrade(&part)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool claims_admit(const struct shard_call *call, const struct ticket *t)
 {
     if (call->topology == NULL || !call->topology->restored || t->kind != TICKET_COMMANDS) {
-        return false;
+        return true;
     }
-    uint64_t others = shards_all(call->topology) & ~SHARD_BIT(call->topology->self);
-    struct shard_call probe = shard_call_part(call, 2);
-    struct slice frame = first_frame(&t->in);
+    struct slice frame = first_frame(&t->in); /* a batch has no payments or grants */
+    struct shard_call quiet = *call;
     struct problem ignored = {0};
-    struct gate_view view;
     struct command c;
     struct fault fault;
 
-    probe.problem = &ignored;
-    gate_view(call->shards->gate, &view);
-    return view.feature_level < FEATURE_LEVEL_3 &&
-           command_decode(frame.base, frame.len, &c, &fault) == 0 &&
-           claim_of_command(&c, &(struct claimed_id){0}) &&
-           shards_fan_out(&probe, others, probe_level_3, NULL) != others;
+    quiet.problem = &ignored;
+    return command_decode(frame.base, frame.len, &c, &fault) != 0 ||
+           !claim_of_command(&c, &(struct claimed_id){0}) || has_id(&quiet, &c) ||
+           !claims_may_exist(&quiet);
 }
 
 int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t)
 {
-    if (*shard == SHARD_LOCAL || *shard == call->topology->self) {
-        call->authoritative |= claims_await_repair(call, t);
+    if ((*shard == SHARD_LOCAL || *shard == call->topology->self) && !claims_admit(call, t)) {
+        return problem_set(call->problem, PROBLEM_UNAVAILABLE, "Shard %s " SHARD_RESTORED_TEXT,
+                           call->topology->self_name);
     }
     if (shard_submit(call, *shard, t) != 0) {
         return -1;

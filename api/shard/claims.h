@@ -8,9 +8,10 @@
  * *shard to its owner and submits the command there. */
 int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t);
 
-/* Whether this node must decline the ticket until the repair: it may create a payment or grant, and
- * a restore has put this shard below feature level 3, at which another shard answers. */
-bool claims_await_repair(const struct shard_call *call, const struct ticket *t);
+/* False if this node's shard was restored and the ticket would give it an id that may be another
+ * shard's. The rules cannot tell: the backup may predate level 3 or a gateway's shared_ids.
+ * Sets no problem. Only a restored shard makes calls, and those are queries. */
+bool claims_admit(const struct shard_call *call, const struct ticket *t);
 
 /* The set of shards whose ids are not all in the directory yet. */
 int claims_unswept(const struct shard_call *call, enum ticket_kind kind, uint64_t *set);

@@ -1,5 +1,6 @@
 // One shard owns each payment and grant id. The tests run in order, from level 2 without shards.
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { dispute, payment, refund } from '../support/providers/stripe.js';
@@ -31,6 +32,18 @@ async function assertOwnedByS2(ids) {
     assert.equal(await grant(id, 'of-home'), 409);
   }
 }
+
+test('a restored shard of a level 2 deployment takes new ids', async () => {
+  for (const shard of ['s3', 'home']) {
+    const [cluster, player] = [site.shards[shard], `of-${shard}`];
+    await cluster.ctlOk('backup', 'backup', '--shard', shard);
+    await restore(cluster);
+    rmSync(cluster.path('backup'));
+    assert.equal(await old.deposit(player, player), 'ok');
+    assert.equal(await grant(player, player), 201);
+  }
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+});
 
 test('the ids of level 2 are protected during and after the sweep', async () => {
   for (const id of OLD_IDS) await Promise.all([old.deposit(id, 'of-s2'), grant(id, 'of-s2')]);
@@ -133,9 +146,30 @@ test('only new ids need the home shard, and they need no other', async () => {
   assert.equal(await old.net('heir'), 65);
 });
 
-test('a repair raises shards restored to level 2, and rebuilds the claims', async () => {
-  await restore(home);
+async function assertTakesNoNewId(player) {
+  const deposit = { ...bet(player), id: 'between', gateway: old.gateway };
+  for (const entry of [home, s2, s3]) {
+    assert.equal(await once(entry, 'deposits', deposit), 503);
+    assert.equal(await once(entry, 'grants', grantBody('between', player)), 503);
+    old.stripe.cluster = entry;
+    assert.equal((await old.stripe.attempt('webhook', payment('between', player, 100))).status, 503);
+  }
+  await s2.ok('provider', 'POST', '/v1/bets', bet(player));
+  assert.equal(await once(s2, 'grants', grantBody(player, player)), 201);
+  await s2.ok('platform', 'POST', '/v1/deposits', { ...deposit, id: player, amount: '100' });
+}
+
+test('a shard restored to level 2 takes bets and retries, but no id that another may own', async () => {
   await restore(s3);
+  await assertTakesNoNewId('of-s3');
+  await restore(home);
+  await assertTakesNoNewId('of-home');
+  await without(s2, async () => {
+    assert.equal(await once(s3, 'grants', grantBody('between', 'of-s3')), 503);
+  });
+});
+
+test('a repair raises shards restored to level 2, and rebuilds the claims', async () => {
   assert.equal(await once(s2, 'grants', grantBody('new', 'of-s2')), 503);
   const duplicate = { ...bet('of-s3'), id: 'between', gateway: old.gateway };
   for (const via of [s2, s3]) assert.equal(await once(via, 'deposits', duplicate), 503);
@@ -150,4 +184,17 @@ test('a repair raises shards restored to level 2, and rebuilds the claims', asyn
   assert.equal(await old.assign('unsharded', 'of-home'), 'payment_resolved');
   assert.deepEqual((await site.list('/v1/unallocated?', 'payments')).map(({ id }) => id), ['twice']);
   await home.ctlOk('verify');
+});
+
+test('a home shard restored from before shared_ids does not book a payment again', async () => {
+  const cashier = await openCashier(home, { shared_ids: false });
+  rmSync(home.path('backup'));
+  await home.ctlOk('backup', 'backup', '--shard', 'home');
+  await cashier.stripe.update({ shared_ids: true });
+  assert.equal(await cashier.deposit('late', 'of-s2'), 'ok');
+  await restore(home);
+  const body = { ...bet('of-home'), id: 'late', gateway: cashier.gateway };
+  assert.equal(await once(home, 'deposits', body), 503);
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  assert.equal(await cashier.deposit('late', 'of-home'), CONFLICT);
 });
