@@ -296,5 +296,6 @@ const struct law law_delivery = {
     MUTANT_FIRST_ROLLBACK,
     {PROPERTY(events_after_a_bet), PROPERTY(events_before_a_bet), PROPERTY(events_of_a_payment),
      PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
-     PROPERTY(events_of_a_partial_capture), PROPERTY(events_of_a_withdrawal)},
+     PROPERTY(events_of_a_partial_capture), PROPERTY(events_of_a_withdrawal),
+     PROPERTY(events_across_shards)},
 };

@@ -171,16 +171,35 @@ enum verdict last_verdict(const struct trial *t)
     return t->lines[t->n_lines - 1].verdict;
 }
 
+static bool count_result(struct trial *t, const struct command *c)
+{
+    t->unsupported |= last_verdict(t) == VERDICT_UPGRADE_REQUIRED;
+    if (last_verdict(t) == VERDICT_APPLIED && t->run.level == t->plan->level) {
+        tally_command(t->tally, c);
+    }
+    return verdict_is_success(last_verdict(t));
+}
+
 bool deliver(struct trial *t, struct text line)
 {
     struct command c;
 
     run_line(t, line, &c);
-    t->unsupported |= last_verdict(t) == VERDICT_UPGRADE_REQUIRED;
-    if (last_verdict(t) == VERDICT_APPLIED && t->run.level == t->plan->level) {
-        tally_command(t->tally, &c);
-    }
-    return verdict_is_success(last_verdict(t));
+    return count_result(t, &c);
+}
+
+bool deliver_command(struct trial *t, struct command *c)
+{
+    c->origin = ++t->run.origin;
+    apply(t, add_line(t, expand(t, "# %s", command_type_name(c->type))), c);
+    return count_result(t, c);
+}
+
+void quote_last_line(struct trial *t, const struct trial *peer, unsigned shard)
+{
+    const struct line *line = &peer->lines[peer->n_lines - 1];
+
+    add_line(t, expand(t, "# shard %u: %s", shard, line->text.chars))->verdict = line->verdict;
 }
 
 bool submit(struct trial *t, const char *pattern, ...)

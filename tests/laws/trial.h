@@ -67,6 +67,10 @@ void shuffle(struct trial *t, struct text *texts, unsigned n);
 /* Both apply one line, and return whether it succeeded. */
 bool submit(struct trial *t, const char *pattern, ...) PATTERN;
 bool deliver(struct trial *t, struct text line);
+/* Applies a command that has no scenario line. It prints as a comment. */
+bool deliver_command(struct trial *t, struct command *c);
+/* Prints the last line of another shard's trial in this one, as a comment. */
+void quote_last_line(struct trial *t, const struct trial *peer, unsigned shard);
 enum verdict last_verdict(const struct trial *t);
 
 /* Applies lines that the property does not rely on. Shrinking removes them one by one. */

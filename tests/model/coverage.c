@@ -50,7 +50,7 @@ void coverage_add(struct coverage *seen, struct model *m, const struct command *
     if (verdict != VERDICT_APPLIED || c->dry_run || m->level != FEATURE_LEVEL_MAX) {
         return;
     }
-    seen->types[c->type]++;
+    seen->types[c->type] += c->type != COMMAND_HANDOVER || m->seq > m->call.seq_before;
     for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
         enum command_type type = m->records[i].type;
 

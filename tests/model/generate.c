@@ -281,6 +281,7 @@ static const struct command *next_command(struct generator *g)
         return repeat(g);
     }
     generator_command(g, &c);
+    generator_shard(g, &c);
     made = generator_remember(g, &c);
     if (g->n_late < LATE_MAX &&
         generator_percent(g, g->tight && c.type == COMMAND_BET ? 40 : g->late_percent)) {

@@ -142,6 +142,10 @@ void generator_alter_play(struct generator *g, struct command *c);
 void generator_grant(struct generator *g, struct command *c);
 void generator_payment(struct generator *g, struct command *c);
 
+/* shard/generate.c: in half of the tight episodes, adds the evidence of a claim to a new command,
+ * or replaces it by a command from another shard. */
+void generator_shard(struct generator *g, struct command *c);
+
 /* Most changes of the configuration say by whom they came. */
 void generator_actor(struct generator *g, struct command *c);
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
-#include "tests/model/dialect/rules.h"
+#include "tests/model/shard/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {
@@ -15,7 +15,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 19 };
+enum { TABLES = 21 };
 
 struct sized {
     struct table *table;
@@ -43,6 +43,8 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->grants, sizeof(struct grant)},
         {&m->unallocated, sizeof(struct unallocated)},
         {&m->captures, sizeof(struct capture)},
+        {&m->handovers, sizeof(struct m_handover)},
+        {&m->claims, sizeof(uint8_t)},
         {&m->texts, TABLE_KEY_MAX},
     };
 
@@ -378,7 +380,7 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         return;
     }
     if (c->n_by == 0 || model_may_act(m, c, o)) {
-        decide(m, c, out);
+        model_on_shard(decide, m, c, out);
     }
     if (c->n_by > 0) {
         model_write_action(m, c, o);

@@ -83,6 +83,7 @@ struct m_note {
     bool inherited;          /* a record whose round or game is not the command's */
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     bool is_fee;
+    bool is_transfer; /* between shards */
     uint32_t day;
     struct reached_limit limit;
     uint32_t periods[LIMIT_PERIODS]; /* the first local day of each limit period that counts it */
@@ -153,6 +154,7 @@ struct model {
     struct record *records; /* records[seq - 1] */
     struct m_note *notes;   /* likewise */
     uint64_t n_limits;
+    uint32_t epoch; /* of the shard map; 0 without one */
     unsigned level;
     bool level_2, level_3;             /* or higher */
     uint64_t level_1_seq, level_2_seq; /* the last record before each upgrade */
@@ -182,6 +184,8 @@ struct model {
     struct table grants;       /* provider, id */
     struct table captures;     /* gateway, payment */
     struct table unallocated;  /* gateway, id; remaining_minor is not kept */
+    struct table handovers;    /* gateway, payment */
+    struct table claims;       /* kind, principal, id: the owner */
     struct table texts;        /* each is its own key */
 
     /* The command that is being decided, for its steps to see. */

@@ -10,7 +10,8 @@ static inline bool is_money_command(unsigned type)
     const struct command_spec *spec = command_spec(type);
 
     return spec != NULL &&
-           (type < COMMAND_CURRENCY_CREATE || spec->roles != 0 || spec->flow != FLOW_UNRECORDED);
+           (type < COMMAND_CURRENCY_CREATE || spec->roles != 0 || spec->flow != FLOW_UNRECORDED ||
+            type == COMMAND_CLAIM || type == COMMAND_HANDOVER);
 }
 
 /* Whether the product accepts this event with some choice of fields. */

@@ -96,6 +96,8 @@ enum sim_count {
     COUNT_PAYMENT_EVENT,
     COUNT_ROUND_VOID,
     COUNT_WIN_RELEASE,
+    COUNT_CLAIM,
+    COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */
     SIM_COUNTS,
 };

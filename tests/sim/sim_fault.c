@@ -49,6 +49,8 @@ const char *count_name(enum sim_count c)
         [COUNT_PAYMENT_EVENT] = "payment-event",
         [COUNT_ROUND_VOID] = "round-void",
         [COUNT_WIN_RELEASE] = "win-release",
+        [COUNT_CLAIM] = "claim",
+        [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",
     };
 

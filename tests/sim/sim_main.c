@@ -300,6 +300,21 @@ static void say_counts(const struct tally *sum)
     printf("\n");
 }
 
+/* A long run must reach each counted command of the stories. */
+static unsigned report_gaps(const struct tally *sum)
+{
+    enum { COVERAGE_SEEDS_MIN = 100 };
+    unsigned gaps = 0;
+
+    for (enum sim_count c = COUNT_PLAY; c <= COUNT_HANDOVER; c++) {
+        if (sum->passed >= COVERAGE_SEEDS_MIN && sum->counts[c] == 0) {
+            printf("no seed applied a %s\n", count_name(c));
+            gaps++;
+        }
+    }
+    return gaps;
+}
+
 static int run_all(const struct arguments *a)
 {
     struct tally sum;
@@ -315,6 +330,7 @@ static int run_all(const struct arguments *a)
            simulated_s / took_s, cpu_s() / 3600, simulated_s / cpu_s(),
            (unsigned long long)sum.events, (unsigned long long)sum.answers);
     say_counts(&sum);
+    sum.failed += report_gaps(&sum);
     printf("%llu passed, %llu failed\n", (unsigned long long)sum.passed,
            (unsigned long long)sum.failed);
     return sum.failed == 0 ? 0 : 1;

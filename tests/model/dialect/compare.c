@@ -1,10 +1,10 @@
 /* Compares grants and unallocated payments with the model. */
 #include "tests/model/compare.h"
 
-#include "tests/model/dialect/rules.h"
+#include "tests/model/shard/rules.h"
 
 /* Both append nothing for an object that does not exist. */
-static void encode_grant(const struct model *m, const void *object, struct bytes *out)
+static void encode_grant(struct model *m, const void *object, struct bytes *out)
 {
     const struct grant *grant = object;
 
@@ -14,12 +14,12 @@ static void encode_grant(const struct model *m, const void *object, struct bytes
     }
 }
 
-static void encode_payment(const struct model *m, const void *object, struct bytes *out)
+static void encode_payment(struct model *m, const void *object, struct bytes *out)
 {
     struct unallocated payment = *(const struct unallocated *)object;
 
-    if (payment.seq != 0) {
-        payment.remaining_minor = model_remaining(m, &payment);
+    if (payment.seq != 0 && model_handover(m, &payment)->state != HANDOVER_SENT) {
+        payment = model_shown_payment(m, &payment);
         unallocated_append(out, &payment);
     }
 }
@@ -30,7 +30,7 @@ bool compare_dialects(struct engine *e, struct model *m, struct bytes *bytes)
         const char *name;
         const struct table *table;
         enum query_type query;
-        void (*encode)(const struct model *m, const void *object, struct bytes *out);
+        void (*encode)(struct model *m, const void *object, struct bytes *out);
     } kinds[] = {{"grant", &m->grants, QUERY_GRANT, encode_grant},
                  {"unallocated payment", &m->unallocated, QUERY_UNALLOCATED, encode_payment}};
 

@@ -93,6 +93,18 @@ static enum verdict book_house(struct m_event *e, struct unallocated next, struc
     return VERDICT_APPLIED;
 }
 
+void model_transfer(struct model *m, const struct command *c, struct unallocated *payment,
+                    int64_t share_minor, struct slice metadata)
+{
+    const struct command by_gateway = {.origin = c->origin, .principal = payment->gateway};
+    int64_t minor = share_minor - model_remaining(m, payment);
+    bool in = minor > 0;
+
+    book_house(&(struct m_event){m, &by_gateway, .payment = payment}, *payment,
+               model_numbered_id(m, payment->id, in ? "in" : "out"),
+               in ? ACCOUNT_HOUSE : ACCOUNT_GATEWAY, in ? minor : -minor, metadata);
+}
+
 static enum verdict set_aside(struct m_event *e, enum verdict cause)
 {
     const struct command *c = e->c;

@@ -38,6 +38,9 @@ void model_capture_event(struct model *m, const struct command *c, struct outcom
 
 /* payment_event.c; ignores capture hints. */
 void model_payment_event(struct model *m, const struct command *c, struct outcome *o);
+/* Books the difference that gives the payment this share, for the handover `c`. */
+void model_transfer(struct model *m, const struct command *c, struct unallocated *payment,
+                    int64_t share_minor, struct slice metadata);
 /* The payment's share of house:unallocated in minor units, summed from the ledger. */
 int64_t model_remaining(const struct model *m, const struct unallocated *payment);
 

@@ -1,5 +1,6 @@
 /* A partly captured payment, the release of the rest, and a real refund of the same amount. */
 #include "statemachine/types/dialect/payment.h"
+#include "tests/model/shard/commands.h"
 #include "tests/sim/stories/story.h"
 
 enum { PAYMENT, RELEASE, REFUND };
@@ -24,6 +25,8 @@ static void write_message(const struct story *s, unsigned number, struct command
     c->player = m.slot == PAYMENT && !s->variant ? c->player : slice_of("");
     if (m.slot == PAYMENT) {
         hint.uncaptured = rest;
+        /* Even a repeated report needs a claim if its hint books the release. */
+        c->claim_epoch = m.request != NULL ? FIRST_EPOCH : 0;
     } else {
         c->original = slice_of(s->ids[PAYMENT]);
         c->amount = rest;

@@ -5,6 +5,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/types/level.h"
+#include "tests/model/shard/commands.h"
 #include "tests/sim/stories/story.h"
 
 enum { RECORDS_MAX = 64, ACTIVE_STORIES = 3, NEW_STORY_PER_MILLE = 70 };
@@ -34,6 +35,7 @@ struct application {
 
 struct stories {
     struct bytes tracked, requests, applications; /* arrays of the three types above */
+    uint64_t map_origin; /* of the request that made the cluster a shard, or 0 */
 };
 
 struct stories *stories_new(void)
@@ -122,6 +124,9 @@ static void begin_story(struct world *w, unsigned number)
     struct tracked t = {.kind = kinds[random_below(&w->random, sizeof kinds / sizeof kinds[0])]};
     struct story *s = &t.story;
 
+    if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 200)) {
+        t.kind = &story_handover;
+    }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     s->variant = random_chance(&w->random, 500);
     snprintf(s->name, sizeof s->name, "story%u", number);
@@ -158,6 +163,10 @@ uint64_t stories_ask(struct world *w, struct bytes *frames)
         t->kind->write(&t->story, r.message, &c, &payload);
         c.payload = (struct slice){(const char *)payload.base, payload.len};
     } while (command_level(&c) > upgrade_level(w));
+    if (w->stories->map_origin != 0 && claim_of_command(&c, &(struct claimed_id){0}) &&
+        random_chance(&w->random, 800)) {
+        c.claim_epoch = FIRST_EPOCH;
+    }
     c.origin = FIRST_ORIGIN + request_count(w);
     command_encode(&c, &encoded);
     frame_append(frames, encoded.base, encoded.len);
@@ -256,16 +265,26 @@ static void check_play(struct world *w, const struct request *r, const struct co
     }
 }
 
+/* A story's payment has its first slot, and its grant opens it. */
+static bool lacks_claim(const struct turn *t, const struct command *c)
+{
+    return t->sharded && c->claim_epoch == 0 && claim_of_command(c, &(struct claimed_id){0}) &&
+           !t->story->slots[0].decided && !t->story->opened;
+}
+
 static void check_command(struct world *w, struct node *n, const struct request *r,
                           const struct command *c, const struct outcome *o)
 {
     struct tracked *tracked = tracked_at(w, r->story);
     struct story *s = &tracked->story;
     struct turn t = {s, machine_feature_level(n->machine),
-                     ledger_position(w->check->rules, s->player, o->at_ms)};
+                     ledger_position(w->check->rules, s->player, o->at_ms),
+                     w->stories->map_origin != 0, w->stories->map_origin == c->origin};
     /* A round void waits for the index of what was recorded at level 1. */
     bool waits = c->type == COMMAND_ROUND_VOID && o->verdict == VERDICT_INDEXING;
-    enum verdict expected = waits ? VERDICT_INDEXING : tracked->kind->decide(&t, r->message);
+    enum verdict expected = waits                ? VERDICT_INDEXING
+                            : lacks_claim(&t, c) ? VERDICT_UNCLAIMED
+                                                 : tracked->kind->decide(&t, r->message);
     uint64_t head_seq = w->check->n_ledger;
     struct fault fault;
 
@@ -286,6 +305,13 @@ static void check_command(struct world *w, struct node *n, const struct request 
     } else if (o->has_funds && o->funds.available_minor != position_available(&t.position)) {
         fail(w, r, "it reports a wrong balance");
     }
+    if (c->type == COMMAND_CLAIM && t.sharded) {
+        w->counts[COUNT_CLAIM]++;
+        if (!slice_equal(o->payload, (struct slice){&s->owner, 1})) {
+            fail(w, r, "the claim reports a wrong owner");
+        }
+    }
+    w->counts[COUNT_HANDOVER] += booked && c->type == COMMAND_HANDOVER;
     w->counts[COUNT_PLAY] += booked && c->type == COMMAND_PLAY;
     w->counts[COUNT_PAYMENT_EVENT] += booked && c->type == COMMAND_PAYMENT;
     w->counts[COUNT_ROUND_VOID] += booked && c->type == COMMAND_ROUND_VOID;
@@ -307,6 +333,9 @@ bool stories_applied(struct world *w, struct node *n, struct slice command, stru
                             machine_sequence(n->machine)};
     struct request *r = request_at(w, a.request);
 
+    if (c.type == COMMAND_SHARD_UPDATE && w->stories->map_origin == 0) {
+        w->stories->map_origin = c.origin;
+    }
     r->applied = true;
     check_denial(w, r);
     check_command(w, n, r, &c, &o);

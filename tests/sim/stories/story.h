@@ -27,16 +27,20 @@ struct story {
     uint32_t player;
     bool variant; /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
-    bool opened, ended; /* a round, and its void; a grant, and its cancellation */
+    bool opened,
+        ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
     bool assigned;
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
+    uint32_t generation;                        /* of its last committed handover */
+    char owner;                                 /* the shard that has claimed it */
 };
 
 /* One command while its story decides it. */
 struct turn {
     struct story *story;
     unsigned level;
-    struct position position; /* before the command; the story updates it */
+    struct position position;   /* before the command; the story updates it */
+    bool sharded, is_first_map; /* the cluster has a shard map; this request brought it */
 };
 
 struct story_kind {
@@ -48,7 +52,8 @@ struct story_kind {
     enum verdict (*decide)(struct turn *t, unsigned message);
 };
 
-extern const struct story_kind story_round, story_payment, story_capture, story_grant;
+extern const struct story_kind story_round, story_payment, story_capture, story_grant,
+    story_handover;
 
 /* Sets the id, player, currency and amount of the slot's transaction. */
 void story_write_money(const struct story *s, unsigned slot, struct command *c);

@@ -1,0 +1,59 @@
+/* Plays the peer of a home shard: it claims ids, takes payments over and hands them back. */
+#include "tests/model/generate.h"
+
+#include "tests/model/shard/rules.h"
+
+static void next_step(struct generator *g, struct command *c, const struct unallocated *payment,
+                      struct bytes *payload)
+{
+    enum handover_state state = model_handover(&g->model, payment)->state;
+    struct handover h = model_pack(&g->model, payment);
+
+    if (state == HANDOVER_NONE || state == HANDOVER_RECEIVED) {
+        write_reserve(c, payload, payment->gateway, payment->id, PEER);
+        return;
+    }
+    if (state == HANDOVER_SENT || generator_percent(g, 50)) {
+        h.generation++;
+        h.holder = SHARD_HOME;
+        h.former |= SHARD_BIT(PEER);
+        /* The peer has booked events of its own. */
+        h.payment.remaining_minor =
+            1 + (payment->amount_minor - 1) / (1 + chance_below(&g->chance, 3));
+    }
+    write_commit(c, payload, &h);
+}
+
+void generator_shard(struct generator *g, struct command *c)
+{
+    struct model *m = &g->model;
+    struct bytes payload = {0};
+    struct claimed_id id;
+
+    if (!m->level_3 || g->script->seed % 2 == 0 || g->payment == NULL) {
+        return;
+    }
+    struct table_key key = table_key2(g->payment->gateway, g->payment->id);
+    const struct unallocated *payment = table_at(&m->unallocated, &key);
+    uint32_t epoch = m->epoch - (m->epoch > 0 && generator_percent(g, 15));
+    bool claimable = claim_of_command(c, &id);
+
+    if (claimable && generator_percent(g, 85)) {
+        c->claim_epoch = epoch;
+    } else if (m->epoch == 0) {
+        command_init(c);
+        write_join(c, &payload, SHARD_HOME);
+    } else if (claimable) {
+        id.id = generator_percent(g, 50) ? slice_of("contested") : id.id;
+        command_init(c);
+        write_claim(c, &payload, epoch, generator_percent(g, 50) ? PEER : SHARD_HOME, id);
+    } else if (payment->seq > m->level_2_seq && generator_percent(g, 15)) {
+        /* Not for older payments: the order of their entries depends on when they were indexed. */
+        command_init(c);
+        next_step(g, c, payment, &payload);
+    }
+    if (payload.len > 0) {
+        c->payload = generator_bytes(g, payload.base, payload.len);
+    }
+    bytes_release(&payload);
+}
