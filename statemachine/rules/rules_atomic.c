@@ -297,6 +297,17 @@ static int look_at_ids(struct state *s, const struct command *c, struct known *k
 
 /* ---- new ones ---- */
 
+/* Whether one of the first `n` items is a rollback of `id`. */
+static bool rolls_back(const struct command *c, unsigned n, struct slice id)
+{
+    for (unsigned i = 0; i < n; i++) {
+        if (c->items[i].type == COMMAND_ROLLBACK && slice_equal(c->items[i].original, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether the call's wins, credits and returned stakes cover its negative adjustments: 1, 0 or -1.
  */
 static int covers_fees(struct state *s, const struct command *c, struct id_space ids,
@@ -316,10 +327,11 @@ static int covers_fees(struct state *s, const struct command *c, struct id_space
 
         if (item->type == COMMAND_ROLLBACK) {
             rc = state_entry(s, ids, item->original, &bet, fault);
-            if (rc == 1 && bet.record.type == COMMAND_BET && bet.transaction.rolled_by == 0) {
+            if (rc == 1 && bet.record.type == COMMAND_BET && bet.transaction.rolled_by == 0 &&
+                !rolls_back(c, i, item->original)) {
                 net_minor += bet.record.amount_minor;
             }
-        } else if (item->type != COMMAND_BET &&
+        } else if (item->type != COMMAND_BET && !rolls_back(c, c->n_items, item->id) &&
                    decimal_to_minor(item->amount, currency->scale, &minor) == 0) {
             net_minor += item->negative ? -minor : minor;
         }

@@ -266,8 +266,18 @@ static bool pays_its_fees(struct model *m, const struct command *c)
     for (const struct command_item *item = c->items; item < c->items + c->n_items; item++) {
         const struct record *bet =
             item->type == COMMAND_ROLLBACK ? model_record(m, c, item->original) : NULL;
+        bool counts = true; /* unless it is undone here, or repeats a rollback */
         int64_t minor;
 
+        for (const struct command_item *undo = c->items; undo < c->items + c->n_items; undo++) {
+            if (undo->type == COMMAND_ROLLBACK) {
+                counts &= bet != NULL ? undo >= item || !slice_equal(undo->original, item->original)
+                                      : !slice_equal(undo->original, item->id);
+            }
+        }
+        if (!counts) {
+            continue;
+        }
         if (bet != NULL && bet->type == COMMAND_BET && transaction_of(m, bet)->rolled_by == 0) {
             paid += bet->amount_minor;
         }
