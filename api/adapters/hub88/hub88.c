@@ -96,8 +96,14 @@ static void parse_win(struct call *call, const struct value *body)
     win.target = call_text(call, body, "reference_transaction_uuid",
                            win.kind == WIN_PLAIN ? REQUIRED : OPTIONAL);
     /* A prize's bet of zero is not recorded. A bet that the ledger knows must stand, as usual. */
-    if (win.kind == WIN_PROMO && call_assume_unknown(call, win.target)) {
-        win.target = slice_of("");
+    if (win.kind == WIN_PROMO) {
+        bool linked = !call_assume_unknown(call, win.target);
+
+        /* Level 2 compares the link on a retry, and the first attempt may have chosen otherwise. */
+        if (!call_prefer(call, VERDICT_IDEMPOTENCY_CONFLICT)) {
+            linked = !linked;
+        }
+        win.target = linked ? win.target : slice_of("");
     }
     call_step(call, win);
 }
