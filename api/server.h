@@ -12,6 +12,7 @@
 #include "api/tls/https.h"
 #include "api/backend/vault.h"
 #include "statemachine/base/report.h"
+#include "statemachine/types/restoration.h"
 
 struct api_server_options {
     const char *listen;       /* "127.0.0.1:8080", "[::1]:8080"; port 0: any free one */
@@ -30,10 +31,11 @@ struct api_server_options {
     const char *cluster_id; /* copied. NULL: no sharding */
     /* 32 bytes that open the secrets of hmac keys; copied. NULL: bearer keys only. */
     const uint8_t *box_key;
-    struct reconciler *reconciler; /* borrowed. NULL: no reconciliation */
-    const struct reports *reports; /* borrowed. NULL: reports are turned off */
-    const struct vault *vault;     /* copied. NULL: no backups and no audits */
-    struct reporter *reporter;     /* borrowed until stop; or NULL */
+    struct restoration restoration; /* of this data directory; all zero: it was not restored */
+    struct reconciler *reconciler;  /* borrowed. NULL: no reconciliation */
+    const struct reports *reports;  /* borrowed. NULL: reports are turned off */
+    const struct vault *vault;      /* copied. NULL: no backups and no audits */
+    struct reporter *reporter;      /* borrowed until stop; or NULL */
 };
 
 struct api_server;

@@ -37,11 +37,13 @@ static void usage(void)
           "      Create the data directory of a founding member of a new cluster.\n"
           "  florind --config FILE --format --join\n"
           "      Create the data directory of a node that will join an existing cluster.\n"
-          "  florind --restore BACKUP --config FILE [--config FILE]...\n"
-          "      Create the data directories of a new cluster from a backup.\n"
+          "  florind --restore BACKUP --config FILE [--config FILE]... [--closed] [--drill]\n"
+          "      Create the data directories of a new cluster from a backup. With --closed it\n"
+          "      refuses providers, gateways and players until `florinctl cluster open`.\n"
+          "      --drill makes a practice copy, which calls no other cluster.\n"
           "  florind --recover --config FILE [--other NODE:TERM/INDEX] [--other-config FILE]\n"
           "      Inspect a surviving node after the loss of a quorum. With --cluster-id NAME\n"
-          "      --yes, make it the first node of a new cluster.\n"
+          "      --yes, make it the first node of a new cluster. It also takes --closed.\n"
           "  florind --version\n"
           "      Show the version.\n"
           "\n"
@@ -60,6 +62,7 @@ struct arguments {
     size_t n_configs;
     bool format, join, check;
     const char *restore; /* the backup */
+    struct restore_options restoring;
     bool recover;
     struct recover_options recovery;
     const char *other_configs[CONFIG_MEMBERS_MAX];
@@ -107,6 +110,12 @@ static int take_option(struct arguments *a, int option)
     case 's':
         a->restore = optarg;
         return 0;
+    case 'C':
+        a->restoring.closed = a->recovery.closed = true;
+        return 0;
+    case 'D':
+        a->restoring.drill = true;
+        return 0;
     case 'r':
         a->recover = true;
         return 0;
@@ -143,6 +152,12 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (a->n_configs > 1 && a->restore == NULL) {
         return "only --restore takes more than one --config";
     }
+    if (a->restoring.closed && a->restore == NULL && !a->recover) {
+        return "--closed goes with --restore or --recover";
+    }
+    if (a->restoring.drill && a->restore == NULL) {
+        return "--drill goes with --restore";
+    }
     if (a->join && !a->format) {
         return "--join goes with --format";
     }
@@ -164,6 +179,8 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"join", no_argument, NULL, 'j'},
         {"check", no_argument, NULL, 'k'},
         {"restore", required_argument, NULL, 's'},
+        {"closed", no_argument, NULL, 'C'},
+        {"drill", no_argument, NULL, 'D'},
         {"recover", no_argument, NULL, 'r'},
         {"cluster-id", required_argument, NULL, 'i'},
         {"yes", no_argument, NULL, 'y'},
@@ -272,7 +289,7 @@ static int restore(const struct arguments *a, const struct florin_config *config
 {
     struct fault fault;
 
-    if (node_restore(a->restore, configs, a->n_configs, &fault) != 0) {
+    if (node_restore(a->restore, configs, a->n_configs, &a->restoring, &fault) != 0) {
         fflush(stdout);
         logfmt_fatal("node", &fault);
         return EXIT_FATAL;

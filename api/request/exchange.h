@@ -19,6 +19,7 @@
 #include "api/backend/vault.h"
 #include "api/codec/writer.h"
 #include "statemachine/base/report.h"
+#include "statemachine/types/restoration.h"
 
 enum { TIMEOUT_MAX_MS = 30000, READY_TIMEOUT_MS = 1000, PATH_IDS_MAX = 2 };
 
@@ -40,9 +41,10 @@ struct api {
     unsigned deadline_ms; /* how long a call may wait, unless the client wants less */
     unsigned slow_ms;     /* a request that takes longer has a line in the log */
     struct proxies proxies;
-    struct reconciler *reconciler; /* backend/reconciler.h, or NULL */
-    const struct reports *reports; /* backend/reports.h; NULL: turned off */
-    struct vault vault;            /* all NULL: this server has none */
+    struct restoration restoration; /* of this data directory; all zero: it was not restored */
+    struct reconciler *reconciler;  /* backend/reconciler.h, or NULL */
+    const struct reports *reports;  /* backend/reports.h; NULL: turned off */
+    struct vault vault;             /* all NULL: this server has none */
     uint64_t started_ms; /* Unix ms of the server's start: one process is told from the next */
     /* What the secrets of hmac keys are sealed with (BOX_KEY_BYTES); NULL: none can be made. */
     const uint8_t *box_key;

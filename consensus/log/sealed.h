@@ -15,7 +15,12 @@
 enum { SEALED_BYTES_MAX = (1 << 20) + 4096 };
 
 /* What a file is, so that none is taken for another. */
-enum sealed_kind { SEALED_IDENTITY = 1, SEALED_SNAPSHOT = 2, SEALED_BIRTHS = 3 };
+enum sealed_kind {
+    SEALED_IDENTITY = 1,
+    SEALED_SNAPSHOT = 2,
+    SEALED_BIRTHS = 3,
+    SEALED_RESTORED = 4
+};
 
 int sealed_write(struct disk *disk, const char *name, enum sealed_kind kind,
                  const struct bytes *body, struct fault *fault);

@@ -14,6 +14,7 @@
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
 #include "node/os/logfmt.h"
+#include "node/datadir/restored.h"
 #include "node/datadir/seed.h"
 #include "statemachine/backup.h"
 
@@ -390,7 +391,22 @@ static int keep_state(const struct survivor *s, struct fault *fault)
     return folder_sync(folder, fault);
 }
 
-static int make_log(const struct survivor *s, const char *cluster_id, struct fault *fault)
+/* The recovery of a drill copy is still a drill. */
+static int describe(struct survivor *s, const struct recover_options *o, struct restoration *r,
+                    struct fault *fault)
+{
+    struct restoration before;
+
+    if (restored_read(&s->disk, &before, fault) != 0) {
+        return -1;
+    }
+    *r = (struct restoration){
+        .seq = machine_sequence(s->machine), .closed = o->closed, .drill = before.drill};
+    snprintf(r->source, sizeof r->source, "%s", s->config->cluster_id);
+    return 0;
+}
+
+static int make_log(struct survivor *s, const struct recover_options *o, struct fault *fault)
 {
     const struct configuration_member self = {s->config->node_id, s->address, MEMBER_VOTER};
     struct seed seed = {
@@ -410,7 +426,10 @@ static int make_log(const struct survivor *s, const char *cluster_id, struct fau
      * than this log. */
     seed.vote_term = (seed.term > log_term(s->log) ? seed.term : log_term(s->log)) + 1;
 
-    snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s", cluster_id);
+    snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s", o->cluster_id);
+    if (describe(s, o, &seed.restoration, fault) != 0) {
+        return -1;
+    }
     machine_head(s->machine, seed.head);
     path_in(s, "recovering/raft", folder);
     return folder_make(folder, fault) != 0 ? -1 : seed_log(&seed, folder, fault);
@@ -443,7 +462,7 @@ static int exchange_logs(const struct survivor *s, struct fault *fault)
     return folder_sync(kept, fault) != 0 ? -1 : folder_sync(s->config->data_dir, fault);
 }
 
-static int do_it(const struct survivor *s, const struct recover_options *o, struct fault *fault)
+static int do_it(struct survivor *s, const struct recover_options *o, struct fault *fault)
 {
     char folder[PATH_BYTES];
     bool empty;
@@ -458,7 +477,7 @@ static int do_it(const struct survivor *s, const struct recover_options *o, stru
     }
     path_in(s, "recovering", folder); /* cut short: nothing of it counts */
     if (folder_remove(folder, fault) != 0 || keep_state(s, fault) != 0 ||
-        make_log(s, o->cluster_id, fault) != 0 || exchange_logs(s, fault) != 0) {
+        make_log(s, o, fault) != 0 || exchange_logs(s, fault) != 0) {
         return -1;
     }
     printf("\ndone. In this node's config set\n"

@@ -27,6 +27,7 @@ struct recover_options {
     const struct florin_config *config;
     const char *cluster_id; /* of the new cluster; NULL: only look */
     bool yes;
+    bool closed; /* start closed, until `florinctl cluster open` */
     struct recover_other others[CONFIG_MEMBERS_MAX]; /* what other survivors said */
     size_t n_others;
 };

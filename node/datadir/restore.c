@@ -8,7 +8,6 @@
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
 #include "node/datadir/seed.h"
-#include "statemachine/backup.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32 };
 
@@ -91,7 +90,8 @@ static int make_state(const char *backup, const struct backup_seal *seal,
 }
 
 static int make_log(const struct backup_seal *seal, const struct machine *m,
-                    const struct florin_config *c, struct fault *fault)
+                    const struct florin_config *c, const struct restore_options *options,
+                    struct fault *fault)
 {
     struct configuration_member members[CONFIG_MEMBERS_MAX];
     /* As the state itself says; 1 where it does not know. */
@@ -103,12 +103,15 @@ static int make_log(const struct backup_seal *seal, const struct machine *m,
         .index = seal->applied_index,
         .term = term,
         .vote_term = term,
+        .restoration = {.seq = seal->seq, .closed = options->closed, .drill = options->drill},
     };
     char folder[PATH_BYTES];
     char place[PATH_BYTES];
     uint32_t i;
 
     snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s", c->cluster_id);
+    snprintf(seed.restoration.source, sizeof seed.restoration.source, "%s", seal->cluster_id);
+    memcpy(seed.restoration.digest, seal->digest, HASH_BYTES);
     machine_head(m, seed.head);
     for (i = 0; i < c->n_members; i++) {
         members[i] =
@@ -144,33 +147,47 @@ static int open_sound(const char *backup, struct backup_seal *seal, struct machi
     return 0;
 }
 
+int node_restore_check(const struct backup_seal *seal, const struct florin_config *configs,
+                       size_t n, struct fault *fault)
+{
+    for (size_t i = 0; i < n; i++) {
+        if (check_config(&configs[i], seal, fault) != 0 ||
+            (i > 0 && check_pair(&configs[0], &configs[i], fault) != 0)) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+int node_restore_state(const char *path, const struct backup_seal *seal, const struct machine *m,
+                       const struct florin_config *configs, size_t n,
+                       const struct restore_options *options, struct fault *fault)
+{
+    if (node_restore_check(seal, configs, n, fault) != 0) {
+        return -1;
+    }
+    for (size_t i = 0; i < n; i++) {
+        if (make_state(path, seal, &configs[i], fault) != 0 ||
+            make_log(seal, m, &configs[i], options, fault) != 0) {
+            return -1;
+        }
+        printf("made %s for node %" PRIu64 " of cluster %s\n", configs[i].data_dir,
+               configs[i].node_id, configs[i].cluster_id);
+    }
+    return 0;
+}
+
 int node_restore(const char *backup, const struct florin_config *configs, size_t n,
-                 struct fault *fault)
+                 const struct restore_options *options, struct fault *fault)
 {
     struct backup_seal seal;
     struct machine *m;
-    size_t i;
-    int rv = 0;
+    int rv;
 
     if (open_sound(backup, &seal, &m, fault) != 0) {
         return -1;
     }
-    for (i = 0; rv == 0 && i < n; i++) {
-        rv = check_config(&configs[i], &seal, fault);
-        if (rv == 0 && i > 0) {
-            rv = check_pair(&configs[0], &configs[i], fault);
-        }
-    }
-    for (i = 0; rv == 0 && i < n; i++) {
-        rv = make_state(backup, &seal, &configs[i], fault);
-        if (rv == 0) {
-            rv = make_log(&seal, m, &configs[i], fault);
-        }
-        if (rv == 0) {
-            printf("made %s for node %" PRIu64 " of cluster %s\n", configs[i].data_dir,
-                   configs[i].node_id, configs[i].cluster_id);
-        }
-    }
+    rv = node_restore_state(backup, &seal, m, configs, n, options, fault);
     machine_close(m);
     return rv;
 }

@@ -13,10 +13,29 @@
 #define FLORIN_RESTORE_H
 
 #include "cluster-config/config/config.h"
+#include "statemachine/backup.h"
 
-/* Makes the data folders of these nodes (usually one, or all those of this machine), and says on
- * stdout what it does. 0, or -1 with the fault. */
+struct restore_options {
+    bool closed; /* start closed, until `florinctl cluster open` */
+    bool drill;  /* a practice copy, which calls no other cluster */
+};
+
+/* `configs` are of the `n` nodes to make: usually one, or all those of this machine. Each function
+ * returns 0, or -1 with the fault. */
+
+/* Checks that these nodes can be made from the sealed state. Changes nothing. */
+int node_restore_check(const struct backup_seal *seal, const struct florin_config *configs,
+                       size_t n, struct fault *fault);
+
+/* Runs node_restore_check, then makes the data directories from a state that the caller has
+ * verified: the first seal->state_bytes of the LMDB file `path`, which `m` has open. Names each
+ * directory on stdout. */
+int node_restore_state(const char *path, const struct backup_seal *seal, const struct machine *m,
+                       const struct florin_config *configs, size_t n,
+                       const struct restore_options *options, struct fault *fault);
+
+/* Verifies the backup file, then runs node_restore_state. */
 int node_restore(const char *backup, const struct florin_config *configs, size_t n,
-                 struct fault *fault);
+                 const struct restore_options *options, struct fault *fault);
 
 #endif

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "consensus/log/manifest.h"
+#include "node/datadir/restored.h"
 
 static int take_over(const struct seed *seed, struct log *log, struct fault *fault)
 {
@@ -77,6 +78,9 @@ int seed_log(const struct seed *seed, const char *folder, struct fault *fault)
     if (rv == 0) {
         rv = fill(seed, log, &members, fault);
         log_close(log);
+    }
+    if (rv == 0) {
+        rv = restored_write(&disk, &seed->restoration, fault);
     }
     disk.release(disk.impl);
     bytes_release(&members);

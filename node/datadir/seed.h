@@ -8,6 +8,7 @@
 #include "consensus/raft/configuration.h"
 #include "consensus/log/log.h"
 #include "statemachine/machine.h"
+#include "statemachine/types/restoration.h"
 
 struct seed {
     struct log_identity identity;
@@ -20,6 +21,7 @@ struct seed {
     /* Its entries behind `index` are taken over, in order and with their terms, but for changes of
      * the members, whose places are taken by barriers. Or NULL. */
     struct log *old;
+    struct restoration restoration; /* kept beside the log (restored.h) */
 };
 
 /* Makes the log in `folder`, which is new and empty. 0, or -1 with the fault. */

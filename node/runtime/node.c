@@ -12,6 +12,7 @@
 #include "node/os/crash.h"
 #include "node/os/descriptors.h"
 #include "node/datadir/format.h"
+#include "node/datadir/restored.h"
 
 /* Entries on their way to one follower, and groups proposed but not applied. Two: one on its way to
  * disks and peers, and the next one gathering behind it. More only make groups smaller, and each
@@ -77,7 +78,8 @@ static int open_log(struct node *n, struct fault *fault)
         return fault_set(fault, "can't open the folder %s: %s%s", path, strerror(-rv),
                          rv == -EBUSY ? ": does this node run already?" : "");
     }
-    if (log_open(&n->log, &n->disk, &identity, &options, n->reporter, fault) != 0) {
+    if (log_open(&n->log, &n->disk, &identity, &options, n->reporter, fault) != 0 ||
+        restored_read(&n->disk, &n->restoration, fault) != 0) {
         return -1;
     }
     writer.log = n->log;
@@ -234,6 +236,7 @@ static int open_api(struct node *n, struct fault *fault)
         .n_trusted_proxies = n->config.n_http_trusted_proxies,
         .gate = n->gate,
         .cluster_id = n->config.cluster_id,
+        .restoration = n->restoration,
         .vault = &vault,
         .reporter = n->reporter,
     };

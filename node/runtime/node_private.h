@@ -44,6 +44,7 @@ struct node {
     bool pump_wanted;
 
     struct disk disk;
+    struct restoration restoration; /* as read at startup */
     struct log *log;
     struct writer *writer;
     struct machine *machine;

@@ -6,10 +6,13 @@ const struct ctl_command ctl_backup_commands[] = {
      "Write a consistent backup to FILE. --stale backs up one node's state without a quorum."},
     {"verify", "[FILE] [--stale]", 0, 1, CTL_OPERATOR, ctl_verify,
      "Verify the backup FILE locally. Without FILE, a node verifies its own state."},
-    {"restore", "FILE --config NODE.conf [--config NODE.conf]...", 0, 0, CTL_NOBODY, NULL,
-     "Create the data directories of a new cluster from the backup FILE. Runs offline."},
+    {"restore", "FILE --config NODE.conf [--config NODE.conf]... [--closed] [--drill]", 0, 0,
+     CTL_NOBODY, NULL,
+     "Create the data directories of a new cluster from the backup FILE. Runs offline. With "
+     "--closed it refuses providers, gateways and players until `cluster open`. --drill makes a "
+     "practice copy, which calls no other cluster."},
     {"recover", "--config NODE.conf [--other NODE:TERM/INDEX] ...", 0, 0, CTL_NOBODY, NULL,
      "Inspect a surviving node after the loss of a quorum. With --cluster-id NAME --yes, make it "
-     "the first node of a new cluster. Runs offline."},
+     "the first node of a new cluster; --closed is as for `restore`. Runs offline."},
     {0},
 };

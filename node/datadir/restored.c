@@ -1,0 +1,34 @@
+#include "node/datadir/restored.h"
+
+#include "consensus/log/sealed.h"
+
+static const char file_name[] = "restored";
+
+int restored_write(struct disk *disk, const struct restoration *r, struct fault *fault)
+{
+    struct bytes body;
+    int rv;
+
+    bytes_init(&body);
+    restoration_encode(r, &body);
+    rv = sealed_write(disk, file_name, SEALED_RESTORED, &body, fault);
+    bytes_release(&body);
+    return rv;
+}
+
+int restored_read(struct disk *disk, struct restoration *r, struct fault *fault)
+{
+    struct bytes body;
+    bool found;
+    int rv;
+
+    *r = (struct restoration){0};
+    bytes_init(&body);
+    rv = sealed_read(disk, file_name, SEALED_RESTORED, &body, &found, fault);
+    if (rv == 0 && found && !restoration_decode(slice_of_bytes(&body), r)) {
+        rv = fault_set(fault, "%s/%s has invalid fields; restore this node again",
+                       disk->where(disk->impl), file_name);
+    }
+    bytes_release(&body);
+    return rv;
+}
