@@ -129,6 +129,8 @@ async function play(p) {
     { type: 'win', id: 'i2', amount: '1' },
     { type: 'adjust', id: 'i3', amount: '-0.5' },
     { type: 'rollback', id: 'i4', original: 'i2' },
+    // Covers the adjustment, which level 3 would otherwise count as a stake.
+    { type: 'win', id: 'i6', amount: '0.5' },
   ];
   await p.play('transactions', 't1', { items, round: 'r2', close_round: true });
   await p.play('transactions', 't1', { items, round: 'r2', close_round: true });
