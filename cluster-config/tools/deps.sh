@@ -38,12 +38,12 @@ want_group() {
         wanted+=(gcc libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
             libssl-dev libsodium-dev libisal-dev libcurl4-openssl-dev libsystemd-dev curl
             libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata xlsx2csv
-            libglib2.0-dev pkgconf)
+            libglib2.0-dev pkgconf libzstd-dev age)
         ;;
     test)
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
-            ccache mold postgresql chromium-headless-shell fonts-inter)
+            ccache mold postgresql rclone chromium-headless-shell fonts-inter)
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
