@@ -283,9 +283,28 @@ static void forget_silent_leader(struct driver *d)
     note_leader(d);
 }
 
+/* At each timeout, a leader's core stops pipelining to the followers that have not answered since
+ * its election timer started, and restarts the timer if a majority has. Each follower's heartbeat
+ * is a timeout, so once one follower is out of step, the others count as silent between two of
+ * their own heartbeats. Their next entry then waits for a heartbeat.
+ *
+ * Backdating the timer gives a follower half an election timeout to answer, which is longer than a
+ * heartbeat. The leader still steps down one election timeout after it last heard a majority. */
+static void backdate_election_timer(struct driver *d, uint64_t previous_start_ms)
+{
+    uint64_t window_ms = d->options.election_timeout_ms / 2;
+
+    if (d->raft.election_timer_start == d->now_ms) {
+        d->raft.election_timer_start =
+            d->now_ms - previous_start_ms > window_ms ? d->now_ms - window_ms : previous_start_ms;
+    }
+}
+
 int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
 {
     struct raft_event event = {.type = RAFT_TIMEOUT};
+    uint64_t timer_start_ms = d->raft.election_timer_start;
+    bool led = driver_is_leader(d);
 
     d->now_ms = now_ms;
     forget_silent_leader(d);
@@ -297,7 +316,13 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
         !MUTANT(&d->options, MUTANT_HURRY_ON)) {
         hurry(d, false);
     }
-    return driver_step(d, &event, fault);
+    if (driver_step(d, &event, fault) != 0) {
+        return -1;
+    }
+    if (led && driver_is_leader(d)) {
+        backdate_election_timer(d, timer_start_ms);
+    }
+    return 0;
 }
 
 int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slice frame,
