@@ -87,6 +87,15 @@ uint64_t log_bytes_written(const struct log *log); /* to segments, since log_ope
 int log_read(struct log *log, uint64_t index, struct log_entry *entry, struct bytes *data,
              struct fault *fault);
 
+enum { LOG_SCAN_MISSING = 1 };
+
+/* Passes the entries `first` to `last` to `each` until it returns false; a payload is valid only
+ * during that call. They must be synced and committed. Any thread. Returns 0, -1, or
+ * LOG_SCAN_MISSING on reaching an entry that the log does not have. */
+int log_scan(struct log *log, uint64_t first, uint64_t last,
+             bool (*each)(void *context, const struct log_entry *entry), void *context,
+             struct fault *fault);
+
 /* Walks terms and types of [first, last] cheaply at start: calls `each` for every entry in order;
  * the payload is only valid during the call. */
 int log_walk(struct log *log, void (*each)(void *context, const struct log_entry *entry),

@@ -101,6 +101,16 @@ uint64_t log_index_last_in(const struct log_index *x, const struct log_segment *
     return 0;
 }
 
+uint64_t log_index_run_last(const struct log_index *x, uint64_t index)
+{
+    size_t i = x->n - 1;
+
+    while (x->runs[i].first > index) {
+        i--;
+    }
+    return x->runs[i].last;
+}
+
 bool log_index_find(const struct log_index *x, uint64_t index, struct log_segment **segment,
                     struct log_mark *mark)
 {

@@ -49,6 +49,9 @@ void log_index_forget(struct log_index *x, const struct log_segment *segment);
 /* The highest index in `segment` that still counts; 0: none. */
 uint64_t log_index_last_in(const struct log_index *x, const struct log_segment *segment);
 
+/* The last index of the run that holds `index`, which must be in the log. */
+uint64_t log_index_run_last(const struct log_index *x, uint64_t index);
+
 /* The segment of `index`, and the mark at or before it. False: not in the log. */
 bool log_index_find(const struct log_index *x, uint64_t index, struct log_segment **segment,
                     struct log_mark *mark);

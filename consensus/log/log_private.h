@@ -74,6 +74,9 @@ int log_check(const struct log *log, struct fault *fault);
 /* Remembers the first failure; gives back -1 with the fault in any case. */
 int log_break(struct log *log, const struct fault *fault);
 
+/* Ends a read that was counted in s->readers, and closes a removed segment after its last one. */
+void log_reader_leave(struct log *log, struct log_segment *s);
+
 /* Only its header's fields: 0, or -1 with the fault. */
 int log_read_term(struct log *log, uint64_t index, uint64_t *term, struct fault *fault);
 

@@ -28,7 +28,7 @@ static int reader_enter(struct log *log, uint64_t index, struct log_segment **s,
     return rv;
 }
 
-static void reader_leave(struct log *log, struct log_segment *s)
+void log_reader_leave(struct log *log, struct log_segment *s)
 {
     bool last;
 
@@ -82,7 +82,7 @@ int log_read_term(struct log *log, uint64_t index, uint64_t *term, struct fault 
     if (rv == 0) {
         *term = r.term;
     }
-    reader_leave(log, s);
+    log_reader_leave(log, s);
     return rv;
 }
 
@@ -116,7 +116,7 @@ int log_read(struct log *log, uint64_t index, struct log_entry *entry, struct by
     data->len = r.len;
     *entry = (struct log_entry){r.index, r.term, r.type, data->base, data->len};
 out:
-    reader_leave(log, s);
+    log_reader_leave(log, s);
     return rv;
 }
 
