@@ -1710,6 +1710,26 @@ paths:
           content:
             application/octet-stream: {schema: {type: string, format: binary}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/log:
+    get:
+      operationId: readLog
+      summary: Read committed Raft log entries
+      description: |
+        Returns at once with this node's committed entries after an index, up to 4 MiB. The page is
+        empty if the node has none yet. `florinctl archive` polls this route. The audit log records
+        one `log_read` event per key, node and hour. Fails with 410 `log_compacted` if the node no
+        longer has the next entry.
+      x-florin-roles: [operator]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+        - {name: after, in: query, required: true, description: "The index of the last entry that the client has.", schema: {type: integer, minimum: 0}}
+        - {name: archived, in: query, description: "The last index that the client has stored and uploaded, at most `after`. It feeds the archive metrics.", schema: {type: integer, minimum: 0}}
+      responses:
+        "200":
+          description: A log page; see docs/internals/formats.md.
+          content:
+            application/octet-stream: {schema: {type: string, format: binary}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/verify:
     post:
       operationId: verifyLedger
@@ -1867,7 +1887,8 @@ components:
           membership_busy, address_taken, not_caught_up, last_voter, no_quorum, too_many_members,
           id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
-          balance_not_zero, grant_cancelled, payment_resolved, shard_conflict
+          balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed
+        - 410: log_compacted
         - 413: too_large
         - 422: insufficient_funds, currency_mismatch, currency_not_allowed, player_mismatch,
           not_reversible, balance_overflow, player_blocked, session_expired, limit_reached,

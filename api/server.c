@@ -338,6 +338,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .reports = options->reports,
         .reconciler = options->reconciler,
         .vault = options->vault == NULL ? (struct vault){NULL} : *options->vault,
+        .log_feed = options->log_feed,
         .box_key = options->box_key == NULL ? NULL : s->box_key,
     };
     if (options->cluster_id != NULL) {

@@ -10,6 +10,7 @@
 
 #include "consensus/submit.h"
 #include "api/tls/https.h"
+#include "api/backend/log_feed.h"
 #include "api/backend/vault.h"
 #include "statemachine/base/report.h"
 #include "statemachine/types/restoration.h"
@@ -35,6 +36,7 @@ struct api_server_options {
     struct reconciler *reconciler;  /* borrowed. NULL: no reconciliation */
     const struct reports *reports;  /* borrowed. NULL: reports are turned off */
     const struct vault *vault;      /* copied. NULL: no backups and no audits */
+    struct log_feed log_feed;       /* all NULL: the log is not served */
     struct reporter *reporter;      /* borrowed until stop; or NULL */
 };
 

@@ -109,6 +109,12 @@ static const struct kind kinds[] = {
     [PROBLEM_SHARD_CONFLICT] = {409, 0, "shard_conflict",
                                 "The request conflicts with the state of the shards.",
                                 "The detail names the conflict. See docs/operating/sharding.md."},
+    [PROBLEM_LOG_COMPACTED] = {410, 0, "log_compacted", "The log entries have been compacted.",
+                               "Try another node, or take a new base backup."},
+    [PROBLEM_HISTORY_CHANGED] = {409, 0, "history_changed",
+                                 "The position is not in this cluster's history.",
+                                 "The cluster was restored to an earlier point, or is another "
+                                 "cluster. Resume from a position that both histories share."},
     [PROBLEM_OUTCOME_UNKNOWN] = {504, 0, "outcome_unknown", "The outcome is unknown.",
                                  "The request may have been applied, or may be applied later. "
                                  "Retry with the same id until the status is neither 503 nor 504."},

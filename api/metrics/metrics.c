@@ -9,7 +9,7 @@
 
 /* Every status that we answer; another one is counted in the last place. */
 static const int statuses[] = {200, 201, 202, 204, 301, 302, 304, 308, 400, 401, 403, 404,
-                               405, 409, 413, 415, 422, 429, 500, 503, 504, 505, 0};
+                               405, 409, 410, 413, 415, 422, 429, 500, 503, 504, 505, 0};
 enum { STATUSES = sizeof statuses / sizeof *statuses };
 
 struct route_counts {

@@ -16,6 +16,7 @@
 #include "api/throttle/streams.h"
 #include "api/throttle/turns.h"
 #include "api/codec/value.h"
+#include "api/backend/log_feed.h"
 #include "api/backend/vault.h"
 #include "api/codec/writer.h"
 #include "statemachine/base/report.h"
@@ -45,6 +46,7 @@ struct api {
     struct reconciler *reconciler;  /* backend/reconciler.h, or NULL */
     const struct reports *reports;  /* backend/reports.h; NULL: turned off */
     struct vault vault;             /* all NULL: this server has none */
+    struct log_feed log_feed;       /* likewise */
     uint64_t started_ms; /* Unix ms of the server's start: one process is told from the next */
     /* What the secrets of hmac keys are sealed with (BOX_KEY_BYTES); NULL: none can be made. */
     const uint8_t *box_key;

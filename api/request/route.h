@@ -39,6 +39,7 @@ struct route {
     bool long_ids;    /* the ids in the path are of transactions, players or rounds, not names */
     bool foreign_ids; /* with long_ids: any other id is mapped by foreign_id, not rejected */
     bool reads_query; /* without it, a query string is an error on any method but GET */
+    bool polled;      /* an operator's calls are too frequent to log each one */
     int (*handle)(struct exchange *x);
     uint64_t stream_max; /* size limit of a BODY_STREAM body, in bytes */
     const void *data;    /* for the handler: x->route->data */

@@ -246,7 +246,8 @@ static void note_operation(const struct exchange *x, const struct route *r, bool
 {
     char subject[ID_MAX + 1];
 
-    if (r->roles != (1U << ROLE_OPERATOR) || x->who.role != ROLE_OPERATOR || x->responded) {
+    if (r->roles != (1U << ROLE_OPERATOR) || x->who.role != ROLE_OPERATOR || x->responded ||
+        r->polled) {
         return;
     }
     find_subject(x, subject);

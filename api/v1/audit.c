@@ -25,6 +25,20 @@ int audit_record(struct exchange *x, const char *call, struct slice subject, str
     return 0;
 }
 
+void audit_record_later(struct exchange *x, const char *call)
+{
+    struct command c;
+    struct ticket *t;
+
+    command_init(&c);
+    c.type = COMMAND_ACTION;
+    c.id = slice_of(call);
+    if (commands_ask(x, &c, &t) == 0) {
+        gate_hand_in(x->api->gate, t, TIMEOUT_MAX_MS);
+        ticket_release(t);
+    }
+}
+
 static int write_page(struct exchange *x, struct answer *a)
 {
     struct action action;

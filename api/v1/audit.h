@@ -15,4 +15,8 @@
  * ledger, or -1 and the problem. */
 int audit_record(struct exchange *x, const char *call, struct slice subject, struct slice note);
 
+/* Submits such an event to this node's cluster without waiting. It is lost if the cluster cannot
+ * commit it within TIMEOUT_MAX_MS. */
+void audit_record_later(struct exchange *x, const char *call);
+
 #endif

@@ -72,6 +72,9 @@ int handle_cluster(struct exchange *x);
 int handle_health(struct exchange *x);
 int handle_ready(struct exchange *x);
 
+/* log.c */
+int handle_log(struct exchange *x);
+
 /* backup.c */
 int handle_backup(struct exchange *x);
 int handle_verify(struct exchange *x);

@@ -149,6 +149,7 @@ static const struct route routes[] = {
 
     {"GET", "/v1/audit", OPERATOR | AUDITOR, BODY_NONE, ON_NAMED, .handle = handle_audit},
     {"GET", "/v1/backup", OPERATOR, BODY_NONE, ON_NAMED_NODE, .handle = handle_backup},
+    {"GET", "/v1/log", OPERATOR, BODY_NONE, ON_NAMED_NODE, .handle = handle_log, .polled = true},
     {"POST", "/v1/verify", OPERATOR | AUDITOR, BODY_OPTIONAL, ON_NAMED_NODE,
      .handle = handle_verify, .reads_query = true},
 

@@ -18,6 +18,7 @@ jepsen         history checks html power runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.
 wallet='statemachine/base/ statemachine/types/ statemachine/machine.h statemachine/backup.h'
+wallet+=' statemachine/log_page.h'
 imports="
 statemachine/
 statemachine/store/ statemachine/base/

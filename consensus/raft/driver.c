@@ -359,6 +359,7 @@ int driver_receive(struct driver *d, uint64_t now_ms, uint64_t peer, struct slic
     rv = driver_step(d, &event, fault);
     if (message.type == RAFT_APPEND_ENTRIES && peer == driver_leader(d)) {
         d->leader_heard_ms = now_ms;
+        d->leader_commit = message.append_entries.leader_commit;
     }
     if (message.type == RAFT_APPEND_ENTRIES) {
         raft_free(message.append_entries.entries); /* the batch is the core's or gone */
@@ -519,6 +520,14 @@ uint64_t driver_applicable(const struct driver *d)
         return d->raft.last_stored;
     }
     return d->commit < d->raft.last_stored ? d->commit : d->raft.last_stored;
+}
+
+uint64_t driver_leader_commit(const struct driver *d)
+{
+    if (driver_is_leader(d)) {
+        return d->commit;
+    }
+    return driver_leader(d) != 0 && d->install == INSTALL_NONE ? d->leader_commit : 0;
 }
 
 uint64_t driver_last_index(const struct driver *d)

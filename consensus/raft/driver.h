@@ -135,6 +135,9 @@ uint64_t driver_term(const struct driver *d);
  * an installed state is made durable. */
 uint64_t driver_applicable(const struct driver *d);
 
+/* The leader's commit index as this node last heard it. 0 without a leader or during an install. */
+uint64_t driver_leader_commit(const struct driver *d);
+
 /* The entry at an index up to applicable; borrows until the next call of a driver function. */
 int driver_entry(struct driver *d, uint64_t index, struct log_entry *entry, struct fault *fault);
 

@@ -51,9 +51,10 @@ struct driver {
     uint64_t now_ms;
 
     struct cache *cache;
-    uint64_t first_index; /* the log may have nothing below */
-    uint64_t commit;      /* never goes back, whatever the core says */
-    uint64_t submitted;   /* storage writes: last number given, last number durable */
+    uint64_t first_index;   /* the log may have nothing below */
+    uint64_t commit;        /* never goes back, whatever the core says */
+    uint64_t leader_commit; /* in the last append that came from a leader */
+    uint64_t submitted;     /* storage writes: last number given, last number durable */
     uint64_t durable;
     uint64_t vote_write;                   /* messages wait for this write */
     bool answers_stale;                    /* the message that is being taken is of an older term */

@@ -83,6 +83,7 @@ static int open_log(struct node *n, struct fault *fault)
         return -1;
     }
     writer.log = n->log;
+    n->log_server = log_server_new(&(struct log_server_options){n->log, n->config.cluster_id});
     return writer_open(&n->writer, &writer, fault);
 }
 
@@ -238,6 +239,7 @@ static int open_api(struct node *n, struct fault *fault)
         .cluster_id = n->config.cluster_id,
         .restoration = n->restoration,
         .vault = &vault,
+        .log_feed = log_server_feed(n->log_server),
         .reporter = n->reporter,
     };
     uint8_t box_key[CLUSTER_SECRET_BYTES];
@@ -390,6 +392,7 @@ void node_close(struct node *n)
     close_loop(n);
     machine_close(n->machine);
     births_close(n->births);
+    log_server_free(n->log_server);
     log_close(n->log);
     n->disk.release(n->disk.impl);
     bytes_release(&n->install_manifest);

@@ -339,6 +339,8 @@ static void pump(struct node *n)
         node_fatal(n, &fault);
     }
     again = pump_replica(n);
+    log_server_publish(n->log_server, driver_applicable(replica_driver(n->replica)),
+                       driver_leader_commit(replica_driver(n->replica)));
     read_model_observe(n->reports, n->machine);
     begin_checkpoint(n);
     vault_look(n->vault);

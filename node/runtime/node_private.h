@@ -13,6 +13,7 @@
 #include "node/tasks/checkpointer.h"
 #include "node/tasks/genesis.h"
 #include "node/tasks/initial_level.h"
+#include "node/tasks/log_server.h"
 #include "node/runtime/install.h"
 #include "node/runtime/recall.h"
 #include "node/os/clocks.h"
@@ -65,6 +66,7 @@ struct node {
     uint64_t checkpoints, checkpoint_last_us, checkpoint_total_us;
 
     struct node_vault *vault; /* lets workers look at the machine */
+    struct log_server *log_server;
     struct reconciler reconciler;
     struct read_model *reports; /* NULL: turned off */
     struct room room;

@@ -90,6 +90,7 @@ const ACCESS = {
     POST /v1/verify`,
   operator: `
     GET /v1/backup
+    GET /v1/log
     POST /v1/cluster/clock/confirm
     POST /v1/cluster/clock/reset
     POST /v1/cluster/members

@@ -1,0 +1,28 @@
+/* This node's committed Raft log, for archivers: what node/ gives to api/.
+ *
+ * The functions are for worker threads. They may read the disk, and never involve the main loop. */
+#ifndef FLORIN_LOG_FEED_H
+#define FLORIN_LOG_FEED_H
+
+#include "statemachine/log_page.h"
+
+struct log_request {
+    uint64_t after;
+    uint64_t archived; /* the last entry that the reader has stored safely; 0: not reported */
+};
+
+enum log_feed_result {
+    LOG_FEED_OK,
+    LOG_FEED_COMPACTED, /* entry after + 1 is gone */
+    LOG_FEED_FAILED,    /* the fault says why */
+};
+
+struct log_feed {
+    void *impl;
+
+    /* Replaces `page` with a log page of at most LOG_PAGE_BYTES_MAX. */
+    enum log_feed_result (*read)(void *impl, const struct log_request *request, struct bytes *page,
+                                 struct fault *fault);
+};
+
+#endif

@@ -1,0 +1,26 @@
+/* Serves this node's committed Raft log to archivers (api/backend/log_feed.h).
+ *
+ * Workers read the segment files themselves. The main loop only publishes how far they may read. */
+#ifndef FLORIN_LOG_SERVER_H
+#define FLORIN_LOG_SERVER_H
+
+#include "api/backend/log_feed.h"
+#include "consensus/log/log.h"
+
+struct log_server_options {
+    struct log *log;        /* borrowed */
+    const char *cluster_id; /* borrowed */
+};
+
+struct log_server;
+
+struct log_server *log_server_new(const struct log_server_options *options);
+void log_server_free(struct log_server *s); /* no worker may be inside */
+struct log_feed log_server_feed(struct log_server *s);
+
+/* `committed` is the last entry that is committed and durable here. `leader_commit` is the commit
+ * index that the leader last announced, or 0 without a leader. Main loop, at least once a second.
+ */
+void log_server_publish(struct log_server *s, uint64_t committed, uint64_t leader_commit);
+
+#endif
