@@ -3,9 +3,18 @@
 
 #include "node/os/errand.h"
 
-#include <stdlib.h>
+#include <string.h>
 
 #include "consensus/os/background.h"
+
+static void finish(struct errand *e, int rv)
+{
+    e->rv = rv;
+    e->done = true;
+    if (e->ended != NULL) {
+        e->ended(e->context);
+    }
+}
 
 static void *run(void *context)
 {
@@ -13,21 +22,24 @@ static void *run(void *context)
 
     pthread_setname_np(pthread_self(), e->name);
     background_begin(BACKGROUND_NICE);
-    e->rv = e->run(e->context, &e->stop, &e->fault);
-    e->done = true;
-    if (e->ended != NULL) {
-        e->ended(e->context);
-    }
+    finish(e, e->run(e->context, &e->stop, &e->fault));
     return NULL;
 }
 
-void errand_begin(struct errand *e)
+bool errand_begin(struct errand *e)
 {
+    int error;
+
     e->busy = true;
     e->stop = e->done = false;
-    if (pthread_create(&e->thread, NULL, run, e) != 0) {
-        abort(); /* as elsewhere: no thread to be had */
+    error = pthread_create(&e->thread, NULL, run, e);
+    e->has_thread = error == 0;
+    if (error != 0) {
+        fault_set(&e->fault, "can't start the %s thread: %s; raise the task limit", e->name,
+                  strerror(error));
+        finish(e, ERRAND_NO_THREAD);
     }
+    return e->has_thread;
 }
 
 bool errand_done(const struct errand *e)
@@ -43,7 +55,9 @@ int errand_end(struct errand *e, bool stop, struct fault *fault)
     if (stop) {
         e->stop = true;
     }
-    pthread_join(e->thread, NULL);
+    if (e->has_thread) {
+        pthread_join(e->thread, NULL);
+    }
     e->busy = false;
     if (e->rv < 0) {
         *fault = e->fault;

@@ -5,11 +5,14 @@
 #ifndef FLORIN_ERRAND_H
 #define FLORIN_ERRAND_H
 
+#include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 
 #include "statemachine/base/report.h"
+
+enum { ERRAND_NO_THREAD = INT_MIN };
 
 struct errand {
     const char *name; /* of the thread, 15 bytes: for `top -H` and profilers */
@@ -19,13 +22,16 @@ struct errand {
     void *context;
 
     bool busy; /* the thread is there: what follows is its own until it has ended */
+    bool has_thread;
     pthread_t thread;
     atomic_bool stop, done;
     int rv;
     struct fault fault;
 };
 
-void errand_begin(struct errand *e);
+/* False if no thread could be started. The errand has then ended with ERRAND_NO_THREAD and a fault,
+ * and `ended` has run on the caller's thread. */
+bool errand_begin(struct errand *e);
 
 /* It has ended, and errand_end will not wait. */
 bool errand_done(const struct errand *e);

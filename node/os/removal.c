@@ -51,7 +51,9 @@ void removal_begin(struct removal *r, const char *path)
     if (fd >= 0) {
         removal_end(r);
         r->fd = fd;
-        errand_begin(&r->errand);
+        if (!errand_begin(&r->errand)) {
+            close(fd); /* frees the whole file at once */
+        }
     }
 }
 

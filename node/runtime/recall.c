@@ -78,11 +78,10 @@ static void begin(struct node *n, enum recalled what)
     bytes_init(&r->filling);
     sem_init(&r->taken, 0, 1);
     if (pthread_create(&r->thread, NULL, what == RECALL_IDS ? read_ids : read_players, n) != 0) {
-        if (what == RECALL_IDS) {
-            abort(); /* as elsewhere: no thread to be had */
+        r->busy = RECALL_NOTHING; /* the ids are tried again at the next look */
+        if (what == RECALL_PLAYERS) {
+            r->has_players = true; /* they come as they play */
         }
-        r->busy = RECALL_NOTHING;
-        r->has_players = true; /* they come as they play */
     }
 }
 

@@ -166,11 +166,8 @@ static void test_a_leader_waits_for_none(void **state)
     host_free(h);
 }
 
-/* The node serves all the same, only slower. */
-static void test_no_thread(void **state)
+static void look_without_threads(struct node *n)
 {
-    struct fixture *f = *state;
-    struct node *n = open_node(f);
     pthread_attr_t usual, greedy;
 
     assert_int_equal(pthread_getattr_default_np(&usual), 0);
@@ -180,9 +177,38 @@ static void test_no_thread(void **state)
     recall_look(n);
     assert_int_equal(pthread_setattr_default_np(&usual), 0);
     assert_int_equal(n->recall.busy, RECALL_NOTHING);
-    close_node(n);
     pthread_attr_destroy(&greedy);
     pthread_attr_destroy(&usual);
+}
+
+/* The node serves all the same, only slower. */
+static void test_no_thread(void **state)
+{
+    struct node *n = open_node(*state);
+
+    look_without_threads(n);
+    close_node(n);
+}
+
+static void test_the_ids_are_read_once_a_thread_can_start(void **state)
+{
+    enum { IDS = 150000 }; /* too many to be read when the store is opened */
+    struct fixture *f = *state;
+    struct command c = money(COMMAND_WIN, "demo", "", "alice", "EUR", 1);
+    struct node *n;
+    char id[16];
+
+    for (unsigned i = 0; i < IDS; i++) {
+        snprintf(id, sizeof id, "w%u", i);
+        c.id = slice_of(id);
+        assert_int_equal(fixture_apply(f, &c), 0);
+    }
+    n = open_node(f);
+    look_without_threads(n);
+    assert_true(machine_is_reading(f->machine));
+    turn(n);
+    assert_false(machine_is_reading(f->machine));
+    close_node(n);
 }
 
 int main(void)
@@ -194,6 +220,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_players_first, setup, teardown),
         cmocka_unit_test_setup_teardown(test_a_leader_waits_for_none, setup, teardown),
         cmocka_unit_test_setup_teardown(test_no_thread, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_the_ids_are_read_once_a_thread_can_start, setup,
+                                        teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

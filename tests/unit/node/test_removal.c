@@ -1,4 +1,5 @@
 /* A large file is gone from its folder at once, and its room comes back beside everything else. */
+#define _GNU_SOURCE /* pthread_setattr_default_np */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,6 +7,7 @@
 #include <stdio.h>
 #include <cmocka.h>
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -119,6 +121,27 @@ static void test_no_file(void **state)
     assert_int_equal(s->ended, 0);
 }
 
+/* The same failure would end a backup's or a snapshot's check, and not the process. */
+static void test_no_thread(void **state)
+{
+    struct scene *s = *state;
+    pthread_attr_t usual, greedy;
+
+    assert_int_equal(pthread_getattr_default_np(&usual), 0);
+    assert_int_equal(pthread_attr_init(&greedy), 0);
+    assert_int_equal(pthread_attr_setstacksize(&greedy, (size_t)1 << 50), 0);
+    assert_int_equal(pthread_setattr_default_np(&greedy), 0);
+    removal_begin(&s->removal, s->path);
+    assert_int_equal(pthread_setattr_default_np(&usual), 0);
+    assert_int_equal(s->removal.errand.rv, ERRAND_NO_THREAD);
+    assert_int_equal(s->ended, 1);
+    assert_false(removal_busy(&s->removal));
+    assert_int_equal(access(s->path, F_OK), -1);
+    assert_int_equal(fcntl(s->removal.fd, F_GETFD), -1);
+    pthread_attr_destroy(&greedy);
+    pthread_attr_destroy(&usual);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -126,6 +149,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_at_once, setup, teardown),
         cmocka_unit_test_setup_teardown(test_another_name, setup, teardown),
         cmocka_unit_test_setup_teardown(test_no_file, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_no_thread, setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
