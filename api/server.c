@@ -8,7 +8,9 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/prctl.h>
+#include <unistd.h>
 
 #include "api/connection.h"
 #include "api/http/descriptors.h"
@@ -26,6 +28,7 @@ enum {
     ACCEPT_QUEUE = 1024,
     RELAY_SPARE = 512, /* relayed connections beyond one per worker */
     LARGE_BODIES = 4,  /* taken apart at once: some 3 MiB each, 7 MiB at most */
+    START_WAIT_MS = 30000,
     STOP_WAIT_S = TIMEOUT_MAX_MS / 1000 + 5, /* longer than any call may take */
 };
 
@@ -44,6 +47,8 @@ struct api_server {
     unsigned port, inner_port;
     struct fault last_message; /* CivetWeb's, while it starts: why it could not */
     atomic_bool started;
+    atomic_bool accepting; /* CivetWeb's master thread has started */
+    bool lacks_threads;
 
     struct under_way under_way;
 };
@@ -110,6 +115,9 @@ static void *on_thread_start(const struct mg_context *context, int type)
 {
     struct api_server *s = mg_get_user_data(context);
 
+    if (type == 0) {
+        atomic_store(&s->accepting, true);
+    }
     if (type != 1) {
         return NULL;
     }
@@ -175,6 +183,22 @@ static int resolve_ports(struct api_server *s, const struct api_server_options *
     return 0;
 }
 
+/* CivetWeb reports success although threads are missing. It logs a missing worker, but not a
+ * missing master thread, without which it accepts no connection. */
+static bool has_all_threads(struct api_server *s)
+{
+    if (strstr(s->last_message.text, " thread") != NULL) {
+        return false;
+    }
+    if (s->context == NULL) {
+        return true; /* it failed for another reason */
+    }
+    for (int ms = 0; ms < START_WAIT_MS && !atomic_load(&s->accepting); ms++) {
+        usleep(1000);
+    }
+    return atomic_load(&s->accepting);
+}
+
 static int start_civetweb(struct api_server *s, const struct api_server_options *o,
                           const char *ports, struct fault *fault)
 {
@@ -227,12 +251,20 @@ static int start_civetweb(struct api_server *s, const struct api_server_options 
 
     widen_futex_hash();
     s->context = mg_start2(&init, &error);
+    atomic_store(&s->started, true);
+    s->lacks_threads = !has_all_threads(s);
+    if (s->lacks_threads) {
+        return fault_set(
+            fault,
+            "too few threads: the HTTP server could not start %s workers; lower "
+            "http_threads, or raise the task limit that this process shares with others",
+            threads);
+    }
     if (s->context == NULL) {
         return fault_set(fault, "can't serve HTTP on %s: %s%s%s. Is the address right, and free?",
                          o->listen, why, s->last_message.text[0] == '\0' ? "" : ": ",
                          s->last_message.text);
     }
-    atomic_store(&s->started, true);
     if (mg_get_server_ports(s->context, 2, bound) < 1) {
         return fault_set(fault, "the web server does not tell its port");
     }
@@ -391,7 +423,9 @@ int api_server_start(struct api_server **server, const struct api_server_options
     if (trust_proxies(s, options, fault) != 0 ||
         resolve_ports(s, options, ports, sizeof ports, fault) != 0 ||
         start_civetweb(s, options, ports, fault) != 0 || start_relays(s, options, fault) != 0) {
-        release(s);
+        if (!s->lacks_threads) { /* mg_stop would wait for the master thread for ever */
+            release(s);
+        }
         return -1;
     }
     *server = s;

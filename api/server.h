@@ -46,7 +46,8 @@ struct api_server;
  * listeners. */
 unsigned api_server_descriptors_max(unsigned num_threads, unsigned relays);
 
-/* Listens and serves when it returns 0. On -1 *server is NULL and the fault says why. */
+/* Listens and serves when it returns 0. On -1 *server is NULL and the fault says why. If threads
+ * were lacking, those that started remain, and the process must exit. */
 int api_server_start(struct api_server **server, const struct api_server_options *options,
                      struct fault *fault);
 
