@@ -20,6 +20,7 @@ struct route_counts {
 
 struct metrics {
     int n_routes;
+    uint64_t process_start_s;
     atomic_ullong cut;
     atomic_ullong https, https_open, https_failed;
     atomic_llong https_end_s;     /* 0: no HTTPS */
@@ -34,6 +35,7 @@ struct metrics *metrics_new(int n_routes)
         abort(); /* at start, with nothing to lose */
     }
     m->n_routes = n_routes;
+    m->process_start_s = metrics_process_start_s();
     return m;
 }
 
@@ -385,7 +387,7 @@ void metrics_write(const struct metrics *m, const struct metrics_label *labels,
                 status != NULL);
     head(out, "florin_build_info", "gauge", "The running version, as a label.");
     line(out, "florin_build_info{version=\"" FLORIN_VERSION "\"} 1");
-    metrics_write_process(out);
+    metrics_write_process(out, m->process_start_s);
     write_http(m, labels, out);
     write_https(m, out);
     if (status != NULL) {

@@ -15,6 +15,9 @@ void metrics_seconds(struct bytes *out, const char *name, const char *type, cons
                      uint64_t us);
 
 /* metrics_process.c */
-void metrics_write_process(struct bytes *out);
+/* When this process started, in Unix seconds. Call it once: the result moves with the clock, and a
+ * changed value counts as a restart. */
+uint64_t metrics_process_start_s(void);
+void metrics_write_process(struct bytes *out, uint64_t start_s);
 
 #endif

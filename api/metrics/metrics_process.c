@@ -1,5 +1,6 @@
 /* What every exporter says of its process, under the names that Prometheus' own clients use, so
- * that existing dashboards know them. From /proc; what can't be read is left out. */
+ * that existing dashboards know them. What can't be read is left out. Only /proc/self is read,
+ * because the unit's ProcSubset=pid hides the rest of /proc. */
 #include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -7,8 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <time.h>
 #include <unistd.h>
 
+#include "api/codec/time.h"
 #include "api/metrics/metrics.h"
 #include "api/metrics/metrics_private.h"
 
@@ -56,18 +59,19 @@ static bool start_ticks(unsigned long long *ticks)
                   ticks) == 1;
 }
 
-static void write_start(struct bytes *out)
+uint64_t metrics_process_start_s(void)
 {
-    unsigned long long ticks, booted;
-    char text[16384];
-    const char *line;
+    uint64_t now_ms = time_now_ms(), age_ms = 0;
+    unsigned long long ticks;
+    struct timespec uptime;
 
-    if (start_ticks(&ticks) && read_text("/proc/stat", text, sizeof text) &&
-        (line = strstr(text, "\nbtime ")) != NULL && sscanf(line, "\nbtime %llu", &booted) == 1) {
-        metrics_one(out, "process_start_time_seconds", "gauge",
-                    "Start of the process, in Unix time.",
-                    booted + ticks / (uint64_t)sysconf(_SC_CLK_TCK));
+    if (start_ticks(&ticks) && clock_gettime(CLOCK_BOOTTIME, &uptime) == 0) {
+        uint64_t uptime_ms = (uint64_t)uptime.tv_sec * 1000 + (uint64_t)uptime.tv_nsec / 1000000;
+        uint64_t start_ms = ticks * 1000 / (uint64_t)sysconf(_SC_CLK_TCK);
+
+        age_ms = uptime_ms > start_ms ? uptime_ms - start_ms : 0;
     }
+    return (now_ms - age_ms) / 1000;
 }
 
 static void write_descriptors(struct bytes *out)
@@ -90,7 +94,7 @@ static void write_descriptors(struct bytes *out)
     }
 }
 
-void metrics_write_process(struct bytes *out)
+void metrics_write_process(struct bytes *out, uint64_t start_s)
 {
     struct rusage used;
 
@@ -100,6 +104,7 @@ void metrics_write_process(struct bytes *out)
                             (uint64_t)(used.ru_utime.tv_usec + used.ru_stime.tv_usec));
     }
     write_memory(out);
-    write_start(out);
+    metrics_one(out, "process_start_time_seconds", "gauge", "Start of the process, in Unix time.",
+                start_s);
     write_descriptors(out);
 }
