@@ -117,7 +117,7 @@ complete_config() { # N
     local line key
     while read -r line; do
         key=${line%% *}
-        grep -q "^$key = " "$run/node$1.conf" || printf '%s\n' "$line" >>"$run/node$1.conf"
+        grep -q "^[[:blank:]]*${key}[[:blank:]]*=" "$run/node$1.conf" || printf '%s\n' "$line" >>"$run/node$1.conf"
     done < <(grep '^[a-z_]* = ' "cluster-config/three-nodes/node$1.conf")
 }
 

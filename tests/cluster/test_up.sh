@@ -135,6 +135,10 @@ make --no-print-directory $way >"$FLORIN_RUN/out" 2>&1 || fail "make $way: $(cat
 up_or_die
 bet 2 after-a-lost-node 1 >/dev/null || fail "the new node does not take a bet"
 
+# Two such clusters (SHARDS=2) leave a quarter of 1,024 tasks to everything else.
+tasks=$(for i in 1 2 3; do ls "/proc/$(node_pid "$i")/task"; done | wc -l)
+((2 * tasks <= 768)) || fail "the three nodes take $tasks tasks"
+
 # One that is removed, here while it is off, is told when it starts; then it is left out.
 up_or_die
 three=$(node_pid 3)
