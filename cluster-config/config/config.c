@@ -44,7 +44,7 @@ static const struct config_key keys[] = {
     {"https_certificate_file", KIND_PATH, AT(https_certificate_file), 0, 0, ""},
     {"https_key_file", KIND_PATH, AT(https_key_file), 0, 0, ""},
     {"http_trusted_proxies", KIND_PROXIES, 0, 0, 0, "none"},
-    {"http_threads", KIND_NUMBER_32, AT(http_threads), 2, 4096, "1600"},
+    {"http_threads", KIND_COUNT_OR_AUTO, AT(http_threads), 2, 4096, "auto"},
     {"http_keep_alive_timeout", KIND_DURATION, AT(http_keep_alive_timeout_ms), 100, 600000, "30s"},
     {"http_request_timeout", KIND_DURATION, AT(http_request_timeout_ms), 100, 600000, "10s"},
     {"queue_tickets", KIND_NUMBER_32, AT(queue_tickets), 1, 1000000, "8192"},

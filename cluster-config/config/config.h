@@ -69,7 +69,7 @@ struct florin_config {
     /* Requests. */
     uint32_t request_timeout_ms; /* deadline of a call that names none */
     uint32_t slow_request_ms;    /* a slower one has a line in the log */
-    uint32_t http_threads;       /* requests that need one at once */
+    uint32_t http_threads;       /* connections served at once; 0: auto */
     uint32_t http_keep_alive_timeout_ms;
     uint32_t http_request_timeout_ms;
     uint32_t queue_tickets;

@@ -39,7 +39,9 @@ void config_expectation(const struct config_key *k, char out[static 160])
         break;
     case KIND_NUMBER:
     case KIND_NUMBER_32:
-        snprintf(out, 160, "a whole number from %" PRIu64 " to %" PRIu64, k->min, k->max);
+    case KIND_COUNT_OR_AUTO:
+        snprintf(out, 160, "%sa whole number from %" PRIu64 " to %" PRIu64,
+                 k->kind == KIND_COUNT_OR_AUTO ? "auto, or " : "", k->min, k->max);
         break;
     case KIND_SIZE:
     case KIND_SIZE_OR_AUTO:
@@ -165,7 +167,7 @@ static int store_number(struct config_parser *p, const struct config_key *k, str
     if (rc != 0 || v < k->min || v > k->max) {
         return unexpected(p, k, value);
     }
-    if (k->kind == KIND_NUMBER_32 || k->kind == KIND_DURATION) {
+    if (k->kind == KIND_NUMBER_32 || k->kind == KIND_COUNT_OR_AUTO || k->kind == KIND_DURATION) {
         uint32_t small = (uint32_t)v; /* the table's max fits */
         memcpy(at, &small, sizeof small);
     } else {
@@ -245,6 +247,7 @@ int config_store(struct config_parser *p, const struct config_key *k, struct sli
         return store_proxies(p, k, value);
     case KIND_MEMBER:
         return store_member(p, k, value);
+    case KIND_COUNT_OR_AUTO:
     case KIND_SIZE_OR_AUTO:
         return slice_is(value, "auto") ? 0 : store_number(p, k, value);
     case KIND_NUMBER:

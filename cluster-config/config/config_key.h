@@ -5,18 +5,19 @@
 #include "cluster-config/config/config.h"
 
 enum config_kind {
-    KIND_NAME,         /* char[CONFIG_NAME_MAX + 1] of the id alphabet */
-    KIND_PATH,         /* char[CONFIG_PATH_MAX] */
-    KIND_ADDRESS,      /* char[CONFIG_ADDRESS_MAX] */
-    KIND_NUMBER,       /* uint64_t */
-    KIND_NUMBER_32,    /* uint32_t */
-    KIND_SIZE,         /* uint64_t bytes */
-    KIND_SIZE_OR_AUTO, /* the same; "auto" is 0 */
-    KIND_DURATION,     /* uint32_t ms */
-    KIND_LEVEL,        /* enum level */
-    KIND_FLAG,         /* bool */
-    KIND_PROXIES,      /* the list of http_trusted_proxies */
-    KIND_MEMBER,       /* the one key that may be repeated */
+    KIND_NAME,          /* char[CONFIG_NAME_MAX + 1] of the id alphabet */
+    KIND_PATH,          /* char[CONFIG_PATH_MAX] */
+    KIND_ADDRESS,       /* char[CONFIG_ADDRESS_MAX] */
+    KIND_NUMBER,        /* uint64_t */
+    KIND_NUMBER_32,     /* uint32_t */
+    KIND_COUNT_OR_AUTO, /* the same; "auto" is 0 */
+    KIND_SIZE,          /* uint64_t bytes */
+    KIND_SIZE_OR_AUTO,  /* the same; "auto" is 0 */
+    KIND_DURATION,      /* uint32_t ms */
+    KIND_LEVEL,         /* enum level */
+    KIND_FLAG,          /* bool */
+    KIND_PROXIES,       /* the list of http_trusted_proxies */
+    KIND_MEMBER,        /* the one key that may be repeated */
 };
 
 struct config_key {

@@ -11,6 +11,7 @@
 #include "node/os/map_size.h"
 #include "node/os/crash.h"
 #include "node/os/descriptors.h"
+#include "node/os/threads.h"
 #include "node/datadir/format.h"
 #include "node/datadir/restored.h"
 
@@ -299,21 +300,24 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
     supervisor_init(&n->supervisor, node_now_ms(n));
     n->gate = gate_new(&gate);
     n->vault = vault_new(&vault);
-    descriptors = api_server_descriptors_max(config->http_threads,
-                                             (unsigned)(config->https_listen[0] != '\0') +
-                                                 (config->http_listen[0] == '['));
+    descriptors = api_server_descriptors_max(
+        config->http_threads == 0 ? HTTP_THREADS_AUTO_MAX : config->http_threads,
+        (unsigned)(config->https_listen[0] != '\0') + (config->http_listen[0] == '['));
     if (descriptors_reserve(descriptors + OWN_DESCRIPTORS, fault) != 0 ||
+        threads_prepare(&n->loop, &n->pool_start, fault) != 0 ||
         genesis_init(&n->genesis, config->operator_key_file, n->gate, reporter, fault) != 0 ||
         open_log(n, fault) != 0 || open_machine(n, fault) != 0 || open_links(n, fault) != 0 ||
-        open_replica(n, fault) != 0 || open_api(n, fault) != 0) {
+        open_replica(n, fault) != 0 ||
+        threads_fit_http(&n->config.http_threads, reporter, fault) != 0 ||
+        open_api(n, fault) != 0) {
         return -1;
     }
     report(reporter, LEVEL_INFO, "node", "florind is up",
-           "node=%llu http=%s https=%s peers=%s applied_index=%llu seq=%llu",
+           "node=%llu http=%s https=%s peers=%s applied_index=%llu seq=%llu http_threads=%u",
            (unsigned long long)config->node_id, config->http_listen,
            config->https_listen[0] != '\0' ? config->https_listen : "none", config->peer_listen,
            (unsigned long long)machine_applied_index(n->machine),
-           (unsigned long long)machine_sequence(n->machine));
+           (unsigned long long)machine_sequence(n->machine), n->config.http_threads);
     supervisor_up(config->node_id, config->http_listen);
     *node = n;
     return 0;

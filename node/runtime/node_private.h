@@ -42,6 +42,7 @@ struct node {
     struct short_timer gathered; /* ... with what waits for company */
     uv_check_t after_poll;       /* one pump for all that one turn of the loop brought */
     uv_signal_t sigterm, sigint, sighup;
+    uv_work_t pool_start;
     bool pump_wanted;
 
     struct disk disk;

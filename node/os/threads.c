@@ -1,0 +1,137 @@
+#define _GNU_SOURCE /* gettid, tgkill */
+#include "node/os/threads.h"
+
+#include <pthread.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum {
+    /* The log writer, the checkpointer, the cache loader and libuv's four. */
+    EARLY_THREADS = 7,
+    /* Six start with the HTTP server. Prefetching takes up to eight, and a backup, a snapshot and
+     * the cache loader up to seven together. */
+    LATE_THREADS = 24,
+    HTTP_THREADS_MIN = 2,
+    WORKER_STACK_BYTES = 1 << 20,
+};
+
+#define RAISE_THE_LIMIT                                                                            \
+    "raise the task limit (TasksMax of the service, pids.max of the container, or ulimit -u)"
+
+struct probe {
+    pthread_t thread;
+    pid_t id;
+    pthread_rwlock_t *barrier; /* write-locked while threads are being started */
+};
+
+static void *idle(void *context)
+{
+    struct probe *probe = context;
+
+    probe->id = gettid();
+    pthread_rwlock_rdlock(probe->barrier);
+    pthread_rwlock_unlock(probe->barrier);
+    return NULL;
+}
+
+/* The kernel still counts a thread for a moment after pthread_join has returned. */
+static void wait_until_released(const struct probe *probe)
+{
+    pthread_join(probe->thread, NULL);
+    while (tgkill(getpid(), probe->id, 0) == 0) {
+        sched_yield();
+    }
+}
+
+/* How many more threads can run at once, up to `wanted`. */
+static unsigned threads_available(unsigned wanted)
+{
+    struct probe *probes = calloc(wanted, sizeof *probes);
+    pthread_rwlock_t barrier = PTHREAD_RWLOCK_INITIALIZER;
+    pthread_attr_t worker;
+    unsigned started;
+
+    if (probes == NULL) {
+        abort();
+    }
+    pthread_attr_init(&worker);
+    pthread_attr_setstacksize(&worker, WORKER_STACK_BYTES);
+    pthread_rwlock_wrlock(&barrier);
+    for (started = 0; started < wanted; started++) {
+        struct probe *probe = &probes[started];
+        /* The node's own threads have the default stack, which is larger. */
+        const pthread_attr_t *attributes = started < LATE_THREADS ? NULL : &worker;
+
+        probe->barrier = &barrier;
+        if (pthread_create(&probe->thread, attributes, idle, probe) != 0) {
+            break;
+        }
+    }
+    pthread_rwlock_unlock(&barrier);
+    for (unsigned i = 0; i < started; i++) {
+        wait_until_released(&probes[i]);
+    }
+    pthread_rwlock_destroy(&barrier);
+    pthread_attr_destroy(&worker);
+    free(probes);
+    return started;
+}
+
+static int too_few_threads(unsigned available, unsigned needed, struct fault *fault)
+{
+    return fault_set(fault,
+                     "too few threads: this process can start %u more, and a node needs at least "
+                     "%u; " RAISE_THE_LIMIT " or the address space limit (ulimit -v)",
+                     available, needed);
+}
+
+static void do_nothing(uv_work_t *request)
+{
+    (void)request;
+}
+
+int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault)
+{
+    unsigned needed = EARLY_THREADS + LATE_THREADS + HTTP_THREADS_MIN;
+    unsigned available = threads_available(needed);
+
+    if (available < needed) {
+        return too_few_threads(available, needed, fault);
+    }
+    /* libuv starts its pool at the first use, and aborts if other processes have taken the room. */
+    uv_queue_work(loop, request, do_nothing, NULL);
+    return 0;
+}
+
+int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct fault *fault)
+{
+    unsigned wanted = *http_threads == 0 ? HTTP_THREADS_AUTO_MAX : *http_threads;
+    unsigned available = threads_available(wanted + LATE_THREADS);
+    unsigned room;
+
+    if (available < LATE_THREADS + HTTP_THREADS_MIN) {
+        return too_few_threads(available, LATE_THREADS + HTTP_THREADS_MIN, fault);
+    }
+    room = available - LATE_THREADS;
+    if (room == wanted) {
+        *http_threads = wanted;
+        return 0;
+    }
+    if (*http_threads != 0) {
+        return fault_set(fault,
+                         "too few threads: http_threads is %u, but the limits of this process "
+                         "leave room for %u; lower http_threads, set it to auto, "
+                         "or " RAISE_THE_LIMIT " by %u",
+                         wanted, room, wanted - room);
+    }
+    /* A quarter is left to calls between shards, and to other processes under the same limit. */
+    *http_threads = room - room / 4;
+    report(reporter, LEVEL_WARN, "node",
+           "http_threads reduced to fit the host's limits: fewer connections are served at once",
+           "http_threads=%u wanted=%u remedy=\"if the clients need more, " RAISE_THE_LIMIT
+           " by %u\"",
+           *http_threads, wanted, wanted - room);
+    return 0;
+}

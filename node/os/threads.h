@@ -1,0 +1,26 @@
+/* Fits the node's threads to what the host allows.
+ *
+ * The room is measured by starting idle threads, because no file states it. It depends on
+ * RLIMIT_NPROC, the pids.max of every enclosing cgroup, the kernel's limits, the address space, and
+ * what other processes use of each. A measurement that reaches a limit exhausts it for a moment.
+ *
+ * Main thread, at startup. Each function returns 0, or -1 with a fault that gives the remedy. */
+#ifndef FLORIN_THREADS_H
+#define FLORIN_THREADS_H
+
+#include <stdint.h>
+#include <uv.h>
+
+#include "statemachine/base/report.h"
+
+enum { HTTP_THREADS_AUTO_MAX = 1600 };
+
+/* Before any other thread: checks that the smallest node fits, and starts libuv's thread pool.
+ * `request` must stay valid until the loop has run. */
+int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault);
+
+/* Just before the HTTP server starts: checks that *http_threads workers fit beside the threads that
+ * start later. Replaces 0 (auto) with a number that fits, and logs it if the host reduced it. */
+int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct fault *fault);
+
+#endif
