@@ -106,6 +106,9 @@ int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verd
  * made it available. Debt that it repaid is owed again, and the house's part goes back. */
 int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct fault *fault);
 
+/* What house:shortfall paid or received in the player's place. */
+int64_t money_house_part(const struct record *r);
+
 /* Exchanges the record's debit and credit accounts. */
 void money_turn_around(struct money *m);
 

@@ -9,8 +9,7 @@ static struct account house(void)
     return (struct account){ACCOUNT_HOUSE, slice_of("shortfall")};
 }
 
-/* What house:shortfall paid or received in the player's place. */
-static int64_t house_part(const struct record *r)
+int64_t money_house_part(const struct record *r)
 {
     for (uint8_t i = 0; i < r->n_postings; i++) {
         const struct posting *p = &r->postings[i];
@@ -39,7 +38,7 @@ static int take(struct money *m, const struct record *credit, enum verdict *verd
 {
     struct netting *netting = m->command->netting;
     struct record *r = &m->record;
-    int64_t owed = r->requested_minor - house_part(credit);
+    int64_t owed = r->requested_minor - money_house_part(credit);
     int64_t missing = MAX(owed - purse_available(&m->purse), 0);
     struct transaction row = {0};
     int64_t repaid, uncovered;
@@ -66,7 +65,7 @@ static int take(struct money *m, const struct record *credit, enum verdict *verd
                    verdict, fault) != 0) {
         return -1;
     }
-    return money_plan(m, house(), r->credit, house_part(credit) + uncovered, verdict, fault);
+    return money_plan(m, house(), r->credit, money_house_part(credit) + uncovered, verdict, fault);
 }
 
 static int give(struct money *m, const struct record *debit, enum verdict *verdict,
@@ -74,11 +73,11 @@ static int give(struct money *m, const struct record *debit, enum verdict *verdi
 {
     struct record *r = &m->record;
 
-    r->amount_minor = r->requested_minor - house_part(debit);
+    r->amount_minor = r->requested_minor - money_house_part(debit);
     if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0) {
         return -1;
     }
-    return money_plan(m, r->debit, house(), house_part(debit), verdict, fault);
+    return money_plan(m, r->debit, house(), money_house_part(debit), verdict, fault);
 }
 
 int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct fault *fault)

@@ -7,6 +7,7 @@
  * it everything: balances, records, rounds, limits, what they say about ids. A dry run is a draft
  * that is always dropped. */
 #include "statemachine/rules/netting.h"
+#include "statemachine/rules/rules_money.h"
 
 /* A new record will not be there: without place and hash, in memory that outlives the draft. */
 static int make_dry(struct state *s, struct decision *d, struct fault *fault)
@@ -297,51 +298,9 @@ static int look_at_ids(struct state *s, const struct command *c, struct known *k
 
 /* ---- new ones ---- */
 
-/* Whether one of the first `n` items is a rollback of `id`. */
-static bool rolls_back(const struct command *c, unsigned n, struct slice id)
-{
-    for (unsigned i = 0; i < n; i++) {
-        if (c->items[i].type == COMMAND_ROLLBACK && slice_equal(c->items[i].original, id)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether the call's wins, credits and returned stakes cover its negative adjustments: 1, 0 or -1.
- */
-static int covers_fees(struct state *s, const struct command *c, struct id_space ids,
-                       struct fault *fault)
-{
-    struct currency *currency = NULL;
-    wide_sum net_minor = 0;
-    int rc = state_currency(s, c->currency, &currency, fault);
-
-    if (rc < 1) {
-        return rc;
-    }
-    for (unsigned i = 0; i < c->n_items && rc >= 0; i++) {
-        const struct command_item *item = &c->items[i];
-        struct entry_ref bet;
-        int64_t minor;
-
-        if (item->type == COMMAND_ROLLBACK) {
-            rc = state_entry(s, ids, item->original, &bet, fault);
-            if (rc == 1 && bet.record.type == COMMAND_BET && bet.transaction.rolled_by == 0 &&
-                !rolls_back(c, i, item->original)) {
-                net_minor += bet.record.amount_minor;
-            }
-        } else if (item->type != COMMAND_BET && !rolls_back(c, c->n_items, item->id) &&
-                   decimal_to_minor(item->amount, currency->scale, &minor) == 0) {
-            net_minor += item->negative ? -minor : minor;
-        }
-    }
-    return rc < 0 ? -1 : net_minor >= 0;
-}
-
 /* Decides the items in the draft. 1: all applied, 0: one was refused and *d says which. */
 static int decide_items(struct state *s, const struct command *c, struct netting *netting,
-                        bool has_fees, struct decision *d, struct fault *fault)
+                        const struct fees *fees, struct decision *d, struct fault *fault)
 {
     unsigned i;
 
@@ -351,7 +310,8 @@ static int decide_items(struct state *s, const struct command *c, struct netting
 
         command_of_item(c, i, &item);
         item.netting = netting;
-        item.is_fee = item.negative && has_fees;
+        item.is_fee = item.negative && fees->covered;
+        item.returns_fee = fees->returned;
         if (rules_money(s, &item, &of_item, fault) != 0) {
             return -1;
         }
@@ -418,6 +378,7 @@ struct call {
     struct state *state;
     const struct command *command;
     const struct known *known;
+    const struct fees *fees;
     struct decision *decision;
     struct fault *fault;
 };
@@ -425,20 +386,17 @@ struct call {
 static int decide_call(void *context, struct netting *netting)
 {
     const struct call *call = context;
-    int has_fees = covers_fees(call->state, call->command, call->known->ids, call->fault);
 
-    if (has_fees < 0) {
-        return -1;
-    }
     bytes_clear(&call->state->items);
     enter(call->state, call->command, call->known);
-    return decide_items(call->state, call->command, netting, has_fees == 1, call->decision,
+    return decide_items(call->state, call->command, netting, call->fees, call->decision,
                         call->fault);
 }
 
 int rules_atomic(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
     struct known known = {.n = 0};
+    struct fees fees;
     struct draft draft;
     int rc;
 
@@ -451,8 +409,12 @@ int rules_atomic(struct state *s, const struct command *c, struct decision *d, s
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    rc = netting_decide(s, &draft, decide_call, &(struct call){s, c, &known, d, fault});
-    if (rc == 1 && c->close_round && rules_round_end(s, c, fault) != 0) {
+    if (fees_plan(&fees, s, c, known.ids, fault) != 0) {
+        return -1;
+    }
+    rc = netting_decide(s, &draft, decide_call, &(struct call){s, c, &known, &fees, d, fault});
+    if (rc == 1 && (fees_bind(&fees, s, c, known.ids, fault) != 0 ||
+                    (c->close_round && rules_round_end(s, c, fault) != 0))) {
         rc = -1;
     }
     if (rc >= 0 && !c->dry_run && (rc == 1 || MUTANT(s, MUTANT_HALF_ATOMIC))) {

@@ -15,13 +15,34 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault);
 int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault);
 void rules_withdraw(struct money *m, enum verdict *verdict);
 
+bool rules_exceeds_max_win(const struct policy *policy, struct slice currency, int64_t minor);
+
+/* What the rollback of an applied bet would return to the player. */
+int rules_stake_paid(const struct state *s, const struct entry_ref *bet, int64_t *minor,
+                     struct fault *fault);
+
+/* What the adjustments of a new atomic command mean (rules_fee.c). */
+struct fees {
+    bool covered;  /* the negative ones are fees */
+    bool returned; /* they return the fees that are bound to what the command rolls back */
+    wide_sum to_bind_minor;
+    int64_t credit_minor[ITEMS_MAX]; /* of each win and returned stake; set if `covered` */
+};
+
+int fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids,
+              struct fault *fault);
+/* After all items have been applied. */
+int fees_bind(const struct fees *fees, struct state *s, const struct command *c,
+              struct id_space ids, struct fault *fault);
+
 /* Reverses m->original, an applied bet or win that stands, between the record's accounts. */
 int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault);
 
 /* Undoes m->original, a rollback. */
 int rules_reinstate(struct money *m, enum verdict *verdict, struct fault *fault);
-/* Raises *seq to the record that last reinstated m->original, a bet, by a search of the index. */
-int rules_find_old_reinstatement(const struct money *m, uint64_t *seq, struct fault *fault);
+/* Raises *seq to the record that last reinstated the bet, by a search of the index. */
+int rules_find_old_reinstatement(const struct state *s, const struct record *bet, uint64_t *seq,
+                                 struct fault *fault);
 
 /* Finds the payment that the command names as its original, whoever reported it. 1 or 0. */
 int rules_find_payment(struct money *m, struct fault *fault);

@@ -7,14 +7,14 @@
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/related.h"
 
-int rules_find_old_reinstatement(const struct money *m, uint64_t *seq, struct fault *fault)
+int rules_find_old_reinstatement(const struct state *s, const struct record *bet, uint64_t *seq,
+                                 struct fault *fault)
 {
-    const struct record *bet = &m->original.record;
     struct related related;
     struct record r;
     int rc;
 
-    related_open_old(&related, m->state, bet, INDEX_REFERENCE, bet->id);
+    related_open_old(&related, s, bet, INDEX_REFERENCE, bet->id);
     while ((rc = related_next(&related, &r, fault)) == 1) {
         if (r.type == COMMAND_ROLLBACK) {
             *seq = MAX(*seq, related.rolled_by);

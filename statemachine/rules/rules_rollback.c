@@ -11,6 +11,7 @@
  *   nothing                                       tombstone, and its place is marked
  *   a tombstone                                   tombstone, again
  *   another player's, or in another currency      player_mismatch, currency_mismatch: no mark
+ *   a win with a fee bound to it (rules_fee.c)    not_reversible, unless that fee is returned
  *   a refusal                                     tombstone, and its place is marked
  *   a bet that has ended, under settlement once   already_settled
  *   reversed before                               applied, nothing moves
@@ -39,20 +40,34 @@ static void mark_original(struct money *m)
 
 /* The record that last moved the original's money, or made it available. Level 2 did not note a
  * reinstatement in the bet's row; it differs from the bet only if it was clamped. */
-static int find_movement(const struct money *m, uint64_t *seq, struct fault *fault)
+static int find_movement(const struct state *s, const struct entry_ref *entry, uint64_t *seq,
+                         struct fault *fault)
 {
-    const struct record *original = &m->original.record;
-    const struct transaction *t = &m->original.transaction;
+    const struct record *original = &entry->record;
+    const struct transaction *t = &entry->transaction;
     const struct account house = {ACCOUNT_HOUSE, slice_of("shortfall")};
     wide_sum written_off = 0;
 
     *seq = MAX(original->seq, MAX(t->released_by, t->reinstated_by));
-    if (original->type == COMMAND_BET && m->state->level >= FEATURE_LEVEL_3 &&
-        !state_is_level_3(m->state, *seq) &&
-        state_balance(m->state, house, original->currency, &written_off, fault) < 0) {
+    if (original->type == COMMAND_BET && s->level >= FEATURE_LEVEL_3 &&
+        !state_is_level_3(s, *seq) &&
+        state_balance(s, house, original->currency, &written_off, fault) < 0) {
         return -1;
     }
-    return written_off == 0 ? 0 : rules_find_old_reinstatement(m, seq, fault);
+    return written_off == 0 ? 0 : rules_find_old_reinstatement(s, original, seq, fault);
+}
+
+int rules_stake_paid(const struct state *s, const struct entry_ref *bet, int64_t *minor,
+                     struct fault *fault)
+{
+    struct record stake;
+    uint64_t seq;
+
+    if (find_movement(s, bet, &seq, fault) != 0 || state_record(s, seq, &stake, fault) != 0) {
+        return -1;
+    }
+    *minor = stake.requested_minor - money_house_part(&stake);
+    return 0;
 }
 
 int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -69,7 +84,9 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
     } else {
         uint64_t seq;
 
-        rc = find_movement(m, &seq, fault) != 0 ? -1 : money_undo(m, seq, verdict, fault);
+        rc = find_movement(m->state, &m->original, &seq, fault) != 0
+                 ? -1
+                 : money_undo(m, seq, verdict, fault);
     }
     if (rc != 0 || *verdict != VERDICT_APPLIED) {
         return rc;
@@ -124,6 +141,10 @@ static int of_record(struct money *m, const struct record *original, enum verdic
     }
     *verdict = money_check_owner(m);
     if (*verdict != VERDICT_APPLIED) {
+        return 0;
+    }
+    if (t->fee_minor > 0 && t->rolled_by == 0 && !m->command->returns_fee) {
+        *verdict = VERDICT_NOT_REVERSIBLE;
         return 0;
     }
     if (undoes) {

@@ -29,11 +29,11 @@ static enum verdict check_settlement(const struct money *m)
     return m->has_bet && bet->rolled_by == 0 ? VERDICT_APPLIED : VERDICT_INVALID_BET;
 }
 
-static bool exceeds_max_win(const struct policy *policy, const struct record *r)
+bool rules_exceeds_max_win(const struct policy *policy, struct slice currency, int64_t minor)
 {
     for (uint8_t i = 0; i < policy->n_max_wins; i++) {
-        if (slice_equal(policy->max_wins[i].currency, r->currency)) {
-            return r->amount_minor > policy->max_wins[i].amount_minor;
+        if (slice_equal(policy->max_wins[i].currency, currency)) {
+            return minor > policy->max_wins[i].amount_minor;
         }
     }
     return false;
@@ -90,7 +90,7 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    if (exceeds_max_win(&m->principal.policy, r)) {
+    if (rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor)) {
         r->held = true;
         m->purse.review_minor += r->amount_minor;
     }

@@ -246,6 +246,8 @@ struct transaction {
     /* Level 3, of a bet (rules_reinstate.c). */
     uint64_t repeats;       /* rollbacks after rolled_by that moved nothing and still stand */
     uint64_t reinstated_by; /* seq of the record that last took its stake again, or 0 */
+    /* Level 3, of a win or of a bet's rollback. */
+    int64_t fee_minor; /* the fee that is bound to it (rules_fee.c) */
 };
 
 /* The newest action. */

@@ -16,6 +16,7 @@ enum {
     ROW_MORE_FLAGS = 128,    /* the flags have a second byte */
     ROW_REPEATS = 256,       /* u64 */
     ROW_REINSTATED_BY = 512, /* u64 */
+    ROW_FEE = 1024,          /* i64 */
 };
 
 static uint16_t row_flags(const struct transaction *t)
@@ -26,7 +27,8 @@ static uint16_t row_flags(const struct transaction *t)
                       (t->limit.known ? ROW_LIMIT : 0) | (t->inherited ? ROW_INHERITED : 0) |
                       (t->deposit_seq != 0 ? ROW_DEPOSIT : 0) | (t->wins != 0 ? ROW_WINS : 0) |
                       (t->repeats != 0 ? ROW_MORE_FLAGS | ROW_REPEATS : 0) |
-                      (t->reinstated_by != 0 ? ROW_MORE_FLAGS | ROW_REINSTATED_BY : 0));
+                      (t->reinstated_by != 0 ? ROW_MORE_FLAGS | ROW_REINSTATED_BY : 0) |
+                      (t->fee_minor != 0 ? ROW_MORE_FLAGS | ROW_FEE : 0));
 }
 
 static void append_optional(const struct transaction *t, struct bytes *out)
@@ -65,6 +67,9 @@ static void append_optional(const struct transaction *t, struct bytes *out)
     if (flags & ROW_REINSTATED_BY) {
         bytes_append_u64(out, t->reinstated_by);
     }
+    if (flags & ROW_FEE) {
+        bytes_append_u64(out, (uint64_t)t->fee_minor);
+    }
 }
 
 static void take_optional(struct cursor *in, struct transaction *t)
@@ -84,6 +89,7 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->wins = flags & ROW_WINS ? cursor_u64(in) : 0;
     t->repeats = flags & ROW_REPEATS ? cursor_u64(in) : 0;
     t->reinstated_by = flags & ROW_REINSTATED_BY ? cursor_u64(in) : 0;
+    t->fee_minor = flags & ROW_FEE ? (int64_t)cursor_u64(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(t));
 }
 

@@ -25,7 +25,8 @@ static const struct verdict_entry verdicts[] = {
      "id."},
     {VERDICT_NOT_REVERSIBLE, 422, "not_reversible", "The transaction cannot be rolled back.",
      "Only a bet or a win can be rolled back. For an atomic transaction, roll back each item by "
-     "its own id."},
+     "its own id. A win that paid a fee past a limit or exclusion needs an adjust item that "
+     "returns the fee in the same transaction."},
     {VERDICT_BALANCE_OVERFLOW, 422, "balance_overflow", "A balance would overflow.",
      "A balance must fit in 64 bits of the currency's smallest unit. Check the amount and the "
      "currency's scale."},

@@ -100,6 +100,33 @@ static void fee_is_a_loss(struct trial *t)
     }
 }
 
+/* What a provider may not take as a stake, it cannot take as a fee of money that is held or that it
+ * takes back later. */
+static void fee_takes_only_what_was_paid(struct trial *t)
+{
+    unsigned amount = any_amount(t);
+    bool refunds = one_in(t, 3) && submit(t, "bet b game ann @ %u", amount);
+
+    restrict_player(t);
+    upgrade(t);
+    if (submit(t, "together game ann @ dry run : adjust f -%u", amount) ||
+        last_verdict(t) == VERDICT_INSUFFICIENT_FUNDS) {
+        return;
+    }
+    struct books before = books_now(t);
+    struct text credit = expand(t, refunds ? "rollback w of b" : "{win|win|adjust} w {20|60|300}");
+    bool paid = submit(t, "together game ann @ : %s ; adjust f -%u", credit.chars, amount);
+
+    deliver(t, refunds ? undo_rollback(t, "u", "w") : rollback(t, any_route(t), "u", "w"));
+    sometimes(t, paid && last_verdict(t) == VERDICT_NOT_REVERSIBLE, "a fee binds its win");
+    expect(t, rise(t, &before, NET) >= rise(t, &before, HELD_WINS), "the player has lost nothing");
+    if (paid && !refunds &&
+        submit(t, "together game ann @ : rollback v of w ; adjust g %u", amount)) {
+        sometimes(t, true, "a win is rolled back with its fee");
+        expect_books(t, &before, ONLY(NET));
+    }
+}
+
 /* Whatever follows a held win goes as it would without the win. Its release then acts as a win of
  * that moment, and its void as if it had never come. */
 static void held_is_not_won(struct trial *t)
@@ -136,5 +163,5 @@ const struct law law_protection = {
     "protection follows the effect",
     MUTANT_COUNT_HELD,
     {PROPERTY(stakes_are_alike), PROPERTY(prizes_are_alike), PROPERTY(deposits_are_alike),
-     PROPERTY(fee_is_a_loss), PROPERTY(held_is_not_won)},
+     PROPERTY(fee_is_a_loss), PROPERTY(fee_takes_only_what_was_paid), PROPERTY(held_is_not_won)},
 };

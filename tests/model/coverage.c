@@ -31,6 +31,7 @@ static void count_situations(struct coverage *seen, struct model *m, const struc
         {"released win reversed", subject->held && note->undoes_in != 0 && !old},
         {"old held win ended", subject->held && old},
         {"held adjustment ended", subject->type == COMMAND_ADJUST},
+        {"win reversed with its fee", m->notes[subject->seq - 1].fee_minor > 0 && in_list},
         {"rollback after a move west",
          is_rollback &&
              note->day > zone_rules_day(model_player(m, r->player)->zone_rules, r->at_ms)},

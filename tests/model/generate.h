@@ -133,6 +133,7 @@ struct slice generator_reporter(struct generator *g, struct slice gateway);
 /* level3/generate.c: in a tight episode, these aim a new command at the model's state. */
 void generator_steer_balance(struct generator *g, struct command *correction);
 void generator_aim_review(struct generator *g, struct command *c);
+void generator_aim_fee(struct generator *g, struct command *atomic);
 /* Mostly false for g->made[i] if it is a bet, win or rollback that was not applied. */
 bool generator_is_promising(struct generator *g, size_t i);
 

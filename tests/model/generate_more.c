@@ -85,6 +85,9 @@ void generator_atomic(struct generator *g, struct command *c)
     for (tries = 0; c->n_items < n && tries < 2 * n + 10; tries++) {
         add_item(g, c);
     }
+    if (g->tight && generator_percent(g, 25)) {
+        generator_aim_fee(g, c);
+    }
     c->close_round = c->round.len > 0 && generator_percent(g, 30);
     c->enters_id = c->id.len > 0 && generator_percent(g, 90); /* an old log has others */
 }

@@ -83,7 +83,8 @@ struct m_note {
     bool inherited;          /* a record whose round or game is not the command's */
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     bool is_fee;
-    bool is_transfer; /* between shards */
+    int64_t fee_minor; /* of a credit: what it paid of fees that protection would have stopped */
+    bool is_transfer;  /* between shards */
     uint32_t day;
     struct reached_limit limit;
     uint32_t periods[LIMIT_PERIODS]; /* the first local day of each limit period that counts it */
@@ -191,8 +192,9 @@ struct model {
     /* The command that is being decided, for its steps to see. */
     struct m_context {
         enum command_type type;
-        unsigned flags; /* of a play */
-        bool has_fees;  /* an atomic command that pays as much as its adjustments take */
+        unsigned flags;    /* of a play */
+        bool has_fees;     /* an atomic command that pays as much as its adjustments take */
+        bool returns_fees; /* ... or gives back the fees that its rollbacks' originals paid */
         uint64_t seq_before;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;

@@ -259,46 +259,17 @@ static bool decide_items(struct model *m, void *context)
     return true;
 }
 
-static bool pays_its_fees(struct model *m, const struct command *c)
-{
-    wide_sum paid = 0, fees = 0;
-
-    for (const struct command_item *item = c->items; item < c->items + c->n_items; item++) {
-        const struct record *bet =
-            item->type == COMMAND_ROLLBACK ? model_record(m, c, item->original) : NULL;
-        bool counts = true; /* unless it is undone here, or repeats a rollback */
-        int64_t minor;
-
-        for (const struct command_item *undo = c->items; undo < c->items + c->n_items; undo++) {
-            if (undo->type == COMMAND_ROLLBACK) {
-                counts &= bet != NULL ? undo >= item || !slice_equal(undo->original, item->original)
-                                      : !slice_equal(undo->original, item->id);
-            }
-        }
-        if (!counts) {
-            continue;
-        }
-        if (bet != NULL && bet->type == COMMAND_BET && transaction_of(m, bet)->rolled_by == 0) {
-            paid += bet->amount_minor;
-        }
-        if ((item->type == COMMAND_WIN || item->type == COMMAND_ADJUST) &&
-            decimal_to_minor(item->amount, model_currency(m, c->currency)->scale, &minor) == 0) {
-            *(item->negative ? &fees : &paid) += minor;
-        }
-    }
-    return fees <= paid;
-}
-
 void model_atomic(struct model *m, const struct command *c, struct m_outcome *out)
 {
     struct atomic_run run = {.c = c, .out = out};
     struct outcome *o = &out->outcome;
     struct m_mark mark;
+    struct m_fees fees;
 
     if (seen_before(m, c, out)) {
         return;
     }
-    m->call.has_fees = pays_its_fees(m, c);
+    model_plan_fees(m, c, &fees);
     mark = model_try(m);
     begin_items(m, c);
     if (!model_net(m, c->player, decide_items, &run)) {
@@ -315,6 +286,7 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
         refuse(o, refused, run.passed);
         return;
     }
+    model_note_fees(m, c, &fees);
     if (c->close_round) {
         close_round_after(m, c);
     }

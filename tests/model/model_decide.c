@@ -187,6 +187,9 @@ static enum verdict decide_rollback(struct model *m, struct deed *d)
         if (!slice_equal(original->currency, c->currency)) {
             return VERDICT_CURRENCY_MISMATCH;
         }
+        if (model_fee_bars_rollback(m, original)) {
+            return VERDICT_NOT_REVERSIBLE;
+        }
         d->asked = original->amount_minor;
         if (model_bet_is_final(m, original) &&
             !(m->level_3 && (m->call.flags & PLAY_REVERSES_ROLLBACKS) &&

@@ -86,6 +86,18 @@ static enum verdict check_named_bet(struct model *m, const struct command *c)
     return bet != NULL && model_stands(m, bet) ? VERDICT_APPLIED : VERDICT_INVALID_BET;
 }
 
+bool model_above_max_win(struct model *m, const struct command *c, int64_t minor)
+{
+    const struct policy *p = &model_principal(m, c->principal)->policy;
+    bool above = false;
+
+    for (unsigned i = 0; i < p->n_max_wins; i++) {
+        above |= slice_equal(p->max_wins[i].currency, c->currency) &&
+                 minor > p->max_wins[i].amount_minor;
+    }
+    return above;
+}
+
 enum verdict model_provider_policy(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -97,11 +109,8 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
         !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c))) {
         return VERDICT_SESSION_REQUIRED;
     }
-    for (unsigned i = 0; pays && i < p->n_max_wins; i++) {
-        if (slice_equal(p->max_wins[i].currency, c->currency) &&
-            d->asked > p->max_wins[i].amount_minor) {
-            d->review_minor = d->asked;
-        }
+    if (pays && model_above_max_win(m, c, d->asked)) {
+        d->review_minor = d->asked;
     }
     if (c->type != COMMAND_WIN) {
         return VERDICT_APPLIED;

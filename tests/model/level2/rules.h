@@ -77,6 +77,7 @@ bool model_lacks_session(struct model *m, const struct command *c);
 /* Whether the record is a bet that settlement "once" allows no further win or rollback for. */
 bool model_bet_is_final(struct model *m, const struct record *bet);
 /* The policy's result for a win or adjustment. Other commands pass. */
+bool model_above_max_win(struct model *m, const struct command *c, int64_t minor);
 enum verdict model_provider_policy(struct model *m, struct deed *d);
 
 /* staff.c */

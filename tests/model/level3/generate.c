@@ -74,3 +74,31 @@ void generator_aim_review(struct generator *g, struct command *c)
         }
     }
 }
+
+/* Replaces the items with a win and its fee, or with the rollback of both. */
+void generator_aim_fee(struct generator *g, struct command *atomic)
+{
+    struct model *m = &g->model;
+    struct command_item *first = &atomic->items[0], *adjust = &atomic->items[1];
+    uint64_t seq = m->seq;
+
+    while (seq > 0 && !(m->notes[seq - 1].fee_minor > 0 && model_stands(m, &m->records[seq - 1]))) {
+        seq--;
+    }
+    *first =
+        (struct command_item){COMMAND_WIN, .id = generator_id(g), .amount = generator_amount(g)};
+    *adjust = (struct command_item){COMMAND_ADJUST, .id = generator_id(g), .negative = true};
+    adjust->amount = generator_percent(g, 70) ? first->amount : generator_amount(g);
+    atomic->n_items = slice_equal(first->id, adjust->id) ? 1 : 2;
+    if (seq > 0 && generator_percent(g, 50)) {
+        const struct record *r = &m->records[seq - 1];
+
+        atomic->principal = r->principal;
+        atomic->player = r->player;
+        atomic->currency = r->currency;
+        *first = (struct command_item){COMMAND_ROLLBACK, .id = first->id, .original = r->id};
+        adjust->amount =
+            (struct decimal){m->notes[seq - 1].fee_minor - generator_percent(g, 30), r->scale};
+        adjust->negative = false;
+    }
+}

@@ -33,6 +33,18 @@ static inline bool acts_as_bet(const struct model *m, const struct command *c)
            (m->level_3 && c->type == COMMAND_ADJUST && c->negative && !m->call.has_fees);
 }
 
+/* fees.c: planning also sets m->call. The notes are made once all items have been applied. */
+struct m_fees {
+    int64_t paid_minor[ITEMS_MAX]; /* by each item, of fees that protection would have stopped */
+};
+
+void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees);
+void model_note_fees(struct model *m, const struct command *c, const struct m_fees *fees);
+bool model_fee_bars_rollback(struct model *m, const struct record *original);
+
+/* What the player paid for the bet when its stake was last taken. */
+int64_t model_own_stake(struct model *m, const struct record *bet);
+
 /* undo.c: these plan the postings of a rollback. */
 enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet);
 enum verdict model_undo_win(struct model *m, struct deed *d, const struct record *win);

@@ -13,10 +13,16 @@ static const struct record *last_movement(struct model *m, const struct record *
     return r;
 }
 
-enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet)
+int64_t model_own_stake(struct model *m, const struct record *bet)
 {
     const struct record *stake = last_movement(m, bet);
-    int64_t own = stake->amount_minor + model_owed(stake);
+
+    return stake->amount_minor + model_owed(stake);
+}
+
+enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet)
+{
+    int64_t own = model_own_stake(m, bet);
     enum verdict verdict = model_move(m, d, d->debit, d->credit, own);
 
     model_move(m, d, d->debit, shortfall_account(), d->asked - own);
@@ -64,6 +70,9 @@ enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct r
     const struct record *bet = model_record(m, d->c, rollback->original), *refund;
     unsigned standing = 0;
 
+    if (model_fee_bars_rollback(m, rollback)) {
+        return VERDICT_NOT_REVERSIBLE;
+    }
     if (bet == NULL || !keeps_reversed(m, rollback, bet)) {
         return VERDICT_APPLIED;
     }
