@@ -179,6 +179,13 @@ static void render_list(struct call *call, struct writer *w)
     writer_close_list(w);
 }
 
+/* A disabled provider or a barred address may be repeating a list that was applied, and Beexar does
+ * not roll back after a final error. For a bad signature, its contract leaves no choice. */
+static bool may_repeat_bet(const struct call *call, const struct problem *problem)
+{
+    return problem->status == 403 && call->route != NULL && call->route->parse == parse_betwin;
+}
+
 static int reject(struct call *call, const struct problem *problem, struct writer *w)
 {
     static const struct code_mapping api_codes[] = {
@@ -205,7 +212,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
         {"outcome_unknown", "504"},
         {NULL, "503"},
     };
-    bool retryable = call_is_retryable(call);
+    bool retryable = call_is_retryable(call) || may_repeat_bet(call, problem);
 
     writer_put_string(w, "code", retryable ? "internal" : "invalid_argument");
     writer_put_string(w, "msg", call_message(call));

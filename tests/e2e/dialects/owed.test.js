@@ -66,7 +66,9 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
       await game.bet(client, w, `undone${n}`, 200);
       await client.update(obstacle);
       await expectRetry(client, (c) => c.balance(w), false);
-      await expectRetry(client, (c) => game.bet(c, w, `new${n}`, 100), name === 'evolution');
+      // The first attempt of this bet was applied. Hub88 and Slotegrator reverse a failed bet.
+      const retried = name === 'evolution' || (name === 'beexar' && !obstacle.dialect);
+      await expectRetry(client, (c) => game.bet(c, w, `undone${n}`, 200), retried);
       const owed = [
         (c) => game.win(c, w, `won${n}`, 1000),
         (c) => game.rollback(c, w, `undone${n}`, 200),
