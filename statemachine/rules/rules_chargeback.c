@@ -3,6 +3,8 @@
  * The gateway always gets the full amount: what the player cannot pay becomes debt. The deposit's
  * row counts what has been taken, so that the parts never exceed the deposit. */
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/state/state_handover.h"
+#include "statemachine/types/dialect/foreign_id.h"
 
 int rules_find_payment(struct money *m, struct fault *fault)
 {
@@ -13,12 +15,39 @@ int rules_find_payment(struct money *m, struct fault *fault)
     return state_payment(m->state, &name, &m->original, fault);
 }
 
+/* Whether the gateway's reversal has overtaken this report: 1, 0 or -1. For a payment that was
+ * unallocated, that reversal leaves an entry of no amount instead of a tombstone. */
+static int is_barred(const struct money *m, struct fault *fault)
+{
+    const struct command *c = m->command;
+    char storage[ID_MAX + 1];
+    struct entry_ref reversal;
+
+    if (m->state->level < FEATURE_LEVEL_3 || c->of_dialect ||
+        !(m->principal.policy.shared_ids || slice_equal(c->principal, c->gateway))) {
+        return 0;
+    }
+    struct slice id = foreign_id_derive(c->id, slice_of("reverse"), storage);
+    int rc =
+        state_entry(m->state, (struct id_space){.principal = c->gateway}, id, &reversal, fault);
+
+    if (rc != 0) {
+        return rc < 0 ? -1 : reversal.record.type == COMMAND_UNALLOCATED;
+    }
+    return state_carried(m->state, c->gateway, id, &(struct carried_entry){0}, fault);
+}
+
 int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     const struct record *deposit = &m->original.record;
     int64_t *taken = &m->original.transaction.taken_minor;
     int64_t *requested = &m->record.requested_minor;
+    int barred = is_barred(m, fault);
 
+    if (barred != 0) {
+        *verdict = VERDICT_ROLLED_BACK;
+        return barred < 0 ? -1 : 0;
+    }
     *verdict = deposit->type == COMMAND_DEPOSIT && deposit->verdict == VERDICT_APPLIED
                    ? money_check_owner(m)
                    : VERDICT_INVALID_DEPOSIT;

@@ -308,8 +308,7 @@ enum verdict model_decide(struct model *m, struct deed *d)
         acts_as_bet(m, c) || c->type == COMMAND_DEPOSIT || c->type == COMMAND_OPENING_BALANCE;
 
     name_accounts(d);
-    if (d->own->rolled_by != 0 ||
-        (c->gateway.len > 0 && model_payment(m, c, c->id, false) != NULL)) {
+    if (model_has_tombstone(m, d)) {
         return VERDICT_ROLLED_BACK;
     }
     if (c->type == COMMAND_ROUND_CLOSE) {

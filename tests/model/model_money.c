@@ -342,9 +342,11 @@ void model_decline(struct model *m, struct deed *d, enum verdict verdict, struct
 }
 
 /* Law 4: a sender that cannot choose another id must be able to try again. */
-static bool stays_payable(struct model *m, const struct command *c, enum verdict verdict)
+static bool stays_payable(struct model *m, const struct deed *d, enum verdict verdict)
 {
-    if (!m->level_3 || verdict_is_success(verdict) || verdict == VERDICT_ROLLED_BACK) {
+    const struct command *c = d->c;
+
+    if (!m->level_3 || verdict_is_success(verdict) || model_has_tombstone(m, d)) {
         return false;
     }
     if (takes_back_deposit(c->type)) {
@@ -374,7 +376,7 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
     if (!verdict_is_recorded(o->verdict)) {
         return;
     }
-    if (stays_payable(m, c, o->verdict)) {
+    if (stays_payable(m, d, o->verdict)) {
         model_decline(m, d, o->verdict, o);
     } else {
         model_write_down(m, d, o->verdict, o);

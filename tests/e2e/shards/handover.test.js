@@ -52,6 +52,28 @@ test('a partial capture leaves 60, whichever of its events precede the handover'
   }
 });
 
+test("a reversal or release bars the platform's late report, before or after the handover", async () => {
+  const captured = partialCapture('pi', 'blocked', 60_00, 100_00, 'req_1');
+  const overtaking = {
+    chargebacks: (id) => dispute(id, 'pi', 40_00, 'funds_reinstated'),
+    refunds: (id) => refundCreated(id, 'pi', 40_00, 'req_1'),
+  };
+  for (const [path, eventOf] of Object.entries(overtaking)) {
+    for (const early of [true, false]) {
+      const c = await openCashier(home);
+      const [player, id] = [`of-${c.gateway}`, `late-${c.gateway}`];
+      await site.addPlayer(player, 's3');
+      await c.deliver(captured, ...(early ? [eventOf(id)] : []));
+      assert.equal(await c.assign('pi', player), 'ok');
+      await c.deliver(eventOf(id));
+      const { deposit: original } = await c.read('pi');
+      const report = { id, original, player, currency: 'EUR', amount: '40' };
+      assert.equal(await c.post(path, report), 'rolled_back');
+      assert.deepEqual([await c.net(player), (await c.totals()).net], [60, 60]);
+    }
+  }
+});
+
 test("reports and reconciliation see only the gateway's own movements", async () => {
   const c = await prepare();
   await assertAssignedOnce(c);

@@ -1,6 +1,8 @@
 /* Shared payment ids, chargebacks, refunds and their reversal. */
 #include "tests/model/level2/rules.h"
 
+#include "tests/model/dialect/rules.h"
+
 const struct record *model_evidence(const struct model *m, const struct m_transaction *t)
 {
     uint64_t seq = t->seq != 0 ? t->seq : t->rolled_by;
@@ -100,6 +102,26 @@ int64_t model_returned(const struct model *m, const struct record *charge)
     return minor;
 }
 
+bool model_has_tombstone(struct model *m, const struct deed *d)
+{
+    return d->own->rolled_by != 0 ||
+           (d->c->gateway.len > 0 && model_payment(m, d->c, d->c->id, false) != NULL);
+}
+
+/* Law 3: the gateway has reversed it, as an event of a payment that was unallocated. */
+static bool is_overtaken(struct model *m, const struct command *c)
+{
+    if (!m->level_3 || m->call.type == COMMAND_PAYMENT ||
+        !(slice_equal(c->principal, c->gateway) ||
+          model_principal(m, c->gateway)->policy.shared_ids)) {
+        return false;
+    }
+    const struct m_transaction *t =
+        model_transaction(m, c->gateway, slice_of(""), model_derived_id(m, c->id, "reverse"));
+
+    return t->seq != 0 && m->records[t->seq - 1].type == COMMAND_UNALLOCATED;
+}
+
 enum verdict model_decide_chargeback(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -107,6 +129,9 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     const struct record *deposit = model_evidence(m, t);
     int64_t taken = 0, most;
 
+    if (is_overtaken(m, c)) {
+        return VERDICT_ROLLED_BACK;
+    }
     if (deposit->type != COMMAND_DEPOSIT || deposit->verdict != VERDICT_APPLIED) {
         return VERDICT_INVALID_DEPOSIT;
     }

@@ -64,6 +64,8 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
                                     bool any_reporter);
 /* What QUERY_TRANSACTION finds; never NULL. */
 const struct m_transaction *model_lookup(struct model *m, const struct query *q);
+/* For a deed whose id has no record yet. */
+bool model_has_tombstone(struct model *m, const struct deed *d);
 enum verdict model_decide_chargeback(struct model *m, struct deed *d);
 /* What has been reversed of a chargeback or refund. */
 int64_t model_returned(const struct model *m, const struct record *charge);
