@@ -113,8 +113,20 @@ int log_sync(struct log *log, struct fault *fault);
 int log_set_vote(struct log *log, uint64_t term, uint64_t vote, struct fault *fault);
 int log_set_snapshot(struct log *log, const struct log_snapshot *snapshot, struct fault *fault);
 
-/* Removes segments that hold only entries below `index`; never beyond the snapshot. */
+/* Removes segments that hold only entries below `index`; never beyond the snapshot. It leaves
+ * those that are retained, and removes about 128 MiB at most, because appends wait meanwhile. A
+ * later call continues, also with index 0. */
 int log_cut_before(struct log *log, uint64_t index, struct fault *fault);
+
+/* Retains the segments from entry `index` on (0: none), as long as at most `max_bytes` of them
+ * await removal. Any thread. */
+void log_retain(struct log *log, uint64_t index, uint64_t max_bytes);
+
+struct log_backlog {
+    uint64_t bytes; /* in segments that log_cut_before has left */
+    bool removable; /* another call would remove some */
+};
+struct log_backlog log_backlog(struct log *log); /* any thread */
 
 /* After an installed snapshot: drops every entry; the next one is `index` + 1. Durable. */
 int log_restart_after(struct log *log, uint64_t index, struct fault *fault);

@@ -117,13 +117,47 @@ int log_set_snapshot(struct log *log, const struct log_snapshot *snapshot, struc
     return set_snapshot(log, snapshot, fault) == 0 ? 0 : log_break(log, fault);
 }
 
+enum { CUT_BYTES_MAX = 128 << 20 };
+
+void log_retain(struct log *log, uint64_t index, uint64_t max_bytes)
+{
+    pthread_mutex_lock(&log->lock);
+    log->retain_from = index;
+    log->retain_bytes = max_bytes;
+    pthread_mutex_unlock(&log->lock);
+}
+
+struct log_backlog log_backlog(struct log *log)
+{
+    struct log_backlog backlog = {0};
+    struct log_mark mark;
+
+    pthread_mutex_lock(&log->lock);
+    struct log_segment *oldest = log->segments[0], *kept = log_newest(log);
+    uint64_t last = log_index_last_in(&log->index, oldest);
+
+    if (log->n_segments > 1 && last < log->cut_before) {
+        bool needed = log->retain_from >= log->first && log->retain_from <= last;
+
+        log_index_find(&log->index, log->cut_before, &kept, &mark);
+        backlog.bytes = (kept->number - oldest->number) * log->segment_bytes;
+        backlog.removable = !needed || backlog.bytes > log->retain_bytes;
+    }
+    pthread_mutex_unlock(&log->lock);
+    return backlog;
+}
+
 /* Oldest first, each durably before the next: a crash must not leave a gap. */
 static int cut_before(struct log *log, uint64_t index, struct fault *fault)
 {
     const struct log_snapshot *s = &log->manifest.snapshot;
 
     index = index > s->index + 1 ? s->index + 1 : index;
-    while (log->n_segments > 1 && log_index_last_in(&log->index, log->segments[0]) < index) {
+    pthread_mutex_lock(&log->lock);
+    log->cut_before = index > log->cut_before ? index : log->cut_before;
+    pthread_mutex_unlock(&log->lock);
+    for (uint64_t removed = 0; removed < CUT_BYTES_MAX && log_backlog(log).removable;) {
+        removed += log->segments[0]->end;
         if (remove_segment(log, log->segments[0], fault) != 0 ||
             disk_sync_names(log->disk, fault) != 0) {
             return -1;

@@ -41,6 +41,8 @@ struct log {
     uint64_t term; /* what vote holds, for the getters */
     uint64_t candidate;
     uint64_t bytes_written;
+    uint64_t cut_before;                /* the highest index given to log_cut_before */
+    uint64_t retain_from, retain_bytes; /* log_retain's, set by any thread */
     bool broken; /* a change failed: everything fails from now on, with this: */
     struct fault broken_by;
 

@@ -12,6 +12,7 @@ enum storage_kind {
     STORAGE_VOTE,     /* term and vote */
     STORAGE_SNAPSHOT, /* manifest of a checkpoint; then cut the log before `cut_before` */
     STORAGE_INSTALL,  /* manifest of an installed state; then restart the log after its index */
+    STORAGE_CUT,      /* continue an earlier cut (log_backlog) */
 };
 
 /* One write. The storage owns it until `storage_done` hands it back to the driver. */

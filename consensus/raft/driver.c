@@ -422,6 +422,7 @@ int driver_written(struct driver *d, uint64_t now_ms, struct storage_write *w, s
         rv = entries_written(d, w, fault);
         break;
     case STORAGE_VOTE:
+    case STORAGE_CUT:
         break;
     case STORAGE_SNAPSHOT:
         rv = driver_manifest_written(d, w, fault);

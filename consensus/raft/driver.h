@@ -80,6 +80,9 @@ int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fau
 int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
                         struct fault *fault);
 
+/* Removes more of the segments that earlier cuts have left (log_backlog). */
+void driver_continue_cut(struct driver *d);
+
 /* A peer has asked for a copy of this node's state (begins), or has taken a piece of one: the log
  * is kept for it. False: it is no member, and must not have it. Whether this node is short of room:
  * then the log is kept for nobody. */

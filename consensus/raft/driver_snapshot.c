@@ -130,6 +130,11 @@ int driver_checkpointed(struct driver *d, uint64_t index, struct slice manifest,
     return 0;
 }
 
+void driver_continue_cut(struct driver *d)
+{
+    driver_submit_write(d, driver_new_write(STORAGE_CUT));
+}
+
 int driver_manifest_written(struct driver *d, struct storage_write *w, struct fault *fault)
 {
     struct raft_event event = {.type = RAFT_SNAPSHOT};

@@ -373,6 +373,11 @@ uint64_t replica_deadline_ms(const struct replica *r)
     return at;
 }
 
+void replica_continue_cut(struct replica *r)
+{
+    driver_continue_cut(r->driver);
+}
+
 int replica_checkpointed(struct replica *r, uint64_t index, struct slice manifest,
                          struct fault *fault)
 {

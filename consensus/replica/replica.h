@@ -86,6 +86,7 @@ void replica_set_disk_free(struct replica *r, uint64_t bytes);
 /* The store holds the state up to `index` durably. */
 int replica_checkpointed(struct replica *r, uint64_t index, struct slice manifest,
                          struct fault *fault);
+void replica_continue_cut(struct replica *r); /* as driver_continue_cut */
 
 /* Hands leadership over and takes no more work from others; replica_idle says when what was under
  * way is answered. Close the gate before. */
