@@ -1,9 +1,11 @@
-/* This node's committed Raft log, for archivers: what node/ gives to api/.
+/* This node's committed Raft log, for archivers, and the age of its copies: what node/ gives to
+ * api/.
  *
  * The functions are for worker threads. They may read the disk, and never involve the main loop. */
 #ifndef FLORIN_LOG_FEED_H
 #define FLORIN_LOG_FEED_H
 
+#include "api/metrics/metrics_archive.h"
 #include "statemachine/log_page.h"
 
 struct log_request {
@@ -23,6 +25,9 @@ struct log_feed {
     /* Replaces `page` with a log page of at most LOG_PAGE_BYTES_MAX. */
     enum log_feed_result (*read)(void *impl, const struct log_request *request, struct bytes *page,
                                  struct fault *fault);
+    /* A client has received a whole backup of the state as of this Unix time. */
+    void (*backed_up)(void *impl, uint64_t as_of_ms);
+    struct archive_status (*status)(void *impl);
 };
 
 #endif

@@ -125,6 +125,12 @@ void metrics_one(struct bytes *out, const char *name, const char *type, const ch
     line(out, "%s %llu", name, (unsigned long long)value);
 }
 
+void metrics_unknown(struct bytes *out, const char *name, const char *help)
+{
+    head(out, name, "gauge", help);
+    line(out, "%s NaN", name);
+}
+
 /* Microseconds as seconds, exactly: no float anywhere near a figure. */
 struct seconds {
     char text[32];

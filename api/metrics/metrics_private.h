@@ -10,7 +10,10 @@
 void metrics_one(struct bytes *out, const char *name, const char *type, const char *help,
                  uint64_t value);
 
-/* The same for microseconds, written as seconds. */
+/* A gauge without a value. */
+void metrics_unknown(struct bytes *out, const char *name, const char *help);
+
+/* Like metrics_one, for microseconds, written as seconds. */
 void metrics_seconds(struct bytes *out, const char *name, const char *type, const char *help,
                      uint64_t us);
 

@@ -7,6 +7,7 @@
 #include "api/request/submit.h"
 #include "api/v1/routes.h"
 #include "api/dialect/serve.h"
+#include "api/metrics/metrics_archive.h"
 #include "api/metrics/principals.h"
 #include "api/router/shard_rpc.h"
 
@@ -75,6 +76,9 @@ static int handle_metrics(struct exchange *x)
     metrics_write(x->api->metrics, labels, ask_status(x, &status) == 0 ? &status : NULL, x->out);
     if (x->api->reports != NULL) {
         metrics_write_reports(x->api->reports->status(x->api->reports->impl), x->out);
+    }
+    if (x->api->log_feed.status != NULL) {
+        metrics_write_archive(x->api->log_feed.status(x->api->log_feed.impl), x->out);
     }
     principal_metrics_write(x->api->principal_metrics, x->out);
     free(labels);

@@ -123,6 +123,8 @@ static void add_coverage_headers(struct exchange *x, const struct backup_seal *s
 static void run(struct exchange *x, const struct sink *sink)
 {
     const struct vault *vault = &x->api->vault;
+    const struct log_feed *feed = &x->api->log_feed;
+    uint64_t began_ms = (uint64_t)time(NULL) * 1000;
     uint64_t sent = 0;
     struct fault fault;
     int64_t n;
@@ -135,6 +137,9 @@ static void run(struct exchange *x, const struct sink *sink)
             break;
         }
         sent += (uint64_t)n;
+    }
+    if (n == 0 && feed->backed_up != NULL && !vault->backup_seal(x->backup)->outdated) {
+        feed->backed_up(feed->impl, began_ms);
     }
     vault->backup_end(x->backup);
     if (n == 0) {

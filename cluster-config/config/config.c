@@ -37,6 +37,8 @@ static const struct config_key keys[] = {
     {"election_timeout", KIND_DURATION, AT(election_timeout_ms), 50, 60000, "1000ms"},
     {"heartbeat", KIND_DURATION, AT(heartbeat_ms), 5, 10000, "100ms"},
     {"raft_trailing", KIND_NUMBER, AT(raft_trailing), 0, 100000000, "100000"},
+    {"archive_hold", KIND_DURATION, AT(archive_hold_ms), 100, 86400000, "30min"},
+    {"archive_hold_bytes", KIND_SIZE, AT(archive_hold_bytes), 0, 1024 * GIB, "4GiB"},
     {"request_timeout", KIND_DURATION, AT(request_timeout_ms), 100, 30000, "5s"},
     {"slow_request", KIND_DURATION, AT(slow_request_ms), 1, 600000, "1s"},
     {"http_plain", KIND_FLAG, AT(http_plain), 0, 0, "no"},

@@ -65,6 +65,8 @@ struct florin_config {
     uint32_t election_timeout_ms;
     uint32_t heartbeat_ms;
     uint64_t raft_trailing; /* entries kept behind a checkpoint */
+    uint32_t archive_hold_ms;
+    uint64_t archive_hold_bytes;
 
     /* Requests. */
     uint32_t request_timeout_ms; /* deadline of a call that names none */

@@ -84,7 +84,14 @@ static int open_log(struct node *n, struct fault *fault)
         return -1;
     }
     writer.log = n->log;
-    n->log_server = log_server_new(&(struct log_server_options){n->log, n->config.cluster_id});
+    n->log_server = log_server_new(&(struct log_server_options){
+        .log = n->log,
+        .cluster_id = n->config.cluster_id,
+        .data_dir = n->config.data_dir,
+        .reporter = n->reporter,
+        .hold_ms = n->config.archive_hold_ms,
+        .hold_bytes = n->config.archive_hold_bytes,
+    });
     return writer_open(&n->writer, &writer, fault);
 }
 

@@ -6,7 +6,7 @@
 
 #include "node/runtime/node_private.h"
 
-enum { LOOK_EVERY_MS = 1000, STORE_WARNING_PERCENT = 75 };
+enum { LOOK_EVERY_MS = 1000, STORE_WARNING_PERCENT = 75, ARCHIVE_RESERVES = 4 };
 
 /* What somebody without privileges may still use. A disk that can't be asked is not full: what else
  * is wrong with it the log's next write will say. */
@@ -81,6 +81,16 @@ bool room_wants_checkpoint(const struct node *n)
     return changes >= limit / 64 && machine_copy_bytes(n->machine) + 8 * changes >= limit;
 }
 
+/* The archiver's entries go long before anything else runs short of space. */
+static void review_log(struct node *n)
+{
+    bool disk_low = n->room.free_bytes < ARCHIVE_RESERVES * n->config.disk_reserve_bytes;
+
+    if (log_server_review(n->log_server, disk_low)) {
+        replica_continue_cut(n->replica);
+    }
+}
+
 int room_look(struct node *n, struct fault *fault)
 {
     uint64_t now = node_now_ms(n);
@@ -96,6 +106,7 @@ int room_look(struct node *n, struct fault *fault)
     if (n->room.checkpoint_waits && !checkpointer_busy(n->checkpointer) && room_for_checkpoint(n)) {
         checkpointer_start(n->checkpointer, n->machine);
     }
+    review_log(n);
     n->genesis.refused = false;
     forgetful = driver_forgetful(replica_driver(n->replica), &index);
     if (forgetful != 0) {

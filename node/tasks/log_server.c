@@ -4,8 +4,11 @@
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
-#include "consensus/os/monotonic.h"
+#include "node/os/clocks.h"
+#include "node/tasks/archive_progress.h"
+#include "node/tasks/log_retention.h"
 
 static_assert((int)LOG_ENTRY_MAX <= (int)LOG_PAGE_PAYLOAD_MAX, "every entry fits into a page");
 
@@ -14,6 +17,9 @@ enum { CURRENT_MS = 3000 };
 
 struct log_server {
     struct log_server_options options;
+    struct log_retention retention;
+    struct archive_progress archive;
+    struct time_mark backup;
     atomic_uint_fast64_t committed;
     atomic_uint_fast64_t current_until_ms;
 
@@ -21,9 +27,11 @@ struct log_server {
     uint64_t target, target_ms;
 };
 
-static uint64_t now_ms(void)
+static uint64_t age_ms(uint64_t unix_ms)
 {
-    return monotonic_us() / 1000;
+    uint64_t now_ms = node_wall_ms(NULL);
+
+    return now_ms - MIN(unix_ms, now_ms);
 }
 
 struct log_server *log_server_new(const struct log_server_options *options)
@@ -34,11 +42,18 @@ struct log_server *log_server_new(const struct log_server_options *options)
         abort();
     }
     s->options = *options;
+    time_mark_load(&s->backup, options->data_dir, "last-backup");
+    archive_progress_init(&s->archive, options->log, options->data_dir);
+    s->retention = (struct log_retention){options->log, options->reporter, options->hold_ms,
+                                          .max_bytes = options->hold_bytes};
+    log_retention_init(&s->retention, age_ms(s->archive.complete.unix_ms));
     return s;
 }
 
 void log_server_free(struct log_server *s)
 {
+    log_retention_release(&s->retention);
+    archive_progress_release(&s->archive);
     free(s);
 }
 
@@ -48,13 +63,19 @@ void log_server_publish(struct log_server *s, uint64_t committed, uint64_t leade
     if (leader_commit == 0) {
         s->target = s->target_ms = s->current_until_ms = 0;
     } else if (committed >= s->target) {
-        uint64_t now = now_ms();
+        uint64_t now = node_now_ms(NULL);
         uint64_t as_of_ms = committed >= leader_commit ? now : s->target_ms;
 
         atomic_store_explicit(&s->current_until_ms, as_of_ms + CURRENT_MS, memory_order_release);
         s->target = leader_commit;
         s->target_ms = now;
     }
+}
+
+bool log_server_review(struct log_server *s, bool disk_low)
+{
+    log_retention_review(&s->retention, disk_low);
+    return log_backlog(s->options.log).removable;
 }
 
 static bool append_entry(void *context, const struct log_entry *e)
@@ -75,9 +96,16 @@ static enum log_feed_result read_page(void *impl, const struct log_request *requ
 {
     struct log_server *s = impl;
     struct log *log = s->options.log;
-    struct log_page page = {.after = request->after, .current = now_ms() < s->current_until_ms};
+    struct log_page page = {.after = request->after,
+                            .current = node_now_ms(NULL) < s->current_until_ms};
 
     page.commit_index = s->committed; /* after `current`, so that it is at least as recent */
+    if (page.after <= page.commit_index && page.after + 1 >= log_first_index(log)) {
+        log_retention_hold(&s->retention, page.after + 1);
+    }
+    if (request->archived != 0 && request->archived <= page.commit_index) {
+        archive_progress_report(&s->archive, request->archived, &page);
+    }
     snprintf(page.cluster_id, sizeof page.cluster_id, "%s", s->options.cluster_id);
     log_page_begin(out, &page);
 
@@ -89,7 +117,30 @@ static enum log_feed_result read_page(void *impl, const struct log_request *requ
     return rc == LOG_SCAN_MISSING ? LOG_FEED_COMPACTED : LOG_FEED_FAILED;
 }
 
+static void backed_up(void *impl, uint64_t as_of_ms)
+{
+    struct log_server *s = impl;
+
+    time_mark_set(&s->backup, as_of_ms, 0);
+}
+
+static struct archive_status status(void *impl)
+{
+    struct log_server *s = impl;
+    uint64_t archived = archive_progress_index(&s->archive), committed = s->committed;
+    uint64_t complete_ms = s->archive.complete.unix_ms;
+
+    return (struct archive_status){
+        .complete_ms = complete_ms,
+        .lag_ms = age_ms(complete_ms),
+        .lag_entries = committed - MIN(archived, committed),
+        .has_lag_entries = archived != 0,
+        .held_bytes = log_backlog(s->options.log).bytes,
+        .backup_ms = s->backup.unix_ms,
+    };
+}
+
 struct log_feed log_server_feed(struct log_server *s)
 {
-    return (struct log_feed){.impl = s, .read = read_page};
+    return (struct log_feed){s, read_page, backed_up, status};
 }

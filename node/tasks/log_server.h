@@ -10,6 +10,9 @@
 struct log_server_options {
     struct log *log;        /* borrowed */
     const char *cluster_id; /* borrowed */
+    const char *data_dir;
+    struct reporter *reporter;    /* borrowed */
+    uint64_t hold_ms, hold_bytes; /* see log_retention.h */
 };
 
 struct log_server;
@@ -22,5 +25,9 @@ struct log_feed log_server_feed(struct log_server *s);
  * index that the leader last announced, or 0 without a leader. Main loop, at least once a second.
  */
 void log_server_publish(struct log_server *s, uint64_t committed, uint64_t leader_commit);
+
+/* Applies the limits of retention. True if the log has segments to remove (driver_continue_cut).
+ * Main loop, about once a second. */
+bool log_server_review(struct log_server *s, bool disk_low);
 
 #endif

@@ -46,3 +46,9 @@ export async function fillLog(cluster, megabytes) {
     await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
   }
 }
+
+/** The value of a metric without labels. */
+export async function metric(node, name) {
+  const { text } = await node.request(null, 'GET', '/metrics');
+  return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)[1]);
+}

@@ -1,0 +1,20 @@
+/* Metrics of the archive and of backups. Any thread. */
+#ifndef FLORIN_METRICS_ARCHIVE_H
+#define FLORIN_METRICS_ARCHIVE_H
+
+#include "statemachine/base/bytes.h"
+
+/* What this node knows; another node may know of later copies. Times are Unix ms, or 0 for never.
+ */
+struct archive_status {
+    uint64_t complete_ms; /* the archive has every command before this time */
+    uint64_t lag_ms;      /* since complete_ms */
+    uint64_t lag_entries;
+    bool has_lag_entries;
+    uint64_t held_bytes;
+    uint64_t backup_ms;
+};
+
+void metrics_write_archive(struct archive_status status, struct bytes *out);
+
+#endif

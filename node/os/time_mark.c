@@ -1,0 +1,35 @@
+#include "node/os/time_mark.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+void time_mark_load(struct time_mark *m, const char *directory, const char *name)
+{
+    struct stat file = {0};
+
+    snprintf(m->path, sizeof m->path, "%s/%s", directory, name);
+    m->unix_ms = m->saved_ms =
+        stat(m->path, &file) != 0
+            ? 0
+            : (uint64_t)file.st_mtim.tv_sec * 1000 + (uint64_t)file.st_mtim.tv_nsec / 1000000;
+}
+
+void time_mark_set(struct time_mark *m, uint64_t unix_ms, uint64_t tolerance_ms)
+{
+    const struct timespec at = {(time_t)(unix_ms / 1000), (long)(unix_ms % 1000) * 1000000};
+    uint64_t saved_ms = m->saved_ms;
+
+    m->unix_ms = unix_ms;
+    if (unix_ms >= saved_ms && unix_ms - saved_ms < tolerance_ms) {
+        return;
+    }
+    m->saved_ms = unix_ms;
+    int fd = open(m->path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+    if (fd >= 0) {
+        futimens(fd, (const struct timespec[]){at, at});
+        close(fd);
+    }
+}

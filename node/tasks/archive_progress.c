@@ -1,0 +1,76 @@
+/* The archive is complete up to the time of the first command that it lacks. If it lacks none, it
+ * is complete up to the report. So the time follows the clock on an idle cluster, and stands still
+ * once the archiver dies or its uploads fail. */
+#include "node/tasks/archive_progress.h"
+
+#include <sys/param.h>
+
+#include "consensus/replica/entry.h"
+#include "node/os/clocks.h"
+
+enum { SAVE_EVERY_MS = 10000 };
+
+void archive_progress_init(struct archive_progress *p, struct log *log, const char *data_dir)
+{
+    *p = (struct archive_progress){.log = log};
+    pthread_mutex_init(&p->lock, NULL);
+    time_mark_load(&p->complete, data_dir, "last-archive");
+}
+
+void archive_progress_release(struct archive_progress *p)
+{
+    pthread_mutex_destroy(&p->lock);
+}
+
+struct search {
+    uint64_t covered;
+    uint64_t time_ms; /* of the next command; 0: none was found */
+};
+
+static bool skip_to_command(void *context, const struct log_entry *e)
+{
+    struct search *search = context;
+    struct entry_header header;
+    struct cursor frames;
+    struct fault fault;
+
+    if (e->type != LOG_COMMAND) {
+        search->covered = e->index;
+        return true;
+    }
+    if (entry_decode(e->data, e->len, &header, &frames, &fault) == 0) {
+        search->time_ms = header.time_ms;
+    }
+    return false;
+}
+
+void archive_progress_report(struct archive_progress *p, uint64_t archived,
+                             const struct log_page *page)
+{
+    uint64_t now_ms = node_wall_ms(NULL);
+    struct fault fault;
+
+    pthread_mutex_lock(&p->lock);
+    struct search search = {.covered = archived == p->reported ? p->covered : archived};
+    pthread_mutex_unlock(&p->lock);
+
+    /* If the entry is gone or unreadable, the time stands still. */
+    log_scan(p->log, search.covered + 1, page->commit_index, skip_to_command, &search, &fault);
+    if (search.time_ms != 0) {
+        time_mark_set(&p->complete, MIN(search.time_ms, now_ms), SAVE_EVERY_MS);
+    } else if (search.covered >= page->commit_index && page->current) {
+        time_mark_set(&p->complete, now_ms, SAVE_EVERY_MS);
+    }
+    pthread_mutex_lock(&p->lock);
+    p->reported = archived;
+    p->covered = search.covered;
+    pthread_mutex_unlock(&p->lock);
+}
+
+uint64_t archive_progress_index(struct archive_progress *p)
+{
+    pthread_mutex_lock(&p->lock);
+    uint64_t covered = p->covered;
+    pthread_mutex_unlock(&p->lock);
+    return covered;
+}
