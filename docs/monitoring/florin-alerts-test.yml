@@ -500,3 +500,54 @@ tests:
             exp_annotations:
               summary: "n1 cannot serve reports."
               runbook: "docs/monitoring/README.md#florinreportsfailing"
+  # The archiver moves from n1 to n2, and later dies together with n2.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_leader{cluster="a",instance="n1"}', values: '1x30'}
+      - {series: 'florin_archive_timestamp_seconds{cluster="a",instance="n1"}', values: '0+60x5 300x24'}
+      - {series: 'florin_archive_timestamp_seconds{cluster="a",instance="n2"}', values: '0x5 360+60x9 stale'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: FlorinArchiveLagging
+        exp_alerts: []
+      - eval_time: 25m
+        alertname: FlorinArchiveLagging
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a"}
+            exp_annotations:
+              summary: "The archive of a is 10m 0s behind."
+              runbook: "docs/monitoring/README.md#florinarchivelagging"
+  # A cluster that was never archived.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_leader{cluster="a",instance="n1"}', values: '1x10'}
+      - {series: 'florin_archive_timestamp_seconds{cluster="a",instance="n1"}', values: '0x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: FlorinArchiveLagging
+        exp_alerts: []
+  # The test's clock starts at 0, so the past is negative. The node with the latest backup is lost.
+  - interval: 5m
+    input_series:
+      - {series: 'florin_backup_timestamp_seconds{cluster="a",instance="n1"}', values: '-88200 stale'}
+      - {series: 'florin_backup_timestamp_seconds{cluster="a",instance="n2"}', values: '-900000x24'}
+    alert_rule_test:
+      - eval_time: 80m
+        alertname: FlorinNoRecentBackup
+        exp_alerts: []
+      - eval_time: 100m
+        alertname: FlorinNoRecentBackup
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a"}
+            exp_annotations:
+              summary: "a has been neither backed up nor archived for over a day."
+              runbook: "docs/monitoring/README.md#florinnorecentbackup"
+  # A current archive needs no daily backup.
+  - interval: 5m
+    input_series:
+      - {series: 'florin_backup_timestamp_seconds{cluster="a",instance="n1"}', values: '-900000x24'}
+      - {series: 'florin_archive_timestamp_seconds{cluster="a",instance="n1"}', values: '0+300x24'}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: FlorinNoRecentBackup
+        exp_alerts: []

@@ -140,6 +140,27 @@ groups:
           summary: "The store of {{ $labels.instance }} has reached store_map_bytes."
           runbook: "docs/monitoring/README.md#florinstorefull"
 
+      # Only the node that served an archiver or a backup knows of it. The range covers that node's loss.
+      - alert: FlorinArchiveLagging
+        expr: |
+          time() - max by (cluster) (max_over_time(florin_archive_timestamp_seconds[2d]) > 0) > 60
+          and on (cluster) florin_leader == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The archive of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind."
+          runbook: "docs/monitoring/README.md#florinarchivelagging"
+
+      - alert: FlorinNoRecentBackup
+        expr: |
+          time() - max by (cluster) (max_over_time(florin_backup_timestamp_seconds[2d])) > 25 * 3600
+          unless time() - max by (cluster) (max_over_time(florin_archive_timestamp_seconds[2d])) < 25 * 3600
+        for: 1h
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.cluster }} has been neither backed up nor archived for over a day."
+          runbook: "docs/monitoring/README.md#florinnorecentbackup"
+
       - alert: FlorinFilesNearLimit
         expr: process_open_fds{job="florin"} / process_max_fds{job="florin"} > 0.8
         for: 2m
