@@ -1564,6 +1564,21 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/FeatureLevel"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/cluster/open:
+    post:
+      operationId: openCluster
+      summary: Open a cluster that was restored closed
+      description: |
+        Below feature level 3 this opens only the node that answers. Safe to repeat.
+      x-florin-roles: [operator]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+      responses:
+        "200":
+          description: The new phase.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Opened"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/cluster/clock/confirm:
     post:
       operationId: confirmClock
@@ -1896,7 +1911,8 @@ components:
           player_frozen, player_closed, session_required, invalid_bet, invalid_deposit,
           exceeds_deposit
         - 429: rate_limited
-        - 503: unavailable, overloaded, report_not_ready (with `progress`), reports_disabled
+        - 503: unavailable, overloaded, report_not_ready (with `progress`), reports_disabled,
+          cluster_closed
         - 504: outcome_unknown
       content:
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
@@ -3218,6 +3234,7 @@ components:
             nearly_full: {type: boolean, description: "Whether the store is full or at 75% of the limit."}
             full: {type: boolean, description: "Whether the next checkpoint exceeds the limit."}
         feature_level: {type: integer}
+        phase: {$ref: "#/components/schemas/Phase"}
         system_clock: {$ref: "#/components/schemas/Time"}
         clock_skew_ms: {type: integer, description: "Ledger time minus this node's system clock."}
         clock_step_pending: {type: boolean, description: "Whether a forward step of the system clock awaits confirmation."}
@@ -3308,6 +3325,16 @@ components:
       required: [feature_level]
       properties:
         feature_level: {type: integer}
+    Phase:
+      type: string
+      enum: [open, closed]
+      description: A restored cluster can start `closed`. Providers, gateways and players then get 503 `cluster_closed`.
+    Opened:
+      type: object
+      required: [phase, scope]
+      properties:
+        phase: {$ref: "#/components/schemas/Phase"}
+        scope: {type: string, enum: [cluster, node]}
     StatedTime:
       type: object
       description: The current time. The nodes' clocks must agree within five minutes (409 `clock_mismatch`).

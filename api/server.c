@@ -367,6 +367,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .deadline_ms = options->deadline_ms == 0 ? 5000 : options->deadline_ms,
         .slow_ms = options->slow_request_ms == 0 ? 1000 : options->slow_request_ms,
         .restoration = options->restoration,
+        .phase = options->phase,
         .reports = options->reports,
         .reconciler = options->reconciler,
         .vault = options->vault == NULL ? (struct vault){NULL} : *options->vault,

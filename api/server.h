@@ -11,9 +11,10 @@
 #include "consensus/submit.h"
 #include "api/tls/https.h"
 #include "api/backend/log_feed.h"
+#include "api/backend/phase_view.h"
 #include "api/backend/vault.h"
 #include "statemachine/base/report.h"
-#include "statemachine/types/restoration.h"
+#include "statemachine/types/reopening/restoration.h"
 
 struct api_server_options {
     const char *listen;       /* "127.0.0.1:8080", "[::1]:8080"; port 0: any free one */
@@ -33,6 +34,7 @@ struct api_server_options {
     /* 32 bytes that open the secrets of hmac keys; copied. NULL: bearer keys only. */
     const uint8_t *box_key;
     struct restoration restoration; /* of this data directory; all zero: it was not restored */
+    struct phase_view *phase;       /* borrowed. NULL: always open */
     struct reconciler *reconciler;  /* borrowed. NULL: no reconciliation */
     const struct reports *reports;  /* borrowed. NULL: reports are turned off */
     const struct vault *vault;      /* copied. NULL: no backups and no audits */

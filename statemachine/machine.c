@@ -12,7 +12,7 @@
 #include "statemachine/types/level.h"
 #include "statemachine/state/backfill.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
-#include "statemachine/rules/shard/rules_shard.h"
+#include "statemachine/rules/reopening/rules_phase.h"
 
 /* The stopped nodes may be the majority, and the leader may be the node that is wrong. */
 #define DIVERGENCE_ADVICE                                                                          \
@@ -139,6 +139,10 @@ static rule_fn *cluster_rule_of(enum command_type type)
         return rules_reindex;
     case COMMAND_UPGRADE:
         return rules_upgrade;
+    case COMMAND_RESTORE:
+        return rules_restore;
+    case COMMAND_OPEN:
+        return rules_open;
     case COMMAND_CLOCK_RESET:
         return rules_clock_reset;
     default: /* only an item or a record has this type: the decoder lets none through */
@@ -222,7 +226,8 @@ static int decide(struct state *s, const struct command *c, struct decision *d, 
         return 0;
     }
     if (c->n_by == 0) {
-        return rules_on_shard(decides, s, c, d, fault);
+        return s->reopening.phase == CLUSTER_OPEN ? rules_on_shard(decides, s, c, d, fault)
+                                                  : rules_while_reopening(decides, s, c, d, fault);
     }
     rc = rules_acted_before(s, c, d, fault);
     if (rc != 0) {
@@ -467,6 +472,11 @@ uint64_t machine_sequence(const struct machine *m)
 unsigned machine_feature_level(const struct machine *m)
 {
     return m->state.level;
+}
+
+const struct reopening *machine_reopening(const struct machine *m)
+{
+    return &m->state.reopening;
 }
 
 uint64_t machine_clock_ms(const struct machine *m)

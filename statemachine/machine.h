@@ -15,6 +15,7 @@
 #include <stdatomic.h>
 
 #include "statemachine/base/mutant.h"
+#include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/query.h"
 #include "statemachine/store/store.h"
 
@@ -86,6 +87,8 @@ int machine_check(struct machine *m, const uint8_t check[MACHINE_CHECK_BYTES], s
 
 uint64_t machine_sequence(const struct machine *m); /* last seq of the ledger */
 unsigned machine_feature_level(const struct machine *m);
+/* The phase after a restore. Borrows until the next command. */
+const struct reopening *machine_reopening(const struct machine *m);
 uint64_t machine_clock_ms(const struct machine *m);
 /* The time set by the operator's last clock reset, or 0. */
 uint64_t machine_clock_epoch(const struct machine *m);

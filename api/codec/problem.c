@@ -153,11 +153,14 @@ int problem_set(struct problem *p, enum problem_kind kind, const char *detail, .
 
 void problem_of_verdict(struct problem *p, enum verdict v)
 {
+    enum { REOPENING_RETRY_S = 5 };
+
     *p = (struct problem){.status = verdict_status(v),
                           .code = verdict_code(v),
                           .title = verdict_title(v),
                           .advice = verdict_advice(v),
-                          .verdict = v};
+                          .verdict = v,
+                          .retry_after_s = v == VERDICT_CLUSTER_CLOSED ? REOPENING_RETRY_S : 0};
 }
 
 void problem_of_outcome(struct problem *p, const struct outcome *o)

@@ -7,6 +7,7 @@
 
 #include "api/codec/time.h"
 #include "api/dialect/endpoints.h"
+#include "api/request/closed.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "statemachine/base/split.h"
@@ -268,7 +269,7 @@ static int handle(struct exchange *x)
     }
     call->route = route;
     if (exchange_check_size(x, x->body.len, call->dialect->body_max) != 0 ||
-        authenticate(x, r) != 0) {
+        authenticate(x, r) != 0 || closed_check_caller(x) != 0) {
         return -1;
     }
     while (parse_and_submit(x, r) != 0) {

@@ -7,6 +7,7 @@
 #define FLORIN_EXCHANGE_H
 
 #include "api/backend/ask.h"
+#include "api/backend/phase_view.h"
 #include "api/auth/credential.h"
 #include "api/http/forwarded.h"
 #include "api/http/head.h"
@@ -20,7 +21,7 @@
 #include "api/backend/vault.h"
 #include "api/codec/writer.h"
 #include "statemachine/base/report.h"
-#include "statemachine/types/restoration.h"
+#include "statemachine/types/reopening/restoration.h"
 
 enum { TIMEOUT_MAX_MS = 30000, READY_TIMEOUT_MS = 1000, PATH_IDS_MAX = 2 };
 
@@ -43,6 +44,7 @@ struct api {
     unsigned slow_ms;     /* a request that takes longer has a line in the log */
     struct proxies proxies;
     struct restoration restoration; /* of this data directory; all zero: it was not restored */
+    struct phase_view *phase;       /* NULL: always open */
     struct reconciler *reconciler;  /* backend/reconciler.h, or NULL */
     const struct reports *reports;  /* backend/reports.h; NULL: turned off */
     struct vault vault;             /* all NULL: this server has none */

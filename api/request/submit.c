@@ -1,5 +1,6 @@
 #include "api/request/submit.h"
 
+#include "api/request/closed.h"
 #include "api/request/scale.h"
 #include "api/request/subject.h"
 
@@ -38,7 +39,8 @@ int commands_ask(struct exchange *x, struct command *c, struct ticket **ticket)
     t->urgent = c->type == COMMAND_ACTION;
     t->exempt = x->who.role == ROLE_OPERATOR;
     ticket_name(t, x->request_id);
-    if (routing_command(x, c) != 0 || commands_append(c, &t->in, &x->problem) != 0) {
+    if (closed_check_command(x, c) != 0 || routing_command(x, c) != 0 ||
+        commands_append(c, &t->in, &x->problem) != 0) {
         ticket_release(t);
         return -1;
     }

@@ -1,3 +1,4 @@
+#include "api/backend/phase_view.h"
 #include "api/router/mounts.h"
 
 #include <stdlib.h>
@@ -74,6 +75,7 @@ static int handle_metrics(struct exchange *x)
     }
     x->content_type = "text/plain; version=0.0.4; charset=utf-8";
     metrics_write(x->api->metrics, labels, ask_status(x, &status) == 0 ? &status : NULL, x->out);
+    phase_view_write_metrics(x->api->phase, x->out);
     if (x->api->reports != NULL) {
         metrics_write_reports(x->api->reports->status(x->api->reports->impl), x->out);
     }

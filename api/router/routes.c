@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "api/codec/body.h"
+#include "api/request/closed.h"
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/relay.h"
@@ -166,7 +167,7 @@ static int check_credentials(struct exchange *x, const struct route *r)
             "This key's role is %s. Use a role that /openapi.yaml lists for this operation.",
             role_name(x->who.role));
     }
-    return 0;
+    return closed_check_caller(x);
 }
 
 /* Whoever writes ?dry_run=true must not find it done. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "api/codec/time.h"
+#include "api/request/closed.h"
 #include "api/request/relay.h"
 #include "api/router/routes.h"
 #include "api/shard/claims.h"
@@ -144,6 +145,11 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     t->urgent = (r->header.flags & RPC_URGENT) != 0;
     t->exempt = (r->header.flags & RPC_EXEMPT) != 0;
     ticket_name(t, call->request_id);
+    if (closed_check_ticket(r->x, t) != 0) {
+        send_tagged(r, RPC_DECLINED, slice_of("it is closed after a restore"));
+        ticket_release(t);
+        return;
+    }
     if (!claims_admit(call, t)) {
         send_tagged(r, RPC_DECLINED, slice_of("it " SHARD_RESTORED_TEXT));
         ticket_release(t);

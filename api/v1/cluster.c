@@ -166,6 +166,7 @@ int handle_cluster(struct exchange *x)
     writer_put_bool(w, "clock_step_pending", s.clock_step_pending);
     writer_put_string(w, "started_at", started);
     writer_put_u64(w, "feature_level", s.feature_level);
+    writer_put_string(w, "phase", cluster_phase_name(phase_view_now(x->api->phase)));
     write_members(w, &s);
     write_disk(w, &s);
     write_store(w, &s);

@@ -4,6 +4,7 @@
 #include "api/v1/reconcile/reconcile.h"
 #include "api/v1/office/office.h"
 #include "api/v1/dialects/handlers.h"
+#include "api/v1/reopening/handlers.h"
 #include "api/v1/shards/handlers.h"
 
 #define PROVIDER (1U << ROLE_PROVIDER)
@@ -137,6 +138,8 @@ static const struct route routes[] = {
      .handle = handle_transfer},
     {"POST", "/v1/cluster/upgrade", OPERATOR, BODY_OPTIONAL, ON_NAMED_NODE,
      .handle = handle_upgrade},
+    {"POST", "/v1/cluster/open", OPERATOR, BODY_OPTIONAL, ON_NAMED_NODE,
+     .handle = handle_cluster_open},
     {"POST", "/v1/cluster/clock/confirm", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,
      .handle = handle_clock_confirm},
     {"POST", "/v1/cluster/clock/reset", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,

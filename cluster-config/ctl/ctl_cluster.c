@@ -134,6 +134,23 @@ static void show_clocks(const struct ctl_view *v)
     }
 }
 
+static void show_phases(const struct ctl_view *v)
+{
+    json_t *row;
+    size_t i;
+
+    json_array_foreach(v->rows, i, row)
+    {
+        const char *phase = json_string_value(json_object_get(row, "phase"));
+
+        if (phase != NULL && strcmp(phase, "open") != 0) {
+            printf(
+                "node %lld: phase %s after a restore; players wait for `florinctl cluster open`\n",
+                number(row, "node"), phase);
+        }
+    }
+}
+
 int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {"endpoint",    "node",   "state",        "ready",
@@ -154,6 +171,7 @@ int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
             rc = show_members(&v);
             show_level(&v);
             show_clocks(&v);
+            show_phases(&v);
         }
     }
     if (rc == CTL_OK && v.best == NULL) {

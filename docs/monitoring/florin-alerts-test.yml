@@ -459,6 +459,20 @@ tests:
               runbook: "docs/monitoring/README.md#florincertificateends"
   - interval: 1m
     input_series:
+      - {series: 'florin_cluster_phase{cluster="a",instance="n1"}', values: '1x10 2x10 0x5'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: FlorinNotOpen
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 has not been opened since a restore."
+              runbook: "docs/monitoring/README.md#florinnotopen"
+      - eval_time: 25m
+        alertname: FlorinNotOpen
+        exp_alerts: []
+  - interval: 1m
+    input_series:
       - {series: 'florin_clock_step_pending{cluster="a",instance="n1"}', values: '0x5 1x10'}
     alert_rule_test:
       - eval_time: 5m

@@ -202,6 +202,14 @@ groups:
           summary: "Many requests to {{ $labels.cluster }} fail authentication."
           runbook: "docs/monitoring/README.md#florincredentialsrefused"
 
+      - alert: FlorinNotOpen
+        expr: florin_cluster_phase > 0
+        for: 15m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has not been opened since a restore."
+          runbook: "docs/monitoring/README.md#florinnotopen"
+
       - alert: FlorinClockStep
         expr: florin_clock_step_pending == 1
         for: 1m

@@ -391,7 +391,7 @@ static int keep_state(const struct survivor *s, struct fault *fault)
     return folder_sync(folder, fault);
 }
 
-/* The recovery of a drill copy is still a drill. */
+/* The recovery of a drill copy is still a drill, and that of a closed node is closed. */
 static int describe(struct survivor *s, const struct recover_options *o, struct restoration *r,
                     struct fault *fault)
 {
@@ -400,8 +400,9 @@ static int describe(struct survivor *s, const struct recover_options *o, struct 
     if (restored_read(&s->disk, &before, fault) != 0) {
         return -1;
     }
-    *r = (struct restoration){
-        .seq = machine_sequence(s->machine), .closed = o->closed, .drill = before.drill};
+    *r = (struct restoration){.seq = machine_sequence(s->machine),
+                              .closed = o->closed || before.closed,
+                              .drill = before.drill};
     snprintf(r->source, sizeof r->source, "%s", s->config->cluster_id);
     return 0;
 }
@@ -416,6 +417,7 @@ static int make_log(struct survivor *s, const struct recover_options *o, struct 
         .index = s->applied_index,
         .term = s->applied_term,
         .old = s->log_lags ? NULL : s->log,
+        .feature_level = machine_feature_level(s->machine),
     };
     char folder[PATH_BYTES];
 

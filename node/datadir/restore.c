@@ -103,6 +103,7 @@ static int make_log(const struct backup_seal *seal, const struct machine *m,
         .index = seal->applied_index,
         .term = term,
         .vote_term = term,
+        .feature_level = machine_feature_level(m),
         .restoration = {.seq = seal->seq, .closed = options->closed, .drill = options->drill},
     };
     char folder[PATH_BYTES];
@@ -173,6 +174,10 @@ int node_restore_state(const char *path, const struct backup_seal *seal, const s
         }
         printf("made %s for node %" PRIu64 " of cluster %s\n", configs[i].data_dir,
                configs[i].node_id, configs[i].cluster_id);
+    }
+    if (options->closed || machine_reopening(m)->phase != CLUSTER_OPEN) {
+        printf("the cluster starts closed%s; see docs/operating/reopening.md\n",
+               options->closed ? "" : ", because the backup's cluster was not open");
     }
     return 0;
 }

@@ -7,7 +7,7 @@
 
 #include "consensus/os/disk.h"
 #include "statemachine/base/report.h"
-#include "statemachine/types/restoration.h"
+#include "statemachine/types/reopening/restoration.h"
 
 /* Replaces the file atomically and durably. */
 int restored_write(struct disk *disk, const struct restoration *r, struct fault *fault);

@@ -1,11 +1,76 @@
 #include "node/datadir/seed.h"
 
+#include <sodium.h>
 #include <string.h>
 
 #include "consensus/log/manifest.h"
+#include "consensus/replica/entry.h"
 #include "node/datadir/restored.h"
+#include "statemachine/types/level.h"
 
-static int take_over(const struct seed *seed, struct log *log, struct fault *fault)
+/* Nodes are restored one by one, perhaps with different options. Raft requires that entries of one
+ * index and term are equal, so each combination gets a term, and elections begin above them all. */
+enum { OPTION_TERMS = 4 };
+
+static uint64_t restore_term(const struct seed *seed)
+{
+    return seed->vote_term + 1 + seed->restoration.closed + 2U * seed->restoration.drill;
+}
+
+static void note_upgrade(const struct log_entry *entry, struct request_needs *needs)
+{
+    struct entry_header header;
+    struct cursor frames;
+    struct slice command;
+    struct fault ignored; /* the node reports a corrupt entry when it applies it */
+
+    if (entry->type == LOG_COMMAND &&
+        entry_decode(entry->data, entry->len, &header, &frames, &ignored) == 0) {
+        while (header.count-- > 0 && frame_next(&frames, &command)) {
+            command_needs(command, needs);
+        }
+    }
+}
+
+/* Every node must get the same bytes: the origin is a hash, and the entry leaves ledger time alone.
+ */
+static int append_restore(const struct seed *seed, struct log *log, struct fault *fault)
+{
+    struct log_entry entry = {
+        .index = log_last_index(log) + 1, .term = restore_term(seed), .type = LOG_COMMAND};
+    struct bytes payload = {0}, command = {0}, data = {0};
+    struct command c = {COMMAND_RESTORE, .origin = entry.index,
+                        .name = slice_of(seed->identity.cluster_id), .n_by = 1,
+                        .by = {{.principal = slice_of("florind"),
+                                .key = slice_of("florin.conf"),
+                                .address = slice_of("none"),
+                                .request = slice_of("restore"),
+                                .role = ROLE_OPERATOR}}};
+    uint8_t hash[crypto_generichash_BYTES_MIN];
+
+    restoration_encode(&seed->restoration, &payload);
+    c.payload = slice_of_bytes(&payload);
+    command_encode(&c, &command);
+    crypto_generichash(hash, sizeof hash, command.base, command.len, NULL, 0);
+    c.origin = load_le64(hash) | 1;
+    bytes_clear(&command);
+    command_encode(&c, &command);
+
+    entry_begin(&data, &(struct entry_header){.time_ms = 0});
+    frame_append(&data, command.base, command.len);
+    entry_finish(&data, 1);
+    entry.data = data.base;
+    entry.len = data.len;
+    int rv = command_check(&c, fault) != 0 ? -1 : log_append(log, &entry, 1, fault);
+
+    bytes_release(&payload);
+    bytes_release(&command);
+    bytes_release(&data);
+    return rv;
+}
+
+static int take_over(const struct seed *seed, struct log *log, struct request_needs *needs,
+                     struct fault *fault)
 {
     static const uint8_t nothing[8] = {0};
     uint64_t index = log_last_index(log) + 1;
@@ -23,11 +88,12 @@ static int take_over(const struct seed *seed, struct log *log, struct fault *fau
             entry.len = sizeof nothing;
         }
         if (rv == 0) {
+            note_upgrade(&entry, needs);
             rv = log_append(log, &entry, 1, fault);
         }
     }
     bytes_release(&data);
-    return rv == 0 ? log_sync(log, fault) : rv;
+    return rv;
 }
 
 static int fill(const struct seed *seed, struct log *log, const struct bytes *members,
@@ -35,6 +101,8 @@ static int fill(const struct seed *seed, struct log *log, const struct bytes *me
 {
     struct log_snapshot snapshot = {
         .index = seed->index, .term = seed->term, .configuration_index = seed->index};
+    struct request_needs needs = {.activates = seed->feature_level};
+    uint64_t vote_term = seed->vote_term;
     int rv = 0;
 
     if (seed->index != 0) {
@@ -46,9 +114,13 @@ static int fill(const struct seed *seed, struct log *log, const struct bytes *me
         log_snapshot_release(&snapshot);
     }
     if (rv == 0) {
-        rv = take_over(seed, log, fault);
+        rv = take_over(seed, log, &needs, fault);
     }
-    return rv == 0 ? log_set_vote(log, seed->vote_term, 0, fault) : rv;
+    if (rv == 0 && needs.activates >= FEATURE_LEVEL_3) {
+        rv = append_restore(seed, log, fault);
+        vote_term += OPTION_TERMS;
+    }
+    return rv != 0 || log_sync(log, fault) != 0 ? -1 : log_set_vote(log, vote_term, 0, fault);
 }
 
 int seed_log(const struct seed *seed, const char *folder, struct fault *fault)

@@ -8,7 +8,7 @@
 #include "consensus/raft/configuration.h"
 #include "consensus/log/log.h"
 #include "statemachine/machine.h"
-#include "statemachine/types/restoration.h"
+#include "statemachine/types/reopening/restoration.h"
 
 struct seed {
     struct log_identity identity;
@@ -21,7 +21,10 @@ struct seed {
     /* Its entries behind `index` are taken over, in order and with their terms, but for changes of
      * the members, whose places are taken by barriers. Or NULL. */
     struct log *old;
-    struct restoration restoration; /* kept beside the log (restored.h) */
+    /* Kept beside the log (restored.h). If the state's feature level or an upgrade among the old
+     * entries allows it, the log also ends with it, as a COMMAND_RESTORE. */
+    struct restoration restoration;
+    unsigned feature_level;
 };
 
 /* Makes the log in `folder`, which is new and empty. 0, or -1 with the fault. */

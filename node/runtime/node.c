@@ -13,7 +13,6 @@
 #include "node/os/descriptors.h"
 #include "node/os/threads.h"
 #include "node/datadir/format.h"
-#include "node/datadir/restored.h"
 
 /* Entries on their way to one follower, and groups proposed but not applied. Two: one on its way to
  * disks and peers, and the next one gathering behind it. More only make groups smaller, and each
@@ -80,7 +79,7 @@ static int open_log(struct node *n, struct fault *fault)
                          rv == -EBUSY ? ": does this node run already?" : "");
     }
     if (log_open(&n->log, &n->disk, &identity, &options, n->reporter, fault) != 0 ||
-        restored_read(&n->disk, &n->restoration, fault) != 0) {
+        phase_keeper_open(&n->keeper, n->config.cluster_id, &n->disk, n->reporter, fault) != 0) {
         return -1;
     }
     writer.log = n->log;
@@ -106,6 +105,7 @@ static int open_machine(struct node *n, struct fault *fault)
     if (node_open_machine_in(n, path, &n->machine, fault) != 0) {
         return -1;
     }
+    phase_keeper_observe(&n->keeper, n->machine);
     n->checkpointer = checkpointer_new(n->config.node_id, node_wake, n);
     vault_open(n->vault, n->machine);
     n->prefetch = prefetch_new(NULL);
@@ -245,7 +245,8 @@ static int open_api(struct node *n, struct fault *fault)
         .n_trusted_proxies = n->config.n_http_trusted_proxies,
         .gate = n->gate,
         .cluster_id = n->config.cluster_id,
-        .restoration = n->restoration,
+        .restoration = n->keeper.restoration,
+        .phase = &n->keeper.view,
         .vault = &vault,
         .log_feed = log_server_feed(n->log_server),
         .reporter = n->reporter,

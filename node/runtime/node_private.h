@@ -13,6 +13,7 @@
 #include "node/tasks/checkpointer.h"
 #include "node/tasks/genesis.h"
 #include "node/tasks/initial_level.h"
+#include "node/tasks/phase_keeper.h"
 #include "node/tasks/log_server.h"
 #include "node/runtime/install.h"
 #include "node/runtime/recall.h"
@@ -46,7 +47,6 @@ struct node {
     bool pump_wanted;
 
     struct disk disk;
-    struct restoration restoration; /* as read at startup */
     struct log *log;
     struct writer *writer;
     struct machine *machine;
@@ -59,6 +59,7 @@ struct node {
     struct api_server *api;
     struct genesis genesis;
     struct initial_level initial_level;
+    struct phase_keeper keeper;
     struct supervisor supervisor;
 
     struct checkpointer *checkpointer;

@@ -3,6 +3,7 @@
  * Every answer is bounded: in records by QUERY_RECORDS_MAX, in steps by HISTORY_STEPS_MAX. */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/queries_dialect.h"
+#include "statemachine/queries/queries_reopening.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/queries/queries_shard.h"
 #include "statemachine/rules/shard/rules_shard.h"
@@ -269,6 +270,10 @@ static int actions(struct machine *m, const struct query *q, struct answer *a, s
 static int ask(struct machine *m, const struct query *q, struct answer *a, struct record *r,
                struct fault *fault)
 {
+    if (query_must_wait(&m->state, q)) {
+        a->verdict = VERDICT_CLUSTER_CLOSED;
+        return 0;
+    }
     switch (q->type) {
     case QUERY_TRANSACTION:
         return transaction(m, q, a, r, fault);
@@ -317,6 +322,8 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
         return query_for_shard(m, q, a, fault);
+    case QUERY_REOPENING:
+        return query_reopening(m, q, a, fault);
     case QUERY_LIST:
         return query_list(m, q, a, fault);
     case QUERY_KEYS:

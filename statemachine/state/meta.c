@@ -1,7 +1,7 @@
 /* Opening and closing the state, and the meta table that ties a checkpoint to its index. */
 #include <stdlib.h>
 
-#include "statemachine/state/state.h"
+#include "statemachine/state/reopening/state_reopening.h"
 
 static void put_meta(struct state *s, const char *name)
 {
@@ -136,6 +136,9 @@ static int read_level(struct state *s, struct fault *fault)
             return -1;
         }
         s->level_3_seq = cursor_u64(&in);
+        if (state_load_reopening(s, fault) != 0) {
+            return -1;
+        }
     }
     if (meta(s, "resets", 4 + CLOCK_RESETS_MAX * 16, &in, fault) != 0) {
         return -1;

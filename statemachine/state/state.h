@@ -72,6 +72,7 @@
 #include "statemachine/types/action.h"
 #include "statemachine/store/layers.h"
 #include "statemachine/base/mutant.h"
+#include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/record.h"
 #include "statemachine/types/query.h"
 
@@ -281,6 +282,8 @@ struct state {
 
     unsigned level;       /* the feature level: selects rules and formats */
     uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
+
+    struct reopening reopening; /* the phase after a restore; see state_reopening.h */
 
     struct clock_reset resets[CLOCK_RESETS_MAX]; /* the most recent ones, oldest first */
     unsigned n_resets;

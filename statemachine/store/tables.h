@@ -52,6 +52,8 @@ enum { STORE_TABLE_NAME_MAX = 20 };
     X(TABLE_REFERENCE,   "reference",   STORE_MERGED | STORE_FILTERED) /* principal, reference */ \
     X(TABLE_SHARD,       "shard",       STORE_TREE)                    /* see state_shard.h */ \
     X(TABLE_DIRECTORY,   "directory",   STORE_FOLDED)                  /* player */ \
+    /* Feature level 3. */ \
+    X(TABLE_REOPENING,   "reopening",   STORE_TREE)                    /* state_reopening.h */ \
     /* New rows go above this line. */
 
 enum store_table {

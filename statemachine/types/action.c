@@ -1,8 +1,11 @@
 #include "statemachine/types/action.h"
 
 #include <assert.h>
+#include <sodium.h>
 #include <stdio.h>
 
+#include "statemachine/types/reopening/phase.h"
+#include "statemachine/types/reopening/restoration.h"
 #include "statemachine/types/texts.h"
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/base/utf8.h"
@@ -177,6 +180,24 @@ static void describe_dialect(const struct command *c, struct bytes *out)
     }
 }
 
+static void describe_restore(const struct command *c, struct bytes *out)
+{
+    char digest[2 * HASH_BYTES + 1];
+    struct restoration r;
+
+    if (!restoration_decode(c->payload, &r)) {
+        return;
+    }
+    put_word(out, "source", r.source);
+    put_number(out, "seq", r.seq);
+    put_word(out, "digest",
+             restoration_has_digest(&r)
+                 ? sodium_bin2hex(digest, sizeof digest, r.digest, HASH_BYTES)
+                 : "none");
+    put_word(out, "closed", r.closed ? "true" : "false");
+    put_word(out, "drill", r.drill ? "true" : "false");
+}
+
 void action_describe(const struct command *c, struct bytes *out)
 {
     assert(out->len == 0);
@@ -206,6 +227,12 @@ void action_describe(const struct command *c, struct bytes *out)
         break;
     case COMMAND_UPGRADE:
         put_number(out, "feature_level", c->scale);
+        break;
+    case COMMAND_RESTORE:
+        describe_restore(c, out);
+        break;
+    case COMMAND_OPEN:
+        put_word(out, "phase", cluster_phase_name(CLUSTER_OPEN));
         break;
     default: /* a password has nothing to say */
         bytes_append(out, c->note.base, c->note.len);

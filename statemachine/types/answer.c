@@ -147,6 +147,7 @@ void answer_encode(const struct answer *a, enum query_type type, struct bytes *o
     case QUERY_CLAIM:
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
+    case QUERY_REOPENING:
     case QUERY_LIST:
         bytes_append(out, a->payload.base, a->payload.len);
         break;
@@ -373,6 +374,7 @@ static void take_body(struct cursor *in, uint8_t type, struct answer *a)
     case QUERY_CLAIM:
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
+    case QUERY_REOPENING:
     case QUERY_LIST:
         a->payload = (struct slice){(const char *)in->at, in->left};
         cursor_take(in, in->left);

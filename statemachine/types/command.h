@@ -81,8 +81,10 @@ enum command_type {
     COMMAND_KEY_UPDATE = 43,
     COMMAND_ACTION = 44,  /* changes nothing: leaves a record that this was asked for (action.h) */
     COMMAND_UPGRADE = 45, /* raises the feature level to `scale` */
-    COMMAND_CLOCK_RESET = 46,  /* sets ledger time back to until_ms */
-    COMMAND_REINDEX = 48,      /* indexes a part of the data written at level 1 */
+    COMMAND_CLOCK_RESET = 46, /* sets ledger time back to until_ms */
+    COMMAND_REINDEX = 48,     /* indexes a part of the data written at level 1 */
+    COMMAND_RESTORE = 49,     /* level 3, these two: see reopening/phase.h */
+    COMMAND_OPEN = 50,
     COMMAND_SHARD_UPDATE = 56, /* these four: see types/shard/shard.h */
     COMMAND_SHARD_JOIN = 57,
     COMMAND_CATALOGUE = 58,

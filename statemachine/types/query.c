@@ -55,6 +55,7 @@ static const struct query_spec specs[] = {
     [QUERY_CLAIM] = {.level = 3, .tail = TAIL_PAYLOAD},
     [QUERY_SWEEP] = {.level = 3, .together = PRINCIPAL | ID},
     [QUERY_HANDOVER] = {.level = 3, .together = PRINCIPAL | ID},
+    [QUERY_REOPENING] = {.level = 3},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},
 };
 

@@ -49,9 +49,10 @@ enum query_type {
     QUERY_OWNER = 31,       /* principal, id, seq; optional name (gateway) */
 
     /* Feature level 3, answered likewise. See claim.h and handover.h in types/shard. */
-    QUERY_CLAIM = 32,    /* optional payload, seq */
-    QUERY_SWEEP = 33,    /* seq, principal, id: a struct sweep */
-    QUERY_HANDOVER = 34, /* optional principal and id, or seq */
+    QUERY_CLAIM = 32,     /* optional payload, seq */
+    QUERY_SWEEP = 33,     /* seq, principal, id: a struct sweep */
+    QUERY_HANDOVER = 34,  /* optional principal and id, or seq */
+    QUERY_REOPENING = 38, /* see reopening/phase.h */
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
 };
@@ -178,6 +179,12 @@ struct answer {
     struct slice
         payload; /* QUERY_DIALECT and later: the rest of the answer, in the query's format */
 };
+
+/* Whether it reads a wallet for a provider. */
+static inline bool query_serves_game(const struct query *q)
+{
+    return q->type == QUERY_WALLET || (q->type == QUERY_BALANCES && q->principal.len > 0);
+}
 
 /* A query: u8 type, u64 seq, u32 limit, then principal, id, player, name, each u8 length and bytes.
  * The decoder borrows, and refuses a missing or invalid name and a limit out of bounds. */

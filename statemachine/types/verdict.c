@@ -154,6 +154,9 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_UNTIL_IN_PAST, 422, "until_in_past", "The end of the exclusion is in the past.",
      "`until` must be after ledger time. Send a later time; if ledger time is wrong, see "
      "docs/operating/clocks.md."},
+    {VERDICT_CLUSTER_CLOSED, 503, "cluster_closed", "The cluster has not reopened after a restore.",
+     "Nothing was applied. Retry with the same id; the operator opens the cluster with `florinctl "
+     "cluster open`."},
 };
 
 static const struct verdict_entry *find(unsigned v)

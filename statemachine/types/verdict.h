@@ -88,6 +88,7 @@ enum verdict {
 
     VERDICT_UPGRADE_REQUIRED = 120, /* 409: the command needs a higher feature level */
     VERDICT_UNTIL_IN_PAST = 121,    /* 422: a self-exclusion that would have no effect */
+    VERDICT_CLUSTER_CLOSED = 122,   /* 503: see reopening/phase.h */
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

@@ -91,6 +91,7 @@ const ACCESS = {
   operator: `
     GET /v1/backup
     GET /v1/log
+    POST /v1/cluster/open
     POST /v1/cluster/clock/confirm
     POST /v1/cluster/clock/reset
     POST /v1/cluster/members

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { backUp, balance, restore } from '../e2e/reopening/support.js';
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 import {
@@ -65,6 +66,19 @@ test('a cluster created at level 2 runs on 0.2.0', async (t) => {
   await cluster.ctlOk('verify');
 });
 
+test('a cluster that was restored closed at level 2, and opened, runs on 0.2.0', async (t) => {
+  const cluster = await startCluster({ nodes: 1, config: { initial_feature_level: 2 } });
+  t.after(() => cluster.stop());
+  await cluster.addPlayer('alice', '1');
+  await backUp(cluster);
+  delete cluster.nodes[0].config.initial_feature_level;
+  await restore(cluster);
+  await cluster.ctlOk('cluster', 'open');
+  await restartAs(cluster.nodes[0], V2);
+  assert.equal(await balance(cluster, 'alice'), 1);
+  await cluster.ctlOk('verify');
+});
+
 async function restoreAndUpgrade(t, release) {
   const old = await startCluster({ nodes: 1, binary: release.binary });
   t.after(() => old.stop());
@@ -77,9 +91,9 @@ async function restoreAndUpgrade(t, release) {
   const [node] = cluster.nodes;
   cluster.keys = old.keys;
   for (const name of ['operator.key', 'box.key']) cluster.write(name, readFileSync(old.path(name)));
-  const restore = () => ['restore', old.path('old.backup'), '--config', node.writeConfig()];
-  [cluster.id] = (await cluster.ctl(...restore())).stderr.match(/restored-\w+/);
-  await cluster.ctlOk(...restore());
+  const command = () => ['restore', old.path('old.backup'), '--config', node.writeConfig()];
+  [cluster.id] = (await cluster.ctl(...command())).stderr.match(/restored-\w+/);
+  await cluster.ctlOk(...command());
   await node.start().ready();
   for (const level of [release.level, 3]) {
     assert.equal((await statusOf(node)).feature_level, level);

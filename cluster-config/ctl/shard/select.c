@@ -133,7 +133,8 @@ static int run_on_each(const struct ctl *ctl, const json_t *shards,
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args)
 {
     bool per_node = STARTS_WITH(command->name, "cluster", "top");
-    bool repeatable = STARTS_WITH(command->name, "cluster status", "verify") || ctl->options.verify;
+    bool repeatable = STARTS_WITH(command->name, "cluster status", "cluster open", "verify") ||
+                      ctl->options.verify;
     struct ctl_reply reply = {0};
 
     ctl->shard = ctl_option(ctl, "shard");

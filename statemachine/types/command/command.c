@@ -9,6 +9,7 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/settings.h"
+#include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/shard/shard.h"
 
 field_set command_always(const struct command *c)
@@ -262,6 +263,9 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
     case COMMAND_CLAIM:
     case COMMAND_HANDOVER:
         return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
+    case COMMAND_RESTORE:
+    case COMMAND_OPEN:
+        return phase_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
     case COMMAND_PLAY:
         return play_command_valid(c) ? 0 : fault_set(fault, "command: the play is malformed");
     case COMMAND_PAYMENT:

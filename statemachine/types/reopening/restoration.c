@@ -1,6 +1,13 @@
-#include "statemachine/types/restoration.h"
+#include "statemachine/types/reopening/restoration.h"
 
 enum { FLAG_CLOSED = 1, FLAG_DRILL = 2 };
+
+bool restoration_has_digest(const struct restoration *r)
+{
+    static const uint8_t none[HASH_BYTES];
+
+    return memcmp(r->digest, none, sizeof none) != 0;
+}
 
 void restoration_encode(const struct restoration *r, struct bytes *out)
 {

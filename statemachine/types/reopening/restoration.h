@@ -14,6 +14,8 @@ struct restoration {
     bool drill;                    /* a practice copy, which calls no other cluster */
 };
 
+bool restoration_has_digest(const struct restoration *r);
+
 void restoration_encode(const struct restoration *r, struct bytes *out);
 
 /* False if the bytes are not exactly one restoration. */

@@ -1,0 +1,18 @@
+#include "api/backend/phase_view.h"
+
+#include "api/metrics/metrics_private.h"
+
+enum cluster_phase phase_view_now(const struct phase_view *view)
+{
+    if (view == NULL) {
+        return CLUSTER_OPEN;
+    }
+    return view->closed_locally ? CLUSTER_CLOSED : view->applied;
+}
+
+void phase_view_write_metrics(const struct phase_view *view, struct bytes *out)
+{
+    metrics_one(out, "florin_cluster_phase", "gauge",
+                "0 if the cluster is open, 1 if it is closed after a restore.",
+                phase_view_now(view));
+}

@@ -1,0 +1,26 @@
+/* The phase of a restored cluster as this node knows it: what node/ gives to api/.
+ *
+ * At feature level 3 the state machine enforces the phase, and this view may lag behind it. A node
+ * that was restored below level 3 is closed locally instead, which only the API can enforce. Any
+ * thread. */
+#ifndef FLORIN_PHASE_VIEW_H
+#define FLORIN_PHASE_VIEW_H
+
+#include <stdatomic.h>
+
+#include "statemachine/types/reopening/phase.h"
+
+struct phase_view {
+    const char *cluster_id;
+    _Atomic(enum cluster_phase) applied;
+    atomic_bool closed_locally;
+
+    /* Clears closed_locally, durably. May block. 0, or -1 with the fault. */
+    int (*open_locally)(struct phase_view *view, struct fault *fault);
+};
+
+/* A server without a view is open: both take NULL. */
+enum cluster_phase phase_view_now(const struct phase_view *view);
+void phase_view_write_metrics(const struct phase_view *view, struct bytes *out);
+
+#endif

@@ -1,0 +1,9 @@
+/* The routes that return a restored cluster to service. See route.h for the contract. */
+#ifndef FLORIN_V1_REOPENING_HANDLERS_H
+#define FLORIN_V1_REOPENING_HANDLERS_H
+
+#include "api/request/route.h"
+
+int handle_cluster_open(struct exchange *x);
+
+#endif

@@ -1,0 +1,82 @@
+#include "node/tasks/phase_keeper.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+
+static int write_opened(struct phase_keeper *keeper, struct fault *fault)
+{
+    struct restoration opened = keeper->restoration;
+
+    opened.closed = false;
+    pthread_mutex_lock(&keeper->writing);
+    int rv = restored_write(keeper->disk, &opened, fault);
+
+    pthread_mutex_unlock(&keeper->writing);
+    return rv;
+}
+
+static int open_locally(struct phase_view *view, struct fault *fault)
+{
+    if (view->closed_locally && write_opened((struct phase_keeper *)view, fault) != 0) {
+        return -1;
+    }
+    view->closed_locally = false;
+    return 0;
+}
+
+int phase_keeper_open(struct phase_keeper *keeper, const char *cluster_id, struct disk *disk,
+                      struct reporter *reporter, struct fault *fault)
+{
+    const struct restoration *r = &keeper->restoration;
+    char digest[2 * HASH_BYTES + 1];
+
+    *keeper = (struct phase_keeper){.view = {cluster_id, .open_locally = open_locally},
+                                    .disk = disk,
+                                    .reporter = reporter,
+                                    .writing = PTHREAD_MUTEX_INITIALIZER};
+    if (restored_read(disk, &keeper->restoration, fault) != 0) {
+        return -1;
+    }
+    keeper->view.closed_locally = r->closed;
+    if (r->source[0] != '\0') {
+        report(reporter, LEVEL_INFO, "node", "this node was restored from another cluster",
+               "source=%s seq=%" PRIu64 " digest=%s drill=%s", r->source, r->seq,
+               restoration_has_digest(r)
+                   ? sodium_bin2hex(digest, sizeof digest, r->digest, HASH_BYTES)
+                   : "none",
+               r->drill ? "true" : "false");
+    }
+    return 0;
+}
+
+static void log_change(struct phase_keeper *keeper)
+{
+    enum cluster_phase phase = phase_view_now(&keeper->view);
+    bool open = phase == CLUSTER_OPEN;
+
+    if (phase != keeper->logged) {
+        report(keeper->reporter, open ? LEVEL_INFO : LEVEL_WARN, "node",
+               open ? "the cluster is open"
+                    : "not open after a restore: players wait; see docs/operating/reopening.md",
+               "phase=%s", cluster_phase_name(phase));
+        keeper->logged = phase;
+    }
+}
+
+void phase_keeper_observe(struct phase_keeper *keeper, const struct machine *machine)
+{
+    const struct reopening *state = machine_reopening(machine);
+    struct phase_view *view = &keeper->view;
+    struct fault fault;
+
+    atomic_store_explicit(&view->applied, state->phase, memory_order_release);
+    if (view->closed_locally && strcmp(state->cluster, view->cluster_id) == 0) {
+        view->closed_locally = false;
+        if (write_opened(keeper, &fault) != 0) {
+            report(keeper->reporter, LEVEL_WARN, "node",
+                   "cannot update the file `restored`; the next start tries again", "why=\"%s\"",
+                   fault.text);
+        }
+    }
+    log_change(keeper);
+}

@@ -1,0 +1,78 @@
+#include "statemachine/types/reopening/phase.h"
+
+#include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/reopening/restoration.h"
+#include "statemachine/types/texts.h"
+
+static enum traffic staff_if(bool by_staff)
+{
+    return by_staff ? TRAFFIC_STAFF : TRAFFIC_EXTERNAL;
+}
+
+enum traffic command_traffic(const struct command *c)
+{
+    switch (c->type) {
+    case COMMAND_SESSION_OPEN:
+    case COMMAND_SESSION_ROTATE:
+    case COMMAND_SESSION_AUTHENTICATE:
+        return TRAFFIC_SESSION;
+    case COMMAND_WITHDRAW_CONFIRM:
+    case COMMAND_WITHDRAW_CANCEL:
+    case COMMAND_CORRECTION:
+    case COMMAND_OPENING_BALANCE:
+    case COMMAND_WIN_RELEASE:
+    case COMMAND_VOID:
+    case COMMAND_ROUND_VOID:
+        return TRAFFIC_STAFF;
+    case COMMAND_ROUND_CLOSE:
+        return staff_if(c->provider.len > 0);
+    case COMMAND_PAYMENT:
+        return staff_if(c->payload.base[0] == PAYMENT_STAFF_ASSIGN ||
+                        c->payload.base[0] == PAYMENT_STAFF_REFUND);
+    case COMMAND_GRANT:
+        return TRAFFIC_ADMIN;
+    default: /* a new money command waits until it is listed above */
+        return c->type < COMMAND_CURRENCY_CREATE ? TRAFFIC_EXTERNAL : TRAFFIC_ADMIN;
+    }
+}
+
+bool command_waits_while_closed(const struct command *c)
+{
+    enum traffic traffic = command_traffic(c);
+
+    return traffic == TRAFFIC_SESSION || traffic == TRAFFIC_EXTERNAL;
+}
+
+bool phase_command_valid(const struct command *c)
+{
+    if (c->type == COMMAND_RESTORE) {
+        return restoration_decode(c->payload, &(struct restoration){0});
+    }
+    return c->payload.len == 1 && (uint8_t)c->payload.base[0] < OPENINGS;
+}
+
+const char *cluster_phase_name(enum cluster_phase phase)
+{
+    static const char *const names[CLUSTER_PHASES] = {"open", "closed"};
+
+    return names[phase];
+}
+
+void reopening_append(struct bytes *out, const struct reopening *r)
+{
+    bytes_append_u8(out, (uint8_t)r->phase);
+    text_append(out, slice_of(r->cluster));
+}
+
+struct reopening reopening_take(struct cursor *in)
+{
+    struct reopening r = {.phase = cursor_u8(in)};
+    struct slice cluster = text_take_id(in);
+
+    in->failed |= r.phase >= CLUSTER_PHASES;
+    if (in->failed) {
+        return (struct reopening){0};
+    }
+    memcpy(r.cluster, cluster.base, cluster.len);
+    return r;
+}

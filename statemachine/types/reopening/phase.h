@@ -1,0 +1,46 @@
+/* The phases in which a restored cluster returns to service (feature level 3).
+ *
+ * COMMAND_RESTORE: name (the new cluster's id), payload (restoration.h), by. `restore` and
+ * `recover` write it as the first new entry of the log, so it is applied before any request.
+ * COMMAND_OPEN: name (this cluster's id), payload (u8 enum opening), by.
+ * QUERY_REOPENING answers with a struct reopening.
+ *
+ * All functions are pure. */
+#ifndef FLORIN_PHASE_H
+#define FLORIN_PHASE_H
+
+#include "statemachine/types/command.h"
+
+/* These values are stored: never renumber. */
+enum cluster_phase { CLUSTER_OPEN = 0, CLUSTER_CLOSED = 1, CLUSTER_PHASES };
+enum opening { OPENING_PLAIN = 0, OPENINGS };
+
+/* All zero until a cluster is restored or opened at level 3. */
+struct reopening {
+    enum cluster_phase phase;
+    char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
+};
+
+/* What a command is to a cluster that is not open. */
+enum traffic {
+    TRAFFIC_ADMIN,    /* moves no player's money, and lets nobody play */
+    TRAFFIC_SESSION,  /* lets a player play */
+    TRAFFIC_STAFF,    /* money that staff may book while the cluster is closed */
+    TRAFFIC_EXTERNAL, /* all other money */
+};
+
+enum traffic command_traffic(const struct command *c);
+
+/* Whether a closed cluster refuses the command, whoever sends it. */
+bool command_waits_while_closed(const struct command *c);
+
+/* Checks the payload of COMMAND_RESTORE or COMMAND_OPEN. */
+bool phase_command_valid(const struct command *c);
+
+const char *cluster_phase_name(enum cluster_phase phase); /* "open", "closed" */
+
+void reopening_append(struct bytes *out, const struct reopening *r);
+/* Sets in->failed on malformed input. */
+struct reopening reopening_take(struct cursor *in);
+
+#endif
