@@ -29,7 +29,8 @@ struct export_feed {
     size_t n_shards;               /* in the deployment; 0 for release 0.1.0 */
     uint64_t listed_at_ms;
     bool has_backlog;
-    bool follow; /* wait for new entries, and outlast outages */
+    bool diverged; /* the current ledger lacks the entry at its position */
+    bool follow;   /* wait for new entries, and outlast outages */
 };
 
 /* Sets the range from --from, --to, --tz, --shard and --follow. */
@@ -39,6 +40,12 @@ int export_feed_open(struct export_feed *feed, struct ctl *ctl);
  * position. *entries is NULL at the end and on errors. CTL_REFUSED means that the chain is broken.
  */
 int export_feed_next(struct export_feed *feed, json_t **entries);
+
+/* Whether the current ledger has an entry with this seq and hash. */
+int export_feed_contains(struct export_feed *feed, const struct export_position *p, bool *contains);
+
+/* Fails if the export covers all shards, and the cluster does not have this one. */
+int export_feed_check_shard(struct export_feed *feed, const char *shard);
 
 /* A member of a ledger entry or of a posting, as a column (columns.c). */
 struct export_column {

@@ -146,21 +146,72 @@ int export_feed_open(struct export_feed *feed, struct ctl *ctl)
     return rc;
 }
 
-static int check_overlap(const struct export_position *p, const json_t *entry)
+static bool has_hash(const json_t *entry, const uint8_t hash[static HASH_BYTES])
 {
     struct fault fault;
     struct record r;
     struct metadata_builder metadata;
 
-    if (entry == NULL || ledger_record_from_json(entry, &r, &metadata, &fault) != 0 ||
-        memcmp(r.hash, p->hash, HASH_BYTES) != 0) {
+    return entry != NULL && ledger_record_from_json(entry, &r, &metadata, &fault) == 0 &&
+           memcmp(r.hash, hash, HASH_BYTES) == 0;
+}
+
+static int check_overlap(struct export_feed *feed, const json_t *entry)
+{
+    const struct export_ledger *ledger = feed->current;
+
+    feed->diverged = !has_hash(entry, ledger->position.hash);
+    if (feed->diverged) {
         return ctl_fail(CTL_REFUSED,
-                        "this ledger does not contain the exported entry %" PRIu64
-                        ": it belongs to another cluster or was restored from a backup; start a "
-                        "new export, for example with another --schema",
-                        p->seq);
+                        "the ledger of shard %s does not contain the exported entry %" PRIu64
+                        ": it belongs to another cluster or was restored from a backup; see "
+                        "\"After a restore\" in docs/integrating/export.md",
+                        ledger->shard, ledger->position.seq);
     }
     return CTL_OK;
+}
+
+int export_feed_contains(struct export_feed *feed, const struct export_position *p, bool *contains)
+{
+    struct ctl_reply reply = {0};
+    char path[128];
+
+    snprintf(path, sizeof path, "/v1/ledger?from=%" PRIu64 "&limit=1", p->seq);
+    int rc = ctl_call(feed->ctl, path, NULL, &reply);
+
+    *contains = has_hash(json_array_get(json_object_get(reply.body, "entries"), 0), p->hash);
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+int export_feed_check_shard(struct export_feed *feed, const char *shard)
+{
+    struct ctl *ctl = feed->ctl;
+    const char *selected = ctl->shard;
+    struct ctl_reply reply = {0};
+    bool listed = feed->n_shards == 0 || ctl_flag(ctl, "shard") || !id_valid(slice_of(shard));
+
+    for (size_t i = 0; i < feed->n_ledgers; i++) {
+        listed = listed || strcmp(feed->ledgers[i].shard, shard) == 0;
+    }
+    if (listed) {
+        return CTL_OK;
+    }
+    /* The list may have been stale, but a request that names a shard consults the home shard. */
+    ctl->shard = shard;
+    ctl->expected = "unknown_shard";
+    int rc = ctl_call(ctl, "/v1/ledger?limit=1", NULL, &reply);
+
+    ctl->expected = NULL;
+    ctl->shard = selected;
+    if (ctl_is_problem(&reply, "unknown_shard")) {
+        rc = ctl_fail(CTL_REFUSED,
+                      "the export has entries of shard %s, which this cluster does not know; see "
+                      "\"After a restore\" in docs/integrating/export.md",
+                      shard);
+    }
+    ctl_reply_release(&reply);
+    return rc;
 }
 
 static int advance(struct export_position *p, const json_t *entry, struct bytes *canonical)
@@ -203,7 +254,7 @@ static int fetch(struct export_feed *feed, json_t *verified)
         rc = ctl_fail(CTL_UNAVAILABLE, "the response has no list of entries");
     }
     if (rc == CTL_OK && overlap > 0) {
-        rc = check_overlap(p, json_array_get(page, 0));
+        rc = check_overlap(feed, json_array_get(page, 0));
     }
     for (size_t i = overlap;
          rc == CTL_OK && i < json_array_size(page) && p->seq < feed->current->last_seq; i++) {

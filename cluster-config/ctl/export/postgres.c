@@ -118,10 +118,23 @@ static int prepare_schema(struct sink *s)
     return rc == CTL_OK ? execute(s, "COMMIT") : rc;
 }
 
+/* Reads a result of one row with a seq and a hash. */
+static bool read_position(const struct sink *s, struct export_position *p)
+{
+    *p = (struct export_position){0};
+    if (PQntuples(s->result) != 1) {
+        return false;
+    }
+    const char *hex = PQgetvalue(s->result, 0, 1);
+
+    p->has_hash = hex[0] != '\0';
+    return slice_number(slice_of(PQgetvalue(s->result, 0, 0)), &p->seq) == 0 &&
+           sodium_hex2bin(p->hash, HASH_BYTES, hex, strlen(hex), NULL, NULL, NULL) == 0;
+}
+
 /* Shard ids need no escaping: the feed accepts only valid ones. */
 static int load_position(struct sink *s, struct export_ledger *ledger)
 {
-    struct export_position *p = &ledger->position;
     char sql[SQL_MAX];
 
     snprintf(sql, sizeof sql,
@@ -131,18 +144,8 @@ static int load_position(struct sink *s, struct export_ledger *ledger)
              ledger->shard, ledger->start_seq, ledger->shard);
     int rc = execute(s, sql);
 
-    if (rc != CTL_OK) {
+    if (rc != CTL_OK || read_position(s, &ledger->position)) {
         return rc;
-    }
-    *p = (struct export_position){0};
-    if (PQntuples(s->result) == 1) {
-        const char *hex = PQgetvalue(s->result, 0, 1);
-
-        p->has_hash = hex[0] != '\0';
-        if (slice_number(slice_of(PQgetvalue(s->result, 0, 0)), &p->seq) == 0 &&
-            sodium_hex2bin(p->hash, HASH_BYTES, hex, strlen(hex), NULL, NULL, NULL) == 0) {
-            return CTL_OK;
-        }
     }
     return ctl_fail(
         CTL_REFUSED,
@@ -250,11 +253,60 @@ static int store_page(struct sink *s, const json_t *entries)
     return rc;
 }
 
+static int check_shards(struct sink *s)
+{
+    int rc = execute(s, "SELECT shard FROM export_position WHERE hash IS NOT NULL");
+
+    for (int row = 0; rc == CTL_OK && row < PQntuples(s->result); row++) {
+        rc = export_feed_check_shard(s->feed, PQgetvalue(s->result, row, 0));
+    }
+    return rc;
+}
+
+/* Tells the user up to where the export and a diverged ledger agree. The chain makes that a prefix,
+ * so it bisects. Rows before that point may be missing: an export need not start at 1. */
+static void show_last_match(struct sink *s)
+{
+    const struct export_ledger *ledger = s->feed->current;
+    uint64_t matched = 0, low = 1, high = ledger->position.seq;
+    char sql[SQL_MAX];
+
+    while (low <= high) {
+        uint64_t middle = low + (high - low) / 2;
+        struct export_position row;
+        bool contains = false;
+
+        snprintf(sql, sizeof sql,
+                 "SELECT seq, hash FROM entries WHERE shard = '%s' AND seq BETWEEN %" PRIu64
+                 " AND %" PRIu64 " ORDER BY seq LIMIT 1",
+                 ledger->shard, middle, high);
+        if (execute(s, sql) != CTL_OK ||
+            (read_position(s, &row) && export_feed_contains(s->feed, &row, &contains) != CTL_OK)) {
+            return;
+        }
+        if (contains) {
+            matched = row.seq;
+            low = row.seq + 1;
+        } else {
+            high = middle - 1;
+        }
+    }
+    if (matched == 0) {
+        ctl_fail(CTL_REFUSED, "no exported entry is in that ledger; export to another --schema");
+    } else {
+        ctl_fail(CTL_REFUSED,
+                 "shard %s matches the export up to seq %" PRIu64
+                 "; rewind the export to it, or export to another --schema",
+                 ledger->shard, matched);
+    }
+}
+
 static int run_session(struct sink *s)
 {
     int rc = PQstatus(s->db) == CONNECTION_OK ? prepare_schema(s) : failed(s);
     json_t *entries;
 
+    rc = rc == CTL_OK ? check_shards(s) : rc;
     for (size_t i = 0; rc == CTL_OK && i < s->feed->n_ledgers; i++) {
         rc = load_position(s, &s->feed->ledgers[i]);
     }
@@ -262,6 +314,9 @@ static int run_session(struct sink *s)
            entries != NULL) {
         rc = store_page(s, entries);
         json_decref(entries);
+    }
+    if (s->feed->diverged) {
+        show_last_match(s);
     }
     return rc;
 }

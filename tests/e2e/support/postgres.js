@@ -10,7 +10,7 @@ import { run, waitFor } from './util.js';
 
 const VERSIONS = '/usr/lib/postgresql';
 
-/** Resolves to { url, query, kill, start, stop }. */
+/** Resolves to { url, query, script, kill, start, stop }. */
 export async function startPostgres() {
   const bin = join(VERSIONS, String(Math.max(...readdirSync(VERSIONS).map(Number))), 'bin');
   const dir = mkdtempSync(join(tmpdir(), 'florin-pg.'));
@@ -26,6 +26,13 @@ export async function startPostgres() {
     const result = await run(join(bin, 'psql'), ['-XAt', '-c', sql, url]);
     assert.equal(result.code, 0, result.stderr);
     return result.stdout.trim();
+  }
+
+  /** Runs a script with psql's variables, given as an object. */
+  async function script(input, variables) {
+    const settings = Object.entries({ ...variables, ON_ERROR_STOP: 1 }).map(([k, v]) => `-v${k}=${v}`);
+    const result = await run(join(bin, 'psql'), ['-X', ...settings, url], { input });
+    assert.equal(result.code, 0, result.stderr);
   }
 
   // After a kill, a new server exits until the old one's children are gone.
@@ -54,5 +61,5 @@ export async function startPostgres() {
   const created = await run('setpriv', [...program('initdb'), ...options], { cwd: dir });
   assert.equal(created.code, 0, created.stderr);
   await start();
-  return { url, query, kill, start, stop };
+  return { url, query, script, kill, start, stop };
 }
