@@ -861,6 +861,7 @@ paths:
         - {$ref: "#/components/parameters/Shard"}
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/From"
+        - $ref: "#/components/parameters/PrevHash"
         - $ref: "#/components/parameters/Limit"
       responses:
         "200":
@@ -1050,10 +1051,13 @@ paths:
       summary: Follow the ledger as server-sent events
       description: |
         The stream ends when the node stops or a key changes. Reconnect with `Last-Event-ID`.
+        An id that the ledger lacks, as after a restore, gets 409 `history_changed`.
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
         - $ref: "#/components/parameters/From"
+        - $ref: "#/components/parameters/PrevHash"
+        - {name: ids, in: query, description: "With `hash`, each event's `id` is `SEQ-HASH`, and a reconnect checks the hash too.", schema: {type: string, enum: [seq, hash], default: seq}}
         - $ref: "#/components/parameters/LastEventId"
       responses:
         "200":
@@ -1693,6 +1697,7 @@ paths:
         - {$ref: "#/components/parameters/Consistency"}
         - {name: before, in: query, description: "List events with a lower number.", schema: {type: integer}}
         - {name: from, in: query, description: "List events from this number on. Cannot be combined with `before`.", schema: {type: integer}}
+        - {$ref: "#/components/parameters/PrevHash"}
         - {$ref: "#/components/parameters/Limit"}
       responses:
         "200":
@@ -1883,7 +1888,8 @@ components:
     StatementLiteralIds: {name: literal_ids, in: query, description: "Take ids exactly as written, even 1.23E+17.", schema: {type: boolean}}
     StatementSpreadsheet: {name: spreadsheet, in: query, description: "Amounts are a workbook's binary floats; round them to 15 significant digits.", schema: {type: boolean}}
     Shard: {name: shard, in: query, description: "Required if there are several shards.", schema: {$ref: "#/components/schemas/Id"}}
-    LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this sequence number. Overrides `from`.", schema: {type: integer}}
+    LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {oneOf: [{type: integer}, {type: string}]}}
+    PrevHash: {name: prev_hash, in: query, description: "The `hash` of the record before `from`. If that record is missing or has another hash, as after a restore, the request fails with 409 `history_changed`.", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
   responses:
     Problem:
       description: |

@@ -132,6 +132,7 @@ struct exchange {
     void (*stream)(struct exchange *x, const struct sink *sink);
     uint64_t stream_length; /* sent as Content-Length unless 0 */
     uint64_t stream_from;
+    bool stream_hashes;          /* in the ledger stream's event ids */
     struct vault_backup *backup; /* ... or what it sends */
 };
 

@@ -155,6 +155,14 @@ static int read_pair(struct slice value, struct parameter_pair *pair)
     return read_half((struct slice){slash + 1, (size_t)(text + n - slash - 1)}, pair->second);
 }
 
+int parameters_decode_hash(struct slice text, struct parameter_hash *hash)
+{
+    hash->given =
+        text.len == 2 * sizeof hash->bytes &&
+        sodium_hex2bin(hash->bytes, HASH_BYTES, text.base, text.len, NULL, NULL, NULL) == 0;
+    return hash->given ? 0 : -1;
+}
+
 /* Before 0 there is as little as before 1. */
 static int read_before(struct slice value, uint64_t *before)
 {
@@ -230,6 +238,11 @@ static int read_value(struct exchange *x, const struct parameter *p, struct slic
                          &x->problem, PROBLEM_MALFORMED,
                          "%s: expected a date or an RFC 3339 time such as 2026-12-31T23:59:59Z",
                          p->name);
+    case PARAMETER_HASH:
+        return parameters_decode_hash(value, p->out) == 0
+                   ? 0
+                   : problem_set(&x->problem, PROBLEM_MALFORMED, "%s: expected %d hex digits",
+                                 p->name, 2 * HASH_BYTES);
     case PARAMETER_PAIR:
         return read_pair(value, p->out) == 0
                    ? 0

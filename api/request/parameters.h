@@ -17,6 +17,12 @@ enum parameter_kind {
     PARAMETER_TIME,     /* uint64_t: Unix ms of an RFC 3339 time or a UTC date, at least 1 */
     PARAMETER_END_TIME, /* the same, but a date means its last millisecond */
     PARAMETER_PAIR,     /* struct parameter_pair: two ids with a slash between them */
+    PARAMETER_HASH,     /* struct parameter_hash: a record's hash in hex */
+};
+
+struct parameter_hash {
+    bool given;
+    uint8_t bytes[HASH_BYTES];
 };
 
 struct parameter_pair {
@@ -39,6 +45,9 @@ enum { PARAMETER_PAIR_MAX = 4 * ID_MAX + 3 };
  */
 void parameters_format_pair(struct slice first, struct slice second,
                             char text[static PARAMETER_PAIR_MAX + 1]);
+
+/* Reads what PARAMETER_HASH does. 0 or -1. */
+int parameters_decode_hash(struct slice text, struct parameter_hash *hash);
 
 /* Undoes percent-encoding (a client's library may well encode the colon), and checks. 0 or -1. */
 int parameters_decode_id(struct slice text, char id[static ID_MAX + 1]);

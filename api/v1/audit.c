@@ -4,6 +4,7 @@
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
+#include "api/v1/resume.h"
 
 enum { LIMIT_DEFAULT = 100 };
 
@@ -70,10 +71,12 @@ int handle_audit(struct exchange *x)
     struct query q = {.type = QUERY_ACTIONS_BEFORE, .limit = LIMIT_DEFAULT};
     enum ticket_kind kind = TICKET_QUERY;
     uint64_t from = 0;
+    struct parameter_hash prev_hash = {0};
     const struct parameter parameters[] = {
         {"consistency", PARAMETER_CONSISTENCY, &kind},
         {"before", PARAMETER_BEFORE, &q.seq},
         {"from", PARAMETER_NUMBER, &from},
+        {"prev_hash", PARAMETER_HASH, &prev_hash},
         {"limit", PARAMETER_LIMIT, &q.limit},
     };
     struct ticket *held;
@@ -91,7 +94,8 @@ int handle_audit(struct exchange *x)
         q.type = QUERY_ACTIONS;
         q.seq = from;
     }
-    if (reads_ask(x, kind, &q, &held, &a) != 0) {
+    if (resume_check_from(x, q.type, from, &prev_hash) != 0 ||
+        reads_ask(x, kind, &q, &held, &a) != 0) {
         return -1;
     }
     result = write_page(x, &a);

@@ -2,6 +2,7 @@
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
+#include "api/v1/resume.h"
 
 enum { LIMIT_DEFAULT = 100 };
 
@@ -50,11 +51,13 @@ static int write_page(struct exchange *x, struct answer *a)
 
 int handle_ledger(struct exchange *x)
 {
-    struct query q = {.type = QUERY_LEDGER, .seq = 1, .limit = LIMIT_DEFAULT};
+    struct query q = {.type = QUERY_LEDGER, .limit = LIMIT_DEFAULT};
     enum ticket_kind kind = TICKET_QUERY;
+    struct parameter_hash prev_hash = {0};
     const struct parameter parameters[] = {
         {"consistency", PARAMETER_CONSISTENCY, &kind},
         {"from", PARAMETER_NUMBER, &q.seq},
+        {"prev_hash", PARAMETER_HASH, &prev_hash},
         {"limit", PARAMETER_LIMIT, &q.limit},
     };
     struct ticket *held;
@@ -62,6 +65,7 @@ int handle_ledger(struct exchange *x)
     int result;
 
     if (parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0 ||
+        resume_check_from(x, q.type, q.seq, &prev_hash) != 0 ||
         reads_ask(x, kind, &q, &held, &a) != 0) {
         return -1;
     }

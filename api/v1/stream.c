@@ -4,13 +4,15 @@
  * own applied state, which holds only what a majority has; so a stream has no gaps and never goes
  * back. It ends when the client leaves, when the node stops, and when any key or policy changes: a
  * disabled key must not go on listening. A client that comes back says where it was by the header
- * Last-Event-ID (browsers do that themselves). */
-#include <stdio.h>
+ * Last-Event-ID (browsers do that themselves). With `ids=hash` an id is `SEQ-HASH`, so that a
+ * reconnect also detects a restored ledger that has grown past SEQ again. */
 #include <time.h>
 
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
+#include "api/v1/resume.h"
+#include "statemachine/base/split.h"
 
 enum { PAGE = 100, POLL_MS = 20, SILENCE_MS = 2000 };
 
@@ -19,6 +21,19 @@ static void wait_a_moment(void)
     const struct timespec moment = {0, POLL_MS * 1000000L};
 
     nanosleep(&moment, NULL);
+}
+
+static void append_id(struct exchange *x, const struct record *r)
+{
+    char hex[HEX_MAX];
+
+    bytes_append(x->out, "id: ", 4);
+    bytes_append_decimal(x->out, r->seq);
+    if (x->stream_hashes) {
+        render_hex(r->hash, HASH_BYTES, hex);
+        bytes_append_u8(x->out, '-');
+        bytes_append(x->out, hex, strlen(hex));
+    }
 }
 
 /* Appends the events of one page to x->out; returns how many, or -1 when the node did not answer.
@@ -32,7 +47,6 @@ static int read_page(struct exchange *x, uint64_t from)
     struct record r;
     struct fault fault;
     struct writer w;
-    char line[32];
     int n = 0;
     int more;
 
@@ -41,9 +55,8 @@ static int read_page(struct exchange *x, uint64_t from)
         return -1;
     }
     while ((more = answer_next_record(&a, &r, &fault)) == 1) {
-        bytes_append(
-            x->out, line,
-            (size_t)snprintf(line, sizeof line, "id: %llu\ndata: ", (unsigned long long)r.seq));
+        append_id(x, &r);
+        bytes_append(x->out, "\ndata: ", 7);
         writer_init(&w, x->out, FORM_JSON);
         writer_open_map(&w);
         render_entry(&w, &r);
@@ -98,21 +111,46 @@ static void run(struct exchange *x, const struct sink *sink)
     streams_leave(x->api->streams);
 }
 
+/* Sets *from to the entry after Last-Event-ID. */
+static int resume_after(struct exchange *x, struct slice id, uint64_t *from)
+{
+    bool has_hash = memchr(id.base, '-', id.len) != NULL;
+    struct parameter_hash hash = {0};
+    struct gate_view view;
+    uint64_t last;
+
+    if (slice_number(slice_cut(&id, '-'), &last) != 0 || last == UINT64_MAX ||
+        (has_hash && parameters_decode_hash(id, &hash) != 0)) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "Last-Event-ID: expected a sequence number, or SEQ-HASH");
+    }
+    *from = last + 1;
+    gate_view(x->api->gate, &view);
+    return !has_hash && last <= view.applied_seq ? 0 : resume_check_ledger(x, last, &hash);
+}
+
 int handle_stream(struct exchange *x)
 {
     const char *last = x->headers.last_event_id;
-    uint64_t from = 1;
-    const struct parameter parameters[] = {{"from", PARAMETER_NUMBER, &from}};
+    uint64_t from = 0;
+    struct parameter_hash prev_hash = {0};
+    char ids[ID_MAX + 1] = "seq";
+    const struct parameter parameters[] = {
+        {"from", PARAMETER_NUMBER, &from},
+        {"prev_hash", PARAMETER_HASH, &prev_hash},
+        {"ids", PARAMETER_ID, ids},
+    };
 
-    if (parameters_read(x, parameters, 1) != 0) {
+    if (parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0) {
         return -1;
     }
-    if (last != NULL) {
-        if (slice_number(slice_of(last), &from) != 0 || from == UINT64_MAX) {
-            return problem_set(&x->problem, PROBLEM_MALFORMED,
-                               "Last-Event-ID: expected a sequence number");
-        }
-        from++;
+    x->stream_hashes = strcmp(ids, "hash") == 0;
+    if (!x->stream_hashes && strcmp(ids, "seq") != 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "ids: expected seq or hash");
+    }
+    if (resume_check_from(x, QUERY_LEDGER, from, &prev_hash) != 0 ||
+        (last != NULL && resume_after(x, slice_of(last), &from) != 0)) {
+        return -1;
     }
     x->content_type = "text/event-stream";
     exchange_add_header(x, "X-Accel-Buffering", "no"); /* nginx buffers responses by default */
