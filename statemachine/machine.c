@@ -135,6 +135,10 @@ static rule_fn *cluster_rule_of(enum command_type type)
         return rules_claim;
     case COMMAND_HANDOVER:
         return rules_handover;
+    case COMMAND_ROSTER:
+        return rules_roster;
+    case COMMAND_REENCRYPT:
+        return rules_reencrypt;
     case COMMAND_REINDEX:
         return rules_reindex;
     case COMMAND_UPGRADE:

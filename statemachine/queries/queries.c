@@ -5,6 +5,7 @@
 #include "statemachine/queries/queries_dialect.h"
 #include "statemachine/queries/queries_reopening.h"
 #include "statemachine/state/profile.h"
+#include "statemachine/queries/queries_secret.h"
 #include "statemachine/queries/queries_shard.h"
 #include "statemachine/rules/shard/rules_shard.h"
 
@@ -321,9 +322,12 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
     case QUERY_CLAIM:
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
+    case QUERY_ROSTER:
         return query_for_shard(m, q, a, fault);
     case QUERY_REOPENING:
         return query_reopening(m, q, a, fault);
+    case QUERY_SECRETS:
+        return query_secrets(m, q, a, fault);
     case QUERY_LIST:
         return query_list(m, q, a, fault);
     case QUERY_KEYS:

@@ -145,6 +145,11 @@ int query_for_shard(struct machine *m, const struct query *q, struct answer *a, 
         rc = query_sweep(&m->state, q, &m->records, fault);
     } else if (q->type == QUERY_HANDOVER) {
         rc = read_handover(&m->state, q, &m->records, fault);
+    } else if (q->type == QUERY_ROSTER) {
+        struct slice roster;
+
+        rc = state_roster(&m->state, &roster, fault);
+        bytes_append(&m->records, roster.base, roster.len);
     } else {
         rc = match_owner(&m->state, q, fault);
         bytes_append_u8(&m->records, (uint8_t)rc);

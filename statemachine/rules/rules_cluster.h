@@ -19,4 +19,11 @@ int rules_reindex(struct state *s, const struct command *c, struct decision *d,
 int rules_clock_reset(struct state *s, const struct command *c, struct decision *d,
                       struct fault *fault);
 
+/* Replaces the roster by its next revision. */
+int rules_roster(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
+
+/* Does nothing if the secret has changed since it was read, so it never undoes a new secret. */
+int rules_reencrypt(struct state *s, const struct command *c, struct decision *d,
+                    struct fault *fault);
+
 #endif

@@ -44,6 +44,17 @@ void state_put_shard(struct state *s, struct slice name, struct slice map)
     s->directory++;
 }
 
+int state_roster(const struct state *s, struct slice *roster, struct fault *fault)
+{
+    return get(s, "roster", roster, fault);
+}
+
+void state_put_roster(struct state *s, struct slice roster)
+{
+    layers_put(&s->layers, TABLE_SHARD, slice_of("roster"), roster);
+    s->directory++;
+}
+
 static int has_data(const struct state *s, enum store_table table, struct fault *fault)
 {
     struct slice key, value;

@@ -1,7 +1,8 @@
-/* The state of sharding. Both tables are empty in an unsharded cluster.
+/* The state of sharding. An unsharded cluster stores at most a roster.
  *
  *   TABLE_SHARD      "name"                    this shard's name
  *                    "map"                     the shard map
+ *                    "roster"                  the roster of this cluster's nodes
  *                    "version"                 u64: the length of the catalogue log
  *                    'c', u64 big-endian       a catalogue entry
  *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
@@ -18,6 +19,9 @@
 /* Fills all but `empty`. Returns 0 in an unsharded cluster. */
 int state_shard(const struct state *s, struct shard_state *shard, struct fault *fault);
 void state_put_shard(struct state *s, struct slice name, struct slice map);
+/* The encoded roster; empty, with 0, if there is none. */
+int state_roster(const struct state *s, struct slice *roster, struct fault *fault);
+void state_put_roster(struct state *s, struct slice roster);
 /* 1 if the cluster holds nothing but operators and their keys. */
 int state_is_empty(const struct state *s, struct fault *fault);
 

@@ -81,6 +81,14 @@ static void append_player(const struct answer *a, struct bytes *out)
     }
 }
 
+static void append_rounds(const struct answer *a, struct bytes *out)
+{
+    text_append(out, a->next_player);
+    text_append(out, a->next_round);
+    bytes_append_u32(out, a->n_rounds);
+    bytes_append(out, a->rounds.at, a->rounds.left);
+}
+
 void answer_encode(const struct answer *a, enum query_type type, struct bytes *out)
 {
     bytes_append_u8(out, (uint8_t)type);
@@ -108,10 +116,7 @@ void answer_encode(const struct answer *a, enum query_type type, struct bytes *o
         bytes_append(out, a->hash, HASH_BYTES);
         break;
     case QUERY_ROUNDS:
-        text_append(out, a->next_player);
-        text_append(out, a->next_round);
-        bytes_append_u32(out, a->n_rounds);
-        bytes_append(out, a->rounds.at, a->rounds.left);
+        append_rounds(a, out);
         break;
     case QUERY_SESSION:
         session_info_append(&a->session, out);
@@ -148,6 +153,8 @@ void answer_encode(const struct answer *a, enum query_type type, struct bytes *o
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
     case QUERY_REOPENING:
+    case QUERY_ROSTER:
+    case QUERY_SECRETS:
     case QUERY_LIST:
         bytes_append(out, a->payload.base, a->payload.len);
         break;
@@ -375,6 +382,8 @@ static void take_body(struct cursor *in, uint8_t type, struct answer *a)
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
     case QUERY_REOPENING:
+    case QUERY_ROSTER:
+    case QUERY_SECRETS:
     case QUERY_LIST:
         a->payload = (struct slice){(const char *)in->at, in->left};
         cursor_take(in, in->left);

@@ -89,8 +89,10 @@ enum command_type {
     COMMAND_SHARD_JOIN = 57,
     COMMAND_CATALOGUE = 58,
     COMMAND_PLACE = 59,
-    COMMAND_CLAIM = 60,    /* see types/shard/claim.h */
-    COMMAND_HANDOVER = 61, /* see types/shard/handover.h */
+    COMMAND_CLAIM = 60,     /* see types/shard/claim.h */
+    COMMAND_HANDOVER = 61,  /* see types/shard/handover.h */
+    COMMAND_ROSTER = 62,    /* see types/shard/roster.h */
+    COMMAND_REENCRYPT = 63, /* see types/dialect/secret.h */
 };
 
 /* A bet is WIN_PLAIN or WIN_FREESPIN. */

@@ -52,6 +52,8 @@ enum query_type {
     QUERY_CLAIM = 32,     /* optional payload, seq */
     QUERY_SWEEP = 33,     /* seq, principal, id: a struct sweep */
     QUERY_HANDOVER = 34,  /* optional principal and id, or seq */
+    QUERY_ROSTER = 35,    /* see types/shard/roster.h */
+    QUERY_SECRETS = 36,   /* see types/dialect/secret.h; below level 3, only as a stale query */
     QUERY_REOPENING = 38, /* see reopening/phase.h */
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */

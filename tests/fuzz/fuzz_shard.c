@@ -2,8 +2,10 @@
 #include <assert.h>
 
 #include "api/request/relay.h"
+#include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
+#include "statemachine/types/shard/roster.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -28,6 +30,26 @@ static void check_envelope(struct slice input)
     }
     bytes_release(&frame);
     bytes_release(&copy);
+}
+
+static void check_roster_and_secrets(struct slice input)
+{
+    struct cursor in = cursor_of(input.base, input.len);
+    struct reencryption change;
+    struct bytes again = {0};
+    struct roster roster;
+
+    if (input.len > 0 && roster_decode(input, &roster) == 0) {
+        roster_encode(&roster, &again);
+        assert(slice_equal(slice_of_bytes(&again), input));
+    }
+    if (reencryption_decode(input, &change) == 0) {
+        bytes_clear(&again);
+        reencryption_encode(&change, &again);
+        assert(slice_equal(slice_of_bytes(&again), input));
+    }
+    assert(stored_secret_take(&in).value.len <= input.len);
+    bytes_release(&again);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -69,6 +91,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         assert(again.len == size - 1 && memcmp(again.base, data + 1, again.len) == 0);
     }
     check_envelope(input);
+    check_roster_and_secrets(input);
     bytes_release(&again);
     return 0;
 }

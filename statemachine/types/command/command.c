@@ -8,6 +8,7 @@
 #include "statemachine/types/command/command_fields.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
+#include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/shard/shard.h"
@@ -262,10 +263,15 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
     case COMMAND_PLACE:
     case COMMAND_CLAIM:
     case COMMAND_HANDOVER:
+    case COMMAND_ROSTER:
         return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
     case COMMAND_RESTORE:
     case COMMAND_OPEN:
         return phase_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
+    case COMMAND_REENCRYPT:
+        return reencryption_decode(c->payload, &(struct reencryption){0}) == 0
+                   ? 0
+                   : fault_set(fault, "command: the re-encryption is malformed");
     case COMMAND_PLAY:
         return play_command_valid(c) ? 0 : fault_set(fault, "command: the play is malformed");
     case COMMAND_PAYMENT:

@@ -282,6 +282,10 @@ static const struct command_spec specs[] = {
                           .level = 3,
                           .needs = ALL | BIT(KEY_PAYLOAD),
                           .may_have = BIT(KEY_PRINCIPAL) | BIT(KEY_ID)},
+    [COMMAND_ROSTER] = {.name = "roster", .level = 3, .needs = ALL | BIT(KEY_PAYLOAD)},
+    [COMMAND_REENCRYPT] = {.name = "secret_reencrypt",
+                           .level = 3,
+                           .needs = NAMED | BIT(KEY_PAYLOAD) | BIT(KEY_BY)},
 };
 
 enum { TYPES = sizeof specs / sizeof *specs };

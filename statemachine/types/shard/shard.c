@@ -2,6 +2,7 @@
 
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
+#include "statemachine/types/shard/roster.h"
 #include "statemachine/types/texts.h"
 
 static void blob_append(struct bytes *out, struct slice blob)
@@ -131,6 +132,9 @@ bool shard_command_valid(const struct command *c)
     }
     if (c->type == COMMAND_HANDOVER) {
         return handover_command_valid(c);
+    }
+    if (c->type == COMMAND_ROSTER) {
+        return roster_decode(c->payload, &(struct roster){0}) == 0;
     }
     if (c->type == COMMAND_SHARD_UPDATE || c->type == COMMAND_SHARD_JOIN) {
         return shard_map_decode(c->payload, &map) == 0;

@@ -1,0 +1,58 @@
+#include "statemachine/queries/queries_secret.h"
+
+#include "statemachine/state/state_dialect.h"
+#include "statemachine/store/scan.h"
+#include "statemachine/types/dialect/secret.h"
+
+enum { PAGE_ROWS = 256 };
+
+static int add_key(struct bytes *out, struct slice id, struct slice row, struct fault *fault)
+{
+    struct key key;
+
+    if (key_decode(id, row, &key, fault) != 0) {
+        return -1;
+    }
+    stored_secret_append(
+        out, &(struct stored_secret){id, .value = key.sealed, .required = !key.disabled});
+    return 0;
+}
+
+static int add_dialect(struct machine *m, struct slice principal, struct fault *fault)
+{
+    struct dialect_settings settings = {0};
+
+    if (state_dialect(&m->state, principal, &settings, fault) < 0) {
+        return -1;
+    }
+    struct stored_secret secret = {principal, settings.name, settings.key, .required = true};
+
+    stored_secret_append(&m->records, &secret);
+    if (settings.previous_key.len > 0) {
+        secret.value = settings.previous_key;
+        secret.required = false;
+        stored_secret_append(&m->records, &secret);
+    }
+    return 0;
+}
+
+int query_secrets(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+{
+    bool keys = q->seq == SECRET_OF_KEY;
+    struct slice name, row;
+    struct scan scan;
+    int rc = 0;
+
+    scan_open_part(&scan, &m->state.layers, keys ? TABLE_KEY : TABLE_PRINCIPAL, slice_of(NULL),
+                   q->name, PAGE_ROWS);
+    for (unsigned n = 0; rc == 0 && n < PAGE_ROWS && m->records.len < PAYLOAD_MAX; n++) {
+        rc = scan_next(&scan, &name, &row, fault);
+        if (rc != 1) {
+            break;
+        }
+        rc = keys ? add_key(&m->records, name, row, fault) : add_dialect(m, name, fault);
+    }
+    scan_close(&scan);
+    a->payload = slice_of_bytes(&m->records);
+    return rc;
+}

@@ -1,0 +1,35 @@
+/* The stored secrets of HMAC keys and dialects, which the state machine cannot decrypt.
+ *
+ * All functions are pure. Decoded slices borrow. */
+#ifndef FLORIN_TYPES_SECRET_H
+#define FLORIN_TYPES_SECRET_H
+
+#include "statemachine/base/bytes.h"
+
+/* Values are in the log. */
+enum secret_kind { SECRET_OF_KEY = 0, SECRET_OF_DIALECT = 1, SECRET_KINDS };
+
+/* QUERY_SECRETS takes a kind in `seq`, and returns a sequence of these for the owners after `name`.
+ * An empty page is the last. */
+struct stored_secret {
+    struct slice owner;   /* the key or the principal */
+    struct slice dialect; /* empty for a key */
+    struct slice value;   /* ciphertext or a public key; empty for a bearer key */
+    bool required;        /* false for a disabled key, and for a dialect's previous secret */
+};
+
+void stored_secret_append(struct bytes *out, const struct stored_secret *secret);
+/* Sets in->failed on malformed input. */
+struct stored_secret stored_secret_take(struct cursor *in);
+
+/* The payload of COMMAND_REENCRYPT (feature level 3), whose `name` is the owner. */
+struct reencryption {
+    enum secret_kind kind;
+    struct slice from, to; /* of equal length */
+};
+
+void reencryption_encode(const struct reencryption *change, struct bytes *out);
+/* 0, or -1 if the payload is malformed. */
+int reencryption_decode(struct slice payload, struct reencryption *change);
+
+#endif
