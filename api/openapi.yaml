@@ -1621,6 +1621,32 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/LedgerTime"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/secret-box:
+    get:
+      operationId: getSecretBox
+      summary: Show the nodes' secret box keys and which are needed
+      description: Needs feature level 3 and every shard.
+      x-florin-roles: [operator, auditor]
+      responses:
+        "200":
+          description: The keys and the nodes.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SecretBox"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/secret-box/reencrypt:
+    post:
+      operationId: reencryptSecrets
+      summary: Encrypt the stored secrets with the current key
+      description: |
+        Repeat until `reencrypted` is 0. Needs feature level 3 and every shard. Every node must
+        have the same `secret_box_file`.
+      x-florin-roles: [operator]
+      responses:
+        "200":
+          description: The keys and the nodes afterwards.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SecretBox"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/shards:
     get:
       operationId: listShards
@@ -1908,7 +1934,8 @@ components:
           membership_busy, address_taken, not_caught_up, last_voter, no_quorum, too_many_members,
           id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
-          balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed
+          balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed,
+          secret_box_mismatch
         - 410: log_compacted
         - 413: too_large
         - 422: insufficient_funds, currency_mismatch, currency_not_allowed, player_mismatch,
@@ -3269,6 +3296,40 @@ components:
       properties:
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
         weight: {$ref: "#/components/schemas/ShardWeight"}
+    SecretBox:
+      type: object
+      required: [keys, nodes, undecryptable, consistent]
+      properties:
+        reencrypted: {type: integer, description: Secrets that this request has re-encrypted.}
+        keys:
+          type: array
+          description: The key that the responding node encrypts with comes first.
+          items:
+            type: object
+            required: [id, needed]
+            properties:
+              id: {type: string, description: A fingerprint of the key.}
+              needed: {type: boolean, description: False if no node and no stored secret uses the key.}
+              secrets: {type: integer, description: Absent if the responding node lacks the key.}
+              encrypting_nodes: {type: integer}
+              on_every_node: {type: boolean}
+        nodes:
+          type: array
+          description: |
+            Each member's keys when it last ran. Empty in an unsharded cluster in which no node has
+            had a second key.
+          items:
+            type: object
+            required: [id, reported, accepts]
+            properties:
+              shard: {$ref: "#/components/schemas/Id"}
+              id: {type: integer}
+              reported: {type: boolean}
+              encrypts_with: {type: string}
+              accepts: {type: array, items: {type: string}}
+        undecryptable: {type: integer, description: Secrets in use that the responding node cannot decrypt.}
+        first_undecryptable: {type: string}
+        consistent: {type: boolean, description: "Every node has every needed key, and no secret is undecryptable."}
     Shard:
       type: object
       required: [id, home, weight, endpoints]
@@ -3279,6 +3340,15 @@ components:
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
         status: {type: string, enum: [up, down, restored]}
         detail: {type: string, description: Why the shard is not up.}
+        cause:
+          type: string
+          enum: [unreachable, no_leader, wrong_cluster, restored, clock_skew, secret_box]
+          description: Why the responding node finds the shard down.
+        follows_members:
+          type: boolean
+          description: |
+            Whether the endpoints change with the shard's membership. Absent below feature level 3
+            and unless the shard is up.
         seq: {type: integer}
         catalogue_version: {type: integer, description: Equal on all shards unless one lags.}
         ids_indexed:

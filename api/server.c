@@ -19,6 +19,7 @@
 #include "api/adapters/registry.h"
 #include "api/dialect/endpoints.h"
 #include "api/metrics/principals.h"
+#include "api/monitor/monitor.h"
 #include "api/shard/poller.h"
 
 enum {
@@ -37,7 +38,7 @@ struct api_server {
     struct origins origins;
     struct pace pace;
     struct turns bodies;
-    uint8_t box_key[BOX_KEY_BYTES];
+    struct keyring keyring;
     struct worker_shared shared;
     struct mg_context *context;
     struct shard_poller *poller; /* NULL without api.shards */
@@ -314,6 +315,7 @@ static void release(struct api_server *s)
     https_close(s->ipv6);
     mg_exit_library();
     if (s->api.shards != NULL) {
+        monitor_stop(s->api.monitor);
         shard_poller_stop(s->poller);
         shards_free(s->api.shards);
     }
@@ -327,7 +329,7 @@ static void release(struct api_server *s)
     streams_free(s->api.streams);
     passwords_free(s->api.passwords);
     turns_release(&s->bodies);
-    sodium_memzero(s->box_key, sizeof s->box_key);
+    sodium_memzero(&s->keyring, sizeof s->keyring);
     https_clients_free(s->shared.https_clients);
     free(s);
 }
@@ -347,12 +349,12 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
 
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
-    if (options->box_key != NULL) {
-        memcpy(s->box_key, options->box_key, sizeof s->box_key);
+    if (options->keyring != NULL) {
+        s->keyring = *options->keyring;
     }
     s->api = (struct api){
         .gate = options->gate,
-        .credentials = credentials_new(options->gate, limiter, options->box_key),
+        .credentials = credentials_new(options->gate, limiter, &s->keyring),
         .endpoints = endpoints_new(dialect_registry),
         .principal_metrics = principal_metrics_new(),
         .metrics = metrics_new(mounts_route_count()),
@@ -372,12 +374,15 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .reconciler = options->reconciler,
         .vault = options->vault == NULL ? (struct vault){NULL} : *options->vault,
         .log_feed = options->log_feed,
-        .box_key = options->box_key == NULL ? NULL : s->box_key,
+        .keyring = &s->keyring,
     };
     if (options->cluster_id != NULL) {
         s->api.shards =
-            shards_new(options->gate, &s->origins, options->cluster_id, options->box_key, threads);
+            shards_new(options->gate, &s->origins, options->cluster_id, &s->keyring, threads);
         s->poller = shard_poller_start(s->api.shards, options->reporter);
+        s->api.monitor =
+            monitor_start(&s->api, &(struct listeners){options->advertise_url,
+                                                       options->https_listen, options->listen});
     }
     s->shared = (struct worker_shared){
         .api = &s->api,

@@ -12,6 +12,7 @@
 #include "api/tls/https.h"
 #include "api/backend/log_feed.h"
 #include "api/backend/phase_view.h"
+#include "api/backend/keyring.h"
 #include "api/backend/vault.h"
 #include "statemachine/base/report.h"
 #include "statemachine/types/reopening/restoration.h"
@@ -29,10 +30,10 @@ struct api_server_options {
     /* Numeric addresses of proxies whose X-Forwarded-For is believed; copied. */
     const char *const *trusted_proxies;
     unsigned n_trusted_proxies;
-    struct gate *gate;      /* borrowed until stop */
-    const char *cluster_id; /* copied. NULL: no sharding */
-    /* 32 bytes that open the secrets of hmac keys; copied. NULL: bearer keys only. */
-    const uint8_t *box_key;
+    struct gate *gate;              /* borrowed until stop */
+    const char *cluster_id;         /* copied. NULL: no sharding */
+    const char *advertise_url;      /* copied. NULL or empty: that of the listeners */
+    const struct keyring *keyring;  /* copied. NULL or empty: bearer keys only */
     struct restoration restoration; /* of this data directory; all zero: it was not restored */
     struct phase_view *phase;       /* borrowed. NULL: always open */
     struct reconciler *reconciler;  /* borrowed. NULL: no reconciliation */

@@ -28,8 +28,7 @@ struct known_key {
 struct credentials {
     struct gate *gate;
     struct limiter *limiter;
-    uint8_t box_key[BOX_KEY_BYTES];
-    bool has_box_key;
+    struct keyring keyring;
 
     pthread_rwlock_t lock; /* guards the next two */
     uint64_t version;      /* of the directory that the slots were read from */
@@ -43,7 +42,7 @@ struct credentials {
 enum { SECOND_NS = 1000000000, READ_COST_NS = SECOND_NS / UNKNOWN_KEYS_PER_SECOND };
 
 struct credentials *credentials_new(struct gate *gate, struct limiter *limiter,
-                                    const uint8_t *box_key)
+                                    const struct keyring *keyring)
 {
     struct credentials *c = calloc(1, sizeof *c);
 
@@ -52,9 +51,8 @@ struct credentials *credentials_new(struct gate *gate, struct limiter *limiter,
     }
     c->gate = gate;
     c->limiter = limiter;
-    if (box_key != NULL) {
-        memcpy(c->box_key, box_key, sizeof c->box_key);
-        c->has_box_key = true;
+    if (keyring != NULL) {
+        c->keyring = *keyring;
     }
     c->ration_ns = SECOND_NS;
     c->ration_at_ns = limiter_now_ns();
@@ -150,7 +148,7 @@ static void take_key(const struct credentials *c, struct slice id, const struct 
     memcpy(key->secret_hash, a->secret_hash, SECRET_HASH_BYTES);
     if (key->kind == KEY_HMAC) {
         key->secret_len =
-            c->has_box_key ? signature_unseal(c->box_key, a->key_sealed, key->secret) : -1;
+            secret_decrypt(&c->keyring, a->key_sealed, key->secret, sizeof key->secret, NULL);
     }
     access_init(&key->access, a->principal_disabled, &a->policy);
 }
@@ -319,7 +317,7 @@ static int check_form(const struct credentials *c, struct claim *claim,
                            "Synchronize your clock and sign again.",
                            (unsigned long long)at_ms, (unsigned long long)now_ms);
     }
-    if (!c->has_box_key) {
+    if (c->keyring.count == 0) {
         return problem_set(
             problem, PROBLEM_UNAVAILABLE,
             "This node cannot check signatures. The operator must set its secret_box_file.");

@@ -46,10 +46,10 @@ struct claim {
 
 struct credentials;
 
-/* Borrows the gate and the limiter. box_key opens the secrets of hmac keys and is copied; NULL:
+/* Borrows the gate and the limiter. keyring opens the secrets of hmac keys and is copied; NULL:
  * this node can't check signatures, and says so (503). */
 struct credentials *credentials_new(struct gate *gate, struct limiter *limiter,
-                                    const uint8_t *box_key);
+                                    const struct keyring *keyring);
 void credentials_free(struct credentials *c);
 
 /* 0 and *who, or -1 and the problem: 401 when the claim is not good, 403 when the principal is

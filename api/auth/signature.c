@@ -90,21 +90,23 @@ size_t secret_encrypt(const uint8_t key[static BOX_KEY_BYTES], struct slice secr
     return secret.len + BOX_OVERHEAD;
 }
 
-int signature_unseal(const uint8_t key[static BOX_KEY_BYTES], struct slice sealed,
-                     char secret[static SIGNED_SECRET_MAX])
-{
-    return secret_decrypt(key, sealed, secret, SIGNED_SECRET_MAX);
-}
-
-int secret_decrypt(const uint8_t key[static BOX_KEY_BYTES], struct slice sealed, char *secret,
-                   size_t size)
+int secret_decrypt(const struct keyring *ring, struct slice sealed, char *secret, size_t size,
+                   unsigned *key_index)
 {
     const uint8_t *base = (const uint8_t *)sealed.base;
 
-    if (sealed.len < BOX_OVERHEAD || sealed.len - BOX_OVERHEAD > size ||
-        crypto_secretbox_open_easy((uint8_t *)secret, base + crypto_secretbox_NONCEBYTES,
-                                   sealed.len - crypto_secretbox_NONCEBYTES, base, key) != 0) {
+    if (sealed.len < BOX_OVERHEAD || sealed.len - BOX_OVERHEAD > size) {
         return -1;
     }
-    return (int)(sealed.len - BOX_OVERHEAD);
+    for (unsigned i = 0; i < ring->count; i++) {
+        if (crypto_secretbox_open_easy((uint8_t *)secret, base + crypto_secretbox_NONCEBYTES,
+                                       sealed.len - crypto_secretbox_NONCEBYTES, base,
+                                       ring->keys[i]) == 0) {
+            if (key_index != NULL) {
+                *key_index = i;
+            }
+            return (int)(sealed.len - BOX_OVERHEAD);
+        }
+    }
+    return -1;
 }

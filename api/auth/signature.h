@@ -7,12 +7,12 @@
 #ifndef FLORIN_SIGNATURE_H
 #define FLORIN_SIGNATURE_H
 
+#include "api/backend/keyring.h"
 #include "statemachine/types/command.h"
 
 enum {
     SIGNATURE_BYTES = 32,
     SIGNATURE_SKEW_MS = 30000, /* a timestamp may be this far off, either way */
-    BOX_KEY_BYTES = 32,        /* of the sealing key */
     BOX_OVERHEAD = 24 + 16,    /* nonce and authenticator before what is sealed */
     SIGNED_SECRET_MAX = SEALED_MAX - BOX_OVERHEAD,
 };
@@ -43,16 +43,13 @@ int signature_parse(struct slice text, uint8_t signature[static SIGNATURE_BYTES]
 size_t secret_encrypt(const uint8_t key[static BOX_KEY_BYTES], struct slice secret,
                       uint8_t *sealed);
 
-/* The secret's length, or -1 if it exceeds `size` or was encrypted with another key. */
-int secret_decrypt(const uint8_t key[static BOX_KEY_BYTES], struct slice sealed, char *secret,
-                   size_t size);
+/* The secret's length, or -1 if it exceeds `size` or no key of the ring decrypts it. Unless it is
+ * NULL, *key_index receives the key that did. */
+int secret_decrypt(const struct keyring *ring, struct slice sealed, char *secret, size_t size,
+                   unsigned *key_index);
 
 /* Seals at most SIGNED_SECRET_MAX bytes; returns the length, BOX_OVERHEAD more. */
 size_t signature_seal(const uint8_t key[static BOX_KEY_BYTES], struct slice secret,
                       uint8_t sealed[static SEALED_MAX]);
-
-/* The secret's length in `secret`, or -1 when it was not sealed with this key. */
-int signature_unseal(const uint8_t key[static BOX_KEY_BYTES], struct slice sealed,
-                     char secret[static SIGNED_SECRET_MAX]);
 
 #endif

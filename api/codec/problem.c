@@ -115,6 +115,9 @@ static const struct kind kinds[] = {
                                  "The position is not in this cluster's history.",
                                  "The cluster was restored to an earlier point, or is another "
                                  "cluster. Resume from a position that both histories share."},
+    [PROBLEM_SECRET_BOX_MISMATCH] =
+        {409, 0, "secret_box_mismatch", "The nodes do not all encrypt with the same key.",
+         "Restart every node with the same secret_box_file. See docs/operating/secret-box.md."},
     [PROBLEM_OUTCOME_UNKNOWN] = {504, 0, "outcome_unknown", "The outcome is unknown.",
                                  "The request may have been applied, or may be applied later. "
                                  "Retry with the same id until the status is neither 503 nor 504."},

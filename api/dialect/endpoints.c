@@ -71,7 +71,7 @@ static struct dialect_key *open_key(const struct api *api, enum key_algorithm al
     if (algorithm == KEY_RSA_SHA256) {
         return dialect_key_new(algorithm, stored);
     }
-    len = api->box_key == NULL ? -1 : secret_decrypt(api->box_key, stored, secret, sizeof secret);
+    len = secret_decrypt(api->keyring, stored, secret, sizeof secret, NULL);
     key = len < 0 ? NULL : dialect_key_new(algorithm, (struct slice){secret, (size_t)len});
     sodium_memzero(secret, sizeof secret);
     return key;

@@ -109,7 +109,7 @@ static int read_public_key(struct setup *s, struct slice pem)
 
 static int read_secret(struct setup *s, struct slice secret)
 {
-    const uint8_t *box_key = s->x->api->box_key;
+    const struct keyring *keyring = s->x->api->keyring;
     char current[DIALECT_SECRET_MAX];
     int len = -1;
 
@@ -117,17 +117,17 @@ static int read_secret(struct setup *s, struct slice secret)
         slice_trimmed(secret).len != secret.len) {
         return expect(s, "secret", "1 to 256 bytes without line breaks or surrounding spaces");
     }
-    if (box_key == NULL) {
+    if (keyring->count == 0) {
         return problem_set(
             &s->x->problem, PROBLEM_UNAVAILABLE,
             "This node cannot encrypt the secret. Set secret_box_file on all nodes.");
     }
     if (s->current != NULL) {
-        len = secret_decrypt(box_key, s->current->settings.key, current, sizeof current);
+        len = secret_decrypt(keyring, s->current->settings.key, current, sizeof current, NULL);
     }
     if (len < 0 || !signatures_equal((struct slice){current, (size_t)len}, secret)) {
         s->change.to.key.base = (const char *)s->encrypted;
-        s->change.to.key.len = secret_encrypt(box_key, secret, s->encrypted);
+        s->change.to.key.len = secret_encrypt(keyring->keys[0], secret, s->encrypted);
     }
     sodium_memzero(current, sizeof current);
     return 0;

@@ -50,8 +50,8 @@ struct api {
     struct vault vault;             /* all NULL: this server has none */
     struct log_feed log_feed;       /* likewise */
     uint64_t started_ms; /* Unix ms of the server's start: one process is told from the next */
-    /* What the secrets of hmac keys are sealed with (BOX_KEY_BYTES); NULL: none can be made. */
-    const uint8_t *box_key;
+    const struct keyring *keyring; /* never NULL, but may be empty */
+    struct monitor *monitor;       /* NULL if `shards` is */
 };
 
 struct exchange;

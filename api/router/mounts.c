@@ -5,6 +5,7 @@
 
 #include "api/backend/reports.h"
 #include "api/console/serve.h"
+#include "api/monitor/monitor.h"
 #include "api/request/submit.h"
 #include "api/v1/routes.h"
 #include "api/dialect/serve.h"
@@ -81,6 +82,9 @@ static int handle_metrics(struct exchange *x)
     }
     if (x->api->log_feed.status != NULL) {
         metrics_write_archive(x->api->log_feed.status(x->api->log_feed.impl), x->out);
+    }
+    if (x->api->monitor != NULL) {
+        monitor_write_metrics(x->api->monitor, x->out);
     }
     principal_metrics_write(x->api->principal_metrics, x->out);
     free(labels);

@@ -40,7 +40,7 @@ static bool read_exactly(struct exchange *x, uint8_t *to, size_t len)
     return true;
 }
 
-static bool read_frame(struct rpc *r, size_t max, struct bytes *storage, struct slice *message)
+static bool read_frame(struct rpc *r, size_t max, struct bytes *storage, struct slice *frame)
 {
     uint8_t prefix[4];
 
@@ -48,8 +48,24 @@ static bool read_frame(struct rpc *r, size_t max, struct bytes *storage, struct 
         return false;
     }
     size_t len = load_le32(prefix);
-    return len > 0 && len <= max && read_exactly(r->x, bytes_room(storage, len), len) &&
-           envelope_decrypt(&r->envelope, storage->base, len, message) == 0;
+
+    if (len == 0 || len > max || !read_exactly(r->x, bytes_room(storage, len), len)) {
+        return false;
+    }
+    *frame = (struct slice){(const char *)storage->base, len};
+    return true;
+}
+
+/* The small header is authenticated before any memory is reserved for the body. */
+static bool read_request(struct rpc *r, const struct keyring *keys)
+{
+    struct slice frame, header;
+
+    return read_frame(r, RPC_HEADER_MAX, &r->scratch, &frame) &&
+           envelope_accept(&r->envelope, keys, frame, &r->header_frame, &header) == 0 &&
+           rpc_header_decode(header, &r->header) == 0 &&
+           read_frame(r, ENVELOPE_FRAME_MAX, &r->body_frame, &frame) &&
+           envelope_decrypt(&r->envelope, r->body_frame.base, frame.len, &r->body) == 0;
 }
 
 static bool send_frame(struct rpc *r, struct slice message)
@@ -83,7 +99,7 @@ static const char *check_joinable(const struct shard_call *call, const struct rp
     struct shard_state state;
 
     if (!h->joining || h->method == RPC_RELAY) {
-        return "it is not a shard of this deployment";
+        return RPC_NOT_A_SHARD_TEXT;
     }
     if (h->method == RPC_IDENTIFY) {
         return NULL;
@@ -101,7 +117,7 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
     uint64_t now_ms = time_now_ms();
 
     if (h->sent_at_ms > now_ms + RPC_CLOCK_SKEW_MS || now_ms > h->sent_at_ms + RPC_CLOCK_SKEW_MS) {
-        return "its clock differs from this node's by more than a minute";
+        return RPC_CLOCK_TEXT;
     }
     if (shards_load(call) != 0 || ((call->topology == NULL || call->topology->restored) &&
                                    shards_refresh(call, SHARD_LOCAL) != 0)) {
@@ -111,7 +127,7 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
         return check_joinable(call, h);
     }
     if (!is_addressee(h, call->topology)) {
-        return "it belongs to another shard or deployment";
+        return RPC_OTHER_SHARD_TEXT;
     }
     return (h->flags & RPC_AUTHORITATIVE) && call->topology->restored ? "it " SHARD_RESTORED_TEXT
                                                                       : NULL;
@@ -242,12 +258,10 @@ static void serve(struct exchange *x, struct rpc *r)
     send_frame(r, slice_of(""));
 }
 
-/* The small header is authenticated before any memory is reserved for the body. */
 static int handle_rpc(struct exchange *x)
 {
     const struct shards *shards = x->api->shards;
     struct rpc *r = calloc(1, sizeof *r);
-    struct slice header;
 
     if (r == NULL) {
         return problem_set(&x->problem, PROBLEM_OVERLOADED, "%s", "");
@@ -255,10 +269,7 @@ static int handle_rpc(struct exchange *x)
     x->context = r;
     x->release = rpc_free;
     r->x = x;
-    r->envelope.key = shards != NULL && shards->has_key ? shards->key : NULL;
-    if (r->envelope.key == NULL || !read_frame(r, RPC_HEADER_MAX, &r->header_frame, &header) ||
-        rpc_header_decode(header, &r->header) != 0 ||
-        !read_frame(r, ENVELOPE_FRAME_MAX, &r->body_frame, &r->body)) {
+    if (shards == NULL || !read_request(r, &shards->keys)) {
         return x->problem.status != 0 ? -1
                                       : problem_set(&x->problem, PROBLEM_BAD_CREDENTIALS,
                                                     "This route is for other shards.");

@@ -32,12 +32,20 @@ static int check_not_restored(const struct shard_call *call)
                        call->topology->self_name);
 }
 
+static void note_cause(const struct shard_call *call, enum rpc_cause cause)
+{
+    if (call->cause != NULL) {
+        *call->cause = cause;
+    }
+}
+
 int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rpc, bool mutates)
 {
     const struct shard_map *map = &call->topology->map;
     struct slice name = map->shards[shard].name;
 
     if (!call->shards->has_key) {
+        note_cause(call, CAUSE_SECRET_BOX);
         return problem_set(call->problem, PROBLEM_UNAVAILABLE,
                            "This node needs a secret_box_file to reach other shards.");
     }
@@ -53,6 +61,11 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
         rpc->in_flight_max = call->shards->workers / 8 + map->count;
     }
     rpc->endpoints = map->shards[shard].endpoints;
+    if (call->probed.len > 0) {
+        rpc->pool = RPC_POOL_PROBES;
+        rpc->in_flight_max = SHARDS_MAX;
+        rpc->endpoints = call->probed;
+    }
     rpc->deadline_us = call->deadline_us;
     rpc->header.flags |= call->authoritative && !call->repairing ? RPC_AUTHORITATIVE : 0U;
     rpc->header.shard = name;
@@ -67,6 +80,10 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
                            "%u requests at this node are already waiting for shard %.*s.",
                            rpc->in_flight_max, (int)name.len, name.base);
     default:
+        note_cause(call, rpc->cause == CAUSE_NONE ? CAUSE_UNREACHABLE : rpc->cause);
+        if (call->probed.len > 0) {
+            return problem_set(call->problem, PROBLEM_UNAVAILABLE, "%s", rpc->error);
+        }
         return problem_set(call->problem,
                            mutates && rpc->uncertain ? PROBLEM_OUTCOME_UNKNOWN
                                                      : PROBLEM_UNAVAILABLE,
@@ -100,7 +117,8 @@ static bool above_level_2(const struct ticket *t)
 
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t)
 {
-    if (shard == SHARD_LOCAL || call->topology == NULL || shard == call->topology->self) {
+    if (shard == SHARD_LOCAL || call->topology == NULL ||
+        (shard == call->topology->self && call->probed.len == 0)) {
         return call->authoritative && check_not_restored(call) != 0
                    ? -1
                    : ask_submit(call->shards->gate, t, shard_call_left_ms(call), call->problem);

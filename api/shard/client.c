@@ -32,10 +32,10 @@ struct pool {
 };
 
 struct rpc_client {
-    const uint8_t *key;
+    const struct keyring *keys;
     const struct gate *gate;
     struct curl_slist *headers;
-    struct pool pools[SHARDS_MAX + 1];
+    struct pool pools[RPC_POOL_PROBES + 1];
 };
 
 /* One call at one endpoint. */
@@ -51,18 +51,18 @@ struct attempt {
     bool complete;
 };
 
-struct rpc_client *rpc_client_new(const uint8_t *key, const struct gate *gate)
+struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate)
 {
     struct rpc_client *client = calloc(1, sizeof *client);
 
     if (client == NULL || curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
         abort();
     }
-    client->key = key;
+    client->keys = keys;
     client->gate = gate;
     client->headers = curl_slist_append(NULL, "Content-Type: application/octet-stream");
     client->headers = curl_slist_append(client->headers, "Expect:");
-    for (unsigned i = 0; i <= SHARDS_MAX; i++) {
+    for (unsigned i = 0; i <= RPC_POOL_PROBES; i++) {
         pthread_mutex_init(&client->pools[i].lock, NULL);
     }
     return client;
@@ -70,7 +70,7 @@ struct rpc_client *rpc_client_new(const uint8_t *key, const struct gate *gate)
 
 void rpc_client_free(struct rpc_client *client)
 {
-    for (struct pool *pool = client->pools; pool <= client->pools + SHARDS_MAX; pool++) {
+    for (struct pool *pool = client->pools; pool <= client->pools + RPC_POOL_PROBES; pool++) {
         while (pool->idle != NULL) {
             struct connection *first = pool->idle;
 
@@ -102,8 +102,19 @@ bool rpc_endpoint_valid(struct slice url)
     return valid;
 }
 
-static void explain(const struct attempt *a, struct slice why)
+bool rpc_endpoints_loopback(const char *urls)
 {
+    return strstr(urls, "//127.") != NULL || strstr(urls, "//localhost") != NULL ||
+           strstr(urls, "//[::1]") != NULL;
+}
+
+/* One dead endpoint must not hide why the others decline. */
+static void explain(const struct attempt *a, enum rpc_cause cause, struct slice why)
+{
+    if (cause < a->call->cause) {
+        return;
+    }
+    a->call->cause = cause;
     snprintf(a->call->error, sizeof a->call->error, "%.*s: %.*s", (int)a->url.len, a->url.base,
              (int)why.len, why.base);
 }
@@ -117,7 +128,9 @@ static bool take_frame(struct attempt *a, struct slice message)
     } else if (a->n_frames++ > 0) {
         return a->call->receive(a->call->context, message);
     } else if ((a->status = (uint8_t)message.base[0]) != RPC_OK) {
-        explain(a, (struct slice){message.base + 1, message.len - 1});
+        struct slice reason = {message.base + 1, message.len - 1};
+
+        explain(a, rpc_cause_of(reason), reason);
     }
     return true;
 }
@@ -245,6 +258,7 @@ static CURLcode transfer(struct attempt *a, CURL *curl, long left_ms)
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, at_most(left_ms / 2 + 1, CONNECT_TIMEOUT_MS));
     curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, call->long_running ? 0L : left_ms);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, call->long_running ? 0L : 1L);
+    curl_easy_setopt(curl, CURLOPT_FORBID_REUSE, call->pool == RPC_POOL_PROBES ? 1L : 0L);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, a);
     curl_easy_setopt(curl, CURLOPT_PREREQDATA, a);
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, a);
@@ -257,7 +271,8 @@ static CURLcode transfer(struct attempt *a, CURL *curl, long left_ms)
     return code;
 }
 
-static void try_endpoint(struct attempt *a, CURL *curl, long left_ms)
+/* False if the endpoint lacks the attempt's key. */
+static bool try_key(struct attempt *a, CURL *curl, long left_ms)
 {
     CURLcode code = transfer(a, curl, left_ms);
     struct curl_header *node;
@@ -270,13 +285,38 @@ static void try_endpoint(struct attempt *a, CURL *curl, long left_ms)
                                                         &node) == CURLHE_OK);
 
     a->call->uncertain |= a->n_sent > (answered ? 1U : 0U);
-    if (http == 401) {
-        explain(a, slice_of("its secret_box_file differs from this node's"));
-    } else if (http == 404) {
-        explain(a, slice_of("it is not a florind that supports shards"));
-    } else if (!a->complete) {
-        explain(a, slice_of(curl_easy_strerror(code == CURLE_OK ? CURLE_PARTIAL_FILE : code)));
+    if (http == 401 && answered) {
+        return false;
     }
+    if (http == 404) {
+        explain(a, CAUSE_WRONG_CLUSTER, slice_of("it is not a florind that supports shards"));
+    } else if (!a->complete) {
+        explain(a, CAUSE_UNREACHABLE,
+                slice_of(curl_easy_strerror(code == CURLE_OK ? CURLE_PARTIAL_FILE : code)));
+    }
+    return true;
+}
+
+static long time_left_ms(const struct rpc_call *call)
+{
+    return (long)((int64_t)(call->deadline_us - time_steady_us()) / 1000);
+}
+
+/* The further keys reach a node that has not been given this node's first one yet. */
+static void try_endpoint(struct attempt *a, CURL *curl)
+{
+    const struct keyring *keys = a->client->keys;
+
+    for (unsigned i = 0; i < keys->count; i++) {
+        long left_ms = time_left_ms(a->call);
+
+        a->envelope = (struct envelope){.key = keys->keys[i]};
+        a->n_sent = 0;
+        if (left_ms <= 0 || try_key(a, curl, left_ms)) {
+            return;
+        }
+    }
+    explain(a, CAUSE_SECRET_BOX, slice_of("its secret_box_file differs from this node's"));
 }
 
 /* Of the untried endpoints: the first healthy one from `first` on, else the earliest to fail. */
@@ -312,15 +352,14 @@ static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call
     }
     for (unsigned i = 0, tried = 0; i < n; i++) {
         unsigned index = choose_endpoint(pool, connection->endpoint, n, tried);
-        long left_ms = (long)((int64_t)(call->deadline_us - time_steady_us()) / 1000);
-        struct attempt a = {client, call, urls[index], .envelope = {.key = client->key}};
+        struct attempt a = {client, call, .url = urls[index]};
 
-        if (left_ms <= 0) {
+        if (time_left_ms(call) <= 0) {
             return ROUND_FAILED;
         }
         tried |= 1U << index;
         connection->endpoint = index;
-        try_endpoint(&a, connection->curl, left_ms);
+        try_endpoint(&a, connection->curl);
         bool accepted = a.n_frames > 0 && a.status == RPC_OK;
 
         atomic_store(&pool->endpoint_suspect_until_us[index],
@@ -345,6 +384,7 @@ enum rpc_result rpc_client_call(struct rpc_client *client, struct rpc_call *call
     snprintf(call->error, sizeof call->error, "the deadline has passed");
     /* An attempt without time for its response would turn a 503 into a 504. */
     while ((round = try_endpoints(client, call, connection)) == ROUND_ELECTING &&
+           call->pool != RPC_POOL_PROBES &&
            time_steady_us() + UINT64_C(1000) * RESPONSE_MARGIN_MS < call->deadline_us) {
         usleep(ELECTION_POLL_US);
     }

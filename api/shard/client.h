@@ -6,16 +6,20 @@
 #ifndef FLORIN_SHARD_CLIENT_H
 #define FLORIN_SHARD_CLIENT_H
 
+#include "api/backend/keyring.h"
 #include "api/shard/rpc.h"
 
 struct rpc_client;
 
 /* Borrows both. Long-running calls end when the gate reports that the node is stopping. */
-struct rpc_client *rpc_client_new(const uint8_t *key, const struct gate *gate);
+struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate);
 void rpc_client_free(struct rpc_client *client);
 
+/* Its calls keep no connection open, and do not wait for an election. */
+enum { RPC_POOL_PROBES = SHARDS_MAX + 1 };
+
 struct rpc_call {
-    unsigned pool; /* the shard's number, or SHARD_NONE for the pool of long-running calls */
+    unsigned pool; /* the shard's number, SHARD_NONE for long-running calls, or RPC_POOL_PROBES */
     unsigned in_flight_max;
     struct slice endpoints;
     struct rpc_header header; /* the client fills in the times */
@@ -27,6 +31,7 @@ struct rpc_call {
     void *context;
 
     bool uncertain; /* an attempt was sent and its response was lost */
+    enum rpc_cause cause;
     char error[200];
 };
 
@@ -39,5 +44,8 @@ bool rpc_client_suspects(struct rpc_client *client, unsigned pool);
 
 /* True for http://HOST[:PORT] or https://HOST[:PORT] of at most SHARD_URL_MAX characters. */
 bool rpc_endpoint_valid(struct slice url);
+
+/* True if the URLs include one that only this host can reach. */
+bool rpc_endpoints_loopback(const char *urls);
 
 #endif

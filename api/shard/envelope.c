@@ -4,9 +4,13 @@
 
 enum { OVERHEAD = ENVELOPE_NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES };
 
-void envelope_derive_key(const uint8_t *box_key, uint8_t key[static ENVELOPE_KEY_BYTES])
+void envelope_derive_keys(const struct keyring *box, struct keyring *keys)
 {
-    crypto_kdf_derive_from_key(key, ENVELOPE_KEY_BYTES, 1, "shardrpc", box_key);
+    _Static_assert(sizeof keys->keys[0] == ENVELOPE_KEY_BYTES, "a ring holds envelope keys");
+    keys->count = box->count;
+    for (unsigned i = 0; i < box->count; i++) {
+        crypto_kdf_derive_from_key(keys->keys[i], ENVELOPE_KEY_BYTES, 1, "shardrpc", box->keys[i]);
+    }
 }
 
 void envelope_encrypt(struct envelope *e, struct slice message, struct bytes *out)
@@ -36,4 +40,18 @@ int envelope_decrypt(struct envelope *e, uint8_t *frame, size_t len, struct slic
     memcpy(e->previous, frame, sizeof e->previous);
     *message = (struct slice){(const char *)text, len - OVERHEAD};
     return 0;
+}
+
+int envelope_accept(struct envelope *e, const struct keyring *keys, struct slice frame,
+                    struct bytes *storage, struct slice *message)
+{
+    for (unsigned i = 0; i < keys->count; i++) {
+        bytes_clear(storage); /* a failed attempt wipes its input */
+        bytes_append(storage, frame.base, frame.len);
+        e->key = keys->keys[i];
+        if (envelope_decrypt(e, storage->base, storage->len, message) == 0) {
+            return 0;
+        }
+    }
+    return -1;
 }

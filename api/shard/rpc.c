@@ -2,6 +2,32 @@
 
 #include "statemachine/types/texts.h"
 
+const char *rpc_cause_name(enum rpc_cause cause)
+{
+    static const char *const names[RPC_CAUSES] = {
+        [CAUSE_NONE] = "none",
+        [CAUSE_UNREACHABLE] = "unreachable",
+        [CAUSE_NO_LEADER] = "no_leader",
+        [CAUSE_WRONG_CLUSTER] = "wrong_cluster",
+        [CAUSE_RESTORED] = "restored",
+        [CAUSE_CLOCK_SKEW] = "clock_skew",
+        [CAUSE_SECRET_BOX] = "secret_box",
+    };
+
+    return names[cause];
+}
+
+enum rpc_cause rpc_cause_of(struct slice reason)
+{
+    if (slice_is(reason, RPC_CLOCK_TEXT)) {
+        return CAUSE_CLOCK_SKEW;
+    }
+    if (slice_is(reason, RPC_NOT_A_SHARD_TEXT) || slice_is(reason, RPC_OTHER_SHARD_TEXT)) {
+        return CAUSE_WRONG_CLUSTER;
+    }
+    return slice_is(reason, "it " SHARD_RESTORED_TEXT) ? CAUSE_RESTORED : CAUSE_NO_LEADER;
+}
+
 static uint32_t count_offset(const struct rpc_header *header)
 {
     return header->kind == TICKET_COMMANDS && (header->flags & RPC_ABOVE_LEVEL_2) ? 1 : 0;

@@ -11,6 +11,12 @@
 
 #define RPC_PATH "/shard/v1"
 
+/* Reasons for RPC_DECLINED. The caller tells them apart by their text, so it must not change. */
+#define RPC_CLOCK_TEXT       "its clock differs from this node's by more than a minute"
+#define RPC_NOT_A_SHARD_TEXT "it is not a shard of this deployment"
+#define RPC_OTHER_SHARD_TEXT "it belongs to another shard or deployment"
+#define SHARD_RESTORED_TEXT  "was restored from a backup; run: florinctl shard repair"
+
 enum { RPC_HEADER_MAX = 512, RPC_CLOCK_SKEW_MS = 60000 };
 
 enum rpc_method {
@@ -35,6 +41,23 @@ enum rpc_status {
     RPC_NO_LEADER = 2, /* likewise, and worth retrying shortly */
     RPC_WORKING = 3,   /* a long-running call has started; another status follows */
 };
+
+/* Why a call failed. If a shard's endpoints fail differently, the highest cause counts. */
+enum rpc_cause {
+    CAUSE_NONE,
+    CAUSE_UNREACHABLE,
+    CAUSE_NO_LEADER, /* or any other reason to decline */
+    CAUSE_WRONG_CLUSTER,
+    CAUSE_RESTORED,
+    CAUSE_CLOCK_SKEW,
+    CAUSE_SECRET_BOX,
+    RPC_CAUSES,
+};
+
+/* The name in logs, metrics and the API. */
+const char *rpc_cause_name(enum rpc_cause cause);
+/* The cause of a status other than RPC_OK. */
+enum rpc_cause rpc_cause_of(struct slice reason);
 
 struct rpc_header {
     enum rpc_method method;

@@ -11,8 +11,6 @@
 #include "api/shard/client.h"
 #include "api/shard/envelope.h"
 
-#define SHARD_RESTORED_TEXT "was restored from a backup; run: florinctl shard repair"
-
 /* One revision of the shard map. Immutable, and valid as long as its struct shards. */
 struct topology {
     struct shard_map map;
@@ -29,7 +27,7 @@ struct shards {
     char cluster_id[SHORT_ID_MAX + 1];
     unsigned workers; /* HTTP threads */
     bool has_key;
-    uint8_t key[ENVELOPE_KEY_BYTES];
+    struct keyring keys; /* of the envelopes */
     struct rpc_client *client;
     struct placement_cache *placements;
 
@@ -40,9 +38,9 @@ struct shards {
     atomic_bool confirmed; /* the map has been read linearizably since the start */
 };
 
-/* Borrows the gate and the origins. box_key may be NULL. */
+/* Borrows the gate and the origins. */
 struct shards *shards_new(struct gate *gate, struct origins *origins, const char *cluster_id,
-                          const uint8_t *box_key, unsigned workers);
+                          const struct keyring *keyring, unsigned workers);
 void shards_free(struct shards *shards);
 
 /* The context of one operation, used by one thread. All pointers are borrowed. */
@@ -52,9 +50,11 @@ struct shard_call {
     const char *request_id;
     uint64_t deadline_us; /* time_steady_us */
     struct problem *problem;
-    bool authoritative; /* the callee must not have lost data in a restore */
-    bool repairing;     /* lifts the restrictions on restored shards */
-    unsigned joining;   /* the number of a shard that may still be an empty cluster */
+    bool authoritative;    /* the callee must not have lost data in a restore */
+    bool repairing;        /* lifts the restrictions on restored shards */
+    unsigned joining;      /* the number of a shard that may still be an empty cluster */
+    struct slice probed;   /* if given, the only endpoint to try, once and on a new connection */
+    enum rpc_cause *cause; /* if given, receives why a call to another shard failed */
 };
 
 /* This node's own shard, even in an unsharded cluster. */

@@ -7,7 +7,7 @@
 #include "api/shard/shards.h"
 
 struct shards *shards_new(struct gate *gate, struct origins *origins, const char *cluster_id,
-                          const uint8_t *box_key, unsigned workers)
+                          const struct keyring *keyring, unsigned workers)
 {
     struct shards *shards = calloc(1, sizeof *shards);
 
@@ -18,11 +18,9 @@ struct shards *shards_new(struct gate *gate, struct origins *origins, const char
     shards->origins = origins;
     shards->workers = workers;
     snprintf(shards->cluster_id, sizeof shards->cluster_id, "%s", cluster_id);
-    shards->has_key = box_key != NULL;
-    if (shards->has_key) {
-        envelope_derive_key(box_key, shards->key);
-    }
-    shards->client = rpc_client_new(shards->key, gate);
+    shards->has_key = keyring->count > 0;
+    envelope_derive_keys(keyring, &shards->keys);
+    shards->client = rpc_client_new(&shards->keys, gate);
     shards->placements = placement_cache_new();
     pthread_mutex_init(&shards->lock, NULL);
     return shards;
@@ -45,7 +43,7 @@ void shards_free(struct shards *shards)
     rpc_client_free(shards->client);
     placement_cache_free(shards->placements);
     pthread_mutex_destroy(&shards->lock);
-    sodium_memzero(shards->key, sizeof shards->key);
+    sodium_memzero(&shards->keys, sizeof shards->keys);
     free(shards);
 }
 

@@ -91,7 +91,7 @@ static int keep_secret(struct exchange *x, struct key_request *k)
         k->command.secret_hash = k->hash;
         return 0;
     }
-    if (x->api->box_key == NULL) {
+    if (x->api->keyring->count == 0) {
         return problem_set(
             &x->problem, PROBLEM_UNAVAILABLE,
             "This node cannot encrypt an hmac secret. The operator must set its secret_box_file.");
@@ -100,8 +100,8 @@ static int keep_secret(struct exchange *x, struct key_request *k)
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "secret: an hmac secret has at most %d characters", SIGNED_SECRET_MAX);
     }
-    k->command.sealed = (struct slice){(const char *)k->sealed,
-                                       signature_seal(x->api->box_key, k->secret, k->sealed)};
+    k->command.sealed = (struct slice){
+        (const char *)k->sealed, signature_seal(x->api->keyring->keys[0], k->secret, k->sealed)};
     return 0;
 }
 

@@ -5,6 +5,7 @@
 #include "api/v1/office/office.h"
 #include "api/v1/dialects/handlers.h"
 #include "api/v1/reopening/handlers.h"
+#include "api/v1/secret_box/handlers.h"
 #include "api/v1/shards/handlers.h"
 
 #define PROVIDER (1U << ROLE_PROVIDER)
@@ -125,6 +126,9 @@ static const struct route routes[] = {
     {"GET", "/v1/keys", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_keys},
     {"GET", "/v1/keys/{id}", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_key},
     {"PATCH", "/v1/keys/{id}", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_key_update},
+    {"GET", "/v1/secret-box", OPERATOR | AUDITOR, BODY_NONE, ON_ALL, .handle = handle_secret_box},
+    {"POST", "/v1/secret-box/reencrypt", OPERATOR, BODY_OPTIONAL, ON_ALL,
+     .handle = handle_secret_box_reencrypt},
     {"GET", "/v1/cluster", READERS, BODY_NONE, ON_THIS_OR_NAMED, .handle = handle_cluster},
     {"POST", "/v1/cluster/members", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,
      .handle = handle_member_add},

@@ -30,6 +30,8 @@ static const struct config_key keys[] = {
     {"cluster_secret_file", KIND_PATH, AT(cluster_secret_file), 0, 0, NULL},
     {"operator_key_file", KIND_PATH, AT(operator_key_file), 0, 0, ""},
     {"secret_box_file", KIND_PATH, AT(secret_box_file), 0, 0, ""},
+    {"secret_box_accept_file", KIND_PATHS, AT(secret_box_accept_files), 0, CONFIG_ACCEPT_FILES_MAX,
+     ""},
     {"peer_certificate_file", KIND_PATH, AT(peer_certificate_file), 0, 0, ""},
     {"peer_key_file", KIND_PATH, AT(peer_key_file), 0, 0, ""},
     {"peer_authority_file", KIND_PATH, AT(peer_authority_file), 0, 0, ""},
@@ -45,6 +47,7 @@ static const struct config_key keys[] = {
     {"https_listen", KIND_ADDRESS, AT(https_listen), 0, 0, ""},
     {"https_certificate_file", KIND_PATH, AT(https_certificate_file), 0, 0, ""},
     {"https_key_file", KIND_PATH, AT(https_key_file), 0, 0, ""},
+    {"advertise_url", KIND_URL, AT(advertise_url), 0, 0, ""},
     {"http_trusted_proxies", KIND_PROXIES, 0, 0, 0, "none"},
     {"http_threads", KIND_COUNT_OR_AUTO, AT(http_threads), 2, 4096, "auto"},
     {"http_keep_alive_timeout", KIND_DURATION, AT(http_keep_alive_timeout_ms), 100, 600000, "30s"},
@@ -126,7 +129,7 @@ static int parse_line(struct config_parser *p, struct slice line)
             p->name, p->line, config_shown(name, text));
     }
     unsigned *seen = &p->seen[k - keys];
-    if (*seen != 0 && k->kind != KIND_MEMBER) {
+    if (*seen != 0 && k->kind != KIND_MEMBER && k->kind != KIND_PATHS) {
         return fault_set(p->fault, "%s:%u: %s is given again; expected it once (it is in line %u)",
                          p->name, p->line, k->name, *seen);
     }
@@ -228,6 +231,10 @@ static int check_together(struct config_parser *p)
         require(p, tls == (c->peer_authority_file[0] != '\0'), "peer_authority_file",
                 "peer_certificate_file", "both or neither") != 0 ||
         (!tls && check_peer_listen(p) != 0)) {
+        return -1;
+    }
+    if (require(p, c->secret_box_file[0] != '\0' || c->secret_box_accept_files[0][0] == '\0',
+                "secret_box_accept_file", "secret_box_file", "a secret_box_file as well") != 0) {
         return -1;
     }
     bool https = c->https_listen[0] != '\0';

@@ -29,6 +29,8 @@ enum {
     CONFIG_ADDRESS_MAX = 64, /* with its NUL */
     CONFIG_MEMBERS_MAX = 16,
     CONFIG_PROXIES_MAX = 8,
+    CONFIG_ACCEPT_FILES_MAX = 3,
+    CONFIG_URL_MAX = 8 + CONFIG_ADDRESS_MAX, /* with its NUL */
 };
 
 struct config_member {
@@ -47,8 +49,9 @@ struct florin_config {
     /* Where things are. Absolute, or relative to the working folder as the file's own path was. */
     char data_dir[CONFIG_PATH_MAX];
     char cluster_secret_file[CONFIG_PATH_MAX];
-    char operator_key_file[CONFIG_PATH_MAX];     /* "" when not given */
-    char secret_box_file[CONFIG_PATH_MAX];       /* likewise: then no hmac keys */
+    char operator_key_file[CONFIG_PATH_MAX]; /* "" when not given */
+    char secret_box_file[CONFIG_PATH_MAX];   /* likewise: then no hmac keys */
+    char secret_box_accept_files[CONFIG_ACCEPT_FILES_MAX][CONFIG_PATH_MAX]; /* unused ones: "" */
     char peer_certificate_file[CONFIG_PATH_MAX]; /* these three: all, or "" and no TLS */
     char peer_key_file[CONFIG_PATH_MAX];
     char peer_authority_file[CONFIG_PATH_MAX];
@@ -58,6 +61,7 @@ struct florin_config {
     char https_listen[CONFIG_ADDRESS_MAX]; /* these three: all, or "" and no HTTPS of our own */
     char https_certificate_file[CONFIG_PATH_MAX];
     char https_key_file[CONFIG_PATH_MAX];
+    char advertise_url[CONFIG_URL_MAX]; /* "": derived from the listeners */
     char http_trusted_proxies[CONFIG_PROXIES_MAX][CONFIG_ADDRESS_MAX]; /* numeric addresses */
     uint32_t n_http_trusted_proxies;
 

@@ -32,6 +32,7 @@ void config_expectation(const struct config_key *k, char out[static 160])
         snprintf(out, 160, "1 to 64 characters of A-Z a-z 0-9 . _ : -");
         break;
     case KIND_PATH:
+    case KIND_PATHS:
         snprintf(out, 160, "a path of 1 to %d bytes", CONFIG_PATH_MAX - 1);
         break;
     case KIND_ADDRESS:
@@ -64,6 +65,9 @@ void config_expectation(const struct config_key *k, char out[static 160])
                  "none, or up to %d numeric addresses with spaces between them, for example "
                  "`127.0.0.1 ::1`",
                  CONFIG_PROXIES_MAX);
+        break;
+    case KIND_URL:
+        snprintf(out, 160, "an http or https URL without a path, such as https://10.0.1.1:8443");
         break;
     case KIND_MEMBER:
         snprintf(out, 160, "NODE_ID HOST:PORT, for example `member = 1 127.0.0.1:7001`");
@@ -118,6 +122,40 @@ static int store_path(struct config_parser *p, const struct config_key *k, struc
                          p->name, p->line, k->name, config_shown(value, text));
     }
     return resolve_path(p, k, value);
+}
+
+static int store_next_path(struct config_parser *p, const struct config_key *k, struct slice value)
+{
+    struct config_key next = *k;
+
+    for (uint64_t i = 0; i < k->max; i++, next.offset += CONFIG_PATH_MAX) {
+        if (((const char *)p->config)[next.offset] == '\0') {
+            return store_path(p, &next, value);
+        }
+    }
+    return fault_set(p->fault,
+                     "%s:%u: %s is given too often; expected it at most %" PRIu64 " times", p->name,
+                     p->line, k->name, k->max);
+}
+
+static int store_url(struct config_parser *p, const struct config_key *k, struct slice value)
+{
+    char *url = (char *)p->config + k->offset;
+    size_t len = value.len - (value.len > 0 && value.base[value.len - 1] == '/');
+    char with_port[CONFIG_URL_MAX + 3], address[CONFIG_ADDRESS_MAX];
+
+    snprintf(url, CONFIG_URL_MAX, "%.*s", (int)len, value.base);
+    if (len >= CONFIG_URL_MAX ||
+        (strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0)) {
+        return unexpected(p, k, value);
+    }
+    const char *host = strchr(url, '/') + 2;
+
+    snprintf(with_port, sizeof with_port, "%s:80", host);
+    return value_address(slice_of(host), address, sizeof address) == 0 ||
+                   value_address(slice_of(with_port), address, sizeof address) == 0
+               ? 0
+               : unexpected(p, k, value);
 }
 
 static int store_member(struct config_parser *p, const struct config_key *k, struct slice value)
@@ -226,7 +264,7 @@ int config_store(struct config_parser *p, const struct config_key *k, struct sli
 {
     char *at = (char *)p->config + k->offset;
 
-    value = k->kind == KIND_PATH ? value : value_unquoted(value);
+    value = k->kind == KIND_PATH || k->kind == KIND_PATHS ? value : value_unquoted(value);
     switch (k->kind) {
     case KIND_NAME:
         if (!id_valid(value)) {
@@ -237,6 +275,10 @@ int config_store(struct config_parser *p, const struct config_key *k, struct sli
         return 0;
     case KIND_PATH:
         return store_path(p, k, value);
+    case KIND_PATHS:
+        return store_next_path(p, k, value);
+    case KIND_URL:
+        return store_url(p, k, value);
     case KIND_ADDRESS:
         return value_address(value, at, CONFIG_ADDRESS_MAX) == 0 ? 0 : unexpected(p, k, value);
     case KIND_LEVEL:

@@ -17,7 +17,9 @@ enum config_kind {
     KIND_LEVEL,         /* enum level */
     KIND_FLAG,          /* bool */
     KIND_PROXIES,       /* the list of http_trusted_proxies */
-    KIND_MEMBER,        /* the one key that may be repeated */
+    KIND_URL,           /* char[CONFIG_URL_MAX] */
+    KIND_MEMBER,        /* this and the next may be repeated */
+    KIND_PATHS,         /* char[max][CONFIG_PATH_MAX] */
 };
 
 struct config_key {

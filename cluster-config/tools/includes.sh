@@ -11,7 +11,7 @@ set -euo pipefail
 layers='
 statemachine   base types store store/lmdb state rules . queries verify
 consensus      os . gate log peer membership snapshot raft replica
-api            codec http throttle metrics backend shard auth request dialect v1|adapters/*|console router tls .
+api            codec http throttle metrics backend shard auth request dialect monitor v1|adapters/*|console router tls .
 node           os datadir tasks reporting runtime .
 cluster-config config pki verify ctl
 jepsen         history checks html power runner .'

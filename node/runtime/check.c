@@ -15,6 +15,43 @@ static int check_secret(const char *path, struct fault *fault)
     return rv;
 }
 
+static int add_key(struct keyring *ring, const char *path, struct fault *fault)
+{
+    uint8_t key[CLUSTER_SECRET_BYTES];
+
+    if (path[0] == '\0') {
+        return 0;
+    }
+    int rv = config_read_secret_file(path, key, fault);
+
+    if (rv == 0) {
+        keyring_add(ring, key);
+    }
+    sodium_memzero(key, sizeof key);
+    return rv;
+}
+
+int node_read_keyring(const struct florin_config *c, struct keyring *ring, struct fault *fault)
+{
+    _Static_assert(1 + CONFIG_ACCEPT_FILES_MAX <= KEYRING_MAX, "room for every file");
+    *ring = (struct keyring){0};
+    int rv = add_key(ring, c->secret_box_file, fault);
+
+    for (unsigned i = 0; rv == 0 && i < CONFIG_ACCEPT_FILES_MAX; i++) {
+        rv = add_key(ring, c->secret_box_accept_files[i], fault);
+    }
+    return rv;
+}
+
+static int check_keyring(const struct florin_config *c, struct fault *fault)
+{
+    struct keyring ring;
+    int rv = node_read_keyring(c, &ring, fault);
+
+    sodium_memzero(&ring, sizeof ring);
+    return rv;
+}
+
 static int check_credential(const char *path, struct fault *fault)
 {
     struct credential_text credential;
@@ -29,8 +66,7 @@ int node_check_files(const struct florin_config *c, bool at_any_time, struct fau
     struct tls_files links;
     struct https_files https = node_https_files(c);
 
-    if (check_secret(c->cluster_secret_file, fault) != 0 ||
-        (c->secret_box_file[0] != '\0' && check_secret(c->secret_box_file, fault) != 0) ||
+    if (check_secret(c->cluster_secret_file, fault) != 0 || check_keyring(c, fault) != 0 ||
         (c->operator_key_file[0] != '\0' && check_credential(c->operator_key_file, fault) != 0)) {
         return -1;
     }
@@ -62,6 +98,9 @@ void node_warn_about_files(const struct florin_config *c)
     logfmt_init(&reporter, LEVEL_WARN);
     warn_about_secret(&reporter, c->cluster_secret_file);
     warn_about_secret(&reporter, c->secret_box_file);
+    for (unsigned i = 0; i < CONFIG_ACCEPT_FILES_MAX; i++) {
+        warn_about_secret(&reporter, c->secret_box_accept_files[i]);
+    }
     if (strchr(c->data_dir, '"') != NULL) {
         report(&reporter, LEVEL_WARN, "config",
                "the quotes in data_dir are part of the name of the directory in use",

@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 
+#include "api/backend/keyring.h"
 #include "cluster-config/config/config.h"
 
 /* 0, or -1 with the fault that names the file and what to do. `at_any_time`: a certificate that
@@ -15,5 +16,10 @@ int node_check_files(const struct florin_config *config, bool at_any_time, struc
 
 /* Logs a warning for each file that is usable but probably not what the operator meant. */
 void node_warn_about_files(const struct florin_config *config);
+
+/* Reads secret_box_file and each secret_box_accept_file. 0, or -1 with the fault. The caller wipes
+ * the ring. */
+int node_read_keyring(const struct florin_config *config, struct keyring *ring,
+                      struct fault *fault);
 
 #endif

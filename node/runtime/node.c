@@ -1,3 +1,4 @@
+#include "node/runtime/check.h"
 #include "node/runtime/node_private.h"
 
 #include <errno.h>
@@ -236,6 +237,7 @@ static int open_api(struct node *n, struct fault *fault)
         .listen = n->config.http_listen,
         .https_listen = n->config.https_listen[0] != '\0' ? n->config.https_listen : NULL,
         .https_files = node_https_files(&n->config),
+        .advertise_url = n->config.advertise_url,
         .num_threads = n->config.http_threads,
         .request_timeout_ms = n->config.http_request_timeout_ms,
         .keep_alive_timeout_ms = n->config.http_keep_alive_timeout_ms,
@@ -251,25 +253,23 @@ static int open_api(struct node *n, struct fault *fault)
         .log_feed = log_server_feed(n->log_server),
         .reporter = n->reporter,
     };
-    uint8_t box_key[CLUSTER_SECRET_BYTES];
+    struct keyring keyring;
     int rv;
 
     for (uint32_t i = 0; i < n->config.n_http_trusted_proxies; i++) {
         proxies[i] = n->config.http_trusted_proxies[i];
     }
-    if (n->config.secret_box_file[0] != '\0') {
-        if (config_read_secret_file(n->config.secret_box_file, box_key, fault) != 0) {
-            return -1;
-        }
-        options.box_key = box_key;
+    if (node_read_keyring(&n->config, &keyring, fault) != 0) {
+        return -1;
     }
+    options.keyring = &keyring;
     vault_bind(n->vault, &vault);
     n->reconciler = (struct reconciler){.run = reconcile_run, .preview = reconcile_preview};
     options.reconciler = &n->reconciler;
     start_reports(n);
     options.reports = read_model_backend(n->reports);
     rv = api_server_start(&n->api, &options, fault);
-    sodium_memzero(box_key, sizeof box_key);
+    sodium_memzero(&keyring, sizeof keyring);
     return rv;
 }
 

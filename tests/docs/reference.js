@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { createCluster, ROOT } from '../e2e/support/cluster.js';
+import { Deployment } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
 import { captures, ctlCommands, help, read } from './pages.js';
 
@@ -70,9 +71,10 @@ function errorCodes() {
   );
 }
 
-/** The metrics of a leader that has a peer, both certificates and a provider's request. */
+/** The metrics of a leader that has a peer, a second shard, both certificates and a provider's request. */
 async function scrape() {
   const cluster = await createCluster({ nodes: 2 });
+  const site = new Deployment(cluster, { nodes: 1 });
   try {
     await cluster.ctlOk('pki', 'init', 'pki', cluster.id);
     await cluster.ctlOk('pki', 'issue', 'pki', 'api', '127.0.0.1');
@@ -89,14 +91,16 @@ async function scrape() {
     }
     await cluster.start();
     await cluster.seed();
+    await site.addShard('s2');
     return await waitFor("the leader's metrics", async () => {
       const leader = await cluster.leader();
       await leader.request('provider', 'GET', '/v1/whoami');
       const { text } = await leader.request(null, 'GET', '/metrics');
-      return /^florin_leader 1/m.test(text) && text.includes('provider="demo"') && text;
+      const wanted = [/^florin_leader 1/m, /provider="demo"/, /remote_shard="s2"/];
+      return wanted.every((pattern) => pattern.test(text)) && text;
     });
   } finally {
-    await cluster.stop();
+    await site.stop();
   }
 }
 
@@ -109,7 +113,8 @@ async function metrics() {
   return page(
     'Metrics',
     'a running node',
-    'Each node serves these at `/metrics`. The TLS metrics appear only where TLS is configured.\n' +
+    'Each node serves these at `/metrics`. The TLS metrics appear only where TLS is configured,\n' +
+      'and the shard metrics only with shards.\n' +
       '[Monitoring](../monitoring/README.md) has the alerts and the dashboard.',
     table(['Metric', 'Type', 'Labels', 'Meaning'], rows.sort()),
   );

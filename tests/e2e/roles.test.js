@@ -85,6 +85,7 @@ const ACCESS = {
     GET /v1/withdrawals`,
   'operator auditor': `
     GET /v1/audit
+    GET /v1/secret-box
     GET /v1/keys
     GET /v1/keys/{id}
     POST /v1/verify`,
@@ -100,6 +101,7 @@ const ACCESS = {
     POST /v1/cluster/members/{id}/promote
     POST /v1/cluster/transfer
     POST /v1/cluster/upgrade
+    POST /v1/secret-box/reencrypt
     POST /v1/shards
     POST /v1/shards/repair
     PATCH /v1/shards/{id}

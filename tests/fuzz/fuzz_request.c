@@ -172,7 +172,7 @@ static void furnish(struct rig *r)
 
 static struct rig *rig_new(void)
 {
-    static const uint8_t box_key[BOX_KEY_BYTES] = "a key that opens a box of keys";
+    static const struct keyring keyring = {1, {"a key that opens a box of keys"}};
     struct rig *r = calloc(1, sizeof *r);
     const struct gate_options options = {.node_id = 1,
                                          .max_tickets = 8,
@@ -186,7 +186,7 @@ static struct rig *rig_new(void)
     origins_init(&r->origins);
     r->api.origins = &r->origins;
     r->api.limiter = limiter_new();
-    r->api.credentials = credentials_new(r->api.gate, r->api.limiter, box_key);
+    r->api.credentials = credentials_new(r->api.gate, r->api.limiter, &keyring);
     r->api.metrics = metrics_new(mounts_route_count());
     r->api.principal_metrics = principal_metrics_new();
     r->api.endpoints = endpoints_new(dialect_registry);
@@ -194,7 +194,7 @@ static struct rig *rig_new(void)
     r->api.passwords = passwords_new();
     turns_init(&r->bodies, 1);
     r->api.bodies = &r->bodies;
-    r->api.box_key = box_key;
+    r->api.keyring = &keyring;
     r->api.deadline_ms = 1000;
     furnish(r);
     return r;

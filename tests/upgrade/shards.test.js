@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { balance, bet } from '../e2e/shards/support.js';
+import { balance, bet, metric } from '../e2e/shards/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
+import { addHmacKey, newBoxKey, restartWithKeys, signedPost } from '../e2e/support/secrets.js';
 import { Deployment, startShards, urlsOf } from '../e2e/support/shards.js';
+import { waitFor } from '../e2e/support/util.js';
 import { NEW, restartAs, statusOf, V1, V2 } from './support.js';
 
 test('the players, keys and tokens of 0.1.0 work at a new shard', async (t) => {
@@ -60,4 +62,27 @@ test('upgrading the home shard raises every shard, once all can be reached', asy
   assert.deepEqual(await levels(), [3, 3, 3]);
   const [event] = (await site.home.ok('auditor', 'GET', '/v1/audit?shard=s3')).actions;
   assert.deepEqual([event.call, event.key], ['cluster_upgrade', 'root']);
+});
+
+test('a node with a second secret box key works beside 0.2.0', async (t) => {
+  const site = await startShards(2, { nodes: 1, binary: V2 });
+  t.after(() => site.stop());
+  const { home, s2 } = site.shards;
+  for (const shard of ['home', 's2']) await site.addPlayer(`of-${shard}`, shard, '10');
+  const signers = [await addHmacKey(home, 'by-old')];
+  const [upgraded] = s2.nodes;
+  upgraded.binary = NEW;
+  await restartWithKeys(upgraded, 'box.key', s2.write('new.key', newBoxKey()));
+  signers.push(await addHmacKey(s2, 'by-new'));
+  for (const node of site.nodes) {
+    for (const signer of signers) {
+      for (const player of ['of-home', 'of-s2']) {
+        const served = async () => (await signedPost(node, signer, '/v1/bets', bet(player))).status === 200;
+        await waitFor(`a bet by ${signer.key}`, served);
+      }
+    }
+  }
+  await waitFor('a probe', async () => (await metric(upgraded, 'florin_shard_up{remote_shard="home"}')) === 1);
+  assert.match((await s2.ctl('secret-box', 'reencrypt')).stderr, /upgrade_required/);
+  await home.ok('provider', 'POST', '/v1/bets', bet('of-home'));
 });

@@ -134,18 +134,12 @@ static int commit_and_respond(struct change *c, unsigned number)
     return 0;
 }
 
-static bool has_loopback(const char *endpoints)
-{
-    return strstr(endpoints, "//127.") != NULL || strstr(endpoints, "//localhost") != NULL ||
-           strstr(endpoints, "//[::1]") != NULL;
-}
-
 static int check_home(struct change *c)
 {
     struct shard_call *call = &c->edit.call;
 
     if (c->home_endpoints[0] == '\0' ||
-        (has_loopback(c->home_endpoints) && !has_loopback(c->endpoints))) {
+        (rpc_endpoints_loopback(c->home_endpoints) && !rpc_endpoints_loopback(c->endpoints))) {
         return problem_set(call->problem, PROBLEM_MALFORMED,
                            "home_endpoints (--home-endpoints): expected the URLs at which the new "
                            "shard can reach this cluster's nodes");

@@ -12,6 +12,9 @@
 static void add_member(struct shard_levels *levels, uint64_t id, unsigned supported,
                        struct slice version)
 {
+    if (levels->n_members < STATUS_MEMBERS_MAX) {
+        levels->members[levels->n_members++] = id;
+    }
     if (supported < levels->supported) {
         levels->supported = supported;
         levels->limiting_member = id;

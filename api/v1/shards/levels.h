@@ -9,6 +9,8 @@ struct shard_levels {
     unsigned supported;               /* by every member; 0: one is not connected */
     uint64_t limiting_member;         /* a member that supports no more than that */
     char version[STATUS_VERSION_MAX]; /* of that member */
+    uint64_t members[STATUS_MEMBERS_MAX];
+    unsigned n_members;
 };
 
 /* Reads what one node of the shard knows: this node, for SHARD_LOCAL or its own shard. Other

@@ -1,6 +1,7 @@
 /* GET /v1/shards. It answers even while shards are down, and says which. */
 #include <stdio.h>
 
+#include "api/monitor/follow.h"
 #include "api/request/parameters.h"
 #include "api/shard/claims.h"
 #include "api/v1/shards/handlers.h"
@@ -8,6 +9,8 @@
 
 struct health {
     const char *status;
+    enum rpc_cause cause;
+    bool has_mode, follows_members;
     struct shard_state state;
     char detail[sizeof(struct problem){0}.detail];
 };
@@ -18,12 +21,18 @@ static int check_shard(struct shard_call *call, unsigned shard, void *context)
     char cluster_id[SHORT_ID_MAX + 1];
 
     memcpy(cluster_id, call->shards->cluster_id, sizeof cluster_id);
+    call->cause = &health->cause;
     if (shard_read_state(call, shard, TICKET_QUERY, &health->state) != 0 ||
         (shard != call->topology->self && shard_identify(call, shard, cluster_id) != 0)) {
         health->status = "down";
+        health->cause = health->cause == CAUSE_NONE && shard == call->topology->self
+                            ? CAUSE_NO_LEADER
+                            : health->cause;
         memcpy(health->detail, call->problem->detail, sizeof health->detail);
     } else if (slice_is(call->topology->map.shards[shard].cluster_id, cluster_id)) {
         health->status = "up";
+        call->cause = NULL;
+        health->has_mode = follow_read_mode(call, shard, &health->follows_members) == 0;
     } else {
         health->status = "restored";
         snprintf(health->detail, sizeof health->detail, "It " SHARD_RESTORED_TEXT);
@@ -63,6 +72,12 @@ int handle_shard_list(struct exchange *x)
         shard_put_config(&x->w, x->topology == NULL ? &only : &x->topology->map.shards[shard]);
         writer_put_string(&x->w, "status", health[shard].status);
         writer_put_given(&x->w, "detail", slice_of(health[shard].detail));
+        if (health[shard].cause != CAUSE_NONE) {
+            writer_put_string(&x->w, "cause", rpc_cause_name(health[shard].cause));
+        }
+        if (health[shard].has_mode) {
+            writer_put_bool(&x->w, "follows_members", health[shard].follows_members);
+        }
         if (has_claims) {
             writer_put_bool(&x->w, "ids_indexed", (unswept & SHARD_BIT(shard)) == 0);
         }

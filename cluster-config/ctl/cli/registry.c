@@ -9,6 +9,7 @@
     X(ctl_lookup_commands)                                                                         \
     X(ctl_player_commands)                                                                         \
     X(ctl_catalogue_commands)                                                                      \
+    X(ctl_secret_box_commands)                                                                     \
     X(ctl_policy_commands)                                                                         \
     X(ctl_dialect_commands)                                                                        \
     X(ctl_checklist_commands)                                                                      \

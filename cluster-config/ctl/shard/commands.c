@@ -46,7 +46,8 @@ static json_t *weight_of(const char *text)
 static int shard_list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {
-        "id", "status", "weight", "seq", "catalogue_version", "endpoints", "ids_indexed", NULL};
+        "id",        "status",      "weight",          "seq",   "catalogue_version",
+        "endpoints", "ids_indexed", "follows_members", "cause", NULL};
     struct ctl_reply reply = {0};
     int rc = ctl_call(ctl, "/v1/shards", NULL, &reply);
     const json_t *shards = json_object_get(reply.body, "shards");
@@ -143,7 +144,8 @@ const struct ctl_command ctl_shard_commands[] = {
     {"shard weight", "ID WEIGHT", 2, 2, CTL_OPERATOR, shard_weight,
      "Set a shard's share of new players, from 0 to 10000. The default is 100."},
     {"shard endpoints", "ID URL...", 2, 1 + SHARD_ENDPOINTS_MAX, CTL_OPERATOR, shard_endpoints,
-     "Set the addresses at which the other shards reach a shard, after its members have changed."},
+     "Set the addresses at which the other shards reach a shard. Addresses of its own nodes follow "
+     "its membership from then on."},
     {"shard repair", "", 0, 0, CTL_OPERATOR, shard_repair,
      "Readmit restored shards. Rebuilds a restored home shard's catalogue and player directory "
      "from the other shards."},

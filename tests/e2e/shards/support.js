@@ -43,3 +43,16 @@ export const idsIndexed = (cluster) =>
     const { shards } = await cluster.ok('auditor', 'GET', '/v1/shards');
     return shards.every((shard) => shard.ids_indexed);
   });
+
+/** The value of one series, such as `name{label="value"}`, at a node. */
+export async function metric(node, series) {
+  const { text } = await node.request(null, 'GET', '/metrics');
+  const line = text.split('\n').find((line) => line.startsWith(`${series} `));
+  return line && Number(line.slice(series.length));
+}
+
+/** A shard's row in GET /v1/shards. */
+export async function listed(cluster, shard) {
+  const { shards } = await cluster.ok('auditor', 'GET', '/v1/shards');
+  return shards.find(({ id }) => id === shard);
+}

@@ -24,11 +24,13 @@ export class Deployment {
     return Object.values(this.shards).flatMap((cluster) => cluster.nodes);
   }
 
-  /** A running, empty cluster. By default it has the home shard's secret_box_file. */
-  async startCandidate({ boxKey = readFileSync(this.home.path('box.key')), ...options } = {}) {
+  /** A running, empty cluster. By default it has the home shard's secret_box_file.
+   * `prepare(cluster)` runs before its nodes start. */
+  async startCandidate({ boxKey = readFileSync(this.home.path('box.key')), prepare, ...options } = {}) {
     const cluster = await createCluster({ ...this.options, ...options });
     this.#clusters.push(cluster);
     cluster.write('box.key', boxKey);
+    await prepare?.(cluster);
     await cluster.start();
     return cluster;
   }

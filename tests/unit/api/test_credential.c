@@ -195,8 +195,8 @@ static int check_signed(struct credentials *c, struct problem *problem)
 /* A node that can't open the secret must not say that the signature is wrong. */
 static void a_signature_needs_the_key_of_the_box(void **state)
 {
-    static const uint8_t box_key[BOX_KEY_BYTES] = {1};
-    static const uint8_t other_key[BOX_KEY_BYTES] = {2};
+    static const struct keyring ring = {1, {{1}}};
+    static const struct keyring other = {1, {{2}}};
     struct pair *p = *state;
     uint8_t sealed[SEALED_MAX];
     struct command c;
@@ -210,16 +210,16 @@ static void a_signature_needs_the_key_of_the_box(void **state)
     c.role = ROLE_PROVIDER;
     c.key_kind = KEY_HMAC;
     c.sealed = (struct slice){(const char *)sealed,
-                              signature_seal(box_key, slice_of("xxxxxxxxxxxxxxxx"), sealed)};
+                              signature_seal(ring.keys[0], slice_of("xxxxxxxxxxxxxxxx"), sealed)};
     backend_apply(&p->backend, &c);
 
     assert_int_equal(check_signed(p->credentials, &problem), -1);
     assert_int_equal(problem.status, 503);
-    with = credentials_new(p->backend.gate, p->limiter, other_key);
+    with = credentials_new(p->backend.gate, p->limiter, &other);
     assert_int_equal(check_signed(with, &problem), -1);
     assert_int_equal(problem.status, 503);
     credentials_free(with);
-    with = credentials_new(p->backend.gate, p->limiter, box_key);
+    with = credentials_new(p->backend.gate, p->limiter, &ring);
     assert_int_equal(check_signed(with, &problem), 0);
     credentials_free(with);
 }

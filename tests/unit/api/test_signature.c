@@ -107,8 +107,9 @@ static void a_signature_has_64_hex_digits(void **state)
 
 static void a_sealed_secret_opens_with_its_key_only(void **state)
 {
-    uint8_t key[BOX_KEY_BYTES] = {1};
-    uint8_t other[BOX_KEY_BYTES] = {2};
+    const struct keyring ring = {1, {{1}}}, other = {1, {{2}}}, both = {2, {{2}, {1}}};
+    const uint8_t *key = ring.keys[0];
+    unsigned index;
     uint8_t sealed[SEALED_MAX], again[SEALED_MAX];
     char secret[SIGNED_SECRET_MAX], longest[SIGNED_SECRET_MAX];
     size_t len = signature_seal(key, slice_of("0123456789abcdef"), sealed);
@@ -116,20 +117,22 @@ static void a_sealed_secret_opens_with_its_key_only(void **state)
 
     (void)state;
     assert_int_equal(len, 16 + BOX_OVERHEAD);
-    assert_int_equal(signature_unseal(key, box, secret), 16);
+    assert_int_equal(secret_decrypt(&ring, box, secret, sizeof secret, NULL), 16);
     assert_memory_equal(secret, "0123456789abcdef", 16);
-    assert_int_equal(signature_unseal(other, box, secret), -1);
+    assert_int_equal(secret_decrypt(&other, box, secret, sizeof secret, NULL), -1);
+    assert_int_equal(secret_decrypt(&both, box, secret, sizeof secret, &index), 16);
+    assert_int_equal(index, 1);
     signature_seal(key, slice_of("0123456789abcdef"), again);
     assert_memory_not_equal(sealed, again, len);
     sealed[len - 1] ^= 1;
-    assert_int_equal(signature_unseal(key, box, secret), -1);
+    assert_int_equal(secret_decrypt(&ring, box, secret, sizeof secret, NULL), -1);
     box.len = BOX_OVERHEAD - 1;
-    assert_int_equal(signature_unseal(key, box, secret), -1);
+    assert_int_equal(secret_decrypt(&ring, box, secret, sizeof secret, NULL), -1);
     memset(longest, 'x', sizeof longest);
     len = signature_seal(key, (struct slice){longest, sizeof longest}, sealed);
     assert_int_equal(len, SEALED_MAX);
     box = (struct slice){(const char *)sealed, len};
-    assert_int_equal(signature_unseal(key, box, secret), SIGNED_SECRET_MAX);
+    assert_int_equal(secret_decrypt(&ring, box, secret, sizeof secret, NULL), SIGNED_SECRET_MAX);
 }
 
 static void networks_hold_their_addresses(void **state)

@@ -207,6 +207,31 @@ static void addresses(void **state)
     assert_int_equal(value_address(slice_of("127.0.0.1:7001"), out, 15), 0);
 }
 
+static void further_box_keys_and_an_advertised_url(void **state)
+{
+#define BOX    "secret_box_file = box\n"
+#define ACCEPT "secret_box_accept_file = old\n"
+    struct florin_config c;
+    struct fault fault;
+
+    (void)state;
+    assert_int_equal(parse(GOOD BOX ACCEPT
+                           "secret_box_accept_file = \"/a b\"\nadvertise_url = https://[::1]/\n",
+                           &c, &fault),
+                     0);
+    assert_string_equal(c.secret_box_accept_files[0], "/etc/florin/old");
+    assert_string_equal(c.secret_box_accept_files[1], "/a b");
+    assert_string_equal(c.secret_box_accept_files[2], "");
+    assert_string_equal(c.advertise_url, "https://[::1]");
+    refused(GOOD ACCEPT, "a secret_box_file as well");
+    refused(GOOD BOX ACCEPT ACCEPT ACCEPT ACCEPT,
+            "f.conf:13: secret_box_accept_file is given too often");
+    refused(GOOD "advertise_url = n1.example:8443\n", "an http or https URL");
+    refused(GOOD "advertise_url = https://n1.example/v1\n", "without a path");
+    refused(GOOD "advertise_url = https://a:1,https://b:1\n", "without a path");
+    refused(GOOD "advertise_url = https://\n", "without a path");
+}
+
 static void http_is_for_this_machine_unless_told(void **state)
 {
     static const char *const here[] = {"127.0.0.1:1", "127.8.9.1:80", "[::1]:80", "localhost:80"};
@@ -435,6 +460,7 @@ int main(void)
         cmocka_unit_test(numbers_have_units_and_bounds),
         cmocka_unit_test(values_must_fit_together),
         cmocka_unit_test(addresses),
+        cmocka_unit_test(further_box_keys_and_an_advertised_url),
         cmocka_unit_test(http_is_for_this_machine_unless_told),
         cmocka_unit_test(peers_are_on_this_machine_without_tls),
         cmocka_unit_test(https_has_its_files_and_a_place_of_its_own),

@@ -31,7 +31,7 @@ static inline struct rig *rig_of(void **state)
 }
 
 /* What seals the secrets of hmac keys in tests. */
-static const uint8_t rig_box_key[BOX_KEY_BYTES] = "the key of a box that holds keys";
+static const struct keyring rig_keyring = {1, {"the key of a box that holds keys"}};
 
 static inline void rig_take_line(struct reporter *reporter, enum level level, const char *room,
                                  const char *message, const char *fields)
@@ -54,7 +54,7 @@ static inline int rig_open_for(void **state, const struct vault *vault, unsigned
                                          .num_threads = 16,
                                          .request_timeout_ms = patience_ms,
                                          .keep_alive_timeout_ms = 5000,
-                                         .box_key = rig_box_key,
+                                         .keyring = &rig_keyring,
                                          .vault = vault};
     struct fault fault;
 

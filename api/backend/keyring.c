@@ -1,0 +1,24 @@
+#include "api/backend/keyring.h"
+
+#include <assert.h>
+#include <sodium.h>
+#include <string.h>
+
+void keyring_add(struct keyring *ring, const uint8_t key[static BOX_KEY_BYTES])
+{
+    assert(ring->count < KEYRING_MAX);
+    for (unsigned i = 0; i < ring->count; i++) {
+        if (sodium_memcmp(ring->keys[i], key, BOX_KEY_BYTES) == 0) {
+            return;
+        }
+    }
+    memcpy(ring->keys[ring->count++], key, BOX_KEY_BYTES);
+}
+
+void keyring_key_id(const struct keyring *ring, unsigned index, char id[static KEY_ID_LEN + 1])
+{
+    uint8_t derived[crypto_kdf_BYTES_MIN];
+
+    crypto_kdf_derive_from_key(derived, sizeof derived, 1, "boxkeyid", ring->keys[index]);
+    sodium_bin2hex(id, KEY_ID_LEN + 1, derived, KEY_ID_LEN / 2);
+}

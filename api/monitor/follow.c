@@ -1,0 +1,317 @@
+#include "api/monitor/follow.h"
+
+#include <stdio.h>
+
+#include "api/monitor/roster.h"
+#include "api/shard/catalogue.h"
+#include "statemachine/base/split.h"
+
+enum { ENDPOINTS_TEXT_MAX = SHARD_ENDPOINTS_MAX * (SHARD_URL_MAX + 1), PROBE_SHARE = 4 };
+
+struct plan {
+    const struct shard_call *call;
+    struct cluster_status status;
+    struct bytes encoded_roster;
+    struct roster roster;
+    /* What the listed URLs of members are like. A new one must not be weaker. */
+    bool https, loopback;
+    char endpoints[ENDPOINTS_TEXT_MAX];
+    unsigned count;
+    uint64_t followed_id;
+    bool incomplete; /* a member could not be added; the call's problem says why */
+};
+
+/* The latest node that has or had the URL, or NULL. A host may have been reused. */
+static const struct roster_node *owner_of(const struct roster *roster, struct slice url)
+{
+    const struct roster_node *former = NULL;
+
+    for (unsigned i = roster->count; i-- > 0;) {
+        const struct roster_node *node = &roster->nodes[i];
+
+        if (list_has(node->urls, url)) {
+            return node;
+        }
+        former = former == NULL && list_has(node->former_urls, url) ? node : former;
+    }
+    return former;
+}
+
+static bool is_https(struct slice url)
+{
+    return slice_is(slice_cut(&url, ':'), "https");
+}
+
+static bool is_loopback(struct slice url)
+{
+    char text[SHARD_URL_MAX + 1];
+
+    snprintf(text, sizeof text, "%.*s", (int)url.len, url.base);
+    return rpc_endpoints_loopback(text);
+}
+
+enum sighting { SEEN_NOTHING, SEEN_THIS_CLUSTER, SEEN_ANOTHER_COPY };
+
+/* A copy of a cluster may even have its cluster_id, but then its nodes have other URLs and so its
+ * roster differs. So does that of a node that lags, briefly. Unless the URL leads to this cluster,
+ * *problem says why not. */
+static enum sighting look_at(const struct plan *p, struct slice url, struct problem *problem)
+{
+    struct shard_call call = shard_call_part(p->call, PROBE_SHARE);
+    enum sighting seen = SEEN_NOTHING;
+    struct bytes roster = {0};
+
+    call.probed = url;
+    call.problem = problem;
+    if (shard_query(&call, call.topology->self, TICKET_STALE_QUERY,
+                    &(struct query){.type = QUERY_ROSTER}, &roster) == 0) {
+        seen = slice_equal(slice_of_bytes(&roster), slice_of_bytes(&p->encoded_roster))
+                   ? SEEN_THIS_CLUSTER
+                   : SEEN_ANOTHER_COPY;
+    }
+    if (seen == SEEN_ANOTHER_COPY) {
+        problem_set(problem, PROBLEM_SHARD_CONFLICT, "Another copy of this shard answers at %.*s.",
+                    (int)url.len, url.base);
+    }
+    bytes_release(&roster);
+    return seen;
+}
+
+/* The node's URL that is most like the listed ones; empty if none will do. */
+static struct slice choose_url(const struct plan *p, const struct roster_node *node)
+{
+    struct slice chosen = slice_of("");
+
+    for (struct slice rest = node->urls; rest.len > 0;) {
+        struct slice url = slice_cut(&rest, ',');
+
+        if (rpc_endpoint_valid(url) && (is_https(url) || !p->https) &&
+            (p->loopback || !is_loopback(url))) {
+            chosen = url; /* HTTP comes last */
+        }
+    }
+    return chosen;
+}
+
+static void list_url(struct plan *p, struct slice url)
+{
+    size_t len = strlen(p->endpoints);
+
+    if (p->count < SHARD_ENDPOINTS_MAX && !list_has(slice_of(p->endpoints), url)) {
+        snprintf(p->endpoints + len, sizeof p->endpoints - len, "%s%.*s", len > 0 ? "," : "",
+                 (int)url.len, url.base);
+        p->count++;
+    }
+}
+
+/* An outdated URL stays while it answers: a proxy may have taken over the address. */
+static void review_url(struct plan *p, struct slice url)
+{
+    const struct roster_node *owner = owner_of(&p->roster, url);
+    struct problem ignored;
+
+    if (owner != NULL && member_address(&p->status, owner->id) == NULL) {
+        if (look_at(p, url, &ignored) == SEEN_NOTHING) {
+            return;
+        }
+    } else if (owner != NULL && !list_has(owner->urls, url)) {
+        struct slice moved = choose_url(p, owner);
+
+        if (moved.len > 0 && look_at(p, url, &ignored) == SEEN_NOTHING &&
+            look_at(p, moved, &ignored) == SEEN_THIS_CLUSTER) {
+            url = moved;
+        }
+    }
+    list_url(p, url);
+}
+
+static bool is_listed(const struct plan *p, const struct roster_node *node)
+{
+    for (struct slice rest = slice_of(p->endpoints); rest.len > 0;) {
+        if (owner_of(&p->roster, slice_cut(&rest, ',')) == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool add_member(struct plan *p, const struct roster_node *node)
+{
+    struct slice url = choose_url(p, node);
+
+    if (url.len == 0) {
+        problem_set(p->call->problem, PROBLEM_SHARD_CONFLICT,
+                    "Node %llu has no %sURL that other hosts can reach. Set its advertise_url.",
+                    (unsigned long long)node->id, p->https ? "https " : "");
+        return false;
+    }
+    if (look_at(p, url, p->call->problem) != SEEN_THIS_CLUSTER) {
+        return false;
+    }
+    list_url(p, url);
+    return true;
+}
+
+/* New members are added. One that the operator left out only fills the place of a removed one. */
+static void add_members(struct plan *p, unsigned former_count)
+{
+    uint64_t first_pending = UINT64_MAX;
+
+    for (uint32_t i = p->status.n_members; i-- > 0;) {
+        uint64_t id = p->status.members[i].id;
+        const struct roster_node *node = roster_find(&p->roster, id);
+        bool is_new = p->roster.followed_id != 0 && id > p->roster.followed_id;
+        bool done = node != NULL;
+
+        if (done && (is_new || p->count < former_count) && p->count < SHARD_ENDPOINTS_MAX &&
+            !is_listed(p, node)) {
+            done = add_member(p, node);
+            p->incomplete |= !done;
+        }
+        first_pending = is_new && !done && id < first_pending ? id : first_pending;
+    }
+    p->followed_id = first_pending <= p->followed_id ? first_pending - 1 : p->followed_id;
+}
+
+static void make_plan(struct plan *p, struct slice listed)
+{
+    unsigned count = 0;
+    bool follows = false;
+
+    p->followed_id = p->status.highest_member_id;
+    for (struct slice rest = listed; rest.len > 0; count++) {
+        struct slice url = slice_cut(&rest, ',');
+
+        if (owner_of(&p->roster, url) != NULL) {
+            follows = true;
+            p->https |= is_https(url);
+            p->loopback |= is_loopback(url);
+        }
+    }
+    for (struct slice rest = listed; rest.len > 0;) {
+        review_url(p, slice_cut(&rest, ','));
+    }
+    if (follows) {
+        add_members(p, count);
+    }
+}
+
+/* Only the cluster that the listed endpoints lead to may change them. If none answers, that
+ * must not be because its nodes are at other addresses now. */
+static int check_entitled(const struct plan *p, struct slice listed)
+{
+    bool reached = false, member_moved = false;
+
+    while (listed.len > 0) {
+        struct slice url = slice_cut(&listed, ',');
+        const struct roster_node *owner = owner_of(&p->roster, url);
+        struct problem problem;
+        enum sighting seen = look_at(p, url, &problem);
+
+        if (seen == SEEN_ANOTHER_COPY) {
+            *p->call->problem = problem;
+            return -1;
+        }
+        reached |= seen == SEEN_THIS_CLUSTER;
+        member_moved |= owner != NULL && !list_has(owner->urls, url);
+    }
+    return reached || !member_moved
+               ? 0
+               : problem_set(
+                     p->call->problem, PROBLEM_SHARD_CONFLICT,
+                     "No endpoint leads to this cluster, which may be a copy of the shard.");
+}
+
+/* The home shard rejects the map unless it is the successor of its own. So a shard whose copy is
+ * outdated, or which has been replaced by a restored one, changes nothing. */
+static int store_endpoints(struct shard_call *call, const struct plan *p)
+{
+    struct shard_map map = call->topology->map;
+    struct shard *self = &map.shards[call->topology->self];
+    char note[NOTE_MAX + 1];
+    struct bytes encoded = {0};
+
+    self->endpoints = slice_of(p->endpoints);
+    map.revision++;
+    shard_map_encode(&map, &encoded);
+    snprintf(note, sizeof note, "weight=%u endpoints=%.*s", self->weight, NOTE_MAX, p->endpoints);
+    struct command c = {
+        COMMAND_SHARD_UPDATE,
+        .name = self->name,
+        .payload = slice_of_bytes(&encoded),
+        .note = slice_of(note),
+        .n_by = 1,
+        .by = {{slice_of("florind"), slice_of("florin.conf"), slice_of("none"),
+                slice_of("membership"), ROLE_OPERATOR, p->status.node_id}},
+    };
+    int rc = shard_command(call, SHARD_HOME, &c, NULL);
+
+    bytes_release(&encoded);
+    return rc != 0 ? -1 : shards_refresh(call, SHARD_HOME);
+}
+
+static int carry_out(struct follower *follower, struct shard_call *call, struct plan *p)
+{
+    const struct topology *planned = call->topology;
+    struct slice listed = planned->map.shards[planned->self].endpoints;
+
+    make_plan(p, listed);
+    if (p->count > 0 && !slice_is(listed, p->endpoints)) {
+        if (shards_refresh(call, SHARD_HOME) != 0) {
+            return -1;
+        }
+        if (call->topology != planned) {
+            return 0; /* the next step plans with the newer map */
+        }
+        if (check_entitled(p, listed) != 0 || store_endpoints(call, p) != 0) {
+            return -1;
+        }
+        report(follower->reporter, LEVEL_INFO, "shard", "endpoints updated to follow the members",
+               "shard=%s endpoints=%s", planned->self_name, p->endpoints);
+    }
+    if (p->followed_id != p->roster.followed_id) {
+        struct shard_call quiet = *call;
+
+        quiet.problem = &(struct problem){0}; /* a node may be reporting itself just now */
+        p->roster.followed_id = p->followed_id;
+        roster_write(&quiet, &p->roster);
+    }
+    return p->incomplete ? -1 : 0;
+}
+
+int follow_members(struct follower *follower, struct shard_call *call)
+{
+    const struct topology *t = call->topology;
+    struct plan p = {.call = call};
+    int rc = -1;
+
+    if (t == NULL || t->self == SHARD_NONE || t->restored) {
+        return 0;
+    }
+    call->authoritative = true;
+    if (members_read(call, &p.status) == 0 &&
+        roster_read(call, SHARD_LOCAL, TICKET_STALE_QUERY, &p.roster, &p.encoded_roster) == 0) {
+        rc = p.status.n_members == 0 ? 0 : carry_out(follower, call, &p);
+    }
+    bytes_release(&p.encoded_roster);
+    /* A shard that knows only former endpoints of the home shard cannot poll for the new ones. */
+    if (t->self == SHARD_HOME && follower->pushed != call->topology && catalogue_push(call) == 0) {
+        follower->pushed = call->topology;
+    }
+    return rc;
+}
+
+int follow_read_mode(const struct shard_call *call, unsigned shard, bool *follows)
+{
+    struct bytes storage = {0};
+    struct roster roster;
+    int rc = roster_read(call, shard, TICKET_STALE_QUERY, &roster, &storage);
+
+    *follows = false;
+    for (struct slice rest = call->topology->map.shards[shard].endpoints;
+         rc == 0 && rest.len > 0;) {
+        *follows |= owner_of(&roster, slice_cut(&rest, ',')) != NULL;
+    }
+    bytes_release(&storage);
+    return rc;
+}

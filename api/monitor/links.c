@@ -1,0 +1,181 @@
+#include "api/monitor/links.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "api/codec/time.h"
+#include "statemachine/base/split.h"
+
+enum {
+    INTERVAL_PER_SHARD_US = 250000, /* keeps a node's rate of probes the same for any deployment */
+    LOG_CHANGE_US = 5000000,        /* the least time between two lines about a shard */
+    LOG_REPEAT_US = 60000000,
+};
+
+static const char *const remedies[RPC_CAUSES] = {
+    [CAUSE_UNREACHABLE] =
+        "start its nodes, and check the network and the endpoints in florinctl shard list",
+    [CAUSE_NO_LEADER] = "reconnect the node, or start a majority of the voters; see florinctl "
+                        "cluster status on that shard",
+    [CAUSE_WRONG_CLUSTER] = "correct the address with florinctl shard endpoints",
+    [CAUSE_RESTORED] = "run florinctl shard repair",
+    [CAUSE_CLOCK_SKEW] = "synchronize the clocks of both hosts; see docs/operating/clocks.md",
+    [CAUSE_SECRET_BOX] =
+        "give both nodes the same secret_box_file; see docs/operating/secret-box.md",
+};
+
+/* The result of one pass over a shard's endpoints. */
+struct pass {
+    struct slice shard;             /* its name; empty until an endpoint has been probed */
+    unsigned endpoints[RPC_CAUSES]; /* by cause; CAUSE_NONE counts those that serve */
+    enum rpc_cause cause;           /* the highest */
+    struct fault why;
+};
+
+struct link {
+    struct slice unprobed; /* the endpoints left in this pass; a topology outlives the links */
+    struct pass current, last;
+    enum rpc_cause logged_cause;
+    bool logged_down;
+    uint64_t logged_us;
+};
+
+struct links {
+    struct reporter *reporter;
+    uint64_t due_us;
+    pthread_mutex_t lock; /* guards each link's `last` */
+    struct link links[SHARDS_MAX + 1];
+};
+
+struct links *links_new(struct reporter *reporter)
+{
+    struct links *links = calloc(1, sizeof *links);
+
+    if (links == NULL) {
+        abort();
+    }
+    links->reporter = reporter;
+    pthread_mutex_init(&links->lock, NULL);
+    return links;
+}
+
+void links_free(struct links *links)
+{
+    pthread_mutex_destroy(&links->lock);
+    free(links);
+}
+
+static void log_pass(struct reporter *reporter, struct link *link)
+{
+    const struct pass *pass = &link->current;
+    bool down = pass->endpoints[CAUSE_NONE] == 0;
+    bool changed = pass->cause != link->logged_cause || down != link->logged_down;
+    uint64_t now_us = time_steady_us();
+
+    if ((!changed && pass->cause == CAUSE_NONE) ||
+        (link->logged_us != 0 &&
+         now_us - link->logged_us < (changed ? LOG_CHANGE_US : LOG_REPEAT_US))) {
+        return;
+    }
+    link->logged_cause = pass->cause;
+    link->logged_down = down;
+    link->logged_us = now_us;
+    if (pass->cause == CAUSE_NONE) {
+        report(reporter, LEVEL_INFO, "shard", "shard available again at every endpoint",
+               "shard=%.*s", (int)pass->shard.len, pass->shard.base);
+        return;
+    }
+    report(reporter, down ? LEVEL_ERROR : LEVEL_WARN, "shard",
+           down ? "shard unavailable: requests that need it get 503"
+                : "shard endpoint failing: requests go to the shard's other endpoints",
+           "shard=%.*s cause=%s why=\"%s\" remedy=\"%s\"", (int)pass->shard.len, pass->shard.base,
+           rpc_cause_name(pass->cause), pass->why.text, remedies[pass->cause]);
+}
+
+/* A stale read adds nothing to the shard's log. Being authoritative, it is still declined by a
+ * node that has no leader or was restored. */
+static int probe_next(struct shard_call *call, unsigned shard, void *context)
+{
+    struct links *links = context;
+    struct link *link = &links->links[shard];
+    struct pass *pass = &link->current;
+    enum rpc_cause cause = CAUSE_NONE;
+
+    if (link->unprobed.len == 0) {
+        link->unprobed = call->topology->map.shards[shard].endpoints;
+        *pass = (struct pass){0};
+    }
+    call->probed = slice_cut(&link->unprobed, ',');
+    call->cause = &cause;
+    call->authoritative = true;
+    if (shard_query(call, shard, TICKET_STALE_QUERY, &(struct query){.type = QUERY_HEAD}, NULL) !=
+            0 &&
+        cause == CAUSE_NONE) {
+        link->unprobed.len = 0; /* this node did not make the call, so the pass says nothing */
+        return 0;
+    }
+    pass->shard = call->topology->map.shards[shard].name;
+    pass->endpoints[cause]++;
+    if (cause > pass->cause) {
+        pass->cause = cause;
+        fault_set(&pass->why, "%s", call->problem->detail);
+    }
+    if (link->unprobed.len == 0) {
+        log_pass(links->reporter, link);
+        pthread_mutex_lock(&links->lock);
+        link->last = *pass;
+        pthread_mutex_unlock(&links->lock);
+    }
+    return 0;
+}
+
+void links_probe(struct links *links, const struct shard_call *call)
+{
+    const struct topology *t = call->topology;
+    uint64_t now_us = time_steady_us();
+
+    if (t == NULL || t->self == SHARD_NONE || now_us < links->due_us) {
+        return;
+    }
+    links->due_us = now_us + (uint64_t)t->map.count * INTERVAL_PER_SHARD_US;
+    shards_fan_out(call, shards_all(t) & ~SHARD_BIT(t->self), probe_next, links);
+}
+
+static void put_text(struct bytes *out, const char *text)
+{
+    bytes_append(out, text, strlen(text));
+}
+
+void links_write_metrics(struct links *links, struct bytes *out)
+{
+    const struct link *end = links->links + SHARDS_MAX + 1;
+    char line[160];
+
+    pthread_mutex_lock(&links->lock);
+    put_text(out, "# HELP florin_shard_up 1 if an endpoint of another shard serves this node.\n"
+                  "# TYPE florin_shard_up gauge\n");
+    for (const struct link *link = links->links; link < end; link++) {
+        const struct pass *pass = &link->last;
+
+        if (pass->shard.len > 0) {
+            snprintf(line, sizeof line, "florin_shard_up{remote_shard=\"%.*s\"} %d\n",
+                     (int)pass->shard.len, pass->shard.base, pass->endpoints[CAUSE_NONE] > 0);
+            put_text(out, line);
+        }
+    }
+    put_text(out, "# HELP florin_shard_endpoints_failing Endpoints of another shard that failed "
+                  "this node's last probe.\n# TYPE florin_shard_endpoints_failing gauge\n");
+    for (const struct link *link = links->links; link < end; link++) {
+        const struct pass *pass = &link->last;
+
+        for (enum rpc_cause cause = CAUSE_NONE + 1; pass->shard.len > 0 && cause < RPC_CAUSES;
+             cause++) {
+            snprintf(line, sizeof line,
+                     "florin_shard_endpoints_failing{remote_shard=\"%.*s\",cause=\"%s\"} %u\n",
+                     (int)pass->shard.len, pass->shard.base, rpc_cause_name(cause),
+                     pass->endpoints[cause]);
+            put_text(out, line);
+        }
+    }
+    pthread_mutex_unlock(&links->lock);
+}

@@ -1,0 +1,177 @@
+#define _GNU_SOURCE 1 /* pthread_setname_np */
+#include "api/monitor/monitor.h"
+
+#include <poll.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "api/codec/time.h"
+#include "api/metrics/metrics_private.h"
+#include "api/monitor/follow.h"
+#include "api/monitor/links.h"
+#include "api/monitor/secrets.h"
+
+enum {
+    TICK_MS = 500,
+    STARTING_TICK_MS = 50, /* so that a restarted node reports its keys at once */
+    REPORT_ATTEMPTS = 8,   /* the nodes compete for the roster */
+    JOB_TIMEOUT_US = 2000000,
+    REPEAT_US = 60000000, /* of a log line about a lasting condition */
+    FOLLOW_RETRIES = 5,   /* that are not logged: a new member lags for a moment */
+};
+
+struct monitor {
+    const struct api *api;
+    pthread_t thread;
+    int stop_fd;
+    struct self_report self;
+    struct links *links;
+    struct follower follower;
+    /* The directory_version at which each of these last succeeded, plus one. */
+    uint64_t reported_version, checked_version;
+    uint64_t secrets_logged_us, follow_logged_us; /* time_steady_us; 0: nothing is wrong */
+    unsigned follow_failures;
+    bool was_ready;
+    atomic_uint undecryptable;
+};
+
+static bool is_due(uint64_t *logged_us)
+{
+    uint64_t now_us = time_steady_us();
+    bool due = *logged_us == 0 || now_us - *logged_us >= REPEAT_US;
+
+    *logged_us = due ? now_us : *logged_us;
+    return due;
+}
+
+static void check_secrets(struct monitor *m, struct shard_call *call, const struct gate_view *view)
+{
+    bool repeat = m->secrets_logged_us != 0 && time_steady_us() - m->secrets_logged_us >= REPEAT_US;
+    struct secret_counts counts;
+
+    if (!view->ready || (m->checked_version > view->directory_version && !repeat) ||
+        secrets_count(m->api, call, SHARD_LOCAL, TICKET_STALE_QUERY, &counts) != 0) {
+        return;
+    }
+    m->checked_version = view->directory_version + 1;
+    if (counts.undecryptable > 0 && is_due(&m->secrets_logged_us)) {
+        report(m->api->reporter, LEVEL_ERROR, "secrets",
+               "cannot decrypt stored secrets: their signed and dialect requests get 503",
+               "count=%u first=\"%s\" keys=\"%s\" remedy=\"%s\"", counts.undecryptable,
+               counts.first_undecryptable, m->self.keys,
+               "give this node the key that encrypted them, as secret_box_file or "
+               "secret_box_accept_file, and restart it; see docs/operating/secret-box.md");
+    } else if (counts.undecryptable == 0 && m->secrets_logged_us != 0) {
+        m->secrets_logged_us = 0;
+        report(m->api->reporter, LEVEL_INFO, "secrets",
+               "every stored secret can be decrypted again", "%s", "");
+    }
+    atomic_store(&m->undecryptable, counts.undecryptable);
+}
+
+static void report_self(struct monitor *m, struct shard_call *call, const struct gate_view *view)
+{
+    m->was_ready |= view->ready;
+    if (!view->ready || view->feature_level < FEATURE_LEVEL_3 ||
+        m->reported_version > view->directory_version) {
+        return;
+    }
+    for (unsigned i = 0; i < REPORT_ATTEMPTS; i++) {
+        if (roster_report(call, &m->self) == 0) {
+            m->reported_version = view->directory_version + 1;
+            return;
+        }
+        if (call->problem->verdict != VERDICT_SHARD_MAP_CHANGED) {
+            return;
+        }
+    }
+}
+
+static void follow(struct monitor *m, struct shard_call *call, const struct gate_view *view)
+{
+    if (!view->ready || view->leader_id != view->node_id || view->feature_level < FEATURE_LEVEL_3) {
+        return;
+    }
+    if (follow_members(&m->follower, call) == 0) {
+        m->follow_logged_us = m->follow_failures = 0;
+    } else if (++m->follow_failures > FOLLOW_RETRIES && is_due(&m->follow_logged_us)) {
+        report(
+            m->api->reporter, LEVEL_WARN, "shard",
+            "cannot update this shard's endpoints: other shards may lose it as members change",
+            "why=\"%s\" remedy=\"%s\"",
+            call->problem->detail[0] != '\0' ? call->problem->detail : call->problem->title,
+            "remove the cause, or run florinctl shard endpoints; see docs/operating/sharding.md");
+    }
+}
+
+static void probe(struct monitor *m, struct shard_call *call, const struct gate_view *view)
+{
+    (void)view;
+    links_probe(m->links, call);
+}
+
+typedef void job_fn(struct monitor *m, struct shard_call *call, const struct gate_view *view);
+
+static void run_job(struct monitor *m, job_fn *job)
+{
+    struct problem problem = {0};
+    struct shard_call call = {m->api->shards, NULL, "monitor", time_steady_us() + JOB_TIMEOUT_US,
+                              .problem = &problem};
+    struct gate_view view;
+
+    gate_view(m->api->gate, &view);
+    if (!view.stopping && shards_load(&call) == 0) {
+        job(m, &call, &view);
+    }
+}
+
+static void *run_monitor(void *context)
+{
+    struct monitor *m = context;
+
+    pthread_setname_np(pthread_self(), "monitor");
+    while (poll(&(struct pollfd){m->stop_fd, POLLIN, 0}, 1,
+                m->was_ready ? TICK_MS : STARTING_TICK_MS) != 1) {
+        run_job(m, report_self);
+        run_job(m, check_secrets);
+        run_job(m, follow);
+        run_job(m, probe);
+    }
+    return NULL;
+}
+
+struct monitor *monitor_start(const struct api *api, const struct listeners *listeners)
+{
+    struct monitor *m = calloc(1, sizeof *m);
+
+    if (m == NULL) {
+        abort();
+    }
+    m->api = api;
+    m->follower.reporter = api->reporter;
+    m->links = links_new(api->reporter);
+    self_report_init(&m->self, listeners, api->keyring);
+    m->stop_fd = eventfd(0, EFD_CLOEXEC);
+    if (m->stop_fd < 0 || pthread_create(&m->thread, NULL, run_monitor, m) != 0) {
+        abort();
+    }
+    return m;
+}
+
+void monitor_stop(struct monitor *m)
+{
+    eventfd_write(m->stop_fd, 1);
+    pthread_join(m->thread, NULL);
+    close(m->stop_fd);
+    links_free(m->links);
+    free(m);
+}
+
+void monitor_write_metrics(struct monitor *m, struct bytes *out)
+{
+    metrics_one(out, "florin_secrets_undecryptable", "gauge",
+                "HMAC and dialect secrets in use that no key of this node decrypts.",
+                atomic_load(&m->undecryptable));
+    links_write_metrics(m->links, out);
+}

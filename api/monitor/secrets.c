@@ -1,0 +1,96 @@
+#include "api/monitor/secrets.h"
+
+#include <sodium.h>
+#include <stdio.h>
+
+#include "api/dialect/endpoints.h"
+
+struct walk {
+    const struct api *api;
+    secret_visit_fn *visit;
+    void *context;
+};
+
+static bool is_encrypted(const struct api *api, const struct stored_secret *stored)
+{
+    const struct dialect *dialect = endpoints_dialect(api->endpoints, stored->dialect);
+
+    return stored->value.len > 0 && (dialect == NULL || dialect->algorithm != KEY_RSA_SHA256);
+}
+
+static int visit_one(const struct walk *walk, enum secret_kind kind, struct stored_secret stored)
+{
+    struct opened_secret secret = {kind, .stored = stored};
+    char plain[DIALECT_SECRET_MAX];
+    int len =
+        secret_decrypt(walk->api->keyring, stored.value, plain, sizeof plain, &secret.key_index);
+
+    secret.decrypted = len >= 0;
+    secret.plain = (struct slice){plain, secret.decrypted ? (size_t)len : 0};
+    int rc = walk->visit(&secret, walk->context);
+
+    sodium_memzero(plain, sizeof plain);
+    return rc;
+}
+
+/* Leaves the page's last owner in `after`. Returns as a visit does. */
+static int visit_page(const struct walk *walk, enum secret_kind kind, const struct bytes *page,
+                      char after[static ID_MAX + 1])
+{
+    int rc = 0;
+
+    after[0] = '\0';
+    for (struct cursor in = cursor_of(page->base, page->len);
+         rc == 0 && in.left > 0 && !in.failed;) {
+        struct stored_secret stored = stored_secret_take(&in);
+
+        snprintf(after, ID_MAX + 1, "%.*s", (int)stored.owner.len, stored.owner.base);
+        rc = is_encrypted(walk->api, &stored) ? visit_one(walk, kind, stored) : 0;
+    }
+    return rc;
+}
+
+int secrets_visit(const struct api *api, const struct shard_call *call, unsigned shard,
+                  enum ticket_kind kind, secret_visit_fn *visit, void *context)
+{
+    const struct walk walk = {api, visit, context};
+    struct bytes page = {0};
+    int rc = 0;
+
+    for (enum secret_kind of = 0; rc == 0 && of < SECRET_KINDS; of++) {
+        char after[ID_MAX + 1] = "";
+
+        do {
+            const struct query q = {QUERY_SECRETS, .name = slice_of(after), .seq = of};
+
+            bytes_clear(&page);
+            rc = shard_query(call, shard, kind, &q, &page) != 0
+                     ? -1
+                     : visit_page(&walk, of, &page, after);
+        } while (rc == 0 && after[0] != '\0');
+    }
+    bytes_release(&page);
+    return rc < 0 ? -1 : 0;
+}
+
+static int count(const struct opened_secret *secret, void *context)
+{
+    struct secret_counts *counts = context;
+    struct slice owner = secret->stored.owner;
+
+    if (secret->decrypted) {
+        counts->by_key[secret->key_index]++;
+    } else if (secret->stored.required && counts->undecryptable++ == 0) {
+        snprintf(counts->first_undecryptable, sizeof counts->first_undecryptable, "%s %.*s",
+                 secret->kind == SECRET_OF_KEY ? "key" : "the dialect of", (int)owner.len,
+                 owner.base);
+    }
+    return 0;
+}
+
+int secrets_count(const struct api *api, const struct shard_call *call, unsigned shard,
+                  enum ticket_kind kind, struct secret_counts *counts)
+{
+    *counts = (struct secret_counts){0};
+    return secrets_visit(api, call, shard, kind, count, counts);
+}

@@ -1,0 +1,34 @@
+/* Tries this node's secret box keys on the secrets that a shard stores. Conventions are those of
+ * api/shard/shards.h. Below feature level 3, only a stale query of this node's shard works. */
+#ifndef FLORIN_MONITOR_SECRETS_H
+#define FLORIN_MONITOR_SECRETS_H
+
+#include "api/request/exchange.h"
+#include "api/shard/shards.h"
+#include "statemachine/types/dialect/secret.h"
+
+/* The slices are valid during the visit. */
+struct opened_secret {
+    enum secret_kind kind;
+    struct stored_secret stored;
+    bool decrypted;
+    unsigned key_index; /* in the keyring; this and the next only if decrypted */
+    struct slice plain;
+};
+
+/* Returns 0 to go on, 1 to stop, or -1 with the call's problem. */
+typedef int secret_visit_fn(const struct opened_secret *secret, void *context);
+
+int secrets_visit(const struct api *api, const struct shard_call *call, unsigned shard,
+                  enum ticket_kind kind, secret_visit_fn *visit, void *context);
+
+struct secret_counts {
+    unsigned by_key[KEYRING_MAX];
+    unsigned undecryptable; /* of the required ones */
+    char first_undecryptable[ID_MAX + 32];
+};
+
+int secrets_count(const struct api *api, const struct shard_call *call, unsigned shard,
+                  enum ticket_kind kind, struct secret_counts *counts);
+
+#endif

@@ -1,0 +1,113 @@
+#include "api/v1/secret_box/handlers.h"
+
+#include "api/auth/signature.h"
+#include "api/dialect/endpoints.h"
+#include "api/request/fields.h"
+#include "api/request/parameters.h"
+#include "api/request/submit.h"
+#include "api/v1/secret_box/survey.h"
+
+static int begin(struct exchange *x, struct survey *survey)
+{
+    return x->api->shards == NULL
+               ? problem_set(&x->problem, PROBLEM_UNAVAILABLE, "This server has no cluster_id.")
+               : survey_nodes(x, survey);
+}
+
+int handle_secret_box(struct exchange *x)
+{
+    struct survey survey = {0};
+
+    if (parameters_read(x, NULL, 0) != 0 || begin(x, &survey) != 0 ||
+        survey_secrets(x, &survey) != 0) {
+        return -1;
+    }
+    writer_open_map(&x->w);
+    survey_put(x, &survey);
+    writer_close_map(&x->w);
+    return 0;
+}
+
+/* A node without the key could not check the new ciphertexts, and one that encrypts with another
+ * key would store secrets behind the command's back. */
+static int check_nodes(struct exchange *x, const struct survey *survey)
+{
+    char id[KEY_ID_LEN + 1];
+
+    if (x->api->keyring->count == 0) {
+        return problem_set(&x->problem, PROBLEM_SECRET_BOX_MISMATCH,
+                           "This node has no secret_box_file.");
+    }
+    keyring_key_id(x->api->keyring, 0, id);
+    for (const struct surveyed_node *n = survey->nodes; n < survey->nodes + survey->n_nodes; n++) {
+        struct slice shard = routing_shard_name(x, n->shard);
+
+        if (strncmp(n->keys, id, KEY_ID_LEN) != 0) {
+            return problem_set(
+                &x->problem, PROBLEM_SECRET_BOX_MISMATCH,
+                "Node %llu%s%.*s %s %s. Restart it with the same secret_box_file as "
+                "the others; see: florinctl secret-box status",
+                (unsigned long long)n->id, shard.len > 0 ? " of shard " : "", (int)shard.len,
+                shard.base, n->reported ? "does not encrypt with key" : "has not reported key", id);
+        }
+    }
+    return 0;
+}
+
+struct run {
+    struct exchange *x;
+    struct shard_call call;
+    uint64_t reencrypted;
+};
+
+/* Stops at half of the request's time, which leaves the rest for the other shards. */
+static int reencrypt(const struct opened_secret *secret, void *context)
+{
+    struct run *run = context;
+    struct exchange *x = run->x;
+    uint8_t sealed[DIALECT_SECRET_MAX + BOX_OVERHEAD];
+    struct bytes payload = {0};
+
+    if (!secret->decrypted || secret->key_index == 0) {
+        return 0;
+    }
+    size_t len = secret_encrypt(x->api->keyring->keys[0], secret->plain, sealed);
+
+    reencryption_encode(
+        &(struct reencryption){secret->kind, secret->stored.value, {(const char *)sealed, len}},
+        &payload);
+    struct command c = {COMMAND_REENCRYPT, .name = secret->stored.owner,
+                        .payload = slice_of_bytes(&payload), .n_by = 1, .by = {audit_actor(x)}};
+    int rc = shard_command(&run->call, SHARD_HOME, &c, NULL);
+
+    bytes_release(&payload);
+    run->reencrypted += rc == 0;
+    x->changed |= rc == 0;
+    return rc != 0 ? -1 : shard_call_left_ms(&run->call) < x->timeout_ms / 2;
+}
+
+int handle_secret_box_reencrypt(struct exchange *x)
+{
+    struct survey survey = {0};
+
+    if ((x->tree.root != NULL && fields_read(x->tree.root, NULL, 0, NULL, &x->problem) != 0) ||
+        begin(x, &survey) != 0 || check_nodes(x, &survey) != 0) {
+        return -1;
+    }
+    struct run run = {x, .call = routing_call(x)};
+
+    run.call.authoritative = true;
+    if (secrets_visit(x->api, &run.call, SHARD_HOME, TICKET_QUERY, reencrypt, &run) != 0) {
+        return -1;
+    }
+    x->timeout_ms = shard_call_left_ms(&run.call);
+    routing_publish(x);
+    if (survey_secrets(x, &survey) != 0) {
+        return -1;
+    }
+    writer_open_map(&x->w);
+    writer_put_u64(&x->w, "reencrypted", run.reencrypted);
+    survey_put(x, &survey);
+    writer_close_map(&x->w);
+    return 0;
+}

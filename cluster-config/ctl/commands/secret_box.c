@@ -1,0 +1,128 @@
+/* florinctl secret-box ... */
+#include "cluster-config/ctl/cli/command.h"
+
+/* A node reports its keys shortly after it has become ready. */
+enum { REPORT_WAIT_MS = 3000, REPORT_POLL_MS = 200 };
+
+static bool is_true(const json_t *object, const char *member)
+{
+    return json_is_true(json_object_get(object, member));
+}
+
+static const char *text_of(const json_t *object, const char *member)
+{
+    return json_string_value(json_object_get(object, member));
+}
+
+static int show_tables(const json_t *status)
+{
+    static const char *const node_columns[] = {"shard",         "id",      "reported",
+                                               "encrypts_with", "accepts", NULL};
+    static const char *const key_columns[] = {
+        "id", "needed", "secrets", "encrypting_nodes", "on_every_node", NULL};
+    const json_t *nodes = json_object_get(status, "nodes");
+
+    if (json_array_size(nodes) > 0) {
+        ctl_show_rows(nodes, node_columns + (text_of(json_array_get(nodes, 0), "shard") == NULL));
+        putchar('\n');
+    }
+    return ctl_show_rows(json_object_get(status, "keys"), key_columns);
+}
+
+static int show(const struct ctl *ctl, const json_t *status)
+{
+    json_int_t undecryptable = json_integer_value(json_object_get(status, "undecryptable"));
+    int rc = ctl->options.json ? ctl_show_json(status) : show_tables(status);
+
+    if (undecryptable > 0) {
+        return ctl_fail(
+            CTL_REFUSED,
+            "stored secrets that the responding node cannot decrypt: %" JSON_INTEGER_FORMAT
+            ", first %s. Give it their key as secret_box_accept_file, or replace them",
+            undecryptable, text_of(status, "first_undecryptable"));
+    }
+    if (!is_true(status, "consistent")) {
+        return ctl_fail(CTL_REFUSED, "a node lacks a key that is needed, or has not reported its "
+                                     "keys. Remove no key until it runs with every needed one");
+    }
+    return rc;
+}
+
+static int status(struct ctl *ctl, char **args, int n_args)
+{
+    struct ctl_reply reply = {0};
+    int rc = ctl_call(ctl, "/v1/secret-box", NULL, &reply);
+
+    (void)args, (void)n_args;
+    rc = rc == CTL_OK ? show(ctl, reply.body) : rc;
+    const json_t *keys = json_object_get(reply.body, "keys");
+
+    for (size_t i = 0; rc == CTL_OK && i < json_array_size(keys); i++) {
+        if (json_is_false(json_object_get(json_array_get(keys, i), "on_every_node"))) {
+            ctl_say(ctl, "Key %s is not on every node, so no node may encrypt with it.",
+                    text_of(json_array_get(keys, i), "id"));
+        }
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+/* The first key is the one that every node encrypts with. */
+static int advise(const struct ctl *ctl, const json_t *keys)
+{
+    for (size_t i = 1; i < json_array_size(keys); i++) {
+        const json_t *key = json_array_get(keys, i);
+
+        if (is_true(key, "needed")) {
+            return ctl_fail(CTL_UNKNOWN,
+                            "a shard still has secrets under key %s; repeat the command",
+                            text_of(key, "id"));
+        }
+        ctl_say(ctl,
+                "Key %s can be removed from the nodes. Keep a copy for older backups and archives.",
+                text_of(key, "id"));
+    }
+    return CTL_OK;
+}
+
+static int reencrypt(struct ctl *ctl, char **args, int n_args)
+{
+    uint64_t patience_ms = ctl_now_ms() + REPORT_WAIT_MS;
+    struct ctl_reply reply = {0};
+    json_int_t total = 0;
+    int rc;
+
+    (void)args, (void)n_args;
+    for (bool again = true; again;) {
+        ctl->expected = ctl_now_ms() < patience_ms ? "secret_box_mismatch" : NULL;
+        ctl_reply_release(&reply);
+        rc = ctl_call(ctl, "/v1/secret-box/reencrypt", json_object(), &reply);
+        json_int_t done = json_integer_value(json_object_get(reply.body, "reencrypted"));
+
+        total += done;
+        again = done > 0;
+        if (ctl->expected != NULL && ctl_is_problem(&reply, ctl->expected)) {
+            ctl_pause_ms(REPORT_POLL_MS);
+            again = true;
+        }
+    }
+    ctl->expected = NULL;
+    if (rc == CTL_OK) {
+        json_object_set_new(reply.body, "reencrypted", json_integer(total));
+        ctl_say(ctl, "Secrets re-encrypted: %" JSON_INTEGER_FORMAT, total);
+        rc = show(ctl, reply.body);
+    }
+    rc = rc == CTL_OK ? advise(ctl, json_object_get(reply.body, "keys")) : rc;
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+const struct ctl_command ctl_secret_box_commands[] = {
+    {"secret-box status", "", 0, 0, CTL_OPERATOR, status,
+     "Show the secret box keys of every node of every shard, and which keys are needed. Exits with "
+     "1 if a node lacks one of those."},
+    {"secret-box reencrypt", "", 0, 0, CTL_OPERATOR, reencrypt,
+     "Encrypt every stored secret with the nodes' secret_box_file, and say which keys can be "
+     "removed."},
+    {0},
+};
