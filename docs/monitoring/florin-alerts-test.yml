@@ -565,3 +565,57 @@ tests:
       - eval_time: 70m
         alertname: FlorinNoRecentBackup
         exp_alerts: []
+  - interval: 1m
+    input_series:
+      - {series: 'florin_shard_up{cluster="a",instance="n1",remote_shard="s2"}', values: '1x4 0x9 1x10'}
+      - {series: 'florin_shard_endpoints_failing{cluster="a",instance="n1",remote_shard="s2",cause="unreachable"}', values: '0x4 3x9 0x10'}
+      - {series: 'florin_shard_up{cluster="a",instance="n1",remote_shard="s3"}', values: '1x4 0x9 1x10'}
+      - {series: 'florin_shard_endpoints_failing{cluster="a",instance="n1",remote_shard="s3",cause="secret_box"}', values: '0x4 3x9 0x10'}
+      - {series: 'florin_shard_up{cluster="a",instance="n1",remote_shard="s4"}', values: '1x4 0x9 1x10'}
+      - {series: 'florin_shard_endpoints_failing{cluster="a",instance="n1",remote_shard="s4",cause="clock_skew"}', values: '0x4 3x9 0x10'}
+      - {series: 'florin_shard_endpoints_failing{cluster="a",instance="n1",remote_shard="s2",cause="clock_skew"}', values: '0x25'}
+      - {series: 'florin_shard_up{cluster="a",instance="n1",remote_shard="s5"}', values: '1x25'}
+      - {series: 'florin_shard_endpoints_failing{cluster="a",instance="n1",remote_shard="s5",cause="unreachable"}', values: '0x4 1x20'}
+      - {series: 'florin_secrets_undecryptable{cluster="a",instance="n1"}', values: '0x4 2x9 0x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinShardDown
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: FlorinShardDown
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", remote_shard: "s2", cause: "unreachable"}
+            exp_annotations:
+              summary: "Nodes of a cannot use shard s2: unreachable."
+              runbook: "docs/monitoring/README.md#florinsharddown"
+          - exp_labels: {severity: "page", cluster: "a", remote_shard: "s3", cause: "secret_box"}
+            exp_annotations:
+              summary: "Nodes of a cannot use shard s3: secret_box."
+              runbook: "docs/monitoring/README.md#florinsharddown"
+          - exp_labels: {severity: "page", cluster: "a", remote_shard: "s4", cause: "clock_skew"}
+            exp_annotations:
+              summary: "Nodes of a cannot use shard s4: clock_skew."
+              runbook: "docs/monitoring/README.md#florinsharddown"
+      - eval_time: 16m
+        alertname: FlorinShardDown
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: FlorinShardEndpointFailing
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: FlorinShardEndpointFailing
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", remote_shard: "s5", cause: "unreachable"}
+            exp_annotations:
+              summary: "An endpoint of shard s5 fails for a: unreachable."
+              runbook: "docs/monitoring/README.md#florinshardendpointfailing"
+      - eval_time: 7m
+        alertname: FlorinSecretsUndecryptable
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 cannot decrypt stored secrets; signed and dialect requests fail."
+              runbook: "docs/monitoring/README.md#florinsecretsundecryptable"
+      - eval_time: 16m
+        alertname: FlorinSecretsUndecryptable
+        exp_alerts: []

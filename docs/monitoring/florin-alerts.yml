@@ -233,3 +233,31 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot serve reports."
           runbook: "docs/monitoring/README.md#florinreportsfailing"
+
+      - alert: FlorinShardDown
+        expr: >-
+          count by (cluster, remote_shard, cause) (florin_shard_endpoints_failing > 0
+          and ignoring (cause) florin_shard_up == 0)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "Nodes of {{ $labels.cluster }} cannot use shard {{ $labels.remote_shard }}: {{ $labels.cause }}."
+          runbook: "docs/monitoring/README.md#florinsharddown"
+
+      - alert: FlorinShardEndpointFailing
+        expr: >-
+          count by (cluster, remote_shard, cause) (florin_shard_endpoints_failing > 0
+          and ignoring (cause) florin_shard_up == 1)
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: "An endpoint of shard {{ $labels.remote_shard }} fails for {{ $labels.cluster }}: {{ $labels.cause }}."
+          runbook: "docs/monitoring/README.md#florinshardendpointfailing"
+
+      - alert: FlorinSecretsUndecryptable
+        expr: florin_secrets_undecryptable > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot decrypt stored secrets; signed and dialect requests fail."
+          runbook: "docs/monitoring/README.md#florinsecretsundecryptable"

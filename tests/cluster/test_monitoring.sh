@@ -23,7 +23,8 @@ done >"$metrics"
 
 named=$(grep -ohE '\b(florin|process)_[a-z_]+' docs/monitoring/florin-alerts.yml docs/monitoring/florin-dashboard.json | sort -u)
 for name in $named; do
-    grep -q "^$name[{ ]" "$metrics" || fail "$name is named in docs/monitoring, and no node has it"
+    # The shard metrics have no series in a cluster without shards.
+    grep -qE "^(# TYPE )?$name[{ ]" "$metrics" || fail "$name is named in docs/monitoring, and no node has it"
 done
 
 for alert in $(sed -n 's/.*- alert: //p' docs/monitoring/florin-alerts.yml); do

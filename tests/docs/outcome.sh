@@ -25,6 +25,9 @@ tls)
         eventually grep 'the certificates were read again' "$log"
     done
     ;;
+secret-box)
+    eventually get /v1/secret-box '.consistent and (.keys | length) == 1 and (.nodes | length) == 3'
+    ;;
 upgrading)
     eventually get /v1/cluster '.feature_level == 3'
     eventually get /v1/rounds/r-1 '.bet == "2.50000"'
