@@ -619,3 +619,21 @@ tests:
       - eval_time: 16m
         alertname: FlorinSecretsUndecryptable
         exp_alerts: []
+  # Uploads have never worked in cluster a, and do in b.
+  - interval: 5m
+    input_series:
+      - {series: 'florin_http_requests_total{route="/v1/log",cluster="a",instance="n1"}', values: '0+150x16'}
+      - {series: 'florin_http_requests_total{route="/v1/log",cluster="b",instance="n1"}', values: '0+150x16'}
+      - {series: 'florin_archive_timestamp_seconds{cluster="a",instance="n1"}', values: '0x16'}
+      - {series: 'florin_archive_timestamp_seconds{cluster="b",instance="n1"}', values: '0+300x16'}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: FlorinArchiveEmpty
+        exp_alerts: []
+      - eval_time: 75m
+        alertname: FlorinArchiveEmpty
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a"}
+            exp_annotations:
+              summary: "An archiver reads from a, but has stored no restorable point."
+              runbook: "docs/monitoring/README.md#florinarchiveempty"

@@ -151,6 +151,16 @@ groups:
           summary: "The archive of {{ $labels.cluster }} is {{ $value | humanizeDuration }} behind."
           runbook: "docs/monitoring/README.md#florinarchivelagging"
 
+      - alert: FlorinArchiveEmpty
+        expr: |
+          sum by (cluster) (rate(florin_http_requests_total{route="/v1/log"}[1h])) > 0
+          unless max by (cluster) (max_over_time(florin_archive_timestamp_seconds[2d])) > 0
+        for: 1h
+        labels: {severity: warn}
+        annotations:
+          summary: "An archiver reads from {{ $labels.cluster }}, but has stored no restorable point."
+          runbook: "docs/monitoring/README.md#florinarchiveempty"
+
       - alert: FlorinNoRecentBackup
         expr: |
           time() - max by (cluster) (max_over_time(florin_backup_timestamp_seconds[2d])) > 25 * 3600
