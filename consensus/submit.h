@@ -64,9 +64,25 @@ struct ticket {
 };
 
 /* A frame in `in` and `out`: u32 little-endian length, then the bytes. */
-void frame_append(struct bytes *out, const void *data, size_t len);
+static inline void frame_append(struct bytes *out, const void *data, size_t len)
+{
+    bytes_append_u32(out, (uint32_t)len);
+    bytes_append(out, data, len);
+}
+
 /* Takes the next frame; false at the end or when malformed (then c->failed is set). */
-bool frame_next(struct cursor *c, struct slice *frame);
+static inline bool frame_next(struct cursor *c, struct slice *frame)
+{
+    uint32_t len;
+
+    if (c->left == 0) {
+        return false;
+    }
+    len = cursor_u32(c);
+    frame->base = (const char *)cursor_take(c, len);
+    frame->len = len;
+    return !c->failed;
+}
 
 /* A new ticket with the worker's reference. Any thread. */
 struct ticket *ticket_new(enum ticket_kind kind);

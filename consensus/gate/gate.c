@@ -37,25 +37,6 @@ struct gate {
     } view;
 };
 
-void frame_append(struct bytes *out, const void *data, size_t len)
-{
-    bytes_append_u32(out, (uint32_t)len);
-    bytes_append(out, data, len);
-}
-
-bool frame_next(struct cursor *c, struct slice *frame)
-{
-    uint32_t len;
-
-    if (c->left == 0) {
-        return false;
-    }
-    len = cursor_u32(c);
-    frame->base = (const char *)cursor_take(c, len);
-    frame->len = len;
-    return !c->failed;
-}
-
 /* In one piece, and by malloc: glibc keeps what a thread freed for its next malloc, without a lock,
  * but not for its next calloc. */
 struct whole_ticket {
