@@ -50,7 +50,7 @@ GLIB_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkgconf --cflags-only-I glib-2.0
 # msgpack-c's package and library are called one way or the other by Debian release; both have
 # msgpack.h.
 LIBS := -lraft -luv -llmdb -lmsgpackc -lcivetweb -lyajl -ljansson -lssl -lcrypto -lsodium -lisal -lcurl -lsystemd \
-        -lsqlite3 -lcsv -lxlsxwriter -lpq -lglib-2.0 -lm
+        -lsqlite3 -lcsv -lxlsxwriter -lpq -lglib-2.0 -lzstd -lm
 ifneq ($(wildcard /usr/lib/*/libmsgpack-c.so),)
 LIBS := $(subst -lmsgpackc,-lmsgpack-c,$(LIBS))
 endif
@@ -134,10 +134,11 @@ $(BUILD)/node/main.o $(BUILD)/cluster-config/ctl/ctl_main.o $(BUILD)/api/metrics
 $(BUILD)/statemachine/base/zone.o: CFLAGS += $(GLIB_CFLAGS)
 
 $(BUILD)/florind: $(BUILD)/node/main.o $(filter-out $(CONFIG_OBJECTS),$(ALL_OBJECTS)) \
-                  $(call objects,cluster-config/config)
+                  $(call objects,cluster-config/config cluster-config/archive)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
-$(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS)
+$(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) \
+                    $(BUILD)/consensus/replica/entry.o
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 $(ROOMS_ARCHIVE): $(ALL_OBJECTS)
@@ -256,9 +257,11 @@ install: $(BINARIES) $(MAN) ## install under DESTDIR= PREFIX= (/usr/local)
 	install -D -m 644 cluster-config/florin.conf.example $(DESTDIR)$(SYSCONFDIR)/florin/florin.conf.example
 	install -D -m 644 cluster-config/deploy/haproxy.cfg $(DESTDIR)$(SYSCONFDIR)/florin/haproxy.cfg.example
 	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system
-	sed -e 's|/usr/sbin/|$(PREFIX)/sbin/|' -e 's|/etc/florin/|$(SYSCONFDIR)/florin/|' \
-	    cluster-config/deploy/systemd/florind.service >$(DESTDIR)$(PREFIX)/lib/systemd/system/florind.service
-	chmod 644 $(DESTDIR)$(PREFIX)/lib/systemd/system/florind.service
+	set -e; for unit in florind.service florin-archive.service; do \
+	    sed -e 's|/usr/\(s\?bin\)/|$(PREFIX)/\1/|' -e 's|/etc/florin/|$(SYSCONFDIR)/florin/|' \
+	        cluster-config/deploy/systemd/$$unit >$(DESTDIR)$(PREFIX)/lib/systemd/system/$$unit; \
+	    chmod 644 $(DESTDIR)$(PREFIX)/lib/systemd/system/$$unit; \
+	done
 
 deb: ## build the Debian package in build/deb (as root)
 	@cluster-config/tools/deps.sh run deb

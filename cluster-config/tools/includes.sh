@@ -13,7 +13,7 @@ statemachine   base types store store/lmdb state rules . queries verify
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect monitor v1|adapters/*|console router tls .
 node           os datadir tasks reporting runtime .
-cluster-config config pki verify ctl
+cluster-config config pki verify archive ctl
 jepsen         history checks html power runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.
@@ -25,7 +25,8 @@ statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
 api/                $wallet consensus/submit.h
 cluster-config/     $wallet
-node/               statemachine/ consensus/ api/ cluster-config/config/
+cluster-config/archive/ $wallet consensus/submit.h consensus/replica/entry.h cluster-config/archive/
+node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
 
 mapfile -t tops < <(awk 'NF { print $1 }' <<<"$layers")

@@ -58,6 +58,7 @@ sqlite3.h node statemachine
 csv.h statemachine
 xlsxwriter.h api
 postgresql/ cluster-config
+zstd.h cluster-config
 END
 # ... and the state machine knows no thread, no network, no event loop.
 while IFS= read -r line; do

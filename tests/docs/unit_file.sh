@@ -7,7 +7,9 @@ trap 'rm -rf "$folder"' EXIT
 # The program itself is not installed here.
 sed 's|^ExecStart=/usr/sbin/florind |ExecStart=/bin/true |' \
     cluster-config/deploy/systemd/florind.service >"$folder/florind.service"
-said=$(systemd-analyze verify --man=no "$folder/florind.service" 2>&1 | grep florind || true)
+sed 's|^ExecStart=/usr/bin/florinctl |ExecStart=/bin/true |' \
+    cluster-config/deploy/systemd/florin-archive.service >"$folder/florin-archive.service"
+said=$(systemd-analyze verify --man=no "$folder"/*.service 2>&1 | grep florin || true)
 if [ -n "$said" ]; then
     echo "unit file: systemd says:"
     echo "$said"

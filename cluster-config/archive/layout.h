@@ -1,0 +1,93 @@
+/* The names of an archive's files, and how to list them.
+ *
+ *   DIR/shard-ID/TIME-CLUSTER/base/INDEX-SEQ-CLOCK.zst[.age]
+ *                            /log/FIRST/FIRST-LAST.zst[.age]
+ *
+ * TIME-CLUSTER is a history: one cluster's log without a gap, and base backups taken along it.
+ * Names alone say what a file covers, so an archiver needs no private key. Other names are ignored.
+ *
+ * Functions that return int give 0, or -1 with the fault. A missing directory is an empty one.
+ * Any thread; a struct belongs to one thread at a time. */
+#ifndef FLORIN_ARCHIVE_LAYOUT_H
+#define FLORIN_ARCHIVE_LAYOUT_H
+
+#include <dirent.h>
+
+#include "statemachine/base/id.h"
+#include "statemachine/base/report.h"
+
+#define ARCHIVE_SHARD_PREFIX "shard-"
+
+enum {
+    ARCHIVE_DIR_MAX = 3000, /* bytes of DIR, which keeps every path below ARCHIVE_PATH_MAX */
+    ARCHIVE_PATH_MAX = 4096,
+    ARCHIVE_TIME_BYTES = 32,
+    ARCHIVE_HISTORY_BYTES = ARCHIVE_TIME_BYTES + SHORT_ID_MAX,
+    ARCHIVE_NAME_BYTES = 256,
+};
+
+/* A base backup or a segment. */
+struct archive_file {
+    char history[ARCHIVE_HISTORY_BYTES];
+    uint64_t first, last;   /* Raft indexes; a base has only `last` */
+    uint64_t bucket;        /* segment: the number of its directory */
+    uint64_t seq, clock_ms; /* base: its ledger position */
+    bool is_base, encrypted;
+};
+
+/* Formats a path into `out` and returns it. */
+char *archive_path(char out[static ARCHIVE_PATH_MAX], const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* RFC 3339 with milliseconds. Returns `out`. */
+char *archive_time(uint64_t unix_ms, char out[static ARCHIVE_TIME_BYTES]);
+
+void archive_history_name(uint64_t unix_ms, const char *cluster_id,
+                          char out[static ARCHIVE_HISTORY_BYTES]);
+
+/* The cluster id within a history's name, or NULL if it is no such name. */
+const char *archive_history_cluster(const char *history);
+
+/* The file's path below its shard's directory. Returns `out`. */
+char *archive_file_name(const struct archive_file *file, char out[static ARCHIVE_NAME_BYTES]);
+
+/* Reads the last component of such a path. The caller has set history, is_base and bucket. */
+bool archive_file_parse(const char *name, struct archive_file *file);
+
+/* Directory entries in ascending order. Release it after any result. */
+struct archive_listing {
+    struct dirent **entries;
+    size_t n;
+};
+
+int archive_list_shards(const char *dir, struct archive_listing *out, struct fault *fault);
+int archive_list_histories(const char *shard_dir, struct archive_listing *out, struct fault *fault);
+void archive_listing_release(struct archive_listing *listing);
+
+/* A shard's bases, oldest first. The caller frees `files` after any result. */
+struct archive_bases {
+    struct archive_file *files;
+    size_t n;
+};
+
+/* `history` may be NULL, for all of them. */
+int archive_list_bases(const char *shard_dir, const char *history, struct archive_bases *out,
+                       struct fault *fault);
+
+/* Return 0 to continue. */
+typedef int archive_visit_fn(void *context, const struct archive_file *segment,
+                             struct fault *fault);
+
+/* Visits, in order, the segments that have entries beyond `after`. They may overlap or leave holes.
+ * Returns 0, -1, or the visitor's other result. Memory does not grow with their number. */
+int archive_each_segment(const char *shard_dir, const char *history, uint64_t after,
+                         archive_visit_fn *visit, void *context, struct fault *fault);
+
+/* The newest segment, and the number of segments in its directory: 0 if the history has none. */
+int archive_last_segment(const char *shard_dir, const char *history, struct archive_file *segment,
+                         size_t *n_in_bucket, struct fault *fault);
+
+/* Removes a directory and everything in it. */
+int archive_remove_tree(const char *path, struct fault *fault);
+
+#endif

@@ -1,0 +1,36 @@
+/* The encoding of every archive file: one zstd frame with a checksum, optionally encrypted by the
+ * program age. `age -d FILE | zstd -d` therefore reads one without Florin.
+ *
+ * Each function returns 0, or -1 with the fault. They stream, so memory does not grow with the
+ * file. Any thread. A process that encrypts must ignore SIGPIPE. */
+#ifndef FLORIN_ARCHIVE_PACKED_H
+#define FLORIN_ARCHIVE_PACKED_H
+
+#include "statemachine/base/bytes.h"
+#include "statemachine/base/report.h"
+
+enum { PACKED_RECIPIENTS_MAX = 16 };
+
+/* Each is a public key, or the path of a file of public keys. None: no encryption. */
+struct packed_recipients {
+    const char *keys[PACKED_RECIPIENTS_MAX];
+    size_t n;
+};
+
+/* Content is a file's, from its start, or else in memory. */
+struct packed_content {
+    int fd; /* -1 if there is none */
+    struct bytes *memory;
+    size_t memory_max; /* when unpacking: larger content is an error */
+};
+
+/* Writes the encoded content to `out`, without syncing it. */
+int packed_write(struct packed_content from, const struct packed_recipients *recipients, int out,
+                 struct fault *fault);
+
+/* Appends the content of the file at `path`. `identity` is the path of age's private keys, or NULL
+ * for a file that is not encrypted. After -1, `to` may hold a part. */
+int packed_read(const char *path, const char *identity, struct packed_content to,
+                struct fault *fault);
+
+#endif

@@ -1,0 +1,372 @@
+#include "cluster-config/archive/replay.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cluster-config/archive/packed.h"
+#include "cluster-config/archive/segment.h"
+#include "consensus/replica/entry.h"
+
+#define GROWTH_BYTES_MAX (UINT64_C(512) << 30) /* of the store, beyond twice the base */
+
+enum { CHECKPOINT_BYTES = 64 << 20, RESIDENT_BYTES = 256 << 20 };
+
+/* Results of a step, besides 0 and -1. */
+enum { REACHED = 1, OVERSHOT = 2 };
+
+static int unpack(const struct replay *r, const struct archive_file *file, struct packed_content to,
+                  struct fault *fault)
+{
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+
+    if (file->encrypted && r->target->identity == NULL) {
+        return fault_set(fault, "it is encrypted; pass the private key with --identity FILE");
+    }
+    archive_path(path, "%s/%s", r->target->shard_dir, archive_file_name(file, name));
+    return packed_read(path, file->encrypted ? r->target->identity : NULL, to, fault);
+}
+
+/* Puts the file's name before the fault. Returns -1. */
+static int blame(const struct archive_file *file, struct fault *fault)
+{
+    char name[ARCHIVE_NAME_BYTES];
+    struct fault cause = *fault;
+
+    return fault_set(fault, "%s: %s", archive_file_name(file, name), cause.text);
+}
+
+/* Without the filter of known ids, every new id would be looked up in the store. */
+static int read_ids(struct machine *m, struct fault *fault)
+{
+    const atomic_bool never = false;
+
+    if (machine_may_read_ids(m)) {
+        if (machine_read_ids(m, &never, fault) != 1) {
+            return -1;
+        }
+        machine_end_read_ids(m);
+    }
+    return 0;
+}
+
+/* Opens the last checkpoint, which discards whatever was applied since. */
+static int open_machine(struct replay *r, struct fault *fault)
+{
+    struct machine_options options = {.changes_bytes_soft = CHECKPOINT_BYTES,
+                                      .changes_bytes_hard = SIZE_MAX,
+                                      .resident_bytes = RESIDENT_BYTES};
+    uint64_t map_bytes = 2 * r->seal.state_bytes + GROWTH_BYTES_MAX;
+    struct store store;
+
+    machine_close(r->machine);
+    r->machine = NULL;
+    randombytes_buf(options.hash_key, sizeof options.hash_key);
+    if (store_lmdb_open(&store, r->directory, map_bytes, fault) != 0) {
+        return -1;
+    }
+    if (machine_open(&r->machine, store, &options, fault) != 0) {
+        store.close(store.impl);
+        return -1;
+    }
+    return 0;
+}
+
+static int unpack_base(struct replay *r, int fd, struct fault *fault)
+{
+    const struct backup_seal *seal = &r->seal;
+
+    if (unpack(r, &r->base, (struct packed_content){.fd = fd}, fault) != 0 ||
+        backup_check(r->state_path, &r->seal, NULL, fault) != 0) {
+        return -1;
+    }
+    if (strcmp(seal->cluster_id, archive_history_cluster(r->base.history)) != 0 ||
+        seal->applied_index != r->base.last || seal->seq != r->base.seq ||
+        seal->clock_ms != r->base.clock_ms) {
+        return fault_set(fault, "it is misplaced: it holds cluster %s up to entry %" PRIu64,
+                         seal->cluster_id, seal->applied_index);
+    }
+    if (ftruncate(fd, (off_t)seal->state_bytes) != 0) {
+        return fault_set(fault, "cannot write %s: %s", r->state_path, strerror(errno));
+    }
+    return 0;
+}
+
+int replay_open(struct replay *r, const struct archive_target *target,
+                const struct archive_file *base, struct fault *fault)
+{
+    const char *parent = getenv("TMPDIR");
+
+    *r = (struct replay){.target = target, .base = *base};
+    parent = parent == NULL || parent[0] == '\0' ? "/var/tmp" : parent;
+    if (mkdtemp(archive_path(r->directory, "%.3000s/florin-replay.XXXXXX", parent)) == NULL) {
+        r->directory[0] = '\0';
+        return fault_set(fault, "cannot create a directory in %s: %s; set TMPDIR", parent,
+                         strerror(errno));
+    }
+    archive_path(r->state_path, "%s/data.mdb", r->directory);
+    int fd = open(r->state_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (fd < 0) {
+        return fault_set(fault, "cannot create %s: %s", r->state_path, strerror(errno));
+    }
+    int rc = unpack_base(r, fd, fault);
+    close(fd);
+    return rc != 0 || open_machine(r, fault) != 0 ? blame(base, fault) : 0;
+}
+
+void replay_close(struct replay *r)
+{
+    struct fault ignored;
+
+    machine_close(r->machine);
+    r->machine = NULL;
+    bytes_release(&r->segment);
+    if (r->directory[0] != '\0') {
+        archive_remove_tree(r->directory, &ignored);
+        r->directory[0] = '\0';
+    }
+}
+
+static int checkpoint(struct machine *m, struct fault *fault)
+{
+    uint64_t index;
+
+    if (!machine_checkpoint_begin(m)) {
+        return 0;
+    }
+    return machine_checkpoint_write(m, fault) != 0 ? -1 : machine_checkpoint_end(m, &index, fault);
+}
+
+/* Returns REACHED if it stopped within the entry, which is then complete for the machine. */
+static int apply_commands(struct replay *r, const struct log_page_entry *e, struct fault *fault)
+{
+    struct entry_header header;
+    struct cursor frames;
+    struct slice command;
+
+    if (entry_decode(e->payload.base, e->payload.len, &header, &frames, fault) != 0) {
+        return -1;
+    }
+    if (header.time_ms > r->target->time_ms) {
+        return REACHED;
+    }
+    if (header.has_check && machine_check(r->machine, header.check, fault) != 0) {
+        return fault_set(fault,
+                         "the hash chain at entry %" PRIu64 " differs from the one that the "
+                         "cluster had; use the version of Florin that it ran",
+                         e->index);
+    }
+    for (uint32_t i = 0; i < header.count && frame_next(&frames, &command); i++) {
+        if (e->index == r->stop_index && i == r->stop_command) {
+            return i > 0 && machine_end_entry(r->machine, e->index, e->term, fault) != 0 ? -1
+                                                                                         : REACHED;
+        }
+        if (machine_apply(r->machine, e->index, header.time_ms, command.base, command.len, NULL,
+                          fault) != 0) {
+            return -1;
+        }
+        if (machine_sequence(r->machine) > r->target->seq) {
+            r->stop_index = e->index;
+            r->stop_command = i;
+            r->overshot_seq = machine_sequence(r->machine);
+            return OVERSHOT;
+        }
+    }
+    return 0;
+}
+
+static int apply_entry(struct replay *r, const struct log_page_entry *e, struct fault *fault)
+{
+    int rc = e->payload.len > 0 ? apply_commands(r, e, fault) : 0;
+
+    if (rc != 0) {
+        return rc;
+    }
+    if (machine_end_entry(r->machine, e->index, e->term, fault) != 0) {
+        return -1;
+    }
+    if (!machine_checkpoint_wanted(r->machine)) {
+        return 0;
+    }
+    return checkpoint(r->machine, fault) != 0 ? -1 : read_ids(r->machine, fault);
+}
+
+static int apply_segment(void *context, const struct archive_file *file, struct fault *fault)
+{
+    struct replay *r = context;
+    const struct packed_content memory = {-1, &r->segment, SEGMENT_BYTES_MAX};
+    uint64_t applied = machine_applied_index(r->machine);
+    char name[ARCHIVE_NAME_BYTES];
+    struct segment_reader reader;
+    struct log_page_entry entry;
+    int rc = 0;
+
+    if (file->first > applied + 1) {
+        r->unreadable = true;
+        return fault_set(fault, "log entries %" PRIu64 " to %" PRIu64 " are missing before %s",
+                         applied + 1, file->first - 1, archive_file_name(file, name));
+    }
+    bytes_clear(&r->segment);
+    if (unpack(r, file, memory, fault) != 0 ||
+        segment_open(&reader, slice_of_bytes(&r->segment), file, fault) != 0) {
+        r->unreadable = true;
+        return blame(file, fault);
+    }
+    while (rc == 0 && segment_next(&reader, &entry)) {
+        rc = entry.index > applied ? apply_entry(r, &entry, fault) : 0;
+    }
+    return rc < 0 ? blame(file, fault) : rc;
+}
+
+static int apply_log(struct replay *r, struct fault *fault)
+{
+    if (read_ids(r->machine, fault) != 0) {
+        return -1;
+    }
+    return archive_each_segment(r->target->shard_dir, r->base.history,
+                                machine_applied_index(r->machine), apply_segment, r, fault);
+}
+
+/* The state's pages depend on the base and on this process, so the digest covers the position. */
+static int finish(struct replay *r, struct fault *fault)
+{
+    struct backup_seal *seal = &r->seal;
+    struct bytes position = {0};
+    struct stat status;
+
+    if (checkpoint(r->machine, fault) != 0) {
+        return -1;
+    }
+    if (stat(r->state_path, &status) != 0) {
+        return fault_set(fault, "cannot read %s: %s", r->state_path, strerror(errno));
+    }
+    seal->state_bytes = (uint64_t)status.st_size;
+    bytes_append(&position, seal->chain, sizeof seal->chain);
+    bytes_append_u64(&position, seal->applied_index);
+    bytes_append_u32(&position, r->stop_command);
+    bytes_append_u64(&position, seal->clock_ms);
+    bytes_append(&position, seal->cluster_id, strlen(seal->cluster_id));
+    crypto_generichash(seal->digest, sizeof seal->digest, position.base, position.len, NULL, 0);
+    bytes_release(&position);
+    return 0;
+}
+
+/* Adds the last point to the fault. Returns -1. */
+static int name_last_point(const struct replay *r, struct fault *fault)
+{
+    char time[ARCHIVE_TIME_BYTES];
+    struct fault cause = *fault;
+
+    return fault_set(fault,
+                     "%.380s. The last point that can be restored is --to-seq %" PRIu64 ", at %s",
+                     cause.text, r->seal.seq, archive_time(r->seal.clock_ms, time));
+}
+
+int replay_run(struct replay *r, struct fault *fault)
+{
+    const struct archive_target *t = r->target;
+    int rc = apply_log(r, fault);
+
+    /* Only applying a command shows that it passes the seq. Commands without a record, such as an
+     * exclusion, may precede it and must be kept. */
+    if (rc == OVERSHOT) {
+        rc = open_machine(r, fault) != 0 ? -1 : apply_log(r, fault);
+    }
+    if (rc < 0 && !r->unreadable) {
+        return -1;
+    }
+    backup_seal_of(r->machine, &r->seal);
+    if (r->seal.seq == t->seq) {
+        return finish(r, fault);
+    }
+    if (r->overshot_seq > 0) {
+        return fault_set(fault,
+                         "seq %" PRIu64 " is inside one transaction; use --to-seq %" PRIu64
+                         " or --to-seq %" PRIu64,
+                         t->seq, r->seal.seq, r->overshot_seq);
+    }
+    if (rc == 0 &&
+        (t->seq != UINT64_MAX || (t->time_ms != UINT64_MAX && t->time_ms > r->seal.clock_ms))) {
+        rc = fault_set(fault, "history %s ends before that point", r->base.history);
+    }
+    return rc < 0 ? name_last_point(r, fault) : finish(r, fault);
+}
+
+static bool is_before_target(const struct archive_file *base, const struct archive_target *t)
+{
+    return base->seq <= t->seq && base->clock_ms <= t->time_ms;
+}
+
+static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
+                           struct fault *fault)
+{
+    char time[ARCHIVE_TIME_BYTES];
+
+    if (bases->n == 0) {
+        return fault_set(fault, "%s has no base backup%s", t->shard_dir,
+                         t->history != NULL ? " in that history" : "");
+    }
+    return fault_set(fault, "the first point that can be restored is --to-seq %" PRIu64 ", at %s",
+                     bases->files[0].seq, archive_time(bases->files[0].clock_ms, time));
+}
+
+/* An earlier base of the same history leads to the same state. One of another history does not. */
+static int open_newest(struct replay *r, const struct archive_target *t,
+                       const struct archive_bases *bases, struct fault *warning,
+                       struct fault *fault)
+{
+    size_t i = bases->n;
+    struct fault later;
+
+    while (i > 0 && !is_before_target(&bases->files[i - 1], t)) {
+        i--;
+    }
+    if (i-- == 0) {
+        return explain_no_base(t, bases, fault);
+    }
+    if (replay_open(r, t, &bases->files[i], fault) == 0) {
+        return 0;
+    }
+    while (i > 0 && strcmp(bases->files[i - 1].history, bases->files[i].history) == 0) {
+        replay_close(r);
+        if (replay_open(r, t, &bases->files[--i], &later) == 0) {
+            fault_set(warning, "used an earlier base backup: %s", fault->text);
+            return 0;
+        }
+    }
+    return -1;
+}
+
+static int warn_of_newer_history(const struct replay *r, struct fault *warning, struct fault *fault)
+{
+    const struct archive_target *t = r->target;
+    struct archive_listing histories;
+
+    if (t->history != NULL || t->seq != UINT64_MAX || t->time_ms != UINT64_MAX) {
+        return 0;
+    }
+    int rc = archive_list_histories(t->shard_dir, &histories, fault);
+    if (histories.n > 0 &&
+        strcmp(histories.entries[histories.n - 1]->d_name, r->base.history) != 0) {
+        fault_set(warning, "the newer history %s has no base backup, so its transactions are lost",
+                  histories.entries[histories.n - 1]->d_name);
+    }
+    archive_listing_release(&histories);
+    return rc;
+}
+
+int replay_to_target(struct replay *r, const struct archive_target *target, struct fault *warning,
+                     struct fault *fault)
+{
+    struct archive_bases bases;
+
+    *r = (struct replay){0};
+    warning->text[0] = '\0';
+    int rc = archive_list_bases(target->shard_dir, target->history, &bases, fault);
+    rc = rc != 0 ? -1 : open_newest(r, target, &bases, warning, fault);
+    free(bases.files);
+    return rc != 0 || warn_of_newer_history(r, warning, fault) != 0 ? -1 : replay_run(r, fault);
+}

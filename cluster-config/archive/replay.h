@@ -1,0 +1,45 @@
+/* Rebuilds a state from an archive: unpacks a base backup, then applies the later log entries with
+ * the production state machine. The archive is only read.
+ *
+ * The state lies unencrypted in a private directory under $TMPDIR (default /var/tmp) until
+ * replay_close. Functions that return int give 0, or -1 with the fault. A struct replay belongs to
+ * one thread, and borrows its target. */
+#ifndef FLORIN_ARCHIVE_REPLAY_H
+#define FLORIN_ARCHIVE_REPLAY_H
+
+#include "cluster-config/archive/target.h"
+#include "statemachine/backup.h"
+
+struct replay {
+    const struct archive_target *target;
+    struct archive_file base;
+    char directory[ARCHIVE_PATH_MAX];
+    char state_path[ARCHIVE_PATH_MAX]; /* the LMDB file */
+    struct machine *machine;
+    /* The position reached. Its digest names that position, whichever base led there. */
+    struct backup_seal seal;
+    /* The first command beyond the target's seq, once it is known. */
+    uint64_t stop_index;
+    uint32_t stop_command;
+    uint64_t overshot_seq;
+    bool unreadable; /* a segment is missing or unusable; the state before it is sound */
+    struct bytes segment;
+};
+
+/* Unpacks and checks one base. Call replay_close after any result. */
+int replay_open(struct replay *r, const struct archive_target *target,
+                const struct archive_file *base, struct fault *fault);
+
+/* Applies the log up to the target and writes the state out. It is an error if the history ends
+ * before the target; the fault then names the last point that can be restored. */
+int replay_run(struct replay *r, struct fault *fault);
+
+/* replay_open on the newest usable base before the target, then replay_run. `warning` is set if the
+ * archive has something newer that could not be used, and is empty otherwise. */
+int replay_to_target(struct replay *r, const struct archive_target *target, struct fault *warning,
+                     struct fault *fault);
+
+/* Accepts a zeroed or closed struct. */
+void replay_close(struct replay *r);
+
+#endif

@@ -1,0 +1,32 @@
+/* Which point of an archive is wanted: the options that `verify` and `restore` share. */
+#ifndef FLORIN_ARCHIVE_TARGET_H
+#define FLORIN_ARCHIVE_TARGET_H
+
+#include "cluster-config/archive/layout.h"
+
+/* As given on the command line; NULL if absent. */
+struct archive_options {
+    const char *shard, *history, *identity, *to_seq, *to_time;
+};
+
+struct archive_target {
+    char shard_dir[ARCHIVE_PATH_MAX];
+    const char *history;  /* NULL: any */
+    const char *identity; /* the path of age's private keys, or NULL */
+    /* The state before the first command that would pass either. UINT64_MAX: no limit. */
+    uint64_t seq, time_ms;
+};
+
+/* Whether any is given that only an archive takes, and the error if the source is none. */
+#define ARCHIVE_OPTIONS_MISPLACED                                                                  \
+    "--identity, --history, --to-seq and --to-time need the directory of an archive"
+bool archive_options_given(const struct archive_options *options);
+
+bool archive_is_directory(const char *path);
+
+/* Returns 0, or -1 with a usage error. Without a shard, `dir` must have exactly one. The target
+ * borrows the options' strings. */
+int archive_target_read(struct archive_target *target, const char *dir,
+                        const struct archive_options *options, struct fault *fault);
+
+#endif
