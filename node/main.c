@@ -11,7 +11,7 @@
 #include "node/os/logfmt.h"
 #include "node/runtime/node.h"
 #include "node/datadir/recover.h"
-#include "node/datadir/restore.h"
+#include "node/datadir/restore_archive.h"
 #include "statemachine/base/failpoint.h"
 
 #ifdef FLORIN_FAILPOINTS
@@ -41,6 +41,9 @@ static void usage(void)
           "      Create the data directories of a new cluster from a backup. With --closed it\n"
           "      refuses providers, gateways and players until `florinctl cluster open`.\n"
           "      --drill makes a practice copy, which calls no other cluster.\n"
+          "  florind --restore DIR --config FILE... [--identity FILE] [--shard ID] [--drill]\n"
+          "          [--to-time TIME | --to-seq N] [--history NAME]\n"
+          "      The same from an archive, up to its end or the given point. It starts closed.\n"
           "  florind --recover --config FILE [--other NODE:TERM/INDEX] [--other-config FILE]\n"
           "      Inspect a surviving node after the loss of a quorum. With --cluster-id NAME\n"
           "      --yes, make it the first node of a new cluster. It also takes --closed.\n"
@@ -63,6 +66,7 @@ struct arguments {
     bool format, join, check;
     const char *restore; /* the backup */
     struct restore_options restoring;
+    struct archive_options archive;
     bool recover;
     struct recover_options recovery;
     const char *other_configs[CONFIG_MEMBERS_MAX];
@@ -90,6 +94,22 @@ static int add_other(struct recover_options *o, const char *text)
         return -1;
     }
     o->n_others++;
+    return 0;
+}
+
+static int take_archive_option(struct archive_options *o, int option)
+{
+    const char **field = option == 'S'   ? &o->shard
+                         : option == 'H' ? &o->history
+                         : option == 'I' ? &o->identity
+                         : option == 'N' ? &o->to_seq
+                         : option == 'T' ? &o->to_time
+                                         : NULL;
+
+    if (field == NULL) {
+        return -1;
+    }
+    *field = optarg;
     return 0;
 }
 
@@ -130,7 +150,7 @@ static int take_option(struct arguments *a, int option)
     case 'O':
         return add(a->other_configs, &a->n_other_configs, optarg);
     default:
-        return -1;
+        return take_archive_option(&a->archive, option);
     }
 }
 
@@ -158,6 +178,10 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (a->restoring.drill && a->restore == NULL) {
         return "--drill goes with --restore";
     }
+    if ((archive_options_given(&a->archive) || a->archive.shard != NULL) &&
+        (a->restore == NULL || !archive_is_directory(a->restore))) {
+        return "--shard, " ARCHIVE_OPTIONS_MISPLACED;
+    }
     if (a->join && !a->format) {
         return "--join goes with --format";
     }
@@ -181,6 +205,11 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"restore", required_argument, NULL, 's'},
         {"closed", no_argument, NULL, 'C'},
         {"drill", no_argument, NULL, 'D'},
+        {"shard", required_argument, NULL, 'S'},
+        {"history", required_argument, NULL, 'H'},
+        {"identity", required_argument, NULL, 'I'},
+        {"to-seq", required_argument, NULL, 'N'},
+        {"to-time", required_argument, NULL, 'T'},
         {"recover", no_argument, NULL, 'r'},
         {"cluster-id", required_argument, NULL, 'i'},
         {"yes", no_argument, NULL, 'y'},
@@ -287,9 +316,17 @@ static int run(const struct florin_config *config)
 
 static int restore(const struct arguments *a, const struct florin_config *configs)
 {
+    bool is_archive = archive_is_directory(a->restore);
+    struct archive_target target;
     struct fault fault;
 
-    if (node_restore(a->restore, configs, a->n_configs, &a->restoring, &fault) != 0) {
+    if (is_archive && archive_target_read(&target, a->restore, &a->archive, &fault) != 0) {
+        fprintf(stderr, "florind: %s\n", fault.text);
+        return EXIT_CONFIG;
+    }
+    if ((is_archive
+             ? node_restore_archive(&target, configs, a->n_configs, &a->restoring, &fault)
+             : node_restore(a->restore, configs, a->n_configs, &a->restoring, &fault)) != 0) {
         fflush(stdout);
         logfmt_fatal("node", &fault);
         return EXIT_FATAL;

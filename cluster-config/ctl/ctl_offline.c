@@ -41,7 +41,8 @@ int ctl_offline(int argc, char **argv)
 
     if (argc < (restores ? 3 : 2) || argc > ARGUMENTS_MAX) {
         return ctl_fail(CTL_USAGE, "%s; `florinctl help %s` shows how",
-                        argc > ARGUMENTS_MAX ? "too many arguments" : "restore needs a file",
+                        argc > ARGUMENTS_MAX ? "too many arguments"
+                                             : "restore needs a backup or an archive",
                         argv[1]);
     }
     for (i = 2; i < argc; i++) {
