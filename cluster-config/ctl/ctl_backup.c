@@ -1,13 +1,13 @@
 /* Backups: fetched from a node, checked whole before they get their name; and audits, of a file
  * here or of what a node has. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/ctl_backup.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "statemachine/backup.h"
+#include "cluster-config/ctl/archive/verify.h"
 
 enum { HEX_BYTES = 2 * HASH_BYTES + 1, AUDIT_MS_MAX = 24 * 3600 * 1000 };
 
@@ -130,27 +130,36 @@ static bool later_node_has_space(struct ctl *ctl, unsigned endpoint)
     return found;
 }
 
-static int fetch(struct ctl *ctl, const char *file, struct backup_seal *seal)
+int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct backup_seal *seal,
+                     struct fault *fault)
 {
-    struct ctl_partial partial;
-    struct fault fault = {"no endpoint"};
     bool another = true;
     int rc = CTL_UNAVAILABLE;
 
-    if (ctl_partial_begin(&partial, file, &fault) != 0) {
-        return ctl_fail(CTL_USAGE, "no backup was made: %s", fault.text);
-    }
     for (unsigned i = 0; another && i < ctl->n_endpoints; i++) {
-        rc = fetch_from(ctl, i, &partial, seal, &another, &fault);
+        rc = fetch_from(ctl, i, partial, seal, &another, fault);
         if (rc == CTL_OK && seal->outdated && later_node_has_space(ctl, i)) {
-            fault_set(&fault, "%s has no space for a current checkpoint", ctl->endpoints[i]);
+            fault_set(fault, "%s has no space for a current checkpoint", ctl->endpoints[i]);
             rc = CTL_UNAVAILABLE;
             another = true;
         }
         if (rc != CTL_OK && another && i + 1 < ctl->n_endpoints) {
-            ctl_fail(rc, "%s; trying the next node", fault.text);
+            ctl_fail(rc, "%s; trying the next node", fault->text);
         }
     }
+    return rc;
+}
+
+static int fetch(struct ctl *ctl, const char *file, struct backup_seal *seal)
+{
+    struct ctl_partial partial;
+    struct fault fault = {"no endpoint"};
+    int rc;
+
+    if (ctl_partial_begin(&partial, file, &fault) != 0) {
+        return ctl_fail(CTL_USAGE, "no backup was made: %s", fault.text);
+    }
+    rc = ctl_backup_fetch(ctl, &partial, seal, &fault);
     if (rc != CTL_OK) {
         ctl_partial_drop(&partial);
     } else {
@@ -186,7 +195,7 @@ int ctl_backup(struct ctl *ctl, char **args, int n_args)
 /* ---- verify ---- */
 
 /* What a node answers and what is found in a file look the same. */
-static int show_verified(struct ctl *ctl, const json_t *o, const char *what)
+int ctl_show_verified(struct ctl *ctl, const json_t *o, const char *what)
 {
     const char *breaks = json_string_value(json_object_get(o, "breaks"));
     json_t *fields;
@@ -215,11 +224,28 @@ static bool show_progress(void *context, uint64_t seq, uint64_t last_seq)
     return true;
 }
 
+int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *found,
+                    struct fault *fault)
+{
+    struct audit_report report = {.go_on = show_progress};
+    int rv = machine_audit_report(m, &report, fault);
+
+    if (rv == 0) {
+        json_object_update_new(found, describe(seal));
+        put_number(found, "actions", report.actions);
+        put_number(found, "players", report.players);
+        put_number(found, "balances", report.balances);
+        json_object_set_new(found, "currencies", ctl_totals(report.totals, report.n_totals));
+    }
+    audit_report_release(&report);
+    progress_end();
+    return rv;
+}
+
 /* Digest first: only what is whole is opened. 0 and what was found, or -1 and the fault. */
 static int audit_file(const char *file, json_t *found, struct fault *fault)
 {
     const struct backup_watch watch = {progress, NULL};
-    struct audit_report report = {.go_on = show_progress};
     struct backup_seal seal;
     uint8_t hash_key[16];
     struct machine *m;
@@ -230,15 +256,7 @@ static int audit_file(const char *file, json_t *found, struct fault *fault)
         backup_open(file, &seal, hash_key, &m, fault) != 0) {
         return -1;
     }
-    rv = machine_audit_report(m, &report, fault);
-    if (rv == 0) {
-        json_object_update_new(found, describe(&seal));
-        put_number(found, "actions", report.actions);
-        put_number(found, "players", report.players);
-        put_number(found, "balances", report.balances);
-        json_object_set_new(found, "currencies", ctl_totals(report.totals, report.n_totals));
-    }
-    audit_report_release(&report);
+    rv = ctl_audit_state(m, &seal, found, fault);
     machine_close(m);
     return rv;
 }
@@ -259,7 +277,7 @@ static int verify_file(struct ctl *ctl, const char *file)
         json_object_set_new(found, "breaks", json_string(fault.text));
     }
     progress_end();
-    rc = show_verified(ctl, found, "");
+    rc = ctl_show_verified(ctl, found, "");
     json_decref(found);
     return rc;
 }
@@ -284,7 +302,7 @@ static int verify_node(struct ctl *ctl)
     }
     if (reply.status == 200) {
         warn_if_outdated(reply.body);
-        rc = show_verified(ctl, reply.body, "the node's ledger does not verify: ");
+        rc = ctl_show_verified(ctl, reply.body, "the node's ledger does not verify: ");
     } else {
         const char *code = json_string_value(json_object_get(reply.body, "code"));
         const char *detail = json_string_value(json_object_get(reply.body, "detail"));
@@ -299,5 +317,12 @@ static int verify_node(struct ctl *ctl)
 
 int ctl_verify(struct ctl *ctl, char **args, int n_args)
 {
+    if (n_args == 1 && archive_is_directory(args[0])) {
+        return archive_verify(ctl, args[0]);
+    }
+    struct archive_options options = archive_options_of(ctl);
+    if (archive_options_given(&options)) {
+        return ctl_fail(CTL_USAGE, ARCHIVE_OPTIONS_MISPLACED);
+    }
     return n_args == 1 ? verify_file(ctl, args[0]) : verify_node(ctl);
 }

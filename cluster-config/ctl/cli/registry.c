@@ -20,6 +20,7 @@
     X(ctl_import_commands)                                                                         \
     X(ctl_backup_commands)                                                                         \
     X(ctl_reopening_commands)                                                                      \
+    X(ctl_archive_commands)                                                                        \
     X(ctl_pki_commands)
 
 #define DECLARE(group) extern const struct ctl_command group[];

@@ -24,7 +24,8 @@ void ctl_shard_qualify(const struct ctl *ctl, char *url, size_t size)
     const char *path = strstr(url, "/v1/");
 
     if (ctl->shard != NULL && path != NULL &&
-        STARTS_WITH(path, "/v1/ledger", "/v1/audit", "/v1/backup", "/v1/verify", "/v1/cluster/")) {
+        STARTS_WITH(path, "/v1/ledger", "/v1/audit", "/v1/backup", "/v1/log", "/v1/verify",
+                    "/v1/cluster/")) {
         ctl_path_add(url, size, "shard", ctl->shard);
     }
 }

@@ -1,0 +1,130 @@
+/* The base job: a backup for each new history, and another every base_every_s. */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "cluster-config/ctl/archive/archiver.h"
+#include "cluster-config/ctl/ctl_backup.h"
+
+/* The download is not encrypted, so it gets no name that a copy of the directory could pick up. */
+static int open_download(const struct archiver *a, struct ctl_partial *download,
+                         struct fault *fault)
+{
+    archive_path(download->path, "%s/.download", a->shard_dir);
+    download->fd = open(download->path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (download->fd < 0) {
+        return fault_set(fault, "cannot create %s: %s", download->path, strerror(errno));
+    }
+    unlink(download->path);
+    archive_path(download->path, "/proc/self/fd/%d", download->fd);
+    return 0;
+}
+
+static int check_base(struct archiver *a, struct archive_source *source,
+                      const struct backup_seal *seal, struct fault *fault)
+{
+    if (strcmp(seal->cluster_id, archive_history_cluster(source->history)) != 0) {
+        return fault_set(fault, "the backup came from another cluster, %s", seal->cluster_id);
+    }
+    if (seal->applied_index < source->after) {
+        return fault_set(fault, "the backup of node %" PRIu64 " is older than the history",
+                         seal->node_id);
+    }
+    for (unsigned i = 0; i < a->ctl.n_endpoints; i++) {
+        int rc = archiver_source_check(a, i, source, false, fault);
+
+        if (rc >= 0) {
+            return rc == 0 ? 0 : fault_set(fault, "the cluster was restored during the backup");
+        }
+    }
+    return -1;
+}
+
+/* So that one node with outdated or foreign data cannot fail every attempt. */
+static void rotate_endpoints(struct ctl *ctl)
+{
+    char first[CTL_ENDPOINT_LENGTH_MAX];
+
+    memcpy(first, ctl->endpoints[0], sizeof first);
+    memmove(ctl->endpoints, ctl->endpoints + 1, (ctl->n_endpoints - 1) * sizeof first);
+    memcpy(ctl->endpoints[ctl->n_endpoints - 1], first, sizeof first);
+}
+
+static int take_base(struct archiver *a, struct archive_source *source, struct fault *fault)
+{
+    struct ctl_partial download;
+    struct backup_seal seal;
+
+    if (open_download(a, &download, fault) != 0) {
+        return -1;
+    }
+    int rc = ctl_backup_fetch(&a->ctl, &download, &seal, fault) == CTL_OK
+                 ? check_base(a, source, &seal, fault)
+                 : -1;
+    if (rc == 0) {
+        struct archive_file base = {.is_base = true,
+                                    .last = seal.applied_index,
+                                    .seq = seal.seq,
+                                    .clock_ms = seal.clock_ms};
+
+        memcpy(base.history, source->history, sizeof base.history);
+        rc = archiver_store(a, &base, (struct packed_content){.fd = download.fd}, fault);
+    }
+    close(download.fd);
+    if (rc == 0) {
+        ctl_say(&a->ctl, "shard %s: took a base backup at seq %" PRIu64, a->shard, seal.seq);
+    } else {
+        rotate_endpoints(&a->ctl);
+    }
+    return rc;
+}
+
+/* By the file's age, because the ledger's clock may differ from this host's. */
+static bool is_due(const struct archiver *a, const char *history, const struct archive_bases *bases)
+{
+    const struct archive_file *newest = bases->n > 0 ? &bases->files[bases->n - 1] : NULL;
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+    struct stat status;
+
+    if (newest == NULL || strcmp(newest->history, history) != 0 ||
+        stat(archive_path(path, "%s/%s", a->shard_dir, archive_file_name(newest, name)), &status) !=
+            0) {
+        return true;
+    }
+    return (uint64_t)imaxabs(time(NULL) - status.st_mtime) >= a->settings->base_every_s;
+}
+
+static int take_if_due(struct archiver *a, struct fault *fault)
+{
+    struct archive_source source;
+    struct archive_bases bases = {0};
+    int rc = archiver_source_current(a, &source, fault);
+
+    if (rc == 0 && source.history[0] != '\0') {
+        rc = archive_list_bases(a->shard_dir, source.history, &bases, fault);
+        rc = rc == 0 && is_due(a, source.history, &bases) ? take_base(a, &source, fault) : rc;
+    }
+    free(bases.files);
+    return rc;
+}
+
+int archiver_base_step(struct archiver *a, struct fault *fault)
+{
+    struct archive_bases bases;
+    /* What is already here is uploaded even while the cluster is down. */
+    int taken = take_if_due(a, fault);
+    int rc = archive_list_bases(a->shard_dir, NULL, &bases, fault);
+
+    for (size_t i = 0; rc == 0 && i < bases.n; i++) {
+        if (bases.files[i].last > archiver_uploaded(a, bases.files[i].history, true)) {
+            rc = archiver_upload(a, &bases.files[i], fault);
+        }
+    }
+    rc = rc != 0 ? -1 : archiver_retain(a, &bases, fault);
+    free(bases.files);
+    return taken != 0 ? -1 : rc;
+}

@@ -1,0 +1,107 @@
+/* How the archiver writes: to a hidden file, which is synced and then renamed. */
+#include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cluster-config/ctl/archive/archiver.h"
+
+static char *parent_of(const char *path, char out[static ARCHIVE_PATH_MAX])
+{
+    return dirname(archive_path(out, "%s", path));
+}
+
+static int sync_parent(const char *path)
+{
+    char parent[ARCHIVE_PATH_MAX];
+    int fd = open(parent_of(path, parent), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    if (fd < 0) {
+        return -1;
+    }
+    int rc = fsync(fd);
+    close(fd);
+    return rc;
+}
+
+int archiver_make_directory(const char *path, struct fault *fault)
+{
+    char part[ARCHIVE_PATH_MAX];
+
+    for (size_t len = 1; len <= strlen(path); len++) {
+        if ((path[len] != '/' && path[len] != '\0') ||
+            access(archive_path(part, "%.*s", (int)len, path), F_OK) == 0) {
+            continue;
+        }
+        if ((mkdir(part, 0700) != 0 && errno != EEXIST) || sync_parent(part) != 0) {
+            return fault_set(fault, "cannot create %s: %s", part, strerror(errno));
+        }
+    }
+    return 0;
+}
+
+/* Each `kind` has one writer. The age process of a killed archiver may still write to the old
+ * file, so that is never reused. */
+static int begin(const struct archiver *a, const char *kind, struct ctl_partial *partial,
+                 struct fault *fault)
+{
+    archive_path(partial->path, "%s/.%s.partial", a->shard_dir, kind);
+    unlink(partial->path);
+    partial->fd = open(partial->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    return partial->fd >= 0
+               ? 0
+               : fault_set(fault, "cannot create %s: %s", partial->path, strerror(errno));
+}
+
+/* `written` is the result of filling the file. */
+static int end(struct ctl_partial *partial, int written, const char *path, struct fault *fault)
+{
+    char parent[ARCHIVE_PATH_MAX];
+
+    if (written != 0 || archiver_make_directory(parent_of(path, parent), fault) != 0) {
+        ctl_partial_drop(partial);
+        return -1;
+    }
+    return ctl_partial_end(partial, path, true, fault) == CTL_OK ? 0 : -1;
+}
+
+int archiver_store(const struct archiver *a, struct archive_file *file,
+                   struct packed_content content, struct fault *fault)
+{
+    const struct packed_recipients *recipients = &a->settings->recipients;
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+    struct ctl_partial partial;
+
+    file->encrypted = recipients->n > 0;
+    archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
+    if (begin(a, file->is_base ? "base" : "log", &partial, fault) != 0) {
+        return -1;
+    }
+    return end(&partial, packed_write(content, recipients, partial.fd, fault), path, fault);
+}
+
+json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name)
+{
+    char path[ARCHIVE_PATH_MAX];
+
+    return json_load_file(archive_path(path, "%s/%s/%s", a->shard_dir, history, name), 0, NULL);
+}
+
+int archiver_note_write(const struct archiver *a, const char *history, const char *name,
+                        json_t *note, struct fault *fault)
+{
+    char path[ARCHIVE_PATH_MAX];
+    struct ctl_partial partial;
+    int rc = begin(a, name, &partial, fault);
+
+    archive_path(path, "%s/%s/%s", a->shard_dir, history, name);
+    if (rc == 0) {
+        rc = json_dumpfd(note, partial.fd, JSON_INDENT(2)) == 0
+                 ? 0
+                 : fault_set(fault, "cannot write %s: %s", path, strerror(errno));
+        rc = end(&partial, rc, path, fault);
+    }
+    json_decref(note);
+    return rc;
+}

@@ -1,0 +1,107 @@
+/* Retention keeps the newest base that is older than keep_s, and everything after it. */
+#include <errno.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "cluster-config/ctl/archive/archiver.h"
+
+enum { STOP = 1 };
+
+struct pruning {
+    const struct archiver *archiver;
+    uint64_t up_to; /* an index */
+};
+
+static int remove_file(const struct archiver *a, const struct archive_file *file,
+                       struct fault *fault)
+{
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+
+    if (unlink(archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name))) != 0) {
+        return fault_set(fault, "cannot remove %s: %s", path, strerror(errno));
+    }
+    rmdir(dirname(path)); /* if it is empty now */
+    return 0;
+}
+
+static int prune_segment(void *context, const struct archive_file *segment, struct fault *fault)
+{
+    const struct pruning *p = context;
+
+    return segment->last > p->up_to ? STOP : remove_file(p->archiver, segment, fault);
+}
+
+/* The newest segment stays, because it is the log job's position. */
+static int prune_log(const struct archiver *a, const struct archive_file *base, struct fault *fault)
+{
+    struct pruning p = {a, archiver_uploaded(a, base->history, false)};
+    struct archive_file newest;
+    size_t n;
+
+    if (archive_last_segment(a->shard_dir, base->history, &newest, &n, fault) != 0) {
+        return -1;
+    }
+    if (n == 0) {
+        return 0;
+    }
+    p.up_to = p.up_to < base->last ? p.up_to : base->last;
+    p.up_to = p.up_to < newest.last ? p.up_to : newest.last - 1;
+    return archive_each_segment(a->shard_dir, base->history, 0, prune_segment, &p, fault) < 0 ? -1
+                                                                                              : 0;
+}
+
+static int remove_histories_before(const struct archiver *a, const char *kept, struct fault *fault)
+{
+    struct archive_listing histories;
+    char path[ARCHIVE_PATH_MAX];
+    int rc = archive_list_histories(a->shard_dir, &histories, fault);
+
+    for (size_t i = 0; rc == 0 && i < histories.n; i++) {
+        const char *history = histories.entries[i]->d_name;
+        struct archive_file newest = {0};
+        size_t n;
+
+        if (strcmp(history, kept) == 0) {
+            break;
+        }
+        rc = archive_last_segment(a->shard_dir, history, &newest, &n, fault);
+        if (rc == 0 && newest.last <= archiver_uploaded(a, history, false)) {
+            rc = archive_remove_tree(archive_path(path, "%s/%s", a->shard_dir, history), fault);
+        }
+    }
+    archive_listing_release(&histories);
+    return rc;
+}
+
+/* Both clocks must say that a base is old, so that a wrong one cannot empty the archive. */
+static size_t count_old(const struct archiver *a, const struct archive_bases *bases)
+{
+    uint64_t now_ms = (uint64_t)time(NULL) * 1000, ledger_ms = bases->files[bases->n - 1].clock_ms;
+    size_t n = 0;
+
+    now_ms = now_ms < ledger_ms ? now_ms : ledger_ms;
+    while (n < bases->n && bases->files[n].clock_ms + a->settings->keep_s * 1000 <= now_ms) {
+        n++;
+    }
+    return n;
+}
+
+int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault)
+{
+    size_t n_old = bases->n > 0 ? count_old(a, bases) : 0;
+
+    if (n_old == 0) {
+        return 0;
+    }
+    const struct archive_file *kept = &bases->files[n_old - 1];
+    /* Bases go first: one whose log is gone would look like damage. */
+    for (const struct archive_file *base = bases->files; base < kept; base++) {
+        if (remove_file(a, base, fault) != 0) {
+            return -1;
+        }
+        ctl_say(&a->ctl, "shard %s: removed the base backup at seq %" PRIu64, a->shard, base->seq);
+    }
+    return remove_histories_before(a, kept->history, fault) != 0 ? -1 : prune_log(a, kept, fault);
+}

@@ -1,0 +1,267 @@
+#include "cluster-config/ctl/archive/run.h"
+
+#include <inttypes.h>
+#include <pthread.h>
+#include <stdlib.h>
+
+#include "statemachine/types/shard/shard.h"
+
+enum {
+    LOG_INTERVAL_MS = 2000,      /* with an upload, this is what a disaster can lose */
+    LOG_INTERVAL_MAX_MS = 10000, /* while uploads lag: fewer files let them catch up */
+    RETRY_MS = 500,
+    RETRY_MAX_MS = 60000, /* of a base backup, which is costly for a node */
+    IDLE_MS = 100,
+    DISCOVERY_MS = 5000,
+    REPEAT_ERROR_MS = 60000,
+};
+
+struct worker {
+    struct archiver archiver;
+    const char *job;
+    archiver_step_fn *step;
+};
+
+struct shard_names {
+    char ids[SHARDS_MAX][SHORT_ID_MAX + 1];
+    size_t n;
+};
+
+static bool lists(const json_t *urls, const char *endpoint)
+{
+    for (size_t i = 0; i < json_array_size(urls); i++) {
+        if (slice_is(slice_of(json_string_value(json_array_get(urls, i))), endpoint)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Any endpoint relays to the shard, but its own nodes come first. `urls` may be NULL. */
+static int archiver_open(struct archiver *a, const struct ctl *ctl,
+                         const struct archive_settings *settings, const char *id,
+                         const json_t *urls)
+{
+    struct fault fault;
+    unsigned n = 0;
+
+    *a = (struct archiver){.settings = settings, .ctl = *ctl};
+    snprintf(a->shard, sizeof a->shard, "%s", id);
+    a->ctl.shard = a->shard;
+    a->ctl.http = NULL;
+    for (int own = 1; own >= 0; own--) {
+        for (unsigned i = 0; i < ctl->n_endpoints; i++) {
+            if (lists(urls, ctl->endpoints[i]) == own) {
+                memcpy(a->ctl.endpoints[n++], ctl->endpoints[i], sizeof ctl->endpoints[i]);
+            }
+        }
+    }
+    archive_path(a->shard_dir, "%s/" ARCHIVE_SHARD_PREFIX "%s", settings->dir, id);
+    return archiver_make_directory(a->shard_dir, &fault) != 0
+               ? ctl_fail(CTL_UNAVAILABLE, "%s", fault.text)
+               : ctl_http_open(&a->ctl);
+}
+
+static const char *id_of(const json_t *shard)
+{
+    const char *id = json_string_value(json_object_get(shard, "id"));
+
+    return id_valid(slice_of(id)) ? id : NULL;
+}
+
+/* --- once --- */
+
+/* Runs a step until it has nothing more to do, retrying failures for --timeout. */
+static int complete(struct archiver *a, archiver_step_fn *step)
+{
+    uint64_t deadline_ms = 0;
+    struct fault fault;
+
+    for (int rc; (rc = step(a, &fault)) != 0;) {
+        if (rc > 0) {
+            deadline_ms = 0;
+            continue;
+        }
+        deadline_ms = deadline_ms > 0 ? deadline_ms : ctl_now_ms() + a->ctl.options.timeout_ms;
+        if (a->fatal || ctl_now_ms() >= deadline_ms) {
+            return ctl_fail(a->fatal ? CTL_REFUSED : CTL_UNAVAILABLE, "shard %s: %s", a->shard,
+                            fault.text);
+        }
+        ctl_pause_ms(RETRY_MS);
+    }
+    return CTL_OK;
+}
+
+static int archive_shard(struct archiver *a)
+{
+    /* The last step tells the nodes what has been uploaded. */
+    archiver_step_fn *const steps[] = {archiver_base_step, archiver_log_step, archiver_upload_step,
+                                       archiver_log_step, archiver_upload_step};
+    char history[ARCHIVE_HISTORY_BYTES];
+    int rc = complete(a, archiver_log_step);
+
+    /* A history that begins meanwhile needs a base of its own. */
+    do {
+        memcpy(history, a->source.history, sizeof history);
+        for (size_t i = 0; rc == CTL_OK && i < sizeof steps / sizeof *steps; i++) {
+            rc = complete(a, steps[i]);
+        }
+    } while (rc == CTL_OK && strcmp(history, a->source.history) != 0);
+    if (rc != CTL_OK) {
+        return rc;
+    }
+    if (!a->ctl.options.json) {
+        ctl_say(&a->ctl, "shard %s: archived up to log entry %" PRIu64, a->shard, a->newest.last);
+        return CTL_OK;
+    }
+    json_t *result = json_pack("{ss ss sI}", "shard", a->shard, "history", history, "applied_index",
+                               (json_int_t)a->newest.last);
+    rc = ctl_show_json(result);
+    json_decref(result);
+    return rc;
+}
+
+int archive_once(struct ctl *ctl, const struct archive_settings *settings)
+{
+    struct ctl_reply reply = {0};
+    int worst = ctl_call(ctl, "/v1/shards", NULL, &reply);
+    const json_t *shards = worst == CTL_OK ? json_object_get(reply.body, "shards") : NULL;
+
+    for (size_t i = 0; i < json_array_size(shards); i++) {
+        const json_t *shard = json_array_get(shards, i);
+        struct archiver a = {0};
+        int rc = id_of(shard) == NULL ? ctl_fail(CTL_UNAVAILABLE, "the shard list is malformed")
+                                      : archiver_open(&a, ctl, settings, id_of(shard),
+                                                      json_object_get(shard, "endpoints"));
+
+        rc = rc != CTL_OK ? rc : archive_shard(&a);
+        worst = worst != CTL_OK ? worst : rc;
+        ctl_http_close(&a.ctl);
+        bytes_release(&a.segment);
+    }
+    ctl_reply_release(&reply);
+    return worst;
+}
+
+/* --- follow --- */
+
+static void wait_for_next_segment(const struct archiver *a, uint64_t began_ms)
+{
+    for (uint64_t waited_ms; (waited_ms = ctl_now_ms() - began_ms) < LOG_INTERVAL_MAX_MS;) {
+        if (waited_ms >= LOG_INTERVAL_MS &&
+            archiver_uploaded(a, a->source.history, false) >= a->newest.last) {
+            return;
+        }
+        ctl_pause_ms(waited_ms < LOG_INTERVAL_MS ? LOG_INTERVAL_MS - waited_ms : IDLE_MS);
+    }
+}
+
+static void *work(void *context)
+{
+    struct worker *w = context;
+    struct archiver *a = &w->archiver;
+    uint64_t reported_ms = 0, retry_ms = RETRY_MS;
+    struct fault fault;
+
+    for (;;) {
+        uint64_t began_ms = ctl_now_ms();
+        int rc = w->step(a, &fault);
+
+        if (rc < 0) {
+            if (reported_ms == 0 || began_ms - reported_ms >= REPEAT_ERROR_MS) {
+                ctl_fail(CTL_UNAVAILABLE, "shard %s: %s failed and will be retried: %s", a->shard,
+                         w->job, fault.text);
+                reported_ms = began_ms;
+            }
+            a->fatal = false;
+            ctl_pause_ms(retry_ms);
+            retry_ms *= w->step == archiver_base_step && retry_ms < RETRY_MAX_MS ? 2 : 1;
+            continue;
+        }
+        if (reported_ms != 0) {
+            ctl_say(&a->ctl, "shard %s: %s works again", a->shard, w->job);
+        }
+        reported_ms = 0;
+        retry_ms = RETRY_MS;
+        if (w->step != archiver_log_step) {
+            ctl_pause_ms(w->step == archiver_base_step ? RETRY_MS : IDLE_MS);
+        } else if (rc == 0) {
+            wait_for_next_segment(a, began_ms);
+        }
+    }
+    return NULL;
+}
+
+/* Ends the process if it fails, because a shard must not stay half archived. */
+static void follow_shard(const struct ctl *ctl, const struct archive_settings *settings,
+                         struct shard_names *followed, const char *id, const json_t *urls)
+{
+    static const struct {
+        const char *name;
+        archiver_step_fn *step;
+    } jobs[] = {{"copying the log", archiver_log_step},
+                {"the base backup", archiver_base_step},
+                {"uploading the log", archiver_upload_step}};
+
+    for (size_t i = 0; id != NULL && i < followed->n; i++) {
+        id = strcmp(followed->ids[i], id) == 0 ? NULL : id;
+    }
+    if (id == NULL || followed->n == SHARDS_MAX) {
+        return;
+    }
+    snprintf(followed->ids[followed->n++], sizeof followed->ids[0], "%s", id);
+    for (size_t i = 0; i < (settings->upload_command != NULL ? 3U : 2U); i++) {
+        struct worker *w = calloc(1, sizeof *w);
+        pthread_t thread;
+
+        if (w != NULL) {
+            w->job = jobs[i].name;
+            w->step = jobs[i].step;
+        }
+        if (w == NULL || archiver_open(&w->archiver, ctl, settings, id, urls) != CTL_OK ||
+            pthread_create(&thread, NULL, work, w) != 0) {
+            _Exit(ctl_fail(CTL_UNAVAILABLE, "cannot start archiving shard %s", id));
+        }
+    }
+}
+
+/* Shards that are in the directory have uploads to finish even while the cluster is down. */
+static void follow_known_shards(const struct ctl *ctl, const struct archive_settings *settings,
+                                struct shard_names *followed)
+{
+    struct archive_listing shards;
+    struct fault ignored;
+
+    archive_list_shards(settings->dir, &shards, &ignored);
+    for (size_t i = 0; i < shards.n; i++) {
+        follow_shard(ctl, settings, followed,
+                     shards.entries[i]->d_name + strlen(ARCHIVE_SHARD_PREFIX), NULL);
+    }
+    archive_listing_release(&shards);
+}
+
+int archive_follow(struct ctl *ctl, const struct archive_settings *settings)
+{
+    struct shard_names followed = {0};
+
+    for (;;) {
+        struct ctl_reply reply = {0};
+        int rc = ctl_call(ctl, "/v1/shards", NULL, &reply);
+        const json_t *shards = rc == CTL_OK ? json_object_get(reply.body, "shards") : NULL;
+
+        for (size_t i = 0; i < json_array_size(shards); i++) {
+            const json_t *shard = json_array_get(shards, i);
+
+            follow_shard(ctl, settings, &followed, id_of(shard),
+                         json_object_get(shard, "endpoints"));
+        }
+        ctl_reply_release(&reply);
+        if (followed.n == 0 && rc != CTL_UNAVAILABLE) {
+            return rc;
+        }
+        if (rc != CTL_OK) {
+            follow_known_shards(ctl, settings, &followed);
+        }
+        ctl_pause_ms(DISCOVERY_MS);
+    }
+}

@@ -1,0 +1,180 @@
+#include "cluster-config/ctl/archive/verify.h"
+
+#include <stdlib.h>
+
+#include "cluster-config/archive/replay.h"
+#include "cluster-config/ctl/ctl_backup.h"
+
+struct check {
+    struct archive_target target;
+    struct replay replay;
+    bool at_point; /* `replay` holds the state that `restore` would give */
+    json_t *found, *ranges;
+};
+
+struct archive_options archive_options_of(const struct ctl *ctl)
+{
+    return (struct archive_options){.shard = ctl_option(ctl, "shard"),
+                                    .history = ctl_option(ctl, "history"),
+                                    .identity = ctl_option(ctl, "identity"),
+                                    .to_seq = ctl_option(ctl, "to-seq"),
+                                    .to_time = ctl_option(ctl, "to-time")};
+}
+
+/* The newest error matters most to a restore, so it becomes the result. */
+static void add_error(struct check *c, const struct fault *fault)
+{
+    const char *earlier = json_string_value(json_object_get(c->found, "breaks"));
+    json_t *text = json_string(fault->text);
+
+    if (earlier != NULL) {
+        ctl_fail(CTL_REFUSED, "%s", earlier);
+    }
+    json_object_set_new(c->found, "verified", json_false());
+    json_object_set_new(c->found, "breaks", text != NULL ? text : json_string("unreadable"));
+}
+
+static void add_range(struct check *c)
+{
+    const struct replay *r = &c->replay;
+    char from[ARCHIVE_TIME_BYTES], to[ARCHIVE_TIME_BYTES];
+
+    json_array_append_new(c->ranges, json_pack("{ss sI ss sI ss}", "history", r->base.history,
+                                               "from_seq", (json_int_t)r->base.seq, "from_time",
+                                               archive_time(r->base.clock_ms, from), "to_seq",
+                                               (json_int_t)r->seal.seq, "to_time",
+                                               archive_time(r->seal.clock_ms, to)));
+}
+
+static bool covers(const struct replay *r, const struct archive_file *base)
+{
+    return r->machine != NULL && strcmp(r->base.history, base->history) == 0 &&
+           base->last <= r->seal.applied_index;
+}
+
+/* Replays from each base that the replay before it did not reach, and unpacks the other bases. */
+static void check_everything(struct check *c)
+{
+    struct archive_bases bases;
+    struct fault fault, warning;
+
+    if (archive_list_bases(c->target.shard_dir, c->target.history, &bases, &fault) != 0 ||
+        (bases.n == 0 && replay_to_target(&c->replay, &c->target, &warning, &fault) != 0)) {
+        add_error(c, &fault);
+    }
+    for (size_t i = 0; i < bases.n; i++) {
+        bool covered = covers(&c->replay, &bases.files[i]);
+        struct replay other;
+        struct replay *r = covered ? &other : &c->replay;
+
+        if (!covered) {
+            replay_close(r);
+        }
+        int rc = replay_open(r, &c->target, &bases.files[i], &fault);
+        if (!covered) {
+            rc = rc != 0 ? -1 : replay_run(r, &fault);
+            c->at_point = rc == 0;
+        }
+        if (rc != 0) {
+            add_error(c, &fault);
+        }
+        if (covered || (rc != 0 && !r->unreadable)) {
+            replay_close(r);
+        } else {
+            add_range(c);
+        }
+    }
+    free(bases.files);
+}
+
+static void check_point(struct check *c)
+{
+    struct fault fault, warning;
+
+    c->at_point = replay_to_target(&c->replay, &c->target, &warning, &fault) == 0;
+    if (warning.text[0] != '\0') {
+        ctl_fail(CTL_OK, "warning: %s", warning.text);
+    }
+    if (c->at_point) {
+        add_range(c);
+    } else {
+        add_error(c, &fault);
+    }
+}
+
+static void describe_point(struct check *c)
+{
+    char time[ARCHIVE_TIME_BYTES];
+    struct fault fault;
+
+    if (ctl_audit_state(c->replay.machine, &c->replay.seal, c->found, &fault) != 0) {
+        add_error(c, &fault);
+        return;
+    }
+    json_object_del(c->found, "node");
+    json_object_set_new(c->found, "time", json_string(archive_time(c->replay.seal.clock_ms, time)));
+}
+
+static int show(struct ctl *ctl, const struct check *c)
+{
+    static const char *const columns[] = {"history", "from_seq", "from_time",
+                                          "to_seq",  "to_time",  NULL};
+
+    if (ctl->options.json) {
+        json_object_set(c->found, "ranges", c->ranges);
+    } else if (json_array_size(c->ranges) > 0) {
+        ctl_show_rows(c->ranges, columns);
+        ctl_say(ctl, "%s", "");
+    }
+    return ctl_show_verified(ctl, c->found, "");
+}
+
+static int verify_shard(struct ctl *ctl, const char *dir, const struct archive_options *options)
+{
+    struct check c = {0};
+    struct fault fault;
+
+    if (archive_target_read(&c.target, dir, options, &fault) != 0) {
+        return ctl_fail(CTL_USAGE, "%s", fault.text);
+    }
+    const char *shard = strrchr(c.target.shard_dir, '/') + 1 + strlen(ARCHIVE_SHARD_PREFIX);
+    c.found = json_pack("{sb ss}", "verified", true, "shard", shard);
+    c.ranges = json_array();
+    if (options->to_seq != NULL || options->to_time != NULL) {
+        check_point(&c);
+    } else {
+        check_everything(&c);
+    }
+    if (c.at_point) {
+        describe_point(&c);
+    }
+    replay_close(&c.replay);
+    int rc = show(ctl, &c);
+    json_decref(c.ranges);
+    json_decref(c.found);
+    return rc;
+}
+
+int archive_verify(struct ctl *ctl, const char *dir)
+{
+    struct archive_options options = archive_options_of(ctl);
+    /* Each shard has its own histories and numbers. */
+    bool names_one = options.shard != NULL || options.history != NULL ||
+                     (options.to_seq != NULL && strcmp(options.to_seq, "latest") != 0);
+    struct archive_listing shards = {0};
+    struct fault ignored;
+    int worst = CTL_OK;
+
+    if (names_one || archive_list_shards(dir, &shards, &ignored) != 0 || shards.n < 2) {
+        archive_listing_release(&shards);
+        return verify_shard(ctl, dir, &options);
+    }
+    for (size_t i = 0; i < shards.n && worst != CTL_USAGE; i++) {
+        options.shard = shards.entries[i]->d_name + strlen(ARCHIVE_SHARD_PREFIX);
+        ctl_say(ctl, "shard %s:", options.shard);
+        int rc = verify_shard(ctl, dir, &options);
+        worst = worst != CTL_OK ? worst : rc;
+    }
+    archive_listing_release(&shards);
+    return worst;
+}

@@ -1,0 +1,71 @@
+// Helpers of the archive tests.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { BUILD } from '../support/cluster.js';
+import { run } from '../support/util.js';
+
+export const bet = (cluster, player, amount = '1') =>
+  cluster.ok('provider', 'POST', '/v1/bets', { id: randomUUID(), player, currency: 'EUR', amount });
+
+/** Creates a key pair. Returns the path of the private key, and the public key. */
+export async function newKey(cluster, name = 'age.key') {
+  const identity = cluster.path(name);
+  await run('age-keygen', ['-o', identity]);
+  return { identity, recipient: (await run('age-keygen', ['-y', identity])).stdout.trim() };
+}
+
+/** The paths of the bases or segments (`kind` is "base" or "log") below `dir`, in order. */
+export function files(dir, kind) {
+  const collator = new Intl.Collator('en', { numeric: true });
+  return readdirSync(dir, { recursive: true })
+    .filter((name) => `/${name}`.includes(`/${kind}/`) && /\.zst(\.age)?$/.test(name))
+    .sort(collator.compare)
+    .map((name) => join(dir, name));
+}
+
+/** Starts a program that never outlives the test. `output` is all that it has printed. */
+export function background(program, args, options) {
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], options);
+  const exited = once(child, 'exit');
+  const handle = {
+    output: '',
+    kill: () => (child.kill('SIGKILL'), exited),
+  };
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (text) => (handle.output += text));
+  }
+  return handle;
+}
+
+export const follow = (cluster, dir, args = [], env = {}) =>
+  background(join(BUILD, 'florinctl'), ['archive', dir, '--follow', ...args], {
+    env: { ...cluster.env, ...env },
+    cwd: cluster.dir,
+  });
+
+/** The result of `florinctl --json verify`, with its exit code and standard error. */
+export async function verify(cluster, dir, ...args) {
+  const { code, stdout, stderr } = await cluster.ctl('--json', 'verify', dir, ...args);
+  assert.ok(stdout, stderr);
+  return { code, stderr, ...JSON.parse(stdout) };
+}
+
+/** Replaces the data of every node by a point of the archive, and starts them. */
+export async function restore(cluster, dir, ...args) {
+  const whole = !args.some((arg) => /^--to-/.test(arg));
+  const point = await verify(cluster, dir, ...args, ...(whole ? ['--to-seq', 'latest'] : []));
+  assert.equal(point.code, 0, point.stderr);
+  cluster.id = `restored-${point.digest.slice(0, 8)}`;
+  for (const node of cluster.nodes) {
+    await node.kill();
+    rmSync(node.dataDir, { recursive: true, force: true });
+    await cluster.ctlOk('restore', dir, '--config', node.writeConfig(), ...args);
+  }
+  await Promise.all(cluster.nodes.map((node) => node.start().ready()));
+  return point;
+}
