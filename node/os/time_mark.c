@@ -7,13 +7,15 @@
 
 void time_mark_load(struct time_mark *m, const char *directory, const char *name)
 {
-    struct stat file = {0};
+    struct stat file;
+    uint64_t unix_ms = 0;
 
     snprintf(m->path, sizeof m->path, "%s/%s", directory, name);
-    m->unix_ms = m->saved_ms =
-        stat(m->path, &file) != 0
-            ? 0
-            : (uint64_t)file.st_mtim.tv_sec * 1000 + (uint64_t)file.st_mtim.tv_nsec / 1000000;
+    if (stat(m->path, &file) == 0) {
+        unix_ms = (uint64_t)file.st_mtim.tv_sec * 1000 + (uint64_t)file.st_mtim.tv_nsec / 1000000;
+    }
+    m->unix_ms = unix_ms;
+    m->saved_ms = unix_ms;
 }
 
 void time_mark_set(struct time_mark *m, uint64_t unix_ms, uint64_t tolerance_ms)

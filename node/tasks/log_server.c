@@ -61,7 +61,8 @@ void log_server_publish(struct log_server *s, uint64_t committed, uint64_t leade
 {
     atomic_store_explicit(&s->committed, committed, memory_order_release);
     if (leader_commit == 0) {
-        s->target = s->target_ms = s->current_until_ms = 0;
+        s->target = s->target_ms = 0;
+        s->current_until_ms = 0;
     } else if (committed >= s->target) {
         uint64_t now = node_now_ms(NULL);
         uint64_t as_of_ms = committed >= leader_commit ? now : s->target_ms;
