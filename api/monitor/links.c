@@ -15,8 +15,7 @@ enum {
 static const char *const remedies[RPC_CAUSES] = {
     [CAUSE_UNREACHABLE] =
         "start its nodes, and check the network and the endpoints in florinctl shard list",
-    [CAUSE_NO_LEADER] = "reconnect the node, or start a majority of the voters; see florinctl "
-                        "cluster status on that shard",
+    [CAUSE_NO_LEADER] = "reconnect the node, or start a majority of its shard's voters",
     [CAUSE_WRONG_CLUSTER] = "correct the address with florinctl shard endpoints",
     [CAUSE_RESTORED] = "run florinctl shard repair",
     [CAUSE_CLOCK_SKEW] = "synchronize the clocks of both hosts; see docs/operating/clocks.md",
