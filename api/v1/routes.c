@@ -127,7 +127,7 @@ static const struct route routes[] = {
     {"GET", "/v1/keys/{id}", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_key},
     {"PATCH", "/v1/keys/{id}", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_key_update},
     {"GET", "/v1/secret-box", OPERATOR | AUDITOR, BODY_NONE, ON_ALL, .handle = handle_secret_box},
-    {"POST", "/v1/secret-box/reencrypt", OPERATOR, BODY_OPTIONAL, ON_ALL,
+    {"POST", "/v1/secret-box/reencrypt", OPERATOR, BODY_NONE, ON_ALL,
      .handle = handle_secret_box_reencrypt},
     {"GET", "/v1/cluster", READERS, BODY_NONE, ON_THIS_OR_NAMED, .handle = handle_cluster},
     {"POST", "/v1/cluster/members", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,

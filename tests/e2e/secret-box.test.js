@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { restore } from './archive/support.js';
 import { bet, metric } from './shards/support.js';
 import { startCluster } from './support/cluster.js';
 import { addHmacKey, newBoxKey, restartWithKeys, signedPost } from './support/secrets.js';
@@ -19,6 +20,9 @@ while (signers.length < KEYS) {
 }
 cluster.write('new.key', newBoxKey());
 cluster.write('unrelated.key', newBoxKey());
+await cluster.ctlOk('archive', 'archive');
+const { seq: before } = (await cluster.ledger()).at(-1);
+await cluster.ok('provider', 'POST', '/v1/bets', bet('alice'));
 
 test('a node with the wrong key says so', async () => {
   assert.match(await cluster.ctlOk('secret-box', 'status'), /\b300\b/);
@@ -42,4 +46,12 @@ test('every secret is re-encrypted, whichever of several keys it needs', async (
     await waitFor('a bet', async () => (await signedPost(node, signer, '/v1/bets', bet('alice'))).status === 200);
   }
   assert.equal((await cluster.ok('auditor', 'GET', '/v1/secret-box')).undecryptable, 0);
+});
+
+test('a point of an archive from before the rotation opens with the retained key', async () => {
+  await cluster.ctlOk('archive', 'archive');
+  await restore(cluster, 'archive', '--to-seq', String(before));
+  assert.equal((await cluster.ok('auditor', 'GET', '/v1/secret-box')).undecryptable, KEYS);
+  await restartWithKeys(node, 'new.key', 'box.key');
+  assert.match(await cluster.ctlOk('secret-box', 'reencrypt', '--timeout', '90s'), /can be removed/);
 });

@@ -2,7 +2,6 @@
 
 #include "api/auth/signature.h"
 #include "api/dialect/endpoints.h"
-#include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/secret_box/survey.h"
@@ -90,8 +89,7 @@ int handle_secret_box_reencrypt(struct exchange *x)
 {
     struct survey survey = {0};
 
-    if ((x->tree.root != NULL && fields_read(x->tree.root, NULL, 0, NULL, &x->problem) != 0) ||
-        begin(x, &survey) != 0 || check_nodes(x, &survey) != 0) {
+    if (begin(x, &survey) != 0 || check_nodes(x, &survey) != 0) {
         return -1;
     }
     struct run run = {x, .call = routing_call(x)};

@@ -96,7 +96,7 @@ static int reencrypt(struct ctl *ctl, char **args, int n_args)
     for (bool again = true; again;) {
         ctl->expected = ctl_now_ms() < patience_ms ? "secret_box_mismatch" : NULL;
         ctl_reply_release(&reply);
-        rc = ctl_call(ctl, "/v1/secret-box/reencrypt", json_object(), &reply);
+        rc = ctl_send(ctl, "POST", "/v1/secret-box/reencrypt", NULL, &reply);
         json_int_t done = json_integer_value(json_object_get(reply.body, "reencrypted"));
 
         total += done;
