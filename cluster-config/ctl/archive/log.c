@@ -52,7 +52,7 @@ static uint64_t protected_index(const struct archiver *a)
 static int store_segment(struct archiver *a, uint64_t last, struct fault *fault)
 {
     struct archive_file segment = a->newest;
-    size_t n_in_bucket = a->n_in_bucket % SEGMENTS_PER_BUCKET;
+    size_t n_in_bucket = a->n_in_bucket < SEGMENTS_PER_BUCKET ? a->n_in_bucket : 0;
 
     segment.first = a->newest.last + 1;
     segment.last = last;

@@ -1,7 +1,7 @@
 // The archiver through crashes, failover, lost log, failing uploads and retention.
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { after, describe, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
@@ -115,6 +115,26 @@ describe('the archiver', { concurrency: true }, () => {
     assert.ok(files(dir, 'log').length < files(cluster.path('remote'), 'log').length);
     const { ranges } = await holds(cluster, dir, last);
     assert.deepEqual(ranges.map((range) => range.from_seq), [points[2].seq]);
+  });
+
+  test('starts a directory after a thousand segments, and reads across directories', async () => {
+    const cluster = await started();
+    for (let i = 0; i < 45; i++) await bet(cluster, 'ann');
+    await cluster.ctlOk('archive', 'archive');
+    const buckets = () => new Set(files(cluster.path('archive'), 'log').map(dirname));
+    const [bucket] = buckets();
+    // These end before the base, so nothing reads them.
+    for (let last = 1; last <= 45; last++) {
+      for (let first = 1; first <= last; first++) {
+        writeFileSync(`${bucket}/${first}-${last}.zst`, '');
+      }
+    }
+    for (let i = 0; i < 2; i++) {
+      const last = await bet(cluster, 'ann');
+      await cluster.ctlOk('archive', 'archive');
+      await holds(cluster, 'archive', last);
+      assert.equal(buckets().size, 2);
+    }
   });
 
   test('rejects wrong options, and a cluster that is not its own', async () => {
