@@ -9,5 +9,6 @@ docs-test: $(BINARIES) $(BUILD)/release-0.1.0/.built ## run the manual's command
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy" \
+	    "$(RUNBOOKS) $(BUILD) install archive" \
 	    "$(RUNBOOKS) $(BUILD) install backup-restore disaster-recovery" \
 	    "$(RUNBOOKS) $(BUILD)/release-0.1.0/build install upgrading membership"

@@ -34,5 +34,9 @@ upgrading)
     ;;
 membership) eventually get /v1/cluster '[.members[] | select(.role == "voter").id] == [1, 2, 4]' ;;
 backup-restore) florinctl backup restored.bak | grep '^cluster *florin-restored-' ;;
+archive)
+    eventually get /v1/cluster '.phase == "closed"'
+    eventually grep 'the cluster was restored' ../host4/florin-archive.log
+    ;;
 disaster-recovery) eventually get /v1/cluster '[.members[].id] == [1]' ;;
 esac

@@ -14,7 +14,11 @@ first=$(realpath "$2")
 shift 2
 work=$(mktemp -d "${TMPDIR:-/tmp}/florin-docs.XXXXXX")
 net=127.$((RANDOM % 250 + 2)).$((RANDOM % 250 + 2))
-export work new
+units=$PWD/cluster-config/deploy/systemd
+export work new units
+# The rclone remote of the archive's page.
+mkdir "$work/offsite"
+export RCLONE_CONFIG_OFFSITE_TYPE=alias RCLONE_CONFIG_OFFSITE_REMOTE=$work/offsite
 
 finish() {
     local rc=$? pids pid

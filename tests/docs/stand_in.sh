@@ -19,6 +19,14 @@ start() { # UNIT
         sed -i '/^ *\(user\|group\|log\) /d' "$host/etc/haproxy/haproxy.cfg"
         command=(haproxy -db -f "$host/etc/haproxy/haproxy.cfg")
     fi
+    if [ "$1" = florin-archive ]; then
+        # The unit's own command line, in which systemd would split the options as a shell does.
+        local line
+        line=$(sed -n "/^ExecStart=/{s|.*/usr/bin/||; s| /| $host/|g; p}" "${units:?}/$1.service")
+        # shellcheck disable=SC2016 # the inner shell expands them
+        command=(bash -c 'set -a; . "$1"; eval "exec ${2%\$*} $ARCHIVE_OPTIONS"' -
+            "$host/etc/florin/archive.env" "$line")
+    fi
     setsid "${command[@]}" >>"$host/$1.log" 2>&1 </dev/null &
     echo $! >"$host/$1.pid"
 }
