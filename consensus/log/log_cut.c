@@ -117,7 +117,9 @@ int log_set_snapshot(struct log *log, const struct log_snapshot *snapshot, struc
     return set_snapshot(log, snapshot, fault) == 0 ? 0 : log_break(log, fault);
 }
 
-enum { CUT_BYTES_MAX = 128 << 20 };
+enum {
+    CUT_BYTES_MAX = 120 << 20
+}; /* two segments of the default size, which are never quite full */
 
 void log_retain(struct log *log, uint64_t index, uint64_t max_bytes)
 {
