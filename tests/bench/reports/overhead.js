@@ -2,45 +2,14 @@
 //
 // Two clusters of three nodes, with and without reports, take turns. Each bet is by a random player
 // and opens a round that is never settled, which is the most that a bet can add to the database.
-import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
-import { connect } from 'node:net';
-
 import { getReport } from '../../e2e/reports/support.js';
 import { startCluster } from '../../e2e/support/cluster.js';
+import { sendBets } from './bets.js';
 import { cpuSeconds, diskShare, importPlayers, show, spread } from './support.js';
 
 const [BETS, PLAYERS] = process.argv.slice(2).map(Number);
 const CONNECTIONS = 64;
 const RUNS = 3;
-
-function betRequest(key) {
-  const id = randomUUID();
-  const n = Math.floor(Math.random() * PLAYERS);
-  const bet = { id, player: `p${n}`, currency: 'EUR', amount: '1', round: id, game: `g${n % 200}` };
-  const body = JSON.stringify(bet);
-  return (
-    `POST /v1/bets HTTP/1.1\r\nHost: florin\r\nAuthorization: Bearer ${key}\r\n` +
-    `Content-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`
-  );
-}
-
-/** Raw sockets keep the client cheap, so that the nodes batch as they do under real load. */
-async function sendBets(node, budget) {
-  const socket = connect(node.port, '127.0.0.1').setEncoding('latin1');
-  const send = () => socket.write(betRequest(node.cluster.keys.provider));
-  let response = '';
-  send();
-  for await (const chunk of socket) {
-    response += chunk;
-    if (!response.trimEnd().endsWith('}')) continue;
-    assert.match(response, /^HTTP\/1.1 (200|503|504)/);
-    budget.done += response.startsWith('HTTP/1.1 200');
-    if (budget.done >= BETS) break;
-    response = '';
-    send();
-  }
-}
 
 /** Microseconds of CPU per bet, on all nodes together. Every bet is indexed before the end. */
 async function measure(cluster, reports) {
@@ -50,7 +19,7 @@ async function measure(cluster, reports) {
     return [cpu(), reports ? cpu('reports') : 0];
   };
   const leader = await cluster.leader();
-  const budget = { done: 0 };
+  const budget = { done: 0, bets: BETS, players: PLAYERS };
   const before = await settled();
   await Promise.all(Array.from({ length: CONNECTIONS }, () => sendBets(leader, budget)));
   return (await settled()).map((seconds, i) => ((seconds - before[i]) * 1e6) / budget.done);

@@ -33,6 +33,7 @@ export function background(program, args, options) {
   const child = spawn('setpriv', ['--pdeathsig', 'KILL', program, ...args], options);
   const exited = once(child, 'exit');
   const handle = {
+    pid: child.pid,
     output: '',
     kill: () => (child.kill('SIGKILL'), exited),
   };
