@@ -2,11 +2,17 @@
 
 #include <stdio.h>
 
+#include "api/codec/time.h"
 #include "api/monitor/roster.h"
 #include "api/shard/catalogue.h"
 #include "statemachine/base/split.h"
 
-enum { ENDPOINTS_TEXT_MAX = SHARD_ENDPOINTS_MAX * (SHARD_URL_MAX + 1), PROBE_SHARE = 4 };
+enum {
+    ENDPOINTS_TEXT_MAX = SHARD_ENDPOINTS_MAX * (SHARD_URL_MAX + 1),
+    /* Each step has its own time, so that silent hosts cannot use up that of the others. */
+    PROBE_TIMEOUT_US = 500000,
+    STORE_TIMEOUT_US = 2000000,
+};
 
 struct plan {
     const struct shard_call *call;
@@ -57,10 +63,11 @@ enum sighting { SEEN_NOTHING, SEEN_THIS_CLUSTER, SEEN_ANOTHER_COPY };
  * *problem says why not. */
 static enum sighting look_at(const struct plan *p, struct slice url, struct problem *problem)
 {
-    struct shard_call call = shard_call_part(p->call, PROBE_SHARE);
+    struct shard_call call = *p->call;
     enum sighting seen = SEEN_NOTHING;
     struct bytes roster = {0};
 
+    call.deadline_us = time_steady_us() + PROBE_TIMEOUT_US;
     call.probed = url;
     call.problem = problem;
     if (shard_query(&call, call.topology->self, TICKET_STALE_QUERY,
@@ -231,6 +238,7 @@ static int store_endpoints(struct shard_call *call, const struct plan *p)
     char note[NOTE_MAX + 1];
     struct bytes encoded = {0};
 
+    call->deadline_us = time_steady_us() + STORE_TIMEOUT_US;
     self->endpoints = slice_of(p->endpoints);
     map.revision++;
     shard_map_encode(&map, &encoded);
@@ -256,6 +264,7 @@ static int carry_out(struct follower *follower, struct shard_call *call, struct 
     struct slice listed = planned->map.shards[planned->self].endpoints;
 
     make_plan(p, listed);
+    call->deadline_us = time_steady_us() + STORE_TIMEOUT_US;
     if (p->count > 0 && !slice_is(listed, p->endpoints)) {
         if (shards_refresh(call, SHARD_HOME) != 0) {
             return -1;

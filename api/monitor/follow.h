@@ -13,7 +13,7 @@ struct follower {
 };
 
 /* One step, for the leader at feature level 3. It does nothing in an unsharded cluster, or on a
- * shard that was restored and not repaired. */
+ * shard that was restored and not repaired. It extends the call's deadline. */
 int follow_members(struct follower *follower, struct shard_call *call);
 
 /* Sets *follows to whether a shard's endpoints include a URL from its roster. */
