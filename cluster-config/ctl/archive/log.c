@@ -8,6 +8,9 @@
 
 enum { SEGMENTS_PER_BUCKET = 1000, HTTP_GONE = 410 };
 
+/* Reads add entries without commands. They get a file of their own only if there are this many. */
+enum { EMPTY_ENTRIES_MAX = 1000 };
+
 enum poll_result {
     POLL_CAUGHT_UP,
     POLL_MORE,
@@ -70,6 +73,7 @@ static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, str
 {
     uint64_t last = a->newest.last, archived = protected_index(a);
     int rc = archiver_source_check(a, endpoint, &a->source, true, fault);
+    bool has_commands = false;
     struct log_page page;
 
     if (rc != 0) {
@@ -85,11 +89,16 @@ static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, str
             return POLL_BROKEN;
         }
         if (page.count > 0) {
-            segment_append(&a->segment, ctl_http_answer(&a->ctl));
+            struct slice data = ctl_http_answer(&a->ctl);
+
+            segment_append(&a->segment, data);
+            has_commands |=
+                data.len > LOG_PAGE_HEADER_BYTES + (size_t)page.count * LOG_PAGE_ENTRY_HEADER_BYTES;
             last += page.count;
         }
     } while (page.count > 0 && last < page.commit_index && a->segment.len < SEGMENT_BYTES_FULL);
-    if (last > a->newest.last && store_segment(a, last, fault) != 0) {
+    if ((has_commands || last - a->newest.last >= EMPTY_ENTRIES_MAX) &&
+        store_segment(a, last, fault) != 0) {
         return POLL_FAILED;
     }
     if (!page.current) {

@@ -137,6 +137,15 @@ describe('the archiver', { concurrency: true }, () => {
     }
   });
 
+  test('writes no file for a cluster that only serves reads', async () => {
+    const cluster = await started();
+    await cluster.ctlOk('archive', 'archive');
+    const before = files(cluster.path('archive'), 'log');
+    await cluster.ok('auditor', 'GET', '/v1/players/ann/balances');
+    await cluster.ctlOk('archive', 'archive');
+    assert.deepEqual(files(cluster.path('archive'), 'log'), before);
+  });
+
   test('rejects wrong options, and a cluster that is not its own', async () => {
     const [cluster, stranger] = await Promise.all([started(), started()]);
     mkdirSync(cluster.path('with space'));
