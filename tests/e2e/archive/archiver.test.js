@@ -1,6 +1,6 @@
 // The archiver through crashes, failover, lost log, failing uploads and retention.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { after, describe, test } from 'node:test';
 
@@ -135,6 +135,16 @@ describe('the archiver', { concurrency: true }, () => {
       await holds(cluster, 'archive', last);
       assert.equal(buckets().size, 2);
     }
+  });
+
+  test('recognizes its cluster by an audit event from after the history began', async () => {
+    const cluster = await started();
+    await cluster.ctlOk('archive', 'archive');
+    const [{ history }] = (await verify(cluster, 'archive')).ranges;
+    const source = JSON.parse(readFileSync(cluster.path(`archive/shard-home/${history}/source.json`)));
+    const { actions } = await cluster.ok('auditor', 'GET', `/v1/audit?from=${source.event}`);
+    assert.equal(actions[0].hash, source.event_hash);
+    assert.ok(source.event_is_own && /backup|log_read/.test(actions[0].call));
   });
 
   test('writes no file for a cluster that only serves reads', async () => {
