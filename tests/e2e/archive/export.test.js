@@ -8,6 +8,7 @@ import { bet, restore } from '../shards/support.js';
 import { ROOT } from '../support/cluster.js';
 import { startPostgres } from '../support/postgres.js';
 import { startShards } from '../support/shards.js';
+import { restore as restoreArchive } from './support.js';
 
 const options = { nodes: 1, config: { http_threads: 32, reports: 'no' } };
 const [site, postgres] = await Promise.all([startShards(1, options), startPostgres()]);
@@ -29,7 +30,6 @@ async function play(count) {
   }
 }
 
-const backUp = (cluster, shard) => cluster.ctlOk('backup', 'backup', '--shard', shard, '--force');
 const repair = () => home.ctlOk('shard', 'repair', '--timeout', '90s');
 const exported = (shard) =>
   postgres.query(`SELECT hash FROM florin.entries WHERE shard = '${shard}' ORDER BY seq`);
@@ -52,17 +52,20 @@ test('it continues under new cluster ids if its positions survived', async () =>
   await play(2);
   await home.ctlOk(...EXPORT);
   await play(1);
-  await Promise.all([backUp(home, 'home'), backUp(s2, 's2')]);
-  await Promise.all([restore(home), restore(s2)]);
+  await home.ctlOk('archive', 'archive');
+  for (const [shard, cluster] of Object.entries(site.shards)) {
+    await restoreArchive(cluster, home.path('archive'), '--shard', shard);
+  }
   await assertExportEqualsLedgers();
   await repair();
+  for (const shard of ['home', 's2']) await home.ctlOk('cluster', 'open', '--shard', shard);
   await play(1);
   await assertExportEqualsLedgers();
 });
 
 test('it names the last matching entry of a shard that lost some, and can be rewound', async () => {
   const { length: seq } = await site.ledger('s2');
-  await backUp(s2, 's2');
+  await s2.ctlOk('backup', 'backup', '--shard', 's2');
   await play(3);
   await home.ctlOk(...EXPORT);
   const before = await exported('s2');
