@@ -37,10 +37,17 @@ static int read_directory(const struct state *s, struct slice players, struct by
 
     for (struct placement p = placement_take(&in); !in.failed && out->len < DIRECTORY_PAGE_MAX;
          p = placement_take(&in)) {
-        if (state_locate(s, p.player, &p.shard, fault) != 0) {
+        char mark[DUPLICATE_MARK_BYTES];
+        unsigned marked = SHARD_NONE;
+
+        if (state_locate(s, p.player, &p.shard, fault) != 0 ||
+            (p.shard == SHARD_HERE &&
+             state_locate(s, duplicate_mark(p.player, SHARD_NONE, mark), &marked, fault) != 0)) {
             return -1;
         }
-        bytes_append_u8(out, (uint8_t)p.shard);
+        /* A player who happens to have the mark's name is no mark. */
+        bytes_append_u8(out, marked == SHARD_NONE || marked == SHARD_HERE ? (uint8_t)p.shard
+                                                                          : SHARD_NONE);
     }
     return 0;
 }

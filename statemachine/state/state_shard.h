@@ -8,6 +8,7 @@
  *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
  *                    an encoded claim          likewise; no player id begins with such a byte
+ *                    a duplicate_mark          likewise, on any shard
  *
  * Return values, borrowing and threads are as in state.h. */
 #ifndef FLORIN_STATE_SHARD_H

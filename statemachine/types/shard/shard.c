@@ -1,5 +1,8 @@
 #include "statemachine/types/shard/shard.h"
 
+#include <sodium.h>
+#include <stdio.h>
+
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
 #include "statemachine/types/shard/roster.h"
@@ -104,6 +107,25 @@ struct catalogue_entry catalogue_entry_take(struct cursor *in)
                   (entry.kind == CATALOGUE_MAP ? shard_map_decode(entry.row, &map) != 0
                                                : entry.name.len == 0);
     return entry;
+}
+
+size_t catalogue_disabled_offset(enum catalogue_kind kind)
+{
+    if (kind == CATALOGUE_KEY) {
+        return 1; /* after the role */
+    }
+    return kind == CATALOGUE_PRINCIPAL ? 1 + sizeof(uint64_t) : SIZE_MAX; /* and the origin */
+}
+
+struct slice duplicate_mark(struct slice player, unsigned shard,
+                            char out[static DUPLICATE_MARK_BYTES])
+{
+    size_t len = (size_t)snprintf(out, DUPLICATE_MARK_BYTES, "duplicate:%u:", shard);
+    uint8_t digest[crypto_generichash_BYTES_MIN];
+
+    crypto_generichash(digest, sizeof digest, (const uint8_t *)player.base, player.len, NULL, 0);
+    sodium_bin2hex(out + len, DUPLICATE_MARK_BYTES - len, digest, sizeof digest);
+    return slice_of(out);
 }
 
 void placement_append(struct bytes *out, struct placement placement)

@@ -77,6 +77,9 @@ struct catalogue_entry {
 
 void catalogue_entry_append(struct bytes *out, const struct catalogue_entry *entry);
 struct catalogue_entry catalogue_entry_take(struct cursor *in);
+/* Where a key's or principal's row has its `disabled` byte; a shorter row is enabled. SIZE_MAX for
+ * other kinds. */
+size_t catalogue_disabled_offset(enum catalogue_kind kind);
 
 /* A sequence of placements is the payload of COMMAND_PLACE and of QUERY_DIRECTORY, which ignores
  * `shard`. Both return one shard number per player, as a byte. */
@@ -87,6 +90,13 @@ struct placement {
 
 void placement_append(struct bytes *out, struct placement placement);
 struct placement placement_take(struct cursor *in);
+
+/* A repair marks the copies of a duplicate player by placing a derived name on their shards. That
+ * needs no new command, so it works at feature level 2. QUERY_DIRECTORY ignores a copy that is
+ * marked with SHARD_NONE. The player's shard is marked with each shard whose copy it has merged. */
+enum { DUPLICATE_MARK_BYTES = sizeof "duplicate:32:" + 32 };
+struct slice duplicate_mark(struct slice player, unsigned shard,
+                            char out[static DUPLICATE_MARK_BYTES]);
 
 /* What QUERY_OWNER looks for, in its `seq`. */
 enum owned_kind {
