@@ -1678,7 +1678,9 @@ paths:
     post:
       operationId: repairShards
       summary: Readmit restored shards
-      description: Does one step. Repeat with `after` until `next` is null. Needs every shard.
+      description: |
+        Does one step. Repeat with `after` until `next` is null. Needs every shard. Fails with
+        `shard_conflict` while a second cluster answers as one of them.
       x-florin-roles: [operator]
       requestBody:
         required: false
@@ -1689,6 +1691,40 @@ paths:
           description: The progress.
           content:
             application/json: {schema: {$ref: "#/components/schemas/ShardRepairStep"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/shards/duplicates:
+    get:
+      operationId: listDuplicates
+      summary: List players who exist on another shard than the directory says
+      description: |
+        Only a restore causes these. Merged players are left out until they need another correction.
+        A page may be empty and still have a `next`. Needs every shard.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: after, in: query, description: The `next` of the previous response., schema: {type: string}}
+      responses:
+        "200":
+          description: Up to 100 players.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Duplicates"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/shards/duplicates/{id}/merge:
+    parameters:
+      - {name: id, in: path, required: true, description: The player id., schema: {$ref: "#/components/schemas/LongId"}}
+    post:
+      operationId: mergeDuplicate
+      summary: Move a duplicate player's money to one shard
+      description: Books the listed corrections. Safe to repeat. The player stays frozen.
+      x-florin-roles: [platform]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/DuplicateMerge"}}
+      responses:
+        "200":
+          description: The player, with the corrections that this request booked.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Duplicate"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/shards/{id}:
     parameters:
@@ -3338,7 +3374,7 @@ components:
         home: {type: boolean}
         weight: {$ref: "#/components/schemas/ShardWeight"}
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
-        status: {type: string, enum: [up, down, restored]}
+        status: {type: string, enum: [up, down, restored, diverged, drill]}
         detail: {type: string, description: Why the shard is not up.}
         cause:
           type: string
@@ -3391,7 +3427,43 @@ components:
       properties:
         restored: {type: array, items: {$ref: "#/components/schemas/Id"}}
         players: {type: integer, description: Directory entries checked in this step.}
+        frozen: {type: integer, description: Duplicate players frozen in this step.}
+        conflicts:
+          type: array
+          description: Ids of payments that one shard has handed over and another has assigned.
+          items: {type: string}
+        home_reachable: {type: boolean, description: "In the last step: whether the home shard answers at its endpoints."}
         next: {type: string, nullable: true}
+    Duplicate:
+      type: object
+      required: [player, strays, contained, corrections]
+      properties:
+        player: {$ref: "#/components/schemas/LongId"}
+        shard: {type: string, description: The shard in the directory. Absent if the directory lacks the player.}
+        strays: {type: array, description: The other shards that have the player., items: {type: string}}
+        contained: {type: boolean, description: A repair has frozen the strays and taken them out of routing.}
+        corrections:
+          type: array
+          items:
+            type: object
+            required: [shard, id, currency, amount]
+            properties:
+              shard: {type: string}
+              id: {type: string}
+              currency: {type: string}
+              amount: {type: string, description: A decimal. A negative one takes from the player.}
+    Duplicates:
+      type: object
+      required: [duplicates, next]
+      properties:
+        duplicates: {type: array, items: {$ref: "#/components/schemas/Duplicate"}}
+        next: {type: string, nullable: true}
+    DuplicateMerge:
+      type: object
+      additionalProperties: false
+      required: [reason]
+      properties:
+        reason: {type: string, description: Recorded with each correction.}
     Upgrade:
       type: object
       additionalProperties: false

@@ -379,6 +379,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     if (options->cluster_id != NULL) {
         s->api.shards =
             shards_new(options->gate, &s->origins, options->cluster_id, &s->keyring, threads);
+        s->api.shards->drill = options->restoration.drill;
         s->poller = shard_poller_start(s->api.shards, options->reporter);
         s->api.monitor =
             monitor_start(&s->api, &(struct listeners){options->advertise_url,

@@ -75,8 +75,28 @@ static unsigned find_shard(const struct exchange *x, struct slice name)
     return shard_map_find(&x->topology->map, name);
 }
 
+/* A drill copy has only the shard that it was restored from. */
+static int select_drill(struct exchange *x, struct slice name)
+{
+    struct shard_call call = routing_call(x);
+    struct shard_status own;
+
+    if (shard_status_read(&call, SHARD_LOCAL, TICKET_STALE_QUERY, &own) != 0) {
+        return -1;
+    }
+    x->shard = SHARD_HOME;
+    return slice_is(name, own.name[0] != '\0' ? own.name : SHARD_HOME_NAME)
+               ? 0
+               : problem_set(&x->problem, PROBLEM_UNKNOWN_SHARD,
+                             "This cluster is a drill copy of another shard than %.*s.",
+                             (int)name.len, name.base);
+}
+
 int routing_select(struct exchange *x, struct slice name)
 {
+    if (x->api->shards != NULL && x->api->shards->drill) {
+        return select_drill(x, name);
+    }
     if (find_shard(x, name) == SHARD_NONE && x->api->shards != NULL) {
         struct shard_call call = routing_call(x);
 

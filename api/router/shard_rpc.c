@@ -116,6 +116,9 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
 {
     uint64_t now_ms = time_now_ms();
 
+    if (call->shards->drill) {
+        return "it " SHARD_DRILL_TEXT;
+    }
     if (h->sent_at_ms > now_ms + RPC_CLOCK_SKEW_MS || now_ms > h->sent_at_ms + RPC_CLOCK_SKEW_MS) {
         return RPC_CLOCK_TEXT;
     }

@@ -44,12 +44,15 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
     const struct shard_map *map = &call->topology->map;
     struct slice name = map->shards[shard].name;
 
+    if (call->shards->drill) {
+        return problem_set(call->problem, PROBLEM_SHARD_CONFLICT, "This cluster " SHARD_DRILL_TEXT);
+    }
     if (!call->shards->has_key) {
         note_cause(call, CAUSE_SECRET_BOX);
         return problem_set(call->problem, PROBLEM_UNAVAILABLE,
                            "This node needs a secret_box_file to reach other shards.");
     }
-    /* A backup restored for a drill must not write to the live shards. */
+    /* A restored shard may be a second copy, which must not write to the live shards. */
     if (mutates && check_not_restored(call) != 0) {
         return -1;
     }

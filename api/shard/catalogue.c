@@ -1,59 +1,192 @@
 #include "api/shard/catalogue.h"
 
-#include <stdlib.h>
+#include <sys/param.h>
 
-static uint64_t last_version(const struct bytes *page)
+/* Appends one page to *log, and advances *after to its last version. */
+static int read_page(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
+                     uint64_t *after, struct bytes *log)
 {
-    uint64_t version = 0;
+    struct shard_call source = *call;
+    size_t start = log->len;
 
-    for (struct cursor in = cursor_of(page->base, page->len); in.left > 0 && !in.failed;) {
-        version = catalogue_entry_take(&in).version;
+    source.authoritative = shard == SHARD_HOME;
+    if (shard_query(&source, shard, kind, &(struct query){QUERY_CATALOGUE, .seq = *after}, log) !=
+        0) {
+        return -1;
     }
-    return version;
+    struct cursor in = cursor_of(log->base, log->len);
+
+    for (cursor_take(&in, start); in.left > 0 && !in.failed;) {
+        *after = catalogue_entry_take(&in).version;
+    }
+    return log->len > start && in.failed
+               ? problem_set(call->problem, PROBLEM_INTERNAL, "A catalogue entry is malformed.")
+               : 0;
 }
 
-int catalogue_copy(const struct shard_call *call, enum ticket_kind kind, unsigned from, unsigned to,
-                   uint64_t after)
+int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after, struct bytes *log)
 {
-    struct command *c = calloc(1, sizeof *c);
-    struct query q = {QUERY_CATALOGUE, .seq = after};
-    struct shard_call source = *call;
-    struct bytes page = {0};
+    for (size_t len = SIZE_MAX; len != log->len;) {
+        len = log->len;
+        if (read_page(call, shard, TICKET_QUERY, &after, log) != 0) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log)
+{
+    struct command c = {COMMAND_CATALOGUE, .payload = {log.base, 0}};
+
+    for (struct cursor in = cursor_of(log.base, log.len); in.left > 0 && !in.failed;) {
+        size_t left = in.left;
+
+        catalogue_entry_take(&in);
+        if (c.payload.len + left - in.left > PAYLOAD_MAX) {
+            if (shard_command(call, shard, &c, NULL) != 0) {
+                return -1;
+            }
+            c.payload = (struct slice){c.payload.base + c.payload.len, 0};
+        }
+        c.payload.len += left - in.left;
+    }
+    return c.payload.len == 0 ? 0 : shard_command(call, shard, &c, NULL);
+}
+
+static bool take_map(const struct catalogue_entry *entry, struct shard_map *map)
+{
+    return entry->kind == CATALOGUE_MAP && shard_map_decode(entry->row, map) == 0;
+}
+
+int catalogue_copy(const struct shard_call *call, unsigned shard, uint64_t after, bool admits)
+{
+    struct bytes log = {0}, copy = {0}, row = {0};
+    int rc = catalogue_read(call, SHARD_HOME, after, &log);
+
+    for (struct cursor in = cursor_of(log.base, log.len); rc == 0 && in.left > 0;) {
+        struct catalogue_entry entry = catalogue_entry_take(&in);
+        struct shard_map map;
+
+        if (!admits && take_map(&entry, &map)) {
+            map.shards[shard].cluster_id = slice_of("");
+            bytes_clear(&row);
+            shard_map_encode(&map, &row);
+            entry.row = slice_of_bytes(&row);
+        }
+        catalogue_entry_append(&copy, &entry);
+    }
+    rc = rc != 0 ? -1 : catalogue_write(call, shard, slice_of_bytes(&copy));
+    bytes_release(&log);
+    bytes_release(&copy);
+    bytes_release(&row);
+    return rc;
+}
+
+/* Reads into *page the home shard's entries from the shard's last one on. Returns 1 if the two
+ * logs differ there. Otherwise *news is the rest of the page. */
+static int compare(const struct shard_call *call, enum ticket_kind kind, unsigned shard,
+                   uint64_t version, struct bytes *page, struct cursor *news)
+{
+    uint64_t after = MAX(version, 1) - 1, own_after = after;
+    struct bytes own = {0};
     int rc;
 
-    if (c == NULL) {
-        return problem_set(call->problem, PROBLEM_OVERLOADED, "%s", "");
+    bytes_clear(page);
+    rc = read_page(call, SHARD_HOME, kind, &after, page);
+    *news = cursor_of(page->base, page->len);
+    if (rc == 0 && version > 0 && (rc = read_page(call, shard, kind, &own_after, &own)) == 0) {
+        struct cursor in = cursor_of(own.base, own.len);
+        const struct catalogue_entry a = catalogue_entry_take(&in), b = catalogue_entry_take(news);
+
+        rc = in.failed || news->failed || a.kind != b.kind || !slice_equal(a.name, b.name) ||
+             !slice_equal(a.row, b.row);
     }
-    c->type = COMMAND_CATALOGUE;
-    source.authoritative = true;
-    while ((rc = shard_query(&source, from, kind, &q, &page)) == 0 && page.len > 0) {
-        c->payload = slice_of_bytes(&page);
-        rc = shard_command(call, to, c, NULL);
-        if (rc != 0) {
-            break;
-        }
-        q.seq = last_version(&page);
-        bytes_clear(&page);
+    bytes_release(&own);
+    return rc;
+}
+
+/* Two logs can end alike by chance. Epochs then tell them apart, as each repair has its own. */
+static int is_ahead(const struct shard_call *call, const struct shard_status *status)
+{
+    struct shard_call home = *call;
+
+    home.authoritative = true;
+    if (shards_refresh(&home, SHARD_HOME) != 0) {
+        return -1;
+    }
+    return status->epoch > home.topology->map.epoch;
+}
+
+int catalogue_diverged(const struct shard_call *call, unsigned shard,
+                       const struct shard_status *status)
+{
+    struct bytes page = {0};
+    struct cursor news;
+    int rc = compare(call, TICKET_STALE_QUERY, shard, status->catalogue_version, &page, &news);
+
+    if (rc == 1) { /* a node that lags may lack the entry */
+        rc = compare(call, TICKET_QUERY, shard, status->catalogue_version, &page, &news);
     }
     bytes_release(&page);
-    free(c);
+    return rc != 0 || (shard != SHARD_LOCAL && status->epoch <= call->topology->map.epoch)
+               ? rc
+               : is_ahead(call, status);
+}
+
+/* Cuts *entries before a map with the cluster_id of a restored shard. Such a map is either of an
+ * earlier restore of the same backup, or a repair is about to deliver it. */
+static bool withhold_admission(struct slice *entries, const struct shard_status *status)
+{
+    for (struct cursor in = cursor_of(entries->base, entries->len);
+         status->restored && in.left > 0;) {
+        size_t left = in.left;
+        const struct catalogue_entry entry = catalogue_entry_take(&in);
+        struct shard_map map;
+        unsigned self;
+
+        if (take_map(&entry, &map) &&
+            (self = shard_map_find(&map, slice_of(status->name))) != SHARD_NONE &&
+            slice_is(map.shards[self].cluster_id, status->cluster_id)) {
+            entries->len -= left;
+            return true;
+        }
+    }
+    return false;
+}
+
+static int extend(const struct shard_call *call, unsigned shard, const struct shard_status *status)
+{
+    struct bytes log = {0};
+    int rc = catalogue_diverged(call, shard, status);
+
+    if (rc == 1) {
+        return problem_set(call->problem, PROBLEM_SHARD_CONFLICT, "Shard %s " SHARD_DIVERGED_TEXT,
+                           status->name);
+    }
+    if (rc == 0 && (rc = catalogue_read(call, SHARD_HOME, status->catalogue_version, &log)) == 0) {
+        struct slice entries = slice_of_bytes(&log);
+        bool withheld = withhold_admission(&entries, status);
+
+        rc = catalogue_write(call, shard, entries);
+        if (rc == 0 && withheld) {
+            rc = problem_set(call->problem, PROBLEM_UNAVAILABLE, "Shard %s " SHARD_RESTORED_TEXT,
+                             status->name);
+        }
+    }
+    bytes_release(&log);
     return rc;
 }
 
 /* A stale version only makes the shard receive some entries twice. */
-static int catch_up(const struct shard_call *call, enum ticket_kind kind, unsigned shard)
-{
-    struct shard_state state;
-
-    return shard_read_state(call, shard, TICKET_STALE_QUERY, &state) != 0
-               ? -1
-               : catalogue_copy(call, kind, SHARD_HOME, shard, state.catalogue_version);
-}
-
 static int push_to(struct shard_call *call, unsigned shard, void *context)
 {
+    struct shard_status status;
+
     (void)context;
-    return catch_up(call, TICKET_QUERY, shard);
+    return shard_status_read(call, shard, TICKET_STALE_QUERY, &status) != 0
+               ? -1
+               : extend(call, shard, &status);
 }
 
 uint64_t catalogue_push(const struct shard_call *call)
@@ -69,5 +202,15 @@ uint64_t catalogue_push(const struct shard_call *call)
 /* A linearizable read would add a barrier to the home shard's log each time. */
 int catalogue_poll(const struct shard_call *call)
 {
-    return catch_up(call, TICKET_STALE_QUERY, SHARD_LOCAL);
+    struct shard_status status;
+    struct bytes page = {0};
+    struct cursor news;
+
+    if (shard_status_read(call, SHARD_LOCAL, TICKET_STALE_QUERY, &status) != 0) {
+        return -1;
+    }
+    int rc = compare(call, TICKET_STALE_QUERY, SHARD_LOCAL, status.catalogue_version, &page, &news);
+
+    bytes_release(&page);
+    return rc < 0 || (rc == 0 && news.left == 0) ? rc : extend(call, SHARD_LOCAL, &status);
 }

@@ -2,6 +2,7 @@
 
 #include "api/shard/directory.h"
 #include "statemachine/types/shard/handover.h"
+#include "statemachine/types/texts.h"
 
 static int decode(const struct shard_call *call, struct cursor in, struct handover *h)
 {
@@ -122,7 +123,8 @@ int handovers_resume(struct shard_call *call, uint64_t *settled)
     return state < 0 || continue_index(call, reserve_ms) != 0 || failed != 0 ? -1 : 0;
 }
 
-int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position, uint64_t restored)
+int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position,
+                    struct bytes *conflicts)
 {
     const struct query q = {QUERY_HANDOVER, .seq = position};
     struct bytes reply = {0};
@@ -130,9 +132,12 @@ int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position, 
     int rc = read_handover(call, shard, TICKET_QUERY, &q, &reply, &h);
 
     if (rc > HANDOVER_NONE) {
-        rc = ((h.former | SHARD_BIT(h.holder)) & restored) == 0
-                 ? 0
-                 : commit(call, &h, h.former & restored);
+        rc = commit(call, &h, h.former & ~SHARD_BIT(h.holder));
+        if (rc != 0 && call->problem->verdict == VERDICT_CANNOT_HAND_OVER) {
+            text_append(conflicts, h.payment.id);
+            *call->problem = (struct problem){0};
+            rc = 0;
+        }
     } else if (rc == HANDOVER_NONE || shard_call_needs_upgrade(call)) {
         *call->problem = (struct problem){0};
         rc = 1;

@@ -35,7 +35,7 @@ struct shard_poller {
     struct reporter *reporter;
     pthread_t thread;
     int stop_fd;
-    bool failing[JOBS];
+    int failing[JOBS]; /* the problem's status, or 0 */
     uint64_t settled_handovers;
 };
 
@@ -69,9 +69,9 @@ static void poll_job(struct shard_poller *poller, enum job job)
         view.leader_id != view.node_id) {
         return;
     }
-    bool failing = run_job(poller, job, &call, view.feature_level) != 0;
+    int failing = run_job(poller, job, &call, view.feature_level) != 0 ? problem.status : 0;
 
-    if (failing && !poller->failing[job]) {
+    if (failing && failing != poller->failing[job]) {
         report(poller->reporter, LEVEL_WARN, "shard", jobs[job].failed, "why=\"%s\"",
                problem.detail[0] != '\0' ? problem.detail : problem.title);
     } else if (!failing && poller->failing[job]) {

@@ -11,6 +11,8 @@
 #include "api/shard/client.h"
 #include "api/shard/envelope.h"
 
+#define SHARD_DRILL_TEXT "is a copy for a drill, which talks to no shard"
+
 /* One revision of the shard map. Immutable, and valid as long as its struct shards. */
 struct topology {
     struct shard_map map;
@@ -26,6 +28,7 @@ struct shards {
     struct origins *origins;
     char cluster_id[SHORT_ID_MAX + 1];
     unsigned workers; /* HTTP threads */
+    bool drill;       /* a copy for a drill: it ignores its shard map and talks to no shard */
     bool has_key;
     struct keyring keys; /* of the envelopes */
     struct rpc_client *client;

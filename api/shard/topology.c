@@ -57,12 +57,20 @@ static uint64_t order(const struct topology *t)
     return t == NULL ? 0 : (uint64_t)t->map.epoch << 32 | t->map.revision;
 }
 
-/* Needs the lock. NULL if the map is malformed. */
-static const struct topology *intern(struct shards *shards, struct slice self, struct slice map)
+static bool is_replaced(const struct shards *shards, const struct topology *t)
+{
+    return t->self != SHARD_NONE &&
+           !slice_is(t->map.shards[t->self].cluster_id, shards->cluster_id);
+}
+
+/* Needs the lock. NULL if the map is malformed. `restored` overrules the map. */
+static const struct topology *intern(struct shards *shards, struct slice self, struct slice map,
+                                     bool restored)
 {
     struct topology *t = shards->known;
 
-    while (t != NULL && !slice_equal(slice_of_bytes(&t->encoded), map)) {
+    while (t != NULL && !(slice_equal(slice_of_bytes(&t->encoded), map) &&
+                          t->restored == (restored || is_replaced(shards, t)))) {
         t = t->older;
     }
     if (t != NULL || (t = calloc(1, sizeof *t)) == NULL) {
@@ -75,8 +83,7 @@ static const struct topology *intern(struct shards *shards, struct slice self, s
     }
     memcpy(t->self_name, self.base, self.len);
     t->self = shard_map_find(&t->map, self);
-    t->restored =
-        t->self != SHARD_NONE && !slice_is(t->map.shards[t->self].cluster_id, shards->cluster_id);
+    t->restored = restored || is_replaced(shards, t);
     t->older = shards->known;
     shards->known = t;
     if (order(t) >= order(atomic_load(&shards->current))) {
@@ -95,12 +102,14 @@ static int read_map(struct shard_call *call, unsigned shard, enum ticket_kind ki
     if (rc != 0 && shard_call_needs_upgrade(call)) {
         *call->problem = (struct problem){0}; /* feature level 1 has no shards */
         rc = 0;
-    } else if (rc == 0 && state.map.len > 0) {
+    } else if (rc == 0 && state.map.len > 0 && !call->shards->drill) {
         struct slice self =
             call->topology == NULL ? state.name : slice_of(call->topology->self_name);
+        /* Another shard's map may know this cluster_id from an earlier restore. */
+        bool restored = !slice_equal(self, state.name) && call->topology->restored;
 
         pthread_mutex_lock(&call->shards->lock);
-        const struct topology *t = intern(call->shards, self, state.map);
+        const struct topology *t = intern(call->shards, self, state.map, restored);
         pthread_mutex_unlock(&call->shards->lock);
         if (t == NULL) {
             rc = problem_set(call->problem, PROBLEM_INTERNAL, "The shard map cannot be read.");

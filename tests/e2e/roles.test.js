@@ -54,6 +54,7 @@ const ACCESS = {
     POST /v1/sessions
     DELETE /v1/sessions/{session}
     POST /v1/sessions/{session}/rotate
+    POST /v1/shards/duplicates/{id}/merge
     POST /v1/transactions/{id}/void
     POST /v1/wins/{id}/release`,
   'platform operator auditor': `
@@ -79,6 +80,7 @@ const ACCESS = {
     GET /v1/reports/{name}
     GET /v1/request-counts
     GET /v1/shards
+    GET /v1/shards/duplicates
     GET /v1/search
     GET /v1/sessions
     GET /v1/sessions/{session}

@@ -9,6 +9,7 @@
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/levels.h"
 #include "api/v1/shards/map_edit.h"
+#include "api/v1/shards/rivals.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/level.h"
 
@@ -110,6 +111,29 @@ static int set_endpoints(struct change *c, unsigned number, const char *endpoint
     return 0;
 }
 
+/* A restored copy takes over only from a cluster that no longer answers. */
+static int move_shard(struct change *c, unsigned number)
+{
+    struct slice former = c->edit.draft.map.shards[number].endpoints;
+    struct shard_call call = c->edit.call;
+    struct topology remote;
+    struct shard_status status;
+
+    if (set_endpoints(c, number, c->endpoints) != 0) {
+        return -1;
+    }
+    remote = c->edit.draft;
+    remote.self = SHARD_NONE;
+    call.topology = &remote;
+    if (shard_status_read(&call, number, TICKET_STALE_QUERY, &status) != 0) {
+        return -1;
+    }
+    if (!status.restored && slice_is(remote.map.shards[number].cluster_id, status.cluster_id)) {
+        return 0;
+    }
+    return rivals_check(&call, number, former, &status) < 0 ? -1 : 0;
+}
+
 static int commit(struct change *c, unsigned number)
 {
     const struct shard *shard = &c->edit.draft.map.shards[number];
@@ -209,7 +233,7 @@ static int join(struct change *c, unsigned number)
     command.payload = slice_of_bytes(&map);
     int rc = shard_command(&c->edit.call, number, &command, NULL);
     bytes_release(&map);
-    return rc != 0 ? -1 : catalogue_copy(&c->edit.call, TICKET_QUERY, SHARD_HOME, number, 0);
+    return rc != 0 ? -1 : catalogue_copy(&c->edit.call, number, 0, true);
 }
 
 int handle_shard_add(struct exchange *x)
@@ -270,7 +294,7 @@ int handle_shard_update(struct exchange *x)
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
                            "At least one shard needs a weight above 0, to take new players.");
     }
-    if (c.endpoints[0] != '\0' && set_endpoints(&c, x->shard, c.endpoints) != 0) {
+    if (c.endpoints[0] != '\0' && move_shard(&c, x->shard) != 0) {
         return -1;
     }
     return commit_and_respond(&c, x->shard);

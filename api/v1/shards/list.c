@@ -3,6 +3,7 @@
 
 #include "api/monitor/follow.h"
 #include "api/request/parameters.h"
+#include "api/shard/catalogue.h"
 #include "api/shard/claims.h"
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/map_edit.h"
@@ -11,25 +12,22 @@ struct health {
     const char *status;
     enum rpc_cause cause;
     bool has_mode, follows_members;
-    struct shard_state state;
+    struct shard_status state;
     char detail[sizeof(struct problem){0}.detail];
 };
 
 static int check_shard(struct shard_call *call, unsigned shard, void *context)
 {
     struct health *health = (struct health *)context + shard;
-    char cluster_id[SHORT_ID_MAX + 1];
 
-    memcpy(cluster_id, call->shards->cluster_id, sizeof cluster_id);
     call->cause = &health->cause;
-    if (shard_read_state(call, shard, TICKET_QUERY, &health->state) != 0 ||
-        (shard != call->topology->self && shard_identify(call, shard, cluster_id) != 0)) {
+    if (shard_status_read(call, shard, TICKET_QUERY, &health->state) != 0) {
         health->status = "down";
         health->cause = health->cause == CAUSE_NONE && shard == call->topology->self
                             ? CAUSE_NO_LEADER
                             : health->cause;
         memcpy(health->detail, call->problem->detail, sizeof health->detail);
-    } else if (slice_is(call->topology->map.shards[shard].cluster_id, cluster_id)) {
+    } else if (!health->state.restored) {
         health->status = "up";
         call->cause = NULL;
         health->has_mode = follow_read_mode(call, shard, &health->follows_members) == 0;
@@ -40,13 +38,24 @@ static int check_shard(struct shard_call *call, unsigned shard, void *context)
     return 0;
 }
 
+static int check_catalogue(struct shard_call *call, unsigned shard, void *context)
+{
+    struct health *health = (struct health *)context + shard;
+
+    if (strcmp(health->status, "up") == 0 && catalogue_diverged(call, shard, &health->state) == 1) {
+        health->status = "diverged";
+        snprintf(health->detail, sizeof health->detail, "It " SHARD_DIVERGED_TEXT);
+    }
+    return 0;
+}
+
 int handle_shard_list(struct exchange *x)
 {
-    const struct shard only = {slice_of(SHARD_HOME_NAME), .weight = SHARD_WEIGHT_DEFAULT};
+    struct shard only = {slice_of(SHARD_HOME_NAME), .weight = SHARD_WEIGHT_DEFAULT};
     struct health health[SHARDS_MAX + 1] = {[SHARD_HOME] = {.status = "up"}};
     struct shard_call call = routing_call(x), part = shard_call_part(&call, 4);
     struct problem ignored;
-    bool has_claims = false;
+    bool has_home = false, has_claims = false;
     uint64_t unswept = 0;
 
     if (parameters_read(x, NULL, 0) != 0) {
@@ -56,13 +65,26 @@ int handle_shard_list(struct exchange *x)
     part.authoritative = true;
     /* Without the home shard, this node's copy of the map has to do. */
     if (call.shards != NULL && shards_load(&part) == 0) {
-        has_claims = shards_refresh(&part, SHARD_HOME) == 0 && part.topology != NULL &&
-                     claims_unswept(&part, TICKET_QUERY, &unswept) == 0;
+        has_home = shards_refresh(&part, SHARD_HOME) == 0 && part.topology != NULL;
+        has_claims = has_home && claims_unswept(&part, TICKET_QUERY, &unswept) == 0;
         x->topology = call.topology = part.topology;
     }
     if (x->topology != NULL) {
         part = shard_call_part(&call, 2);
         shards_fan_out(&part, shards_all(x->topology), check_shard, health);
+    }
+    if (has_home) {
+        part = shard_call_part(&call, 2);
+        shards_fan_out(&part, shards_all(x->topology) & ~SHARD_BIT(SHARD_HOME), check_catalogue,
+                       health);
+    }
+    if (call.shards != NULL && call.shards->drill) {
+        struct health *own = &health[SHARD_HOME];
+
+        shard_status_read(&part, SHARD_LOCAL, TICKET_STALE_QUERY, &own->state);
+        own->status = "drill";
+        snprintf(own->detail, sizeof own->detail, "It " SHARD_DRILL_TEXT ".");
+        only.name = own->state.name[0] != '\0' ? slice_of(own->state.name) : only.name;
     }
     writer_open_map(&x->w);
     writer_key(&x->w, "shards");

@@ -16,6 +16,11 @@ int map_edit_begin(struct map_edit *edit, struct exchange *x, bool repairing)
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
                            "Sharding needs the same secret_box_file on every node of every shard.");
     }
+    if (call->shards->drill) {
+        return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
+                           "This cluster " SHARD_DRILL_TEXT ". To use the backup in production, "
+                           "restore it without --drill.");
+    }
     call->repairing = repairing;
     call->authoritative = true;
     if (shards_refresh(call, SHARD_HOME) != 0) {

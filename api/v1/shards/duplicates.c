@@ -1,0 +1,277 @@
+#include "api/v1/shards/duplicates.h"
+
+#include <stdio.h>
+
+#include "api/shard/directory.h"
+#include "statemachine/types/texts.h"
+#include "statemachine/types/zone_rules.h"
+
+#define REASON "The player exists on several shards after a restore."
+
+/* Replaces each player's shard by the entry in one shard's directory, which may be SHARD_NONE. */
+static int read_entries(const struct shard_call *call, unsigned shard, struct placement *players,
+                        size_t n)
+{
+    struct bytes page = {0}, reply = {0};
+
+    for (size_t i = 0; i < n; i++) {
+        placement_append(&page, players[i]);
+    }
+    const struct query q = {QUERY_DIRECTORY, .payload = slice_of_bytes(&page)};
+    int rc = n == 0 ? 0 : shard_query(call, shard, TICKET_QUERY, &q, &reply);
+
+    for (size_t i = 0; i < n; i++) {
+        unsigned entry = i < reply.len ? reply.base[i] : SHARD_NONE;
+
+        players[i].shard = entry == SHARD_HERE ? shard : entry;
+    }
+    bytes_release(&page);
+    bytes_release(&reply);
+    return rc;
+}
+
+static void walk_past(struct player_walk *walk, struct slice player)
+{
+    snprintf(walk->after, sizeof walk->after, "%.*s", (int)player.len, player.base);
+}
+
+/* Returns 1 if the walk is to pause. */
+static int walk_page(struct shard_call *call, struct player_walk *walk, struct list_step step,
+                     unsigned reserve_ms)
+{
+    struct placement players[DIRECTORY_PAGE_MAX];
+    struct list_item item;
+    size_t n = 0;
+
+    while (n < DIRECTORY_PAGE_MAX && list_step_next(&step, &item) == 1) {
+        players[n++] = (struct placement){item.name, walk->shard};
+    }
+    int rc = walk->enters ? directory_place(call, players, n)
+                          : read_entries(call, SHARD_HOME, players, n);
+
+    for (size_t i = 0; rc == 0 && i < n; i++) {
+        if (players[i].shard != walk->shard && (rc = walk->visit(call, walk, players[i])) == 0) {
+            rc = shard_call_left_ms(call) <= reserve_ms;
+        }
+        walk_past(walk, players[i].player);
+        walk->n_players++;
+    }
+    if (rc == 0) {
+        walk_past(walk, step.cursor.len > 0 ? step.cursor : slice_of(""));
+        walk->shard += step.cursor.len == 0;
+    }
+    return rc;
+}
+
+int players_walk(struct shard_call *call, struct player_walk *walk)
+{
+    unsigned reserve_ms = shard_call_left_ms(call) / 2;
+    struct bytes page = {0};
+    int rc = 0;
+
+    while (rc == 0 && walk->shard <= call->topology->map.count) {
+        const struct query q = {QUERY_LIST, .limit = DIRECTORY_PAGE_MAX,
+                                .list = {LIST_PLAYERS, .cursor = slice_of(walk->after)}};
+
+        bytes_clear(&page);
+        rc = shard_query(call, walk->shard, TICKET_QUERY, &q, &page);
+        rc = rc != 0 ? -1 : walk_page(call, walk, list_step_of(slice_of_bytes(&page)), reserve_ms);
+        rc = rc != 0 ? rc : shard_call_left_ms(call) <= reserve_ms;
+    }
+    bytes_release(&page);
+    return rc < 0 ? -1 : 0;
+}
+
+int duplicate_ask(const struct shard_call *call, unsigned shard, const struct query *q,
+                  struct ticket **held, struct answer *a)
+{
+    *held = ask_question(TICKET_QUERY, q, &(struct asker){call->request_id, .exempt = true});
+    return shard_submit(call, shard, *held) != 0 ? -1 : ask_answer(*held, a, call->problem);
+}
+
+/* Adds `bit` to *set if the shard has this mark. */
+static int read_mark(const struct shard_call *call, unsigned shard, struct slice player,
+                     unsigned mark, uint64_t bit, uint64_t *set)
+{
+    char name[DUPLICATE_MARK_BYTES];
+    struct placement p = {duplicate_mark(player, mark, name), SHARD_NONE};
+    int rc = read_entries(call, shard, &p, 1);
+
+    *set |= p.shard != SHARD_NONE ? bit : 0;
+    return rc;
+}
+
+static int set_mark(const struct shard_call *call, unsigned shard, struct slice player,
+                    unsigned mark)
+{
+    char name[DUPLICATE_MARK_BYTES];
+    struct bytes page = {0};
+
+    placement_append(&page, (struct placement){duplicate_mark(player, mark, name), shard});
+    int rc = shard_send(call, shard, COMMAND_PLACE, &page, NULL);
+
+    bytes_release(&page);
+    return rc;
+}
+
+static int read_copy(const struct shard_call *call, unsigned shard, struct duplicate *d)
+{
+    uint64_t bit = SHARD_BIT(shard);
+    struct ticket *held;
+    struct answer a;
+    int rc =
+        duplicate_ask(call, shard, &(struct query){QUERY_PLAYER, .player = d->player}, &held, &a);
+
+    if (rc == 0 && a.verdict == VERDICT_APPLIED) {
+        d->copies |= bit;
+        d->frozen |= a.profile.frozen ? bit : 0;
+    }
+    ticket_release(held);
+    if (rc != 0 || (duplicate_strays(d) & bit) == 0 || d->owner == SHARD_NONE) {
+        return rc;
+    }
+    return read_mark(call, shard, d->player, SHARD_NONE, bit, &d->marked) != 0
+               ? -1
+               : read_mark(call, d->owner, d->player, shard, bit, &d->merged);
+}
+
+int duplicate_read(const struct shard_call *call, struct slice player, struct duplicate *d)
+{
+    struct placement owner = {player, SHARD_NONE};
+    int rc = read_entries(call, SHARD_HOME, &owner, 1);
+
+    if (rc == 0 && owner.shard > call->topology->map.count) {
+        return shard_call_reject(call, VERDICT_WRONG_SHARD);
+    }
+    *d = (struct duplicate){player, .owner = owner.shard};
+    for (unsigned shard = SHARD_HOME; rc == 0 && shard <= call->topology->map.count; shard++) {
+        rc = read_copy(call, shard, d);
+    }
+    return rc;
+}
+
+static void begin_update(struct command *c, struct actor by, struct slice player, uint32_t sets)
+{
+    *c = (struct command){COMMAND_PLAYER_UPDATE,      .player = player, .sets = sets,
+                          .reason = slice_of(REASON), .n_by = 1,        .by = {by}};
+}
+
+/* A closed account does not show a self-exclusion beneath it, so it counts as a block. */
+static int copy_status(const struct shard_call *call, struct actor by, const struct duplicate *d,
+                       const struct answer *stray)
+{
+    struct command c;
+
+    if (stray->status == PLAYER_ACTIVE) {
+        return 0;
+    }
+    begin_update(&c, by, d->player, SET_TIGHTEN_ONLY | SET_STATUS);
+    c.status = stray->status == PLAYER_CLOSED ? PLAYER_BLOCKED : stray->status;
+    c.until_ms = stray->status == PLAYER_CLOSED ? 0 : stray->until_ms;
+    c.sets |= c.status == PLAYER_SELF_EXCLUDED && c.until_ms != 0 ? SET_KEEPS_BLOCK : 0U;
+    /* A block may not replace the owner's self-exclusion. */
+    if (shard_command(call, d->owner, &c, NULL) != 0 &&
+        call->problem->verdict != VERDICT_FORBIDDEN_CHANGE) {
+        return -1;
+    }
+    *call->problem = (struct problem){0};
+    return 0;
+}
+
+static int copy_limits(const struct shard_call *call, struct actor by, const struct duplicate *d,
+                       const struct answer *stray)
+{
+    struct command c;
+
+    for (uint32_t i = 0; i < stray->n_limits;) {
+        begin_update(&c, by, d->player, SET_TIGHTEN_ONLY);
+        for (; i < stray->n_limits && c.n_limits < LIMIT_CHANGES_MAX; i++) {
+            const struct limit_info *l = &stray->limits[i];
+
+            c.limits[c.n_limits++] = (struct limit_change){l->kind, l->period, l->currency,
+                                                           .amount = {l->amount_minor, l->scale}};
+        }
+        if (shard_command(call, d->owner, &c, NULL) != 0) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+int duplicate_restrict(const struct shard_call *call, struct actor by, const struct duplicate *d)
+{
+    const struct query q = {QUERY_PLAYER, .player = d->player};
+    bool done = true;
+
+    for (uint64_t set = duplicate_strays(d); done && set != 0; set &= set - 1) {
+        struct ticket *held;
+        struct answer a;
+
+        done = duplicate_ask(call, (unsigned)__builtin_ctzll(set), &q, &held, &a) == 0 &&
+               copy_status(call, by, d, &a) == 0 && copy_limits(call, by, d, &a) == 0;
+        ticket_release(held);
+    }
+    return done ? 0 : -1;
+}
+
+/* An entry in the directory never changes, so the player has to come to it. */
+static int create_at_owner(const struct shard_call *call, struct actor by,
+                           const struct duplicate *d)
+{
+    const struct query q = {QUERY_PLAYER, .player = d->player};
+    struct command c = {COMMAND_PLAYER_CREATE, .player = d->player, .n_by = 1, .by = {by},
+                        .payload = call->topology->map.shards[d->owner].name};
+    struct compiled_zone zone;
+    struct ticket *held;
+    struct answer a;
+    int rc = duplicate_ask(call, (unsigned)__builtin_ctzll(d->copies), &q, &held, &a);
+
+    if (rc == 0) {
+        struct cursor currencies = cursor_of(a.profile.currencies.base, a.profile.currencies.len);
+
+        while (currencies.left > 0 && c.n_currencies < CURRENCIES_PER_PLAYER) {
+            c.currencies[c.n_currencies++] = text_take(&currencies);
+        }
+        if (a.profile.time_zone.len > 0 && zone_rules_compile(a.profile.time_zone, &zone) == 0) {
+            c.time_zone = slice_of(zone.name);
+            c.zone_rules = (struct slice){zone.rules, zone.rules_len};
+        }
+        c.metadata = a.profile.metadata;
+        rc = shard_command(call, d->owner, &c, NULL);
+    }
+    ticket_release(held);
+    return rc;
+}
+
+/* The marks come last, so an interrupted attempt is repeated in full. */
+int duplicate_contain(const struct shard_call *call, struct actor by, const struct duplicate *d)
+{
+    uint64_t strays = duplicate_strays(d), owner = SHARD_BIT(d->owner);
+    struct command freeze;
+
+    if (duplicate_is_contained(d) && (strays & ~d->merged) == 0) {
+        return 0;
+    }
+    int rc = (d->copies & owner) != 0 ? 0 : create_at_owner(call, by, d);
+
+    begin_update(&freeze, by, d->player, SET_FROZEN);
+    freeze.frozen = true;
+    for (uint64_t set = (strays | owner) & ~d->frozen; rc == 0 && set != 0; set &= set - 1) {
+        rc = shard_command(call, (unsigned)__builtin_ctzll(set), &freeze, NULL);
+    }
+    rc = rc != 0 ? -1 : duplicate_restrict(call, by, d);
+    for (uint64_t set = strays & ~d->marked; rc == 0 && set != 0; set &= set - 1) {
+        rc = set_mark(call, (unsigned)__builtin_ctzll(set), d->player, SHARD_NONE);
+    }
+    return rc;
+}
+
+int duplicate_set_merged(const struct shard_call *call, const struct duplicate *d)
+{
+    int rc = 0;
+
+    for (uint64_t set = duplicate_strays(d) & ~d->merged; rc == 0 && set != 0; set &= set - 1) {
+        rc = set_mark(call, d->owner, d->player, (unsigned)__builtin_ctzll(set));
+    }
+    return rc;
+}

@@ -1,0 +1,63 @@
+/* Players who exist on another shard than the one in the directory, which restores can cause.
+ *
+ * The directory's shard is the player's **owner**, and any other copy is a **stray**. A repair
+ * contains the strays: it freezes them and takes them out of routing. A merge then moves their
+ * money. Conventions are those of shards.h. */
+#ifndef FLORIN_V1_DUPLICATES_H
+#define FLORIN_V1_DUPLICATES_H
+
+#include "api/request/routing.h"
+
+/* A walk over the players of every shard but the home shard, whose players are never strays. */
+struct player_walk {
+    unsigned shard;         /* beyond the last shard at the end */
+    char after[ID_MAX + 1]; /* the last player visited there, or empty */
+    bool enters;            /* it enters in the directory the players that are missing there */
+    /* Gets each player whose owner is another shard or SHARD_NONE. May return 1 to pause. */
+    int (*visit)(struct shard_call *call, const struct player_walk *walk, struct placement owner);
+    void *context;
+    uint64_t n_players;
+};
+
+/* Continues the walk for up to half of the call's time. */
+int players_walk(struct shard_call *call, struct player_walk *walk);
+
+/* The members but `player` and `owner` are sets of shards. */
+struct duplicate {
+    struct slice player;
+    unsigned owner;  /* SHARD_NONE if the directory lacks the player */
+    uint64_t copies; /* the owner's may be missing */
+    uint64_t frozen;
+    uint64_t marked; /* strays that are out of routing */
+    uint64_t merged; /* strays that the owner has merged at least once */
+};
+
+static inline uint64_t duplicate_strays(const struct duplicate *d)
+{
+    return d->copies & ~SHARD_BIT(d->owner);
+}
+
+static inline bool duplicate_is_contained(const struct duplicate *d)
+{
+    return (d->copies & SHARD_BIT(d->owner)) != 0 &&
+           (duplicate_strays(d) & ~(d->frozen & d->marked)) == 0;
+}
+
+/* *d borrows the player. */
+int duplicate_read(const struct shard_call *call, struct slice player, struct duplicate *d);
+
+/* Contains the strays. The owner gets their restrictions and is frozen too, unless it has merged
+ * them. An owner without a copy gets an empty one. */
+int duplicate_contain(const struct shard_call *call, struct actor by, const struct duplicate *d);
+
+/* Gives the owner each stray's self-exclusion, block and limits, where they are stricter. */
+int duplicate_restrict(const struct shard_call *call, struct actor by, const struct duplicate *d);
+
+/* Records at the owner that it has merged the strays. */
+int duplicate_set_merged(const struct shard_call *call, const struct duplicate *d);
+
+/* A linearizable query. *a borrows from *held, which the caller releases even after a failure. */
+int duplicate_ask(const struct shard_call *call, unsigned shard, const struct query *q,
+                  struct ticket **held, struct answer *a);
+
+#endif

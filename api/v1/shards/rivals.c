@@ -1,0 +1,65 @@
+#include "api/v1/shards/rivals.h"
+
+#include <sys/param.h>
+
+#include "api/codec/time.h"
+#include "statemachine/base/split.h"
+
+enum { PROBE_MAX_MS = 3000 };
+
+enum probe { PROBE_SILENT, PROBE_SAME, PROBE_RIVAL, PROBE_BUSY };
+
+/* Two restores of one backup share their cluster_id, and differ once one of them is repaired. */
+static enum probe probe(const struct shard_call *call, unsigned shard,
+                        const struct shard_status *status, struct shard_status *found)
+{
+    if (shard_identify(call, shard, found->cluster_id) != 0) {
+        return strcmp(call->problem->code, "overloaded") == 0 ? PROBE_BUSY : PROBE_SILENT;
+    }
+    if (strcmp(found->cluster_id, status->cluster_id) != 0) {
+        return PROBE_RIVAL;
+    }
+    return shard_status_read(call, shard, TICKET_QUERY, found) == 0 &&
+                   found->restored != status->restored
+               ? PROBE_RIVAL
+               : PROBE_SAME;
+}
+
+int rivals_check(const struct shard_call *call, unsigned shard, struct slice endpoints,
+                 const struct shard_status *status)
+{
+    struct topology remote = *call->topology;
+    struct shard_call part = *call;
+    struct problem ignored = {0};
+    unsigned n = 0;
+    int answered = 0;
+
+    for (struct slice rest = endpoints; rest.len > 0; n++) {
+        slice_cut(&rest, ',');
+    }
+    unsigned share_ms = MIN(shard_call_left_ms(call) / 2 / MAX(n, 1), PROBE_MAX_MS);
+
+    remote.self = SHARD_NONE;
+    part.topology = &remote;
+    part.problem = &ignored;
+    for (struct slice rest = endpoints; rest.len > 0;) {
+        struct slice url = remote.map.shards[shard].endpoints = slice_cut(&rest, ',');
+        struct shard_status found;
+
+        part.deadline_us = time_steady_us() + UINT64_C(1000) * share_ms;
+        enum probe result = probe(&part, shard, status, &found);
+
+        if (result == PROBE_BUSY) {
+            *call->problem = ignored;
+            return -1;
+        }
+        if (result == PROBE_RIVAL) {
+            return problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
+                               "Another cluster, %s, still answers as shard %s at %.*s. Stop one "
+                               "of the two for good. Restore a test copy with --drill.",
+                               found.cluster_id, status->name, (int)url.len, url.base);
+        }
+        answered |= result == PROBE_SAME;
+    }
+    return answered;
+}
