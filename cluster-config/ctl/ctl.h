@@ -61,6 +61,7 @@ struct ctl {
     char key[CTL_KEY_MAX]; /* KEYID.SECRET */
     const char *expected;  /* code of a problem that ctl_send says nothing about, or NULL */
     const char *shard;     /* the selected shard (shard/select.h), or NULL */
+    bool patient;          /* an attempt may take as long as a node allows */
     struct ctl_http *http;
 };
 

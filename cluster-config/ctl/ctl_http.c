@@ -19,6 +19,7 @@ enum {
     ANSWER_BYTES_MAX = 64 << 20, /* a page of the ledger is below 2 MiB */
     TRY_MS_MAX = 3000, /* one attempt: a node that hangs must not eat the whole time ... */
     TRY_MS_MIN = 1000, /* ... and the last one is not cut short: it would leave us not knowing */
+    TRY_MS_PATIENT = 30000,
     CONNECT_MS_MAX = 1000,
     PAUSE_FIRST_MS = 50,
     PAUSE_MAX_MS = 500,
@@ -285,6 +286,7 @@ static bool attempts(struct ctl *ctl, const struct ctl_request *request, struct 
         ctl_reply_release(reply);
         left = left < TRY_MS_MAX ? left : TRY_MS_MAX;
         left = left > TRY_MS_MIN ? left : TRY_MS_MIN;
+        left = ctl->patient ? TRY_MS_PATIENT : left;
         enum ctl_try t = ctl_http_try(ctl, n % ctl->n_endpoints, request, left, reply,
                                       answered ? &unanswered : fault);
         if (t == TRY_ANSWERED && !worth_repeating(reply, *maybe)) {

@@ -1,4 +1,5 @@
 /* florinctl shard ... */
+#include "cluster-config/ctl/shard/duplicates.h"
 #include "cluster-config/ctl/shard/select.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/shard/shard.h"
@@ -116,21 +117,48 @@ static int shard_repair(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_progress progress = {0};
     struct ctl_reply reply = {0};
-    json_int_t players = 0;
+    json_int_t players = 0, frozen = 0;
+    json_t *conflicts = json_object(), *value;
+    const char *id;
+    size_t i;
     int rc;
 
+    ctl->patient = true;
     do {
         json_t *body = json_pack("{sO*}", "after", json_object_get(reply.body, "next"));
 
         rc = ctl_call(ctl, "/v1/shards/repair", body, &reply);
         players += json_integer_value(json_object_get(reply.body, "players"));
+        frozen += json_integer_value(json_object_get(reply.body, "frozen"));
+        json_array_foreach(json_object_get(reply.body, "conflicts"), i, value)
+        {
+            json_object_set(conflicts, json_string_value(value), value);
+        }
         if (players > 0) {
             ctl_progress(&progress, "checked %" JSON_INTEGER_FORMAT " directory entries", players);
         }
     } while (rc == CTL_OK && json_is_string(json_object_get(reply.body, "next")));
     ctl_progress_end(&progress);
+    ctl->patient = false;
+    rc = rc == CTL_OK ? shard_list(ctl, args, n_args) : rc;
+    if (frozen > 0) {
+        ctl_say(ctl,
+                "Players frozen as duplicates: %" JSON_INTEGER_FORMAT
+                ". See: florinctl shard duplicates",
+                frozen);
+    }
+    json_object_foreach(conflicts, id, value)
+    {
+        ctl_say(ctl, "Payment %s is on two shards, and one has assigned it. Reconcile its gateway.",
+                id);
+    }
+    if (json_is_false(json_object_get(reply.body, "home_reachable"))) {
+        ctl_say(ctl, "The home shard does not answer at its endpoints. Run: florinctl shard "
+                     "endpoints home URL...");
+    }
+    json_decref(conflicts);
     ctl_reply_release(&reply);
-    return rc == CTL_OK ? shard_list(ctl, args, n_args) : rc;
+    return rc;
 }
 
 const struct ctl_command ctl_shard_commands[] = {
@@ -147,7 +175,11 @@ const struct ctl_command ctl_shard_commands[] = {
      "Set the addresses at which the other shards reach a shard. Addresses of its own nodes follow "
      "its membership from then on."},
     {"shard repair", "", 0, 0, CTL_OPERATOR, shard_repair,
-     "Readmit restored shards. Rebuilds a restored home shard's catalogue and player directory "
-     "from the other shards."},
+     "Readmit restored shards. Merges the catalogues, rebuilds the directory and freezes players "
+     "who exist on several shards. Fails while a replaced cluster still answers."},
+    {"shard duplicates", "", 0, 0, CTL_OPERATOR, ctl_shard_duplicates,
+     "List the players who exist on several shards, with the corrections that would merge them."},
+    {"shard merge", "PLAYER --reason TEXT", 1, 1, CTL_PLATFORM, ctl_shard_merge,
+     "Move a duplicate player's money to the shard that the directory names. Safe to repeat."},
     {0},
 };

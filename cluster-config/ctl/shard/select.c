@@ -1,5 +1,7 @@
 #include "cluster-config/ctl/shard/select.h"
 
+#include "cluster-config/ctl/shard/duplicates.h"
+
 enum { PROBE_TIMEOUT_MS = 1000 };
 
 static bool starts_with_any(const char *text, const char *const *prefixes)
@@ -39,7 +41,8 @@ int ctl_shard_check_applied(const json_t *response)
         if (json_is_false(json_object_get(json_array_get(shards, i), "applied"))) {
             rc = ctl_fail(CTL_UNKNOWN,
                           "shard %s has not applied the change; it will when it reaches the home "
-                          "shard. Repeat the command to check",
+                          "shard, unless `florinctl shard list` asks for a repair. Repeat the "
+                          "command to check",
                           id_of(json_array_get(shards, i)));
         }
     }
@@ -154,6 +157,9 @@ int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char *
     int rc = ctl_call(ctl, "/v1/shards", NULL, &reply);
     if (rc == CTL_OK) {
         rc = run_on_each(ctl, json_object_get(reply.body, "shards"), command, args, n_args);
+    }
+    if (rc == CTL_OK && ctl->shard == NULL && STARTS_WITH(command->name, "verify")) {
+        rc = ctl_shard_verify_players(ctl, json_object_get(reply.body, "shards"));
     }
     ctl_reply_release(&reply);
     return rc;

@@ -1,0 +1,141 @@
+#include "cluster-config/ctl/shard/duplicates.h"
+
+#include "cluster-config/ctl/cli/path.h"
+
+#define PATH "/v1/shards/duplicates"
+
+/* Appends all pages to `list`. A release without the route has none. */
+static int fetch(struct ctl *ctl, json_t *list)
+{
+    struct ctl_reply reply = {0};
+    const char *next = NULL;
+    int rc;
+
+    ctl->patient = true;
+    do {
+        char path[CTL_PATH_MAX] = PATH;
+
+        if (next != NULL) {
+            ctl_path_add(path, sizeof path, "after", next);
+        }
+        rc = ctl_call(ctl, path, NULL, &reply);
+        json_array_extend(list, json_object_get(reply.body, "duplicates"));
+        next = json_string_value(json_object_get(reply.body, "next"));
+    } while (rc == CTL_OK && next != NULL);
+    if (ctl->expected != NULL && ctl_is_problem(&reply, ctl->expected)) {
+        rc = CTL_OK;
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+/* A row for each correction, or one for a player who needs none. */
+static int show(json_t *list)
+{
+    static const char *const columns[] = {"player",     "owner",    "strays", "contained",
+                                          "correct_on", "currency", "amount", NULL};
+    json_t *rows = json_array(), *d;
+    size_t i;
+
+    json_array_foreach(list, i, d)
+    {
+        json_t *corrections = json_object_get(d, "corrections");
+
+        for (size_t k = 0; k == 0 || k < json_array_size(corrections); k++) {
+            json_t *row = json_copy(d), *correction = json_array_get(corrections, k);
+
+            json_object_update(row, correction);
+            json_object_set(row, "owner", json_object_get(d, "shard"));
+            json_object_set(row, "correct_on", json_object_get(correction, "shard"));
+            json_array_append_new(rows, row);
+        }
+    }
+    int rc = ctl_show_rows(rows, columns);
+
+    json_decref(rows);
+    return rc;
+}
+
+int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
+{
+    json_t *list = json_array(), *body = json_pack("{so}", "duplicates", list);
+    int rc = fetch(ctl, list);
+
+    (void)args, (void)n_args;
+    if (rc == CTL_OK) {
+        rc = ctl->options.json ? ctl_show_json(body) : show(list);
+    }
+    json_decref(body);
+    return rc;
+}
+
+int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
+{
+    const char *reason = ctl_option(ctl, "reason");
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+
+    (void)n_args;
+    if (reason == NULL) {
+        return ctl_fail(CTL_USAGE, "shard merge needs --reason TEXT");
+    }
+    if (!ctl_path_of(path, PATH "/", args[0], "/merge")) {
+        return CTL_USAGE;
+    }
+    ctl->patient = true;
+    int rc = ctl_call(ctl, path, json_pack("{ss}", "reason", reason), &reply);
+
+    if (rc == CTL_OK) {
+        json_t *list = json_pack("[O]", reply.body);
+
+        rc = ctl->options.json ? ctl_show_json(reply.body) : show(list);
+        ctl_say(ctl, "Merged. Review the account, then run: florinctl player unfreeze %s", args[0]);
+        json_decref(list);
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+static bool any_has_status(const json_t *shards, const char *status, const char **id)
+{
+    for (size_t i = 0; i < json_array_size(shards); i++) {
+        const char *found;
+
+        if (json_unpack(json_array_get(shards, i), "{ss ss}", "id", id, "status", &found) == 0 &&
+            strcmp(found, status) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int ctl_shard_verify_players(struct ctl *ctl, const json_t *shards)
+{
+    const char *id;
+
+    if (any_has_status(shards, "diverged", &id)) {
+        return ctl_fail(CTL_REFUSED,
+                        "the catalogue of shard %s differs from the home shard's; run `florinctl "
+                        "shard repair`",
+                        id);
+    }
+    if (any_has_status(shards, "restored", &id)) {
+        ctl_say(ctl, "Not checked for duplicate players: shard %s awaits `florinctl shard repair`.",
+                id);
+        return CTL_OK;
+    }
+    json_t *list = json_array();
+
+    ctl->expected = "method_not_allowed"; /* from release 0.2.0 */
+    int rc = fetch(ctl, list);
+
+    if (rc == CTL_OK && json_array_size(list) > 0) {
+        rc = ctl_fail(CTL_REFUSED,
+                      "players who exist on another shard than the directory says: %zu, first %s; "
+                      "see `florinctl shard duplicates`",
+                      json_array_size(list),
+                      json_string_value(json_object_get(json_array_get(list, 0), "player")));
+    }
+    json_decref(list);
+    return rc;
+}
