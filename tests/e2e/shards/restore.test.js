@@ -1,0 +1,250 @@
+// Repairs after repeated restores, beside copies, and of a whole deployment. At feature level 2,
+// except where handovers are involved.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { payment, refund } from '../support/providers/stripe.js';
+import { waitFor } from '../support/util.js';
+import { openCashier } from './cashier.js';
+import { accepts, once, startSite } from './restoring.js';
+import { balance, bet, statuses, without } from './support.js';
+
+const site = await startSite(2);
+after(() => site.stop());
+const { home, s2, s3 } = site;
+const everywhere = (probe) => Promise.all([home, s2, s3].map(probe));
+const idOf = (key) => key.split('.')[0];
+const disable = (via, key) =>
+  via.ok('operator', 'PATCH', `/v1/keys/${idOf(key)}`, { disabled: true });
+const exclude = (player) =>
+  home.ok('platform', 'PATCH', `/v1/players/${player}`, { status: 'self_excluded' });
+const deposit = (id, player, amount) =>
+  home.ok('gateway', 'POST', '/v1/deposits', { id, player, currency: 'EUR', amount, gateway: 'bank' });
+const play = (type, id, player, amount) =>
+  home.ok('provider', 'POST', `/v1/${type}`, { id, player, currency: 'EUR', amount });
+const betCode = async (via, player) =>
+  (await via.request('provider', 'POST', '/v1/bets', bet(player))).body.code ?? 'applied';
+const hasStatuses = (expected) =>
+  waitFor(expected, async () => (await statuses(home)) === expected);
+
+async function assertFails(result, message) {
+  const { code, stderr } = await result;
+  assert.equal(code, 1, stderr);
+  assert.match(stderr, message);
+}
+
+test('a home shard that is restored twice from one file is rebuilt twice', async () => {
+  const file = await site.backUp('home');
+  await site.addPlayer('ann', 's2', '100');
+  await exclude('ann');
+  for (let i = 0; i < 2; i++) {
+    await site.restore('home', file);
+    await site.repair();
+    const again = await home.request('platform', 'POST', '/v1/players', { id: 'ann', shard: 'home' });
+    assert.equal(again.status, 409);
+  }
+  assert.deepEqual(await everywhere((via) => betCode(via, 'ann')), Array(3).fill('player_blocked'));
+});
+
+test('a shard that is restored twice from one file waits for the second repair', async () => {
+  const file = await site.backUp('s2');
+  await site.addPlayer('of-s3', 's3', '100');
+  await site.restore('s2', file);
+  await site.repair();
+  await site.restore('s2', file);
+  const key = await home.addKey('demo', 'provider');
+  const { shards } = await disable(home, key);
+  assert.equal(shards[1].applied, false);
+  await s2.ok('auditor', 'GET', '/v1/shards'); // reads the home shard's map, which has its id
+  await hasStatuses('up,restored,up');
+  assert.match((await once(s2, 'provider', 'POST', '/v1/bets', bet('of-s3'))).text, /shard repair/);
+  await site.repair();
+  assert.equal(await betCode(s2, 'of-s3'), 'applied');
+});
+
+test('a copy cannot take over while the original answers, even under the same id', async () => {
+  for (const shard of ['home', 's2']) {
+    const file = await site.backUp(shard);
+    for (const sameId of [false, true]) {
+      if (sameId) await site.restore(shard, file).then(site.repair);
+      await site.withCopy(file, [], async (copy) => {
+        const refusal = new RegExp(`still answers as shard ${shard}`);
+        await assertFails(copy.ctl('shard', 'repair', '--timeout', '90s'), refusal);
+        const via = shard === 'home' ? copy : home;
+        await assertFails(via.ctl('shard', 'endpoints', shard, copy.nodes[0].url), refusal);
+      });
+    }
+  }
+  await hasStatuses('up,up,up');
+});
+
+test('a home shard that returns after a copy took over reports no revocation as applied', async () => {
+  const keys = [];
+  for (let i = 0; i < 3; i++) keys.push(await home.addKey('demo', 'provider'));
+  const [atHome, atCopy, reenabled] = keys;
+  await disable(home, reenabled);
+  const file = await site.backUp('home');
+  let added;
+  await without(home, () =>
+    site.withCopy(file, [], async (copy) => {
+      const output = await copy.ctlOk('shard', 'repair', '--timeout', '90s');
+      assert.match(output, /shard endpoints home/);
+      await disable(copy, atCopy);
+      await copy.ctlOk('key', 'enable', idOf(reenabled), '--timeout', '90s');
+      added = await copy.addKey('demo', 'provider');
+    }),
+  );
+  const { code, stderr } = await home.ctl('key', 'disable', idOf(atHome));
+  assert.deepEqual([code, await accepts(s2, atHome)], [4, true], stderr);
+  await hasStatuses('up,diverged,diverged');
+  await assertFails(home.ctl('verify'), /catalogue of shard s2 differs/);
+  await waitFor('the warning', () => /catalogue that differs/.test(s2.nodes[0].log()));
+
+  await site.repair();
+  await hasStatuses('up,up,up');
+  for (const [key, valid] of [[atHome, false], [atCopy, false], [reenabled, true], [added, true]]) {
+    assert.deepEqual(await everywhere((via) => accepts(via, key)), Array(3).fill(valid));
+  }
+});
+
+test('a drill copy serves its own data and talks to no shard', async () => {
+  await site.addPlayer('of-home', 'home', '100');
+  for (const shard of ['home', 's3']) {
+    const key = await home.addKey('demo', 'provider');
+    await site.withCopy(await site.backUp(shard), ['--drill'], async (copy) => {
+      await disable(home, key);
+      const { shards } = await copy.ok('auditor', 'GET', '/v1/shards');
+      assert.deepEqual(shards.map(({ id, status }) => [id, status]), [[shard, 'drill']]);
+      assert.equal(await balance(copy, `of-${shard}`), await balance(home, `of-${shard}`));
+      const { players } = await copy.ok('auditor', 'GET', '/v1/players');
+      assert.deepEqual(players.map(({ id }) => id), [`of-${shard}`]);
+      await copy.ctlOk('verify');
+      await copy.ctlOk('ledger', '--verify', '--shard', shard);
+      await assertFails(copy.ctl('ledger', '--shard', 's2'), /drill copy of another shard/);
+      await assertFails(copy.ctl('shard', 'repair'), /drill/);
+      await assertFails(home.ctl('shard', 'endpoints', shard, copy.nodes[0].url), /drill/);
+      assert.notEqual((await once(copy, 'provider', 'POST', '/v1/bets', bet('ann'))).status, 422);
+      assert.ok(await accepts(copy, key), 'it does not follow the catalogue');
+    });
+  }
+});
+
+/** Restores s3 from before the player, and the home shard too, so that the id is free again. */
+async function forget(create) {
+  const before = { home: await site.backUp('home'), s3: await site.backUp('s3') };
+  await create();
+  const file = await site.backUp('s3');
+  for (const shard of ['home', 's3']) await site.restore(shard, before[shard]);
+  await site.repair();
+  return file;
+}
+
+test('a repair freezes a duplicate, and a merge counts each transaction once', async () => {
+  const file = await forget(async () => {
+    await site.addPlayer('twin', 's3');
+    await deposit('both', 'twin', '100');
+    await deposit('only-s3', 'twin', '50');
+    await play('bets', 'b1', 'twin', '30');
+    await play('wins', 'w1', 'twin', '5');
+    await home.ok('gateway', 'POST', '/v1/withdrawals', { ...bet('twin'), id: 'out', gateway: 'bank' });
+    const limits = [{ kind: 'stake', period: 'day', currency: 'EUR', amount: '70' }];
+    await home.ok('platform', 'PATCH', '/v1/players/twin', { limits });
+    await exclude('twin');
+  });
+  await site.addPlayer('twin', 's2');
+  await deposit('both', 'twin', '100');
+  await play('bets', 'b2', 'twin', '10');
+  await site.restore('s3', file);
+
+  assert.match(await site.repair(), /frozen as duplicates: 1/);
+  assert.deepEqual(await everywhere((via) => betCode(via, 'twin')), Array(3).fill('player_frozen'));
+  await assertFails(home.ctl('verify'), /first twin/);
+  const [{ shard, strays, corrections }] = await site.duplicates();
+  assert.deepEqual([shard, strays], ['s2', ['s3']]);
+  assert.deepEqual(corrections.map(({ amount }) => Number(amount)), [-125, 25]);
+
+  await assertFails(site.merge('twin'), /pending withdrawal/);
+  await home.ok('gateway', 'POST', '/v1/withdrawals/out/cancel', {});
+  for (let i = 0; i < 2; i++) assert.equal((await site.merge('twin')).code, 0);
+  assert.deepEqual(await everywhere((via) => balance(via, 'twin')), [115, 115, 115]);
+  await home.ctlOk('verify');
+  await home.ctlOk('player', 'unfreeze', 'twin');
+  await site.repair();
+  const twin = await s3.ok('platform', 'GET', '/v1/players/twin');
+  assert.deepEqual([twin.status, twin.frozen, twin.limits.length], ['self_excluded', false, 1]);
+
+  // The provider resends a win that only the stray had, and rolls back its bet.
+  await play('wins', 'w1', 'twin', '5');
+  const rollback = { id: 'r1', player: 'twin', currency: 'EUR', original: 'b1' };
+  await s3.ok('provider', 'POST', '/v1/rollbacks', rollback);
+  await assertFails(home.ctl('verify'), /first twin/);
+  assert.equal((await site.merge('twin')).code, 0);
+  assert.equal(await balance(s3, 'twin'), 145);
+});
+
+test('a payment counts once if one copy was credited and the other assigned', async () => {
+  const c = await openCashier(home);
+  const paid = payment('pi', 'payer', 100_00);
+  const file = await forget(async () => {
+    await site.addPlayer('payer', 's3');
+    await c.deliver(paid);
+  });
+  await site.addPlayer('payer', 's2');
+  await home.ctlOk('player', 'freeze', 'payer');
+  await c.deliver(paid);
+  await home.ctlOk('player', 'unfreeze', 'payer');
+  assert.equal(await c.assign('pi', 'payer'), 'ok');
+  await site.restore('s3', file);
+  await site.repair();
+  assert.equal((await site.merge('payer')).code, 0);
+  assert.equal(await c.net('payer'), 100);
+});
+
+test('a player whom the directory places elsewhere moves there', async () => {
+  const file = await forget(async () => {
+    const player = { id: 'é/1', shard: 's3', time_zone: 'Asia/Seoul', metadata: { vip: 'yes' } };
+    await home.ok('platform', 'POST', '/v1/players', player);
+    await deposit('moved', player.id, '40');
+  });
+  const early = await site.backUp('s2');
+  await site.addPlayer('é/1', 's2');
+  await site.restore('s2', early);
+  await site.restore('s3', file);
+  await site.repair();
+  assert.equal((await site.merge('é/1')).code, 0);
+  const id = encodeURIComponent('é/1');
+  const { shard, time_zone: zone, metadata } = await s3.ok('platform', 'GET', `/v1/players/${id}`);
+  assert.deepEqual([shard, zone, metadata, await balance(s3, id)], ['s2', 'Asia/Seoul', { vip: 'yes' }, 40]);
+});
+
+test('all shards return at new addresses, each from another moment', async () => {
+  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
+  for (const order of [['home', 's2', 's3'], ['s3', 'home', 's2']]) {
+    const files = {};
+    const c = await openCashier(home);
+    const [player, late] = [`of-${c.gateway}`, `late-${c.gateway}`];
+    const events = [payment('pi', 'ann', 100_00), refund('re', 'pi', 30_00)];
+    const key = await home.addKey('demo', 'provider');
+    await site.addPlayer(player, 's3');
+    files[order[0]] = await site.backUp(order[0]);
+    await c.deliver(...events); // unallocated on s2, as ann is excluded
+    await site.addPlayer(late, 's2');
+    assert.equal(await c.deposit(late, late), 'ok');
+    files[order[1]] = await site.backUp(order[1]);
+    assert.equal(await c.assign('pi', player), 'ok');
+    await disable(home, key);
+    files[order[2]] = await site.backUp(order[2]);
+
+    await everywhere((cluster) => cluster.nodes[0].kill());
+    for (const shard of order) await site.restore(shard, files[shard], { move: true, flags: ['--closed'] });
+    await site.repair();
+    await home.ctlOk('cluster', 'open', '--timeout', '90s');
+    await hasStatuses('up,up,up');
+    assert.deepEqual(await everywhere((via) => accepts(via, key)), [false, false, false]);
+    await c.deliver(...events);
+    assert.equal(await c.assign('pi', player), 'ok');
+    assert.equal(await c.deposit(late, player), 'idempotency_conflict');
+    assert.deepEqual([await c.net(player), await c.net(late), (await c.totals()).net], [70, 100, 170]);
+    await home.ctlOk('verify');
+  }
+});
