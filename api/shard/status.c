@@ -22,7 +22,8 @@ static void take_state(struct cursor in, struct shard_status *status)
 int shard_status_read(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                       struct shard_status *status)
 {
-    bool local = shard == SHARD_LOCAL || call->topology == NULL || shard == call->topology->self;
+    bool local = shard == SHARD_LOCAL || call->topology == NULL ||
+                 (shard == call->topology->self && call->probed.len == 0);
     struct bytes payload = {0};
 
     *status = (struct shard_status){0};

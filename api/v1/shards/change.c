@@ -116,19 +116,19 @@ static int move_shard(struct change *c, unsigned number)
 {
     struct slice former = c->edit.draft.map.shards[number].endpoints;
     struct shard_call call = c->edit.call;
-    struct topology remote;
     struct shard_status status;
 
     if (set_endpoints(c, number, c->endpoints) != 0) {
         return -1;
     }
-    remote = c->edit.draft;
-    remote.self = SHARD_NONE;
-    call.topology = &remote;
+    struct slice endpoints = slice_of(c->endpoints);
+
+    call.probed = slice_cut(&endpoints, ',');
     if (shard_status_read(&call, number, TICKET_STALE_QUERY, &status) != 0) {
         return -1;
     }
-    if (!status.restored && slice_is(remote.map.shards[number].cluster_id, status.cluster_id)) {
+    if (!status.restored &&
+        slice_is(call.topology->map.shards[number].cluster_id, status.cluster_id)) {
         return 0;
     }
     return rivals_check(&call, number, former, &status) < 0 ? -1 : 0;

@@ -28,7 +28,6 @@ static enum probe probe(const struct shard_call *call, unsigned shard,
 int rivals_check(const struct shard_call *call, unsigned shard, struct slice endpoints,
                  const struct shard_status *status)
 {
-    struct topology remote = *call->topology;
     struct shard_call part = *call;
     struct problem ignored = {0};
     unsigned n = 0;
@@ -39,11 +38,9 @@ int rivals_check(const struct shard_call *call, unsigned shard, struct slice end
     }
     unsigned share_ms = MIN(shard_call_left_ms(call) / 2 / MAX(n, 1), PROBE_MAX_MS);
 
-    remote.self = SHARD_NONE;
-    part.topology = &remote;
     part.problem = &ignored;
     for (struct slice rest = endpoints; rest.len > 0;) {
-        struct slice url = remote.map.shards[shard].endpoints = slice_cut(&rest, ',');
+        struct slice url = part.probed = slice_cut(&rest, ',');
         struct shard_status found;
 
         part.deadline_us = time_steady_us() + UINT64_C(1000) * share_ms;
