@@ -54,22 +54,35 @@ int catalogue_write(const struct shard_call *call, unsigned shard, struct slice 
     return c.payload.len == 0 ? 0 : shard_command(call, shard, &c, NULL);
 }
 
-static bool take_map(const struct catalogue_entry *entry, struct shard_map *map)
+/* If the entry is a map with the cluster_id of a restored shard, returns that shard in *map. */
+static struct shard *find_admission(const struct catalogue_entry *entry,
+                                    const struct shard_status *status, struct shard_map *map)
 {
-    return entry->kind == CATALOGUE_MAP && shard_map_decode(entry->row, map) == 0;
+    if (!status->restored || entry->kind != CATALOGUE_MAP ||
+        shard_map_decode(entry->row, map) != 0) {
+        return NULL;
+    }
+    unsigned self = shard_map_find(map, slice_of(status->name));
+
+    return self != SHARD_NONE && slice_is(map->shards[self].cluster_id, status->cluster_id)
+               ? &map->shards[self]
+               : NULL;
 }
 
-int catalogue_copy(const struct shard_call *call, unsigned shard, uint64_t after, bool admits)
+int catalogue_copy(const struct shard_call *call, unsigned shard, const struct shard_status *status,
+                   bool admits)
 {
     struct bytes log = {0}, copy = {0}, row = {0};
-    int rc = catalogue_read(call, SHARD_HOME, after, &log);
+    int rc = catalogue_read(call, SHARD_HOME, status->catalogue_version, &log);
 
     for (struct cursor in = cursor_of(log.base, log.len); rc == 0 && in.left > 0;) {
         struct catalogue_entry entry = catalogue_entry_take(&in);
         struct shard_map map;
+        struct shard *admitted = admits ? NULL : find_admission(&entry, status, &map);
 
-        if (!admits && take_map(&entry, &map)) {
-            map.shards[shard].cluster_id = slice_of("");
+        /* Nobody else writes this entry. Two forms of it would each undo the entries after it. */
+        if (admitted != NULL) {
+            admitted->cluster_id = slice_of("");
             bytes_clear(&row);
             shard_map_encode(&map, &row);
             entry.row = slice_of_bytes(&row);
@@ -138,16 +151,12 @@ int catalogue_diverged(const struct shard_call *call, unsigned shard,
  * earlier restore of the same backup, or a repair is about to deliver it. */
 static bool withhold_admission(struct slice *entries, const struct shard_status *status)
 {
-    for (struct cursor in = cursor_of(entries->base, entries->len);
-         status->restored && in.left > 0;) {
+    for (struct cursor in = cursor_of(entries->base, entries->len); in.left > 0;) {
         size_t left = in.left;
         const struct catalogue_entry entry = catalogue_entry_take(&in);
         struct shard_map map;
-        unsigned self;
 
-        if (take_map(&entry, &map) &&
-            (self = shard_map_find(&map, slice_of(status->name))) != SHARD_NONE &&
-            slice_is(map.shards[self].cluster_id, status->cluster_id)) {
+        if (find_admission(&entry, status, &map) != NULL) {
             entries->len -= left;
             return true;
         }

@@ -17,9 +17,10 @@ int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after
 /* Applies entries to a shard, in as many commands as it takes. */
 int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log);
 
-/* Applies the home shard's entries after version `after`, whatever the shard's log holds. Unless
- * `admits`, the maps among them lose the shard's cluster_id, so a restored shard stays restored. */
-int catalogue_copy(const struct shard_call *call, unsigned shard, uint64_t after, bool admits);
+/* Applies the home shard's entries after the shard's version, whatever its log holds. Unless
+ * `admits`, the maps among them lose a restored shard's cluster_id, so that it stays restored. */
+int catalogue_copy(const struct shard_call *call, unsigned shard, const struct shard_status *status,
+                   bool admits);
 
 /* Returns 1 if the shard has entries that the home shard lacks. Unless the shard is SHARD_LOCAL,
  * call->topology must come from the home shard. */

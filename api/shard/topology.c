@@ -86,7 +86,8 @@ static const struct topology *intern(struct shards *shards, struct slice self, s
     t->restored = restored || is_replaced(shards, t);
     t->older = shards->known;
     shards->known = t;
-    if (order(t) >= order(atomic_load(&shards->current))) {
+    /* An overruled map serves only its call: a repair may have admitted this shard meanwhile. */
+    if (t->restored == is_replaced(shards, t) && order(t) >= order(atomic_load(&shards->current))) {
         atomic_store(&shards->current, t);
     }
     return t;

@@ -233,7 +233,7 @@ static int join(struct change *c, unsigned number)
     command.payload = slice_of_bytes(&map);
     int rc = shard_command(&c->edit.call, number, &command, NULL);
     bytes_release(&map);
-    return rc != 0 ? -1 : catalogue_copy(&c->edit.call, number, 0, true);
+    return rc != 0 ? -1 : catalogue_copy(&c->edit.call, number, &(struct shard_status){0}, true);
 }
 
 int handle_shard_add(struct exchange *x)

@@ -189,8 +189,7 @@ static int deliver(struct shard_call *call, unsigned shard, void *context)
 {
     const struct repair *r = context;
 
-    return catalogue_copy(call, shard, r->status[shard].catalogue_version,
-                          r->stage == STAGE_ADMISSION || !r->status[shard].restored);
+    return catalogue_copy(call, shard, &r->status[shard], r->stage == STAGE_ADMISSION);
 }
 
 /* Stores the draft, and gives the catalogue to every shard. */
