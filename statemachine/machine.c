@@ -217,6 +217,13 @@ static rule_fn *rule_of(const struct command *c)
     }
 }
 
+static int run_rule(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
+                    struct fault *fault)
+{
+    return state_is_reopening(s) ? rules_while_reopening(rule, s, c, d, fault)
+                                 : rules_on_shard(rule, s, c, d, fault);
+}
+
 static int decide(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
     rule_fn *decides = rule_of(c);
@@ -230,15 +237,14 @@ static int decide(struct state *s, const struct command *c, struct decision *d, 
         return 0;
     }
     if (c->n_by == 0) {
-        return s->reopening.phase == CLUSTER_OPEN ? rules_on_shard(decides, s, c, d, fault)
-                                                  : rules_while_reopening(decides, s, c, d, fault);
+        return run_rule(decides, s, c, d, fault);
     }
     rc = rules_acted_before(s, c, d, fault);
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
     rc = rules_may_act(s, c, d, fault);
-    if (rc < 0 || (rc == 1 && rules_on_shard(decides, s, c, d, fault) != 0)) {
+    if (rc < 0 || (rc == 1 && run_rule(decides, s, c, d, fault) != 0)) {
         return -1;
     }
     rules_write_action(s, c, d);

@@ -116,6 +116,10 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     struct record *r = &m->record;
     unsigned n_held_before = m->player.n_held;
 
+    if (state_is_reopening(s) && !verdict_is_success(verdict)) {
+        money_decline(m, verdict, d);
+        return 0;
+    }
     set_verdict(m, verdict);
     if (verdict == VERDICT_APPLIED && r->debt_minor != 0 && !MUTANT(s, MUTANT_KEEP_DEBT) &&
         plan_repayment(m, fault) != 0) {

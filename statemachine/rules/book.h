@@ -116,7 +116,7 @@ void money_turn_around(struct money *m);
 void money_put_original(struct money *m);
 
 /* Repays debt, appends the record, and updates balances, limits, the round and the idempotency
- * table. A rejection leaves only its record. */
+ * table. A rejection leaves only its record, or none until the cluster has reopened. */
 int money_book(struct money *m, enum verdict verdict, struct decision *d, struct fault *fault);
 
 /* Parts of money_book, for an applied record that has been appended. */

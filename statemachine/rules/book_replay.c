@@ -152,6 +152,7 @@ int money_repeat(struct money *m, struct decision *d, struct fault *fault)
     }
     d->verdict = r->verdict;
     d->replayed = t->origin != m->command->origin;
+    d->repeats = true;
     d->has_record = true;
     d->balance_now_minor =
         MUTANT(m->state, MUTANT_BALANCE_BEFORE) ? r->balance_minor : m->purse.balance_minor;

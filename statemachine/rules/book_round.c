@@ -44,7 +44,8 @@ static void reopen(struct round *round, const struct state *s)
     round->reopened_by = s->level >= FEATURE_LEVEL_3 ? s->seq : 0;
 }
 
-/* Only a dialect's bet reaches a closed round. It reopens it, unless its win has overtaken it. */
+/* A dialect's bet reopens a closed round, unless its win has overtaken it. A native bet reaches one
+ * only when it is resent, and leaves it closed. */
 static void add_bet(struct money *m)
 {
     struct round *round = &m->round;

@@ -54,7 +54,9 @@ static int take(struct money *m, const struct record *credit, enum verdict *verd
         netting_measure(netting, r->currency, -repaid);
     }
     uncovered = uncovered_part(m, missing, repaid);
-    if (uncovered > 0 && m->principal.policy.shortfall == SHORTFALL_REJECT) {
+    /* The house writes nothing off while the player's money may still be on its way. */
+    if (uncovered > 0 &&
+        (m->principal.policy.shortfall == SHORTFALL_REJECT || state_is_reopening(m->state))) {
         *verdict = VERDICT_INSUFFICIENT_FUNDS;
         return 0;
     }

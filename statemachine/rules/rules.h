@@ -8,6 +8,7 @@
 struct decision {
     enum verdict verdict;
     bool replayed;
+    bool repeats; /* the verdict is that of an earlier record, whoever asked for it */
     bool has_record;
     bool dry_run;
     bool has_session;

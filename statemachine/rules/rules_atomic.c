@@ -433,7 +433,7 @@ int rules_atomic(struct state *s, const struct command *c, struct decision *d, s
         return show_refusal(s, c, d, fault);
     }
     rc = record_refusal(s, c, d, fault);
-    if (rc == 0 && d->has_record && c->enters_id) {
+    if (rc == 0 && s->seq > draft.seq && c->enters_id) {
         enter_call(s, c, known.ids, s->seq, known.rolled_by);
     }
     return rc;

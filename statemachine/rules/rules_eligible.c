@@ -1,9 +1,13 @@
 /* Whether a money command may go ahead, checked in the order that verdict.h gives.
  *
  * Restrictions stop new business. Commands that finish earlier business (wins, rollbacks,
- * chargebacks) pass, so that a change of status or policy never loses money that is owed. */
+ * chargebacks) pass, so that a change of status or policy never loses money that is owed.
+ *
+ * A resent transaction passed these checks when it was new. Its session and its limit periods
+ * cannot be reconstructed, so they are not checked again. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
+#include "statemachine/state/reopening/state_reopening.h"
 
 enum { RECENT_RECORDS = 100 }; /* of a player, searched for the bet of a win that names none */
 
@@ -112,7 +116,9 @@ static int has_session(const struct money *m, struct fault *fault)
 
 static int check_play(const struct money *m, enum verdict *verdict, struct fault *fault)
 {
-    int rc = m->principal.policy.require_session ? has_session(m, fault) : 1;
+    int rc = m->principal.policy.require_session && !state_is_resending(m->state)
+                 ? has_session(m, fault)
+                 : 1;
 
     if (m->session_over && !MUTANT(m->state, MUTANT_OLD_SESSION)) {
         *verdict = VERDICT_SESSION_EXPIRED;
@@ -124,6 +130,12 @@ static int check_play(const struct money *m, enum verdict *verdict, struct fault
     return rc < 0 ? -1 : 0;
 }
 
+int rules_precedes_restriction(const struct money *m, struct fault *fault)
+{
+    return state_is_resending(m->state) ? state_was_unrestricted(m->state, m->record.player, fault)
+                                        : 0;
+}
+
 int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     if (m->tombstoned) {
@@ -132,13 +144,18 @@ int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
         *verdict = VERDICT_CURRENCY_NOT_ALLOWED;
     } else if (!can_hold(m) || m->session_in_other_currency) {
         *verdict = VERDICT_CURRENCY_MISMATCH;
-    } else {
-        *verdict = check_status(m);
+    } else if ((*verdict = check_status(m)) != VERDICT_APPLIED) {
+        int rc = rules_precedes_restriction(m, fault);
+
+        if (rc < 0) {
+            return -1;
+        }
+        *verdict = rc == 1 ? VERDICT_APPLIED : *verdict;
     }
     if (*verdict == VERDICT_APPLIED && check_play(m, verdict, fault) != 0) {
         return -1;
     }
-    if (!m->player.has_limits || m->record.requested_minor == 0) {
+    if (!m->player.has_limits || m->record.requested_minor == 0 || state_is_resending(m->state)) {
         return 0;
     }
     for (enum limit_kind kind = 0; kind < LIMIT_KINDS; kind++) {

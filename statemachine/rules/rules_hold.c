@@ -16,6 +16,11 @@ void rules_withdraw(struct money *m, enum verdict *verdict)
                      .currency = r->currency,
                      .gateway = r->gateway};
 
+    /* A new one would be paid out of a balance that may lack an earlier payout. */
+    if (state_is_reopening(m->state) && !m->command->resent) {
+        *verdict = VERDICT_CLUSTER_CLOSED;
+        return;
+    }
     if (p->n_holds == HOLDS_MAX) {
         *verdict = VERDICT_LIMIT_REACHED;
         return;
@@ -74,9 +79,11 @@ static int end_hold(struct money *m, struct hold *h, struct decision *d, struct 
         return 0;
     }
     if (r->type == COMMAND_WITHDRAW_CONFIRM) {
-        if (m->player.frozen) {
+        int allowed = m->player.frozen ? rules_precedes_restriction(m, fault) : 1;
+
+        if (allowed < 1) {
             money_decline(m, VERDICT_PLAYER_FROZEN, d);
-            return 0;
+            return allowed;
         }
         if (money_plan(m, r->debit, r->credit, r->requested_minor, &verdict, fault) != 0) {
             return -1;

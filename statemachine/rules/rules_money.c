@@ -21,12 +21,15 @@ static int named_session(struct money *m, enum verdict *verdict, struct fault *f
     if (rc < 0) {
         return -1;
     }
+    if (rc == 0 && state_is_resending(m->state)) { /* it was lost with the bet */
+        return 0;
+    }
     if (rc == 0 || !slice_equal(session.info.player, c->player) ||
         !slice_equal(session.info.provider, c->principal)) {
         *verdict = VERDICT_UNKNOWN_SESSION;
         return 0;
     }
-    m->session_over = session_is_over(m->state, &session);
+    m->session_over = !state_is_resending(m->state) && session_is_over(m->state, &session);
     m->session_in_other_currency =
         session.info.currency.len > 0 && !slice_equal(session.info.currency, c->currency);
     return 0;
@@ -147,6 +150,10 @@ int rules_money(struct state *s, const struct command *c, struct decision *d, st
     }
     if (decide(&m, &verdict, fault) != 0) {
         return -1;
+    }
+    if (verdict != VERDICT_APPLIED && !verdict_is_recorded(verdict)) {
+        d->verdict = verdict;
+        return 0;
     }
     if (verdict != VERDICT_APPLIED && verdict != VERDICT_TOMBSTONE && stays_payable(&m)) {
         money_decline(&m, verdict, d);

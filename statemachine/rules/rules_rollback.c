@@ -25,6 +25,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/settlement.h"
 
 /* Marks the original's id as reversed by this rollback, unless an earlier one did. */
@@ -173,6 +174,26 @@ static void inherit(struct money *m, struct slice *own, struct slice originals)
     }
 }
 
+/* A provider may answer the deferral of a resent bet by cancelling it, and keep its win. The
+ * rollback therefore waits for a listed original, which keeps both in sight of staff. */
+static int leave_tombstone(struct money *m, enum verdict *verdict, struct fault *fault)
+{
+    const struct rejection_name original = {m->ids, .id = m->command->original};
+    int listed = state_is_reopening(m->state) && m->original.transaction.rolled_by == 0
+                     ? state_is_rejected(m->state, &original, fault)
+                     : 0;
+
+    if (listed != 0) {
+        *verdict = VERDICT_UNKNOWN_TRANSACTION;
+        return listed < 0 ? -1 : 0;
+    }
+    if (!MUTANT(m->state, MUTANT_LOSE_TOMBSTONE)) {
+        mark_original(m);
+    }
+    *verdict = VERDICT_TOMBSTONE;
+    return 0;
+}
+
 int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     const struct command *c = m->command;
@@ -188,10 +209,7 @@ int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault)
     if (slice_equal(c->id, c->original) || t->seq > m->state->seq) { /* itself, or its own call */
         *verdict = VERDICT_NOT_REVERSIBLE;
     } else if (t->seq == 0) {
-        if (!MUTANT(m->state, MUTANT_LOSE_TOMBSTONE)) {
-            mark_original(m);
-        }
-        *verdict = VERDICT_TOMBSTONE;
+        return leave_tombstone(m, verdict, fault);
     } else if (rc == 0) {
         *verdict = of_call(m, original);
     } else if (of_record(m, original, verdict, fault) != 0) {

@@ -48,10 +48,12 @@ int rules_find_round(struct money *m, struct fault *fault)
 }
 
 /* No dialect can report a closed round, and some have bets after the win that ended it. Their bets
- * therefore reopen a round, unless staff have voided it. */
+ * therefore reopen a round, unless staff have voided it. A resent bet may follow its round's end.
+ */
 bool rules_round_rejects(const struct money *m)
 {
-    bool needs_open = m->command->type == COMMAND_BET && !m->command->of_dialect;
+    bool needs_open =
+        m->command->type == COMMAND_BET && !m->command->of_dialect && !state_is_resending(m->state);
 
     return m->bet_voided ||
            (m->has_round && (m->round.voided || (needs_open && m->round.closed_by != 0)));

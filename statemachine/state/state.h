@@ -320,6 +320,17 @@ static inline bool state_is_level_3(const struct state *s, uint64_t seq)
     return s->level_3_seq != 0 && seq >= s->level_3_seq;
 }
 
+/* Whether the cluster is closed after a restore, or in its resend phase. */
+static inline bool state_is_reopening(const struct state *s)
+{
+    return s->reopening.phase != CLUSTER_OPEN;
+}
+
+static inline bool state_is_resending(const struct state *s)
+{
+    return s->reopening.phase == CLUSTER_RESEND;
+}
+
 /* The last Raft entry whose effect is in a state. */
 struct applied {
     uint64_t index;

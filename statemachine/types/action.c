@@ -232,7 +232,10 @@ void action_describe(const struct command *c, struct bytes *out)
         describe_restore(c, out);
         break;
     case COMMAND_OPEN:
-        put_word(out, "phase", cluster_phase_name(CLUSTER_OPEN));
+        put_word(out, "phase",
+                 cluster_phase_name(c->payload.base[0] == OPENING_RESEND ? CLUSTER_RESEND
+                                                                         : CLUSTER_OPEN));
+        put_word(out, "forced", c->payload.base[0] == OPENING_FORCED ? "true" : "false");
         break;
     default: /* a password has nothing to say */
         bytes_append(out, c->note.base, c->note.len);

@@ -316,6 +316,7 @@ struct command {
 
     /* Level 3. The epoch of the shard map in which the id was found to be this shard's; or 0. */
     uint32_t claim_epoch;
+    bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
 
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */

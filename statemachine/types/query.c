@@ -55,7 +55,7 @@ static const struct query_spec specs[] = {
     [QUERY_CLAIM] = {.level = 3, .tail = TAIL_PAYLOAD},
     [QUERY_SWEEP] = {.level = 3, .together = PRINCIPAL | ID},
     [QUERY_HANDOVER] = {.level = 3, .together = PRINCIPAL | ID},
-    [QUERY_REOPENING] = {.level = 3},
+    [QUERY_REOPENING] = {.level = 3, .paging = PAGED_OR_ZERO},
     [QUERY_ROSTER] = {.level = 3},
     [QUERY_SECRETS] = {.level = 3, .local = true},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},

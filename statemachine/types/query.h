@@ -54,7 +54,7 @@ enum query_type {
     QUERY_HANDOVER = 34,  /* optional principal and id, or seq */
     QUERY_ROSTER = 35,    /* see types/shard/roster.h */
     QUERY_SECRETS = 36,   /* see types/dialect/secret.h; below level 3, only as a stale query */
-    QUERY_REOPENING = 38, /* see reopening/phase.h */
+    QUERY_REOPENING = 38, /* optional limit, seq: see types/reopening */
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
 };

@@ -155,8 +155,17 @@ static const struct verdict_entry verdicts[] = {
      "`until` must be after ledger time. Send a later time; if ledger time is wrong, see "
      "docs/operating/clocks.md."},
     {VERDICT_CLUSTER_CLOSED, 503, "cluster_closed", "The cluster has not reopened after a restore.",
-     "Nothing was applied. Retry with the same id; the operator opens the cluster with `florinctl "
-     "cluster open`."},
+     "Nothing was applied. Retry with the same id until the operator runs `florinctl cluster "
+     "open`. A withdrawal that was accepted before the restore needs `resent: true`."},
+    {VERDICT_DEFERRED, 503, "deferred", "The transaction cannot be booked yet.",
+     "The cluster is taking lost transactions after a restore, and this one may depend on another. "
+     "Retry it with the same id. `florinctl cluster rejected` gives the cause."},
+    {VERDICT_UNRESOLVED, 409, "unresolved_transactions", "Resent transactions are not booked yet.",
+     "Balances may be wrong. See `florinctl cluster rejected`, remove the causes and have them "
+     "sent again, or open with --force."},
+    {VERDICT_ALREADY_OPEN, 409, "already_open", "The cluster is open.",
+     "Only a cluster that was restored closed has a resend phase. To get one, restore it again "
+     "with --closed."},
 };
 
 static const struct verdict_entry *find(unsigned v)

@@ -88,7 +88,10 @@ enum verdict {
 
     VERDICT_UPGRADE_REQUIRED = 120, /* 409: the command needs a higher feature level */
     VERDICT_UNTIL_IN_PAST = 121,    /* 422: a self-exclusion that would have no effect */
-    VERDICT_CLUSTER_CLOSED = 122,   /* 503: see reopening/phase.h */
+    VERDICT_CLUSTER_CLOSED = 122,   /* these four: see types/reopening */
+    VERDICT_DEFERRED = 123,
+    VERDICT_UNRESOLVED = 124,
+    VERDICT_ALREADY_OPEN = 125,
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

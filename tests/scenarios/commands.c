@@ -152,6 +152,8 @@ bool run_command_of(struct run *r, struct words *w, struct command *c, bool *kno
         {"disable", 0, run_key_switch},
         {"enable", 0, run_key_switch},
         {"asks", 0, run_asks},
+        {"restore", 0, run_phase},
+        {"open", 0, run_phase},
     };
     struct actor by;
     size_t i;

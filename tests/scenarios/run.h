@@ -61,6 +61,10 @@ bool run_check_play(struct run *r, const struct outcome *o, const char *what, co
 bool run_ask_unallocated(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_grant(struct run *r, struct fixture *f, struct words *w);
 
+/* reopening.c */
+bool run_phase(struct run *r, struct words *w, struct command *c);
+bool run_ask_rejected(struct run *r, struct fixture *f, struct words *w);
+
 /* commands_fields.c: `do PRINCIPAL TYPE FIELD=VALUE ...` */
 bool run_do(struct run *r, struct words *w, struct command *c);
 

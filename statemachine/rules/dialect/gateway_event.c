@@ -34,6 +34,9 @@ static int receive(struct event *e)
     if (rules_money(e->state, deposit, e->decision, e->fault) != 0) {
         return -1;
     }
+    if (state_is_reopening(e->state)) { /* it was probably credited the first time */
+        return 0;
+    }
     verdict = e->decision->verdict;
     return event_rejected(e) && (verdict_is_recorded(verdict) || verdict == VERDICT_UNKNOWN_PLAYER)
                ? unallocated_set_aside(e, verdict)

@@ -170,6 +170,7 @@ static int report_result(struct play *p, bool visible, struct decision *d)
         bytes_append_u8(&s->spare, (uint8_t)d->limit.kind);
     }
     *d = (struct decision){.verdict = applied ? VERDICT_APPLIED : d->verdict,
+                           .repeats = d->repeats,
                            .conflicts = d->conflicts,
                            .payload = {(const char *)s->spare.base, s->spare.len}};
     return 0;

@@ -151,10 +151,13 @@ static int decide_bet(struct attempt *a)
         }
         return 0;
     }
-    if (p->token == TOKEN_UNKNOWN && (p->flags & PLAY_NEEDS_TOKEN)) {
+    /* The token of a resent bet may have been lost with it, or replaced since. */
+    enum token_status token = state_is_resending(p->state) ? TOKEN_CURRENT : p->token;
+
+    if (token == TOKEN_UNKNOWN && (p->flags & PLAY_NEEDS_TOKEN)) {
         return reject(a, VERDICT_UNKNOWN_SESSION);
     }
-    if (p->token == TOKEN_ROTATED) {
+    if (token == TOKEN_ROTATED) {
         return reject(a, VERDICT_SESSION_EXPIRED);
     }
     if (apply(a) != 0) {

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "statemachine/rules/reopening/resend.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/types/reopening/restoration.h"
 
@@ -9,6 +10,9 @@ static void enter(struct state *s, const struct command *c, enum cluster_phase p
 {
     struct reopening *r = &s->reopening;
 
+    if (r->phase == CLUSTER_OPEN && phase != CLUSTER_OPEN) {
+        *r = (struct reopening){.closings = r->closings + 1};
+    }
     r->phase = phase;
     snprintf(r->cluster, sizeof r->cluster, "%.*s", (int)c->name.len, c->name.base);
     state_put_reopening(s);
@@ -27,25 +31,37 @@ int rules_restore(struct state *s, const struct command *c, struct decision *d, 
     return 0;
 }
 
+/* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */
 int rules_open(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
-    (void)d;
+    const struct reopening *r = &s->reopening;
+    enum opening opening = (uint8_t)c->payload.base[0];
+    bool open = r->phase == CLUSTER_OPEN;
+
     (void)fault;
-    enter(s, c, CLUSTER_OPEN);
+    if (opening == OPENING_RESEND && open && slice_is(c->name, r->cluster)) {
+        d->verdict = VERDICT_ALREADY_OPEN;
+    } else if (opening == OPENING_PLAIN && !open && (r->unresolved > 0 || r->overflowed)) {
+        d->verdict = VERDICT_UNRESOLVED;
+    } else {
+        enter(s, c, opening == OPENING_RESEND ? CLUSTER_RESEND : CLUSTER_OPEN);
+    }
     return 0;
 }
 
-/* 1, 0 or -1. A gateway may end a withdrawal as staff do, but it waits. */
+/* 1, 0 or -1. */
 static int must_wait(const struct state *s, const struct command *c, struct fault *fault)
 {
+    enum traffic traffic = command_traffic(c);
     struct principal caller;
 
-    if (command_waits_while_closed(c)) {
-        return 1;
+    if (state_is_resending(s)) { /* a dry run asks about new business */
+        return traffic == TRAFFIC_SESSION || (traffic == TRAFFIC_EXTERNAL && c->dry_run);
     }
-    if (command_traffic(c) != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT) {
-        return 0; /* a payment names its gateway, not its caller */
+    if (traffic != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT) {
+        return command_waits_while_closed(c); /* a payment names its gateway, not its caller */
     }
+    /* A gateway has the same commands for withdrawals as staff have. */
     int rc = state_principal(s, c->principal, &caller, fault);
 
     return rc == 1 ? caller.role != ROLE_PLATFORM : rc;
@@ -60,5 +76,9 @@ int rules_while_reopening(rule_fn *rule, struct state *s, const struct command *
         d->verdict = VERDICT_CLUSTER_CLOSED;
         return rc < 0 ? -1 : 0;
     }
-    return rules_on_shard(rule, s, c, d, fault);
+    if ((c->type == COMMAND_PLAYER_UPDATE && resend_note_player(s, c->player, fault) != 0) ||
+        rules_on_shard(rule, s, c, d, fault) != 0) {
+        return -1;
+    }
+    return command_traffic(c) == TRAFFIC_ADMIN ? 0 : resend_conclude(s, c, d, fault);
 }

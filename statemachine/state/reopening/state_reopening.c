@@ -25,3 +25,143 @@ void state_put_reopening(struct state *s)
     reopening_append(&s->value, &s->reopening);
     state_put(s, TABLE_REOPENING, slice_of(phase_key));
 }
+
+static size_t begin_key(const struct state *s, char kind, char out[static STORE_KEY_MAX])
+{
+    out[0] = kind;
+    store_le32((uint8_t *)out + 1, s->reopening.closings);
+    return 1 + 4;
+}
+
+static struct slice rejection_key(const struct state *s, uint64_t number,
+                                  char out[static STORE_KEY_MAX])
+{
+    size_t at = begin_key(s, 'r', out);
+
+    store_le64((uint8_t *)out + at, number);
+    return (struct slice){out, at + 8};
+}
+
+static struct slice name_key(const struct state *s, const struct rejection_name *name,
+                             char out[static STORE_KEY_MAX])
+{
+    const struct slice parts[] = {name->ids.principal, name->ids.player, name->provider, name->id};
+    size_t at = begin_key(s, 'n', out);
+
+    out[at++] = (char)name->step;
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        at = put_key_text(out, at, parts[i].len > 0 ? parts[i] : slice_of(""));
+    }
+    return (struct slice){out, at};
+}
+
+static struct slice player_mark_key(const struct state *s, struct slice player,
+                                    char out[static STORE_KEY_MAX])
+{
+    return (struct slice){out, put_key_text(out, begin_key(s, 'p', out), player)};
+}
+
+int state_rejection(const struct state *s, uint64_t number, struct rejection *r,
+                    struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value = {0};
+
+    if (layers_get(&s->layers, TABLE_REOPENING, rejection_key(s, number, key), &value, fault) < 0) {
+        return -1;
+    }
+    struct cursor in = cursor_over(value);
+
+    *r = rejection_take(&in);
+    return in.failed || in.left > 0 ? state_damaged(fault, "list of", slice_of("rejections")) : 0;
+}
+
+static void put_rejection(struct state *s, uint64_t number, const struct rejection *r)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    rejection_append(&s->value, r);
+    state_put(s, TABLE_REOPENING, rejection_key(s, number, key));
+}
+
+static int find_unresolved(const struct state *s, const struct rejection_name *name,
+                           uint64_t *number, struct rejection *r, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = s->reopening.unresolved == 0
+                 ? 0
+                 : layers_get(&s->layers, TABLE_REOPENING, name_key(s, name, key), &value, fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    struct cursor in = cursor_over(value);
+
+    *number = cursor_u64(&in);
+    return state_rejection(s, *number, r, fault) != 0 ? -1 : !r->resolved;
+}
+
+int state_is_rejected(const struct state *s, const struct rejection_name *name, struct fault *fault)
+{
+    return find_unresolved(s, name, &(uint64_t){0}, &(struct rejection){0}, fault);
+}
+
+int state_add_rejection(struct state *s, const struct rejection_name *name,
+                        const struct rejection *r, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    uint64_t number = 0;
+    int rc = find_unresolved(s, name, &number, &(struct rejection){0}, fault);
+
+    if (rc < 0) {
+        return -1;
+    }
+    if (rc == 1) {
+        put_rejection(s, number, r);
+        return 0;
+    }
+    if (s->reopening.unresolved == REJECTIONS_MAX) {
+        s->reopening.overflowed = true;
+    } else {
+        s->reopening.unresolved++;
+        put_rejection(s, ++s->reopening.listed, r);
+        bytes_clear(&s->value);
+        bytes_append_u64(&s->value, s->reopening.listed);
+        state_put(s, TABLE_REOPENING, name_key(s, name, key));
+    }
+    state_put_reopening(s);
+    return 0;
+}
+
+int state_resolve_rejection(struct state *s, const struct rejection_name *name, struct fault *fault)
+{
+    struct rejection r;
+    uint64_t number;
+    int rc = find_unresolved(s, name, &number, &r, fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    r.resolved = true;
+    put_rejection(s, number, &r);
+    s->reopening.unresolved--;
+    state_put_reopening(s);
+    return 0;
+}
+
+int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+
+    return layers_get(&s->layers, TABLE_REOPENING, player_mark_key(s, player, key),
+                      &(struct slice){0}, fault);
+}
+
+void state_put_unrestricted(struct state *s, struct slice player)
+{
+    char key[STORE_KEY_MAX];
+
+    layers_put(&s->layers, TABLE_REOPENING, player_mark_key(s, player, key), slice_of("\1"));
+}

@@ -98,6 +98,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_SETTLEMENT] = NUMBER(command, settlement, "settlement", SETTLEMENT_ONCE),
     [KEY_MAX_WINS] = LIST(command, max_wins, FORM_LIMITS, MAX_WINS_MAX),
     [KEY_CLAIM_EPOCH] = NUMBER(command, claim_epoch, "claim_epoch", UINT32_MAX),
+    [KEY_RESENT] = FLAG(command, resent),
 };
 
 const struct field item_fields[KEY_COUNT] = {

@@ -73,6 +73,7 @@ enum field_key {
     KEY_MAX_WINS = 77,
     /* Level 3. */
     KEY_CLAIM_EPOCH = 78,
+    KEY_RESENT = 79,
     KEY_COUNT,
 };
 

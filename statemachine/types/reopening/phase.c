@@ -24,6 +24,8 @@ enum traffic command_traffic(const struct command *c)
     case COMMAND_VOID:
     case COMMAND_ROUND_VOID:
         return TRAFFIC_STAFF;
+    case COMMAND_WITHDRAW:
+        return staff_if(c->resent);
     case COMMAND_ROUND_CLOSE:
         return staff_if(c->provider.len > 0);
     case COMMAND_PAYMENT:
@@ -53,7 +55,7 @@ bool phase_command_valid(const struct command *c)
 
 const char *cluster_phase_name(enum cluster_phase phase)
 {
-    static const char *const names[CLUSTER_PHASES] = {"open", "closed"};
+    static const char *const names[CLUSTER_PHASES] = {"open", "closed", "resend"};
 
     return names[phase];
 }
@@ -62,6 +64,10 @@ void reopening_append(struct bytes *out, const struct reopening *r)
 {
     bytes_append_u8(out, (uint8_t)r->phase);
     text_append(out, slice_of(r->cluster));
+    bytes_append_u32(out, r->closings);
+    bytes_append_u64(out, r->listed);
+    bytes_append_u32(out, r->unresolved);
+    bytes_append_u8(out, r->overflowed);
 }
 
 struct reopening reopening_take(struct cursor *in)
@@ -69,6 +75,10 @@ struct reopening reopening_take(struct cursor *in)
     struct reopening r = {.phase = cursor_u8(in)};
     struct slice cluster = text_take_id(in);
 
+    r.closings = cursor_u32(in);
+    r.listed = cursor_u64(in);
+    r.unresolved = cursor_u32(in);
+    r.overflowed = cursor_u8(in) != 0;
     in->failed |= r.phase >= CLUSTER_PHASES;
     if (in->failed) {
         return (struct reopening){0};

@@ -12,13 +12,24 @@
 #include "statemachine/types/command.h"
 
 /* These values are stored: never renumber. */
-enum cluster_phase { CLUSTER_OPEN = 0, CLUSTER_CLOSED = 1, CLUSTER_PHASES };
-enum opening { OPENING_PLAIN = 0, OPENINGS };
+enum cluster_phase { CLUSTER_OPEN = 0, CLUSTER_CLOSED = 1, CLUSTER_RESEND = 2, CLUSTER_PHASES };
+enum opening {
+    OPENING_PLAIN = 0, /* rejected while transactions are unresolved */
+    OPENING_FORCED = 1,
+    OPENING_RESEND = 2,
+    OPENINGS,
+};
 
 /* All zero until a cluster is restored or opened at level 3. */
 struct reopening {
     enum cluster_phase phase;
     char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
+    uint32_t closings;              /* how often it has left the open phase */
+
+    /* The rejections since then (rejection.h). They stop changing when the cluster opens. */
+    uint64_t listed;
+    uint32_t unresolved;
+    bool overflowed; /* one did not fit */
 };
 
 /* What a command is to a cluster that is not open. */
@@ -37,7 +48,7 @@ bool command_waits_while_closed(const struct command *c);
 /* Checks the payload of COMMAND_RESTORE or COMMAND_OPEN. */
 bool phase_command_valid(const struct command *c);
 
-const char *cluster_phase_name(enum cluster_phase phase); /* "open", "closed" */
+const char *cluster_phase_name(enum cluster_phase phase); /* "open", "closed", "resend" */
 
 void reopening_append(struct bytes *out, const struct reopening *r);
 /* Sets in->failed on malformed input. */

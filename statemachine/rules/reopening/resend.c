@@ -1,0 +1,105 @@
+#include "statemachine/rules/reopening/resend.h"
+
+#include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/types/command_spec.h"
+#include "statemachine/types/dialect/play.h"
+
+/* A payment's events are numbered apart from the command types. */
+enum { STEP_OF_PAYMENT = 128 };
+
+struct attempt {
+    struct rejection_name name;
+    struct rejection shown;
+    char amount[AMOUNT_TEXT_MAX];
+};
+
+static void describe_play(const struct command *c, struct attempt *a)
+{
+    struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
+
+    if (steps.left == 0) {
+        a->shown.type = COMMAND_ROUND_CLOSE;
+        a->name.step = COMMAND_ROUND_CLOSE;
+        a->name.id = c->close_round ? c->round : slice_of("");
+        return;
+    }
+    struct play_step first = play_step_take(&steps);
+
+    a->shown.type = first.type;
+    a->shown.amount = first.amount;
+    a->name.id = first.id;
+}
+
+/* a->name.id is empty if the command books nothing. */
+static int describe(const struct state *s, const struct command *c, struct attempt *a,
+                    struct fault *fault)
+{
+    a->name = (struct rejection_name){.provider = c->provider, .id = c->id};
+    a->shown = (struct rejection){.type = c->type,
+                                  .at_ms = s->clock_ms,
+                                  .principal = c->principal,
+                                  .player = c->player,
+                                  .currency = c->currency};
+    if (command_has_amount(c)) {
+        money_format(c->negative ? -c->amount.digits : c->amount.digits, c->amount.after_point,
+                     a->amount);
+        a->shown.amount = slice_of(a->amount);
+    }
+    if (c->type == COMMAND_PLAY) {
+        describe_play(c, a);
+    } else if (c->type == COMMAND_PAYMENT) {
+        a->name.step = STEP_OF_PAYMENT + (uint8_t)c->payload.base[0];
+    } else if (c->type == COMMAND_ATOMIC && c->id.len == 0) {
+        a->name.id = c->items[0].id;
+    } else if (command_spec(c->type)->id_suffix != NULL) {
+        a->name.step = (uint8_t)c->type;
+        a->name.id = c->original;
+    }
+    a->shown.id = a->name.id;
+    return state_id_space(s, c->principal, c->player, &a->name.ids, fault);
+}
+
+/* The transaction is booked, was decided before the restore, or has been cancelled. */
+static bool has_outcome(const struct decision *d)
+{
+    return verdict_is_success(d->verdict) || d->repeats || d->verdict == VERDICT_ROLLED_BACK;
+}
+
+/* No other transaction can change these, or the API acts on them itself. */
+static bool passes_through(enum verdict verdict)
+{
+    return verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
+           verdict == VERDICT_BAD_AMOUNT ||
+           (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
+}
+
+int resend_conclude(struct state *s, const struct command *c, struct decision *d,
+                    struct fault *fault)
+{
+    struct attempt a;
+
+    if (c->dry_run || passes_through(d->verdict)) {
+        return 0;
+    }
+    if (describe(s, c, &a, fault) != 0) {
+        return -1;
+    }
+    if (has_outcome(d)) {
+        return state_resolve_rejection(s, &a.name, fault);
+    }
+    a.shown.cause = d->verdict;
+    *d = (struct decision){.verdict = d->verdict == VERDICT_CLUSTER_CLOSED ? d->verdict
+                                                                           : VERDICT_DEFERRED};
+    return a.name.id.len == 0 ? 0 : state_add_rejection(s, &a.name, &a.shown, fault);
+}
+
+int resend_note_player(struct state *s, struct slice player, struct fault *fault)
+{
+    struct player p;
+    int rc = state_player(s, player, &p, fault);
+
+    if (rc == 1 && !p.frozen && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
+        state_put_unrestricted(s, player);
+    }
+    return rc < 0 ? -1 : 0;
+}
