@@ -25,8 +25,9 @@ struct law {
     struct property properties[PROPERTIES_MAX + 1]; /* up to an empty one */
 };
 
-/* shards.c: a property of law_delivery. */
+/* shards.c, resend.c: properties of law_delivery. */
 void events_across_shards(struct trial *t);
+void lost_tail(struct trial *t);
 
 extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection;
 

@@ -156,8 +156,8 @@ static void run_line(struct trial *t, struct text text, struct command *c)
     bool known;
 
     command_init(c);
-    require(t, words_split(&words, text.chars) == 0 && words.n_command > 1);
-    if (strcmp(words.word[0], "wait") == 0) { /* always in hours */
+    require(t, words_split(&words, text.chars) == 0 && words.n_command > 0);
+    if (words.n_command > 1 && strcmp(words.word[0], "wait") == 0) { /* always in hours */
         t->run.memory.time_ms += strtoull(words.word[1], NULL, 10) * HOUR_MS;
         return;
     }

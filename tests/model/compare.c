@@ -296,10 +296,18 @@ static bool same_player(struct engine *e, struct model *m, struct slice name,
     return same_limits(m, name, &a) || wrong(e, "limits of", name);
 }
 
+static bool same_phase(struct engine *e, const struct model *m)
+{
+    const struct reopening *r = machine_reopening(e->f.machine);
+
+    return (r->phase == m->phase && r->unresolved == m->n_listed) ||
+           wrong(e, "the rejections in phase", slice_of(cluster_phase_name(m->phase)));
+}
+
 bool compare_players(struct engine *e, struct model *m)
 {
     struct bytes bytes;
-    bool ok = true;
+    bool ok = same_phase(e, m);
     size_t i;
 
     bytes_init(&bytes);

@@ -10,7 +10,8 @@ enum { LATE_MAX = 16, INSTANTS = 8 };
 struct generator {
     struct script *script;
     struct chance chance;
-    struct model model; /* follows a tight episode, so that commands can aim at its state */
+    enum cluster_phase phase; /* probably: it does not see the outcomes */
+    struct model model;       /* follows a tight episode, so that commands can aim at its state */
 
     /* This episode's character. */
     unsigned players, providers, gateways, currencies; /* how many of the names there are */
@@ -152,5 +153,8 @@ void generator_actor(struct generator *g, struct command *c);
 
 /* Changes one thing or two of an earlier command: an id that is used for something else. */
 void generator_alter(struct generator *g, struct command *c);
+
+/* reopening/generate.c: true if it has made a command that changes the phase. */
+bool generator_reopening(struct generator *g, struct command *c);
 
 #endif

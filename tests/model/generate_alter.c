@@ -138,6 +138,7 @@ static void alter_once(struct generator *g, struct command *c)
 void generator_alter(struct generator *g, struct command *c)
 {
     c->claim_epoch = 0;
+    c->resent = false;
     if (c->type == COMMAND_PLAY) {
         generator_alter_play(g, c);
     }

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
-#include "tests/model/shard/rules.h"
+#include "tests/model/reopening/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {
@@ -15,7 +15,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 21 };
+enum { TABLES = 23 };
 
 struct sized {
     struct table *table;
@@ -45,6 +45,8 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->captures, sizeof(struct capture)},
         {&m->handovers, sizeof(struct m_handover)},
         {&m->claims, sizeof(uint8_t)},
+        {&m->listed, sizeof(bool)},
+        {&m->once_free, sizeof(bool)},
         {&m->texts, TABLE_KEY_MAX},
     };
 
@@ -318,6 +320,10 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_2 = true;
         m->level_3 = m->level >= FEATURE_LEVEL_3;
         break;
+    case COMMAND_RESTORE:
+    case COMMAND_OPEN:
+        o->verdict = model_change_phase(m, c);
+        break;
     case COMMAND_PLAY:
         model_play(m, c, o);
         break;
@@ -372,6 +378,10 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         o->verdict = VERDICT_UPGRADE_REQUIRED;
         return;
     }
+    if (model_must_wait(m, c)) {
+        o->verdict = VERDICT_CLUSTER_CLOSED;
+        return;
+    }
     if (c->dry_run) {
         apply_dry(m, c, out);
         return;
@@ -380,7 +390,9 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         return;
     }
     if (c->n_by == 0 || model_may_act(m, c, o)) {
+        model_before_rule(m, c);
         model_on_shard(decide, m, c, out);
+        model_after_rule(m, c, o);
     }
     if (c->n_by > 0) {
         model_write_action(m, c, o);

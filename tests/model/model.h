@@ -13,6 +13,7 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/query.h"
+#include "statemachine/types/reopening/phase.h"
 #include "tests/model/table.h"
 
 struct m_currency {
@@ -156,6 +157,9 @@ struct model {
     struct m_note *notes;   /* likewise */
     uint64_t n_limits;
     uint32_t epoch; /* of the shard map; 0 without one */
+    enum cluster_phase phase;
+    bool has_decided_phase;
+    unsigned n_listed;
     unsigned level;
     bool level_2, level_3;             /* or higher */
     uint64_t level_1_seq, level_2_seq; /* the last record before each upgrade */
@@ -187,14 +191,17 @@ struct model {
     struct table unallocated;  /* gateway, id; remaining_minor is not kept */
     struct table handovers;    /* gateway, payment */
     struct table claims;       /* kind, principal, id: the owner */
+    struct table listed;       /* step and sender, "" or player, id: whether it is deferred */
+    struct table once_free;    /* player: whether unrestricted at an update since the restore */
     struct table texts;        /* each is its own key */
 
     /* The command that is being decided, for its steps to see. */
     struct m_context {
         enum command_type type;
-        unsigned flags;    /* of a play */
-        bool has_fees;     /* an atomic command that pays as much as its adjustments take */
-        bool returns_fees; /* ... or gives back the fees that its rollbacks' originals paid */
+        unsigned flags;         /* of a play */
+        bool has_fees;          /* an atomic command that pays as much as its adjustments take */
+        bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
+        bool repeats_rejection; /* it has met one that was recorded earlier */
         uint64_t seq_before;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;

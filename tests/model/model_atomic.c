@@ -276,8 +276,10 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
         struct outcome *refused = &out->items[run.passed];
 
         model_undo(m, mark);
-        if (verdict_is_recorded(refused->verdict)) {
-            run.deed.marks = NULL;
+        run.deed.marks = NULL;
+        if (verdict_is_recorded(refused->verdict) && m->phase != CLUSTER_OPEN) {
+            model_decline(m, &run.deed, refused->verdict, refused);
+        } else if (verdict_is_recorded(refused->verdict)) {
             model_write_down(m, &run.deed, refused->verdict, refused);
             if (c->enters_id) {
                 take_id(m, c, m->seq, 0);

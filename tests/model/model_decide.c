@@ -1,6 +1,7 @@
 /* The verdict of a money command whose names exist: the rules in the order of verdict.h, and what
  * would move. */
 #include "tests/model/level3/rules.h"
+#include "tests/model/reopening/rules.h"
 
 enum { HOLDS_MAX = 64 }; /* of one player in one currency, at one time */
 
@@ -204,6 +205,9 @@ static enum verdict decide_rollback(struct model *m, struct deed *d)
     if (t->rolled_by != 0) {
         return m->records[t->rolled_by - 1].verdict;
     }
+    if (original == NULL && model_is_listed(m, c, c->original)) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
     if (original == NULL || original->verdict != VERDICT_APPLIED) {
         d->marks = t;
         return VERDICT_TOMBSTONE;
@@ -251,6 +255,9 @@ static enum verdict bet_stopped(struct model *m, const struct command *c)
 {
     const struct m_round *round = model_round(m, c->principal, c->player, c->round);
 
+    if (is_resending(m)) {
+        return round->voided ? VERDICT_ROUND_CLOSED : VERDICT_APPLIED;
+    }
     if (c->session.len > 0) {
         const struct session_info *s = &model_session(m, c->session)->info;
 
@@ -276,15 +283,18 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
     if (verdict != VERDICT_APPLIED) {
         return verdict;
     }
-    if (c->type == COMMAND_DEPOSIT &&
+    if (c->type == COMMAND_DEPOSIT && model_restrictions_count(m, c->player) &&
         model_status(m, model_player(m, c->player)) == PLAYER_SELF_EXCLUDED) {
         return VERDICT_SELF_EXCLUDED;
     }
-    if (model_over_limit(m, d)) {
+    if (!is_resending(m) && model_over_limit(m, d)) {
         return VERDICT_LIMIT_REACHED;
     }
     model_held(m, c->player, c->currency, &holds);
     if (c->type == COMMAND_WITHDRAW) {
+        if (m->phase != CLUSTER_OPEN && !c->resent) {
+            return VERDICT_CLUSTER_CLOSED;
+        }
         if (holds >= HOLDS_MAX) {
             return VERDICT_LIMIT_REACHED;
         }
@@ -306,6 +316,7 @@ enum verdict model_decide(struct model *m, struct deed *d)
     bool stakes = c->type == COMMAND_BET || (c->type == COMMAND_ADJUST && c->negative);
     bool new_play =
         acts_as_bet(m, c) || c->type == COMMAND_DEPOSIT || c->type == COMMAND_OPENING_BALANCE;
+    bool restrictions = model_restrictions_count(m, c->player);
 
     name_accounts(d);
     if (model_has_tombstone(m, d)) {
@@ -327,13 +338,14 @@ enum verdict model_decide(struct model *m, struct deed *d)
     if (c->type == COMMAND_BET && only.len > 0 && !slice_equal(only, c->currency)) {
         return VERDICT_CURRENCY_MISMATCH;
     }
-    if (player->frozen && (stakes || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
+    if (restrictions && player->frozen &&
+        (stakes || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
         return VERDICT_PLAYER_FROZEN;
     }
-    if (player->closed && new_play) {
+    if (restrictions && player->closed && new_play) {
         return VERDICT_PLAYER_CLOSED;
     }
-    if (acts_as_bet(m, c) && model_status(m, player) != PLAYER_ACTIVE) {
+    if (restrictions && acts_as_bet(m, c) && model_status(m, player) != PLAYER_ACTIVE) {
         return VERDICT_PLAYER_BLOCKED;
     }
     if (takes_back_deposit(c->type)) {

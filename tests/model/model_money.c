@@ -1,6 +1,7 @@
 /* A money command from beginning to end: the same id again, names that nobody knows, the verdict,
  * and writing it down. */
 #include "tests/model/level3/rules.h"
+#include "tests/model/reopening/rules.h"
 
 /* --- the same id again --- */
 
@@ -64,6 +65,7 @@ void model_first_answer(struct model *m, const struct m_transaction *t, uint64_t
     const struct record *r = &m->records[t->seq - 1];
 
     o->verdict = r->verdict;
+    m->call.repeats_rejection |= !verdict_is_success(r->verdict) && r->seq <= m->call.seq_before;
     o->replayed = t->origin != origin;
     o->has_record = true;
     o->record = *r;
@@ -158,8 +160,9 @@ enum verdict model_named(struct model *m, struct deed *d)
     if (c->type == COMMAND_BET && c->session.len > 0) {
         const struct m_session *s = model_session(m, c->session);
 
-        if (!s->exists || !slice_equal(s->info.player, c->player) ||
-            !slice_equal(s->info.provider, c->principal)) {
+        if (s->exists ? !slice_equal(s->info.player, c->player) ||
+                            !slice_equal(s->info.provider, c->principal)
+                      : !is_resending(m)) {
             return VERDICT_UNKNOWN_SESSION;
         }
     }
@@ -376,7 +379,8 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
     if (!verdict_is_recorded(o->verdict)) {
         return;
     }
-    if (stays_payable(m, d, o->verdict)) {
+    if (stays_payable(m, d, o->verdict) ||
+        (m->phase != CLUSTER_OPEN && !verdict_is_success(o->verdict))) {
         model_decline(m, d, o->verdict, o);
     } else {
         model_write_down(m, d, o->verdict, o);

@@ -97,6 +97,7 @@ enum sim_count {
     COUNT_ROUND_VOID,
     COUNT_WIN_RELEASE,
     COUNT_CLAIM,
+    COUNT_DEFERRAL,
     COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */
     SIM_COUNTS,

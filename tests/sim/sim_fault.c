@@ -50,6 +50,7 @@ const char *count_name(enum sim_count c)
         [COUNT_ROUND_VOID] = "round-void",
         [COUNT_WIN_RELEASE] = "win-release",
         [COUNT_CLAIM] = "claim",
+        [COUNT_DEFERRAL] = "deferral",
         [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",
     };

@@ -5,6 +5,7 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/level.h"
 #include "tests/sim/client_private.h"
+#include "tests/sim/reopening/episode.h"
 
 enum { TIMEOUT_MS = 2000, POLL_US = 5000, PAUSE_MAX_US = 2000000 };
 
@@ -13,7 +14,7 @@ struct upgrade {
     unsigned level;
     bool has_principals;
     struct ticket *ticket; /* NULL: none in flight */
-    enum { ACTIVATION, SETUP, PROBE } purpose;
+    enum { ACTIVATION, SETUP, PROBE, REOPENING } purpose;
     unsigned ticket_level; /* which it activates or needs */
     uint64_t give_up_us;
 };
@@ -31,6 +32,9 @@ static void finish(struct world *w, enum ticket_result result)
         (result == RESULT_UPGRADE_REQUIRED && u->ticket_level <= u->level)) {
         world_fail(w, "a level %u request is wrongly rejected (result %u)", u->ticket_level,
                    (unsigned)result);
+    }
+    if (u->purpose == REOPENING && result == RESULT_OK) {
+        episode_check(w, u->ticket);
     }
     u->has_principals |= u->purpose == SETUP && result == RESULT_OK;
     u->level = activated ? u->ticket_level : u->level;
@@ -138,6 +142,10 @@ static void submit(struct world *w, const struct event *e)
     } else if (u->level > FEATURE_LEVEL_1 && !u->has_principals && w->clients->ready) {
         u->purpose = SETUP;
         add_principals(w);
+    } else if (u->level >= FEATURE_LEVEL_3 && random_chance(&w->random, 500)) {
+        u->purpose = REOPENING;
+        u->ticket_level = FEATURE_LEVEL_3;
+        episode_write(w, u->ticket);
     } else {
         u->purpose = PROBE;
         add_probe(w);

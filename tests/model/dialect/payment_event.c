@@ -148,7 +148,8 @@ static enum verdict receive(struct m_event *e)
     if (deposit.player.len > 0) {
         model_money(e->m, &deposit, &o);
     }
-    if (o.verdict == VERDICT_UNKNOWN_PLAYER || (o.has_record && o.verdict != VERDICT_APPLIED)) {
+    if ((deposit.player.len == 0 || e->m->phase == CLUSTER_OPEN) &&
+        (o.verdict == VERDICT_UNKNOWN_PLAYER || (o.has_record && o.verdict != VERDICT_APPLIED))) {
         return set_aside(e, o.verdict);
     }
     *e->o = o;

@@ -1,5 +1,6 @@
 /* One step of a play: the checks that leave no record, then the native bet, win or rollback. */
 #include "tests/model/dialect/rules.h"
+#include "tests/model/reopening/rules.h"
 
 struct amount {
     int64_t minor; /* rounded down */
@@ -138,6 +139,9 @@ static enum verdict bet(struct model *m, const struct command *c, const struct p
             return VERDICT_IDEMPOTENCY_CONFLICT;
         }
         return s->outcome.verdict;
+    }
+    if (is_resending(m)) {
+        return submit(m, s);
     }
     if (c->session.len == 0) {
         return m->call.flags & PLAY_NEEDS_TOKEN ? VERDICT_UNKNOWN_SESSION : submit(m, s);

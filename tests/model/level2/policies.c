@@ -1,5 +1,6 @@
 /* Provider policies: sessions, settlement and max_win. */
 #include "tests/model/level3/rules.h"
+#include "tests/model/reopening/rules.h"
 
 enum verdict model_update_policy(struct model *m, const struct command *c, struct policy *p)
 {
@@ -105,7 +106,7 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     bool pays = c->type == COMMAND_WIN || (m->level_3 && c->type == COMMAND_ADJUST && !c->negative);
     enum verdict verdict;
 
-    if (model_lacks_session(m, c) &&
+    if (!is_resending(m) && model_lacks_session(m, c) &&
         !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c))) {
         return VERDICT_SESSION_REQUIRED;
     }

@@ -19,7 +19,7 @@ enum verdict model_take_credit(struct model *m, struct deed *d, const struct rec
         lost = *uncovered < minor - paid ? (int64_t)*uncovered : minor - paid;
         *uncovered -= lost;
     }
-    if (lost > 0 && policy == SHORTFALL_REJECT) {
+    if (lost > 0 && (policy == SHORTFALL_REJECT || m->phase != CLUSTER_OPEN)) {
         return VERDICT_INSUFFICIENT_FUNDS;
     }
     model_move(m, d, d->debit, d->credit, paid);

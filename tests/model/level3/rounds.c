@@ -142,7 +142,9 @@ void model_join_leg(struct model *m, struct m_round *round, const struct command
     if (leg.first_bet != 0 && (leg.settled || round->closed)) {
         round->leg_since = m->seq + 1;
     }
-    reopen(m, round);
+    if (m->call.type == COMMAND_PLAY) { /* a native bet finds it closed only when it is resent */
+        reopen(m, round);
+    }
 }
 
 void model_rejoin_leg(struct model *m, struct m_round *round, const struct record *bet)

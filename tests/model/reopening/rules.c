@@ -1,0 +1,157 @@
+#include "tests/model/reopening/rules.h"
+
+#include <stdio.h>
+
+#include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/reopening/restoration.h"
+
+static void forget_all(struct table *table)
+{
+    for (size_t i = 0; i < table->n; i++) {
+        *(bool *)table->list[i]->object = false;
+    }
+}
+
+enum verdict model_change_phase(struct model *m, const struct command *c)
+{
+    enum cluster_phase next = CLUSTER_OPEN;
+    struct restoration restoration;
+
+    if (c->type == COMMAND_RESTORE) {
+        restoration_decode(c->payload, &restoration);
+        next = restoration.closed || m->phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN;
+    } else if (c->payload.base[0] == OPENING_RESEND) {
+        if (m->phase == CLUSTER_OPEN && m->has_decided_phase) {
+            return VERDICT_ALREADY_OPEN;
+        }
+        next = CLUSTER_RESEND;
+    } else if (c->payload.base[0] == OPENING_PLAIN && m->phase != CLUSTER_OPEN && m->n_listed > 0) {
+        return VERDICT_UNRESOLVED;
+    }
+    if (m->phase == CLUSTER_OPEN && next != CLUSTER_OPEN) {
+        forget_all(&m->listed);
+        forget_all(&m->once_free);
+        m->n_listed = 0;
+    }
+    m->phase = next;
+    m->has_decided_phase = true;
+    return VERDICT_APPLIED;
+}
+
+static bool is_money(const struct command *c)
+{
+    return c->type < COMMAND_CURRENCY_CREATE && c->type != COMMAND_GRANT;
+}
+
+/* What a platform's key may book while the cluster is closed. */
+static bool is_staff_work(const struct command *c)
+{
+    if (c->type == COMMAND_PAYMENT) {
+        return c->payload.base[0] == PAYMENT_STAFF_ASSIGN ||
+               c->payload.base[0] == PAYMENT_STAFF_REFUND;
+    }
+    return c->resent || c->provider.len > 0 || c->type == COMMAND_WITHDRAW_CONFIRM ||
+           c->type == COMMAND_WITHDRAW_CANCEL || c->type == COMMAND_CORRECTION ||
+           c->type == COMMAND_OPENING_BALANCE;
+}
+
+bool model_must_wait(struct model *m, const struct command *c)
+{
+    if (m->phase == CLUSTER_OPEN) {
+        return false;
+    }
+    if (!is_money(c)) {
+        return c->type == COMMAND_SESSION_OPEN || c->type == COMMAND_SESSION_ROTATE ||
+               c->type == COMMAND_SESSION_AUTHENTICATE;
+    }
+    if (!is_staff_work(c)) {
+        return !is_resending(m) || c->dry_run;
+    }
+    enum role role = model_principal(m, c->principal)->role;
+
+    return !is_resending(m) && c->type != COMMAND_PAYMENT && role != ROLE_NONE &&
+           role != ROLE_PLATFORM;
+}
+
+static bool *once_free(struct model *m, struct slice player)
+{
+    struct table_key key = table_key1(player);
+
+    return table_at(&m->once_free, &key);
+}
+
+bool model_restrictions_count(struct model *m, struct slice player)
+{
+    return !is_resending(m) || !*once_free(m, player);
+}
+
+void model_before_rule(struct model *m, const struct command *c)
+{
+    if (m->phase != CLUSTER_OPEN && c->type == COMMAND_PLAYER_UPDATE) {
+        const struct m_player *p = model_player(m, c->player);
+
+        *once_free(m, c->player) |=
+            p->exists && !p->frozen && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
+    }
+}
+
+static bool *listed(struct model *m, const struct command *c, const char *step, struct slice id)
+{
+    char owner[3 * ID_MAX];
+
+    snprintf(owner, sizeof owner, "%s/%.*s/%.*s", step, (int)c->principal.len, c->principal.base,
+             (int)c->provider.len, c->provider.len > 0 ? c->provider.base : "");
+    struct table_key key =
+        table_key3(slice_of(owner), model_ids_of(m, c->principal, c->player), id);
+
+    return table_at(&m->listed, &key);
+}
+
+bool model_is_listed(struct model *m, const struct command *c, struct slice id)
+{
+    return m->phase != CLUSTER_OPEN && *listed(m, c, "", id);
+}
+
+/* NULL for a play that books nothing. */
+static bool *place_in_list(struct model *m, const struct command *c)
+{
+    if (c->type == COMMAND_PLAY) {
+        struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
+
+        if (steps.left > 0) {
+            return listed(m, c, "", play_step_take(&steps).id);
+        }
+        return c->close_round && c->round.len > 0 ? listed(m, c, "finish", c->round) : NULL;
+    }
+    if (c->type == COMMAND_PAYMENT) {
+        return listed(m, c, (char[]){(char)('A' + c->payload.base[0]), '\0'}, c->id);
+    }
+    if (c->id.len > 0 || c->type == COMMAND_ATOMIC) {
+        return listed(m, c, "", c->id.len > 0 ? c->id : c->items[0].id);
+    }
+    return listed(m, c, command_type_name(c->type), c->original);
+}
+
+void model_after_rule(struct model *m, const struct command *c, struct outcome *o)
+{
+    enum verdict verdict = o->verdict;
+
+    if (m->phase == CLUSTER_OPEN || !is_money(c) || verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
+        verdict == VERDICT_ALREADY_EXISTS || verdict == VERDICT_BAD_AMOUNT ||
+        (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
+        return;
+    }
+    bool *place = place_in_list(m, c);
+    bool waits = !verdict_is_success(verdict) && verdict != VERDICT_ROLLED_BACK &&
+                 !m->call.repeats_rejection;
+
+    if (place != NULL) {
+        m->n_listed += (unsigned)waits - (unsigned)*place;
+        *place = waits;
+    }
+    if (waits) {
+        *o = (struct outcome){.at_ms = o->at_ms,
+                              .verdict =
+                                  verdict == VERDICT_CLUSTER_CLOSED ? verdict : VERDICT_DEFERRED};
+    }
+}
