@@ -1573,15 +1573,38 @@ paths:
       operationId: openCluster
       summary: Open a cluster that was restored closed
       description: |
-        Below feature level 3 this opens only the node that answers. Safe to repeat.
+        Gets 409 `unresolved_transactions` while resent transactions are listed as rejected. Below feature
+        level 3 it opens only the node that answers, and there is no resend phase. Safe to repeat.
       x-florin-roles: [operator]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
+      requestBody:
+        required: false
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Opening"}}
       responses:
         "200":
           description: The new phase.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Opened"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/cluster/rejected:
+    get:
+      operationId: listRejected
+      summary: List the transactions that could not be booked after a restore
+      description: |
+        A transaction leaves the list when a retry gives it an outcome. The list stops changing when the
+        cluster opens. Needs feature level 3.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+        - {name: from, in: query, description: The `next` value of the previous page., schema: {type: integer}}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: A page, in order of arrival. It may be empty and still have a `next`.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RejectedPage"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/cluster/clock/confirm:
     post:
@@ -1971,7 +1994,7 @@ components:
           id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
           balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed,
-          secret_box_mismatch
+          secret_box_mismatch, unresolved_transactions, already_open
         - 410: log_compacted
         - 413: too_large
         - 422: insufficient_funds, currency_mismatch, currency_not_allowed, player_mismatch,
@@ -1981,7 +2004,7 @@ components:
           exceeds_deposit
         - 429: rate_limited
         - 503: unavailable, overloaded, report_not_ready (with `progress`), reports_disabled,
-          cluster_closed
+          cluster_closed, deferred
         - 504: outcome_unknown
       content:
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
@@ -2268,6 +2291,7 @@ components:
         gateway: {$ref: "#/components/schemas/Id"}
         expires_s: {type: integer, minimum: 1, maximum: 31536000, description: "Default: 604800."}
         no_expiry: {type: boolean, description: "Hold the amount until it is confirmed or cancelled. Excludes `expires_s`."}
+        resent: {type: boolean, description: "The withdrawal was accepted before a restore, so it need not wait until the cluster opens. Needs feature level 3."}
         metadata: {$ref: "#/components/schemas/Metadata"}
     WithdrawalConfirm:
       type: object
@@ -3387,6 +3411,7 @@ components:
             and unless the shard is up.
         seq: {type: integer}
         catalogue_version: {type: integer, description: Equal on all shards unless one lags.}
+        phase: {$ref: "#/components/schemas/Phase"}
         ids_indexed:
           type: boolean
           description: |
@@ -3475,8 +3500,38 @@ components:
         feature_level: {type: integer}
     Phase:
       type: string
-      enum: [open, closed]
-      description: A restored cluster can start `closed`. Providers, gateways and players then get 503 `cluster_closed`.
+      enum: [open, closed, resend]
+      description: |
+        A restored cluster can start `closed`: providers, gateways and players get 503 `cluster_closed`. In
+        `resend` it takes lost transactions, and answers 503 `deferred` instead of recording a rejection.
+    Opening:
+      type: object
+      additionalProperties: false
+      properties:
+        resend: {type: boolean, description: Enter the resend phase instead of opening.}
+        force: {type: boolean, description: Open although transactions are unresolved.}
+    RejectedPage:
+      type: object
+      required: [unresolved, overflowed, transactions, next]
+      properties:
+        shard: {type: string}
+        unresolved: {type: integer, description: "The length of the whole list, at most 100,000."}
+        overflowed: {type: boolean, description: Whether a rejection did not fit in the list.}
+        next: {type: integer, nullable: true}
+        transactions:
+          type: array
+          items:
+            type: object
+            required: [type, principal, id, cause, at]
+            properties:
+              type: {type: string}
+              principal: {type: string}
+              id: {type: string, description: "Its own id, or else that of the transaction or round that it acts on."}
+              player: {type: string}
+              currency: {type: string}
+              amount: {type: string, description: As it was sent.}
+              cause: {type: string, description: The error code that the last attempt would have had.}
+              at: {$ref: "#/components/schemas/Time"}
     Opened:
       type: object
       required: [phase, scope]

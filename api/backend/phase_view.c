@@ -13,6 +13,6 @@ enum cluster_phase phase_view_now(const struct phase_view *view)
 void phase_view_write_metrics(const struct phase_view *view, struct bytes *out)
 {
     metrics_one(out, "florin_cluster_phase", "gauge",
-                "0 if the cluster is open, 1 if it is closed after a restore.",
+                "After a restore: 1 while closed, 2 while taking resent transactions. Otherwise 0.",
                 phase_view_now(view));
 }

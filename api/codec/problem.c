@@ -163,7 +163,9 @@ void problem_of_verdict(struct problem *p, enum verdict v)
                           .title = verdict_title(v),
                           .advice = verdict_advice(v),
                           .verdict = v,
-                          .retry_after_s = v == VERDICT_CLUSTER_CLOSED ? REOPENING_RETRY_S : 0};
+                          .retry_after_s = v == VERDICT_CLUSTER_CLOSED || v == VERDICT_DEFERRED
+                                               ? REOPENING_RETRY_S
+                                               : 0};
 }
 
 void problem_of_outcome(struct problem *p, const struct outcome *o)

@@ -144,6 +144,7 @@ static const struct route routes[] = {
      .handle = handle_upgrade},
     {"POST", "/v1/cluster/open", OPERATOR, BODY_OPTIONAL, ON_NAMED_NODE,
      .handle = handle_cluster_open},
+    {"GET", "/v1/cluster/rejected", READERS, BODY_NONE, ON_NAMED, .handle = handle_rejected},
     {"POST", "/v1/cluster/clock/confirm", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,
      .handle = handle_clock_confirm},
     {"POST", "/v1/cluster/clock/reset", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,

@@ -134,6 +134,9 @@ int ctl_withdrawal_add(struct ctl *ctl, char **args, int n_args)
     (void)n_args;
     put(body, "amount", args[3]);
     put(body, "gateway", args[4]);
+    if (ctl_flag(ctl, "resent")) {
+        json_object_set_new(body, "resent", json_true());
+    }
     return ctl_post_transaction(ctl, "/v1/withdrawals", body);
 }
 

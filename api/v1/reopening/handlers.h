@@ -5,5 +5,6 @@
 #include "api/request/route.h"
 
 int handle_cluster_open(struct exchange *x);
+int handle_rejected(struct exchange *x);
 
 #endif

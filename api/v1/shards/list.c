@@ -10,11 +10,28 @@
 
 struct health {
     const char *status;
+    const char *phase; /* NULL: not known */
     enum rpc_cause cause;
     bool has_mode, follows_members;
     struct shard_status state;
     char detail[sizeof(struct problem){0}.detail];
 };
+
+/* Below feature level 3 a shard has no phase, although its nodes may be closed. */
+static const char *read_phase(struct shard_call call, unsigned shard)
+{
+    struct problem ignored;
+    struct bytes reply = {0};
+
+    call.problem = &ignored;
+    call.cause = NULL;
+    (void)shard_query(&call, shard, TICKET_QUERY, &(struct query){.type = QUERY_REOPENING}, &reply);
+    struct cursor in = cursor_of(reply.base, reply.len);
+    enum cluster_phase phase = reopening_take(&in).phase;
+
+    bytes_release(&reply);
+    return in.failed ? NULL : cluster_phase_name(phase);
+}
 
 static int check_shard(struct shard_call *call, unsigned shard, void *context)
 {
@@ -27,7 +44,10 @@ static int check_shard(struct shard_call *call, unsigned shard, void *context)
                             ? CAUSE_NO_LEADER
                             : health->cause;
         memcpy(health->detail, call->problem->detail, sizeof health->detail);
-    } else if (!health->state.restored) {
+        return 0;
+    }
+    health->phase = read_phase(*call, shard);
+    if (!health->state.restored) {
         health->status = "up";
         call->cause = NULL;
         health->has_mode = follow_read_mode(call, shard, &health->follows_members) == 0;
@@ -72,6 +92,8 @@ int handle_shard_list(struct exchange *x)
     if (x->topology != NULL) {
         part = shard_call_part(&call, 2);
         shards_fan_out(&part, shards_all(x->topology), check_shard, health);
+    } else {
+        health[SHARD_HOME].phase = cluster_phase_name(phase_view_now(x->api->phase));
     }
     if (has_home) {
         part = shard_call_part(&call, 2);
@@ -93,6 +115,7 @@ int handle_shard_list(struct exchange *x)
         writer_open_map(&x->w);
         shard_put_config(&x->w, x->topology == NULL ? &only : &x->topology->map.shards[shard]);
         writer_put_string(&x->w, "status", health[shard].status);
+        writer_put_given(&x->w, "phase", slice_of(health[shard].phase));
         writer_put_given(&x->w, "detail", slice_of(health[shard].detail));
         if (health[shard].cause != CAUSE_NONE) {
             writer_put_string(&x->w, "cause", rpc_cause_name(health[shard].cause));

@@ -16,10 +16,10 @@ const struct ctl_command ctl_money_commands[] = {
     {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--dry-run] " METADATA_USAGE, 5, 5, CTL_PLATFORM,
      ctl_deposit, "Credit a deposit received through GATEWAY."},
     {"withdrawal add",
-     "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] " METADATA_USAGE, 5, 5,
-     CTL_PLATFORM, ctl_withdrawal_add,
+     "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] [--resent] " METADATA_USAGE,
+     5, 5, CTL_PLATFORM, ctl_withdrawal_add,
      "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
-     "days)."},
+     "days). --resent books one that was accepted before a restore."},
     {"withdrawal confirm", "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--reason TEXT]", 1, 2,
      CTL_PLATFORM, ctl_withdrawal_confirm,
      "Confirm that the withdrawal, or AMOUNT of it, was paid out. Use a key of the principal that "

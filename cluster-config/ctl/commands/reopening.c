@@ -48,13 +48,28 @@ static int open_each_node(struct ctl *ctl)
     return rc;
 }
 
+/* Then some of them may not have been restored. */
+static bool visits_all_shards(const struct ctl *ctl)
+{
+    return ctl->shard != NULL && ctl_option(ctl, "shard") == NULL;
+}
+
 static int open_cluster(struct ctl *ctl, char **args, int n_args)
 {
+    json_t *body =
+        json_pack("{s:b,s:b}", "resend", ctl_flag(ctl, "resend"), "force", ctl->options.force);
     struct ctl_reply reply = {0};
-    int rc = ctl_call(ctl, open_path, json_object(), &reply);
 
     (void)args;
     (void)n_args;
+    ctl->expected = visits_all_shards(ctl) ? "already_open" : NULL;
+    int rc = ctl_call(ctl, open_path, body, &reply);
+
+    if (ctl->expected != NULL && ctl_is_problem(&reply, ctl->expected)) {
+        json_decref(reply.body);
+        reply.body = json_pack("{s:s}", "phase", "open");
+        rc = CTL_OK;
+    }
     if (rc == CTL_OK && has_text(reply.body, "scope", "node")) {
         rc = open_each_node(ctl);
     }
@@ -66,8 +81,59 @@ static int open_cluster(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
+static int show_rejected(const struct ctl *ctl, json_t *list)
+{
+    static const char *const columns[] = {"type",   "principal", "id", "player", "currency",
+                                          "amount", "cause",     "at", NULL};
+    const json_t *rows = json_object_get(list, "transactions");
+
+    if (ctl->options.json) {
+        json_object_del(list, "next");
+        return ctl_show_json(list);
+    }
+    int rc = json_array_size(rows) == 0 ? CTL_OK : ctl_show_rows(rows, columns);
+
+    printf("%zu unresolved%s\n", json_array_size(rows),
+           json_is_true(json_object_get(list, "overflowed"))
+               ? "; others did not fit in the list, so have everything resent once more"
+               : "");
+    return rc;
+}
+
+static int list_rejected(struct ctl *ctl, char **args, int n_args)
+{
+    json_t *list = NULL;
+    json_int_t from = 1;
+    int rc = CTL_OK;
+
+    (void)args;
+    (void)n_args;
+    while (rc == CTL_OK && from != 0) {
+        char path[CTL_PATH_MAX] = "/v1/cluster/rejected?limit=1000";
+        struct ctl_reply reply = {0};
+
+        ctl_path_add_number(path, sizeof path, "from", (uint64_t)from);
+        rc = ctl_call(ctl, path, NULL, &reply);
+        from = json_integer_value(json_object_get(reply.body, "next"));
+        if (list == NULL) {
+            list = json_incref(reply.body);
+        } else {
+            json_array_extend(json_object_get(list, "transactions"),
+                              json_object_get(reply.body, "transactions"));
+        }
+        ctl_reply_release(&reply);
+    }
+    rc = rc == CTL_OK ? show_rejected(ctl, list) : rc;
+    json_decref(list);
+    return rc;
+}
+
 const struct ctl_command ctl_reopening_commands[] = {
-    {"cluster open", "", 0, 0, CTL_OPERATOR, open_cluster,
-     "Open a cluster that was restored closed."},
+    {"cluster open", "[--resend | --force]", 0, 0, CTL_OPERATOR, open_cluster,
+     "Open a cluster that was restored closed. --resend enters the phase before that, which takes "
+     "lost transactions in any order. --force opens although some of them are unresolved."},
+    {"cluster rejected", "", 0, 0, CTL_OPERATOR, list_rejected,
+     "List the transactions that a restored cluster has not been able to book, each with its "
+     "cause."},
     {0},
 };

@@ -137,7 +137,8 @@ static int run_on_each(const struct ctl *ctl, const json_t *shards,
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args)
 {
     bool per_node = STARTS_WITH(command->name, "cluster", "top");
-    bool repeatable = STARTS_WITH(command->name, "cluster status", "cluster open", "verify") ||
+    bool repeatable = STARTS_WITH(command->name, "cluster status", "cluster open",
+                                  "cluster rejected", "verify") ||
                       ctl->options.verify;
     struct ctl_reply reply = {0};
 
