@@ -10,5 +10,5 @@ docs-test: $(BINARIES) $(BUILD)/release-0.1.0/.built ## run the manual's command
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy" \
 	    "$(RUNBOOKS) $(BUILD) install archive" \
-	    "$(RUNBOOKS) $(BUILD) install backup-restore disaster-recovery" \
+	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(BUILD)/release-0.1.0/build install upgrading membership"

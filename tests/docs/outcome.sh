@@ -38,5 +38,6 @@ archive)
     eventually get /v1/cluster '.phase == "closed"'
     eventually grep 'the cluster was restored' ../host4/florin-archive.log
     ;;
+reopening) eventually get /v1/cluster '.phase == "open"' ;;
 disaster-recovery) eventually get /v1/cluster '[.members[].id] == [1]' ;;
 esac
