@@ -3,6 +3,8 @@
 
 #include "api/request/relay.h"
 #include "statemachine/types/dialect/secret.h"
+#include "statemachine/types/reopening/phase.h"
+#include "statemachine/types/reopening/rejection.h"
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
 #include "statemachine/types/shard/roster.h"
@@ -90,6 +92,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         handover_append(&again, &handover);
         assert(again.len == size - 1 && memcmp(again.base, data + 1, again.len) == 0);
     }
+    in = cursor_of(data, size);
+    assert(reopening_take(&in).phase < CLUSTER_PHASES);
+    rejection_take(&in);
+    phase_command_valid(&(struct command){COMMAND_RESTORE, .payload = input});
     check_envelope(input);
     check_roster_and_secrets(input);
     bytes_release(&again);

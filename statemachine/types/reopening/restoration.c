@@ -19,24 +19,18 @@ void restoration_encode(const struct restoration *r, struct bytes *out)
 
 bool restoration_decode(struct slice bytes, struct restoration *r)
 {
-    enum { FIXED_BYTES = 1 + 8 + HASH_BYTES };
     struct cursor in = cursor_of(bytes.base, bytes.len);
-    struct slice source;
-    unsigned flags;
+    unsigned flags = cursor_u8(&in);
 
-    *r = (struct restoration){0};
-    if (bytes.len <= FIXED_BYTES) {
-        return false;
-    }
-    flags = cursor_u8(&in);
-    source = (struct slice){bytes.base + FIXED_BYTES, bytes.len - FIXED_BYTES};
-    if (flags > (FLAG_CLOSED | FLAG_DRILL) || !id_valid(source)) {
-        return false;
-    }
-    r->closed = (flags & FLAG_CLOSED) != 0;
-    r->drill = (flags & FLAG_DRILL) != 0;
+    *r = (struct restoration){.closed = (flags & FLAG_CLOSED) != 0,
+                              .drill = (flags & FLAG_DRILL) != 0};
     r->seq = cursor_u64(&in);
     cursor_copy(&in, r->digest, sizeof r->digest);
-    memcpy(r->source, source.base, source.len);
-    return true;
+    size_t len = in.left;
+
+    if (in.failed || flags > (FLAG_CLOSED | FLAG_DRILL) || len > SHORT_ID_MAX) {
+        return false;
+    }
+    cursor_copy(&in, r->source, len);
+    return id_valid((struct slice){r->source, len});
 }
