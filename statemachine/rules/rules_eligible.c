@@ -130,10 +130,19 @@ static int check_play(const struct money *m, enum verdict *verdict, struct fault
     return rc < 0 ? -1 : 0;
 }
 
-int rules_precedes_restriction(const struct money *m, struct fault *fault)
+/* A resent transaction precedes a status that staff have set since the restore. A freeze always
+ * counts: staff can lift it, and a repair relies on it to contain a duplicate player. */
+static int check_restrictions(const struct money *m, enum verdict *verdict, struct fault *fault)
 {
-    return state_is_resending(m->state) ? state_was_unrestricted(m->state, m->record.player, fault)
-                                        : 0;
+    *verdict = check_status(m);
+    if (*verdict == VERDICT_APPLIED || *verdict == VERDICT_PLAYER_FROZEN ||
+        !state_is_resending(m->state)) {
+        return 0;
+    }
+    int rc = state_was_unrestricted(m->state, m->record.player, fault);
+
+    *verdict = rc == 1 ? VERDICT_APPLIED : *verdict;
+    return rc < 0 ? -1 : 0;
 }
 
 int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -144,13 +153,8 @@ int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
         *verdict = VERDICT_CURRENCY_NOT_ALLOWED;
     } else if (!can_hold(m) || m->session_in_other_currency) {
         *verdict = VERDICT_CURRENCY_MISMATCH;
-    } else if ((*verdict = check_status(m)) != VERDICT_APPLIED) {
-        int rc = rules_precedes_restriction(m, fault);
-
-        if (rc < 0) {
-            return -1;
-        }
-        *verdict = rc == 1 ? VERDICT_APPLIED : *verdict;
+    } else if (check_restrictions(m, verdict, fault) != 0) {
+        return -1;
     }
     if (*verdict == VERDICT_APPLIED && check_play(m, verdict, fault) != 0) {
         return -1;

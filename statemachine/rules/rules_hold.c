@@ -79,11 +79,9 @@ static int end_hold(struct money *m, struct hold *h, struct decision *d, struct 
         return 0;
     }
     if (r->type == COMMAND_WITHDRAW_CONFIRM) {
-        int allowed = m->player.frozen ? rules_precedes_restriction(m, fault) : 1;
-
-        if (allowed < 1) {
+        if (m->player.frozen) {
             money_decline(m, VERDICT_PLAYER_FROZEN, d);
-            return allowed;
+            return 0;
         }
         if (money_plan(m, r->debit, r->credit, r->requested_minor, &verdict, fault) != 0) {
             return -1;

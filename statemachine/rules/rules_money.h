@@ -7,8 +7,6 @@
 
 /* Tombstones, currencies, the player's status, sessions, rounds and limits. */
 int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault);
-/* 1 if the command is resent, and staff restricted its player only after the restore. 0 or -1. */
-int rules_precedes_restriction(const struct money *m, struct fault *fault);
 /* Would this much more of `kind` exceed a limit of the player? *verdict becomes limit_reached. */
 int rules_limit(struct money *m, enum limit_kind kind, enum verdict *verdict, struct fault *fault);
 

@@ -108,7 +108,7 @@ void lost_tail(struct trial *t)
     submit(t, "restore closed");
     optional(t, "wait 1 hour");
     if (unrestricted) {
-        optional(t, "{state ann self_excluded|update ann frozen yes|limit ann stake day @ 1|}");
+        optional(t, "{state ann self_excluded|state ann blocked|limit ann stake day @ 1|}");
     }
     submit(t, "open resend");
     shuffle(t, tail.lines, tail.n);

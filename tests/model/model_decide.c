@@ -338,8 +338,7 @@ enum verdict model_decide(struct model *m, struct deed *d)
     if (c->type == COMMAND_BET && only.len > 0 && !slice_equal(only, c->currency)) {
         return VERDICT_CURRENCY_MISMATCH;
     }
-    if (restrictions && player->frozen &&
-        (stakes || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
+    if (player->frozen && (stakes || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
         return VERDICT_PLAYER_FROZEN;
     }
     if (restrictions && player->closed && new_play) {

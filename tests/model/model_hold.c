@@ -2,7 +2,6 @@
 #include <stdio.h>
 
 #include "tests/model/level2/rules.h"
-#include "tests/model/reopening/rules.h"
 
 static bool holds_now(const struct model *m, const struct m_hold *h)
 {
@@ -118,8 +117,7 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         o->verdict = VERDICT_HOLD_CLOSED;
         return;
     }
-    if (c->type == COMMAND_WITHDRAW_CONFIRM && model_player(m, h->player)->frozen &&
-        model_restrictions_count(m, h->player)) {
+    if (c->type == COMMAND_WITHDRAW_CONFIRM && model_player(m, h->player)->frozen) {
         model_decline(m, &d, VERDICT_PLAYER_FROZEN, o);
         return;
     }

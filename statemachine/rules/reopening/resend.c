@@ -98,7 +98,7 @@ int resend_note_player(struct state *s, struct slice player, struct fault *fault
     struct player p;
     int rc = state_player(s, player, &p, fault);
 
-    if (rc == 1 && !p.frozen && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
+    if (rc == 1 && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
         state_put_unrestricted(s, player);
     }
     return rc < 0 ? -1 : 0;

@@ -3,7 +3,7 @@
  *   "phase"                         a struct reopening, cached in s->reopening
  *   'r', u32 closing, u64 number    a struct rejection
  *   'n', u32 closing, its name      u64 the rejection's number
- *   'p', u32 closing, player        u8 1: staff changed the player, who was unrestricted before
+ *   'p', u32 closing, player        u8 1: staff changed the player, who was active before
  *
  * The store deletes nothing, so each closing has rows of its own. Return values and threads are as
  * in state.h. Nothing may be put in a draft, which could not take the cached row back. */

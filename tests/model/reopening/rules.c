@@ -90,8 +90,7 @@ void model_before_rule(struct model *m, const struct command *c)
     if (m->phase != CLUSTER_OPEN && c->type == COMMAND_PLAYER_UPDATE) {
         const struct m_player *p = model_player(m, c->player);
 
-        *once_free(m, c->player) |=
-            p->exists && !p->frozen && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
+        *once_free(m, c->player) |= p->exists && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
     }
 }
 

@@ -19,7 +19,7 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
 
 /* Whether the transaction with this id of c's sender is listed as rejected. */
 bool model_is_listed(struct model *m, const struct command *c, struct slice id);
-/* Whether a status or a freeze may stop the player's transactions. */
+/* Whether the player's status may stop a transaction. */
 bool model_restrictions_count(struct model *m, struct slice player);
 
 #endif
