@@ -69,6 +69,8 @@ CONFIG_OBJECTS       := $(filter-out %/ctl_main.o,$(call objects,cluster-config)
 NODE_OBJECTS         := $(filter-out %/main.o,$(call objects,node))
 ALL_OBJECTS := $(STATEMACHINE_OBJECTS) $(CONSENSUS_OBJECTS) $(API_OBJECTS) $(CONFIG_OBJECTS) \
                $(NODE_OBJECTS)
+# florinctl decodes log entries to replay an archive.
+CTL_OBJECTS := $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) $(BUILD)/consensus/replica/entry.o
 
 BINARIES := $(BUILD)/florind $(BUILD)/florinctl
 
@@ -137,8 +139,7 @@ $(BUILD)/florind: $(BUILD)/node/main.o $(filter-out $(CONFIG_OBJECTS),$(ALL_OBJE
                   $(call objects,cluster-config/config cluster-config/archive)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
-$(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) \
-                    $(BUILD)/consensus/replica/entry.o
+$(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CTL_OBJECTS)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 $(ROOMS_ARCHIVE): $(ALL_OBJECTS)

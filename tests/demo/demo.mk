@@ -2,7 +2,7 @@
 .PHONY: demo
 DEMO := $(BUILD)/tests/demo/demo
 
-$(DEMO): $(call objects,tests/demo) $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS)
+$(DEMO): $(call objects,tests/demo) $(CTL_OBJECTS)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 e2e: $(DEMO)
