@@ -213,6 +213,7 @@ int query_player(struct machine *m, const struct query *q, struct answer *a, str
         a->verdict = VERDICT_UNKNOWN_PLAYER;
         return rc;
     }
+    p.closed &= q->seq != PLAYER_AS_IF_OPEN;
     if (query_player_summary(&m->state, q->player, &p, a, fault) != 0 ||
         state_limits(&m->state, q->player, &limits, fault) < 0) {
         return -1;

@@ -28,7 +28,7 @@ enum query_type {
     QUERY_ROUNDS = 7,     /* principal, player or all, limit; after (name = player, id = round), or
                              from the first: open rounds, in the table's own order */
     QUERY_SESSION = 8,    /* name: the session */
-    QUERY_PLAYER = 9,     /* player: status and limits */
+    QUERY_PLAYER = 9,     /* player: status and limits. Optional seq: PLAYER_AS_IF_OPEN */
     QUERY_PRINCIPAL = 10, /* name: role, disabled, policy */
     QUERY_PASSWORD = 11,  /* player: the password's hash; unknown_player when there is none */
     QUERY_ACTIONS = 12,   /* seq (the first one's number), limit: ascending */
@@ -58,6 +58,9 @@ enum query_type {
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
 };
+
+/* Asks for the status beneath a closed account. Release 0.2.0 ignores it. */
+enum { PLAYER_AS_IF_OPEN = 1 };
 
 struct query {
     enum query_type type;

@@ -156,7 +156,7 @@ static void begin_update(struct command *c, struct actor by, struct slice player
                           .reason = slice_of(REASON), .n_by = 1,        .by = {by}};
 }
 
-/* A closed account does not show a self-exclusion beneath it, so it counts as a block. */
+/* The owner may hold money, so a closed stray counts as a block. */
 static int copy_status(const struct shard_call *call, struct actor by, const struct duplicate *d,
                        const struct answer *stray)
 {
@@ -198,20 +198,32 @@ static int copy_limits(const struct shard_call *call, struct actor by, const str
     return 0;
 }
 
+static int restrict_by(const struct shard_call *call, struct actor by, const struct duplicate *d,
+                       unsigned stray)
+{
+    struct query q = {QUERY_PLAYER, .player = d->player};
+    struct ticket *held;
+    struct answer a;
+    bool done = duplicate_ask(call, stray, &q, &held, &a) == 0 &&
+                copy_status(call, by, d, &a) == 0 && copy_limits(call, by, d, &a) == 0;
+
+    if (done && a.status == PLAYER_CLOSED) {
+        ticket_release(held);
+        q.seq = PLAYER_AS_IF_OPEN;
+        done = duplicate_ask(call, stray, &q, &held, &a) == 0 && copy_status(call, by, d, &a) == 0;
+    }
+    ticket_release(held);
+    return done ? 0 : -1;
+}
+
 int duplicate_restrict(const struct shard_call *call, struct actor by, const struct duplicate *d)
 {
-    const struct query q = {QUERY_PLAYER, .player = d->player};
-    bool done = true;
+    int rc = 0;
 
-    for (uint64_t set = duplicate_strays(d); done && set != 0; set &= set - 1) {
-        struct ticket *held;
-        struct answer a;
-
-        done = duplicate_ask(call, (unsigned)__builtin_ctzll(set), &q, &held, &a) == 0 &&
-               copy_status(call, by, d, &a) == 0 && copy_limits(call, by, d, &a) == 0;
-        ticket_release(held);
+    for (uint64_t set = duplicate_strays(d); rc == 0 && set != 0; set &= set - 1) {
+        rc = restrict_by(call, by, d, (unsigned)__builtin_ctzll(set));
     }
-    return done ? 0 : -1;
+    return rc;
 }
 
 /* An entry in the directory never changes, so the player has to come to it. */

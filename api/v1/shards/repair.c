@@ -380,7 +380,8 @@ static bool read_cursor(struct slice hex, struct repair *r)
     struct slice after = text_take_long_id(&in);
 
     r->handovers = cursor_u64(&in);
-    if (rc != 0 || in.failed || in.left > 0 || r->stage >= STAGE_DONE) {
+    if (rc != 0 || in.failed || in.left > 0 || r->stage >= STAGE_DONE ||
+        (r->stage == STAGE_PLAYERS && r->walk.shard <= SHARD_HOME)) {
         return false;
     }
     memcpy(r->walk.after, after.base, after.len);
