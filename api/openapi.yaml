@@ -3328,6 +3328,7 @@ components:
             full: {type: boolean, description: "Whether the next checkpoint exceeds the limit."}
         feature_level: {type: integer}
         phase: {$ref: "#/components/schemas/Phase"}
+        drill: {type: boolean, description: "Present on a node that was restored with `--drill`."}
         system_clock: {$ref: "#/components/schemas/Time"}
         clock_skew_ms: {type: integer, description: "Ledger time minus this node's system clock."}
         clock_step_pending: {type: boolean, description: "Whether a forward step of the system clock awaits confirmation."}

@@ -147,6 +147,9 @@ int handle_cluster(struct exchange *x)
     routing_put_shard(x);
     writer_put_u64(w, "node", s.node_id);
     writer_put_string(w, "state", s.state);
+    if (x->api->restoration.drill) {
+        writer_put_bool(w, "drill", true);
+    }
     render_node(w, "leader", s.leader_id);
     writer_put_u64(w, "term", s.term);
     writer_put_bool(w, "ready", view.ready);

@@ -148,6 +148,10 @@ static void show_phases(const struct ctl_view *v)
                 "node %lld: phase %s after a restore; players wait for `florinctl cluster open`\n",
                 number(row, "node"), phase);
         }
+        if (json_is_true(json_object_get(row, "drill"))) {
+            printf("node %lld: a drill copy, which talks to no other cluster\n",
+                   number(row, "node"));
+        }
     }
 }
 
