@@ -172,7 +172,7 @@ class History {
 const [first, last = first] = (process.env.SEEDS ?? '1-2').split('-').map(Number);
 for (let seed = first; seed <= last; seed++) {
   test(`seed ${seed}`, async (t) => {
-    const site = await startSite(seed % 2 === 0 ? 2 : 3);
+    const site = await startSite({ config: { initial_feature_level: 2 + (seed % 2) } });
     const history = new History(site, seed);
     t.after(() => site.stop());
     try {

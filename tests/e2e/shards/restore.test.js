@@ -9,7 +9,7 @@ import { openCashier } from './cashier.js';
 import { accepts, once, startSite } from './restoring.js';
 import { balance, bet, statuses, without } from './support.js';
 
-const site = await startSite(2);
+const site = await startSite({ config: { initial_feature_level: 2 } });
 after(() => site.stop());
 const { home, s2, s3 } = site;
 const everywhere = (probe) => Promise.all([home, s2, s3].map(probe));
@@ -118,6 +118,7 @@ test('a drill copy serves its own data and talks to no shard', async () => {
       assert.equal(await balance(copy, `of-${shard}`), await balance(home, `of-${shard}`));
       const { players } = await copy.ok('auditor', 'GET', '/v1/players');
       assert.deepEqual(players.map(({ id }) => id), [`of-${shard}`]);
+      assert.match(await copy.ctlOk('cluster', 'status'), /a drill copy/);
       await copy.ctlOk('verify');
       await copy.ctlOk('ledger', '--verify', '--shard', shard);
       await assertFails(copy.ctl('ledger', '--shard', 's2'), /drill copy of another shard/);
@@ -247,4 +248,31 @@ test('all shards return at new addresses, each from another moment', async () =>
     assert.deepEqual([await c.net(player), await c.net(late), (await c.totals()).net], [70, 100, 170]);
     await home.ctlOk('verify');
   }
+});
+
+test('duplicates come in pages, and closing an account does not hide its exclusion', async () => {
+  const ids = Array.from({ length: 102 }, (_, i) => `many-${100 + i}`);
+  const importOn = async (shard) => {
+    for (const other of ['s2', 's3', 'home']) {
+      await home.ok('operator', 'PATCH', `/v1/shards/${shard}`, { weight: 1 });
+      if (other !== shard) await home.ok('operator', 'PATCH', `/v1/shards/${other}`, { weight: 0 });
+    }
+    await home.ok('platform', 'POST', '/v1/imports/players', { players: ids.map((id) => ({ id })) });
+  };
+  const file = await forget(async () => {
+    await importOn('s3');
+    await exclude(ids[0]);
+    await home.ok('platform', 'PATCH', `/v1/players/${ids[0]}`, { status: 'closed' });
+  });
+  await importOn('home');
+  await site.restore('s3', file);
+  await site.repair();
+  assert.deepEqual((await site.duplicates()).map(({ player }) => player), ids);
+  assert.equal((await s3.ok('platform', 'GET', `/v1/players/${ids[0]}`)).status, 'self_excluded');
+
+  for (const after of ['zz', '00', 'ff'.repeat(300)]) {
+    assert.equal((await home.request('operator', 'POST', '/v1/shards/repair', { after })).status, 400);
+  }
+  assert.equal((await home.request('auditor', 'GET', '/v1/shards/duplicates?after=s9/a')).status, 400);
+  await assertFails(site.merge('ann'), /no duplicate/);
 });

@@ -5,6 +5,7 @@ import { readFileSync, rmSync } from 'node:fs';
 
 import { createCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
+import { run } from '../support/util.js';
 
 /** One request to a shard's node, not retried. */
 export const once = (cluster, ...request) => cluster.nodes[0].request(...request);
@@ -18,14 +19,15 @@ async function restoreInto(cluster, file, flags) {
   rmSync(node.dataDir, { recursive: true, force: true });
   const { digest } = JSON.parse(await cluster.ctlOk('--json', 'verify', file));
   cluster.id = `restored-${digest.slice(0, 8)}`;
-  await cluster.ctlOk('restore', file, '--config', node.writeConfig(), ...flags);
+  const { code, stderr } = await run(node.binary, ['--restore', file, '--config', node.writeConfig(), ...flags]);
+  assert.equal(code, 0, stderr);
   await node.start().ready();
   return cluster;
 }
 
-/** A deployment of shards home, s2 and s3, and a spare cluster for copies. */
-export async function startSite(level) {
-  const options = { nodes: 1, config: { initial_feature_level: level, http_threads: 32 } };
+/** Shards home, s2 and s3, and a spare cluster for copies. The options are those of startCluster. */
+export async function startSite(given) {
+  const options = { ...given, nodes: 1, config: { http_threads: 32, ...given.config } };
   const site = await startShards(3, options);
   const spare = await createCluster(options);
   const { home } = site;
