@@ -8,10 +8,6 @@
 
 enum { PAGE_MAX = 100 };
 
-#define EACH_TRANSFER(t, plan)                                                                     \
-    for (const struct transfer *t = (const void *)(plan)->base;                                    \
-         t != NULL && (const uint8_t *)t < (plan)->base + (plan)->len; t++)
-
 static int begin(struct exchange *x, struct shard_call *call)
 {
     *call = routing_call(x);
@@ -23,8 +19,9 @@ static void write_transfers(struct writer *w, const struct shard_map *map, const
 {
     writer_key(w, "corrections");
     writer_open_list(w);
-    EACH_TRANSFER(t, plan)
-    {
+    for (size_t i = 0; i < transfers_count(plan); i++) {
+        const struct transfer *t = transfers_at(plan, i);
+
         writer_open_map(w);
         writer_put_text(w, "shard", map->shards[t->shard].name);
         writer_put_string(w, "id", t->id);
@@ -192,8 +189,9 @@ static int merge(struct exchange *x, const struct shard_call *call, const struct
         transfers_plan(call, d, plan) != 0) {
         return -1;
     }
-    EACH_TRANSFER(t, plan)
-    {
+    for (size_t i = 0; i < transfers_count(plan); i++) {
+        const struct transfer *t = transfers_at(plan, i);
+
         if (book(x, call, reason, t) != 0) {
             return -1;
         }

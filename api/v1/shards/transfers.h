@@ -20,4 +20,14 @@ struct transfer {
 /* Appends the outstanding ones to *out as an array of struct transfer, the owner's last. */
 int transfers_plan(const struct shard_call *call, const struct duplicate *d, struct bytes *out);
 
+static inline size_t transfers_count(const struct bytes *plan)
+{
+    return plan->len / sizeof(struct transfer);
+}
+
+static inline const struct transfer *transfers_at(const struct bytes *plan, size_t i)
+{
+    return (const struct transfer *)(const void *)plan->base + i;
+}
+
 #endif

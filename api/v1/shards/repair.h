@@ -1,0 +1,41 @@
+/* The state of one request of a repair. Functions return 0, or -1 with the request's problem set.
+ */
+#ifndef FLORIN_V1_SHARD_REPAIR_H
+#define FLORIN_V1_SHARD_REPAIR_H
+
+#include "api/shard/status.h"
+#include "api/v1/shards/catalogue_merge.h"
+#include "api/v1/shards/duplicates.h"
+#include "api/v1/shards/map_edit.h"
+
+enum stage { STAGE_CATALOGUE, STAGE_PLAYERS, STAGE_PAYMENTS, STAGE_ADMISSION, STAGE_DONE };
+
+enum { FINGERPRINT_BYTES = 16 };
+
+struct repair {
+    struct map_edit edit;
+    struct shard_status status[SHARDS_MAX + 1];
+    uint64_t restored; /* a set of shards */
+    struct catalogues catalogues;
+    struct shard_map newest; /* of those in the catalogues */
+
+    /* The cursor. The repair starts over if a shard is restored in the middle of it. */
+    enum stage stage;
+    uint32_t epoch;                         /* that the first stage began */
+    uint8_t fingerprint[FINGERPRINT_BYTES]; /* of the cluster ids */
+    struct player_walk walk;                /* its shard serves STAGE_PAYMENTS too */
+    uint64_t handovers;                     /* of that shard, which are done */
+
+    uint64_t n_frozen;
+    struct bytes conflicts; /* texts: the ids of payments */
+    bool home_unreachable;
+};
+
+/* Changes nothing while a rival answers. Leaves the stage to be repeated after it has learned of
+ * further shards, or has raised a level, which may have changed the map. */
+int repair_catalogue(struct repair *r);
+
+/* Stores the draft, and gives the catalogue to every shard. */
+int repair_begin_epoch(struct repair *r);
+
+#endif

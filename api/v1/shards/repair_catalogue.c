@@ -1,0 +1,167 @@
+/* The first stage of a repair: one shard map, feature level and catalogue for all shards. */
+#include <sys/param.h>
+
+#include "api/codec/time.h"
+#include "api/shard/catalogue.h"
+#include "api/v1/shards/levels.h"
+#include "api/v1/shards/repair.h"
+#include "api/v1/shards/rivals.h"
+#include "statemachine/types/level.h"
+
+/* Above the epochs of all shards and, by the clock, those that only a backup remembers. */
+static uint32_t next_epoch(const struct repair *r)
+{
+    uint32_t epoch =
+        MAX(r->edit.draft.map.epoch + 1, (uint32_t)MIN(time_now_ms() / 1000, INT32_MAX));
+
+    for (unsigned shard = SHARD_HOME; shard <= SHARDS_MAX; shard++) {
+        epoch = MAX(epoch, r->status[shard].epoch + 1);
+    }
+    return epoch;
+}
+
+/* Finds the newest map. If a map has shards that the home shard lacks, adds them to the draft. */
+static int compare_maps(struct repair *r)
+{
+    struct shard_map *draft = &r->edit.draft.map;
+
+    r->newest = *draft;
+    for (unsigned source = SHARD_HOME + 1; source <= SHARDS_MAX; source++) {
+        struct shard_map map = {0};
+
+        if (shard_map_decode(r->catalogues.maps[source], &map) != 0) {
+            continue;
+        }
+        for (unsigned shard = SHARD_HOME; shard <= map.count; shard++) {
+            struct slice name = map.shards[shard].name;
+
+            if (shard > draft->count) {
+                draft->shards[++draft->count] = map.shards[shard];
+            } else if (!slice_equal(name, draft->shards[shard].name)) {
+                return problem_set(r->edit.call.problem, PROBLEM_SHARD_CONFLICT,
+                                   "Shard %s knows a shard %.*s that the others do not. Restore it "
+                                   "from a backup that was taken after the previous repair.",
+                                   r->status[source].name, (int)name.len, name.base);
+            }
+        }
+        if (map.epoch != r->newest.epoch ? map.epoch > r->newest.epoch
+                                         : map.revision > r->newest.revision) {
+            r->newest = map;
+        }
+    }
+    return 0;
+}
+
+/* Tries the endpoints that any shard has for this one. Leaves in r->newest those that lead to it,
+ * preferably its own, or else the draft's. */
+static int check_endpoints(struct shard_call *call, unsigned shard, void *context)
+{
+    struct repair *r = context;
+    struct slice tried[SHARDS_MAX + 1] = {call->topology->map.shards[shard].endpoints};
+    struct slice *newest = &r->newest.shards[shard].endpoints;
+    struct shard_map map;
+    unsigned n = 1;
+
+    for (unsigned source = SHARD_HOME + 1; source <= SHARDS_MAX; source++) {
+        unsigned i = 0;
+
+        if (shard_map_decode(r->catalogues.maps[source], &map) == 0 && shard <= map.count) {
+            while (i < n && !slice_equal(tried[i], map.shards[shard].endpoints)) {
+                i++;
+            }
+            tried[i] = map.shards[shard].endpoints;
+            n += i == n;
+        }
+    }
+    struct slice working = slice_of("");
+
+    for (unsigned i = 0; i < n; i++) {
+        struct shard_call part = shard_call_part(call, n - i);
+        int rc = rivals_check(&part, shard, tried[i], &r->status[shard]);
+
+        if (rc < 0) {
+            return -1;
+        }
+        if (rc == 1 && (working.len == 0 || slice_equal(tried[i], *newest))) {
+            working = tried[i];
+        }
+    }
+    *newest = working.len > 0 ? working : tried[0];
+    return 0;
+}
+
+/* A backup from before an upgrade would ignore claims and handovers. Returns 1 if it raised one. */
+static int raise_levels(struct repair *r)
+{
+    unsigned count = r->edit.draft.map.count, level = FEATURE_LEVEL_2;
+    struct shard_levels levels[SHARDS_MAX + 1];
+    struct command upgrade;
+    int raised = 0;
+
+    for (unsigned shard = SHARD_HOME; shard <= count; shard++) {
+        if (shard_levels_read(r->edit.x, shard, &levels[shard]) != 0) {
+            return -1;
+        }
+        level = MAX(level, levels[shard].active);
+    }
+    command_upgrade(&upgrade, level);
+    for (unsigned shard = count; shard >= SHARD_HOME; shard--) {
+        raised |= levels[shard].active < level;
+        if (levels[shard].active < level &&
+            shard_command(&r->edit.call, shard, &upgrade, NULL) != 0) {
+            return -1;
+        }
+    }
+    return raised;
+}
+
+static int deliver(struct shard_call *call, unsigned shard, void *context)
+{
+    const struct repair *r = context;
+
+    return catalogue_copy(call, shard, &r->status[shard], r->stage == STAGE_ADMISSION);
+}
+
+int repair_begin_epoch(struct repair *r)
+{
+    struct map_edit *edit = &r->edit;
+
+    r->epoch = edit->draft.map.epoch = next_epoch(r);
+    return map_edit_commit(edit, slice_of(SHARD_HOME_NAME), "repair") != 0 ||
+                   shards_fan_out(&edit->call, shards_all(&edit->draft) & ~SHARD_BIT(SHARD_HOME),
+                                  deliver, r) != 0
+               ? -1
+               : 0;
+}
+
+int repair_catalogue(struct repair *r)
+{
+    struct shard_map *map = &r->edit.draft.map;
+    uint64_t known = shards_all(&r->edit.draft);
+    int rc;
+
+    if (catalogues_read(&r->edit.call, &r->catalogues) != 0 || compare_maps(r) != 0 ||
+        shards_fan_out(&r->edit.call, known, check_endpoints, r) != 0) {
+        return -1;
+    }
+    if (shards_all(&r->edit.draft) != known) {
+        return map_edit_commit(&r->edit, slice_of(SHARD_HOME_NAME), "repair");
+    }
+    if ((rc = raise_levels(r)) != 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    for (unsigned n = SHARD_HOME; n <= map->count; n++) {
+        map->shards[n].cluster_id = slice_of(r->status[n].restored ? "" : r->status[n].cluster_id);
+        map->shards[n].endpoints = r->newest.shards[n].endpoints;
+        if (r->newest.count == map->count) {
+            map->shards[n].weight = r->newest.shards[n].weight;
+        }
+    }
+    map->epoch = next_epoch(r);
+    if (catalogues_merge(&r->edit.call, &r->catalogues, map) != 0 || repair_begin_epoch(r) != 0) {
+        return -1;
+    }
+    r->stage = STAGE_PLAYERS;
+    r->walk = (struct player_walk){.shard = SHARD_HOME + 1};
+    return 0;
+}
