@@ -32,8 +32,8 @@ static int fetch(struct ctl *ctl, json_t *list)
 /* A row for each correction, or one for a player who needs none. */
 static int show(json_t *list)
 {
-    static const char *const columns[] = {"player",     "owner",    "strays", "contained",
-                                          "correct_on", "currency", "amount", NULL};
+    static const char *const columns[] = {"player", "owner",    "strays", "contained",
+                                          "shard",  "currency", "amount", NULL};
     json_t *rows = json_array(), *d;
     size_t i;
 
@@ -44,9 +44,9 @@ static int show(json_t *list)
         for (size_t k = 0; k == 0 || k < json_array_size(corrections); k++) {
             json_t *row = json_copy(d), *correction = json_array_get(corrections, k);
 
+            json_object_del(row, "shard");
             json_object_update(row, correction);
             json_object_set(row, "owner", json_object_get(d, "shard"));
-            json_object_set(row, "correct_on", json_object_get(correction, "shard"));
             json_array_append_new(rows, row);
         }
     }
