@@ -250,6 +250,20 @@ test('all shards return at new addresses, each from another moment', async () =>
   }
 });
 
+test('a repair reports a payment that two histories have assigned', async () => {
+  const c = await openCashier(home);
+  await site.addPlayer('of-s2', 's2');
+  await c.deliver(payment('forked', 'ann', 100_00));
+  const before = { s2: await site.backUp('s2'), s3: await site.backUp('s3') };
+  assert.equal(await c.assign('forked', 'of-s3'), 'ok');
+  const file = await site.backUp('s3');
+  for (const shard of ['s2', 's3']) await site.restore(shard, before[shard]);
+  await site.repair();
+  assert.equal(await c.assign('forked', 'of-s2'), 'ok');
+  await site.restore('s3', file);
+  assert.match(await site.repair(), /Payment forked is on two shards/);
+});
+
 test('duplicates come in pages, and closing an account does not hide its exclusion', async () => {
   const ids = Array.from({ length: 102 }, (_, i) => `many-${100 + i}`);
   const importOn = async (shard) => {
