@@ -173,22 +173,46 @@ bool call_assume_unknown(struct call *call, struct slice id)
     return assumed;
 }
 
-bool call_fall_back(struct call *call)
+static void restart(struct call *call, unsigned part)
 {
     const struct dialect_route *route = call->route;
+
+    call_release(call);
+    call_init(call, call->x, call->dialect, call->settings);
+    call->route = route;
+    call->part = part;
+    call->is_signed = true;
+}
+
+bool call_fall_back(struct call *call)
+{
     const struct call_choices choices = call->choices;
     unsigned i = find_choice(&choices, call->x->problem.verdict);
 
     if (i == choices.n || choices.rejected[i]) {
         return false;
     }
-    call_release(call);
-    call_init(call, call->x, call->dialect, call->settings);
-    call->route = route;
+    restart(call, call->part);
     call->choices = choices;
     call->choices.rejected[i] = true;
     call->x->problem = (struct problem){0};
     return true;
+}
+
+unsigned call_part(struct call *call, unsigned n)
+{
+    call->n_parts = n;
+    return call->part;
+}
+
+bool call_next_part(struct call *call)
+{
+    bool more = call->part + 1 < call->n_parts;
+
+    if (more) {
+        restart(call, call->part + 1);
+    }
+    return more;
 }
 
 void call_take_result(struct call *call, struct slice payload)

@@ -28,6 +28,8 @@ struct call {
     const struct dialect_route *route; /* NULL if the path is unknown */
     struct tree body;
     bool wrong_type; /* the problem is a field of the wrong JSON type */
+    bool is_signed;  /* with a current or former key of the provider, even if it is denied */
+    unsigned silence_ms; /* set by `reject`: the least time from the request to its response */
 
     /* What parsing has prepared. command.player and `token` identify the wallet of both kinds. */
     enum call_kind kind;
@@ -43,6 +45,7 @@ struct call {
         bool rejected[CALL_CHOICES_MAX];
         unsigned n;
     } choices;
+    unsigned part, n_parts;       /* see call_part */
     struct slice assumed_unknown; /* a transaction id, or empty */
 
     /* The result, also of a rejection. */
@@ -128,6 +131,12 @@ bool call_prefer(struct call *call, enum verdict verdict);
 bool call_assume_unknown(struct call *call, struct slice id);
 /* After a rejection: if the parser has a second translation, resets the call and returns true. */
 bool call_fall_back(struct call *call);
+
+/* Splits a request into `n` idempotent commands, and returns the index of the one to prepare. The
+ * request is parsed again after each success, and ends at the first error. */
+unsigned call_part(struct call *call, unsigned n);
+/* After a success: if the request has a further part, resets the call and returns true. */
+bool call_next_part(struct call *call);
 
 /* ---- Rendering ---- */
 

@@ -1,9 +1,10 @@
-/* Takes a request through its dialect: size, authentication, access policy, parsing, one
+/* Takes a request through its dialect: size, authentication, access policy, parsing,
  * submission, rendering. Once the endpoint is known, every error has the protocol's format. */
 #include "api/dialect/serve.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "api/codec/time.h"
 #include "api/dialect/endpoints.h"
@@ -18,7 +19,7 @@ enum { LOOKUP_TIMEOUT_MS = 900 };
 struct request {
     struct endpoint *endpoint;
     struct ticket *ticket; /* the call's result borrows from it */
-    uint64_t deadline_us;
+    uint64_t began_us, deadline_us;
     char bucket[sizeof "/dialect/" + SHORT_ID_MAX]; /* in the limiter; no key id has a slash */
     struct call call;
 };
@@ -93,6 +94,7 @@ static int begin(struct exchange *x)
     }
     r->endpoint = e;
     r->ticket = NULL;
+    r->began_us = began_us;
     r->deadline_us = began_us + UINT64_C(1000) * e->settings.deadline_ms;
     snprintf(r->bucket, sizeof r->bucket, "/dialect/%s", e->name);
     /* Set before authentication, so that the metrics show a provider's bad signatures. */
@@ -113,6 +115,14 @@ static void limit_wait(struct exchange *x, const struct request *r)
     x->timeout_ms = left_ms < x->api->deadline_ms ? (unsigned)left_ms : x->api->deadline_ms;
 }
 
+static bool is_signed_with(struct call *call, const struct dialect_key *key)
+{
+    bool valid = key != NULL && call->dialect->authenticate(call, key);
+
+    call->is_signed |= valid;
+    return valid;
+}
+
 static int check_keys(struct exchange *x, struct request *r)
 {
     const struct endpoint *e = r->endpoint;
@@ -123,11 +133,11 @@ static int check_keys(struct exchange *x, struct request *r)
                            "This node's secret_box_file does not decrypt the secret of %s.",
                            e->name);
     }
-    if (e->dialect->authenticate(&r->call, e->key) ||
-        (e->previous_key != NULL && time_now_ms() < e->settings.previous_until_ms &&
-         e->dialect->authenticate(&r->call, e->previous_key))) {
+    if (is_signed_with(&r->call, e->key) || (is_signed_with(&r->call, e->previous_key) &&
+                                             time_now_ms() < e->settings.previous_until_ms)) {
         return 0;
     }
+    is_signed_with(&r->call, e->retired_key); /* it only affects the form of the error */
     return call_failed(&r->call) ? -1 : problem_set(&x->problem, PROBLEM_BAD_SIGNATURE, "%s", "");
 }
 
@@ -272,15 +282,26 @@ static int handle(struct exchange *x)
         authenticate(x, r) != 0 || closed_check_caller(x) != 0) {
         return -1;
     }
-    while (parse_and_submit(x, r) != 0) {
-        if (!call_fall_back(call)) {
-            return -1;
+    do {
+        while (parse_and_submit(x, r) != 0) {
+            if (!call_fall_back(call)) {
+                return -1;
+            }
         }
-    }
+    } while (call_next_part(call));
     writer_open_map(&x->w);
     route->render(call, &x->w);
     writer_close_map(&x->w);
     return 0;
+}
+
+static void keep_silence(const struct request *r)
+{
+    uint64_t end_us = r->began_us + UINT64_C(1000) * r->call.silence_ms, now_us;
+
+    while ((now_us = time_steady_us()) < end_us) {
+        usleep((useconds_t)(end_us - now_us));
+    }
 }
 
 static void fail(struct exchange *x)
@@ -290,6 +311,7 @@ static void fail(struct exchange *x)
     writer_open_map(&x->w);
     if (r != NULL) {
         x->status = r->call.dialect->reject(&r->call, &x->problem, &x->w);
+        keep_silence(r);
     } else {
         x->content_type = "application/problem+json";
         problem_write(&x->problem, &x->w);

@@ -48,6 +48,7 @@ int state_dialect(const struct state *s, struct slice principal, struct dialect_
     }
     in = cursor_over(value);
     *settings = dialect_settings_take(&in);
+    settings->retired_key = dialect_retired_key_take(&in);
     return decoded(&in, "dialect of", principal, fault);
 }
 
@@ -56,6 +57,7 @@ void state_put_dialect(struct state *s, struct slice principal,
 {
     bytes_clear(&s->value);
     dialect_settings_append(&s->value, settings);
+    dialect_retired_key_append(&s->value, settings);
     put(s, 's', principal, slice_of(""));
 }
 
@@ -154,4 +156,16 @@ void state_put_capture(struct state *s, struct slice gateway, struct slice payme
     bytes_clear(&s->value);
     capture_append(&s->value, capture);
     put(s, 'c', gateway, payment);
+}
+
+int state_outcome(const struct state *s, struct slice gateway, struct slice id, struct fault *fault)
+{
+    return get(s, 'o', gateway, id, &(struct slice){0}, fault);
+}
+
+void state_put_outcome(struct state *s, struct slice gateway, struct slice id)
+{
+    bytes_clear(&s->value);
+    bytes_append_u8(&s->value, 1);
+    put(s, 'o', gateway, id);
 }

@@ -5,6 +5,7 @@
  *   'g' provider, id    grant
  *   'u' gateway, id     unallocated payment
  *   'c' gateway, id     capture of a payment (level 3)
+ *   'o' gateway, id     the gateway has reported the outcome of this chargeback (level 3)
  *
  * state_handover.h lists further rows of that table.
  * TABLE_REFERENCE maps (provider, player, reference) to the id of a bet, and is written once.
@@ -50,5 +51,9 @@ int state_capture(const struct state *s, struct slice gateway, struct slice paym
                   struct slice *encoded, struct fault *fault);
 void state_put_capture(struct state *s, struct slice gateway, struct slice payment,
                        const struct capture *capture);
+
+int state_outcome(const struct state *s, struct slice gateway, struct slice id,
+                  struct fault *fault);
+void state_put_outcome(struct state *s, struct slice gateway, struct slice id);
 
 #endif

@@ -179,11 +179,11 @@ static void render_list(struct call *call, struct writer *w)
     writer_close_list(w);
 }
 
-/* A disabled provider or a barred address may be repeating a list that was applied, and Beexar does
- * not roll back after a final error. For a bad signature, its contract leaves no choice. */
-static bool may_repeat_bet(const struct call *call, const struct problem *problem)
+/* A denied provider may be repeating a list that was applied, and Beexar does not roll back after a
+ * final error. A list under an unknown secret was never applied, and gets the contract's 403. */
+static bool may_repeat_bet(const struct call *call)
 {
-    return problem->status == 403 && call->route != NULL && call->route->parse == parse_betwin;
+    return call->is_signed && call_is_denied(call) && call->route->parse == parse_betwin;
 }
 
 static int reject(struct call *call, const struct problem *problem, struct writer *w)
@@ -212,7 +212,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
         {"outcome_unknown", "504"},
         {NULL, "503"},
     };
-    bool retryable = call_is_retryable(call) || may_repeat_bet(call, problem);
+    bool retryable = call_is_retryable(call) || may_repeat_bet(call);
 
     writer_put_string(w, "code", retryable ? "internal" : "invalid_argument");
     writer_put_string(w, "msg", call_message(call));

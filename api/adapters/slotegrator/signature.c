@@ -86,7 +86,7 @@ static int check_headers(const struct call *call)
 
 bool slotegrator_authenticate(struct call *call, const struct dialect_key *key)
 {
-    const struct value *form = check_headers(call) == 0 ? call_body(call) : NULL;
+    const struct value *form = call_body(call);
     char hex[HMAC_HEX_MAX];
     struct slice expected;
     struct bytes text;
@@ -97,5 +97,8 @@ bool slotegrator_authenticate(struct call *call, const struct dialect_key *key)
     }
     expected = dialect_key_hmac(key, &(struct slice){(const char *)text.base, text.len}, 1, hex);
     bytes_release(&text);
-    return signatures_equal(expected, slice_of(exchange_header(call->x, "X-Sign")));
+    bool valid = signatures_equal(expected, slice_of(exchange_header(call->x, "X-Sign")));
+
+    call->is_signed |= valid; /* a wrong header may be this side's mistake */
+    return check_headers(call) == 0 && valid;
 }

@@ -156,6 +156,7 @@ test('without a quorum every dialect asks for a retry, and no secret shows anywh
       return isRetryable(response);
     };
   }));
+  const began = performance.now();
   const retries = Promise.all([
     hub88.bet(w, 'q', 100_000),
     evolution.debit(live, 'q', 2),
@@ -165,8 +166,11 @@ test('without a quorum every dialect asks for a retry, and no secret shows anywh
     loud.bet(w, 'q', '16'),
   ]);
   const [h, e, s, b, card, l] = await Promise.all(firstResponses);
+  const waitedMs = performance.now() - began;
   for (const node of others) node.start();
   await retries;
+  // Only a time-out makes Slotegrator refund a bet that may have been applied.
+  if (/unknown/i.test(s.body.error_description)) assert.ok(waitedMs > 3000);
   for (const { status } of [h, card, l]) assert.ok(status === 503 || status === 504);
   assert.deepEqual([e.status, e.body.status], [200, 'TEMPORARY_ERROR']);
   assert.deepEqual([s.status, s.body.error_code], [200, 'INTERNAL_ERROR']);

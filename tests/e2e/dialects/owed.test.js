@@ -5,6 +5,8 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { GAMES } from '../support/providers/games.js';
+import { Beexar } from '../support/providers/beexar.js';
+import { Slotegrator } from '../support/providers/slotegrator.js';
 import { staffOf } from '../support/providers/staff.js';
 
 // These tests judge first responses, so a slow machine must not cause a time-out.
@@ -67,7 +69,7 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
       await client.update(obstacle);
       await expectRetry(client, (c) => c.balance(w), false);
       // The first attempt of this bet was applied. Hub88 and Slotegrator reverse a failed bet.
-      const retried = name === 'evolution' || (name === 'beexar' && !obstacle.dialect);
+      const retried = name === 'evolution' || name === 'beexar';
       await expectRetry(client, (c) => game.bet(c, w, `undone${n}`, 200), retried);
       const owed = [
         (c) => game.win(c, w, `won${n}`, 1000),
@@ -105,3 +107,47 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
     assert.equal(await staffOf(client).net(w), 2);
   });
 }
+
+test('beexar: a bet under a replaced secret is retried, and under an unknown one is not', async () => {
+  const client = await new Beexar(cluster).create();
+  const w = await client.newWallet();
+  const codeWith = async (secret) => {
+    const sender = Object.assign(new Beexar(cluster, client.id), { secret });
+    return (await sender.firstResponse((c) => c.betwin(w, [['bet', 'b', '1']]))).body.meta.api_code;
+  };
+  await client.update({ dialect: { secret: 'the-second-secret' } });
+  await client.update({ dialect: { secret: 'the-third-secret', overlap_s: 0 } });
+  await client.update({ dialect: { overlap_s: 3600 } }); // revives nothing
+  assert.equal(await codeWith(client.secret), '503');
+  assert.equal(await codeWith('the-second-secret'), '503');
+  assert.equal(await codeWith('an-unknown-secret'), '403');
+  assert.equal(await staffOf(client).net(w), 100);
+});
+
+test('slotegrator: by default, a signed win that must wait runs into the time-out', async () => {
+  const obstacles = [
+    (c) => c.update({ disabled: true }),
+    (c) => c.update({ dialect: { secret: 'the-second-secret', overlap_s: 0 } }),
+    (c) => c.update({ dialect: { merchant_id: 'another' } }),
+    (c) => (c.clockOffsetS = 600),
+  ];
+  await Promise.all(obstacles.map(async (obstacle) => {
+    const client = await new Slotegrator(cluster).create();
+    const w = await client.newWallet();
+    await obstacle(client);
+    const began = performance.now();
+    const { status, body } = await client.firstResponse((c) => c.win(w, 'w', '5'));
+    assert.ok(performance.now() - began > 3000, `${obstacle}`);
+    assert.deepEqual([status, body.error_code], [200, 'INTERNAL_ERROR']);
+  }));
+});
+
+test('slotegrator: only signed requests are delayed, and few of a denied provider', async () => {
+  const client = await new Slotegrator(cluster).create({}, { disabled: true });
+  const w = { player: 'any', currency: 'EUR', token: 'any' };
+  const statuses = async (sender) => new Set(await Promise.all(Array.from({ length: 150 },
+    async () => (await sender.firstResponse((c) => c.win(w, 'w', '5'))).status)));
+  const stranger = Object.assign(new Slotegrator(cluster, client.id), { secret: 'an-unknown-secret' });
+  assert.deepEqual(await statuses(stranger), new Set([200]));
+  assert.deepEqual(await statuses(client), new Set([200, 403]));
+});
