@@ -122,10 +122,14 @@ static int reverse(struct money *m, struct decision *d, struct fault *fault)
     struct transaction *t = &m->original.transaction;
     enum verdict verdict = t->seq == 0 ? VERDICT_TOMBSTONE : VERDICT_APPLIED;
     int64_t part_minor = m->command->amount.digits;
+    /* What the gateway has reported as lost stays lost. */
+    int settled = m->command->of_dialect || t->seq == 0
+                      ? 0
+                      : state_outcome(m->state, m->record.gateway, m->command->original, fault);
 
-    if (t->seq != 0 && t->deposit_seq == 0) { /* not an applied chargeback or refund */
+    if (settled != 0 || (t->seq != 0 && t->deposit_seq == 0)) { /* or it took nothing back */
         d->verdict = VERDICT_INVALID_STATE;
-        return 0;
+        return settled < 0 ? -1 : 0;
     }
     m->record.requested_minor =
         part_minor > 0 ? part_minor : m->record.requested_minor - t->taken_minor;

@@ -15,7 +15,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 23 };
+enum { TABLES = 24 };
 
 struct sized {
     struct table *table;
@@ -43,6 +43,7 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->grants, sizeof(struct grant)},
         {&m->unallocated, sizeof(struct unallocated)},
         {&m->captures, sizeof(struct capture)},
+        {&m->outcomes, sizeof(bool)},
         {&m->handovers, sizeof(struct m_handover)},
         {&m->claims, sizeof(uint8_t)},
         {&m->listed, sizeof(bool)},

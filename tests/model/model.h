@@ -188,6 +188,7 @@ struct model {
     struct table references;   /* provider, player, reference: the id of a bet */
     struct table grants;       /* provider, id */
     struct table captures;     /* gateway, payment */
+    struct table outcomes;     /* gateway, chargeback */
     struct table unallocated;  /* gateway, id; remaining_minor is not kept */
     struct table handovers;    /* gateway, payment */
     struct table claims;       /* kind, principal, id: the owner */

@@ -5,19 +5,6 @@
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-/* Decides a copy of the event with another id, kind and amount. */
-static int decide_as(const struct event *e, event_rule *rule, struct slice id,
-                     enum payment_event kind, struct decimal amount)
-{
-    const char payload = (char)kind;
-    struct command c = *e->command;
-
-    c.id = id;
-    c.amount = amount;
-    c.payload = (struct slice){&payload, 1};
-    return event_decide_other(e, &c, rule);
-}
-
 static enum payment_event event_of(const struct record *r)
 {
     return r->type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED;
@@ -61,9 +48,9 @@ static int decide_rest(struct event *e, event_rule *rule, const struct entry_ref
         return booked;
     }
     if (rest.digits <= 0) {
-        return decide_as(e, rule, id, PAYMENT_REINSTATED, (struct decimal){0});
+        return event_decide_as(e, rule, id, PAYMENT_REINSTATED, (struct decimal){0});
     }
-    return decide_as(e, rule, id, booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record),
+    return event_decide_as(e, rule, id, booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record),
                      rest);
 }
 
@@ -91,6 +78,6 @@ int amend_decide(struct event *e, event_rule *rule)
     if (agrees(e, &report.record, lost)) {
         return event_decide_other(e, c, rule); /* a replay */
     }
-    return decide_as(e, rule, c->id, lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED,
+    return event_decide_as(e, rule, c->id, lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED,
                      c->amount);
 }

@@ -76,8 +76,7 @@ static int take_from_player(struct event *e, enum command_type type, struct slic
     return rules_money(e->state, step, e->decision, e->fault);
 }
 
-/* Reads the event's amount, or rejects the event. */
-static bool read_amount(struct event *e, struct slice currency, uint8_t scale, int64_t *minor)
+bool event_read_amount(struct event *e, struct slice currency, uint8_t scale, int64_t *minor)
 {
     if (!slice_equal(currency, e->command->currency)) {
         event_conclude(e, 0, VERDICT_CURRENCY_MISMATCH);
@@ -126,7 +125,7 @@ static int take_from_house(struct event *e, enum command_type type)
     int64_t amount_minor, booked_minor = type == COMMAND_REFUND ? payment->unconfirmed_minor : 0;
     char text[AMOUNT_TEXT_MAX];
 
-    if (!read_amount(e, payment->currency, payment->scale, &amount_minor)) {
+    if (!event_read_amount(e, payment->currency, payment->scale, &amount_minor)) {
         return 0;
     }
     booked_minor = booked_minor < amount_minor ? booked_minor : amount_minor;
@@ -156,7 +155,7 @@ static int reopen(struct event *e)
     int64_t amount_minor;
     int rc = event_find(e, e->command->id, &known);
 
-    if (rc != 0 || !read_amount(e, payment->currency, payment->scale, &amount_minor)) {
+    if (rc != 0 || !event_read_amount(e, payment->currency, payment->scale, &amount_minor)) {
         return event_conclude(e, rc, VERDICT_APPLIED);
     }
     amount_minor = MIN(amount_minor, payment->unconfirmed_minor);
@@ -205,6 +204,13 @@ static int64_t amount_taken(const struct record *r)
         text = metadata_get(r->metadata, command_type_name(COMMAND_CHARGEBACK));
     }
     return text.len > 0 && play_amount_to_minor(text, r->scale, &minor, &exact) == 0 ? minor : -1;
+}
+
+int64_t event_left_minor(const struct entry_ref *taken)
+{
+    return taken->transaction.rolled_by != 0
+               ? 0
+               : MAX(amount_taken(&taken->record) - taken->transaction.taken_minor, 0);
 }
 
 /* A record's row counts this shard's reversals, and a carried entry those of all shards. */
@@ -271,6 +277,7 @@ static int reinstate(struct event *e)
     }
     step->original = e->command->id;
     step->amount = (struct decimal){0};
+    step->of_dialect = true;
     return rules_reversal(e->state, step, e->decision, e->fault);
 }
 
@@ -311,13 +318,13 @@ static int reinstate_part(struct event *e)
     if (rc < 1 || taken.transaction.rolled_by != 0) {
         return event_conclude(e, rc, rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION);
     }
-    if (!read_amount(e, taken.record.currency, taken.record.scale, &lost_minor)) {
+    if (!event_read_amount(e, taken.record.currency, taken.record.scale, &lost_minor)) {
         return 0;
     }
     if (taken.record.type == COMMAND_DEPOSIT) {
         return event_conclude(e, 0, VERDICT_INVALID_STATE);
     }
-    left_minor = amount_taken(&taken.record) - taken.transaction.taken_minor;
+    left_minor = event_left_minor(&taken);
     if (left_minor <= lost_minor) {
         return event_conclude(e, 0, VERDICT_APPLIED);
     }
@@ -328,6 +335,7 @@ static int reinstate_part(struct event *e)
     }
     step->original = e->command->id;
     step->amount = (struct decimal){left_minor - lost_minor, taken.record.scale};
+    step->of_dialect = true;
     return rules_reversal(e->state, step, e->decision, e->fault);
 }
 
@@ -370,6 +378,11 @@ static int decide_or_amend(struct event *e)
     return amend_decide(e, decide_and_pass_on);
 }
 
+static int decide_outcome(struct event *e)
+{
+    return outcome_decide(e, decide_or_amend);
+}
+
 int event_decide_other(const struct event *e, const struct command *c, event_rule *rule)
 {
     struct event other = {e->state, c, e->decision, e->fault, .is_unallocated = false};
@@ -377,6 +390,18 @@ int event_decide_other(const struct event *e, const struct command *c, event_rul
 
     other.is_unallocated = rc == 1;
     return event_conclude(&other, rc, VERDICT_APPLIED) != 0 ? -1 : rule(&other);
+}
+
+int event_decide_as(const struct event *e, event_rule *rule, struct slice id,
+                     enum payment_event kind, struct decimal amount)
+{
+    const char payload = (char)kind;
+    struct command c = *e->command;
+
+    c.id = id;
+    c.amount = amount;
+    c.payload = (struct slice){&payload, 1};
+    return event_decide_other(e, &c, rule);
 }
 
 int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
@@ -401,5 +426,5 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
             return event_conclude(&e, rc, VERDICT_HANDED_OVER);
         }
     }
-    return s->level >= FEATURE_LEVEL_3 ? capture_decide(&e, decide_or_amend) : decide(&e);
+    return s->level >= FEATURE_LEVEL_3 ? capture_decide(&e, decide_outcome) : decide(&e);
 }

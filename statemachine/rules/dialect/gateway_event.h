@@ -62,10 +62,22 @@ int event_find(struct event *e, struct slice id, struct entry_ref *found);
 /* Whether the gateway has used the id, here or on the payment's former shards. 1, 0 or -1. */
 int event_is_booked(struct event *e, struct slice id);
 
+/* Reads the event's amount, or rejects the event. */
+bool event_read_amount(struct event *e, struct slice currency, uint8_t scale, int64_t *minor);
+/* The part of a refund or chargeback that is not reversed. */
+int64_t event_left_minor(const struct entry_ref *taken);
+
 typedef int event_rule(struct event *e);
 
 /* Decides a further event of the same payment, and replaces the decision of `e`. */
 int event_decide_other(const struct event *e, const struct command *c, event_rule *rule);
+/* The same for a copy of the event with another id, kind and amount. */
+int event_decide_as(const struct event *e, event_rule *rule, struct slice id,
+                    enum payment_event kind, struct decimal amount);
+
+/* Decides a level 3 event with `rule`. If /v1 has reversed more of a dispute than the gateway
+ * returns, `rule` also gets a chargeback of the difference. */
+int outcome_decide(struct event *e, event_rule *rule);
 
 /* Decides a level 3 event with `rule`. If a platform has reported another amount for it, `rule`
  * gets the events that correct that instead. */

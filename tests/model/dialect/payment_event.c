@@ -285,6 +285,7 @@ static enum verdict return_to_player(struct m_event *e, const struct record *own
     struct command reversal = native(e, COMMAND_REVERSAL);
 
     reversal.id = id;
+    reversal.of_dialect = true;
     reversal.original = e->c->id;
     reversal.player = owner->player;
     reversal.currency = owner->currency;
@@ -479,7 +480,7 @@ static bool amend(struct m_event *e, struct record report)
     return true;
 }
 
-void model_payment_event(struct model *m, const struct command *c, struct outcome *o)
+static void decide_or_amend(struct model *m, const struct command *c, struct outcome *o)
 {
     struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
     struct m_event e = {m, c, o, table_at(&m->unallocated, &key)};
@@ -491,5 +492,66 @@ void model_payment_event(struct model *m, const struct command *c, struct outcom
         (!slice_equal(r->original, c->original) && !slice_equal(r->player, e.payment->player)) ||
         !amend(&e, *r)) {
         decide_and_pass_on(m, c, o);
+    }
+}
+
+static uint64_t reversed_by(struct m_event *e, struct slice id)
+{
+    const struct command asker = {.principal = e->c->principal, .gateway = e->c->principal};
+    const struct m_transaction *t = model_payment(e->m, &asker, id, false);
+
+    return t == NULL ? 0 : t->rolled_by;
+}
+
+static bool is_newly_reversed(struct m_event *e, struct slice id)
+{
+    return reversed_by(e, id) != 0 && !is_old(e->m, reversed_by(e, id));
+}
+
+static wide_sum standing(struct m_event *e, struct slice id)
+{
+    const struct record *r = find(e, id);
+    int64_t minor =
+        r == NULL || reversed_by(e, id) != 0 ? 0 : full_amount(e, r) - model_returned(e->m, r);
+
+    return minor > 0 ? minor : 0;
+}
+
+/* What /v1 has returned of the part that stays lost is the chargeback ID:lost. */
+void model_payment_event(struct model *m, const struct command *c, struct outcome *o)
+{
+    struct table_key key = table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
+    struct m_event e = {m, c, o, table_at(&m->unallocated, &key)};
+    bool partial = c->payload.base[0] == PAYMENT_PARTLY_REINSTATED;
+
+    if (!m->level_3 || (!partial && c->payload.base[0] != PAYMENT_REINSTATED)) {
+        decide_or_amend(m, c, o);
+        return;
+    }
+    struct slice rest = model_derived_id(m, c->id, "rest"), again = model_derived_id(m, c->id, "lost");
+    bool booked = is_taken(&e, again);
+    bool due = partial && !*model_has_outcome(m, c->principal, c->id) &&
+               (is_newly_reversed(&e, c->id) || is_newly_reversed(&e, rest));
+
+    decide_or_amend(m, c, o);
+    if (verdict_is_success(o->verdict) && (booked || due)) {
+        const struct record *r = find(&e, find(&e, c->id) != NULL ? c->id : rest);
+        int64_t lost = 0;
+        enum verdict verdict = !partial    ? VERDICT_APPLIED
+                               : r == NULL ? VERDICT_CURRENCY_MISMATCH
+                                           : read_amount(&e, r->currency, &lost);
+        wide_sum missing = lost - standing(&e, c->id) - standing(&e, rest);
+
+        if (verdict != VERDICT_APPLIED) {
+            *o = (struct outcome){.verdict = verdict, .at_ms = m->clock_ms};
+        } else if (booked || missing > 0) {
+            leave_lost(&e, again, booked ? PAYMENT_PARTLY_REINSTATED : PAYMENT_DISPUTED,
+                       missing > 0 ? (int64_t)missing : 0, r == NULL ? 0 : r->scale);
+        }
+    }
+    if (verdict_is_success(o->verdict)) {
+        *model_has_outcome(m, c->principal, c->id) = true;
+        *model_has_outcome(m, c->principal, rest) |= partial;
+        *model_has_outcome(m, c->principal, again) |= partial;
     }
 }

@@ -184,6 +184,13 @@ static void leave_tombstone(struct model *m, const struct command *c, struct out
     }
 }
 
+bool *model_has_outcome(struct model *m, struct slice gateway, struct slice id)
+{
+    struct table_key key = table_key2(gateway, id);
+
+    return table_at(&m->outcomes, &key);
+}
+
 void model_reversal(struct model *m, const struct command *c, struct outcome *o)
 {
     struct m_transaction *t = model_payment(m, c, c->original, true);
@@ -204,7 +211,8 @@ void model_reversal(struct model *m, const struct command *c, struct outcome *o)
         o->verdict = VERDICT_UNKNOWN_TRANSACTION;
     } else if (d.own->seq != 0) {
         model_first_answer(m, d.own, c->origin, o);
-    } else if (!takes_back_deposit(original.type) || original.verdict != VERDICT_APPLIED) {
+    } else if (!takes_back_deposit(original.type) || original.verdict != VERDICT_APPLIED ||
+               (!c->of_dialect && *model_has_outcome(m, original.gateway, c->original))) {
         o->verdict = VERDICT_INVALID_STATE;
     } else {
         d.debit = original.credit;

@@ -8,7 +8,7 @@ enum { PAYMENT, REFUND, DISPUTE, PART, OTHER_PART };
 static const struct message {
     enum payment_event event;
     unsigned slot;
-    bool by_platform; /* a native deposit instead, if the player is known */
+    bool by_platform; /* a native deposit or reversal instead, if the player is known */
 } messages[] = {
     {PAYMENT_RECEIVED, PAYMENT, false},
     {PAYMENT_RECEIVED, PAYMENT, true},
@@ -21,6 +21,7 @@ static const struct message {
     {PAYMENT_REFUND_FAILED, REFUND, false},
     {PAYMENT_PARTLY_REINSTATED, PART, false},
     {PAYMENT_PARTLY_REINSTATED, OTHER_PART, false},
+    {PAYMENT_REINSTATED, DISPUTE, true},
 };
 
 static void write_message(const struct story *s, unsigned number, struct command *c,
@@ -29,6 +30,13 @@ static void write_message(const struct story *s, unsigned number, struct command
     struct message m = messages[number];
     bool by_staff = m.event == PAYMENT_STAFF_ASSIGN || m.event == PAYMENT_STAFF_REFUND;
 
+    if (m.by_platform && !s->variant && m.slot == DISPUTE) {
+        c->type = COMMAND_REVERSAL;
+        c->principal = slice_of(SIM_PLATFORM);
+        c->gateway = slice_of(SIM_DIALECT_GATEWAY);
+        c->original = slice_of(s->ids[DISPUTE]);
+        return;
+    }
     story_write_money(s, m.slot, c);
     if (m.by_platform && !s->variant) {
         c->type = COMMAND_DEPOSIT;
@@ -95,6 +103,31 @@ static void give_back(struct turn *t, struct slot *s, int64_t total_minor)
     }
 }
 
+/* From level 3, the gateway's first outcome overrules the platform's reversal. */
+static void report_outcome(struct turn *t, struct slot *s, int64_t returned_minor)
+{
+    if (s->reversed && !s->has_outcome) {
+        credit(t, false, returned_minor - s->returned_minor);
+        s->returned_minor = returned_minor;
+    }
+    s->has_outcome |= t->level >= FEATURE_LEVEL_3;
+    give_back(t, s, returned_minor);
+}
+
+static enum verdict reverse_on_v1(struct turn *t, struct slot *s)
+{
+    if (s->barred || s->reversed || s->ended) {
+        return VERDICT_APPLIED;
+    }
+    if (!s->decided || s->has_outcome) {
+        return s->decided ? VERDICT_INVALID_STATE : VERDICT_UNKNOWN_TRANSACTION;
+    }
+    give_back(t, s, s->amount_minor);
+    s->reversed = t->level >= FEATURE_LEVEL_3;
+    s->ended = !s->reversed;
+    return VERDICT_APPLIED;
+}
+
 static enum verdict resolve(struct turn *t, bool assigns)
 {
     struct story *p = t->story;
@@ -136,13 +169,17 @@ static enum verdict decide_event(struct turn *t, struct message m)
         give_back(t, s, s->amount_minor);
         break;
     case PAYMENT_REINSTATED:
-        give_back(t, s, s->amount_minor);
+        if (m.by_platform && !t->story->variant) {
+            return reverse_on_v1(t, s);
+        }
+        report_outcome(t, s, s->amount_minor);
+        s->ended = true;
         break;
     case PAYMENT_PARTLY_REINSTATED:
         if (!slots[DISPUTE].decided && !slots[DISPUTE].barred) {
             return VERDICT_UNKNOWN_TRANSACTION;
         }
-        give_back(t, &slots[DISPUTE], slots[DISPUTE].amount_minor - s->amount_minor);
+        report_outcome(t, &slots[DISPUTE], slots[DISPUTE].amount_minor - s->amount_minor);
         break;
     default:
         return resolve(t, m.event == PAYMENT_STAFF_ASSIGN);

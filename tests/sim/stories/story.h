@@ -19,6 +19,7 @@ struct slot {
     bool held, released, voided;
     bool hinted, ignores_hints; /* of a partial capture */
     bool from_house;            /* a refund or dispute of an unallocated payment */
+    bool has_outcome, ended;    /* a dispute: the gateway has said; it is reversed for good */
     int64_t returned_minor;     /* of a refund or dispute */
 };
 

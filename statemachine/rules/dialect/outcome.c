@@ -1,0 +1,99 @@
+/* Makes the gateway's outcome of a dispute count, whoever reverses it first (level 3).
+ *
+ * A reversal on /v1 has no amount. If it precedes the gateway's partial win, the lost part is taken
+ * again as ID:lost, which follows the later events of ID. After the gateway's first outcome, only
+ * the gateway reverses more. */
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+/* The chargebacks of one dispute. See amend.c for the rest. */
+enum { REPORT, REST, LOST, PARTS };
+
+/* What the report and its rest come to. */
+struct standing {
+    int64_t minor;
+    uint8_t scale;
+    char currency[ID_MAX];
+    size_t currency_len;
+    bool reversed; /* one of them, at level 3. Staff may have corrected an older reversal. */
+};
+
+static int read_standing(struct event *e, const struct slice *ids, struct standing *standing)
+{
+    *standing = (struct standing){0};
+    for (int part = REST; part >= REPORT; part--) {
+        struct entry_ref taken;
+        int rc = event_find(e, ids[part], &taken);
+
+        if (rc < 0) {
+            return -1;
+        }
+        if (rc == 0) {
+            continue;
+        }
+        uint64_t rolled_by = taken.transaction.rolled_by;
+
+        if (!money_add(standing->minor, event_left_minor(&taken), &standing->minor)) {
+            standing->minor = INT64_MAX;
+        }
+        standing->scale = taken.record.scale;
+        standing->currency_len = id_copy(taken.record.currency, standing->currency).len;
+        standing->reversed |= rolled_by != 0 && state_is_level_3(e->state, rolled_by);
+    }
+    return 0;
+}
+
+/* Books or lowers ID:lost, so that all parts come to what stays lost. */
+static int make_up(struct event *e, event_rule *rule, const struct slice *ids, bool partial,
+                   bool booked)
+{
+    const struct command *c = e->command;
+    struct standing now;
+    int64_t lost_minor = 0;
+
+    if (state_unallocated(e->state, c->principal, c->original, &e->payment, e->fault) < 0 ||
+        read_standing(e, ids, &now) != 0) {
+        return -1;
+    }
+    if (partial && !event_read_amount(e, (struct slice){now.currency, now.currency_len}, now.scale,
+                                      &lost_minor)) {
+        return 0;
+    }
+    if (lost_minor > now.minor) {
+        return event_decide_as(e, rule, ids[LOST],
+                               booked ? PAYMENT_PARTLY_REINSTATED : PAYMENT_DISPUTED,
+                               (struct decimal){lost_minor - now.minor, now.scale});
+    }
+    return booked ? event_decide_as(e, rule, ids[LOST], PAYMENT_REINSTATED, (struct decimal){0})
+                  : 0;
+}
+
+int outcome_decide(struct event *e, event_rule *rule)
+{
+    const struct command *c = e->command;
+    enum payment_event kind = (uint8_t)c->payload.base[0];
+    bool partial = kind == PAYMENT_PARTLY_REINSTATED;
+    char rest[ID_MAX + 1], lost[ID_MAX + 1];
+    struct standing before;
+
+    if (!partial && kind != PAYMENT_REINSTATED) {
+        return rule(e);
+    }
+    const struct slice ids[PARTS] = {c->id, foreign_id_derive(c->id, slice_of("rest"), rest),
+                                     foreign_id_derive(c->id, slice_of("lost"), lost)};
+    int known = state_outcome(e->state, c->principal, c->id, e->fault);
+    int booked = known < 0 ? -1 : event_is_booked(e, ids[LOST]);
+
+    if (booked < 0 || read_standing(e, ids, &before) != 0 || rule(e) != 0) {
+        return -1;
+    }
+    if (!event_rejected(e) && (booked || (!known && before.reversed)) &&
+        make_up(e, rule, ids, partial, booked) != 0) {
+        return -1;
+    }
+    for (int part = REPORT; part <= (partial ? LOST : REPORT) && !event_rejected(e); part++) {
+        state_put_outcome(e->state, c->principal, ids[part]);
+    }
+    return 0;
+}
