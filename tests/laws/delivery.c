@@ -171,11 +171,19 @@ static void add_dispute(struct trial *t, struct events *e)
     unsigned amount = one_in(t, 2) ? 100 : any_amount(t);
 
     add(e, expand(t, "payment psp disputed c of p @ %u", amount));
-    add_one_in(t, 3, e, expand(t, "payment psp partly_reinstated c of p @ $"));
-    add_one_in(t, 4, e, expand(t, "payment psp partly_reinstated c of p @ $"));
+    bool partly_won = false;
+
+    for (unsigned n = 3; n <= 4; n++) {
+        unsigned lost = 1 + chance_below(&t->chance, amount);
+
+        partly_won |= add_one_in(t, n, e, expand(t, "payment psp partly_reinstated c of p @ %u", lost));
+    }
     bool won = add_one_in(t, 3, e, expand(t, "payment psp reinstated c of p"));
 
-    add_platform_report(t, e, "chargeback", "c", amount, won);
+    add_platform_report(t, e, "chargeback", "c", amount, won || partly_won);
+    if (won || partly_won) {
+        add_one_in(t, 3, e, expand(t, "do office reversal original={c|c:rest} gateway=psp"));
+    }
 }
 
 static void add_refunds_and_dispute(struct trial *t, struct events *e)
@@ -253,23 +261,26 @@ static void events_after_staff_refund(struct trial *t)
 static void events_of_a_partial_capture(struct trial *t)
 {
     struct events e = {.n = 0};
-    bool named = one_in(t, 2), by_request = !one_in(t, 3), released = !by_request || !one_in(t, 4);
+    bool named = one_in(t, 2), by_request = !one_in(t, 3), released = !one_in(t, 4);
     int64_t expected = 60, unit = strcmp(t->currency, "EUR") == 0 ? 100 : 1;
 
     upgrade(t);
     struct books before = books_now(t);
 
-    add(&e, expand(t, "payment psp received p @ 60 %s uncaptured 40 request %s",
+    add(&e, expand(t, "payment psp received p @ 60 %s uncaptured 40 request %s made 100",
                    named ? "player ann" : "", by_request ? "q" : "any"));
     if (named && policy_of(t, "psp").shared_ids) {
         add(&e, expand(t, "deposit p ann @ 60 via psp by office"));
     }
     if (released) {
-        add(&e, expand(t, "payment psp refunded rest of p @ 40 request {q|any}"));
-        add(&e, expand(t, "payment psp refunded rest of p @ 40 {request -|}"));
+        add(&e, expand(t, "payment psp refunded rest of p @ 40 request {q|any} made 99"));
+        add(&e, expand(t, "payment psp refunded rest of p @ 40 {request - made 99|}"));
     }
-    if (add_one_in(t, 2, &e, expand(t, "payment psp refunded f of p @ 40 request other"))) {
-        add(&e, expand(t, "payment psp refunded f of p @ 40 {request -|}"));
+    /* Exception: without requests and a release, only its time tells a real refund from one. */
+    unsigned made_s = (by_request || released) && one_in(t, 2) ? 100 : 161;
+
+    if (add_one_in(t, 2, &e, expand(t, "payment psp refunded f of p @ 40 request other made %u", made_s))) {
+        add(&e, expand(t, "payment psp refunded f of p @ 40 {request - made %u|}", made_s));
         expected -=
             add_one_in(t, 2, &e, expand(t, "payment psp refund_failed f of p @ 40")) ? 0 : 40;
     }

@@ -1,4 +1,6 @@
 /* The commands that dialects send (play, payment, grant), their results and their state. */
+#include <stdlib.h>
+
 #include "statemachine/machine_private.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "tests/scenarios/run.h"
@@ -186,6 +188,8 @@ bool run_payment(struct run *r, struct words *w, struct command *c)
             if (!run_amount(r, take(&in).base, &hint.uncaptured)) {
                 return false;
             }
+        } else if (skip(&in, "made")) {
+            hint.made_s = (uint32_t)strtoul(take(&in).base, NULL, 10);
         } else if (skip(&in, "request")) {
             hint.any_request = skip(&in, "any");
             hint.request = hint.any_request ? slice_of("") : take(&in);

@@ -1,12 +1,12 @@
 /* Stripe's payment webhooks. See docs/integrating/dialects/stripe.md. */
-#include <ctype.h>
+#include "api/adapters/stripe/stripe.h"
 
 #include "api/codec/body.h"
 #include "api/codec/time.h"
 #include "api/dialect/dialect.h"
 #include "statemachine/base/split.h"
 
-enum { SIGNATURE_AGE_MAX_S = 300, CURRENCY_LEN = 3 };
+enum { SIGNATURE_AGE_MAX_S = 300 };
 enum { OPTION_LIVEMODE };
 
 /* Consumes a Stripe-Signature header up to its next item of this name. */
@@ -47,54 +47,6 @@ static bool authenticate(struct call *call, const struct dialect_key *key)
     return false;
 }
 
-/* The decimals of Stripe's integer amounts. ISK and UGX have no fractions, but use two. */
-static uint8_t currency_decimals(const char *code)
-{
-    if (strstr("BIF CLP DJF GNF JPY KMF KRW MGA PYG RWF VND VUV XAF XOF XPF", code) != NULL) {
-        return 0;
-    }
-    return strstr("BHD JOD KWD OMR TND", code) != NULL ? 3 : 2;
-}
-
-/* Without trailing zeros, so that it fits every scale at which it is exact. */
-static struct decimal shortest(struct decimal amount)
-{
-    for (; amount.after_point > 0 && amount.digits % 10 == 0; amount.after_point--) {
-        amount.digits /= 10;
-    }
-    return amount;
-}
-
-static int64_t read_amount(struct call *call, const struct value *object, const char *field)
-{
-    const struct value *amount = call_field(call, object, field, VALUE_INTEGER, REQUIRED);
-
-    if (amount == NULL || amount->integer < 0) {
-        call_expect(call, field, "an amount that is not negative");
-        return 0;
-    }
-    return amount->integer;
-}
-
-/* Gives the command an amount in the object's currency. */
-static void set_money(struct call *call, const struct value *object, int64_t amount)
-{
-    struct slice currency = call_text(call, object, "currency", REQUIRED);
-    char *code = call->storage.currency;
-
-    for (size_t i = 0; currency.len == CURRENCY_LEN && i < CURRENCY_LEN; i++) {
-        code[i] = (char)toupper((unsigned char)currency.base[i]);
-    }
-    if (!id_valid(slice_of(code))) {
-        call_expect(call, "currency", "a code of three letters");
-    } else if (amount == 0) {
-        call->kind = CALL_ACKNOWLEDGE;
-    } else {
-        call->command.currency = slice_of(code);
-        call->command.amount = shortest((struct decimal){amount, currency_decimals(code)});
-    }
-}
-
 /* Before the API version Basil, Stripe releases an authorization by making a refund. */
 static bool predates_basil(struct call *call)
 {
@@ -104,8 +56,15 @@ static bool predates_basil(struct call *call)
     return version.len >= strlen(basil) && memcmp(version.base, basil, strlen(basil)) < 0;
 }
 
+/* An intent is created long before its capture, so that has the time of its event. */
 static void add_hint(struct call *call, struct capture_hint hint)
 {
+    const struct value *event = call_body(call);
+    const struct value *created =
+        value_get(hint.uncaptured.digits > 0 ? event : value_get(value_get(event, "data"), "object"),
+                  "created");
+
+    hint.made_s = value_is(created, VALUE_INTEGER) ? (uint32_t)created->integer : 0;
     if (call->kind == CALL_COMMAND && call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
         call_capture_hint(call, hint);
     }
@@ -135,18 +94,17 @@ static void parse_payment(struct call *call, const struct value *intent)
 {
     struct slice player = value_text(value_get(value_get(intent, "metadata"), "player"));
     const struct value *authorized = value_get(intent, "amount");
-    int64_t received = read_amount(call, intent, "amount_received");
+    int64_t received = stripe_amount(call, intent, "amount_received");
 
     call_payment(call, PAYMENT_RECEIVED, call_text(call, intent, "id", REQUIRED), slice_of(""));
     call->command.player = foreign_id(player, call->storage.player);
-    set_money(call, intent, received);
+    stripe_set_money(call, intent, received);
     if (value_is(authorized, VALUE_INTEGER) && authorized->integer > received) {
-        add_cause(call, shortest((struct decimal){authorized->integer - received,
-                                                  currency_decimals(call->storage.currency)}));
+        add_cause(call, stripe_decimal(authorized->integer - received, call->storage.currency));
     }
 }
 
-/* A refund or dispute. False without a payment intent: its charge was never booked here. */
+/* False without a payment intent: its charge was never booked here. */
 static bool begin_follow_up(struct call *call, const struct value *object, enum payment_event event)
 {
     struct slice id = call_text(call, object, "id", REQUIRED);
@@ -161,7 +119,7 @@ static bool begin_follow_up(struct call *call, const struct value *object, enum 
 static void parse_follow_up(struct call *call, const struct value *object, enum payment_event event)
 {
     if (begin_follow_up(call, object, event)) {
-        set_money(call, object, read_amount(call, object, "amount"));
+        stripe_set_money(call, object, stripe_amount(call, object, "amount"));
     }
 }
 
@@ -199,68 +157,6 @@ static void parse_refund(struct call *call, const struct value *refund, bool cre
     }
 }
 
-/* The sums of a dispute's balance transactions, without fees. */
-struct dispute_funds {
-    int64_t withdrawn, returned;
-    struct slice currency; /* of the Stripe account */
-};
-
-static struct dispute_funds read_funds(struct call *call, const struct value *dispute)
-{
-    static const char field[] = "balance_transactions";
-    const struct value *t = value_first(call_field(call, dispute, field, VALUE_LIST, REQUIRED));
-    struct dispute_funds funds = {.currency = call_text(call, t, "currency", OPTIONAL)};
-
-    for (; t != NULL; t = t->next) {
-        const struct value *amount = call_field(call, t, "amount", VALUE_INTEGER, REQUIRED);
-
-        if (amount == NULL || amount->integer == INT64_MIN ||
-            !(amount->integer < 0 ? money_add(funds.withdrawn, -amount->integer, &funds.withdrawn)
-                                  : money_add(funds.returned, amount->integer, &funds.returned))) {
-            call_expect(call, field, "amounts whose sum fits in 64 bits");
-        }
-    }
-    if (funds.withdrawn == 0) {
-        call_expect(call, field, "the withdrawal of the disputed funds");
-    }
-    return funds;
-}
-
-/* The returned part in the dispute's currency: after a conversion, the same share of the dispute.
- * Less must have been returned than withdrawn. */
-static int64_t returned_part(struct call *call, const struct value *dispute,
-                             struct dispute_funds funds)
-{
-    struct slice currency = call_text(call, dispute, "currency", REQUIRED);
-    int64_t unit = slice_is(currency, "isk") || slice_is(currency, "ugx") ? 100 : 1;
-    __int128 units = read_amount(call, dispute, "amount") / unit;
-
-    if (slice_equal(funds.currency, currency)) {
-        return funds.returned;
-    }
-    return (int64_t)((units * funds.returned + funds.withdrawn / 2) / funds.withdrawn) * unit;
-}
-
-/* A dispute that is partly won has the status `lost`. */
-static void parse_reinstatement(struct call *call, const struct value *dispute)
-{
-    int64_t returned = 0, lost = 0;
-
-    if (slice_is(call_text(call, dispute, "status", OPTIONAL), "lost")) {
-        struct dispute_funds funds = read_funds(call, dispute);
-
-        if (!call_failed(call) && funds.returned < funds.withdrawn) {
-            returned = returned_part(call, dispute, funds);
-            lost = read_amount(call, dispute, "amount") - returned;
-        }
-    }
-    if (lost <= 0) {
-        begin_follow_up(call, dispute, PAYMENT_REINSTATED);
-    } else if (returned > 0 && begin_follow_up(call, dispute, PAYMENT_PARTLY_REINSTATED)) {
-        set_money(call, dispute, lost);
-    }
-}
-
 static void parse_event(struct call *call, const struct value *event)
 {
     const struct value *object = value_get(value_get(event, "data"), "object");
@@ -277,11 +173,11 @@ static void parse_event(struct call *call, const struct value *event)
     } else if (slice_is(type, "refund.created") || slice_is(type, "refund.updated")) {
         parse_refund(call, object, slice_is(type, "refund.created"));
     } else if (slice_is(type, "charge.dispute.funds_withdrawn")) {
-        parse_follow_up(call, object, PAYMENT_DISPUTED);
+        stripe_parse_dispute(call, object, DISPUTE_WITHDRAWN);
     } else if (slice_is(type, "refund.failed")) {
         parse_failed_refund(call, object);
     } else if (slice_is(type, "charge.dispute.funds_reinstated")) {
-        parse_reinstatement(call, object);
+        stripe_parse_dispute(call, object, DISPUTE_REINSTATED);
     }
 }
 

@@ -3,6 +3,8 @@
  * The release is the first matching refund that has not failed. It gets an ordinary reversal, which
  * bars or undoes it. Until it is known to match it is booked like any refund, so a payment never
  * yields more than was captured. */
+#include <stdlib.h>
+
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -17,9 +19,12 @@ enum refund_status { REFUND_UNSEEN, REFUND_BOOKED, REFUND_REVERSED };
 
 static bool matches(const struct capture_note *payment, const struct capture_note *refund)
 {
+    bool apart = payment->made_s > 0 && refund->made_s > 0 &&
+                 llabs((int64_t)payment->made_s - refund->made_s) > CAPTURE_WINDOW_S;
+
     return payment->amount_minor == refund->amount_minor &&
            slice_equal(payment->currency, refund->currency) &&
-           (payment->any_request || refund->any_request ||
+           (((payment->any_request || refund->any_request) && !apart) ||
             (refund->request.len > 0 && slice_equal(payment->request, refund->request)));
 }
 
@@ -41,6 +46,25 @@ static struct capture_note *find_refund(struct capture *capture, struct slice id
         }
     }
     return NULL;
+}
+
+/* The place for a new note, or NULL. A release is the payment's earliest refund, so a full list
+ * gives up its latest. */
+static struct capture_note *make_room(struct capture *capture, const struct capture_note *note)
+{
+    struct capture_note *latest = NULL;
+
+    if (capture->n_refunds < CAPTURE_REFUNDS_MAX) {
+        return &capture->refunds[capture->n_refunds++];
+    }
+    for (unsigned i = 0; i < capture->n_refunds; i++) {
+        struct capture_note *other = &capture->refunds[i];
+
+        if (other->role == CAPTURE_CANDIDATE && other->made_s > (latest ? latest : note)->made_s) {
+            latest = other;
+        }
+    }
+    return latest;
 }
 
 /* An enum refund_status, or -1. */
@@ -118,7 +142,7 @@ static int read_note(struct event *e, struct capture_note *note)
     int rc = state_currency(e->state, c->currency, &currency, e->fault);
 
     *note =
-        (struct capture_note){c->id, c->currency, hint.request, .any_request = hint.any_request};
+        (struct capture_note){c->id, c->currency, hint.request, .any_request = hint.any_request, .made_s = hint.made_s};
     return rc < 1 ? rc : decimal_to_minor(amount, currency->scale, &note->amount_minor) == 0;
 }
 
@@ -163,14 +187,14 @@ static int on_refund(struct search *s, const struct capture_note *note, struct c
     if (status < 0 || (status == REFUND_UNSEEN && !match && must_await_cause(s, note))) {
         return event_conclude(s->event, status, VERDICT_UNKNOWN_TRANSACTION);
     }
+    struct capture_note *place = noted;
+
     if ((capture->payment.id.len > 0 && !match) ||
-        (noted == NULL && capture->n_refunds == CAPTURE_REFUNDS_MAX)) {
+        (place == NULL && (place = make_room(capture, note)) == NULL)) {
         return s->rule(s->event);
     }
-    if (noted == NULL) {
-        capture->refunds[capture->n_refunds++] = *note;
-    } else if (note->request.len > 0 || note->any_request) {
-        *noted = *note;
+    if (noted == NULL || note->request.len > 0 || note->any_request) {
+        *place = *note;
     }
     bool bars = match && status == REFUND_UNSEEN && !is_released(capture);
 

@@ -6,7 +6,8 @@ import { after, test } from 'node:test';
 import { startCluster } from '../support/cluster.js';
 import { staffOf } from '../support/providers/staff.js';
 import {
-  Stripe, amended, dispute, partialCapture, partlyWon, payment, refund, refundCreated,
+  Stripe, amended, dispute, disputeHistory, partialCapture, partlyWon, payment, refund,
+  refundCreated,
 } from '../support/providers/stripe.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -18,6 +19,7 @@ const acacia = (event) => ({ ...event, api_version: '2025-02-24.acacia' });
 const basil = (event) => ({ ...event, api_version: '2025-03-31.basil' });
 const capture = (id, request) => partialCapture(id, id, 60_00, 100_00, request);
 const created = (name, id, request) => refundCreated(`${name}${id}`, id, 40_00, request);
+const at = (seconds, event) => amended({ ...event, created: seconds }, { created: seconds });
 const unallocated = (id) => cluster.ok('auditor', 'GET', `/v1/unallocated/${id}?gateway=${stripe.id}`);
 
 /** An id for both a player and a payment. */
@@ -98,6 +100,16 @@ const STORIES = [
     amended(created('re', id), { reason: 'requested_by_customer' }),
     amended(refund(`re${id}`, id, 40_00), { reason: 'requested_by_customer' }),
   ].map(acacia)],
+  ['an old endpoint, a capture without a release, and a later refund', 20, (id) => [
+    at(1000, capture(id)),
+    at(1061, created('re', id)),
+    at(1061, refund(`re${id}`, id, 40_00)),
+  ].map(acacia)],
+  ['an old endpoint, a release and a later refund', 20, (id) => [
+    at(1000, capture(id)),
+    at(999, created('release', id)),
+    at(2000, created('re', id)),
+  ].map(acacia)],
   ['a current partial capture and a refund, without request ids', 20, (id) => [
     capture(id),
     created('re', id),
@@ -119,6 +131,66 @@ for (const [name, expected, eventsOf] of STORIES) {
     }
   });
 }
+
+const APPEALS = [
+  [0, [-100_00, 100_00, -100_00]],
+  [60, [-100_00, 100_00, -40_00]],
+  [100, [-100_00, 30_00, -30_00, 100_00]],
+  [75, [-100_00, 100_00, -60_00, 35_00]],
+  [0, [-108_44, 107_00, -105_01], 'usd', [1.0844, 1.07, 1.05005]],
+  [30, [-108_44, 31_50], 'usd', [1.0844, 1.05]],
+];
+
+for (const [expected, moved, ...conversion] of APPEALS) {
+  test(`a dispute that moves ${moved} leaves ${expected} in every order`, async () => {
+    for (const kind of ['allocated', 'unallocated', 'assigned']) {
+      await Promise.all(permutations([...moved.keys()]).map(async (order) => {
+        const id = await newPlayer();
+        const events = disputeHistory(`dp${id}`, id, 100_00, moved, ...conversion);
+        await deliver(payment(id, kind === 'allocated' ? id : undefined, 100_00));
+        if (kind === 'assigned') {
+          await cluster.ok('platform', 'POST', `/v1/unallocated/${id}/assign`, { gateway: stripe.id, player: id });
+        }
+        await deliverAll(order.map((n) => events[n]));
+        await deliver(...events);
+        const left = kind === 'unallocated' ? (await unallocated(id)).remaining : await staff.net({ player: id });
+        assert.equal(Number(left), expected, `${kind}, in the order ${order}`);
+      }));
+    }
+  });
+}
+
+test('a fee is no withdrawal, and a dispute has at most 16 withdrawals', async () => {
+  const id = await newPlayer();
+  const listing = (list) => amended(dispute(`dp${id}`, id, 10_00), { balance_transactions: list });
+  const withdrawal = { amount: -10_00, currency: 'eur' };
+  await deliver(payment(id, id, 100_00), listing([withdrawal, { ...withdrawal, reporting_category: 'fee' }]));
+  assert.equal(await stripe.deliver(listing(Array(17).fill(withdrawal))), 400);
+  assert.equal(await staff.net({ player: id }), 90);
+});
+
+test('a reversal by the platform does not return the lost part of a dispute', async () => {
+  for (const order of permutations([0, 1])) {
+    const id = await newPlayer();
+    await deliver(payment(id, id, 100_00), dispute(`dp${id}`, id, 100_00));
+    const steps = [
+      () => cluster.request('platform', 'POST', `/v1/chargebacks/dp${id}/reverse`, {}),
+      () => deliver(partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00])),
+    ];
+    for (const n of [...order, ...order]) await steps[n]();
+    assert.equal(await staff.net({ player: id }), 30);
+  }
+});
+
+test('a release is found after any number of later refunds', async () => {
+  const id = await newPlayer();
+  const deposit = { id, player: id, currency: 'EUR', amount: '60', gateway: stripe.id };
+  await cluster.ok('platform', 'POST', '/v1/deposits', deposit);
+  const later = (n) => at(2000 + n, refundCreated(`re${n}-${id}`, id, 1_00, `req_${n}`));
+  await deliver(...Array.from({ length: 17 }, (_, n) => later(n)));
+  await deliver(at(1000, created('release', id, 'req')), later(17), at(1000, capture(id, 'req')));
+  assert.equal(await staff.net({ player: id }), 42);
+});
 
 test('a partial capture agrees with the deposit that the platform reports', async () => {
   for (const order of permutations([0, 1])) {

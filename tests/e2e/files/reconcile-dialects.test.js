@@ -7,7 +7,7 @@ import { Evolution } from '../support/providers/evolution.js';
 import { Hub88 } from '../support/providers/hub88.js';
 import { Slotegrator } from '../support/providers/slotegrator.js';
 import {
-  Stripe, dispute, partialCapture, payment, refund, refundCreated,
+  Stripe, dispute, disputeHistory, partialCapture, payment, refund, refundCreated,
 } from '../support/providers/stripe.js';
 import { brief, reconcile } from './support.js';
 
@@ -120,4 +120,28 @@ test("stripe's balance report lists a partial capture as two rows", async () => 
   const result = await reconcile(cluster, parameters, lines);
   assert.deepEqual(brief(result), ['missing_in_file booked-ben', 'missing_in_file booked-unknown']);
   assert.deepEqual([result.summary.matched, result.currencies[0].ledger], [6, '280.00000']);
+});
+
+test("stripe's balance report matches an appeal, and shows a refund taken for a release", async () => {
+  const stripe = await new Stripe(cluster).create();
+  await cluster.addPlayer('cy');
+  const old = (event) => ({ ...event, api_version: '2025-02-24.acacia' });
+  const events = [
+    payment('appeal', 'cy', 100_00),
+    ...disputeHistory('dp', 'appeal', 100_00, [-100_00, 100_00, -100_00]),
+    old(partialCapture('unclear', 'cy', 60_00, 100_00)),
+    old(refundCreated('re', 'unclear', 40_00)),
+  ];
+  for (const event of events) await stripe.deliver(event);
+  const lines = [
+    'payment_intent_id,currency,gross,reporting_category',
+    'appeal,eur,100.00,charge',
+    'appeal,eur,-100.00,dispute',
+    'appeal,eur,100.00,dispute_reversal',
+    'appeal,eur,-100.00,dispute',
+    'unclear,eur,60.00,charge',
+    'unclear,eur,-40.00,refund',
+  ].map((line, n) => `${line},${n === 0 ? 'created_utc' : '2026-03-04 10:00:00'}`);
+  const parameters = { gateway: stripe.id, from: '2020-01-01', to: '2099-01-01' };
+  assert.deepEqual(brief(await reconcile(cluster, parameters, lines)), ['missing_in_ledger unclear']);
 });

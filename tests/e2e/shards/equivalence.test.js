@@ -5,7 +5,7 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import {
-  dispute, partialCapture, partlyWon, payment, refund, refundCreated,
+  dispute, disputeHistory, partialCapture, partlyWon, payment, refund, refundCreated,
 } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { seededRandom } from '../support/util.js';
@@ -55,6 +55,7 @@ function randomStep(id, first) {
     event(partlyWon(dp, id, cents, [-cents, 100 * (1 + int(9))])),
     (c) => c.assign(id, rejecting),
     (c) => c.assign(id, rejecting),
+    event(pick(disputeHistory(dp, id, cents, [-cents, cents, -5_00, 2_00]).slice(2))),
     (c) => c.assign(id, anyone),
     int(3) ? (c) => reportRefund(c, id, re, cents) : (c) => c.post(`unallocated/${id}/refund`),
   ];

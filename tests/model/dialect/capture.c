@@ -18,8 +18,10 @@ static bool stands(struct model *m, struct slice gateway, struct slice id)
 static bool fits(struct capture_note payment, struct capture_note refund)
 {
     bool same_call = payment.request.len > 0 && slice_equal(payment.request, refund.request);
+    bool together = payment.made_s == 0 || refund.made_s == 0 ||
+                    (payment.made_s <= refund.made_s + 60 && refund.made_s <= payment.made_s + 60);
 
-    return (same_call || payment.any_request || refund.any_request) &&
+    return (same_call || (together && (payment.any_request || refund.any_request))) &&
            slice_equal(payment.currency, refund.currency) &&
            payment.amount_minor == refund.amount_minor;
 }
@@ -39,15 +41,17 @@ static struct capture_note *due_release(struct model *m, struct slice gateway, s
     return first;
 }
 
-/* Adds the event's hint, if that counts. `place` is that of its refund. */
-static bool take_hint(struct model *m, const struct command *c, struct capture *all, unsigned place)
+/* Adds the event's hint, if that counts. *at is the place of its refund. */
+static bool take_hint(struct model *m, const struct command *c, struct capture *all, unsigned *at)
 {
     const struct m_transaction *t = known(m, c->principal, c->id);
     struct table_key key = table_key2(c->principal, c->id);
     const struct unallocated *unallocated = table_at(&m->unallocated, &key);
     struct capture_hint hint;
     bool hinted = payment_command_hint(c, &hint), of_payment = c->original.len == 0;
-    struct capture_note note = {c->id, c->currency, hint.request, .any_request = hint.any_request};
+    struct capture_note note = {c->id, c->currency, hint.request, .any_request = hint.any_request, .made_s = hint.made_s};
+    unsigned place = *at;
+    bool is_new = place == all->n_refunds;
 
     if (!hinted || !model_currency(m, c->currency)->exists ||
         decimal_to_minor(of_payment ? hint.uncaptured : c->amount,
@@ -62,10 +66,17 @@ static bool take_hint(struct model *m, const struct command *c, struct capture *
         all->payment = note;
         return true;
     }
+    for (uint32_t i = 0, latest_s = note.made_s; *at == CAPTURE_REFUNDS_MAX && i < *at; i++) {
+        if (all->refunds[i].role == CAPTURE_CANDIDATE && all->refunds[i].made_s > latest_s) {
+            latest_s = all->refunds[i].made_s;
+            place = i;
+        }
+    }
+    *at = place;
     if (place == CAPTURE_REFUNDS_MAX || (all->payment.id.len > 0 && !fits(all->payment, note))) {
         return false;
     }
-    if (place == all->n_refunds || hint.request.len > 0 || hint.any_request) {
+    if (is_new || hint.request.len > 0 || hint.any_request) {
         all->refunds[place] = note;
     }
     all->n_refunds += place == all->n_refunds;
@@ -86,7 +97,7 @@ static bool waits(struct model *m, const struct command *c, const struct capture
         }
     }
     return p->unconfirmed_minor > 0 && p->player.len == 0 && model_remaining(m, p) <= 0 &&
-           take_hint(m, c, &alone, 0) && note->request.len == 0 && !note->any_request &&
+           take_hint(m, c, &alone, &(unsigned){0}) && note->request.len == 0 && !note->any_request &&
            note->amount_minor == all->payment.amount_minor && !fits(all->payment, *note) &&
            known(m, c->principal, c->id) == NULL && stands(m, c->principal, c->id);
 }
@@ -132,7 +143,7 @@ void model_capture_event(struct model *m, const struct command *c, struct outcom
         next.refunds[place].role = CAPTURE_FAILED_RELEASE;
     } else if (event == PAYMENT_REFUNDED && waits(m, c, &next)) {
         o->verdict = VERDICT_UNKNOWN_TRANSACTION;
-    } else if (!take_hint(m, c, &next, place)) {
+    } else if (!take_hint(m, c, &next, &place)) {
         model_payment_event(m, c, o);
         return;
     } else if (event == PAYMENT_RECEIVED || known(m, c->principal, c->id) != NULL ||

@@ -72,3 +72,14 @@ export function partlyWon(id, intent, amount, moved, currency = 'eur') {
     balance_transactions: moved.map((each) => ({ amount: each, currency, fee: 1500 })),
   });
 }
+
+/** The event of each amount in `moved`, with the balance transactions so far, newest first. */
+export function disputeHistory(id, intent, amount, moved, currency = 'eur', rates = []) {
+  const all = moved.map((each, n) => ({ amount: each, currency, created: n, exchange_rate: rates[n] }));
+  return moved.map((each, n) =>
+    amended(dispute(id, intent, amount, each < 0 ? 'funds_withdrawn' : 'funds_reinstated'), {
+      status: each < 0 ? 'appeal_needs_response' : 'lost',
+      balance_transactions: all.slice(0, n + 1).reverse(),
+    }),
+  );
+}
