@@ -1828,6 +1828,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Shard"}
         - {name: after, in: query, required: true, description: "The index of the last entry that the client has.", schema: {type: integer, minimum: 0}}
+        - {name: stored, in: query, description: "The node holds its log from behind this index, if it is below `after`.", schema: {type: integer, minimum: 0}}
         - {name: archived, in: query, description: "The last index that the client has stored and uploaded, at most `after`. It feeds the archive metrics.", schema: {type: integer, minimum: 0}}
       responses:
         "200":

@@ -17,7 +17,7 @@ void log_page_begin(struct bytes *out, const struct log_page *page)
     bytes_append(out, cluster_id, sizeof cluster_id);
     bytes_append_u64(out, page->after);
     bytes_append_u64(out, page->commit_index);
-    bytes_append_u64(out, page->current); /* one byte, and seven reserved ones */
+    bytes_append_u64(out, page->current | (uint64_t)page->drill << 8); /* six bytes are reserved */
 }
 
 void log_page_append(struct bytes *out, const struct log_page_entry *entry)
@@ -59,7 +59,9 @@ static int decode_header(struct cursor *in, struct log_page *page, struct fault 
     cursor_copy(in, page->cluster_id, LOG_PAGE_CLUSTER_MAX);
     page->after = cursor_u64(in);
     page->commit_index = cursor_u64(in);
-    page->current = (cursor_u64(in) & 0xff) != 0;
+    uint64_t flags = cursor_u64(in);
+    page->current = (flags & 0xff) != 0;
+    page->drill = (flags & 0xff00) != 0;
     return id_valid(slice_of(page->cluster_id))
                ? 0
                : fault_set(fault, "the log page has an invalid cluster id");

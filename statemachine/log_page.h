@@ -22,6 +22,7 @@ struct log_page {
     uint64_t after;        /* the entries have the indexes after + 1 to after + count */
     uint64_t commit_index; /* the last entry that the node can serve; it may be below `after` */
     bool current;          /* the node has what its leader had committed a moment ago */
+    bool drill;            /* the cluster is a practice copy */
 };
 
 struct log_page_entry {

@@ -10,7 +10,8 @@
 
 struct log_request {
     uint64_t after;
-    uint64_t archived; /* the last entry that the reader has stored safely; 0: not reported */
+    uint64_t stored;   /* at most `after`; the reader may ask again for what follows it */
+    uint64_t archived; /* the last entry that the reader has uploaded; 0: not reported */
 };
 
 enum log_feed_result {

@@ -39,9 +39,10 @@ static int read_page(struct exchange *x, const struct log_request *request)
 
 int handle_log(struct exchange *x)
 {
-    struct log_request request = {.after = UINT64_MAX};
+    struct log_request request = {.after = UINT64_MAX, .stored = UINT64_MAX};
     const struct parameter parameters[] = {
         {"after", PARAMETER_NUMBER, &request.after},
+        {"stored", PARAMETER_NUMBER, &request.stored},
         {"archived", PARAMETER_NUMBER, &request.archived},
     };
 
@@ -54,6 +55,7 @@ int handle_log(struct exchange *x)
     if (request.archived > request.after) {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "archived: must not exceed `after`");
     }
+    request.stored = request.stored < request.after ? request.stored : request.after;
     if (x->api->log_feed.read == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }

@@ -91,6 +91,7 @@ static int open_log(struct node *n, struct fault *fault)
         .reporter = n->reporter,
         .hold_ms = n->config.archive_hold_ms,
         .hold_bytes = n->config.archive_hold_bytes,
+        .drill = n->keeper.restoration.drill,
     });
     return writer_open(&n->writer, &writer, fault);
 }

@@ -51,13 +51,17 @@ void archive_progress_report(struct archive_progress *p, uint64_t archived,
     struct fault fault;
 
     pthread_mutex_lock(&p->lock);
-    struct search search = {.covered = archived == p->reported ? p->covered : archived};
+    bool moved = archived != p->reported;
+    struct search search = {.covered = moved ? archived : p->covered};
     pthread_mutex_unlock(&p->lock);
 
     /* If the entry is gone or unreadable, the time stands still. */
     log_scan(p->log, search.covered + 1, page->commit_index, skip_to_command, &search, &fault);
     if (search.time_ms != 0) {
-        time_mark_set(&p->complete, MIN(search.time_ms, now_ms), SAVE_EVERY_MS);
+        /* A command from a clock in the future must not keep the lag at 0. */
+        if (moved || search.time_ms <= now_ms) {
+            time_mark_set(&p->complete, MIN(search.time_ms, now_ms), SAVE_EVERY_MS);
+        }
     } else if (search.covered >= page->commit_index && page->current) {
         time_mark_set(&p->complete, now_ms, SAVE_EVERY_MS);
     }

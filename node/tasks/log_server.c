@@ -98,11 +98,12 @@ static enum log_feed_result read_page(void *impl, const struct log_request *requ
     struct log_server *s = impl;
     struct log *log = s->options.log;
     struct log_page page = {.after = request->after,
-                            .current = node_now_ms(NULL) < s->current_until_ms};
+                            .current = node_now_ms(NULL) < s->current_until_ms,
+                            .drill = s->options.drill};
 
     page.commit_index = s->committed; /* after `current`, so that it is at least as recent */
-    if (page.after <= page.commit_index && page.after + 1 >= log_first_index(log)) {
-        log_retention_hold(&s->retention, page.after + 1);
+    if (page.after <= page.commit_index && request->stored + 1 >= log_first_index(log)) {
+        log_retention_hold(&s->retention, request->stored + 1);
     }
     if (request->archived != 0 && request->archived <= page.commit_index) {
         archive_progress_report(&s->archive, request->archived, &page);

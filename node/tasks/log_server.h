@@ -13,6 +13,7 @@ struct log_server_options {
     const char *data_dir;
     struct reporter *reporter;    /* borrowed */
     uint64_t hold_ms, hold_bytes; /* see log_retention.h */
+    bool drill;
 };
 
 struct log_server;
