@@ -10,6 +10,7 @@
 #include "cluster-config/archive/packed.h"
 #include "cluster-config/archive/segment.h"
 #include "consensus/replica/entry.h"
+#include "statemachine/base/ledger_time.h"
 
 #define GROWTH_BYTES_MAX (UINT64_C(512) << 30) /* of the store, beyond twice the base */
 
@@ -79,8 +80,12 @@ static int unpack_base(struct replay *r, int fd, struct fault *fault)
 {
     const struct backup_seal *seal = &r->seal;
 
-    if (unpack(r, &r->base, (struct packed_content){.fd = fd}, fault) != 0 ||
-        backup_check(r->state_path, &r->seal, NULL, fault) != 0) {
+    if (unpack(r, &r->base, (struct packed_content){.fd = fd}, fault) != 0) {
+        return strstr(fault->text, strerror(ENOSPC)) == NULL
+                   ? -1
+                   : fault_set(fault, "%s has no room for it; set TMPDIR", r->directory);
+    }
+    if (backup_check(r->state_path, &r->seal, NULL, fault) != 0) {
         return -1;
     }
     if (strcmp(seal->cluster_id, archive_history_cluster(r->base.history)) != 0 ||
@@ -150,7 +155,8 @@ static int apply_commands(struct replay *r, const struct log_page_entry *e, stru
     if (entry_decode(e->payload.base, e->payload.len, &header, &frames, fault) != 0) {
         return -1;
     }
-    if (header.time_ms > r->target->time_ms) {
+    if (header.time_ms > r->target->time_ms && e->index > r->wrong_clock_until) {
+        r->stop_ms = header.time_ms;
         return REACHED;
     }
     if (header.has_check && machine_check(r->machine, header.check, fault) != 0) {
@@ -194,10 +200,55 @@ static int apply_entry(struct replay *r, const struct log_page_entry *e, struct 
     return checkpoint(r->machine, fault) != 0 ? -1 : read_ids(r->machine, fault);
 }
 
+static int read_segment(struct replay *r, const struct archive_file *file,
+                        struct segment_reader *reader, struct fault *fault)
+{
+    bytes_clear(&r->segment);
+    return unpack(r, file, (struct packed_content){-1, &r->segment, SEGMENT_BYTES_MAX}, fault) != 0
+               ? -1
+               : segment_open(reader, slice_of_bytes(&r->segment), file, fault);
+}
+
+struct time_scan {
+    struct replay *replay;
+    uint64_t after;
+    replay_time_fn *visit;
+    void *context;
+};
+
+static int scan_segment(void *context, const struct archive_file *file, struct fault *fault)
+{
+    const struct time_scan *scan = context;
+    struct segment_reader reader;
+    struct log_page_entry e;
+    struct entry_header header;
+    struct cursor frames;
+    int rc = 0;
+
+    if (read_segment(scan->replay, file, &reader, fault) != 0) {
+        return 0;
+    }
+    while (rc == 0 && segment_next(&reader, &e)) {
+        if (e.index > scan->after && e.payload.len > 0 &&
+            entry_decode(e.payload.base, e.payload.len, &header, &frames, fault) == 0) {
+            rc = scan->visit(scan->context, e.index, header.time_ms);
+        }
+    }
+    return rc;
+}
+
+void replay_each_time(struct replay *r, const char *history, uint64_t after, replay_time_fn *visit,
+                      void *context)
+{
+    struct time_scan scan = {r, after, visit, context};
+    struct fault ignored;
+
+    archive_each_segment(r->target->shard_dir, history, after, scan_segment, &scan, &ignored);
+}
+
 static int apply_segment(void *context, const struct archive_file *file, struct fault *fault)
 {
     struct replay *r = context;
-    const struct packed_content memory = {-1, &r->segment, SEGMENT_BYTES_MAX};
     uint64_t applied = machine_applied_index(r->machine);
     char name[ARCHIVE_NAME_BYTES];
     struct segment_reader reader;
@@ -209,9 +260,7 @@ static int apply_segment(void *context, const struct archive_file *file, struct 
         return fault_set(fault, "log entries %" PRIu64 " to %" PRIu64 " are missing before %s",
                          applied + 1, file->first - 1, archive_file_name(file, name));
     }
-    bytes_clear(&r->segment);
-    if (unpack(r, file, memory, fault) != 0 ||
-        segment_open(&reader, slice_of_bytes(&r->segment), file, fault) != 0) {
+    if (read_segment(r, file, &reader, fault) != 0) {
         r->unreadable = true;
         return blame(file, fault);
     }
@@ -228,6 +277,32 @@ static int apply_log(struct replay *r, struct fault *fault)
     }
     return archive_each_segment(r->target->shard_dir, r->base.history,
                                 machine_applied_index(r->machine), apply_segment, r, fault);
+}
+
+static int find_return(void *context, uint64_t index, uint64_t time_ms)
+{
+    struct replay *r = context;
+    uint64_t target_ms = r->target->time_ms;
+
+    if (time_ms <= target_ms) {
+        r->wrong_clock_until = index;
+        return REACHED;
+    }
+    /* By the wrong clock, more time has passed than was left until the target. */
+    return time_ms > r->stop_ms + (target_ms - r->seal.clock_ms) + CLOCK_STEP_MAX_MS ? REACHED : 0;
+}
+
+/* Whether the entry that stopped the replay came from a clock that was in the future, and was set
+ * back before the target time. */
+static bool clock_returns(struct replay *r)
+{
+    uint64_t applied = machine_applied_index(r->machine);
+
+    backup_seal_of(r->machine, &r->seal);
+    if (r->stop_ms > r->seal.clock_ms + CLOCK_STEP_MAX_MS) {
+        replay_each_time(r, r->base.history, applied, find_return, r);
+    }
+    return r->wrong_clock_until > applied;
 }
 
 /* The state's pages depend on the base and on this process, so the digest covers the position. */
@@ -270,6 +345,9 @@ int replay_run(struct replay *r, struct fault *fault)
     const struct archive_target *t = r->target;
     int rc = apply_log(r, fault);
 
+    while (rc == REACHED && clock_returns(r)) {
+        rc = apply_log(r, fault);
+    }
     /* Only applying a command shows that it passes the seq. Commands without a record, such as an
      * exclusion, may precede it and must be kept. */
     if (rc == OVERSHOT) {
@@ -280,6 +358,11 @@ int replay_run(struct replay *r, struct fault *fault)
     }
     backup_seal_of(r->machine, &r->seal);
     if (r->seal.seq == t->seq) {
+        if (rc < 0) {
+            fault_set(&r->warning,
+                      "changes without a seq, such as exclusions, may be missing at the end: %s",
+                      fault->text);
+        }
         return finish(r, fault);
     }
     if (r->overshot_seq > 0) {
@@ -293,80 +376,4 @@ int replay_run(struct replay *r, struct fault *fault)
         rc = fault_set(fault, "history %s ends before that point", r->base.history);
     }
     return rc < 0 ? name_last_point(r, fault) : finish(r, fault);
-}
-
-static bool is_before_target(const struct archive_file *base, const struct archive_target *t)
-{
-    return base->seq <= t->seq && base->clock_ms <= t->time_ms;
-}
-
-static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
-                           struct fault *fault)
-{
-    char time[ARCHIVE_TIME_BYTES];
-
-    if (bases->n == 0) {
-        return fault_set(fault, "%s has no base backup%s", t->shard_dir,
-                         t->history != NULL ? " in that history" : "");
-    }
-    return fault_set(fault, "the first point that can be restored is --to-seq %" PRIu64 ", at %s",
-                     bases->files[0].seq, archive_time(bases->files[0].clock_ms, time));
-}
-
-/* An earlier base of the same history leads to the same state. One of another history does not. */
-static int open_newest(struct replay *r, const struct archive_target *t,
-                       const struct archive_bases *bases, struct fault *warning,
-                       struct fault *fault)
-{
-    size_t i = bases->n;
-    struct fault later;
-
-    while (i > 0 && !is_before_target(&bases->files[i - 1], t)) {
-        i--;
-    }
-    if (i-- == 0) {
-        return explain_no_base(t, bases, fault);
-    }
-    if (replay_open(r, t, &bases->files[i], fault) == 0) {
-        return 0;
-    }
-    while (i > 0 && strcmp(bases->files[i - 1].history, bases->files[i].history) == 0) {
-        replay_close(r);
-        if (replay_open(r, t, &bases->files[--i], &later) == 0) {
-            fault_set(warning, "used an earlier base backup: %s", fault->text);
-            return 0;
-        }
-    }
-    return -1;
-}
-
-static int warn_of_newer_history(const struct replay *r, struct fault *warning, struct fault *fault)
-{
-    const struct archive_target *t = r->target;
-    struct archive_listing histories;
-
-    if (t->history != NULL || t->seq != UINT64_MAX || t->time_ms != UINT64_MAX) {
-        return 0;
-    }
-    int rc = archive_list_histories(t->shard_dir, &histories, fault);
-    if (histories.n > 0 &&
-        strcmp(histories.entries[histories.n - 1]->d_name, r->base.history) != 0) {
-        fault_set(warning, "the newer history %s has no base backup, so its transactions are lost",
-                  histories.entries[histories.n - 1]->d_name);
-    }
-    archive_listing_release(&histories);
-    return rc;
-}
-
-int replay_to_target(struct replay *r, const struct archive_target *target, struct fault *warning,
-                     struct fault *fault)
-{
-    struct archive_bases bases;
-
-    *r = (struct replay){0};
-    warning->text[0] = '\0';
-    int rc = archive_list_bases(target->shard_dir, target->history, &bases, fault);
-    rc = rc != 0 ? -1 : open_newest(r, target, &bases, warning, fault);
-    free(bases.files);
-    return rc != 0 || warn_of_newer_history(r, warning, fault) != 0 ? -1 : replay_run(r, fault);
 }

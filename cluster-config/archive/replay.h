@@ -22,7 +22,10 @@ struct replay {
     uint64_t stop_index;
     uint32_t stop_command;
     uint64_t overshot_seq;
-    bool unreadable; /* a segment is missing or unusable; the state before it is sound */
+    uint64_t stop_ms;           /* of the first entry beyond the target's time */
+    uint64_t wrong_clock_until; /* an index; the times of the entries up to it do not count */
+    struct fault warning;       /* empty, or what the archive has that could not be used */
+    bool unreadable;            /* a segment is missing or unusable; the state before it is sound */
     struct bytes segment;
 };
 
@@ -34,10 +37,13 @@ int replay_open(struct replay *r, const struct archive_target *target,
  * before the target; the fault then names the last point that can be restored. */
 int replay_run(struct replay *r, struct fault *fault);
 
-/* replay_open on the newest usable base before the target, then replay_run. `warning` is set if the
- * archive has something newer that could not be used, and is empty otherwise. */
-int replay_to_target(struct replay *r, const struct archive_target *target, struct fault *warning,
-                     struct fault *fault);
+/* Return 0 to continue. */
+typedef int replay_time_fn(void *context, uint64_t index, uint64_t time_ms);
+
+/* Visits the time of each command entry of any history behind `after`, without applying it. Skips
+ * what it cannot read. */
+void replay_each_time(struct replay *r, const char *history, uint64_t after, replay_time_fn *visit,
+                      void *context);
 
 /* Accepts a zeroed or closed struct. */
 void replay_close(struct replay *r);

@@ -3,20 +3,19 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "cluster-config/archive/replay.h"
+#include "cluster-config/archive/choice.h"
 
 int node_restore_archive(const struct archive_target *target, const struct florin_config *configs,
                          size_t n, const struct restore_options *options, struct fault *fault)
 {
     struct restore_options closed = *options;
     char time[ARCHIVE_TIME_BYTES];
-    struct fault warning;
     struct replay r;
-    int rc = replay_to_target(&r, target, &warning, fault);
+    int rc = choice_replay(&r, target, fault);
 
     closed.closed = true;
-    if (warning.text[0] != '\0') {
-        fprintf(stderr, "florind: warning: %s\n", warning.text);
+    if (r.warning.text[0] != '\0') {
+        fprintf(stderr, "florind: warning: %s\n", r.warning.text);
     }
     if (rc == 0 && node_restore_check(&r.seal, configs, n, fault) == 0 &&
         machine_audit(r.machine, fault) == 0) {

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "cluster-config/archive/replay.h"
+#include "cluster-config/archive/choice.h"
 #include "cluster-config/ctl/ctl_backup.h"
 
 struct check {
@@ -56,10 +56,10 @@ static bool covers(const struct replay *r, const struct archive_file *base)
 static void check_everything(struct check *c)
 {
     struct archive_bases bases;
-    struct fault fault, warning;
+    struct fault fault;
 
     if (archive_list_bases(c->target.shard_dir, c->target.history, &bases, &fault) != 0 ||
-        (bases.n == 0 && replay_to_target(&c->replay, &c->target, &warning, &fault) != 0)) {
+        (bases.n == 0 && choice_replay(&c->replay, &c->target, &fault) != 0)) {
         add_error(c, &fault);
     }
     for (size_t i = 0; i < bases.n; i++) {
@@ -85,16 +85,17 @@ static void check_everything(struct check *c)
         }
     }
     free(bases.files);
+    if (c->at_point && choice_check_end(&c->replay, &fault) != 0) {
+        c->at_point = false;
+        add_error(c, &fault);
+    }
 }
 
 static void check_point(struct check *c)
 {
-    struct fault fault, warning;
+    struct fault fault;
 
-    c->at_point = replay_to_target(&c->replay, &c->target, &warning, &fault) == 0;
-    if (warning.text[0] != '\0') {
-        ctl_fail(CTL_OK, "warning: %s", warning.text);
-    }
+    c->at_point = choice_replay(&c->replay, &c->target, &fault) == 0;
     if (c->at_point) {
         add_range(c);
     } else {
@@ -144,6 +145,9 @@ static int verify_shard(struct ctl *ctl, const char *dir, const struct archive_o
         check_point(&c);
     } else {
         check_everything(&c);
+    }
+    if (c.replay.warning.text[0] != '\0') {
+        ctl_fail(CTL_OK, "warning: %s", c.replay.warning.text);
     }
     if (c.at_point) {
         describe_point(&c);
