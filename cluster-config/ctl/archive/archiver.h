@@ -31,11 +31,11 @@ struct archive_source {
     uint64_t after; /* the log starts behind this index */
     /* The hash of audit event 1, which every restored copy inherits. */
     char origin[2 * HASH_BYTES + 1];
-    /* An audit event that the cluster must have. Clusters restored from one point share their id
-     * and indexes, so this moves once to an event from after the history began. */
+    /* The newest audit event seen, which the cluster must have. Clusters that were restored from
+     * one point, or rolled back with their disks, share their id and indexes. */
     uint64_t event;
     char event_hash[2 * HASH_BYTES + 1];
-    bool event_is_own;
+    char settings[2 * HASH_BYTES + 1]; /* archiver_settings_hash, when it began */
 };
 
 /* One job. It belongs to one thread. */
@@ -69,6 +69,9 @@ archiver_step_fn archiver_upload_step;
 int archiver_store(const struct archiver *a, struct archive_file *file,
                    struct packed_content content, struct fault *fault);
 
+/* Seconds between now and the file's writing, or UINT64_MAX if it is missing. */
+uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file);
+
 /* A small JSON file of a history, or NULL if it is missing or malformed. The caller owns it. */
 json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name);
 /* Replaces such a file. Takes over `note`. */
@@ -88,11 +91,18 @@ bool archiver_source_read(const struct archiver *a, const char *history,
 int archiver_source_current(const struct archiver *a, struct archive_source *source,
                             struct fault *fault);
 
-/* Returns 0 if the endpoint's cluster is the source, and 1 if it is certainly another. With
- * `advance` it may move and save the source's event. Without --follow it also makes the endpoint
- * catch up with everything that was acknowledged. */
+/* Returns 0 if the endpoint's cluster is the source, and 1 if it is certainly another. */
+enum {
+    SOURCE_ADVANCE = 1, /* move and save the source's event */
+    SOURCE_CATCH_UP =
+        2, /* make the endpoint apply all that was acknowledged, as without --follow */
+};
 int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_source *source,
-                          bool advance, struct fault *fault);
+                          unsigned flags, struct fault *fault);
+
+/* Covers the recipients and the upload command. A history has one value of it, or its segments
+ * could lie in another place than its base, or need another key. */
+char *archiver_settings_hash(const struct archiver *a, char out[static 2 * HASH_BYTES + 1]);
 
 /* Starts a history of the endpoint's cluster, behind entry `after`. */
 int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *cluster_id,
@@ -107,6 +117,12 @@ int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t
 /* The index up to which a history's bases or segments need no upload: all of them, if there is no
  * upload command or the history is another archiver's. */
 uint64_t archiver_uploaded(const struct archiver *a, const char *history, bool bases);
+
+/* The last index that the remote lacks because its segment was removed before its upload, or 0. */
+uint64_t archiver_hole(const struct archiver *a, const char *history);
+
+/* The index up to which a history's uploaded files restore the cluster, or 0 if they do not. */
+uint64_t archiver_protected(const struct archiver *a, const char *history);
 
 /* Runs the upload command, then moves that index. */
 int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault);

@@ -3,8 +3,6 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
@@ -35,7 +33,7 @@ static int check_base(struct archiver *a, struct archive_source *source,
                          seal->node_id);
     }
     for (unsigned i = 0; i < a->ctl.n_endpoints; i++) {
-        int rc = archiver_source_check(a, i, source, false, fault);
+        int rc = archiver_source_check(a, i, source, 0, fault);
 
         if (rc >= 0) {
             return rc == 0 ? 0 : fault_set(fault, "the cluster was restored during the backup");
@@ -87,15 +85,9 @@ static int take_base(struct archiver *a, struct archive_source *source, struct f
 static bool is_due(const struct archiver *a, const char *history, const struct archive_bases *bases)
 {
     const struct archive_file *newest = bases->n > 0 ? &bases->files[bases->n - 1] : NULL;
-    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
-    struct stat status;
 
-    if (newest == NULL || strcmp(newest->history, history) != 0 ||
-        stat(archive_path(path, "%s/%s", a->shard_dir, archive_file_name(newest, name)), &status) !=
-            0) {
-        return true;
-    }
-    return (uint64_t)imaxabs(time(NULL) - status.st_mtime) >= a->settings->base_every_s;
+    return newest == NULL || newest->last < archiver_hole(a, history) ||
+           archiver_age_s(a, newest) >= a->settings->base_every_s;
 }
 
 static int take_if_due(struct archiver *a, struct fault *fault)

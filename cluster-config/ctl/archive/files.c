@@ -1,8 +1,10 @@
 /* How the archiver writes: to a hidden file, which is synced and then renamed. */
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <libgen.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
@@ -48,6 +50,9 @@ static int begin(const struct archiver *a, const char *kind, struct ctl_partial 
 {
     archive_path(partial->path, "%s/.%s.partial", a->shard_dir, kind);
     unlink(partial->path);
+    if (archiver_make_directory(a->shard_dir, fault) != 0) {
+        return -1;
+    }
     partial->fd = open(partial->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     return partial->fd >= 0
                ? 0
@@ -79,6 +84,15 @@ int archiver_store(const struct archiver *a, struct archive_file *file,
         return -1;
     }
     return end(&partial, packed_write(content, recipients, partial.fd, fault), path, fault);
+}
+
+uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *file)
+{
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+    struct stat status;
+
+    archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
+    return stat(path, &status) == 0 ? (uint64_t)imaxabs(time(NULL) - status.st_mtime) : UINT64_MAX;
 }
 
 json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name)

@@ -1,7 +1,7 @@
 /* The log job: copies committed entries into segments. When no node can continue the history,
  * because the log was compacted or the cluster was restored, it starts a new one. */
 #include <inttypes.h>
-#include <stdlib.h>
+#include <sys/param.h>
 
 #include "cluster-config/archive/segment.h"
 #include "cluster-config/ctl/archive/archiver.h"
@@ -14,8 +14,12 @@ enum { EMPTY_ENTRIES_MAX = 1000 };
 enum poll_result {
     POLL_CAUGHT_UP,
     POLL_MORE,
+    POLL_BEHIND, /* the archive is ahead of the node */
     POLL_FAILED,
-    POLL_BROKEN, /* this node works, but cannot continue the history */
+    /* The node works, but the history cannot continue: */
+    POLL_COMPACTED,
+    POLL_REPLACED, /* by a restored cluster, or there is no history yet */
+    POLL_RECONFIGURED,
 };
 
 /* The page borrows the connection's last response. Returns the HTTP status, or -1. */
@@ -25,7 +29,8 @@ static int read_page(struct archiver *a, unsigned endpoint, uint64_t after, uint
     struct cursor entries;
     char path[128];
 
-    snprintf(path, sizeof path, "/v1/log?after=%" PRIu64 "&archived=%" PRIu64, after, archived);
+    snprintf(path, sizeof path, "/v1/log?after=%" PRIu64 "&stored=%" PRIu64 "&archived=%" PRIu64,
+             after, a->newest.last, archived);
     int status = archiver_get(a, endpoint, path, NULL, fault);
     if (status != 200) {
         return status;
@@ -36,20 +41,6 @@ static int read_page(struct archiver *a, unsigned endpoint, uint64_t after, uint
         return fault_set(fault, "%s sent a malformed log page", a->ctl.endpoints[endpoint]);
     }
     return status;
-}
-
-/* The index up to which the archive could restore the cluster if this host were lost too. */
-static uint64_t protected_index(const struct archiver *a)
-{
-    const char *history = a->source.history;
-    struct archive_bases bases;
-    struct fault ignored;
-
-    archive_list_bases(a->shard_dir, history, &bases, &ignored);
-    bool has_base = bases.n > 0 && bases.files[0].last <= archiver_uploaded(a, history, true);
-    free(bases.files);
-    uint64_t uploaded = archiver_uploaded(a, history, false);
-    return !has_base ? 0 : uploaded < a->newest.last ? uploaded : a->newest.last;
 }
 
 static int store_segment(struct archiver *a, uint64_t last, struct fault *fault)
@@ -69,24 +60,26 @@ static int store_segment(struct archiver *a, uint64_t last, struct fault *fault)
     return 0;
 }
 
-static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, struct fault *fault)
+static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, unsigned flags,
+                                      struct fault *fault)
 {
-    uint64_t last = a->newest.last, archived = protected_index(a);
-    int rc = archiver_source_check(a, endpoint, &a->source, true, fault);
+    uint64_t last = a->newest.last, archived = archiver_protected(a, a->source.history);
+    int rc = archiver_source_check(a, endpoint, &a->source, SOURCE_ADVANCE | flags, fault);
+    char settings[sizeof a->source.settings];
     bool has_commands = false;
     struct log_page page;
 
     if (rc != 0) {
-        return rc < 0 ? POLL_FAILED : POLL_BROKEN;
+        return rc < 0 ? POLL_FAILED : POLL_REPLACED;
     }
     segment_begin(&a->segment, a->source.history);
     do {
-        rc = read_page(a, endpoint, last, archived, &page, fault);
+        rc = read_page(a, endpoint, last, MIN(archived, a->newest.last), &page, fault);
         if (rc != 200) {
-            return rc == HTTP_GONE ? POLL_BROKEN : POLL_FAILED;
+            return rc == HTTP_GONE ? POLL_COMPACTED : POLL_FAILED;
         }
         if (strcmp(page.cluster_id, archive_history_cluster(a->source.history)) != 0) {
-            return POLL_BROKEN;
+            return POLL_REPLACED;
         }
         if (page.count > 0) {
             struct slice data = ctl_http_answer(&a->ctl);
@@ -105,15 +98,36 @@ static enum poll_result poll_endpoint(struct archiver *a, unsigned endpoint, str
         fault_set(fault, "%s is behind its leader, or has none", a->ctl.endpoints[endpoint]);
         return POLL_FAILED;
     }
-    return page.count > 0 && last < page.commit_index ? POLL_MORE : POLL_CAUGHT_UP;
+    if (page.commit_index != last) {
+        return page.commit_index > last ? POLL_MORE : POLL_BEHIND;
+    }
+    return strcmp(archiver_settings_hash(a, settings), a->source.settings) == 0 ? POLL_CAUGHT_UP
+                                                                                : POLL_RECONFIGURED;
 }
 
-static void report_new_history(const struct archiver *a, const struct archive_source *old,
-                               bool same_cluster)
+/* A node that stays behind the archive after a linearizable read has lost committed entries. */
+static enum poll_result poll_history(struct archiver *a, unsigned endpoint, struct fault *fault)
 {
-    if (old->history[0] == '\0') {
+    if (a->source.history[0] == '\0') {
+        return POLL_REPLACED;
+    }
+    enum poll_result result = poll_endpoint(a, endpoint, 0, fault);
+    result = result == POLL_BEHIND ? poll_endpoint(a, endpoint, SOURCE_CATCH_UP, fault) : result;
+    return result == POLL_BEHIND ? POLL_REPLACED : result;
+}
+
+static void report_new_history(const struct archiver *a, const char *old, enum poll_result reason)
+{
+    if (old[0] == '\0') {
         ctl_say(&a->ctl, "shard %s: started history %s", a->shard, a->source.history);
-    } else if (same_cluster) {
+    } else if (reason == POLL_RECONFIGURED) {
+        ctl_fail(CTL_OK,
+                 "warning: shard %s: the recipients or the upload command changed. Started "
+                 "history %s",
+                 a->shard, a->source.history);
+    } else if (reason == POLL_COMPACTED &&
+               strcmp(archive_history_cluster(old), archive_history_cluster(a->source.history)) ==
+                   0) {
         ctl_fail(CTL_OK,
                  "warning: shard %s: gap in the archive: entries %" PRIu64 " to %" PRIu64
                  " were compacted before they were archived, so no point among them can be "
@@ -123,12 +137,13 @@ static void report_new_history(const struct archiver *a, const struct archive_so
         ctl_fail(CTL_OK,
                  "warning: shard %s: the cluster was restored or recovered. History %s stays as it "
                  "is; started history %s",
-                 a->shard, old->history, a->source.history);
+                 a->shard, old, a->source.history);
     }
 }
 
 /* The log starts here, before the base is taken, so a slow backup cannot leave a gap. */
-static int begin_history(struct archiver *a, unsigned endpoint, struct fault *fault)
+static int begin_history(struct archiver *a, unsigned endpoint, enum poll_result reason,
+                         struct fault *fault)
 {
     struct archive_source old = a->source;
     struct log_page page;
@@ -136,15 +151,19 @@ static int begin_history(struct archiver *a, unsigned endpoint, struct fault *fa
     if (read_page(a, endpoint, INT64_MAX, 0, &page, fault) != 200) {
         return -1;
     }
-    bool same_cluster = old.history[0] != '\0' &&
-                        strcmp(page.cluster_id, archive_history_cluster(old.history)) == 0 &&
-                        archiver_source_check(a, endpoint, &old, false, fault) == 0;
+    if (page.drill) {
+        a->fatal = true;
+        return fault_set(fault,
+                         "cluster %s at %s is a drill copy. It is not archived, because a restore "
+                         "could take it for production",
+                         page.cluster_id, a->ctl.endpoints[endpoint]);
+    }
     a->positioned = false;
     if (archiver_source_begin(a, endpoint, page.cluster_id, page.commit_index, &a->source, fault) !=
         0) {
         return -1;
     }
-    report_new_history(a, &old, same_cluster);
+    report_new_history(a, old.history, reason);
     return 0;
 }
 
@@ -160,6 +179,12 @@ static int find_position(struct archiver *a, struct fault *fault)
             0) {
         return -1;
     }
+    /* Somebody has removed segments. The remote must not get their entries in other files. */
+    uint64_t uploaded = archiver_uploaded(a, a->source.history, false);
+    if (uploaded != UINT64_MAX && uploaded > a->newest.last) {
+        a->newest.last = uploaded;
+        a->n_in_bucket = 0;
+    }
     a->positioned = true;
     return 0;
 }
@@ -167,24 +192,25 @@ static int find_position(struct archiver *a, struct fault *fault)
 int archiver_log_step(struct archiver *a, struct fault *fault)
 {
     unsigned n = a->ctl.n_endpoints;
-    bool broken[CTL_ENDPOINTS_MAX] = {false};
+    enum poll_result results[CTL_ENDPOINTS_MAX] = {POLL_CAUGHT_UP};
+    struct archive_source saved;
 
-    if (!a->positioned && find_position(a, fault) != 0) {
+    if ((!a->positioned || !archiver_source_read(a, a->source.history, &saved)) &&
+        find_position(a, fault) != 0) {
         return -1;
     }
     for (unsigned i = 0; i < n && a->positioned; i++) {
         unsigned endpoint = (a->endpoint + i) % n;
-        enum poll_result result =
-            a->source.history[0] == '\0' ? POLL_BROKEN : poll_endpoint(a, endpoint, fault);
 
-        if (result == POLL_CAUGHT_UP || result == POLL_MORE) {
+        results[endpoint] = poll_history(a, endpoint, fault);
+        if (results[endpoint] <= POLL_MORE) {
             a->endpoint = endpoint;
-            return result == POLL_MORE;
+            return results[endpoint] == POLL_MORE;
         }
-        broken[endpoint] = result == POLL_BROKEN;
     }
     for (unsigned endpoint = 0; endpoint < n && !a->fatal; endpoint++) {
-        if (broken[endpoint] && begin_history(a, endpoint, fault) == 0) {
+        if (results[endpoint] > POLL_FAILED &&
+            begin_history(a, endpoint, results[endpoint], fault) == 0) {
             a->endpoint = endpoint;
             return 1;
         }

@@ -75,15 +75,22 @@ static int remove_histories_before(const struct archiver *a, const char *kept, s
     return rc;
 }
 
-/* Both clocks must say that a base is old, so that a wrong one cannot empty the archive. */
+/* Both clocks must say that a base is old, so that a wrong one cannot empty the archive. A base
+ * from a time when the ledger's clock was in the future goes with a later one. */
 static size_t count_old(const struct archiver *a, const struct archive_bases *bases)
 {
-    uint64_t now_ms = (uint64_t)time(NULL) * 1000, ledger_ms = bases->files[bases->n - 1].clock_ms;
+    uint64_t host_ms = (uint64_t)time(NULL) * 1000, ledger_ms = bases->files[bases->n - 1].clock_ms;
+    uint64_t now_ms = host_ms < ledger_ms ? host_ms : ledger_ms, keep_s = a->settings->keep_s;
     size_t n = 0;
 
-    now_ms = now_ms < ledger_ms ? now_ms : ledger_ms;
-    while (n < bases->n && bases->files[n].clock_ms + a->settings->keep_s * 1000 <= now_ms) {
-        n++;
+    for (size_t i = 0; i < bases->n; i++) {
+        const struct archive_file *base = &bases->files[i];
+
+        if (base->clock_ms + keep_s * 1000 <= now_ms) {
+            n = i + 1;
+        } else if (base->clock_ms <= host_ms || archiver_age_s(a, base) < keep_s) {
+            break;
+        }
     }
     return n;
 }

@@ -11,6 +11,7 @@ enum {
     LOG_INTERVAL_MAX_MS = 10000, /* while uploads lag: fewer files let them catch up */
     RETRY_MS = 500,
     RETRY_MAX_MS = 60000, /* of a base backup, which is costly for a node */
+    STUCK_MS = 5000,
     IDLE_MS = 100,
     DISCOVERY_MS = 5000,
     REPEAT_ERROR_MS = 60000,
@@ -98,15 +99,18 @@ static int archive_shard(struct archiver *a)
     archiver_step_fn *const steps[] = {archiver_base_step, archiver_log_step, archiver_upload_step,
                                        archiver_log_step, archiver_upload_step};
     char history[ARCHIVE_HISTORY_BYTES];
+    uint64_t hole;
     int rc = complete(a, archiver_log_step);
 
-    /* A history that begins meanwhile needs a base of its own. */
+    /* A history or a hole that appears meanwhile needs a base of its own. */
     do {
         memcpy(history, a->source.history, sizeof history);
+        hole = archiver_hole(a, history);
         for (size_t i = 0; rc == CTL_OK && i < sizeof steps / sizeof *steps; i++) {
             rc = complete(a, steps[i]);
         }
-    } while (rc == CTL_OK && strcmp(history, a->source.history) != 0);
+    } while (rc == CTL_OK &&
+             (strcmp(history, a->source.history) != 0 || hole != archiver_hole(a, history)));
     if (rc != CTL_OK) {
         return rc;
     }
@@ -173,8 +177,10 @@ static void *work(void *context)
                          w->job, fault.text);
                 reported_ms = began_ms;
             }
+            /* With a full disk, each attempt would make a node send a whole segment. */
+            bool stuck = w->step == archiver_log_step && (a->fatal || !a->positioned);
             a->fatal = false;
-            ctl_pause_ms(retry_ms);
+            ctl_pause_ms(stuck ? STUCK_MS : retry_ms);
             retry_ms *= w->step == archiver_base_step && retry_ms < RETRY_MAX_MS ? 2 : 1;
             continue;
         }

@@ -1,19 +1,28 @@
 /* Which cluster a history comes from. Its id is not enough: see struct archive_source. */
 #include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
 #include <time.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
 
 #define SOURCE_FILE "source.json"
 
-enum { REQUEST_TIMEOUT_MS = 2000, LOG_TIMEOUT_MS = 15000 };
+enum {
+    REQUEST_TIMEOUT_MS = 2000,
+    LOG_TIMEOUT_MS = 15000,
+    EVENTS_MAX = 50,
+    RECIPIENTS_BYTES_MAX = 64 << 10
+};
 
-/* At most two consecutive audit events. A missing one has number 0. */
+struct event {
+    uint64_t number; /* 0: there is none */
+    char hash[2 * HASH_BYTES + 1];
+};
+
+/* The ends of a page of the audit log. */
 struct events {
-    struct {
-        uint64_t number;
-        char hash[2 * HASH_BYTES + 1];
-    } at[2];
+    struct event first, last;
 };
 
 int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t **body,
@@ -36,6 +45,17 @@ int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t
     return status;
 }
 
+static bool read_event(json_t *json, struct event *event)
+{
+    json_int_t number = 0;
+    const char *hash = "";
+    bool ok = json == NULL || json_unpack(json, "{sI ss}", "number", &number, "hash", &hash) == 0;
+
+    event->number = (uint64_t)number;
+    snprintf(event->hash, sizeof event->hash, "%s", hash);
+    return ok;
+}
+
 /* From event `from`, or the newest one if that is 0. */
 static int read_events(struct archiver *a, unsigned endpoint, uint64_t from, bool stale,
                        struct events *events, struct fault *fault)
@@ -43,7 +63,8 @@ static int read_events(struct archiver *a, unsigned endpoint, uint64_t from, boo
     char path[128];
     json_t *body = NULL;
 
-    snprintf(path, sizeof path, "/v1/audit?limit=2%s", stale ? "&consistency=stale" : "");
+    snprintf(path, sizeof path, "/v1/audit?limit=%d%s", from > 0 ? EVENTS_MAX : 1,
+             stale ? "&consistency=stale" : "");
     if (from > 0) {
         ctl_path_add_number(path, sizeof path, "from", from);
     }
@@ -51,39 +72,54 @@ static int read_events(struct archiver *a, unsigned endpoint, uint64_t from, boo
         return -1;
     }
     const json_t *list = json_object_get(body, "actions");
-    int rc = json_is_array(list) ? 0 : -1;
-    *events = (struct events){0};
-    for (size_t i = 0; rc == 0 && i < 2 && i < json_array_size(list); i++) {
-        json_int_t number = 0;
-        const char *hash = "";
-
-        rc = json_unpack(json_array_get(list, i), "{sI ss}", "number", &number, "hash", &hash);
-        events->at[i].number = (uint64_t)number;
-        snprintf(events->at[i].hash, sizeof events->at[i].hash, "%s", hash);
-    }
+    bool ok = json_is_array(list) && read_event(json_array_get(list, 0), &events->first) &&
+              read_event(json_array_get(list, json_array_size(list) - 1), &events->last);
     json_decref(body);
-    return rc == 0 ? 0 : fault_set(fault, "%s is not a Florin node", a->ctl.endpoints[endpoint]);
+    return ok ? 0 : fault_set(fault, "%s is not a Florin node", a->ctl.endpoints[endpoint]);
+}
+
+/* age reads a file of recipients again for each segment, so its content counts. */
+char *archiver_settings_hash(const struct archiver *a, char out[static 2 * HASH_BYTES + 1])
+{
+    const struct archive_settings *s = a->settings;
+    const char *command = s->upload_command != NULL ? s->upload_command : "";
+    uint8_t content[RECIPIENTS_BYTES_MAX], hash[HASH_BYTES];
+    crypto_generichash_state state;
+
+    crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    crypto_generichash_update(&state, (const uint8_t *)command, strlen(command) + 1);
+    for (size_t i = 0; i < s->recipients.n; i++) {
+        const char *key = s->recipients.keys[i];
+        FILE *file = fopen(key, "re");
+
+        if (file == NULL) {
+            crypto_generichash_update(&state, (const uint8_t *)key, strlen(key));
+            continue;
+        }
+        crypto_generichash_update(&state, content, fread(content, 1, sizeof content, file));
+        fclose(file);
+    }
+    crypto_generichash_final(&state, hash, sizeof hash);
+    return sodium_bin2hex(out, 2 * HASH_BYTES + 1, hash, sizeof hash);
 }
 
 bool archiver_source_read(const struct archiver *a, const char *history, struct archive_source *s)
 {
     json_t *note = archiver_note_read(a, history, SOURCE_FILE);
     json_int_t began_ms, after, event;
-    const char *origin, *hash;
-    int is_own;
+    const char *origin, *hash, *settings;
     bool found =
-        json_unpack(note, "{sI sI ss sI ss sb}", "began_ms", &began_ms, "after", &after, "origin",
-                    &origin, "event", &event, "event_hash", &hash, "event_is_own", &is_own) == 0;
+        json_unpack(note, "{sI sI ss sI ss ss}", "began_ms", &began_ms, "after", &after, "origin",
+                    &origin, "event", &event, "event_hash", &hash, "settings", &settings) == 0;
 
     *s = (struct archive_source){0};
     if (found) {
-        *s = (struct archive_source){.began_ms = (uint64_t)began_ms,
-                                     .after = (uint64_t)after,
-                                     .event = (uint64_t)event,
-                                     .event_is_own = is_own != 0};
+        *s = (struct archive_source){
+            .began_ms = (uint64_t)began_ms, .after = (uint64_t)after, .event = (uint64_t)event};
         memcpy(s->history, history, strnlen(history, sizeof s->history - 1));
         snprintf(s->origin, sizeof s->origin, "%s", origin);
         snprintf(s->event_hash, sizeof s->event_hash, "%s", hash);
+        snprintf(s->settings, sizeof s->settings, "%s", settings);
     }
     json_decref(note);
     return found;
@@ -92,9 +128,9 @@ bool archiver_source_read(const struct archiver *a, const char *history, struct 
 static int save(const struct archiver *a, const struct archive_source *s, struct fault *fault)
 {
     json_t *note =
-        json_pack("{sI sI ss sI ss sb}", "began_ms", (json_int_t)s->began_ms, "after",
+        json_pack("{sI sI ss sI ss ss}", "began_ms", (json_int_t)s->began_ms, "after",
                   (json_int_t)s->after, "origin", s->origin, "event", (json_int_t)s->event,
-                  "event_hash", s->event_hash, "event_is_own", s->event_is_own);
+                  "event_hash", s->event_hash, "settings", s->settings);
 
     return archiver_note_write(a, s->history, SOURCE_FILE, note, fault);
 }
@@ -115,15 +151,15 @@ int archiver_source_current(const struct archiver *a, struct archive_source *sou
 
 static bool has_event(const struct events *events, const struct archive_source *s)
 {
-    return s->event == 0 || strcmp(events->at[0].hash, s->event_hash) == 0;
+    return s->event == 0 || strcmp(events->first.hash, s->event_hash) == 0;
 }
 
 int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_source *s,
-                          bool advance, struct fault *fault)
+                          unsigned flags, struct fault *fault)
 {
     uint64_t from = s->event > 0 ? s->event : 1;
     /* A linearizable read adds an entry to the log, so a follower makes one only in doubt. */
-    bool stale = ctl_flag(&a->ctl, "follow");
+    bool stale = ctl_flag(&a->ctl, "follow") && !(flags & SOURCE_CATCH_UP);
     struct events events;
 
     if (read_events(a, endpoint, from, stale, &events, fault) != 0 ||
@@ -134,16 +170,14 @@ int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_
     if (!has_event(&events, s)) {
         return 1;
     }
-    size_t next = s->event > 0;
-    if (!advance || s->event_is_own || events.at[next].number == 0) {
+    if (!(flags & SOURCE_ADVANCE) || events.last.number == s->event) {
         return 0;
     }
     struct archive_source moved = *s;
-    moved.event = events.at[next].number;
-    moved.event_is_own = true;
-    memcpy(moved.event_hash, events.at[next].hash, sizeof moved.event_hash);
-    if (moved.event == 1) {
-        memcpy(moved.origin, moved.event_hash, sizeof moved.origin);
+    moved.event = events.last.number;
+    memcpy(moved.event_hash, events.last.hash, sizeof moved.event_hash);
+    if (s->event == 0) {
+        memcpy(moved.origin, events.first.hash, sizeof moved.origin);
     }
     if (save(a, &moved, fault) != 0) {
         return -1;
@@ -156,14 +190,14 @@ int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *clu
                           uint64_t after, struct archive_source *source, struct fault *fault)
 {
     struct archive_source s = {.after = after};
-    struct events first, newest;
+    struct events oldest, newest;
     struct timespec now;
 
     if (read_events(a, endpoint, 0, false, &newest, fault) != 0 ||
-        read_events(a, endpoint, 1, false, &first, fault) != 0) {
+        read_events(a, endpoint, 1, false, &oldest, fault) != 0) {
         return -1;
     }
-    if (source->origin[0] != '\0' && strcmp(source->origin, first.at[0].hash) != 0) {
+    if (source->origin[0] != '\0' && strcmp(source->origin, oldest.first.hash) != 0) {
         a->fatal = true;
         return fault_set(fault,
                          "cluster %s at %s is unrelated to %s, which this directory archives. "
@@ -176,9 +210,10 @@ int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *clu
     s.began_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
     s.began_ms = s.began_ms > source->began_ms ? s.began_ms : source->began_ms + 1;
     archive_history_name(s.began_ms, cluster_id, s.history);
-    s.event = newest.at[0].number;
-    memcpy(s.event_hash, newest.at[0].hash, sizeof s.event_hash);
-    memcpy(s.origin, first.at[0].hash, sizeof s.origin);
+    s.event = newest.first.number;
+    memcpy(s.event_hash, newest.first.hash, sizeof s.event_hash);
+    memcpy(s.origin, oldest.first.hash, sizeof s.origin);
+    archiver_settings_hash(a, s.settings);
     if (save(a, &s, fault) != 0) {
         return -1;
     }

@@ -1,6 +1,30 @@
 /* Hands each file to the operator's command, in order and at least once. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "cluster-config/archive/child.h"
 #include "cluster-config/ctl/archive/archiver.h"
+
+#define HOLE_FILE "hole.json"
+
+enum { SEGMENT_TIMEOUT_S = 120, BASE_TIMEOUT_S = 86400 };
+
+static uint64_t read_index(const struct archiver *a, const char *history, const char *name)
+{
+    json_t *note = archiver_note_read(a, history, name);
+    uint64_t index = (uint64_t)json_integer_value(json_object_get(note, "index"));
+
+    json_decref(note);
+    return index;
+}
+
+static int write_index(const struct archiver *a, const char *history, const char *name,
+                       uint64_t index, struct fault *fault)
+{
+    return archiver_note_write(a, history, name, json_pack("{sI}", "index", (json_int_t)index),
+                               fault);
+}
 
 static const char *note_name(bool bases)
 {
@@ -14,10 +38,35 @@ uint64_t archiver_uploaded(const struct archiver *a, const char *history, bool b
     if (a->settings->upload_command == NULL || !archiver_source_read(a, history, &source)) {
         return UINT64_MAX;
     }
-    json_t *note = archiver_note_read(a, history, note_name(bases));
-    uint64_t index = (uint64_t)json_integer_value(json_object_get(note, "index"));
-    json_decref(note);
+    uint64_t index = read_index(a, history, note_name(bases));
     return index > 0 || bases ? index : source.after;
+}
+
+uint64_t archiver_hole(const struct archiver *a, const char *history)
+{
+    return read_index(a, history, HOLE_FILE);
+}
+
+/* A remote may expire a base after keep_s and twice base_every_s. The alert comes a period earlier.
+ */
+uint64_t archiver_protected(const struct archiver *a, const char *history)
+{
+    uint64_t log = archiver_uploaded(a, history, false), base = archiver_uploaded(a, history, true);
+    uint64_t hole = archiver_hole(a, history); /* after `log`, since it is written before */
+    uint64_t age_max_s = a->settings->keep_s + a->settings->base_every_s;
+    struct archive_bases bases;
+    struct fault ignored;
+    bool has_base = false;
+
+    archive_list_bases(a->shard_dir, history, &bases, &ignored);
+    for (size_t i = bases.n; !has_base && i-- > 0;) {
+        const struct archive_file *f = &bases.files[i];
+
+        has_base = f->last <= base && f->last >= hole &&
+                   (a->settings->upload_command == NULL || archiver_age_s(a, f) <= age_max_s);
+    }
+    free(bases.files);
+    return has_base ? log : 0;
 }
 
 /* Florin's own names need no quotes, and DIR has been checked, so a placeholder works whether or
@@ -38,30 +87,45 @@ static void fill(struct bytes *out, const char *command, const char *path, const
 int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault)
 {
     char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+    unsigned timeout_s = file->is_base ? BASE_TIMEOUT_S : SEGMENT_TIMEOUT_S;
+    uint64_t began_ms = ctl_now_ms();
     struct bytes command = {0};
+    char timeout[16];
     struct child child;
 
     archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
     fill(&command, a->settings->upload_command, path, path + strlen(a->settings->dir) + 1);
-    const char *const argv[] = {"timeout",
-                                "--kill-after=5s",
-                                file->is_base ? "24h" : "2m",
-                                "sh",
-                                "-c",
-                                (const char *)command.base,
-                                NULL};
+    snprintf(timeout, sizeof timeout, "%u", timeout_s);
+    const char *const argv[] = {"timeout", "--kill-after=5s",          timeout, "sh",
+                                "-c",      (const char *)command.base, NULL};
     int rc = child_start(&child, "the upload command", argv, -1, -1, fault);
     bytes_release(&command);
     if (rc != 0 || child_wait(&child, fault) != 0) {
-        return -1;
+        return (ctl_now_ms() - began_ms) / 1000 < timeout_s
+                   ? -1
+                   : fault_set(fault, "the upload command was stopped after %u s", timeout_s);
     }
-    return archiver_note_write(a, file->history, note_name(file->is_base),
-                               json_pack("{sI}", "index", (json_int_t)file->last), fault);
+    if (access(path, F_OK) != 0) {
+        return fault_set(fault, "%s is gone; the upload command must copy it, not move it", path);
+    }
+    return write_index(a, file->history, note_name(file->is_base), file->last, fault);
 }
 
 static int upload_segment(void *context, const struct archive_file *segment, struct fault *fault)
 {
-    return archiver_upload(context, segment, fault);
+    const struct archiver *a = context;
+    uint64_t uploaded = archiver_uploaded(a, segment->history, false), before = segment->first - 1;
+
+    if (before > uploaded && before > archiver_hole(a, segment->history)) {
+        if (write_index(a, segment->history, HOLE_FILE, before, fault) != 0) {
+            return -1;
+        }
+        ctl_fail(CTL_OK,
+                 "warning: shard %s: gap in the remote: entries %" PRIu64 " to %" PRIu64
+                 " of history %s were removed before their upload. It needs a later base backup",
+                 a->shard, uploaded + 1, before, segment->history);
+    }
+    return archiver_upload(a, segment, fault);
 }
 
 int archiver_upload_step(struct archiver *a, struct fault *fault)

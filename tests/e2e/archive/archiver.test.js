@@ -1,27 +1,12 @@
 // The archiver through crashes, failover, lost log, failing uploads and retention.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { after, describe, test } from 'node:test';
+import { describe, test } from 'node:test';
 
-import { startCluster } from '../support/cluster.js';
 import { fillLog, requestLog } from '../support/log.js';
 import { waitFor } from '../support/util.js';
-import { bet, files, follow, verify } from './support.js';
-
-async function started(options) {
-  const cluster = await startCluster({ nodes: 1, ...options });
-  after(() => cluster.stop());
-  await cluster.addPlayer('ann', '100000');
-  return cluster;
-}
-
-/** Waits until the archive ends with this transaction, and returns what `verify` says. */
-const holds = (cluster, dir, { hash }) =>
-  waitFor(`${dir} to hold the bet`, async () => {
-    const point = await verify(cluster, dir);
-    return point.code === 0 && point.hash === hash && point;
-  });
+import { bet, files, follow, holds, started, verify } from './support.js';
 
 const COPY = 'test ! -e broken && install -D {file} "remote/{name}"';
 
@@ -86,7 +71,9 @@ describe('the archiver', { concurrency: true }, () => {
     const cluster = await started();
     const dir = cluster.path('archive');
     const bases = () => files(dir, 'base');
-    const archive = (...args) => cluster.ctl('archive', dir, '--timeout', '1ms', ...args);
+    writeFileSync(cluster.path('broken'), '');
+    const archive = (...args) =>
+      cluster.ctl('archive', dir, '--timeout', '1ms', '--upload-command', COPY, ...args);
     const points = [];
     for (const count of [1, 2, 3]) {
       await waitFor('a new base', async () => {
@@ -105,8 +92,7 @@ describe('the archiver', { concurrency: true }, () => {
     const names = (root) => ['base', 'log'].flatMap((k) => files(root, k).map((f) => relative(root, f)));
     const all = names(dir);
 
-    writeFileSync(cluster.path('broken'), '');
-    assert.equal((await archive('--keep', '1s', '--upload-command', COPY)).code, 3);
+    assert.equal((await archive('--keep', '1s')).code, 3);
     assert.deepEqual(all.filter((name) => !names(dir).includes(name)), []);
     rmSync(cluster.path('broken'));
     for (let i = 0; i < 2; i++) await cluster.ctlOk('archive', dir, '--keep', '1s', '--upload-command', COPY);
@@ -135,16 +121,6 @@ describe('the archiver', { concurrency: true }, () => {
       await holds(cluster, 'archive', last);
       assert.equal(buckets().size, 2);
     }
-  });
-
-  test('recognizes its cluster by an audit event from after the history began', async () => {
-    const cluster = await started();
-    await cluster.ctlOk('archive', 'archive');
-    const [{ history }] = (await verify(cluster, 'archive')).ranges;
-    const source = JSON.parse(readFileSync(cluster.path(`archive/shard-home/${history}/source.json`)));
-    const { actions } = await cluster.ok('auditor', 'GET', `/v1/audit?from=${source.event}`);
-    assert.equal(actions[0].hash, source.event_hash);
-    assert.ok(source.event_is_own && /backup|log_read/.test(actions[0].call));
   });
 
   test('writes no file for a cluster that only serves reads', async () => {

@@ -5,9 +5,10 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { after } from 'node:test';
 
-import { BUILD } from '../support/cluster.js';
-import { run } from '../support/util.js';
+import { BUILD, startCluster } from '../support/cluster.js';
+import { run, waitFor } from '../support/util.js';
 
 export const bet = (cluster, player, amount = '1') =>
   cluster.ok('provider', 'POST', '/v1/bets', { id: randomUUID(), player, currency: 'EUR', amount });
@@ -70,3 +71,19 @@ export async function restore(cluster, dir, ...args) {
   await Promise.all(cluster.nodes.map((node) => node.start().ready()));
   return point;
 }
+
+/** One node, with players ann and alice. It stops with the test. */
+export async function started(options) {
+  const config = { http_threads: 16, ...options?.config };
+  const cluster = await startCluster({ nodes: 1, ...options, config });
+  after(() => cluster.stop());
+  for (const player of ['ann', 'alice']) await cluster.addPlayer(player, '100000');
+  return cluster;
+}
+
+/** Waits until the archive ends with this transaction, and returns what `verify` says. */
+export const holds = (cluster, dir, { hash }) =>
+  waitFor(`${dir} to hold the bet`, async () => {
+    const point = await verify(cluster, dir);
+    return point.code === 0 && point.hash === hash && point;
+  });
