@@ -42,7 +42,7 @@ struct generator {
     size_t n_old;  /* made before the upgrade to level 3; 0 until then */
     size_t past;   /* if not 0, the next command continues what was recent at this n_made */
     const struct command *payment; /* the newest payment event that brought money, as a deposit */
-    const struct command *charge;  /* likewise, the newest refund or dispute */
+    const struct command *charge;  /* likewise, the refund or dispute last reported or reversed */
     const struct command *grant;   /* the newest */
     const struct command *late[LATE_MAX];
     unsigned n_late;

@@ -62,6 +62,9 @@ void generator_reversal(struct generator *g, struct command *c)
     struct slice gateway =
         known && generator_percent(g, 95) ? original->gateway : generator_gateway(g);
 
+    if (known && original->type == COMMAND_CHARGEBACK && g->past == 0) {
+        g->charge = original; /* the gateway's outcome may follow */
+    }
     c->principal = generator_reporter(g, gateway);
     c->original = known ? original->id : generator_id(g);
     if (complete || generator_percent(g, 50)) {
