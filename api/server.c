@@ -37,6 +37,7 @@ struct api_server {
     struct api api;
     struct origins origins;
     struct pace pace;
+    struct delays delays;
     struct turns bodies;
     struct keyring keyring;
     struct worker_shared shared;
@@ -347,6 +348,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     unsigned threads = workers(options->num_threads);
     unsigned streams = (threads + 3) / 4; /* each keeps a worker for as long as it lasts */
 
+    s->delays.max = (threads + 3) / 4;
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
     if (options->keyring != NULL) {
@@ -360,6 +362,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .metrics = metrics_new(mounts_route_count()),
         .limiter = limiter,
         .pace = &s->pace,
+        .delays = &s->delays,
         .bodies = &s->bodies,
         .streams = streams_new(streams),
         .passwords = passwords_new(),

@@ -29,7 +29,9 @@ struct call {
     struct tree body;
     bool wrong_type; /* the problem is a field of the wrong JSON type */
     bool is_signed;  /* with a current or former key of the provider, even if it is denied */
-    unsigned silence_ms; /* set by `reject`: the least time from the request to its response */
+    /* Set by `reject`: the least time from the request to its response. A node without room for
+     * the delay responds at once, with the problem's HTTP status. */
+    unsigned delay_ms;
 
     /* What parsing has prepared. command.player and `token` identify the wallet of both kinds. */
     enum call_kind kind;

@@ -4,7 +4,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "api/codec/time.h"
 #include "api/dialect/endpoints.h"
@@ -295,12 +294,12 @@ static int handle(struct exchange *x)
     return 0;
 }
 
-static void keep_silence(const struct request *r)
+static void delay(struct exchange *x, const struct request *r)
 {
-    uint64_t end_us = r->began_us + UINT64_C(1000) * r->call.silence_ms, now_us;
+    bool trusted = r->call.is_signed && !call_is_denied(&r->call);
 
-    while ((now_us = time_steady_us()) < end_us) {
-        usleep((useconds_t)(end_us - now_us));
+    if (!delays_sleep(x->api->delays, trusted, r->began_us + UINT64_C(1000) * r->call.delay_ms)) {
+        x->status = x->problem.status;
     }
 }
 
@@ -311,7 +310,7 @@ static void fail(struct exchange *x)
     writer_open_map(&x->w);
     if (r != NULL) {
         x->status = r->call.dialect->reject(&r->call, &x->problem, &x->w);
-        keep_silence(r);
+        delay(x, r);
     } else {
         x->content_type = "application/problem+json";
         problem_write(&x->problem, &x->w);

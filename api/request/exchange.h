@@ -12,6 +12,7 @@
 #include "api/http/forwarded.h"
 #include "api/http/head.h"
 #include "api/metrics/metrics.h"
+#include "api/throttle/delays.h"
 #include "api/throttle/pace.h"
 #include "api/auth/passwords.h"
 #include "api/throttle/streams.h"
@@ -36,6 +37,7 @@ struct api {
     struct limiter *limiter;
     struct pace *pace; /* of answers with 503 */
     struct streams *streams;
+    struct delays *delays;
     struct passwords *passwords;
     struct turns *bodies; /* at taking large bodies apart */
     struct origins *origins;

@@ -66,12 +66,17 @@ static int build_signed_text(struct exchange *x, const struct value *form, struc
     return 0;
 }
 
+bool slotegrator_names_merchant(const struct call *call)
+{
+    return slice_is(call->settings->merchant_id, exchange_header(call->x, "X-Merchant-Id"));
+}
+
 static int check_headers(const struct call *call)
 {
     struct exchange *x = call->x;
     uint64_t now_s = time_now_ms() / 1000, sent_s;
 
-    if (!slice_is(call->settings->merchant_id, exchange_header(x, "X-Merchant-Id"))) {
+    if (!slotegrator_names_merchant(call)) {
         return problem_set(&x->problem, PROBLEM_BAD_SIGNATURE,
                            "X-Merchant-Id is not the merchant_id of this provider.");
     }

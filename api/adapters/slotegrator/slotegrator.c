@@ -7,7 +7,7 @@
 #include "statemachine/base/split.h"
 
 enum { OPTION_DEBIT_FREE_BETS, OPTION_EXACT_REFUNDS, OPTION_HTTP_ERRORS };
-enum { SILENCE_MS = 3500, DENIED_SILENCES_BURST = 32, DENIED_SILENCES_PER_S = 20 };
+enum { DELAY_MS = 3500 };
 
 /* One element of a rollback's list. */
 struct listed {
@@ -188,26 +188,15 @@ static void render_callback(struct call *call, struct writer *w)
 }
 
 /* Slotegrator is known to resend a win, refund or rollback, and to refund a bet, only after three
- * seconds without a response. A bet needs that only if it may have been applied. */
+ * seconds without a response. A bet needs that only if it may have been applied. The merchant id
+ * stands in for a signature that cannot be verified, because this side's secret may be wrong. */
 static bool needs_time_out(struct call *call, const struct problem *problem)
 {
-    const struct value *form = call->is_signed ? call_body(call) : NULL;
+    const struct value *form =
+        call->is_signed || slotegrator_names_merchant(call) ? call_body(call) : NULL;
 
     return is_win_or_reversal(form) || (slice_is(value_text(value_get(form, "action")), "bet") &&
                                         problem->status >= 500 && problem->status != 503);
-}
-
-/* Silence holds a thread, so a provider that is denied gets only a ration. */
-static bool may_keep_silence(const struct call *call)
-{
-    static const struct limiter_rule ration = {DENIED_SILENCES_BURST,
-                                               1000000000 / DENIED_SILENCES_PER_S};
-    const struct problem cause = call->x->problem;
-    bool may = !call_is_denied(call) ||
-               exchange_take(call->x, "/silence/", slice_of(call->x->who.name), ration) == 0;
-
-    call->x->problem = cause;
-    return may;
 }
 
 /* The protocol has one code for every error, retryable or final. */
@@ -221,16 +210,11 @@ static int reject(struct call *call, const struct problem *problem, struct write
              call_message(call));
     writer_put_string(w, "error_code", uncovered ? "INSUFFICIENT_FUNDS" : "INTERNAL_ERROR");
     writer_put_string(w, "error_description", description);
-    bool unverifiable = !call->is_signed && problem->status >= 500;
-
-    if (retryable && (unverifiable || call_option(call, OPTION_HTTP_ERRORS))) {
+    if (retryable && call_option(call, OPTION_HTTP_ERRORS)) {
         return problem->status;
     }
     if (retryable && needs_time_out(call, problem)) {
-        if (!may_keep_silence(call)) {
-            return problem->status;
-        }
-        call->silence_ms = SILENCE_MS;
+        call->delay_ms = DELAY_MS;
     }
     return call_has_no_route(call) ? problem->status : 200;
 }

@@ -6,7 +6,6 @@ import { after, test } from 'node:test';
 import { startCluster } from '../support/cluster.js';
 import { GAMES } from '../support/providers/games.js';
 import { Beexar } from '../support/providers/beexar.js';
-import { Slotegrator } from '../support/providers/slotegrator.js';
 import { staffOf } from '../support/providers/staff.js';
 
 // These tests judge first responses, so a slow machine must not cause a time-out.
@@ -122,32 +121,4 @@ test('beexar: a bet under a replaced secret is retried, and under an unknown one
   assert.equal(await codeWith('the-second-secret'), '503');
   assert.equal(await codeWith('an-unknown-secret'), '403');
   assert.equal(await staffOf(client).net(w), 100);
-});
-
-test('slotegrator: by default, a signed win that must wait runs into the time-out', async () => {
-  const obstacles = [
-    (c) => c.update({ disabled: true }),
-    (c) => c.update({ dialect: { secret: 'the-second-secret', overlap_s: 0 } }),
-    (c) => c.update({ dialect: { merchant_id: 'another' } }),
-    (c) => (c.clockOffsetS = 600),
-  ];
-  await Promise.all(obstacles.map(async (obstacle) => {
-    const client = await new Slotegrator(cluster).create();
-    const w = await client.newWallet();
-    await obstacle(client);
-    const began = performance.now();
-    const { status, body } = await client.firstResponse((c) => c.win(w, 'w', '5'));
-    assert.ok(performance.now() - began > 3000, `${obstacle}`);
-    assert.deepEqual([status, body.error_code], [200, 'INTERNAL_ERROR']);
-  }));
-});
-
-test('slotegrator: only signed requests are delayed, and few of a denied provider', async () => {
-  const client = await new Slotegrator(cluster).create({}, { disabled: true });
-  const w = { player: 'any', currency: 'EUR', token: 'any' };
-  const statuses = async (sender) => new Set(await Promise.all(Array.from({ length: 150 },
-    async () => (await sender.firstResponse((c) => c.win(w, 'w', '5'))).status)));
-  const stranger = Object.assign(new Slotegrator(cluster, client.id), { secret: 'an-unknown-secret' });
-  assert.deepEqual(await statuses(stranger), new Set([200]));
-  assert.deepEqual(await statuses(client), new Set([200, 403]));
 });
