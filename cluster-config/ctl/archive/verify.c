@@ -4,6 +4,8 @@
 
 #include "cluster-config/archive/choice.h"
 #include "cluster-config/ctl/ctl_backup.h"
+#include "statemachine/types/query.h"
+#include "statemachine/types/shard/shard.h"
 
 struct check {
     struct archive_target target;
@@ -116,6 +118,37 @@ static void describe_point(struct check *c)
     json_object_set_new(c->found, "time", json_string(archive_time(c->replay.seal.clock_ms, time)));
 }
 
+/* Below feature level 2, or without shards, the answer has no map. */
+static void check_siblings(struct check *c, const char *dir)
+{
+    struct bytes query = {0}, encoded = {0};
+    char path[ARCHIVE_PATH_MAX];
+    struct shard_map map;
+    struct answer answer;
+    struct fault fault;
+    bool broken = false;
+
+    query_encode(&(struct query){.type = QUERY_SHARD}, &query);
+    if (machine_query(c->replay.machine, query.base, query.len, &encoded, &broken, &fault) == 0 &&
+        answer_decode(encoded.base, encoded.len, &answer, &fault) == 0) {
+        struct cursor in = cursor_of(answer.payload.base, answer.payload.len);
+        unsigned count = shard_map_decode(shard_state_take(&in).map, &map) == 0 ? map.count : 0;
+
+        for (unsigned i = 1; i <= count; i++) {
+            struct slice name = map.shards[i].name;
+
+            archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%.*s", dir, (int)name.len, name.base);
+            if (!archive_is_directory(path)) {
+                fault_set(&fault, "shard %.*s belongs to this deployment, but %s is missing",
+                          (int)name.len, name.base, path);
+                add_error(c, &fault);
+            }
+        }
+    }
+    bytes_release(&query);
+    bytes_release(&encoded);
+}
+
 static int show(struct ctl *ctl, const struct check *c)
 {
     static const char *const columns[] = {"history", "from_seq", "from_time",
@@ -141,16 +174,20 @@ static int verify_shard(struct ctl *ctl, const char *dir, const struct archive_o
     const char *shard = strrchr(c.target.shard_dir, '/') + 1 + strlen(ARCHIVE_SHARD_PREFIX);
     c.found = json_pack("{sb ss}", "verified", true, "shard", shard);
     c.ranges = json_array();
-    if (options->to_seq != NULL || options->to_time != NULL) {
-        check_point(&c);
-    } else {
+    bool whole = options->to_seq == NULL && options->to_time == NULL;
+    if (whole) {
         check_everything(&c);
+    } else {
+        check_point(&c);
     }
     if (c.replay.warning.text[0] != '\0') {
         ctl_fail(CTL_OK, "warning: %s", c.replay.warning.text);
     }
     if (c.at_point) {
         describe_point(&c);
+    }
+    if (c.at_point && whole && ctl_option(ctl, "shard") == NULL) {
+        check_siblings(&c, dir);
     }
     replay_close(&c.replay);
     int rc = show(ctl, &c);

@@ -1,7 +1,7 @@
 // The loss of a site under load: two shards come back from the encrypted copy that rclone uploaded.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -77,6 +77,9 @@ test('every node and the archiver are lost', async (t) => {
   for (const file of [...files(dir, 'base'), ...files(dir, 'log')]) {
     assert.match(readFileSync(file, 'latin1'), /^age-encryption\.org\/v1\n/);
   }
+
+  cpSync(`${dir}/shard-home`, home.path('half/shard-home'), { recursive: true });
+  assert.match((await verify(home, 'half', '--identity', identity)).breaks, /shard-s2 is missing/);
 
   const points = {};
   for (const [shard, cluster] of Object.entries(site.shards)) {
