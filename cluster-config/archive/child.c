@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { MESSAGE_BYTES = 200 };
+enum { MESSAGE_BYTES = 340 }; /* age ends with 90 bytes of advice, which is dropped */
 
 int child_start(struct child *c, const char *name, const char *const *argv, int in, int out,
                 struct fault *fault)

@@ -135,6 +135,11 @@ static int archive(struct ctl *ctl, char **args, int n_args)
     if (s.upload_command != NULL && slice_trimmed(slice_of(s.upload_command)).len == 0) {
         return ctl_fail(CTL_USAGE, "--upload-command is empty");
     }
+    if (s.upload_command != NULL && strstr(s.upload_command, "{file}") != NULL &&
+        strstr(s.upload_command, "{name}") == NULL) {
+        ctl_fail(CTL_OK, "warning: --upload-command has no {name}. A copy can be restored only if "
+                         "it keeps the path of each file below the directory");
+    }
     int rc = read_period(ctl, "keep", &s.keep_s);
     rc = rc != CTL_OK ? rc : read_period(ctl, "base-every", &s.base_every_s);
     rc = rc != CTL_OK ? rc : read_recipients(ctl, &s.recipients);

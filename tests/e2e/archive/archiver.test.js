@@ -1,6 +1,6 @@
 // The archiver through crashes, failover, lost log, failing uploads and retention.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { describe, test } from 'node:test';
 
@@ -74,21 +74,20 @@ describe('the archiver', { concurrency: true }, () => {
     writeFileSync(cluster.path('broken'), '');
     const archive = (...args) =>
       cluster.ctl('archive', dir, '--timeout', '1ms', '--upload-command', COPY, ...args);
+    const takeBase = async () => {
+      if (existsSync(dir)) utimesSync(bases().at(-1), 0, 0);
+      await archive();
+    };
     const points = [];
-    for (const count of [1, 2, 3]) {
-      await waitFor('a new base', async () => {
-        points[count - 1] = await bet(cluster, 'ann');
-        await archive('--base-every', '1s');
-        return bases().length === count;
-      });
+    for (let i = 0; i < 3; i++) {
+      points.push(await bet(cluster, 'ann'));
+      await takeBase();
     }
     const last = await bet(cluster, 'ann');
     const clocks = bases().map((file) => Number(/(\d+)\.zst/.exec(file)[1]));
     await waitFor('the bases to age', () => Date.now() > clocks[2] + 2000);
-    await waitFor('a fourth base', async () => {
-      await archive('--base-every', '1s');
-      return bases().length === 4;
-    });
+    await takeBase();
+    assert.equal(bases().length, 4);
     const names = (root) => ['base', 'log'].flatMap((k) => files(root, k).map((f) => relative(root, f)));
     const all = names(dir);
 
@@ -139,6 +138,7 @@ describe('the archiver', { concurrency: true }, () => {
       [['archive', '--keep', '30'], 2, /expected a period/],
       [['archive', '--keep', '0d'], 2, /expected a period/],
       [['archive', '--recipient', 'age1nonsense'], 2, /--recipient cannot be used/],
+      [['archive', '--recipient', 'mislaid-file.pub'], 2, /age: error: .*no such file/],
       [['archive', '--recipient', 'AGE-SECRET-KEY-1XYZ'], 2, /^(?!.*XYZ).*is a private key/],
       [['archive', '--upload-command', ' '], 2, /is empty/],
       [['with space', '--upload-command', COPY], 2, /a shell would interpret/],

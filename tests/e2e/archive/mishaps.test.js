@@ -61,11 +61,11 @@ describe('the archiver', { concurrency: true }, () => {
     await holds(cluster, 'archive', await bet(cluster, 'ann'));
   });
 
-  test('rejects an upload command that moves the file', async () => {
+  test('objects to an upload command that moves the file, or drops its name', async () => {
     const cluster = await started();
     const { code, stderr } = await cluster.ctl('archive', 'archive', '--upload-command', 'mv {file} .', '--timeout', '2s');
     assert.equal(code, 3);
-    assert.match(stderr, /must copy/);
+    assert.match(stderr, /has no \{name\}[^]*must copy/);
   });
 
   test('reports no progress once the remote may expire its last base', async () => {
