@@ -242,7 +242,8 @@ static int store_endpoints(struct shard_call *call, const struct plan *p)
     self->endpoints = slice_of(p->endpoints);
     map.revision++;
     shard_map_encode(&map, &encoded);
-    snprintf(note, sizeof note, "weight=%u endpoints=%.*s", self->weight, NOTE_MAX, p->endpoints);
+    snprintf(note, sizeof note, "weight=%u endpoints=%.*s", self->weight,
+             NOTE_MAX - (int)sizeof "weight=4294967295 endpoints=", p->endpoints);
     struct command c = {
         COMMAND_SHARD_UPDATE,
         .name = self->name,
