@@ -15,6 +15,7 @@ struct call {
     struct principal provider;
     uint8_t scale;
     wide_sum adjusted_minor; /* the net of its adjustments, without held ones */
+    wide_sum left_minor;     /* the net of credits and adjustments that no later bet has staked */
     wide_sum bound_minor;    /* the fees that are bound to what it rolls back */
 };
 
@@ -54,12 +55,19 @@ static int add_item(struct call *call, unsigned i, int64_t *credit_minor)
     if (item->type == COMMAND_ROLLBACK) {
         return add_rollback(call, i, credit_minor);
     }
-    if (item->type == COMMAND_BET || decimal_to_minor(item->amount, call->scale, &minor) != 0 ||
-        (!item->negative && rules_exceeds_max_win(&call->provider.policy, c->currency, minor))) {
+    if (decimal_to_minor(item->amount, call->scale, &minor) != 0) {
+        return 0;
+    }
+    if (item->type == COMMAND_BET) { /* the credits may have made room for it in a limit */
+        call->left_minor -= MIN(minor, MAX(call->left_minor, 0));
+        return 0;
+    }
+    if (!item->negative && rules_exceeds_max_win(&call->provider.policy, c->currency, minor)) {
         return 0;
     }
     if (item->type == COMMAND_ADJUST) {
         call->adjusted_minor += item->negative ? -minor : minor;
+        call->left_minor += item->negative ? -minor : minor;
     } else if (!rolls_back(c, c->n_items, item->id)) {
         *credit_minor = minor;
     }
@@ -99,7 +107,6 @@ int fees_plan(struct fees *fees, struct state *s, const struct command *c, struc
 {
     struct call call = {s, c, ids, fault, .scale = 0};
     struct currency *currency = NULL;
-    wide_sum credits_minor = 0;
     int rc = s->level >= FEATURE_LEVEL_3 && adjusts(c)
                  ? state_currency(s, c->currency, &currency, fault)
                  : 0;
@@ -114,9 +121,9 @@ int fees_plan(struct fees *fees, struct state *s, const struct command *c, struc
         if (add_item(&call, i, &fees->credit_minor[i]) != 0) {
             return -1;
         }
-        credits_minor += fees->credit_minor[i];
+        call.left_minor += fees->credit_minor[i];
     }
-    fees->covered = credits_minor + call.adjusted_minor >= 0;
+    fees->covered = call.left_minor >= 0;
     fees->returned = call.adjusted_minor >= call.bound_minor;
     rc = fees->covered && call.adjusted_minor < 0 ? is_protected(&call, -call.adjusted_minor) : 0;
     fees->to_bind_minor = rc == 1 ? -call.adjusted_minor : 0;

@@ -127,6 +127,22 @@ static void fee_takes_only_what_was_paid(struct trial *t)
     }
 }
 
+/* A win that has made room for a bet does not also cover a fee. */
+static void fee_keeps_the_loss_limit(struct trial *t)
+{
+    upgrade(t);
+    submit(t, "limit ann loss day @ 20");
+    submit(t, "bet b game ann @ {1|10|20}");
+    struct books before = books_now(t);
+
+    if (submit(t, "together game ann @ : win w 20 ; bet d {5|20} ; adjust f -{5|20}") &&
+        rise(t, &before, LOST) > 0) {
+        int64_t unit = strcmp(t->currency, "EUR") == 0 ? 100 : 1;
+
+        expect(t, books_now(t).of[LOST] <= 20 * unit, "the loss stays within its limit");
+    }
+}
+
 /* Whatever follows a held win goes as it would without the win. Its release then acts as a win of
  * that moment, and its void as if it had never come. */
 static void held_is_not_won(struct trial *t)
@@ -163,5 +179,6 @@ const struct law law_protection = {
     "protection follows the effect",
     MUTANT_COUNT_HELD,
     {PROPERTY(stakes_are_alike), PROPERTY(prizes_are_alike), PROPERTY(deposits_are_alike),
-     PROPERTY(fee_is_a_loss), PROPERTY(fee_takes_only_what_was_paid), PROPERTY(held_is_not_won)},
+     PROPERTY(fee_is_a_loss), PROPERTY(fee_takes_only_what_was_paid), PROPERTY(fee_keeps_the_loss_limit),
+     PROPERTY(held_is_not_won)},
 };

@@ -69,9 +69,9 @@ bool model_has_tombstone(struct model *m, const struct deed *d);
 enum verdict model_decide_chargeback(struct model *m, struct deed *d);
 /* What has been reversed of a chargeback or refund. */
 int64_t model_returned(const struct model *m, const struct record *charge);
-/* With an id and an amount in minor units, it reverses that part. */
 /* Whether the gateway has reported how the chargeback ended. */
 bool *model_has_outcome(struct model *m, struct slice gateway, struct slice id);
+/* With an id and an amount in minor units, it reverses that part. */
 void model_reversal(struct model *m, const struct command *c, struct outcome *o);
 
 /* policies.c */

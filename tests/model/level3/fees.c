@@ -16,14 +16,19 @@ static const struct record *undone_by(struct model *m, const struct command *c,
     return original != NULL && transaction_of(m, original)->rolled_by == 0 ? original : NULL;
 }
 
+static int64_t amount_of(struct model *m, const struct command *c, const struct command_item *item)
+{
+    uint8_t scale = model_currency(m, c->currency)->scale;
+    int64_t minor;
+
+    return decimal_to_minor(item->amount, scale, &minor) == 0 ? minor : 0;
+}
+
 /* What a win or an adjustment adds to the money that the player can use. */
 static int64_t gain(struct model *m, const struct command *c, const struct command_item *item)
 {
-    int64_t minor;
+    int64_t minor = amount_of(m, c, item);
 
-    if (decimal_to_minor(item->amount, model_currency(m, c->currency)->scale, &minor) != 0) {
-        return 0;
-    }
     return item->negative ? -minor : model_above_max_win(m, c, minor) ? 0 : minor;
 }
 
@@ -64,6 +69,10 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
     for (unsigned i = 0; i < c->n_items; i++) {
         const struct record *original = undone_by(m, c, &c->items[i]);
 
+        if (c->items[i].type == COMMAND_BET && credits > taken) {
+            credits -= amount_of(m, c, &c->items[i]);
+            credits = credits < taken ? taken : credits;
+        }
         credits += credit(m, c, &c->items[i]);
         taken -= c->items[i].type == COMMAND_ADJUST ? gain(m, c, &c->items[i]) : 0;
         to_return += original != NULL ? m->notes[original->seq - 1].fee_minor : 0;
