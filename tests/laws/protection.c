@@ -134,13 +134,12 @@ static void fee_keeps_the_loss_limit(struct trial *t)
     submit(t, "limit ann loss day @ 20");
     submit(t, "bet b game ann @ {1|10|20}");
     struct books before = books_now(t);
+    int64_t limit_minor = strcmp(t->currency, "EUR") == 0 ? 20 * 100 : 20;
+    bool paid = submit(t, "together game ann @ : win w 20 ; bet d {5|20} ; adjust f -{5|20}");
+    bool lost = rise(t, &before, LOST) > 0;
 
-    if (submit(t, "together game ann @ : win w 20 ; bet d {5|20} ; adjust f -{5|20}") &&
-        rise(t, &before, LOST) > 0) {
-        int64_t unit = strcmp(t->currency, "EUR") == 0 ? 100 : 1;
-
-        expect(t, books_now(t).of[LOST] <= 20 * unit, "the loss stays within its limit");
-    }
+    sometimes(t, paid && lost, "a call with a win, a bet and a fee adds to the loss");
+    expect(t, !lost || books_now(t).of[LOST] <= limit_minor, "the loss stays within its limit");
 }
 
 /* Whatever follows a held win goes as it would without the win. Its release then acts as a win of
