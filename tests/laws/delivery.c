@@ -176,7 +176,8 @@ static void add_dispute(struct trial *t, struct events *e)
     for (unsigned n = 3; n <= 4; n++) {
         unsigned lost = 1 + chance_below(&t->chance, amount);
 
-        partly_won |= add_one_in(t, n, e, expand(t, "payment psp partly_reinstated c of p @ %u", lost));
+        partly_won |=
+            add_one_in(t, n, e, expand(t, "payment psp partly_reinstated c of p @ %u", lost));
     }
     bool won = add_one_in(t, 3, e, expand(t, "payment psp reinstated c of p"));
 
@@ -279,7 +280,8 @@ static void events_of_a_partial_capture(struct trial *t)
     /* Exception: without requests and a release, only its time tells a real refund from one. */
     unsigned made_s = (by_request || released) && one_in(t, 2) ? 100 : 161;
 
-    if (add_one_in(t, 2, &e, expand(t, "payment psp refunded f of p @ 40 request other made %u", made_s))) {
+    if (add_one_in(t, 2, &e,
+                   expand(t, "payment psp refunded f of p @ 40 request other made %u", made_s))) {
         add(&e, expand(t, "payment psp refunded f of p @ 40 {request - made %u|}", made_s));
         expected -=
             add_one_in(t, 2, &e, expand(t, "payment psp refund_failed f of p @ 40")) ? 0 : 40;

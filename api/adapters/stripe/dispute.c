@@ -120,8 +120,9 @@ static struct dispute_funds read_funds(struct call *call, const struct value *di
 
 /* Returns the number of steps. They are taken from the last, so that a conflict with an old report
  * of the first withdrawal does not hold up the others. */
-static unsigned plan(struct call *call, const struct dispute_funds *funds, enum dispute_change change,
-                     bool won, struct step steps[static 2 * WITHDRAWALS_MAX])
+static unsigned plan(struct call *call, const struct dispute_funds *funds,
+                     enum dispute_change change, bool won,
+                     struct step steps[static 2 * WITHDRAWALS_MAX])
 {
     int64_t returned = funds->returned;
     unsigned n = 0;

@@ -60,9 +60,9 @@ static bool predates_basil(struct call *call)
 static void add_hint(struct call *call, struct capture_hint hint)
 {
     const struct value *event = call_body(call);
-    const struct value *created =
-        value_get(hint.uncaptured.digits > 0 ? event : value_get(value_get(event, "data"), "object"),
-                  "created");
+    const struct value *created = value_get(
+        hint.uncaptured.digits > 0 ? event : value_get(value_get(event, "data"), "object"),
+        "created");
 
     hint.made_s = value_is(created, VALUE_INTEGER) ? (uint32_t)created->integer : 0;
     if (call->kind == CALL_COMMAND && call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {

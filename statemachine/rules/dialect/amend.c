@@ -50,8 +50,8 @@ static int decide_rest(struct event *e, event_rule *rule, const struct entry_ref
     if (rest.digits <= 0) {
         return event_decide_as(e, rule, id, PAYMENT_REINSTATED, (struct decimal){0});
     }
-    return event_decide_as(e, rule, id, booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record),
-                     rest);
+    return event_decide_as(e, rule, id,
+                           booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record), rest);
 }
 
 int amend_decide(struct event *e, event_rule *rule)
@@ -78,6 +78,6 @@ int amend_decide(struct event *e, event_rule *rule)
     if (agrees(e, &report.record, lost)) {
         return event_decide_other(e, c, rule); /* a replay */
     }
-    return event_decide_as(e, rule, c->id, lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED,
-                     c->amount);
+    return event_decide_as(e, rule, c->id,
+                           lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED, c->amount);
 }

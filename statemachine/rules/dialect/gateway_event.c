@@ -393,7 +393,7 @@ int event_decide_other(const struct event *e, const struct command *c, event_rul
 }
 
 int event_decide_as(const struct event *e, event_rule *rule, struct slice id,
-                     enum payment_event kind, struct decimal amount)
+                    enum payment_event kind, struct decimal amount)
 {
     const char payload = (char)kind;
     struct command c = *e->command;

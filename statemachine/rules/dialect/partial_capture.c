@@ -141,8 +141,8 @@ static int read_note(struct event *e, struct capture_note *note)
     struct decimal amount = hint.uncaptured.digits > 0 ? hint.uncaptured : c->amount;
     int rc = state_currency(e->state, c->currency, &currency, e->fault);
 
-    *note =
-        (struct capture_note){c->id, c->currency, hint.request, .any_request = hint.any_request, .made_s = hint.made_s};
+    *note = (struct capture_note){c->id, c->currency, hint.request, .any_request = hint.any_request,
+                                  .made_s = hint.made_s};
     return rc < 1 ? rc : decimal_to_minor(amount, currency->scale, &note->amount_minor) == 0;
 }
 

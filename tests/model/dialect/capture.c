@@ -49,7 +49,8 @@ static bool take_hint(struct model *m, const struct command *c, struct capture *
     const struct unallocated *unallocated = table_at(&m->unallocated, &key);
     struct capture_hint hint;
     bool hinted = payment_command_hint(c, &hint), of_payment = c->original.len == 0;
-    struct capture_note note = {c->id, c->currency, hint.request, .any_request = hint.any_request, .made_s = hint.made_s};
+    struct capture_note note = {c->id, c->currency, hint.request, .any_request = hint.any_request,
+                                .made_s = hint.made_s};
     unsigned place = *at;
     bool is_new = place == all->n_refunds;
 
@@ -97,9 +98,10 @@ static bool waits(struct model *m, const struct command *c, const struct capture
         }
     }
     return p->unconfirmed_minor > 0 && p->player.len == 0 && model_remaining(m, p) <= 0 &&
-           take_hint(m, c, &alone, &(unsigned){0}) && note->request.len == 0 && !note->any_request &&
-           note->amount_minor == all->payment.amount_minor && !fits(all->payment, *note) &&
-           known(m, c->principal, c->id) == NULL && stands(m, c->principal, c->id);
+           take_hint(m, c, &alone, &(unsigned){0}) && note->request.len == 0 &&
+           !note->any_request && note->amount_minor == all->payment.amount_minor &&
+           !fits(all->payment, *note) && known(m, c->principal, c->id) == NULL &&
+           stands(m, c->principal, c->id);
 }
 
 static void release(struct model *m, const struct command *c, struct capture *all,

@@ -528,7 +528,8 @@ void model_payment_event(struct model *m, const struct command *c, struct outcom
         decide_or_amend(m, c, o);
         return;
     }
-    struct slice rest = model_derived_id(m, c->id, "rest"), again = model_derived_id(m, c->id, "lost");
+    struct slice rest = model_derived_id(m, c->id, "rest"),
+                 again = model_derived_id(m, c->id, "lost");
     bool booked = is_taken(&e, again);
     bool due = partial && !*model_has_outcome(m, c->principal, c->id) &&
                (is_newly_reversed(&e, c->id) || is_newly_reversed(&e, rest));
