@@ -75,7 +75,7 @@ void generator_aim_review(struct generator *g, struct command *c)
     }
 }
 
-/* Replaces the items with a win and its fee, or with the rollback of both. */
+/* Replaces the items with a win and its fee, sometimes around a bet, or with their rollback. */
 void generator_aim_fee(struct generator *g, struct command *atomic)
 {
     struct model *m = &g->model;
@@ -100,5 +100,12 @@ void generator_aim_fee(struct generator *g, struct command *atomic)
         adjust->amount =
             (struct decimal){m->notes[seq - 1].fee_minor - generator_percent(g, 30), r->scale};
         adjust->negative = false;
+    } else if (atomic->n_items == 2 && generator_percent(g, 30)) {
+        struct slice id = generator_id(g);
+
+        if (!slice_equal(id, first->id) && !slice_equal(id, adjust->id)) {
+            atomic->items[atomic->n_items++] = *adjust;
+            atomic->items[1] = (struct command_item){COMMAND_BET, .id = id, .amount = {1, 0}};
+        }
     }
 }
