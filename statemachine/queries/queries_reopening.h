@@ -4,7 +4,8 @@
 
 #include "statemachine/machine_private.h"
 
-/* QUERY_REOPENING. 0, or -1 if the replica is broken. The payload borrows until the next query. */
+/* QUERY_REOPENING and QUERY_WAIVED. 0, or -1 if the replica is broken. The payload borrows until
+ * the next query. */
 int query_reopening(struct machine *m, const struct query *q, struct answer *a,
                     struct fault *fault);
 

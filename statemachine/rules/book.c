@@ -3,6 +3,7 @@
 
 #include "statemachine/rules/netting.h"
 #include "statemachine/state/index.h"
+#include "statemachine/state/reopening/state_reopening.h"
 
 static int below(const struct money *m, const char *what, struct fault *fault)
 {
@@ -129,6 +130,9 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     r->balance_minor = player_balance(m);
     state_append(s, r);
     if (verdict == VERDICT_APPLIED) {
+        if (m->waived != VERDICT_APPLIED) {
+            state_put_waived(s, (struct waived){r->seq, m->waived});
+        }
         money_count_use(m);
         if (money_count_round(m, fault) != 0) {
             return -1;

@@ -55,6 +55,7 @@ struct money {
     bool holds_changed;     /* in the purse */
     bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
     int64_t borrowed_minor; /* new debt */
+    enum verdict waived;    /* a check that a resent command has failed; applied if none */
 };
 
 /* The seq that the record will get. */
@@ -96,6 +97,9 @@ uint64_t hold_expiry_ms(const struct command *c, uint64_t from_ms);
  * balance_overflow. */
 int money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
                enum verdict *verdict, struct fault *fault);
+
+/* For a command with a waiver: lends what the player lacks of the record's requested amount. */
+int money_overdraw(struct money *m, enum verdict *verdict, struct fault *fault);
 
 /* Plans the record's requested amount from its debit to its credit account, and sets its amount.
  * `shortfall` says what happens if that is more than the player has available. */

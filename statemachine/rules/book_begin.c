@@ -36,6 +36,7 @@ int money_begin(struct money *m, struct state *s, const struct command *c, struc
     m->holds_changed = false;
     m->reverses = false;
     m->borrowed_minor = 0;
+    m->waived = VERDICT_APPLIED;
     m->ids = (struct id_space){.principal = c->principal};
     if (rc == 0) {
         m->principal.role = ROLE_NONE;

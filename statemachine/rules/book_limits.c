@@ -57,11 +57,10 @@ static unsigned periods_of_original(const struct money *m)
 void money_count_use(struct money *m)
 {
     const struct record *r = &m->record;
-    int64_t spent_minor =
-        r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor + m->borrowed_minor : -r->amount_minor;
+    int64_t spent_minor = r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor : -r->amount_minor;
 
     if (m->reverses) {
-        use(m, m->original.record.type, periods_of_original(m), spent_minor);
+        use(m, m->original.record.type, periods_of_original(m), spent_minor + m->borrowed_minor);
     } else if (r->type == COMMAND_WIN_RELEASE && counts_on_release(m->state, &m->original.record)) {
         use(m, COMMAND_WIN, ALL_PERIODS, -r->requested_minor);
     } else if (!counts_on_release(m->state, r)) {

@@ -59,6 +59,20 @@ int money_plan(struct money *m, struct account debit, struct account credit, int
     return 0;
 }
 
+int money_overdraw(struct money *m, enum verdict *verdict, struct fault *fault)
+{
+    const struct record *r = &m->record;
+    int64_t missing = r->requested_minor - purse_available(&m->purse);
+
+    if (missing <= 0) {
+        return 0;
+    }
+    m->borrowed_minor = missing;
+    m->waived = VERDICT_INSUFFICIENT_FUNDS;
+    return money_plan(m, (struct account){ACCOUNT_DEBT, r->player},
+                      (struct account){ACCOUNT_PLAYER, r->player}, missing, verdict, fault);
+}
+
 int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict,
                    struct fault *fault)
 {
@@ -70,6 +84,12 @@ int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verd
                           ? r->requested_minor - available
                           : 0;
 
+    if (missing > 0 && shortfall == SHORTFALL_REJECT && m->state->has_waiver) {
+        missing = 0;
+        if (money_overdraw(m, verdict, fault) != 0) {
+            return -1;
+        }
+    }
     r->amount_minor = r->requested_minor - (shortfall == SHORTFALL_REJECT ? 0 : missing);
     if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0) {
         return -1;

@@ -1,5 +1,6 @@
 /* Idempotency: a known id gets its first outcome again, or a conflict that names what differs. */
 #include "statemachine/rules/book.h"
+#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/rewind.h"
 
 static bool ends_round(enum command_type type)
@@ -83,7 +84,11 @@ static int compare(const struct money *m, const struct entry_ref *first, unsigne
     } else if (first->transaction.inherited && c->round.len == 0) {
         *bits &= ~(unsigned)CONFLICT_ROUND;
     }
-    if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW &&
+    /* Staff who book a lost withdrawal do not know how long its sender held it. */
+    bool rebooked =
+        state_precedes_opening(m->state, r->seq) && !slice_equal(c->principal, r->principal);
+
+    if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW && !rebooked &&
         r->verdict == VERDICT_APPLIED && !state_rewound_since(m->state, r->seq)) {
         if (state_hold(m->state, first->ids, r->id, &hold, fault) != 1) {
             return -1;
@@ -109,10 +114,28 @@ static int find_shared(struct money *m, struct entry_ref *first, struct fault *f
     return m->tombstoned ? 0 : rc;
 }
 
+/* After a restore, staff book payments from a statement, and their first senders resend them, even
+ * once the cluster is open. The same id, type, gateway and player then mean the same payment. */
+static int find_rebooked(struct money *m, struct entry_ref *first, struct fault *fault)
+{
+    const struct command *c = m->command;
+    const struct payment_name name = {
+        c->principal, c->id, c->gateway, c->player, .any_reporter = true, .same_player = true};
+    int rc = state_payment(m->state, &name, first, fault);
+
+    if (rc != 1 || first->record.type != c->type || first->record.verdict != VERDICT_APPLIED ||
+        !state_precedes_opening(m->state, first->record.seq)) {
+        return rc < 0 ? -1 : 0;
+    }
+    state_put_alias(m->state, m->ids, c->id, first->record.seq);
+    return 1;
+}
+
 static int find_first(struct money *m, struct entry_ref *first, struct fault *fault)
 {
     const struct command *c = m->command;
-    int rc = c->gateway.len > 0 && c->id.len > 0 ? find_shared(m, first, fault) : 0;
+    bool payment = c->gateway.len > 0 && c->id.len > 0;
+    int rc = payment ? find_shared(m, first, fault) : 0;
 
     if (rc != 0) {
         return rc;
@@ -122,7 +145,7 @@ static int find_first(struct money *m, struct entry_ref *first, struct fault *fa
     }
     m->tombstoned |= m->transaction.rolled_by != 0;
     if (m->transaction.seq == 0 || MUTANT(m->state, MUTANT_SKIP_DEDUPE)) {
-        return 0;
+        return payment && m->state->reopening.closings > 0 ? find_rebooked(m, first, fault) : 0;
     }
     first->ids = m->ids;
     first->transaction = m->transaction;

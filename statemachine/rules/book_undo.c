@@ -53,7 +53,10 @@ static int take(struct money *m, const struct record *credit, enum verdict *verd
     if (netting != NULL && credit->seq < netting->first_seq) {
         netting_measure(netting, r->currency, -repaid);
     }
-    uncovered = uncovered_part(m, missing, repaid);
+    if (missing > 0 && m->state->has_waiver) {
+        m->waived = VERDICT_INSUFFICIENT_FUNDS;
+    }
+    uncovered = m->state->has_waiver ? 0 : uncovered_part(m, missing, repaid);
     /* The house writes nothing off while the player's money may still be on its way. */
     if (uncovered > 0 &&
         (m->principal.policy.shortfall == SHORTFALL_REJECT || state_is_reopening(m->state))) {

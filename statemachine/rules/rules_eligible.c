@@ -4,7 +4,8 @@
  * chargebacks) pass, so that a change of status or policy never loses money that is owed.
  *
  * A resent transaction passed these checks when it was new. Its session and its limit periods
- * cannot be reconstructed, so they are not checked again. */
+ * cannot be reconstructed, so they do not stop it. It may be new play all the same, so staff get a
+ * list of those that a limit or a status would have stopped. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/reopening/state_reopening.h"
@@ -132,7 +133,7 @@ static int check_play(const struct money *m, enum verdict *verdict, struct fault
 
 /* A resent transaction precedes a status that staff have set since the restore. A freeze always
  * counts: staff can lift it, and a repair relies on it to contain a duplicate player. */
-static int check_restrictions(const struct money *m, enum verdict *verdict, struct fault *fault)
+static int check_restrictions(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     *verdict = check_status(m);
     if (*verdict == VERDICT_APPLIED || *verdict == VERDICT_PLAYER_FROZEN ||
@@ -141,7 +142,10 @@ static int check_restrictions(const struct money *m, enum verdict *verdict, stru
     }
     int rc = state_was_unrestricted(m->state, m->record.player, fault);
 
-    *verdict = rc == 1 ? VERDICT_APPLIED : *verdict;
+    if (rc == 1) {
+        m->waived = *verdict;
+        *verdict = VERDICT_APPLIED;
+    }
     return rc < 0 ? -1 : 0;
 }
 
@@ -159,14 +163,19 @@ int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict == VERDICT_APPLIED && check_play(m, verdict, fault) != 0) {
         return -1;
     }
-    if (!m->player.has_limits || m->record.requested_minor == 0 || state_is_resending(m->state)) {
+    if (!m->player.has_limits || m->record.requested_minor == 0) {
         return 0;
     }
+    enum verdict *reached = state_is_resending(m->state) ? &m->waived : verdict;
+
     for (enum limit_kind kind = 0; kind < LIMIT_KINDS; kind++) {
         if ((command_spec(m->effect)->limits & 1u << kind) != 0 &&
-            rules_limit(m, kind, verdict, fault) != 0) {
+            rules_limit(m, kind, reached, fault) != 0) {
             return -1;
         }
+    }
+    if (state_is_resending(m->state)) {
+        m->transaction.limit = (struct reached_limit){0};
     }
     return 0;
 }

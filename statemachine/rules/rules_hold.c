@@ -5,7 +5,7 @@
  * ledger's clock needs no record and no timer: whoever looks compares the clock. */
 #include "statemachine/rules/rules_money.h"
 
-void rules_withdraw(struct money *m, enum verdict *verdict)
+int rules_withdraw(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     struct purse *p = &m->purse;
     struct record *r = &m->record;
@@ -19,19 +19,20 @@ void rules_withdraw(struct money *m, enum verdict *verdict)
     /* A new one would be paid out of a balance that may lack an earlier payout. */
     if (state_is_reopening(m->state) && !m->command->resent) {
         *verdict = VERDICT_CLUSTER_CLOSED;
-        return;
-    }
-    if (p->n_holds == HOLDS_MAX) {
+    } else if (p->n_holds == HOLDS_MAX) {
         *verdict = VERDICT_LIMIT_REACHED;
-        return;
-    }
-    if (purse_available(p) < r->requested_minor) {
+    } else if (!m->state->has_waiver && purse_available(p) < r->requested_minor) {
         *verdict = VERDICT_INSUFFICIENT_FUNDS;
-        return;
+    } else if (m->state->has_waiver && money_overdraw(m, verdict, fault) != 0) {
+        return -1;
+    }
+    if (*verdict != VERDICT_APPLIED) {
+        return 0;
     }
     p->holds[p->n_holds++] = (struct active_hold){h.seq, h.amount_minor, h.expires_at_ms};
     state_put_hold(m->state, m->ids, r->id, &h);
     m->holds_changed = true;
+    return 0;
 }
 
 static void free_hold(struct money *m, uint64_t seq)
@@ -65,13 +66,28 @@ static enum verdict part(const struct money *m, int64_t *minor)
     return VERDICT_APPLIED;
 }
 
+/* The amount of a hold that has expired is available again, and may have been spent. */
+static int pay_out(struct money *m, bool expired, enum verdict *verdict, struct fault *fault)
+{
+    struct record *r = &m->record;
+
+    if (expired) {
+        m->waived = VERDICT_HOLD_CLOSED;
+        return money_transfer(m, SHORTFALL_REJECT, verdict, fault);
+    }
+    r->amount_minor = r->requested_minor;
+    return money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault);
+}
+
 static int end_hold(struct money *m, struct hold *h, struct decision *d, struct fault *fault)
 {
     struct record *r = &m->record;
     enum verdict verdict = part(m, &r->requested_minor);
+    bool expired = h->expires_at_ms <= m->state->clock_ms;
 
+    /* A hold may have expired only because its end was lost in a restore. */
     if (verdict == VERDICT_APPLIED &&
-        (h->closed_by != 0 || h->expires_at_ms <= m->state->clock_ms)) {
+        (h->closed_by != 0 || (expired && !state_is_reopening(m->state)))) {
         verdict = VERDICT_HOLD_CLOSED;
     }
     if (verdict != VERDICT_APPLIED) {
@@ -83,10 +99,9 @@ static int end_hold(struct money *m, struct hold *h, struct decision *d, struct 
             money_decline(m, VERDICT_PLAYER_FROZEN, d);
             return 0;
         }
-        if (money_plan(m, r->debit, r->credit, r->requested_minor, &verdict, fault) != 0) {
+        if (pay_out(m, expired, &verdict, fault) != 0) {
             return -1;
         }
-        r->amount_minor = r->requested_minor;
     }
     if (verdict == VERDICT_APPLIED) {
         free_hold(m, h->seq);

@@ -111,8 +111,7 @@ static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
     case COMMAND_ROLLBACK:
         return rules_rollback(m, verdict, fault);
     case COMMAND_WITHDRAW:
-        rules_withdraw(m, verdict);
-        return 0;
+        return rules_withdraw(m, verdict, fault);
     case COMMAND_BET:
         return rules_bet(m, verdict, fault);
     case COMMAND_WIN:

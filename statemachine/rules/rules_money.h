@@ -13,7 +13,7 @@ int rules_limit(struct money *m, enum limit_kind kind, enum verdict *verdict, st
 int rules_bet(struct money *m, enum verdict *verdict, struct fault *fault);
 int rules_win(struct money *m, enum verdict *verdict, struct fault *fault);
 int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault);
-void rules_withdraw(struct money *m, enum verdict *verdict);
+int rules_withdraw(struct money *m, enum verdict *verdict, struct fault *fault);
 
 bool rules_exceeds_max_win(const struct policy *policy, struct slice currency, int64_t minor);
 

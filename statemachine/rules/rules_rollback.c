@@ -174,18 +174,29 @@ static void inherit(struct money *m, struct slice *own, struct slice originals)
     }
 }
 
-/* A provider may answer the deferral of a resent bet by cancelling it, and keep its win. The
- * rollback therefore waits for a listed original, which keeps both in sight of staff. */
+/* A tombstone would reject a resent original with all that belongs to it: its win, or the other
+ * items of its call. The rollback therefore waits for a waiver, and then for a listed original. */
+static int awaits_original(const struct money *m, struct fault *fault)
+{
+    struct rejection_name name = {m->ids, .id = m->command->original};
+    uint64_t number;
+
+    if (!state_is_reopening(m->state) || m->original.transaction.rolled_by != 0) {
+        return 0;
+    }
+    int rc = m->state->has_waiver ? state_find_rejection(m->state, &name, &number, fault) : 1;
+
+    name.step = STEP_OF_ITEM;
+    return rc != 0 ? rc : state_find_rejection(m->state, &name, &number, fault);
+}
+
 static int leave_tombstone(struct money *m, enum verdict *verdict, struct fault *fault)
 {
-    const struct rejection_name original = {m->ids, .id = m->command->original};
-    int listed = state_is_reopening(m->state) && m->original.transaction.rolled_by == 0
-                     ? state_is_rejected(m->state, &original, fault)
-                     : 0;
+    int rc = awaits_original(m, fault);
 
-    if (listed != 0) {
+    if (rc != 0) {
         *verdict = VERDICT_UNKNOWN_TRANSACTION;
-        return listed < 0 ? -1 : 0;
+        return rc < 0 ? -1 : 0;
     }
     if (!MUTANT(m->state, MUTANT_LOSE_TOMBSTONE)) {
         mark_original(m);

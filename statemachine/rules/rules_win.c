@@ -84,6 +84,11 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     int settled = only_one ? round_is_settled(m, fault) : 0;
 
     *verdict = settled == 1 ? VERDICT_ALREADY_SETTLED : check_settlement(m);
+    /* The bet's rollback, or a win that replaced this one, may have overtaken it. */
+    if (m->state->has_waiver && (m->has_bet || r->bet.len == 0)) {
+        m->waived = *verdict;
+        *verdict = VERDICT_APPLIED;
+    }
     if (settled < 0 || money_transfer(m, SHORTFALL_REJECT, verdict, fault) != 0) {
         return -1;
     }

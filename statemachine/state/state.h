@@ -284,6 +284,7 @@ struct state {
     uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
 
     struct reopening reopening; /* the phase after a restore; see state_reopening.h */
+    bool has_waiver;            /* of the command that is being decided; see resend.h */
 
     struct clock_reset resets[CLOCK_RESETS_MAX]; /* the most recent ones, oldest first */
     unsigned n_resets;
@@ -329,6 +330,12 @@ static inline bool state_is_reopening(const struct state *s)
 static inline bool state_is_resending(const struct state *s)
 {
     return s->reopening.phase == CLUSTER_RESEND;
+}
+
+/* Whether record `seq` was in the ledger when the cluster last reopened, or will be. */
+static inline bool state_precedes_opening(const struct state *s, uint64_t seq)
+{
+    return state_is_reopening(s) || seq <= s->reopening.opened_seq;
 }
 
 /* The last Raft entry whose effect is in a state. */
@@ -487,6 +494,7 @@ struct payment_name {
     struct slice gateway; /* optional */
     struct slice player;  /* needed where the gateway's ids are unique per player */
     bool any_reporter;    /* look among the other side's ids even without shared_ids */
+    bool same_player;     /* ... but only for a payment of `player` */
 };
 
 /* Finds a payment among the principal's own ids, then among those of the other principals that

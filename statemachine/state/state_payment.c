@@ -2,6 +2,7 @@
  *
  * A payment's row is always among its reporter's ids. `shared_ids` only widens the search, so it
  * also covers the payments made before it was turned on. */
+#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
 
@@ -57,7 +58,7 @@ static int reported_by(const struct state *s, struct slice reporter,
     if (rc != 1) {
         return rc;
     }
-    if (gateway.policy.ids_scope == IDS_PER_PLAYER && name->player.len > 0 &&
+    if ((name->same_player || gateway.policy.ids_scope == IDS_PER_PLAYER) && name->player.len > 0 &&
         !slice_equal(r->player, name->player)) {
         return 0;
     }
@@ -97,6 +98,25 @@ static int reported_by_others(const struct state *s, const struct payment_name *
     return any;
 }
 
+/* The other principal's payment that the caller has resent after a restore. */
+static int reported_again(const struct state *s, const struct payment_name *name,
+                          struct entry_ref *found, struct fault *fault)
+{
+    struct payment_name first = *name;
+    struct id_space ids;
+    struct record r;
+    int rc = state_id_space(s, name->principal, name->player, &ids, fault) != 0
+                 ? -1
+                 : state_alias(s, ids, name->id, &r, fault);
+
+    if (rc != 1 || (name->player.len > 0 && !slice_equal(name->player, r.player))) {
+        return rc < 0 ? -1 : 0;
+    }
+    first.player = r.player;
+    first.any_reporter = true;
+    return reported_by(s, r.principal, &first, found, fault);
+}
+
 int state_payment(struct state *s, const struct payment_name *name, struct entry_ref *found,
                   struct fault *fault)
 {
@@ -108,6 +128,9 @@ int state_payment(struct state *s, const struct payment_name *name, struct entry
         return rc < 0 ? -1 : 0;
     }
     rc = reported_by(s, name->principal, name, found, fault);
+    if (rc == 0 && s->reopening.closings > 0) {
+        rc = reported_again(s, name, found, fault);
+    }
     if (rc != 0) {
         return rc;
     }

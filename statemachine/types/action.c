@@ -232,10 +232,11 @@ void action_describe(const struct command *c, struct bytes *out)
         describe_restore(c, out);
         break;
     case COMMAND_OPEN:
-        put_word(out, "phase",
-                 cluster_phase_name(c->payload.base[0] == OPENING_RESEND ? CLUSTER_RESEND
-                                                                         : CLUSTER_OPEN));
+        put_word(out, "phase", cluster_phase_name(phase_after((uint8_t)c->payload.base[0])));
         put_word(out, "forced", c->payload.base[0] == OPENING_FORCED ? "true" : "false");
+        if (c->payload.base[0] == OPENING_WAIVE) {
+            put_word(out, "waived", "true");
+        }
         break;
     default: /* a password has nothing to say */
         bytes_append(out, c->note.base, c->note.len);

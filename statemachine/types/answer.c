@@ -153,6 +153,7 @@ void answer_encode(const struct answer *a, enum query_type type, struct bytes *o
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
     case QUERY_REOPENING:
+    case QUERY_WAIVED:
     case QUERY_ROSTER:
     case QUERY_SECRETS:
     case QUERY_LIST:
@@ -359,9 +360,7 @@ static void take_body(struct cursor *in, uint8_t type, struct answer *a)
         break;
     case QUERY_PASSWORD:
         a->password_hash = text_take(in);
-        if (a->password_hash.len > PASSWORD_HASH_MAX) {
-            in->failed = true;
-        }
+        in->failed |= a->password_hash.len > PASSWORD_HASH_MAX;
         break;
     case QUERY_CURRENCY:
         a->scale = take_small(in, SCALE_MAX);
@@ -382,6 +381,7 @@ static void take_body(struct cursor *in, uint8_t type, struct answer *a)
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
     case QUERY_REOPENING:
+    case QUERY_WAIVED:
     case QUERY_ROSTER:
     case QUERY_SECRETS:
     case QUERY_LIST:

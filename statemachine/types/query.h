@@ -55,6 +55,7 @@ enum query_type {
     QUERY_ROSTER = 35,    /* see types/shard/roster.h */
     QUERY_SECRETS = 36,   /* see types/dialect/secret.h; below level 3, only as a stale query */
     QUERY_REOPENING = 38, /* optional limit, seq: see types/reopening */
+    QUERY_WAIVED = 39,    /* seq (from), limit: likewise */
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
 };

@@ -67,6 +67,14 @@ static inline bool posting_repays_debt(const struct posting *p)
     return p->debit.kind == ACCOUNT_PLAYER && p->credit.kind == ACCOUNT_DEBT;
 }
 
+/* An overdraft is a first posting from debt:NAME to player:NAME, which only a resent transaction
+ * with a waiver has. It is not part of the record's amount either. */
+static inline bool posting_is_in_amount(const struct posting *p)
+{
+    return !posting_repays_debt(p) &&
+           !(p->debit.kind == ACCOUNT_DEBT && p->credit.kind == ACCOUNT_PLAYER);
+}
+
 struct record {
     uint64_t seq;   /* from 1, without gaps; 0 in the outcome of a dry run */
     uint64_t at_ms; /* the ledger's clock, Unix ms */

@@ -76,7 +76,7 @@ const char *record_check_postings(const struct record *r)
         if (is_another_players(r, p->debit) || is_another_players(r, p->credit)) {
             return "its postings move another player's money";
         }
-        if (!posting_repays_debt(p)) {
+        if (posting_is_in_amount(p)) {
             change += p->credit.kind == subject ? p->amount_minor : 0;
             change -= p->debit.kind == subject ? p->amount_minor : 0;
         }

@@ -1,13 +1,12 @@
-/* Law 3 after a restore: if the cluster opens without force, the resent transactions have given the
- * balance that they gave the first time. */
+/* Law 3 after a restore: a tail that is resent in any order lets the cluster open without force,
+ * and gives the balance that it gave the first time. */
 #include "tests/laws/laws.h"
 
-enum { TAIL_MAX = 32, STEPS = 6, PASSES = 8 };
+enum { TAIL_MAX = 64, STEPS = 8, PASSES = 8 };
 
 struct tail {
     struct text lines[TAIL_MAX];
     unsigned n;
-    bool reverses;
 };
 
 /* Callers resend only what was accepted. */
@@ -21,47 +20,103 @@ static bool send_first(struct trial *t, struct tail *tail, struct text line)
     return accepted;
 }
 
+static bool open_round(struct trial *t, struct tail *tail, enum route route, unsigned i)
+{
+    struct text round = expand(t, "round r%u", i);
+
+    if (one_in(t, 4)) {
+        return send_first(t, tail,
+                          expand(t, "{together|play} game ann @ %s : bet b%u $ ; win w%u $ bet b%u",
+                                 round.chars, i, i, i));
+    }
+    struct text b = expand(t, "b%u", i), w = expand(t, "w%u", i), of_b = expand(t, "bet b%u", i);
+    bool accepted = send_first(t, tail, bet(t, route, b.chars, any_amount(t), round.chars));
+
+    if (accepted && !one_in(t, 3)) {
+        send_first(t, tail, win(t, route, w.chars, any_amount(t), round.chars, of_b.chars));
+    }
+    return accepted;
+}
+
+/* Some of the rollbacks find no original. */
 static void play_round(struct trial *t, struct tail *tail, unsigned i)
 {
     enum route route = any_route(t);
-    struct text b = expand(t, "b%u", i), w = expand(t, "w%u", i), round = expand(t, "round r%u", i);
+    struct text b = expand(t, "b%u", i), w = expand(t, "w%u", i), v = expand(t, "v%u", i);
+    bool accepted = open_round(t, tail, route, i);
 
-    if (!send_first(t, tail, bet(t, route, b.chars, any_amount(t), round.chars))) {
-        return;
+    if (one_in(t, 3)) {
+        send_first(t, tail, release(t, w.chars));
     }
-    bool won = !one_in(t, 3) && send_first(t, tail,
-                                           win(t, route, w.chars, any_amount(t), round.chars,
-                                               expand(t, "bet b%u", i).chars));
-
     if (one_in(t, 4)) {
-        tail->reverses |= send_first(
-            t, tail, rollback(t, route, expand(t, "u%u", i).chars, won ? w.chars : b.chars));
+        send_first(t, tail,
+                   one_in(t, 4) ? staff_void(t, w.chars)
+                                : rollback(t, route, expand(t, "un-w%u", i).chars, w.chars));
+    }
+    if (accepted && one_in(t, 5)) {
+        send_first(t, tail,
+                   win(t, route, v.chars, any_amount(t), "", expand(t, "bet b%u", i).chars));
+    }
+    if (one_in(t, 4) &&
+        send_first(t, tail, rollback(t, route, expand(t, "un-b%u", i).chars, b.chars)) &&
+        one_in(t, 3)) {
+        send_first(t, tail,
+                   undo_rollback(t, expand(t, "re-b%u", i).chars, expand(t, "un-b%u", i).chars));
     }
     if (one_in(t, 2)) {
         send_first(t, tail, expand(t, "close c%u game ann r%u", i, i));
     }
 }
 
+static void withdraw(struct trial *t, struct tail *tail, unsigned i)
+{
+    static const char line[] =
+        "do %s withdrawal id=x%u player=ann currency=@ amount=%u gateway=bank resent=yes";
+    unsigned amount = any_amount(t);
+
+    if (!send_first(t, tail, expand(t, line, "bank", i, amount))) {
+        return;
+    }
+    send_first(t, tail, expand(t, "{confirm|confirm|cancel} x%u bank player ann", i));
+    if (one_in(t, 3)) { /* staff book it from the statement as well */
+        tail->lines[tail->n++] = expand(t, line, "office", i, amount);
+    }
+}
+
+static void take_back(struct trial *t, struct tail *tail, unsigned i)
+{
+    unsigned deposit = chance_below(&t->chance, i + 1);
+
+    send_first(t, tail,
+               expand(t,
+                      "{do bank {chargeback|refund} id=k%u player=ann currency=@ amount=$ "
+                      "gateway=bank original=d%u|payment psp {disputed|refunded} k%u of d%u @ $}",
+                      i, deposit, i, deposit));
+}
+
 static void live_through(struct trial *t, struct tail *tail, unsigned i)
 {
     if (one_in(t, 2)) {
         play_round(t, tail, i);
+    } else if (one_in(t, 4)) {
+        withdraw(t, tail, i);
     } else if (one_in(t, 3)) {
-        if (send_first(t, tail,
-                       expand(t,
-                              "do bank withdrawal id=x%u player=ann currency=@ amount=$ "
-                              "gateway=bank resent=yes",
-                              i))) {
-            send_first(t, tail, expand(t, "{confirm|cancel} x%u bank player ann", i));
-        }
+        send_first(
+            t, tail,
+            expand(t,
+                   "{bet o%u other ann @ $|together game ann @ : adjust o%u {-|}$|"
+                   "do office correction id=o%u player=ann currency=@ amount={-|}$ reason=x}",
+                   i, i, i));
     } else {
         send_first(t, tail,
                    expand(t,
-                          "{deposit d%u ann @ $ via bank|payment psp received d%u @ $ player ann|"
-                          "bet d%u other ann @ $|session d%u ann game ttl 1800}",
-                          i, i, i, i));
-        tail->n -= tail->n > 0 && strncmp(tail->lines[tail->n - 1].chars, "session", 7) == 0;
+                          "{deposit d%u ann @ $ via bank|payment psp received d%u @ $ player ann}",
+                          i, i));
     }
+    if (one_in(t, 3)) {
+        take_back(t, tail, i);
+    }
+    optional(t, "{session s%u ann game ttl 1800|||}", i);
 }
 
 /* Until a pass books nothing more. */
@@ -85,8 +140,6 @@ static void resend_all(struct trial *t, const struct tail *tail)
 
 void lost_tail(struct trial *t)
 {
-    static const char loan[] =
-        "do office correction id=%s player=ann currency=@ amount=%s reason=x";
     struct tail tail = {.n = 0};
 
     upgrade(t);
@@ -115,14 +168,12 @@ void lost_tail(struct trial *t)
     resend_all(t, &tail);
     bool opened = submit(t, "open");
 
-    /* The runbook's remedy for a bet whose money a later bet has taken. */
-    if (sometimes(t, !opened && !tail.reverses, "resent transactions wait for each other")) {
-        submit(t, loan, "lend", "10000");
+    /* A waiver covers what is listed, and everything is after one pass. */
+    if (sometimes(t, !opened, "resent transactions wait for each other")) {
+        submit(t, "open waive");
+        shuffle(t, tail.lines, tail.n);
         resend_all(t, &tail);
-        opened = submit(t, loan, "repay", "-10000") && submit(t, "open");
-        expect(t, opened || before.of[DEBT] > 0, "a loan lets every transaction be booked");
+        expect(t, submit(t, "open"), "a waiver lets every transaction be booked");
     }
-    if (opened) {
-        expect_books(t, &lost, ONLY(NET) | ONLY(SHORTFALL) | ONLY(PROVIDER) | ONLY(GATEWAY));
-    }
+    expect_books(t, &lost, ONLY(NET) | ONLY(SHORTFALL) | ONLY(PROVIDER) | ONLY(GATEWAY));
 }

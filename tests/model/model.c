@@ -15,7 +15,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 24 };
+enum { TABLES = 26 };
 
 struct sized {
     struct table *table;
@@ -46,7 +46,9 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->outcomes, sizeof(bool)},
         {&m->handovers, sizeof(struct m_handover)},
         {&m->claims, sizeof(uint8_t)},
-        {&m->listed, sizeof(bool)},
+        {&m->listed, sizeof(uint64_t)},
+        {&m->carriers, sizeof(struct m_carrier)},
+        {&m->aliases, sizeof(uint64_t)},
         {&m->once_free, sizeof(bool)},
         {&m->texts, TABLE_KEY_MAX},
     };

@@ -75,6 +75,12 @@ struct m_transaction {
     unsigned items; /* an atomic call's id: of so many records, from seq on, that are its items' */
 };
 
+/* The deferred call that an item last came with. */
+struct m_carrier {
+    const uint64_t *listed;
+    uint64_t number;
+};
+
 /* What the model knows about a record besides its content. */
 struct m_note {
     int64_t available_minor; /* right after it */
@@ -160,6 +166,8 @@ struct model {
     enum cluster_phase phase;
     bool has_decided_phase;
     unsigned n_listed;
+    uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
+    uint64_t opened_seq;
     unsigned level;
     bool level_2, level_3;             /* or higher */
     uint64_t level_1_seq, level_2_seq; /* the last record before each upgrade */
@@ -192,9 +200,11 @@ struct model {
     struct table unallocated;  /* gateway, id; remaining_minor is not kept */
     struct table handovers;    /* gateway, payment */
     struct table claims;       /* kind, principal, id: the owner */
-    struct table listed;       /* step and sender, "" or player, id: whether it is deferred */
-    struct table once_free;    /* player: whether unrestricted at an update since the restore */
-    struct table texts;        /* each is its own key */
+    struct table listed;    /* step and sender, "" or player, id: its number while it is deferred */
+    struct table carriers;  /* sender, "" or player, an item's id: struct m_carrier */
+    struct table aliases;   /* principal, "" or player, id: the seq of another's payment */
+    struct table once_free; /* player: whether unrestricted at an update since the restore */
+    struct table texts;     /* each is its own key */
 
     /* The command that is being decided, for its steps to see. */
     struct m_context {
@@ -203,6 +213,7 @@ struct model {
         bool has_fees;          /* an atomic command that pays as much as its adjustments take */
         bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
         bool repeats_rejection; /* it has met one that was recorded earlier */
+        bool has_waiver;
         uint64_t seq_before;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;
@@ -321,6 +332,8 @@ struct deed {
 
 /* model_decide.c: the verdict of a command whose names exist, and what it would do. */
 enum verdict model_decide(struct model *m, struct deed *d);
+/* Plans to move or hold the amount, which a player who pays it must have. */
+enum verdict model_pay(struct model *m, struct deed *d);
 /* Plans the reversal of an applied bet or win. */
 enum verdict model_reverse(struct model *m, struct deed *d, const struct record *original);
 /* Makes the deed a rollback that takes the stake of `bet` again. */

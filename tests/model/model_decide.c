@@ -205,7 +205,7 @@ static enum verdict decide_rollback(struct model *m, struct deed *d)
     if (t->rolled_by != 0) {
         return m->records[t->rolled_by - 1].verdict;
     }
-    if (original == NULL && model_is_listed(m, c, c->original)) {
+    if (original == NULL && model_awaits_original(m, c)) {
         return VERDICT_UNKNOWN_TRANSACTION;
     }
     if (original == NULL || original->verdict != VERDICT_APPLIED) {
@@ -298,10 +298,19 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
         if (holds >= HOLDS_MAX) {
             return VERDICT_LIMIT_REACHED;
         }
-    } else {
+    }
+    return model_pay(m, d);
+}
+
+enum verdict model_pay(struct model *m, struct deed *d)
+{
+    const struct command *c = d->c;
+    enum verdict verdict = model_overdraw(m, d);
+
+    if (verdict == VERDICT_APPLIED && c->type != COMMAND_WITHDRAW) {
         verdict = model_move(m, d, d->debit, d->credit, d->asked);
     }
-    if (verdict == VERDICT_APPLIED && d->debit.kind == ACCOUNT_PLAYER &&
+    if (verdict == VERDICT_APPLIED && d->debit.kind == ACCOUNT_PLAYER && !m->call.has_waiver &&
         model_available(m, c->player, c->currency) < d->asked) {
         return VERDICT_INSUFFICIENT_FUNDS;
     }

@@ -113,7 +113,7 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         o->verdict = VERDICT_BAD_AMOUNT;
         return;
     }
-    if (!holds_now(m, h)) {
+    if (h->ended || (!holds_now(m, h) && m->phase == CLUSTER_OPEN)) {
         o->verdict = VERDICT_HOLD_CLOSED;
         return;
     }
@@ -122,7 +122,11 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         return;
     }
     if (c->type == COMMAND_WITHDRAW_CONFIRM) {
-        o->verdict = model_move(m, &d, d.debit, d.credit, d.asked);
+        o->verdict =
+            holds_now(m, h) ? model_move(m, &d, d.debit, d.credit, d.asked) : model_pay(m, &d);
+    }
+    if (o->verdict != VERDICT_APPLIED && m->phase != CLUSTER_OPEN) {
+        return;
     }
     h->ended = o->verdict == VERDICT_APPLIED;
     model_write_down(m, &d, o->verdict, o);

@@ -91,7 +91,8 @@ void model_again(struct model *m, const struct m_transaction *t, const struct co
 
     o->conflicts = t->items > 0 ? CONFLICT_TYPE : differences(m, c, r);
     if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW &&
-        r->verdict == VERDICT_APPLIED) {
+        r->verdict == VERDICT_APPLIED &&
+        (slice_equal(c->principal, r->principal) || !precedes_opening(m, r))) {
         const struct m_hold *h = model_hold(m, r->principal, r->player, r->id);
 
         if (h->expires_at_ms != hold_end_ms(c, r->at_ms)) {
@@ -204,7 +205,8 @@ static void move_money(struct model *m, const struct deed *d, struct record *r)
         r->postings[r->n_postings++] =
             (struct posting){v->debit, v->credit, v->amount, from->minor, to->minor};
         if ((v->debit.kind == ACCOUNT_PLAYER && v->credit.kind != ACCOUNT_DEBT) ||
-            v->credit.kind == ACCOUNT_PLAYER || r->type == COMMAND_UNALLOCATED) {
+            (v->credit.kind == ACCOUNT_PLAYER && v->debit.kind != ACCOUNT_DEBT) ||
+            r->type == COMMAND_UNALLOCATED) {
             r->amount_minor = v->amount;
         }
     }
@@ -365,6 +367,9 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
     *d = (struct deed){.c = c, .own = model_transaction(m, c->principal, c->player, c->id)};
     first = c->gateway.len > 0 ? model_payment(m, c, c->id, false) : NULL;
     first = first != NULL && first->seq != 0 ? first : d->own;
+    if (first->seq == 0 && c->gateway.len > 0) {
+        first = model_rebooked(m, c, first);
+    }
     if (first->seq != 0) {
         model_again(m, first, c, o);
         return;

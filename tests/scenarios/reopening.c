@@ -3,7 +3,7 @@
 #include "tests/model/reopening/commands.h"
 #include "tests/scenarios/run.h"
 
-/* restore [closed], open [resend|force] */
+/* restore [closed], open [resend|waive|force] */
 bool run_phase(struct run *r, struct words *w, struct command *c)
 {
     struct slice verb = slice_of(w->word[0]), option = slice_of(w->n_command > 1 ? w->word[1] : "");
@@ -13,18 +13,21 @@ bool run_phase(struct run *r, struct words *w, struct command *c)
         write_restore(c, &r->payload, option.len > 0);
     } else if (slice_is(verb, "open") && slice_is(option, "resend")) {
         write_open(c, &r->payload, OPENING_RESEND);
+    } else if (slice_is(verb, "open") && slice_is(option, "waive")) {
+        write_open(c, &r->payload, OPENING_WAIVE);
     } else if (slice_is(verb, "open") && (option.len == 0 || slice_is(option, "force"))) {
         write_open(c, &r->payload, option.len > 0 ? OPENING_FORCED : OPENING_PLAIN);
     } else {
-        return run_fail(r, "expected: restore [closed], or: open [resend|force]");
+        return run_fail(r, "expected: restore [closed], or: open [resend|waive|force]");
     }
     return true;
 }
 
-/* rejected = ID/CAUSE ... | none */
+/* rejected|waived = ID/CAUSE ... | none */
 bool run_ask_rejected(struct run *r, struct fixture *f, struct words *w)
 {
-    const struct query q = {QUERY_REOPENING, .limit = WORDS_MAX};
+    bool waived = strcmp(w->word[0], "waived") == 0;
+    const struct query q = {waived ? QUERY_WAIVED : QUERY_REOPENING, .limit = WORDS_MAX};
     struct bytes out = {0};
     struct answer a;
     int at = strcmp(w->word[2], "none") == 0 ? 3 : 2;

@@ -80,7 +80,7 @@ static nanos net_of(const struct record *r)
     nanos minor = 0;
 
     for (unsigned i = 0; i < r->n_postings; i++) {
-        minor += posting_repays_debt(&r->postings[i]) ? 0 : r->postings[i].amount_minor;
+        minor += posting_is_in_amount(&r->postings[i]) ? r->postings[i].amount_minor : 0;
     }
     return (outgoing ? -minor : minor) * nanos_unit(r->scale);
 }

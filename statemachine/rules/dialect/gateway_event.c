@@ -34,7 +34,7 @@ static int receive(struct event *e)
     if (rules_money(e->state, deposit, e->decision, e->fault) != 0) {
         return -1;
     }
-    if (state_is_reopening(e->state)) { /* it was probably credited the first time */
+    if (state_is_reopening(e->state) && !e->state->has_waiver) { /* it was probably credited */
         return 0;
     }
     verdict = e->decision->verdict;

@@ -52,10 +52,11 @@ int unallocated_set_aside(struct event *e, enum verdict cause)
     const struct command *c = e->command;
     struct currency *currency;
     char derived[ID_MAX + 1];
-    struct slice id = verdict_is_recorded(cause)
-                          ? foreign_id_derive(c->id, slice_of("unallocated"), derived)
-                          : c->id;
-    int rc = state_currency(e->state, c->currency, &currency, e->fault);
+    int taken = state_is_reopening(e->state) /* it records no rejection */
+                    ? event_find(e, c->id, &(struct entry_ref){0})
+                    : verdict_is_recorded(cause);
+    struct slice id = taken ? foreign_id_derive(c->id, slice_of("unallocated"), derived) : c->id;
+    int rc = taken < 0 ? -1 : state_currency(e->state, c->currency, &currency, e->fault);
 
     if (rc < 1) {
         return event_conclude(e, rc, VERDICT_UNKNOWN_CURRENCY);

@@ -5,7 +5,7 @@
 #include "statemachine/types/dialect/play.h"
 
 /* A payment's events are numbered apart from the command types. */
-enum { STEP_OF_PAYMENT = 128 };
+enum { STEP_OF_PAYMENT = STEP_OF_ITEM + 1 };
 
 struct attempt {
     struct rejection_name name;
@@ -13,9 +13,14 @@ struct attempt {
     char amount[AMOUNT_TEXT_MAX];
 };
 
+static struct cursor steps_of(const struct command *play)
+{
+    return cursor_of(play->payload.base + 1, play->payload.len - 1);
+}
+
 static void describe_play(const struct command *c, struct attempt *a)
 {
-    struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
+    struct cursor steps = steps_of(c);
 
     if (steps.left == 0) {
         a->shown.type = COMMAND_ROUND_CLOSE;
@@ -59,10 +64,13 @@ static int describe(const struct state *s, const struct command *c, struct attem
     return state_id_space(s, c->principal, c->player, &a->name.ids, fault);
 }
 
-/* The transaction is booked, was decided before the restore, or has been cancelled. */
-static bool has_outcome(const struct decision *d)
+/* The transaction is booked, was decided before the restore, or has been cancelled. A rollback may
+ * also leave staff nothing to release or void. */
+static bool has_outcome(const struct command *c, const struct decision *d)
 {
-    return verdict_is_success(d->verdict) || d->repeats || d->verdict == VERDICT_ROLLED_BACK;
+    return verdict_is_success(d->verdict) || d->repeats || d->verdict == VERDICT_ROLLED_BACK ||
+           d->verdict == VERDICT_WIN_NOT_HELD ||
+           (d->verdict == VERDICT_INVALID_STATE && c->type == COMMAND_VOID);
 }
 
 /* No other transaction can change these, or the API acts on them itself. */
@@ -73,24 +81,62 @@ static bool passes_through(enum verdict verdict)
            (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
 }
 
-int resend_conclude(struct state *s, const struct command *c, struct decision *d,
+/* Lets a rollback of one of the call's items find out that it has to wait. */
+static int name_items(struct state *s, const struct command *c, struct rejection_name name,
+                      struct fault *fault)
+{
+    uint64_t number;
+    int rc = state_find_rejection(s, &name, &number, fault);
+
+    name.step = STEP_OF_ITEM;
+    if (rc == 1 && c->type == COMMAND_ATOMIC) {
+        for (unsigned i = 0; i < c->n_items; i++) {
+            name.id = c->items[i].id;
+            state_name_rejection(s, &name, number);
+        }
+    } else if (rc == 1 && c->type == COMMAND_PLAY) {
+        for (struct cursor steps = steps_of(c); steps.left > 0;) {
+            name.id = play_step_take(&steps).id;
+            state_name_rejection(s, &name, number);
+        }
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+static int conclude(struct state *s, const struct command *c, struct attempt *a, struct decision *d,
                     struct fault *fault)
 {
-    struct attempt a;
-
     if (c->dry_run || passes_through(d->verdict)) {
         return 0;
     }
-    if (describe(s, c, &a, fault) != 0) {
-        return -1;
+    if (has_outcome(c, d)) {
+        return state_resolve_rejection(s, &a->name, fault);
     }
-    if (has_outcome(d)) {
-        return state_resolve_rejection(s, &a.name, fault);
-    }
-    a.shown.cause = d->verdict;
+    a->shown.cause = d->verdict;
     *d = (struct decision){.verdict = d->verdict == VERDICT_CLUSTER_CLOSED ? d->verdict
                                                                            : VERDICT_DEFERRED};
-    return a.name.id.len == 0 ? 0 : state_add_rejection(s, &a.name, &a.shown, fault);
+    if (a->name.id.len == 0) {
+        return 0;
+    }
+    return state_add_rejection(s, &a->name, &a->shown, fault) != 0
+               ? -1
+               : name_items(s, c, a->name, fault);
+}
+
+int resend_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
+                  struct fault *fault)
+{
+    struct attempt a;
+    uint64_t number;
+    int rc = describe(s, c, &a, fault) != 0 ? -1 : state_find_rejection(s, &a.name, &number, fault);
+
+    if (rc < 0) {
+        return -1;
+    }
+    s->has_waiver = rc == 1 && number <= s->reopening.waived;
+    rc = rules_on_shard(rule, s, c, d, fault);
+    s->has_waiver = false;
+    return rc != 0 ? -1 : conclude(s, c, &a, d, fault);
 }
 
 int resend_note_player(struct state *s, struct slice player, struct fault *fault)

@@ -13,6 +13,12 @@ static void enter(struct state *s, const struct command *c, enum cluster_phase p
     if (r->phase == CLUSTER_OPEN && phase != CLUSTER_OPEN) {
         *r = (struct reopening){.closings = r->closings + 1};
     }
+    if (r->phase != CLUSTER_OPEN && phase == CLUSTER_OPEN) {
+        r->opened_seq = s->seq;
+    }
+    if (phase == CLUSTER_CLOSED) { /* the tail that staff had reviewed is lost again */
+        r->waived = 0;
+    }
     r->phase = phase;
     snprintf(r->cluster, sizeof r->cluster, "%.*s", (int)c->name.len, c->name.base);
     state_put_reopening(s);
@@ -34,17 +40,18 @@ int rules_restore(struct state *s, const struct command *c, struct decision *d, 
 /* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */
 int rules_open(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
-    const struct reopening *r = &s->reopening;
+    struct reopening *r = &s->reopening;
     enum opening opening = (uint8_t)c->payload.base[0];
     bool open = r->phase == CLUSTER_OPEN;
 
     (void)fault;
-    if (opening == OPENING_RESEND && open && slice_is(c->name, r->cluster)) {
+    if (phase_after(opening) == CLUSTER_RESEND && open && slice_is(c->name, r->cluster)) {
         d->verdict = VERDICT_ALREADY_OPEN;
     } else if (opening == OPENING_PLAIN && !open && (r->unresolved > 0 || r->overflowed)) {
         d->verdict = VERDICT_UNRESOLVED;
     } else {
-        enter(s, c, opening == OPENING_RESEND ? CLUSTER_RESEND : CLUSTER_OPEN);
+        r->waived = opening == OPENING_WAIVE ? r->listed : r->waived;
+        enter(s, c, phase_after(opening));
     }
     return 0;
 }
@@ -76,9 +83,9 @@ int rules_while_reopening(rule_fn *rule, struct state *s, const struct command *
         d->verdict = VERDICT_CLUSTER_CLOSED;
         return rc < 0 ? -1 : 0;
     }
-    if ((c->type == COMMAND_PLAYER_UPDATE && resend_note_player(s, c->player, fault) != 0) ||
-        rules_on_shard(rule, s, c, d, fault) != 0) {
+    if (c->type == COMMAND_PLAYER_UPDATE && resend_note_player(s, c->player, fault) != 0) {
         return -1;
     }
-    return command_traffic(c) == TRAFFIC_ADMIN ? 0 : resend_conclude(s, c, d, fault);
+    return command_traffic(c) == TRAFFIC_ADMIN ? rules_on_shard(rule, s, c, d, fault)
+                                               : resend_decide(rule, s, c, d, fault);
 }

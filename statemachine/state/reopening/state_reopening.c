@@ -1,6 +1,9 @@
 #include "statemachine/state/reopening/state_reopening.h"
 
+#include <endian.h>
+
 #include "statemachine/state/state_private.h"
+#include "statemachine/store/scan.h"
 
 static const char phase_key[] = "phase";
 
@@ -55,6 +58,24 @@ static struct slice name_key(const struct state *s, const struct rejection_name 
     return (struct slice){out, at};
 }
 
+static struct slice waived_key(const struct state *s, uint64_t seq, char out[static STORE_KEY_MAX])
+{
+    size_t at = begin_key(s, 'w', out);
+
+    memcpy(out + at, &(uint64_t){htobe64(seq)}, 8);
+    return (struct slice){out, at + 8};
+}
+
+static struct slice alias_key(const struct state *s, struct id_space ids, struct slice id,
+                              char out[static STORE_KEY_MAX])
+{
+    struct slice key = name_key(s, &(struct rejection_name){ids, .id = id}, out);
+
+    out[0] = 'a';
+    store_le32((uint8_t *)out + 1, 0); /* it outlasts the next closing */
+    return key;
+}
+
 static struct slice player_mark_key(const struct state *s, struct slice player,
                                     char out[static STORE_KEY_MAX])
 {
@@ -103,17 +124,26 @@ static int find_unresolved(const struct state *s, const struct rejection_name *n
     return state_rejection(s, *number, r, fault) != 0 ? -1 : !r->resolved;
 }
 
-int state_is_rejected(const struct state *s, const struct rejection_name *name, struct fault *fault)
+int state_find_rejection(const struct state *s, const struct rejection_name *name, uint64_t *number,
+                         struct fault *fault)
 {
-    return find_unresolved(s, name, &(uint64_t){0}, &(struct rejection){0}, fault);
+    return find_unresolved(s, name, number, &(struct rejection){0}, fault);
+}
+
+void state_name_rejection(struct state *s, const struct rejection_name *name, uint64_t number)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, number);
+    state_put(s, TABLE_REOPENING, name_key(s, name, key));
 }
 
 int state_add_rejection(struct state *s, const struct rejection_name *name,
                         const struct rejection *r, struct fault *fault)
 {
-    char key[STORE_KEY_MAX];
     uint64_t number = 0;
-    int rc = find_unresolved(s, name, &number, &(struct rejection){0}, fault);
+    int rc = state_find_rejection(s, name, &number, fault);
 
     if (rc < 0) {
         return -1;
@@ -127,9 +157,7 @@ int state_add_rejection(struct state *s, const struct rejection_name *name,
     } else {
         s->reopening.unresolved++;
         put_rejection(s, ++s->reopening.listed, r);
-        bytes_clear(&s->value);
-        bytes_append_u64(&s->value, s->reopening.listed);
-        state_put(s, TABLE_REOPENING, name_key(s, name, key));
+        state_name_rejection(s, name, s->reopening.listed);
     }
     state_put_reopening(s);
     return 0;
@@ -149,6 +177,65 @@ int state_resolve_rejection(struct state *s, const struct rejection_name *name, 
     s->reopening.unresolved--;
     state_put_reopening(s);
     return 0;
+}
+
+void state_put_waived(struct state *s, struct waived waived)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u16(&s->value, (uint16_t)waived.check);
+    state_put(s, TABLE_REOPENING, waived_key(s, waived.seq, key));
+}
+
+int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out, unsigned most,
+                      struct fault *fault)
+{
+    char storage[STORE_KEY_MAX];
+    struct slice after = waived_key(s, from_seq > 0 ? from_seq - 1 : 0, storage), key, value;
+    struct slice prefix = {after.base, after.len - 8};
+    struct scan scan;
+    unsigned n = 0;
+    int rc = 0;
+
+    scan_open_part(&scan, &s->layers, TABLE_REOPENING, prefix, after, most);
+    while (n < most && (rc = scan_next(&scan, &key, &value, fault)) == 1) {
+        struct cursor in = cursor_over(value);
+        uint64_t seq;
+
+        if (key.len != after.len || value.len != 2) {
+            rc = state_damaged(fault, "list of", slice_of("waived checks"));
+            break;
+        }
+        memcpy(&seq, key.base + prefix.len, sizeof seq);
+        out[n++] = (struct waived){be64toh(seq), cursor_u16(&in)};
+    }
+    scan_close(&scan);
+    return rc < 0 ? -1 : (int)n;
+}
+
+int state_alias(const struct state *s, struct id_space ids, struct slice id, struct record *r,
+                struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_REOPENING, alias_key(s, ids, id, key), &value, fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    struct cursor in = cursor_over(value);
+
+    return state_record(s, cursor_u64(&in), r, fault) != 0 ? -1 : 1;
+}
+
+void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, seq);
+    state_put(s, TABLE_REOPENING, alias_key(s, ids, id, key));
 }
 
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault)

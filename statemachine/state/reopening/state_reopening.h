@@ -4,9 +4,12 @@
  *   'r', u32 closing, u64 number    a struct rejection
  *   'n', u32 closing, its name      u64 the rejection's number
  *   'p', u32 closing, player        u8 1: staff changed the player, who was active before
+ *   'w', u32 closing, u64 seq       u16 the check that this record failed; the seq is big-endian
+ *   'a', u32 zero, a payment's name u64 seq of another principal's record of that payment
  *
  * The store deletes nothing, so each closing has rows of its own. Return values and threads are as
- * in state.h. Nothing may be put in a draft, which could not take the cached row back. */
+ * in state.h. The phase and the rejections may not change in a draft, which could not take the
+ * cached row back. */
 #ifndef FLORIN_STATE_REOPENING_H
 #define FLORIN_STATE_REOPENING_H
 
@@ -21,6 +24,15 @@ struct rejection_name {
     uint8_t step; /* tells apart the commands that share an id; 0 if the id is the command's own */
 };
 
+/* The step under which each id in a call of several items leads to the call's rejection. */
+enum { STEP_OF_ITEM = 127 };
+
+/* A record that was booked although it failed a check. */
+struct waived {
+    uint64_t seq;
+    enum verdict check;
+};
+
 /* Fills s->reopening. 0 or -1. */
 int state_load_reopening(struct state *s, struct fault *fault);
 void state_put_reopening(struct state *s);
@@ -28,15 +40,27 @@ void state_put_reopening(struct state *s);
 /* `number` is from 1 to s->reopening.listed. 0 or -1. */
 int state_rejection(const struct state *s, uint64_t number, struct rejection *r,
                     struct fault *fault);
-/* Whether an unresolved rejection has this name. */
-int state_is_rejected(const struct state *s, const struct rejection_name *name,
-                      struct fault *fault);
+/* Finds the number of the unresolved rejection that has this name. */
+int state_find_rejection(const struct state *s, const struct rejection_name *name, uint64_t *number,
+                         struct fault *fault);
+/* Gives a rejection one more name. */
+void state_name_rejection(struct state *s, const struct rejection_name *name, uint64_t number);
 /* Lists or updates a rejection, or notes that the list is full. 0 or -1. */
 int state_add_rejection(struct state *s, const struct rejection_name *name,
                         const struct rejection *r, struct fault *fault);
 /* Does nothing if none is listed. 0 or -1. */
 int state_resolve_rejection(struct state *s, const struct rejection_name *name,
                             struct fault *fault);
+
+void state_put_waived(struct state *s, struct waived waived);
+/* Reads up to `most` of them, from record `from_seq` on. Returns their number, or -1. */
+int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out, unsigned most,
+                      struct fault *fault);
+
+/* The record that stands for a payment which this principal has resent after another booked it. */
+int state_alias(const struct state *s, struct id_space ids, struct slice id, struct record *r,
+                struct fault *fault);
+void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
 
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);

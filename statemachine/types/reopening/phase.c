@@ -65,7 +65,9 @@ void reopening_append(struct bytes *out, const struct reopening *r)
     bytes_append_u8(out, (uint8_t)r->phase);
     text_append(out, slice_of(r->cluster));
     bytes_append_u32(out, r->closings);
+    bytes_append_u64(out, r->opened_seq);
     bytes_append_u64(out, r->listed);
+    bytes_append_u64(out, r->waived);
     bytes_append_u32(out, r->unresolved);
     bytes_append_u8(out, r->overflowed);
 }
@@ -76,7 +78,9 @@ struct reopening reopening_take(struct cursor *in)
     struct slice cluster = text_take_id(in);
 
     r.closings = cursor_u32(in);
+    r.opened_seq = cursor_u64(in);
     r.listed = cursor_u64(in);
+    r.waived = cursor_u64(in);
     r.unresolved = cursor_u32(in);
     r.overflowed = cursor_u8(in) != 0;
     in->failed |= r.phase >= CLUSTER_PHASES;

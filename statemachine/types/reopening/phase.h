@@ -17,17 +17,25 @@ enum opening {
     OPENING_PLAIN = 0, /* rejected while transactions are unresolved */
     OPENING_FORCED = 1,
     OPENING_RESEND = 2,
+    OPENING_WAIVE = 3, /* the resend phase, with a waiver for what is listed (resend.h) */
     OPENINGS,
 };
+
+static inline enum cluster_phase phase_after(enum opening opening)
+{
+    return opening == OPENING_RESEND || opening == OPENING_WAIVE ? CLUSTER_RESEND : CLUSTER_OPEN;
+}
 
 /* All zero until a cluster is restored or opened at level 3. */
 struct reopening {
     enum cluster_phase phase;
     char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
     uint32_t closings;              /* how often it has left the open phase */
+    uint64_t opened_seq;            /* the ledger's last record when it returned to that phase */
 
     /* The rejections since then (rejection.h). They stop changing when the cluster opens. */
     uint64_t listed;
+    uint64_t waived; /* those up to this number have a waiver */
     uint32_t unresolved;
     bool overflowed; /* one did not fit */
 };

@@ -2,6 +2,8 @@
  *
  * QUERY_REOPENING with a limit lists the unresolved ones, from number `seq` on. They follow the
  * struct reopening: for each u8 1 and a rejection, then u8 0 and u64 the next page's `seq` or 0.
+ * QUERY_WAIVED has the same pages for the records that were booked although a check failed. Their
+ * `cause` is that check, and `seq` is the ledger's.
  *
  * All functions are pure. */
 #ifndef FLORIN_REJECTION_H

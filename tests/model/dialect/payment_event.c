@@ -117,8 +117,9 @@ static enum verdict set_aside(struct m_event *e, enum verdict cause)
                                .scale = currency->scale,
                                .seq = e->m->seq + 1,
                                .at_ms = e->m->clock_ms};
-    struct slice id =
-        cause == VERDICT_UNKNOWN_PLAYER ? c->id : model_derived_id(e->m, c->id, "unallocated");
+    bool is_free =
+        e->m->phase == CLUSTER_OPEN ? cause == VERDICT_UNKNOWN_PLAYER : find(e, c->id) == NULL;
+    struct slice id = is_free ? c->id : model_derived_id(e->m, c->id, "unallocated");
 
     if (!currency->exists) {
         return VERDICT_UNKNOWN_CURRENCY;
@@ -148,7 +149,7 @@ static enum verdict receive(struct m_event *e)
     if (deposit.player.len > 0) {
         model_money(e->m, &deposit, &o);
     }
-    if ((deposit.player.len == 0 || e->m->phase == CLUSTER_OPEN) &&
+    if ((deposit.player.len == 0 || e->m->phase == CLUSTER_OPEN || e->m->call.has_waiver) &&
         (o.verdict == VERDICT_UNKNOWN_PLAYER || (o.has_record && o.verdict != VERDICT_APPLIED))) {
         return set_aside(e, o.verdict);
     }

@@ -42,7 +42,7 @@ bool model_is_square(struct model *m, struct slice player, struct slice currency
 int64_t model_owed(const struct record *r)
 {
     for (unsigned i = 0; i < r->n_postings; i++) {
-        if (r->postings[i].debit.kind == ACCOUNT_DEBT) {
+        if (r->postings[i].debit.kind == ACCOUNT_DEBT && posting_is_in_amount(&r->postings[i])) {
             return r->postings[i].amount_minor;
         }
     }

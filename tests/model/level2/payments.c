@@ -2,6 +2,7 @@
 #include "tests/model/level2/rules.h"
 
 #include "tests/model/dialect/rules.h"
+#include "tests/model/reopening/rules.h"
 
 const struct record *model_evidence(const struct model *m, const struct m_transaction *t)
 {
@@ -31,13 +32,25 @@ static bool is_visible(struct model *m, const struct command *c, const struct re
     return (any_reporter || policy->shared_ids) && reports_for(m, c->principal, r->gateway);
 }
 
-struct m_transaction *model_payment(struct model *m, const struct command *c, struct slice id,
-                                    bool any_reporter)
+static bool is_players(const struct command *c, const struct record *r)
+{
+    return c->player.len == 0 || slice_equal(c->player, r->player);
+}
+
+static struct m_transaction *find_payment(struct model *m, const struct command *c, struct slice id,
+                                          bool any_reporter, bool same_player)
 {
     struct m_transaction *found = model_transaction(m, c->principal, c->player, id);
 
-    if (matches(m, c, model_evidence(m, found))) {
+    if (matches(m, c, model_evidence(m, found)) &&
+        (!same_player || is_players(c, model_evidence(m, found)))) {
         return found;
+    }
+    uint64_t alias = m->has_decided_phase ? *model_alias(m, c, id) : 0;
+    const struct record *first = alias == 0 ? NULL : &m->records[alias - 1];
+
+    if (matches(m, c, first) && is_players(c, first)) {
+        return model_transaction(m, first->principal, first->player, id);
     }
     found = NULL;
     for (size_t i = 0; m->level_2 && i < m->principals.n; i++) {
@@ -50,7 +63,8 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
         }
         t = model_transaction(m, table_part(m->principals.list[i], 0), c->player, id);
         r = model_evidence(m, t);
-        if (!matches(m, c, r) || !is_visible(m, c, r, any_reporter)) {
+        if (!matches(m, c, r) || !is_visible(m, c, r, any_reporter) ||
+            (same_player && !is_players(c, r))) {
             continue;
         }
         if (found != NULL && !slice_equal(model_evidence(m, found)->gateway, r->gateway)) {
@@ -61,6 +75,27 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
         }
     }
     return found;
+}
+
+struct m_transaction *model_payment(struct model *m, const struct command *c, struct slice id,
+                                    bool any_reporter)
+{
+    return find_payment(m, c, id, any_reporter, false);
+}
+
+const struct m_transaction *model_rebooked(struct model *m, const struct command *c,
+                                           const struct m_transaction *own)
+{
+    enum role role = model_principal(m, c->principal)->role;
+    const struct m_transaction *t = find_payment(m, c, c->id, true, true);
+    const struct record *r = t == NULL ? NULL : model_evidence(m, t);
+
+    if (r == NULL || r->type != c->type || r->verdict != VERDICT_APPLIED ||
+        !precedes_opening(m, r) || (role != ROLE_PLATFORM && role != ROLE_GATEWAY)) {
+        return own;
+    }
+    *model_alias(m, c, c->id) = r->seq;
+    return t;
 }
 
 const struct m_transaction *model_lookup(struct model *m, const struct query *q)

@@ -120,6 +120,10 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
         return VERDICT_ROUND_CLOSED;
     }
     verdict = m->level_3 ? model_check_win_round(m, d) : VERDICT_APPLIED;
+    if (verdict != VERDICT_ROUND_CLOSED && m->call.has_waiver &&
+        (c->bet.len == 0 || model_named_bet(m, c) != NULL)) {
+        return VERDICT_APPLIED;
+    }
     return verdict != VERDICT_APPLIED || p->settlement == SETTLEMENT_UNCHECKED || c->bet.len == 0
                ? verdict
                : check_named_bet(m, c);

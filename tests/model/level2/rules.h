@@ -62,6 +62,9 @@ const struct record *model_evidence(const struct model *m, const struct m_transa
  * found if the gateway has shared_ids, or with `any_reporter`. */
 struct m_transaction *model_payment(struct model *m, const struct command *c, struct slice id,
                                     bool any_reporter);
+/* After a restore: the same payment as another principal has booked it, or else `own`. */
+const struct m_transaction *model_rebooked(struct model *m, const struct command *c,
+                                           const struct m_transaction *own);
 /* What QUERY_TRANSACTION finds; never NULL. */
 const struct m_transaction *model_lookup(struct model *m, const struct query *q);
 /* For a deed whose id has no record yet. */

@@ -5,7 +5,8 @@ enum verdict model_take_credit(struct model *m, struct deed *d, const struct rec
                                int64_t minor)
 {
     const struct command *c = d->c;
-    enum shortfall policy = model_principal(m, c->principal)->policy.shortfall;
+    enum shortfall policy =
+        m->call.has_waiver ? SHORTFALL_DEBT : model_principal(m, c->principal)->policy.shortfall;
     wide_sum *uncovered = &model_currency(m, d->currency)->uncovered_minor;
     int64_t repaid = minor - smaller(minor, m->notes[credit->seq - 1].available_minor);
     int64_t paid = smaller(minor, model_available(m, c->player, d->currency));

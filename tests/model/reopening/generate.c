@@ -6,7 +6,7 @@
 bool generator_reopening(struct generator *g, struct command *c)
 {
     static const unsigned mean_length[] = {
-        [CLUSTER_OPEN] = 300, [CLUSTER_CLOSED] = 25, [CLUSTER_RESEND] = 150};
+        [CLUSTER_OPEN] = 300, [CLUSTER_CLOSED] = 25, [CLUSTER_RESEND] = 60};
     struct bytes payload = {0};
 
     if (!g->level_3 || g->script->seed % 3 != 0 ||
@@ -19,8 +19,10 @@ bool generator_reopening(struct generator *g, struct command *c)
 
         write_restore(c, &payload, closed);
         g->phase = closed || g->phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN;
-    } else if (generator_percent(g, g->phase == CLUSTER_CLOSED ? 70 : 20)) {
-        write_open(c, &payload, OPENING_RESEND);
+    } else if (generator_percent(g, g->phase == CLUSTER_OPEN ? 20 : 75)) {
+        bool waives = generator_percent(g, g->phase == CLUSTER_RESEND ? 90 : 30);
+
+        write_open(c, &payload, waives ? OPENING_WAIVE : OPENING_RESEND);
         g->phase = CLUSTER_RESEND;
     } else {
         bool forced = generator_percent(g, 70);

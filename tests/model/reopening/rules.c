@@ -1,14 +1,15 @@
 #include "tests/model/reopening/rules.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/reopening/restoration.h"
 
-static void forget_all(struct table *table)
+static void forget_all(struct table *table, size_t size)
 {
     for (size_t i = 0; i < table->n; i++) {
-        *(bool *)table->list[i]->object = false;
+        memset(table->list[i]->object, 0, size);
     }
 }
 
@@ -20,19 +21,22 @@ enum verdict model_change_phase(struct model *m, const struct command *c)
     if (c->type == COMMAND_RESTORE) {
         restoration_decode(c->payload, &restoration);
         next = restoration.closed || m->phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN;
-    } else if (c->payload.base[0] == OPENING_RESEND) {
+    } else if (c->payload.base[0] == OPENING_RESEND || c->payload.base[0] == OPENING_WAIVE) {
         if (m->phase == CLUSTER_OPEN && m->has_decided_phase) {
             return VERDICT_ALREADY_OPEN;
         }
         next = CLUSTER_RESEND;
+        m->n_waived = c->payload.base[0] == OPENING_WAIVE ? m->n_ever_listed : m->n_waived;
     } else if (c->payload.base[0] == OPENING_PLAIN && m->phase != CLUSTER_OPEN && m->n_listed > 0) {
         return VERDICT_UNRESOLVED;
     }
     if (m->phase == CLUSTER_OPEN && next != CLUSTER_OPEN) {
-        forget_all(&m->listed);
-        forget_all(&m->once_free);
+        forget_all(&m->listed, sizeof(uint64_t));
+        forget_all(&m->once_free, sizeof(bool));
         m->n_listed = 0;
     }
+    m->n_waived = next == CLUSTER_RESEND ? m->n_waived : 0;
+    m->opened_seq = m->phase != CLUSTER_OPEN ? m->seq : m->opened_seq;
     m->phase = next;
     m->has_decided_phase = true;
     return VERDICT_APPLIED;
@@ -85,16 +89,7 @@ bool model_restrictions_count(struct model *m, struct slice player)
     return !is_resending(m) || !*once_free(m, player);
 }
 
-void model_before_rule(struct model *m, const struct command *c)
-{
-    if (m->phase != CLUSTER_OPEN && c->type == COMMAND_PLAYER_UPDATE) {
-        const struct m_player *p = model_player(m, c->player);
-
-        *once_free(m, c->player) |= p->exists && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
-    }
-}
-
-static bool *listed(struct model *m, const struct command *c, const char *step, struct slice id)
+static uint64_t *listed(struct model *m, const struct command *c, const char *step, struct slice id)
 {
     char owner[3 * ID_MAX];
 
@@ -106,13 +101,42 @@ static bool *listed(struct model *m, const struct command *c, const char *step, 
     return table_at(&m->listed, &key);
 }
 
-bool model_is_listed(struct model *m, const struct command *c, struct slice id)
+static void *of_sender(struct model *m, struct table *table, const struct command *c,
+                       struct slice id)
 {
-    return m->phase != CLUSTER_OPEN && *listed(m, c, "", id);
+    struct table_key key = table_key3(c->principal, model_ids_of(m, c->principal, c->player), id);
+
+    return table_at(table, &key);
+}
+
+uint64_t *model_alias(struct model *m, const struct command *c, struct slice id)
+{
+    return of_sender(m, &m->aliases, c, id);
+}
+
+bool model_awaits_original(struct model *m, const struct command *c)
+{
+    if (m->phase == CLUSTER_OPEN) {
+        return false;
+    }
+    const struct m_carrier *call = of_sender(m, &m->carriers, c, c->original);
+
+    return !m->call.has_waiver || *listed(m, c, "", c->original) != 0 ||
+           (call->listed != NULL && *call->listed == call->number);
+}
+
+enum verdict model_overdraw(struct model *m, struct deed *d)
+{
+    struct slice player = d->c->player;
+    int64_t missing = d->asked - model_available(m, player, d->currency);
+
+    return m->call.has_waiver && d->debit.kind == ACCOUNT_PLAYER && missing > 0
+               ? model_move(m, d, (struct account){ACCOUNT_DEBT, player}, d->debit, missing)
+               : VERDICT_APPLIED;
 }
 
 /* NULL for a play that books nothing. */
-static bool *place_in_list(struct model *m, const struct command *c)
+static uint64_t *place_in_list(struct model *m, const struct command *c)
 {
     if (c->type == COMMAND_PLAY) {
         struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
@@ -131,6 +155,34 @@ static bool *place_in_list(struct model *m, const struct command *c)
     return listed(m, c, command_type_name(c->type), c->original);
 }
 
+void model_before_rule(struct model *m, const struct command *c)
+{
+    if (m->phase != CLUSTER_OPEN && c->type == COMMAND_PLAYER_UPDATE) {
+        const struct m_player *p = model_player(m, c->player);
+
+        *once_free(m, c->player) |= p->exists && !p->closed && model_status(m, p) == PLAYER_ACTIVE;
+    }
+    const uint64_t *place = is_resending(m) && is_money(c) ? place_in_list(m, c) : NULL;
+
+    m->call.has_waiver = place != NULL && *place != 0 && *place <= m->n_waived;
+}
+
+static void note_items(struct model *m, const struct command *c, const uint64_t *place)
+{
+    const struct m_carrier call = {place, *place};
+
+    for (unsigned i = 0; c->type == COMMAND_ATOMIC && i < c->n_items; i++) {
+        *(struct m_carrier *)of_sender(m, &m->carriers, c, c->items[i].id) = call;
+    }
+    if (c->type == COMMAND_PLAY) {
+        struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
+
+        while (steps.left > 0) {
+            *(struct m_carrier *)of_sender(m, &m->carriers, c, play_step_take(&steps).id) = call;
+        }
+    }
+}
+
 void model_after_rule(struct model *m, const struct command *c, struct outcome *o)
 {
     enum verdict verdict = o->verdict;
@@ -140,13 +192,18 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }
-    bool *place = place_in_list(m, c);
+    uint64_t *place = place_in_list(m, c);
     bool waits = !verdict_is_success(verdict) && verdict != VERDICT_ROLLED_BACK &&
+                 verdict != VERDICT_WIN_NOT_HELD &&
+                 (verdict != VERDICT_INVALID_STATE || c->type != COMMAND_VOID) &&
                  !m->call.repeats_rejection;
 
-    if (place != NULL) {
-        m->n_listed += (unsigned)waits - (unsigned)*place;
-        *place = waits;
+    if (place != NULL && waits != (*place != 0)) {
+        m->n_listed = waits ? m->n_listed + 1 : m->n_listed - 1;
+        *place = waits ? ++m->n_ever_listed : 0;
+    }
+    if (place != NULL && waits) {
+        note_items(m, c, place);
     }
     if (waits) {
         *o = (struct outcome){.at_ms = o->at_ms,

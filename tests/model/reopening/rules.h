@@ -17,8 +17,18 @@ bool model_must_wait(struct model *m, const struct command *c);
 void model_before_rule(struct model *m, const struct command *c);
 void model_after_rule(struct model *m, const struct command *c, struct outcome *o);
 
-/* Whether the transaction with this id of c's sender is listed as rejected. */
-bool model_is_listed(struct model *m, const struct command *c, struct slice id);
+/* Whether a rollback of an unknown original has to wait for it. */
+bool model_awaits_original(struct model *m, const struct command *c);
+/* With a waiver, plans the loan of what the player lacks. */
+enum verdict model_overdraw(struct model *m, struct deed *d);
+
+static inline bool precedes_opening(const struct model *m, const struct record *r)
+{
+    return m->phase != CLUSTER_OPEN || r->seq <= m->opened_seq;
+}
+
+/* The seq of the payment that c's sender has resent under this id after another booked it. */
+uint64_t *model_alias(struct model *m, const struct command *c, struct slice id);
 /* Whether the player's status may stop a transaction. */
 bool model_restrictions_count(struct model *m, struct slice player);
 
