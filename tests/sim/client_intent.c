@@ -1,4 +1,5 @@
 #include "tests/sim/client_private.h"
+#include "tests/sim/reopening/episode.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -449,6 +450,10 @@ static void take_group(struct world *w, struct client *c, const struct attempt *
 static void take_outcome(struct world *w, struct client *c, const struct attempt *a,
                          struct outcome *o)
 {
+    if (episode_postpones(o)) { /* another copy of it in the log may have had an outcome */
+        count_attempt(w->clients, a, true, false);
+        return;
+    }
     if (a->end == COMMAND_SESSION_OPEN || a->end == COMMAND_SESSION_CLOSE) {
         session_answered(w, a, o);
         return;

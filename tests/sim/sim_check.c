@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "consensus/replica/replica_private.h"
+#include "tests/sim/reopening/episode.h"
 #include "tests/sim/sim_client.h"
 #include "tests/sim/stories/stories.h"
 
@@ -118,15 +119,15 @@ void check_outcome(struct world *w, struct node *n, uint64_t index, struct slice
     if (index <= w->check->n_indexes) {
         return; /* known: check_entry compares the hashes */
     }
-    if (stories_applied(w, n, command, outcome)) {
-        return;
-    }
     if (outcome_decode(outcome.base, outcome.len, &o, &fault) != 0) {
         world_fail(w, "node %u gives an outcome that can't be read: %s", (unsigned)n->id,
                    fault.text);
         return;
     }
-    see_outcome(w, n, &o);
+    episode_check(w, n, command, &o);
+    if (!stories_applied(w, n, command, outcome) && !episode_postpones(&o)) {
+        see_outcome(w, n, &o);
+    }
 }
 
 static void compare(struct world *w, struct node *n, uint64_t index, const struct index_fact *here,

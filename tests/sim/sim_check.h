@@ -64,7 +64,8 @@ struct check {
     uint64_t *leaders; /* by term; 0: none seen */
     uint64_t cap_leaders;
     struct ledger *rules;
-    uint64_t acknowledged; /* the highest seq that any client has been told of */
+    enum cluster_phase phase; /* in which the newest command was applied */
+    uint64_t acknowledged;    /* the highest seq that any client has been told of */
 
     /* For the summary. */
     uint64_t reads, answers;

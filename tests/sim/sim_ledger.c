@@ -233,6 +233,9 @@ static enum verdict expect_play(const struct world *w, const struct ledger *l, u
 {
     int round = clients_round(r->round);
 
+    if (w->check->phase == CLUSTER_RESEND) {
+        return VERDICT_APPLIED;
+    }
     if (r->type == COMMAND_BET && r->session.len > 0 &&
         clients_session_over(w, r->session, r->at_ms)) {
         return VERDICT_SESSION_EXPIRED;
@@ -333,7 +336,11 @@ static struct expected expect(const struct world *w, struct ledger *l, uint32_t 
         break;
     case COMMAND_WITHDRAW_CONFIRM:
     case COMMAND_WITHDRAW_CANCEL:
-        expect_end(l, player, original, r, &e);
+        if (w->check->phase == CLUSTER_OPEN || hold_of(l, player, original) != NULL) {
+            expect_end(l, player, original, r, &e);
+        } else if (r->type == COMMAND_WITHDRAW_CONFIRM) { /* it has expired */
+            e.to_player_minor = -smaller(r->requested_minor, available(l, player));
+        }
         break;
     case COMMAND_DEPOSIT:
         e.to_player_minor = r->requested_minor;

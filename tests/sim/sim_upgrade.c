@@ -33,9 +33,6 @@ static void finish(struct world *w, enum ticket_result result)
         world_fail(w, "a level %u request is wrongly rejected (result %u)", u->ticket_level,
                    (unsigned)result);
     }
-    if (u->purpose == REOPENING && result == RESULT_OK) {
-        episode_check(w, u->ticket);
-    }
     u->has_principals |= u->purpose == SETUP && result == RESULT_OK;
     u->level = activated ? u->ticket_level : u->level;
     w->counts[COUNT_ACTIVATION] += activated;
@@ -125,10 +122,11 @@ static void submit(struct world *w, const struct event *e)
     struct upgrade *u = w->upgrade;
     struct node *n = &w->nodes[random_below(&w->random, w->n_nodes)];
     unsigned due = FEATURE_LEVEL_MAX;
+    bool reopening = w->check->phase != CLUSTER_OPEN;
     struct command c;
 
     (void)e;
-    if (w->calm) {
+    if (w->calm && !reopening) {
         return;
     }
     while (w->now_us < u->activate_at_us[due]) {
@@ -142,7 +140,7 @@ static void submit(struct world *w, const struct event *e)
     } else if (u->level > FEATURE_LEVEL_1 && !u->has_principals && w->clients->ready) {
         u->purpose = SETUP;
         add_principals(w);
-    } else if (u->level >= FEATURE_LEVEL_3 && random_chance(&w->random, 500)) {
+    } else if (reopening || (u->level >= FEATURE_LEVEL_3 && random_chance(&w->random, 100))) {
         u->purpose = REOPENING;
         u->ticket_level = FEATURE_LEVEL_3;
         episode_write(w, u->ticket);

@@ -1,66 +1,71 @@
 #include "tests/sim/reopening/episode.h"
 
-#include "statemachine/types/outcome.h"
 #include "tests/model/reopening/commands.h"
+#include "tests/sim/sim_check.h"
+#include "tests/sim/sim_node.h"
 
-static const struct {
-    enum command_type type;
-    enum opening opening;
-    enum verdict expected;
-} steps[] = {
-    {COMMAND_RESTORE, .expected = VERDICT_APPLIED},
-    {COMMAND_BET, .expected = VERDICT_CLUSTER_CLOSED},
-    {COMMAND_OPEN, OPENING_RESEND, VERDICT_APPLIED},
-    {COMMAND_BET, .expected = VERDICT_DEFERRED},
-    {COMMAND_OPEN, OPENING_PLAIN, VERDICT_UNRESOLVED},
-    {COMMAND_OPEN, OPENING_FORCED, VERDICT_APPLIED},
-    {COMMAND_OPEN, OPENING_RESEND, VERDICT_ALREADY_OPEN},
-};
+static void add(struct world *w, struct ticket *t, enum command_type type, enum opening opening)
+{
+    struct command c = {type, .origin = random_next(&w->random)};
+    struct bytes payload = {0}, encoded = {0};
 
-enum { STEPS = sizeof steps / sizeof *steps };
+    if (type == COMMAND_RESTORE) {
+        write_restore(&c, &payload, true);
+    } else {
+        write_open(&c, &payload, opening);
+    }
+    command_encode(&c, &encoded);
+    frame_append(&t->in, encoded.base, encoded.len);
+    t->n_commands++;
+    bytes_release(&payload);
+    bytes_release(&encoded);
+}
 
 void episode_write(struct world *w, struct ticket *t)
 {
-    for (unsigned i = 0; i < STEPS; i++) {
-        struct command c = {steps[i].type, .origin = random_next(&w->random)};
-        struct bytes payload = {0}, encoded = {0};
-
-        if (c.type == COMMAND_RESTORE) {
-            write_restore(&c, &payload, true);
-        } else if (c.type == COMMAND_OPEN) {
-            write_open(&c, &payload, steps[i].opening);
-        } else {
-            c.principal = c.id = c.player = c.currency = slice_of("lost");
-            c.amount.digits = 1;
-        }
-        command_encode(&c, &encoded);
-        frame_append(&t->in, encoded.base, encoded.len);
-        t->n_commands++;
-        bytes_release(&payload);
-        bytes_release(&encoded);
+    if (w->check->phase == CLUSTER_OPEN) {
+        add(w, t, COMMAND_RESTORE, 0);
+    } else if (w->check->phase == CLUSTER_CLOSED) {
+        add(w, t, COMMAND_OPEN, OPENING_RESEND);
+    } else {
+        add(w, t, COMMAND_OPEN, OPENING_WAIVE);
+        add(w, t, COMMAND_OPEN, OPENING_PLAIN);
+        add(w, t, COMMAND_OPEN, OPENING_FORCED);
     }
 }
 
-/* A node may put the ticket into the log twice. The second time, the changes of phase repeat their
- * outcomes without effect, and the bets meet an open cluster. */
-void episode_check(struct world *w, const struct ticket *t)
+bool episode_postpones(const struct outcome *o)
 {
-    struct cursor frames = cursor_of(t->out.base, t->out.len);
+    return o->verdict == VERDICT_CLUSTER_CLOSED || o->verdict == VERDICT_DEFERRED ||
+           (o->verdict == VERDICT_ROLLED_BACK && o->has_record && o->record.seq == 0);
+}
 
-    for (unsigned i = 0; i < STEPS; i++) {
-        struct outcome o;
-        struct fault fault;
-        struct slice frame;
+static bool must_wait(enum cluster_phase phase, enum command_type type)
+{
+    bool external = type == COMMAND_BET || type == COMMAND_WIN || type == COMMAND_ROLLBACK ||
+                    type == COMMAND_ATOMIC || type == COMMAND_PLAY || type == COMMAND_DEPOSIT;
 
-        if (!frame_next(&frames, &frame) ||
-            outcome_decode(frame.base, frame.len, &o, &fault) != 0) {
-            world_fail(w, "step %u of a reopening has no outcome", i);
-            return;
-        }
-        if (o.verdict != steps[i].expected &&
-            (steps[i].type != COMMAND_BET || o.verdict != VERDICT_UNKNOWN_CURRENCY)) {
-            world_fail(w, "step %u of a reopening gives %s", i, verdict_code(o.verdict));
-        }
-        w->counts[COUNT_DEFERRAL] += o.verdict == VERDICT_DEFERRED;
+    return phase != CLUSTER_OPEN &&
+           (type == COMMAND_SESSION_OPEN || (external && phase == CLUSTER_CLOSED));
+}
+
+void episode_check(struct world *w, struct node *n, struct slice command, const struct outcome *o)
+{
+    enum cluster_phase phase = machine_reopening(n->machine)->phase;
+    bool recorded = machine_sequence(n->machine) > w->check->n_ledger;
+    struct command c;
+    struct fault fault;
+
+    if (command_decode(command.base, command.len, &c, &fault) != 0) {
+        return;
     }
+    bool wrong =
+        phase == CLUSTER_OPEN ? episode_postpones(o) : recorded && !verdict_is_success(o->verdict);
+
+    if (wrong || (must_wait(phase, c.type) && o->verdict != VERDICT_CLUSTER_CLOSED)) {
+        world_fail(w, "a %s gets %s in the phase %s", command_type_name(c.type),
+                   verdict_code(o->verdict), cluster_phase_name(phase));
+    }
+    w->check->phase = phase;
+    w->counts[COUNT_DEFERRAL] += o->verdict == VERDICT_DEFERRED;
 }

@@ -1,14 +1,19 @@
-/* One ticket that takes the cluster through every phase of a restore. It is one log entry, so other
- * clients never meet a closed cluster, and their checks need not know the phases. */
+/* Takes the cluster through the phases of a restore, one ticket at a time, so that the other
+ * clients and the faults meet each phase. A waiver lasts only within the last ticket. */
 #ifndef FLORIN_SIM_REOPENING_EPISODE_H
 #define FLORIN_SIM_REOPENING_EPISODE_H
 
 #include "consensus/submit.h"
+#include "statemachine/types/outcome.h"
 #include "tests/sim/sim.h"
 
-/* Adds the commands, which need feature level 3. */
+/* Adds the commands that lead to the next phase. They need feature level 3. */
 void episode_write(struct world *w, struct ticket *t);
-/* Judges the outcomes of a ticket that has succeeded. */
-void episode_check(struct world *w, const struct ticket *t);
+
+/* Whether the phase has kept a command from having an outcome. */
+bool episode_postpones(const struct outcome *o);
+
+/* For each command when the first node applies it: checks what the phase allows. */
+void episode_check(struct world *w, struct node *n, struct slice command, const struct outcome *o);
 
 #endif

@@ -6,6 +6,7 @@
 #include "statemachine/machine_private.h"
 #include "statemachine/types/level.h"
 #include "tests/model/shard/commands.h"
+#include "tests/sim/reopening/episode.h"
 #include "tests/sim/stories/story.h"
 
 enum { RECORDS_MAX = 64, ACTIVE_STORIES = 3, NEW_STORY_PER_MILLE = 70 };
@@ -338,7 +339,11 @@ bool stories_applied(struct world *w, struct node *n, struct slice command, stru
     }
     r->applied = true;
     check_denial(w, r);
-    check_command(w, n, r, &c, &o);
+    /* A play does not show whether its rejection was recorded. */
+    if (!episode_postpones(&o) &&
+        (o.verdict != VERDICT_ROLLED_BACK || w->check->phase == CLUSTER_OPEN)) {
+        check_command(w, n, r, &c, &o);
+    }
     bytes_append(&w->stories->applications, &a, sizeof a);
     return true;
 }
