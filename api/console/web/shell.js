@@ -1,6 +1,6 @@
 // The frame around every page: navigation, search box and cluster status.
 import { div, fill, h } from './lib/dom.js';
-import { allShardsUp, readCluster, warningsOf } from './lib/health.js';
+import { readCluster, readShards, warningsOf } from './lib/health.js';
 import { unresolved } from './lib/outbox.js';
 import { currentRoute, go, href, leavePage, refresh } from './lib/router.js';
 import { can, session, signOut } from './lib/session.js';
@@ -17,6 +17,12 @@ import { button, clipped, empty, muted, notice } from './ui/widgets.js';
 const HEALTH = {
   healthy: ['good', 'Healthy'],
   degraded: ['warn', 'Degraded'],
+  closed: ['bad', 'Closed',
+    'Closed after a restore. Balances may lack the last transactions, and players, providers and ' +
+    'gateways have to wait. Do not replace a lost transaction by a correction: it will be resent.'],
+  resend: ['warn', 'Reopening',
+    'Taking lost transactions after a restore. Balances may be incomplete, and logins and new ' +
+    'withdrawals have to wait. Do not replace a lost transaction by a correction.'],
   noLeader: ['bad', 'No leader',
     'The cluster has no leader. Reads and changes resume when a majority of the voters elect one.'],
   offline: ['bad', 'Offline',
@@ -27,7 +33,11 @@ async function readHealth() {
   const cluster = await readCluster().catch(() => null);
   if (!cluster) return HEALTH.offline;
   if (cluster.leader === null) return HEALTH.noLeader;
-  const healthy = warningsOf(cluster).length === 0 && (!cluster.shard || (await allShardsUp()));
+  const shards = cluster.shard ? await readShards() : [];
+  const phases = [cluster, ...(shards ?? [])].map(({ phase }) => phase);
+  if (phases.includes('closed')) return HEALTH.closed;
+  if (phases.includes('resend')) return HEALTH.resend;
+  const healthy = warningsOf(cluster).length === 0 && shards?.every(({ status }) => status === 'up');
   return healthy ? HEALTH.healthy : HEALTH.degraded;
 }
 
@@ -42,7 +52,7 @@ async function watchHealth(indicator, banner) {
     if (health === shown) continue;
     const [tone, text, warning] = (shown = health);
     fill(indicator, h('span', `status ${tone}`, text));
-    fill(banner, warning && notice('bad', warning));
+    fill(banner, warning && notice(tone, warning));
   }
 }
 

@@ -12,10 +12,11 @@ export async function readCluster(shard) {
   return { ...(await response.json()), shard: shard ?? response.headers.get('Florin-Shard') };
 }
 
-export async function allShardsUp() {
+/** @returns {Promise<Shard[] | null>} Null if they cannot be listed. */
+export async function readShards() {
   /** @type {Promise<{shards: Shard[]}>} */
   const listed = request({ path: '/shards', signal: AbortSignal.timeout(10_000) });
-  return listed.then(({ shards }) => shards.every(({ status }) => status === 'up'), () => false);
+  return listed.then(({ shards }) => shards, () => null);
 }
 
 /**
@@ -23,9 +24,11 @@ export async function allShardsUp() {
  * @param {Cluster} cluster
  */
 export function warningsOf(cluster) {
-  const { node, leader, members, disk, store, clock_step_pending, feature_level } = cluster;
+  const { node, leader, phase, members, disk, store, clock_step_pending, feature_level } = cluster;
   const warnings = [
     leader === null && 'No leader is elected.',
+    phase === 'closed' && 'The cluster is closed after a restore.',
+    phase === 'resend' && 'The cluster is taking lost transactions after a restore.',
     disk.writes_refused && 'Writes are rejected because too few voters have disk space.',
     ...members.map(({ id, connected }) => !connected && `Node ${id} is unreachable.`),
     disk.short && `Node ${node} is low on disk space.`,

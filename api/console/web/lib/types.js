@@ -55,11 +55,12 @@
  * @typedef {{node: number, leader: number | null, term: number, feature_level: number,
  *   members: Member[], highest_member_id: number, commit_index: number, applied_index: number,
  *   checkpoint_index: number, applied_seq: number, started_at: string, clock_skew_ms: number,
- *   clock_step_pending: boolean, change_under_way: boolean, shard?: string,
+ *   clock_step_pending: boolean, change_under_way: boolean, shard?: string, phase?: string,
  *   copies: {direction: string, peer: number, percent: number}[],
  *   disk: {free_bytes: number, reserve_bytes: number, short: boolean, writes_refused: boolean},
  *   store: {bytes: number, limit_bytes: number, nearly_full: boolean}}} Cluster
- * @typedef {{id: string, weight: number, status: string, seq?: number, endpoints: string[]}} Shard
+ * @typedef {{id: string, weight: number, status: string, phase?: string, seq?: number,
+ *   endpoints: string[]}} Shard
  * @typedef {{number: number, at: string, call: string, subject?: string, detail?: string,
  *   outcome: string, principal: string, role: string, key: string, from: string, node: number,
  *   request: string, hash: string, prev_hash: string}} AuditEvent
