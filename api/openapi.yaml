@@ -1606,6 +1606,24 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/RejectedPage"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/cluster/waived:
+    get:
+      operationId: listWaived
+      summary: List the transactions that were booked after a restore although they failed a check
+      description: |
+        `cause` names the check, such as a limit or an exclusion. The list covers the time until the
+        cluster last opened. Needs feature level 3.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+        - {name: from, in: query, description: The `next` value of the previous page., schema: {type: integer}}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: A page, in ledger order.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/WaivedPage"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/cluster/clock/confirm:
     post:
       operationId: confirmClock
@@ -3511,6 +3529,11 @@ components:
       additionalProperties: false
       properties:
         resend: {type: boolean, description: Enter the resend phase instead of opening.}
+        waive:
+          type: boolean
+          description: |
+            With `resend`: the next attempts of the transactions that are listed now may overdraw the
+            balance, and skip the other checks that depend on their order.
         force: {type: boolean, description: Open although transactions are unresolved.}
     RejectedPage:
       type: object
@@ -3520,20 +3543,26 @@ components:
         unresolved: {type: integer, description: "The length of the whole list, at most 100,000."}
         overflowed: {type: boolean, description: Whether a rejection did not fit in the list.}
         next: {type: integer, nullable: true}
-        transactions:
-          type: array
-          items:
-            type: object
-            required: [type, principal, id, cause, at]
-            properties:
-              type: {type: string}
-              principal: {type: string}
-              id: {type: string, description: "Its own id, or else that of the transaction or round that it acts on."}
-              player: {type: string}
-              currency: {type: string}
-              amount: {type: string, description: As it was sent.}
-              cause: {type: string, description: The error code that the last attempt would have had.}
-              at: {$ref: "#/components/schemas/Time"}
+        transactions: {type: array, items: {$ref: "#/components/schemas/Resent"}}
+    WaivedPage:
+      type: object
+      required: [transactions, next]
+      properties:
+        shard: {type: string}
+        next: {type: integer, nullable: true}
+        transactions: {type: array, items: {$ref: "#/components/schemas/Resent"}}
+    Resent:
+      type: object
+      required: [type, principal, id, cause, at]
+      properties:
+        type: {type: string}
+        principal: {type: string}
+        id: {type: string, description: "Its own id, or else that of the transaction or round that it acts on."}
+        player: {type: string}
+        currency: {type: string}
+        amount: {type: string, description: The requested amount.}
+        cause: {type: string, description: The error code that the last attempt would have had.}
+        at: {$ref: "#/components/schemas/Time"}
     Opened:
       type: object
       required: [phase, scope]

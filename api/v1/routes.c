@@ -145,6 +145,7 @@ static const struct route routes[] = {
     {"POST", "/v1/cluster/open", OPERATOR, BODY_OPTIONAL, ON_NAMED_NODE,
      .handle = handle_cluster_open},
     {"GET", "/v1/cluster/rejected", READERS, BODY_NONE, ON_NAMED, .handle = handle_rejected},
+    {"GET", "/v1/cluster/waived", READERS, BODY_NONE, ON_NAMED, .handle = handle_waived},
     {"POST", "/v1/cluster/clock/confirm", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,
      .handle = handle_clock_confirm},
     {"POST", "/v1/cluster/clock/reset", OPERATOR, BODY_REQUIRED, ON_NAMED_NODE,

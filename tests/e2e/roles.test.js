@@ -63,6 +63,7 @@ const ACCESS = {
     GET /v1/unallocated/{id}
     GET /v1/cluster
     GET /v1/cluster/rejected
+    GET /v1/cluster/waived
     GET /v1/currencies
     GET /v1/currencies/{code}
     GET /v1/gateways

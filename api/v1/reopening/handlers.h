@@ -6,5 +6,6 @@
 
 int handle_cluster_open(struct exchange *x);
 int handle_rejected(struct exchange *x);
+int handle_waived(struct exchange *x);
 
 #endif

@@ -60,17 +60,24 @@ static int open_cluster(struct exchange *x, enum opening opening, const struct r
 static int read_opening(struct exchange *x, enum opening *opening)
 {
     struct request {
-        bool resend, force;
-    } asked = {false, false};
+        bool resend, waive, force;
+    } asked = {0};
     static const struct field fields[] = {
         {"resend", FIELD_BOOL, offsetof(struct request, resend), false},
+        {"waive", FIELD_BOOL, offsetof(struct request, waive), false},
         {"force", FIELD_BOOL, offsetof(struct request, force), false},
     };
 
-    if (x->tree.root != NULL && fields_read(x->tree.root, fields, 2, &asked, &x->problem) != 0) {
+    if (x->tree.root != NULL && fields_read(x->tree.root, fields, 3, &asked, &x->problem) != 0) {
         return -1;
     }
-    *opening = asked.resend ? OPENING_RESEND : asked.force ? OPENING_FORCED : OPENING_PLAIN;
+    if (asked.waive && !asked.resend) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "waive needs resend");
+    }
+    *opening = asked.waive    ? OPENING_WAIVE
+               : asked.resend ? OPENING_RESEND
+               : asked.force  ? OPENING_FORCED
+                              : OPENING_PLAIN;
     return asked.resend && asked.force
                ? problem_set(&x->problem, PROBLEM_MALFORMED, "give resend or force, not both")
                : 0;
@@ -91,7 +98,7 @@ int handle_cluster_open(struct exchange *x)
     if (closed_read_phase(x, &before, &replicated) != 0) {
         return -1;
     }
-    bool resend = opening == OPENING_RESEND;
+    bool resend = phase_after(opening) == CLUSTER_RESEND;
 
     if (resend && before.phase == CLUSTER_OPEN) {
         return reject(x, VERDICT_ALREADY_OPEN, "");
@@ -105,7 +112,7 @@ int handle_cluster_open(struct exchange *x)
         return -1;
     }
     writer_open_map(&x->w);
-    writer_put_string(&x->w, "phase", cluster_phase_name(resend ? CLUSTER_RESEND : CLUSTER_OPEN));
+    writer_put_string(&x->w, "phase", cluster_phase_name(phase_after(opening)));
     writer_put_string(&x->w, "scope", replicated ? "cluster" : "node");
     writer_close_map(&x->w);
     return 0;

@@ -1,4 +1,5 @@
-/* GET /v1/cluster/rejected: the transactions that a reopening cluster has not been able to book. */
+/* GET /v1/cluster/rejected and /waived: the transactions that a reopening cluster has not been able
+ * to book, and those that it has booked although they failed a check. */
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/render.h"
@@ -21,15 +22,17 @@ static void write_rejection(struct writer *w, struct rejection r)
     writer_close_map(w);
 }
 
-static void write_page(struct exchange *x, struct cursor *in)
+static void write_page(struct exchange *x, enum query_type type, struct cursor *in)
 {
     const struct reopening state = reopening_take(in);
     struct writer *w = &x->w;
 
     writer_open_map(w);
     routing_put_shard(x);
-    writer_put_u64(w, "unresolved", state.unresolved);
-    writer_put_bool(w, "overflowed", state.overflowed);
+    if (type == QUERY_REOPENING) {
+        writer_put_u64(w, "unresolved", state.unresolved);
+        writer_put_bool(w, "overflowed", state.overflowed);
+    }
     writer_key(w, "transactions");
     writer_open_list(w);
     while (cursor_u8(in) == 1) {
@@ -47,9 +50,9 @@ static void write_page(struct exchange *x, struct cursor *in)
     writer_close_map(w);
 }
 
-int handle_rejected(struct exchange *x)
+static int list(struct exchange *x, enum query_type type)
 {
-    struct query q = {.type = QUERY_REOPENING, .limit = PAGE_DEFAULT};
+    struct query q = {.type = type, .limit = PAGE_DEFAULT};
     const struct parameter parameters[] = {
         {"from", PARAMETER_NUMBER, &q.seq},
         {"limit", PARAMETER_LIMIT, &q.limit},
@@ -63,7 +66,17 @@ int handle_rejected(struct exchange *x)
     }
     struct cursor in = cursor_of(a.payload.base, a.payload.len);
 
-    write_page(x, &in);
+    write_page(x, type, &in);
     ticket_release(held);
     return in.failed ? problem_set(&x->problem, PROBLEM_INTERNAL, "The list is malformed.") : 0;
+}
+
+int handle_rejected(struct exchange *x)
+{
+    return list(x, QUERY_REOPENING);
+}
+
+int handle_waived(struct exchange *x)
+{
+    return list(x, QUERY_WAIVED);
 }

@@ -56,8 +56,8 @@ static bool visits_all_shards(const struct ctl *ctl)
 
 static int open_cluster(struct ctl *ctl, char **args, int n_args)
 {
-    json_t *body =
-        json_pack("{s:b,s:b}", "resend", ctl_flag(ctl, "resend"), "force", ctl->options.force);
+    json_t *body = json_pack("{s:b,s:b,s:b}", "resend", ctl_flag(ctl, "resend"), "waive",
+                             ctl_flag(ctl, "waive"), "force", ctl->options.force);
     struct ctl_reply reply = {0};
 
     (void)args;
@@ -81,7 +81,7 @@ static int open_cluster(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-static int show_rejected(const struct ctl *ctl, json_t *list)
+static int show_list(const struct ctl *ctl, json_t *list, const char *label)
 {
     static const char *const columns[] = {"type",   "principal", "id", "player", "currency",
                                           "amount", "cause",     "at", NULL};
@@ -93,25 +93,24 @@ static int show_rejected(const struct ctl *ctl, json_t *list)
     }
     int rc = json_array_size(rows) == 0 ? CTL_OK : ctl_show_rows(rows, columns);
 
-    printf("%zu unresolved%s\n", json_array_size(rows),
+    printf("%zu %s%s\n", json_array_size(rows), label,
            json_is_true(json_object_get(list, "overflowed"))
                ? "; others did not fit in the list, so have everything resent once more"
                : "");
     return rc;
 }
 
-static int list_rejected(struct ctl *ctl, char **args, int n_args)
+static int list_all(struct ctl *ctl, const char *name, const char *label)
 {
     json_t *list = NULL;
     json_int_t from = 1;
     int rc = CTL_OK;
 
-    (void)args;
-    (void)n_args;
     while (rc == CTL_OK && from != 0) {
-        char path[CTL_PATH_MAX] = "/v1/cluster/rejected?limit=1000";
+        char path[CTL_PATH_MAX];
         struct ctl_reply reply = {0};
 
+        snprintf(path, sizeof path, "/v1/cluster/%s?limit=1000", name);
         ctl_path_add_number(path, sizeof path, "from", (uint64_t)from);
         rc = ctl_call(ctl, path, NULL, &reply);
         from = json_integer_value(json_object_get(reply.body, "next"));
@@ -123,17 +122,35 @@ static int list_rejected(struct ctl *ctl, char **args, int n_args)
         }
         ctl_reply_release(&reply);
     }
-    rc = rc == CTL_OK ? show_rejected(ctl, list) : rc;
+    rc = rc == CTL_OK ? show_list(ctl, list, label) : rc;
     json_decref(list);
     return rc;
 }
 
+static int list_rejected(struct ctl *ctl, char **args, int n_args)
+{
+    (void)args;
+    (void)n_args;
+    return list_all(ctl, "rejected", "unresolved");
+}
+
+static int list_waived(struct ctl *ctl, char **args, int n_args)
+{
+    (void)args;
+    (void)n_args;
+    return list_all(ctl, "waived", "waived");
+}
+
 const struct ctl_command ctl_reopening_commands[] = {
-    {"cluster open", "[--resend | --force]", 0, 0, CTL_OPERATOR, open_cluster,
+    {"cluster open", "[--resend [--waive] | --force]", 0, 0, CTL_OPERATOR, open_cluster,
      "Open a cluster that was restored closed. --resend enters the phase before that, which takes "
-     "lost transactions in any order. --force opens although some of them are unresolved."},
+     "lost transactions in any order. --waive lets those that are listed as rejected overdraw a "
+     "balance on their next attempt. --force opens although some of them are unresolved."},
     {"cluster rejected", "", 0, 0, CTL_OPERATOR, list_rejected,
      "List the transactions that a restored cluster has not been able to book, each with its "
      "cause."},
+    {"cluster waived", "", 0, 0, CTL_OPERATOR, list_waived,
+     "List the transactions that a restored cluster has booked although a limit, an exclusion or "
+     "another check would have stopped them."},
     {0},
 };

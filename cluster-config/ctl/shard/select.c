@@ -138,7 +138,7 @@ int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char *
 {
     bool per_node = STARTS_WITH(command->name, "cluster", "top");
     bool repeatable = STARTS_WITH(command->name, "cluster status", "cluster open",
-                                  "cluster rejected", "verify") ||
+                                  "cluster rejected", "cluster waived", "verify") ||
                       ctl->options.verify;
     struct ctl_reply reply = {0};
 

@@ -1,5 +1,6 @@
 // The lost tail of a restore is resent in any order, and gives the balance that it gave before.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
@@ -122,6 +123,50 @@ test('and so they do on two shards, of which one was restored', async (t) => {
   for (const call of calls) assert.ok(hub88.accepted(await call(client)));
   await home.ctlOk('cluster', 'open');
   for (const player of ['ann', 'bob', 'cy']) assert.equal(await balance(home, player), 9000);
+});
+
+test('a waiver ends a deadlock, and a payout that staff have booked is not debited again', async (t) => {
+  const cluster = await startCluster({ nodes: 3, config: CONFIG });
+  t.after(() => cluster.stop());
+  const { hub88 } = GAMES;
+  const client = await new hub88.Client(cluster).create(PATIENT);
+  await cluster.addPlayer('ann', '100');
+  await backUp(cluster);
+  const wallet = await client.launch({ player: 'ann', currency: 'EUR' });
+  await restore(cluster);
+  await cluster.ctlOk('cluster', 'open', '--resend');
+  await cluster.ctlOk('withdrawal', 'add', 'paid', 'ann', 'EUR', '100', 'bank', '--resent');
+  await cluster.ctlOk('withdrawal', 'confirm', 'paid');
+
+  const calls = [(c) => hub88.bet(c, wallet, 'h', 10_000), (c) => hub88.win(c, wallet, 'h', 30_000)];
+  for (const call of calls) assert.ok(RETRIES.hub88(await client.firstResponse(call)));
+  await refusesToOpen(cluster);
+  assert.match((await cluster.ctl('cluster', 'open', '--waive')).stderr, /waive needs resend/);
+  await cluster.ctlOk('cluster', 'open', '--resend', '--waive');
+  const leader = await cluster.leader();
+  await leader.kill();
+  await leader.start().ready();
+  for (const call of calls) assert.ok(hub88.accepted(await call(client)));
+
+  await cluster.ok('platform', 'PATCH', '/v1/players/ann', { status: 'self_excluded' });
+  await cluster.ok('provider', 'POST', '/v1/bets', money('running', 'ann', '1'));
+  await cluster.ctlOk('cluster', 'open');
+  await cluster.ok('gateway', 'POST', '/v1/withdrawals', payment('paid', 'ann', '100'));
+  await cluster.ok('gateway', 'POST', '/v1/withdrawals/paid/confirm', {});
+  assert.equal(await balance(cluster, 'ann'), 199);
+
+  assert.match(await cluster.ctlOk('cluster', 'waived'), /100\.0+ +insufficient_funds[^]* running .* player_blocked .*\n2 waived/);
+  const { next } = await cluster.ok('auditor', 'GET', '/v1/cluster/waived?limit=1');
+  const rest = await cluster.ok('auditor', 'GET', `/v1/cluster/waived?limit=1&from=${next}`);
+  assert.deepEqual([rest.transactions.map(({ id }) => id), rest.next], [['running'], null]);
+  await cluster.ctlOk('verify');
+  await cluster.ctlOk('ledger', '--verify');
+  const [bet] = (await cluster.ledger()).filter(({ type }) => type === 'bet');
+  writeFileSync(cluster.path('statement.csv'), `id,type,player,currency,amount\n${bet.id},bet,ann,EUR,100\n`);
+  const period = ['--from', bet.at, '--to', new Date(Date.now() + 60_000).toISOString()];
+  const { stdout, stderr } = await cluster.ctl('--json', 'reconcile', '--provider', bet.provider, ...period, 'statement.csv');
+  assert.ok(stdout, stderr);
+  assert.equal(JSON.parse(stdout).summary.matched, 1, 'the overdraft is not part of the stake');
 });
 
 test('from level 2: a paid withdrawal is booked, a new one waits, and force opens', async (t) => {
