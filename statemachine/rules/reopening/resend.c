@@ -1,6 +1,7 @@
 #include "statemachine/rules/reopening/resend.h"
 
 #include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/dialect/play.h"
 
@@ -103,6 +104,20 @@ static int name_items(struct state *s, const struct command *c, struct rejection
     return rc < 0 ? -1 : 0;
 }
 
+/* A command that is routed by what it refers to goes to any shard while no shard has that. Its
+ * next attempt may go to another one, and so would never take it off this list. 1, 0 or -1. */
+static int is_stray(const struct state *s, const struct command *c, enum verdict cause,
+                    struct fault *fault)
+{
+    struct shard_identity shard;
+
+    if ((c->player.len > 0 && c->type != COMMAND_PAYMENT) ||
+        (cause != VERDICT_UNKNOWN_TRANSACTION && cause != VERDICT_UNKNOWN_GRANT)) {
+        return 0;
+    }
+    return state_shard_identity(s, &shard, fault) < 0 ? -1 : shard.epoch != 0;
+}
+
 static int conclude(struct state *s, const struct command *c, struct attempt *a, struct decision *d,
                     struct fault *fault)
 {
@@ -115,8 +130,10 @@ static int conclude(struct state *s, const struct command *c, struct attempt *a,
     a->shown.cause = d->verdict;
     *d = (struct decision){.verdict = d->verdict == VERDICT_CLUSTER_CLOSED ? d->verdict
                                                                            : VERDICT_DEFERRED};
-    if (a->name.id.len == 0) {
-        return 0;
+    int unlisted = a->name.id.len == 0 ? 1 : is_stray(s, c, a->shown.cause, fault);
+
+    if (unlisted != 0) {
+        return unlisted < 0 ? -1 : 0;
     }
     return state_add_rejection(s, &a->name, &a->shown, fault) != 0
                ? -1

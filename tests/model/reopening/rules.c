@@ -192,7 +192,9 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }
-    uint64_t *place = place_in_list(m, c);
+    bool stray = m->epoch != 0 && (c->player.len == 0 || c->type == COMMAND_PAYMENT) &&
+                 (verdict == VERDICT_UNKNOWN_TRANSACTION || verdict == VERDICT_UNKNOWN_GRANT);
+    uint64_t *place = stray ? NULL : place_in_list(m, c);
     bool waits = !verdict_is_success(verdict) && verdict != VERDICT_ROLLED_BACK &&
                  verdict != VERDICT_WIN_NOT_HELD &&
                  (verdict != VERDICT_INVALID_STATE || c->type != COMMAND_VOID) &&
