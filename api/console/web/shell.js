@@ -13,7 +13,10 @@ import { form, input } from './ui/form.js';
 import { icon } from './ui/icons.js';
 import { button, clipped, empty, muted, notice } from './ui/widgets.js';
 
-/** The status indicator: its tone, its text, and a banner. */
+/**
+ * The status indicator: its tone, its text, and a banner.
+ * @type {Record<string, ['good' | 'warn' | 'bad', string, string?]>}
+ */
 const HEALTH = {
   healthy: ['good', 'Healthy'],
   degraded: ['warn', 'Degraded'],
