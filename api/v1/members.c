@@ -65,6 +65,11 @@ int handle_member_add(struct exchange *x)
     if (fields_read(x->tree.root, fields, 2, &request, &x->problem) != 0) {
         return -1;
     }
+    /* Only a restore marks a node as a drill, so a new one would call the production shards. */
+    if (x->api->restoration.drill) {
+        return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
+                           "A drill copy takes no new members. Restore every node with --drill.");
+    }
     if (request.address.len >= sizeof change.address) {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "address: at most %zu characters",
                            sizeof change.address - 1);
