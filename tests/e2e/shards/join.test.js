@@ -74,8 +74,10 @@ test("a proxy's 503 does not prove that nothing was applied", async (t) => {
 test('calls between shards are encrypted and share a connection', async (t) => {
   const port = home.basePort + 20;
   const sockets = [];
+  const sent = new Map();
   let traffic = '';
   const proxy = createServer((client) => {
+    client.on('data', (data) => sent.set(client, (sent.get(client) ?? '') + data));
     const server = connect(site.shards.s2.nodes[0].port, '127.0.0.1');
     client.pipe(server).pipe(client);
     for (const socket of [client, server]) {
@@ -89,7 +91,9 @@ test('calls between shards are encrypted and share a connection', async (t) => {
   await home.ctlOk('shard', 'endpoints', 's2', `http://127.0.0.1:${port}/`);
   await site.addPlayer('confidential', 's2', '100');
   for (let i = 0; i < 20; i++) await home.ok('provider', 'POST', '/v1/bets', bet('confidential'));
-  assert.ok(traffic.match(/POST \/shard\/v1/g).length > 20 && sockets.length < 10);
+  // A probe has a connection of its own, so the number of connections depends on the time.
+  const calls = [...sent.values()].map((text) => text.split('POST /shard/v1').length - 1);
+  assert.ok(calls.reduce((reused, n) => reused + n - 1, 0) >= 20, calls.join());
   assert.doesNotMatch(traffic, /confidential/);
   assert.equal((await home.request('operator', 'POST', '/shard/v1', 'no envelope')).status, 401);
 });
