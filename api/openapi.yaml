@@ -3418,7 +3418,7 @@ components:
         home: {type: boolean}
         weight: {$ref: "#/components/schemas/ShardWeight"}
         endpoints: {$ref: "#/components/schemas/ShardEndpoints"}
-        status: {type: string, enum: [up, down, restored, diverged, drill]}
+        status: {type: string, enum: [up, down, restored, diverged, replaced, drill]}
         detail: {type: string, description: Why the shard is not up.}
         cause:
           type: string

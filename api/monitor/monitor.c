@@ -11,6 +11,7 @@
 #include "api/monitor/follow.h"
 #include "api/monitor/links.h"
 #include "api/monitor/secrets.h"
+#include "api/shard/fence.h"
 
 enum {
     TICK_MS = 500,
@@ -30,7 +31,7 @@ struct monitor {
     struct follower follower;
     /* The directory_version at which each of these last succeeded, plus one. */
     uint64_t reported_version, checked_version;
-    uint64_t secrets_logged_us, follow_logged_us; /* time_steady_us; 0: nothing is wrong */
+    uint64_t secrets_logged_us, follow_logged_us, fence_logged_us; /* 0: nothing is wrong */
     unsigned follow_failures;
     bool was_ready;
     atomic_uint undecryptable;
@@ -111,6 +112,19 @@ static void probe(struct monitor *m, struct shard_call *call, const struct gate_
     links_probe(m->links, call);
 }
 
+/* Another node may have raised the fence. */
+static void check_fence(struct monitor *m, struct shard_call *call, const struct gate_view *view)
+{
+    (void)view;
+    if (call->topology == NULL || fence_load(call, 0) != 0 || !fence_is_up(call->shards)) {
+        m->fence_logged_us = 0;
+    } else if (is_due(&m->fence_logged_us)) {
+        report(m->api->reporter, LEVEL_ERROR, "shard",
+               "another cluster has replaced this shard: money requests get 503", "remedy=\"%s\"",
+               "stop one of the two for good; see docs/operating/restoring-shards.md");
+    }
+}
+
 typedef void job_fn(struct monitor *m, struct shard_call *call, const struct gate_view *view);
 
 static void run_job(struct monitor *m, job_fn *job)
@@ -137,6 +151,7 @@ static void *run_monitor(void *context)
         run_job(m, check_secrets);
         run_job(m, follow);
         run_job(m, probe);
+        run_job(m, check_fence);
     }
     return NULL;
 }

@@ -9,6 +9,7 @@
 #include "api/request/relay.h"
 #include "api/router/routes.h"
 #include "api/shard/claims.h"
+#include "api/shard/fence.h"
 
 struct rpc {
     struct exchange *x;
@@ -155,6 +156,19 @@ static bool understood(const struct rpc *r)
     return true;
 }
 
+/* Returns the reason to decline the ticket, or NULL. */
+static const char *check_ticket(struct rpc *r, const struct shard_call *call,
+                                const struct ticket *t)
+{
+    if (closed_check_ticket(r->x, t) != 0) {
+        return "it is closed after a restore";
+    }
+    if (!fence_admits(call->shards, t)) {
+        return "it " SHARD_REPLACED_TEXT;
+    }
+    return claims_admit(call, t) ? NULL : "it " SHARD_RESTORED_TEXT;
+}
+
 static void serve_ticket(struct rpc *r, const struct shard_call *call)
 {
     struct ticket *t = ticket_new(r->header.kind);
@@ -164,13 +178,10 @@ static void serve_ticket(struct rpc *r, const struct shard_call *call)
     t->urgent = (r->header.flags & RPC_URGENT) != 0;
     t->exempt = (r->header.flags & RPC_EXEMPT) != 0;
     ticket_name(t, call->request_id);
-    if (closed_check_ticket(r->x, t) != 0) {
-        send_tagged(r, RPC_DECLINED, slice_of("it is closed after a restore"));
-        ticket_release(t);
-        return;
-    }
-    if (!claims_admit(call, t)) {
-        send_tagged(r, RPC_DECLINED, slice_of("it " SHARD_RESTORED_TEXT));
+    const char *reason = check_ticket(r, call, t);
+
+    if (reason != NULL) {
+        send_tagged(r, RPC_DECLINED, slice_of(reason));
         ticket_release(t);
         return;
     }

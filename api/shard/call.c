@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "api/codec/time.h"
-#include "api/shard/shards.h"
+#include "api/shard/fence.h"
 #include "statemachine/types/level.h"
 
 enum { FAN_OUT_STACK_BYTES = 512 << 10 };
@@ -120,6 +120,9 @@ static bool above_level_2(const struct ticket *t)
 
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t)
 {
+    if (!fence_admits(call->shards, t)) {
+        return problem_set(call->problem, PROBLEM_UNAVAILABLE, "This shard " SHARD_REPLACED_TEXT);
+    }
     if (shard == SHARD_LOCAL || call->topology == NULL ||
         (shard == call->topology->self && call->probed.len == 0)) {
         return call->authoritative && check_not_restored(call) != 0

@@ -2,6 +2,8 @@
 
 #include <sys/param.h>
 
+#include "api/shard/fence.h"
+
 /* Appends one page to *log, and advances *after to its last version. */
 static int read_page(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                      uint64_t *after, struct bytes *log)
@@ -148,15 +150,18 @@ int catalogue_diverged(const struct shard_call *call, unsigned shard,
 }
 
 /* Cuts *entries before a map with the cluster_id of a restored shard. Such a map is either of an
- * earlier restore of the same backup, or a repair is about to deliver it. */
-static bool withhold_admission(struct slice *entries, const struct shard_status *status)
+ * earlier restore of the same backup, or a repair is about to deliver it. Any other shard stops
+ * before a map that replaces it, after which it would pass for a restored one. */
+static bool withhold(struct slice *entries, const struct shard_status *status)
 {
     for (struct cursor in = cursor_of(entries->base, entries->len); in.left > 0;) {
         size_t left = in.left;
         const struct catalogue_entry entry = catalogue_entry_take(&in);
         struct shard_map map;
 
-        if (find_admission(&entry, status, &map) != NULL) {
+        if (find_admission(&entry, status, &map) != NULL ||
+            (entry.kind == CATALOGUE_MAP && shard_map_decode(entry.row, &map) == 0 &&
+             fence_is_due(&map, status))) {
             entries->len -= left;
             return true;
         }
@@ -175,12 +180,15 @@ static int extend(const struct shard_call *call, unsigned shard, const struct sh
     }
     if (rc == 0 && (rc = catalogue_read(call, SHARD_HOME, status->catalogue_version, &log)) == 0) {
         struct slice entries = slice_of_bytes(&log);
-        bool withheld = withhold_admission(&entries, status);
+        bool withheld = withhold(&entries, status);
 
         rc = catalogue_write(call, shard, entries);
+        if (rc == 0 && withheld && !status->restored && shard == SHARD_LOCAL) {
+            rc = fence_raise(call, status->epoch);
+        }
         if (rc == 0 && withheld) {
-            rc = problem_set(call->problem, PROBLEM_UNAVAILABLE, "Shard %s " SHARD_RESTORED_TEXT,
-                             status->name);
+            rc = problem_set(call->problem, PROBLEM_UNAVAILABLE, "Shard %s %s", status->name,
+                             status->restored ? SHARD_RESTORED_TEXT : SHARD_REPLACED_TEXT);
         }
     }
     bytes_release(&log);

@@ -22,7 +22,8 @@ enum rpc_cause rpc_cause_of(struct slice reason)
     if (slice_is(reason, RPC_CLOCK_TEXT)) {
         return CAUSE_CLOCK_SKEW;
     }
-    if (slice_is(reason, RPC_NOT_A_SHARD_TEXT) || slice_is(reason, RPC_OTHER_SHARD_TEXT)) {
+    if (slice_is(reason, RPC_NOT_A_SHARD_TEXT) || slice_is(reason, RPC_OTHER_SHARD_TEXT) ||
+        slice_is(reason, "it " SHARD_REPLACED_TEXT)) {
         return CAUSE_WRONG_CLUSTER;
     }
     return slice_is(reason, "it " SHARD_RESTORED_TEXT) ? CAUSE_RESTORED : CAUSE_NO_LEADER;

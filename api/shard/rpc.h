@@ -16,6 +16,7 @@
 #define RPC_NOT_A_SHARD_TEXT "it is not a shard of this deployment"
 #define RPC_OTHER_SHARD_TEXT "it belongs to another shard or deployment"
 #define SHARD_RESTORED_TEXT  "was restored from a backup; run: florinctl shard repair"
+#define SHARD_REPLACED_TEXT  "was replaced by another cluster; stop one of the two for good"
 
 enum { RPC_HEADER_MAX = 512, RPC_CLOCK_SKEW_MS = 60000 };
 

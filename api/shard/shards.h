@@ -38,7 +38,8 @@ struct shards {
     struct topology *known;                   /* every revision seen */
     _Atomic(const struct topology *) current; /* the newest; NULL: unsharded */
     atomic_uint_fast64_t loaded_version;      /* the directory_version at the last load */
-    atomic_bool confirmed; /* the map has been read linearizably since the start */
+    atomic_bool confirmed;               /* the map has been read linearizably since the start */
+    atomic_uint own_epoch, fenced_epoch; /* see fence.h */
 };
 
 /* Borrows the gate and the origins. */

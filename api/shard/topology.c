@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/shard/fence.h"
 #include "api/shard/placement_cache.h"
-#include "api/shard/shards.h"
 
 struct shards *shards_new(struct gate *gate, struct origins *origins, const char *cluster_id,
                           const struct keyring *keyring, unsigned workers)
@@ -57,7 +57,7 @@ static uint64_t order(const struct topology *t)
     return t == NULL ? 0 : (uint64_t)t->map.epoch << 32 | t->map.revision;
 }
 
-static bool is_replaced(const struct shards *shards, const struct topology *t)
+static bool names_other(const struct shards *shards, const struct topology *t)
 {
     return t->self != SHARD_NONE &&
            !slice_is(t->map.shards[t->self].cluster_id, shards->cluster_id);
@@ -70,7 +70,7 @@ static const struct topology *intern(struct shards *shards, struct slice self, s
     struct topology *t = shards->known;
 
     while (t != NULL && !(slice_equal(slice_of_bytes(&t->encoded), map) &&
-                          t->restored == (restored || is_replaced(shards, t)))) {
+                          t->restored == (restored || names_other(shards, t)))) {
         t = t->older;
     }
     if (t != NULL || (t = calloc(1, sizeof *t)) == NULL) {
@@ -83,11 +83,11 @@ static const struct topology *intern(struct shards *shards, struct slice self, s
     }
     memcpy(t->self_name, self.base, self.len);
     t->self = shard_map_find(&t->map, self);
-    t->restored = restored || is_replaced(shards, t);
+    t->restored = restored || names_other(shards, t);
     t->older = shards->known;
     shards->known = t;
     /* An overruled map serves only its call: a repair may have admitted this shard meanwhile. */
-    if (t->restored == is_replaced(shards, t) && order(t) >= order(atomic_load(&shards->current))) {
+    if (t->restored == names_other(shards, t) && order(t) >= order(atomic_load(&shards->current))) {
         atomic_store(&shards->current, t);
     }
     return t;
@@ -135,7 +135,8 @@ int shards_load(struct shard_call *call)
     gate_view(shards->gate, &view);
     if (view.feature_level >= FEATURE_LEVEL_2 &&
         view.directory_version != atomic_load(&shards->loaded_version)) {
-        if (read_map(call, SHARD_LOCAL, TICKET_STALE_QUERY) != 0) {
+        if (read_map(call, SHARD_LOCAL, TICKET_STALE_QUERY) != 0 ||
+            (call->topology != NULL && fence_load(call, call->topology->map.epoch) != 0)) {
             return -1;
         }
         atomic_store(&shards->loaded_version, view.directory_version);

@@ -5,6 +5,7 @@
 #include "api/request/parameters.h"
 #include "api/shard/catalogue.h"
 #include "api/shard/claims.h"
+#include "api/shard/fence.h"
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/map_edit.h"
 
@@ -47,7 +48,10 @@ static int check_shard(struct shard_call *call, unsigned shard, void *context)
         return 0;
     }
     health->phase = read_phase(*call, shard);
-    if (!health->state.restored) {
+    if (fence_read(call, shard, health->state.epoch) == 1) {
+        health->status = "replaced";
+        snprintf(health->detail, sizeof health->detail, "It " SHARD_REPLACED_TEXT ".");
+    } else if (!health->state.restored) {
         health->status = "up";
         call->cause = NULL;
         health->has_mode = follow_read_mode(call, shard, &health->follows_members) == 0;

@@ -119,6 +119,12 @@ int ctl_shard_verify_players(struct ctl *ctl, const json_t *shards)
                         "shard repair`",
                         id);
     }
+    if (any_has_status(shards, "replaced", &id)) {
+        return ctl_fail(CTL_REFUSED,
+                        "another cluster has replaced shard %s; stop one of the two for good, and "
+                        "run `florinctl shard repair`",
+                        id);
+    }
     if (any_has_status(shards, "restored", &id)) {
         ctl_say(ctl, "Not checked for duplicate players: shard %s awaits `florinctl shard repair`.",
                 id);

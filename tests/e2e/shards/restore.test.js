@@ -33,6 +33,12 @@ async function assertFails(result, message) {
   assert.match(stderr, message);
 }
 
+async function assertFenced(cluster, player) {
+  const { status, text } = await once(cluster, 'provider', 'POST', '/v1/bets', bet(player));
+  assert.equal(status, 503, text);
+  assert.match(text, /replaced by another cluster/);
+}
+
 test('a home shard that is restored twice from one file is rebuilt twice', async () => {
   const file = await site.backUp('home');
   await site.addPlayer('ann', 's2', '100');
@@ -96,7 +102,8 @@ test('a home shard that returns after a copy took over reports no revocation as 
   );
   const { code, stderr } = await home.ctl('key', 'disable', idOf(atHome));
   assert.deepEqual([code, await accepts(s2, atHome)], [4, true], stderr);
-  await hasStatuses('up,diverged,diverged');
+  await hasStatuses('replaced,diverged,diverged');
+  await assertFenced(home, 'of-s3');
   await assertFails(home.ctl('verify'), /catalogue of shard s2 differs/);
   await waitFor('the warning', () => /catalogue that differs/.test(s2.nodes[0].log()));
 
@@ -104,6 +111,37 @@ test('a home shard that returns after a copy took over reports no revocation as 
   await hasStatuses('up,up,up');
   for (const [key, valid] of [[atHome, false], [atCopy, false], [reenabled, true], [added, true]]) {
     assert.deepEqual(await everywhere((via) => accepts(via, key)), Array(3).fill(valid));
+  }
+});
+
+test('a shard that returns beside its replacement serves no player until a repair picks it', async () => {
+  await site.addPlayer('fenced', 's2', '100');
+  const [node] = s2.nodes;
+  const file = await site.backUp('s2');
+  for (const sameId of [false, true]) {
+    if (sameId) await site.restore('s2', file).then(site.repair);
+    await node.kill();
+    await site.withCopy(file, [], async (copy) => {
+      await home.ctlOk('shard', 'endpoints', 's2', copy.nodes[0].url, '--timeout', '90s');
+      await site.repair();
+      await node.start().ready();
+      await waitFor('the fence', async () => (await once(s2, 'provider', 'POST', '/v1/bets', bet('fenced'))).status === 503);
+      await assertFenced(s2, 'fenced');
+      const excluded = await once(s2, 'platform', 'PATCH', '/v1/players/fenced', { status: 'self_excluded' });
+      assert.equal(excluded.status, 503);
+      assert.equal(await betCode(copy, 'fenced'), 'applied');
+    });
+    await home.ctlOk('shard', 'endpoints', 's2', node.url, '--timeout', '90s');
+    await hasStatuses('up,replaced,up');
+    await without(home, () =>
+      without(s3, async () => {
+        await node.kill();
+        await node.start().ready();
+        await assertFenced(s2, 'fenced');
+      }),
+    );
+    await site.repair();
+    assert.deepEqual(await everywhere((via) => betCode(via, 'fenced')), Array(3).fill('applied'));
   }
 });
 
@@ -123,6 +161,8 @@ test('a drill copy serves its own data and talks to no shard', async () => {
       await copy.ctlOk('ledger', '--verify', '--shard', shard);
       await assertFails(copy.ctl('ledger', '--shard', 's2'), /drill copy of another shard/);
       await assertFails(copy.ctl('shard', 'repair'), /drill/);
+      const member = { id: 2, address: `127.0.0.1:${copy.basePort + 30}` };
+      assert.match((await once(copy, 'operator', 'POST', '/v1/cluster/members', member)).text, /no new members/);
       await assertFails(home.ctl('shard', 'endpoints', shard, copy.nodes[0].url), /drill/);
       assert.notEqual((await once(copy, 'provider', 'POST', '/v1/bets', bet('ann'))).status, 422);
       assert.ok(await accepts(copy, key), 'it does not follow the catalogue');

@@ -1,0 +1,132 @@
+#include "api/shard/fence.h"
+
+#include <sodium.h>
+
+#include "statemachine/types/reopening/phase.h"
+
+/* The map's secret keeps a player from having the mark's name. */
+static void append_mark(const struct shard_call *call, uint32_t epoch, struct bytes *page)
+{
+    const struct shard_map *map = &call->topology->map;
+    uint8_t digest[crypto_generichash_BYTES_MIN], encoded[4];
+    char name[2 * sizeof digest + 1];
+
+    store_le32(encoded, epoch);
+    crypto_generichash(digest, sizeof digest, encoded, sizeof encoded, map->secret,
+                       sizeof map->secret);
+    sodium_bin2hex(name, sizeof name, digest, sizeof digest);
+    placement_append(page, (struct placement){slice_of(name), SHARD_HOME});
+}
+
+static void advance(atomic_uint *epoch, unsigned to)
+{
+    for (unsigned now = atomic_load(epoch);
+         now < to && !atomic_compare_exchange_weak(epoch, &now, to);) {
+    }
+}
+
+bool fence_is_due(const struct shard_map *later, const struct shard_status *status)
+{
+    unsigned self = shard_map_find(later, slice_of(status->name));
+
+    return !status->restored && self != SHARD_NONE && later->epoch > status->epoch &&
+           !slice_is(later->shards[self].cluster_id, status->cluster_id);
+}
+
+int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch)
+{
+    struct bytes page = {0}, reply = {0};
+    struct shard_call plain = *call;
+
+    plain.authoritative = false;
+    append_mark(call, epoch, &page);
+    const struct query q = {QUERY_DIRECTORY, .payload = slice_of_bytes(&page)};
+    int rc = shard_query(&plain, shard, TICKET_STALE_QUERY, &q, &reply);
+
+    rc = rc != 0 ? -1 : reply.len == 1 && reply.base[0] != SHARD_NONE;
+    bytes_release(&page);
+    bytes_release(&reply);
+    return rc;
+}
+
+int fence_raise(const struct shard_call *call, uint32_t epoch)
+{
+    struct shard_call plain = *call;
+    struct bytes page = {0};
+    int rc = fence_read(call, SHARD_LOCAL, epoch);
+
+    advance(&call->shards->fenced_epoch, epoch);
+    plain.authoritative = false;
+    append_mark(call, epoch, &page);
+    rc = rc == 0 ? shard_send(&plain, SHARD_LOCAL, COMMAND_PLACE, &page, NULL) : rc;
+    bytes_release(&page);
+    return rc < 0 ? -1 : 0;
+}
+
+int fence_consider(const struct shard_call *call, const struct shard_map *peer)
+{
+    struct shard_call plain = *call;
+    struct shard_status own;
+
+    if (peer->epoch <= atomic_load(&call->shards->own_epoch)) {
+        return 0;
+    }
+    plain.authoritative = false;
+    if (shard_status_read(&plain, SHARD_LOCAL, TICKET_STALE_QUERY, &own) != 0) {
+        return -1;
+    }
+    if (fence_is_due(peer, &own)) {
+        return fence_raise(call, own.epoch);
+    }
+    if (own.restored || call->topology->self != SHARD_HOME) {
+        return 0;
+    }
+    /* Only a home shard begins epochs. A second one has this cluster_id if both were restored from
+     * one backup. This node may also just lag. */
+    if (shard_status_read(&plain, SHARD_LOCAL, TICKET_QUERY, &own) != 0) {
+        return -1;
+    }
+    return !own.restored && peer->epoch > own.epoch ? fence_raise(call, own.epoch) : 0;
+}
+
+int fence_load(const struct shard_call *call, uint32_t epoch)
+{
+    advance(&call->shards->own_epoch, epoch);
+    epoch = atomic_load(&call->shards->own_epoch);
+    int rc = fence_read(call, SHARD_LOCAL, epoch);
+
+    if (rc == 1) {
+        advance(&call->shards->fenced_epoch, epoch);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+bool fence_is_up(const struct shards *shards)
+{
+    unsigned epoch = atomic_load(&shards->fenced_epoch);
+
+    return epoch != 0 && atomic_load(&shards->own_epoch) <= epoch;
+}
+
+bool fence_admits(const struct shards *shards, const struct ticket *t)
+{
+    if (!fence_is_up(shards)) {
+        return true;
+    }
+    struct cursor frames = cursor_of(t->in.base, t->in.len);
+    struct command c;
+    struct query q;
+    struct fault fault;
+    struct slice frame;
+
+    if (t->kind != TICKET_COMMANDS) {
+        return query_decode(t->in.base, t->in.len, &q, &fault) != 0 || !query_serves_game(&q);
+    }
+    while (frame_next(&frames, &frame)) {
+        if (command_decode(frame.base, frame.len, &c, &fault) == 0 &&
+            (c.player.len > 0 || c.type == COMMAND_GRANT || command_traffic(&c) != TRAFFIC_ADMIN)) {
+            return false;
+        }
+    }
+    return true;
+}

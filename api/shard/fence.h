@@ -1,0 +1,31 @@
+/* Stops a cluster that another one has replaced as its shard from serving players.
+ *
+ * The fence is a mark in the cluster's own directory, so it survives restarts and needs only
+ * feature level 2. It holds for one epoch of the cluster's own map: a repair that includes the
+ * cluster lifts it. Conventions are those of shards.h. */
+#ifndef FLORIN_SHARD_FENCE_H
+#define FLORIN_SHARD_FENCE_H
+
+#include "api/shard/status.h"
+
+/* True if a later map gives the shard of *status, which was not restored, to another cluster. */
+bool fence_is_due(const struct shard_map *later, const struct shard_status *status);
+
+/* Fences this node's shard, whose own map has this epoch. */
+int fence_raise(const struct shard_call *call, uint32_t epoch);
+
+/* Raises the fence if another shard's map shows that this cluster was replaced. */
+int fence_consider(const struct shard_call *call, const struct shard_map *peer);
+
+/* By a stale read: 1 if the shard is fenced at this epoch of its map, else 0 or -1. */
+int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
+
+/* Notes the epoch of this node's own map, or 0 if it is unchanged, and reads the mark. */
+int fence_load(const struct shard_call *call, uint32_t epoch);
+
+bool fence_is_up(const struct shards *shards);
+
+/* False if the fence is up and the ticket moves money, changes a player or serves a game. */
+bool fence_admits(const struct shards *shards, const struct ticket *t);
+
+#endif
