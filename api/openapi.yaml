@@ -1265,6 +1265,7 @@ paths:
   /v1/grants/{id}:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string}}
+      - {name: player, in: query, description: "Selects this player's shard, if several shards have the id.", schema: {$ref: "#/components/schemas/LongId"}}
     get:
       operationId: getGrant
       summary: Get a grant
@@ -1732,6 +1733,22 @@ paths:
           description: The progress.
           content:
             application/json: {schema: {$ref: "#/components/schemas/ShardRepairStep"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/shards/conflicts:
+    get:
+      operationId: listConflicts
+      summary: List payments and grants that two shards have given to different players
+      description: |
+        Reads every shard's ledger. A page may be empty and still have a `next`, and a conflict may be
+        listed more than once. The list is empty below feature level 3.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: after, in: query, description: The `next` of the previous response., schema: {type: string}}
+      responses:
+        "200":
+          description: A page of conflicts.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Conflicts"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/shards/duplicates:
     get:
@@ -3475,9 +3492,34 @@ components:
         frozen: {type: integer, description: Duplicate players frozen in this step.}
         conflicts:
           type: array
-          description: Ids of payments that one shard has handed over and another has assigned.
+          description: Ids of payments and grants whose holders this step has frozen; see `GET /v1/shards/conflicts`.
           items: {type: string}
         home_reachable: {type: boolean, description: "In the last step: whether the home shard answers at its endpoints."}
+        next: {type: string, nullable: true}
+    Conflicts:
+      type: object
+      required: [conflicts, next]
+      properties:
+        conflicts:
+          type: array
+          items:
+            type: object
+            required: [id, holders]
+            properties:
+              gateway: {type: string, description: Of a payment.}
+              provider: {type: string, description: Of a grant.}
+              id: {type: string}
+              refund_id: {type: string, description: A refund with this id retracts the payment from one holder.}
+              holders:
+                type: array
+                items:
+                  type: object
+                  required: [shard, player, currency]
+                  properties:
+                    shard: {type: string}
+                    player: {type: string}
+                    currency: {type: string}
+                    transaction: {type: string, description: "The id of the deposit, or of the win that paid the grant."}
         next: {type: string, nullable: true}
     Duplicate:
       type: object

@@ -1,6 +1,7 @@
 #include "api/shard/directory.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "api/shard/placement_cache.h"
@@ -197,10 +198,32 @@ int directory_place(struct shard_call *call, struct placement *players, size_t n
     return rc;
 }
 
+int directory_match(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
+                    const struct query *q, struct owner *owner)
+{
+    struct query detailed = *q;
+    struct bytes reply = {0};
+
+    detailed.limit = OWNER_WITH_HOLDING;
+    int rc = shard_query(call, shard, kind, &detailed, &reply);
+    struct cursor in = cursor_of(reply.base, reply.len);
+
+    *owner = (struct owner){shard, cursor_u8(&in), .standing = STANDING_OWN};
+    if (in.left > 0) {
+        const struct holding holding = holding_take(&in);
+
+        owner->standing = holding.standing;
+        snprintf(owner->player, sizeof owner->player, "%.*s", (int)holding.player.len,
+                 holding.player.base);
+    }
+    bytes_release(&reply);
+    return rc;
+}
+
 struct search {
     enum ticket_kind kind;
     const struct query *query;
-    enum owner_match matches[SHARDS_MAX + 1];
+    struct owner matches[SHARDS_MAX + 1];
     atomic_bool found;
 };
 
@@ -212,15 +235,27 @@ static bool is_conclusive(enum owner_match match)
 static int match_shard(struct shard_call *call, unsigned shard, void *context)
 {
     struct search *search = context;
-    struct bytes reply = {0};
-    int rc = shard_query(call, shard, search->kind, search->query, &reply);
+    struct owner *owner = &search->matches[shard];
+    int rc = directory_match(call, shard, search->kind, search->query, owner);
 
-    search->matches[shard] = reply.len == 1 ? reply.base[0] : MATCH_NONE;
-    if (is_conclusive(search->matches[shard]) && search->matches[shard] != MATCH_HANDED_OVER) {
+    if (is_conclusive(owner->match) && owner->match != MATCH_HANDED_OVER) {
         atomic_store(&search->found, true);
     }
-    bytes_release(&reply);
     return rc;
+}
+
+/* Positive if `a` is the better match, and 0 if nothing tells the two apart. */
+static int compare_owners(const struct owner *a, const struct owner *b)
+{
+    bool same_player = a->player[0] != '\0' && strcmp(a->player, b->player) == 0;
+
+    if (a->match != b->match) {
+        return (int)a->match - (int)b->match;
+    }
+    if (same_player || a->standing == STANDING_RETRACTED || b->standing == STANDING_RETRACTED) {
+        return (int)a->standing - (int)b->standing;
+    }
+    return 0;
 }
 
 /* "Not found" holds only if no shard was added without this node's knowledge. */
@@ -253,12 +288,17 @@ int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const s
         failed |= shards_fan_out(&part, last, match_shard, &search);
     }
 
-    *owner = (struct owner){SHARD_HOME, search.matches[SHARD_HOME]};
+    *owner = search.matches[SHARD_HOME];
+    owner->shard = SHARD_HOME;
     for (unsigned other = SHARD_HOME + 1; other <= SHARDS_MAX; other++) {
-        if (search.matches[other] > owner->match) {
-            *owner = (struct owner){other, search.matches[other]};
+        int order = search.matches[other].match == MATCH_NONE
+                        ? -1
+                        : compare_owners(&search.matches[other], owner);
+
+        if (order > 0) {
+            *owner = search.matches[other];
             tied = false;
-        } else if (search.matches[other] == owner->match) {
+        } else if (order == 0) {
             tied = owner->match != MATCH_HANDED_OVER && owner->match != MATCH_TAKEN_OVER;
         }
     }

@@ -2,7 +2,6 @@
 
 #include "api/shard/directory.h"
 #include "statemachine/types/shard/handover.h"
-#include "statemachine/types/texts.h"
 
 static int decode(const struct shard_call *call, struct cursor in, struct handover *h)
 {
@@ -123,8 +122,7 @@ int handovers_resume(struct shard_call *call, uint64_t *settled)
     return state < 0 || continue_index(call, reserve_ms) != 0 || failed != 0 ? -1 : 0;
 }
 
-int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position,
-                    struct bytes *conflicts)
+int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position)
 {
     const struct query q = {QUERY_HANDOVER, .seq = position};
     struct bytes reply = {0};
@@ -134,7 +132,6 @@ int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position,
     if (rc > HANDOVER_NONE) {
         rc = commit(call, &h, h.former & ~SHARD_BIT(h.holder));
         if (rc != 0 && call->problem->verdict == VERDICT_CANNOT_HAND_OVER) {
-            text_append(conflicts, h.payment.id);
             *call->problem = (struct problem){0};
             rc = 0;
         }

@@ -18,9 +18,8 @@ int handover_follow(struct shard_call *call, struct slice gateway, struct slice 
 int handovers_resume(struct shard_call *call, uint64_t *settled);
 
 /* Repeats a shard's handover, by its position from 1, on every shard that took part. Returns 1
- * beyond the last one. If one of them has assigned the payment instead, as backups of different
- * histories can, appends its id to the texts in *conflicts. */
-int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position,
-                    struct bytes *conflicts);
+ * beyond the last one. It stops at one that has assigned the payment instead, as backups of
+ * different histories can. */
+int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position);
 
 #endif

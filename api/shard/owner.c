@@ -5,6 +5,7 @@
 #include "api/shard/directory.h"
 #include "api/shard/handovers.h"
 #include "api/shard/placement_cache.h"
+#include "api/shard/strays.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 
@@ -41,23 +42,16 @@ static int place(struct shard_call *call, struct slice player, unsigned *shard)
     return 0;
 }
 
-static int find_shard(struct shard_call *call, enum ticket_kind kind, const struct query *q,
-                      unsigned *shard)
-{
-    struct owner owner;
-    int rc = directory_find_owner(call, kind, q, &owner);
-
-    *shard = owner.shard;
-    return rc;
-}
-
 static int owner_of_id(struct shard_call *call, enum owned_kind kind, const struct command *c,
                        struct slice id, unsigned *shard)
 {
     const struct query q = {QUERY_OWNER, c->provider.len > 0 ? c->provider : c->principal, id,
                             .name = c->gateway, .seq = kind};
+    struct owner owner;
+    int rc = directory_find_owner(call, TICKET_QUERY, &q, &owner);
 
-    return find_shard(call, TICKET_QUERY, &q, shard);
+    *shard = owner.shard;
+    return rc != 0 ? -1 : strays_secure(call, c, &owner);
 }
 
 /* A payment for an unknown player is booked as unallocated. Placing the id makes a redelivery reach
@@ -147,7 +141,7 @@ static int owner_of_payment(struct shard_call *call, const struct command *c, un
                           c, &owner);
 
     *shard = owner.shard;
-    return rc;
+    return rc != 0 ? -1 : strays_secure(call, c, &owner);
 }
 
 int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard)
@@ -165,7 +159,7 @@ int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard
         return 0; /* the shard that its token names */
     }
     if (c->player.len > 0) {
-        return owner_of_player(call, c->player, shard);
+        return owner_of_player(call, c->player, shard) != 0 ? -1 : strays_follow(call, c, shard);
     }
     if (c->type == COMMAND_PLAY) { /* PLAY_PAYS_GRANT */
         struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
@@ -173,7 +167,7 @@ int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard
         return owner_of_id(call, OWNED_GRANT, c, play_step_take(&steps).reference, shard);
     }
     if (c->type == COMMAND_GRANT) {
-        return owner_of_id(call, OWNED_GRANT, c, c->id, shard);
+        return *shard != SHARD_LOCAL ? 0 : owner_of_id(call, OWNED_GRANT, c, c->id, shard);
     }
     return c->original.len > 0 ? owner_of_id(call, OWNED_TRANSACTION, c, c->original, shard) : 0;
 }
@@ -193,5 +187,9 @@ int owner_of_query(struct shard_call *call, enum ticket_kind kind, const struct 
     } else if (q->type != QUERY_TRANSACTION) {
         return 0;
     }
-    return *shard != SHARD_LOCAL ? 0 : find_shard(call, kind, &search, shard);
+    struct owner owner = {.shard = *shard};
+    int rc = *shard != SHARD_LOCAL ? 0 : directory_find_owner(call, kind, &search, &owner);
+
+    *shard = owner.shard;
+    return rc;
 }

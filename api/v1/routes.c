@@ -154,6 +154,7 @@ static const struct route routes[] = {
     {"GET", "/v1/shards", READERS, BODY_NONE, ON_THIS_NODE, .handle = handle_shard_list},
     {"POST", "/v1/shards", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_shard_add},
     {"POST", "/v1/shards/repair", OPERATOR, BODY_OPTIONAL, ON_HOME, .handle = handle_shard_repair},
+    {"GET", "/v1/shards/conflicts", READERS, BODY_NONE, ON_ALL, .handle = handle_conflict_list},
     {"GET", "/v1/shards/duplicates", READERS, BODY_NONE, ON_ALL, .handle = handle_duplicate_list},
     {"POST", "/v1/shards/duplicates/{id}/merge", PLATFORM, BODY_REQUIRED, ON_ALL,
      .handle = handle_duplicate_merge, .long_ids = true},

@@ -59,8 +59,8 @@ static int sweep_grants(const struct state *s, struct sweep *at, char last[stati
     return rc < 0 ? -1 : 0;
 }
 
-static int sweep_ledger(const struct state *s, struct sweep *at, struct bytes *claims,
-                        struct fault *fault)
+static int sweep_ledger(const struct state *s, bool all_unallocated, struct sweep *at,
+                        struct bytes *claims, struct fault *fault)
 {
     for (unsigned scanned = 0, n = 0;
          at->seq <= s->seq && scanned < RECORDS_SCANNED_MAX && n < CLAIM_PAGE_MAX; scanned++) {
@@ -68,7 +68,9 @@ static int sweep_ledger(const struct state *s, struct sweep *at, struct bytes *c
         int rc = state_record(s, at->seq++, &r, fault);
 
         if (rc == 0 && (r.type == COMMAND_DEPOSIT || r.type == COMMAND_UNALLOCATED)) {
-            rc = state_claims_payments(s, r.gateway, fault);
+            rc = all_unallocated && r.type == COMMAND_UNALLOCATED
+                     ? 1
+                     : state_claims_payments(s, r.gateway, fault);
         }
         if (rc < 0) {
             return -1;
@@ -96,7 +98,7 @@ int query_sweep(const struct state *s, const struct query *q, struct bytes *out,
         return -1;
     }
     int rc = at.seq == 0 ? sweep_grants(s, &at, last, &claims, fault)
-                         : sweep_ledger(s, &at, &claims, fault);
+                         : sweep_ledger(s, q->limit == SWEEP_ALL_UNALLOCATED, &at, &claims, fault);
 
     claim_page_append(out, &(struct claim_page){shard.epoch, shard.self, true, at});
     bytes_append(out, claims.base, claims.len);

@@ -37,17 +37,13 @@ static int read_directory(const struct state *s, struct slice players, struct by
 
     for (struct placement p = placement_take(&in); !in.failed && out->len < DIRECTORY_PAGE_MAX;
          p = placement_take(&in)) {
-        char mark[DUPLICATE_MARK_BYTES];
-        unsigned marked = SHARD_NONE;
+        int stray = 0;
 
         if (state_locate(s, p.player, &p.shard, fault) != 0 ||
-            (p.shard == SHARD_HERE &&
-             state_locate(s, duplicate_mark(p.player, SHARD_NONE, mark), &marked, fault) != 0)) {
+            (p.shard == SHARD_HERE && (stray = state_is_stray(s, p.player, fault)) < 0)) {
             return -1;
         }
-        /* A player who happens to have the mark's name is no mark. */
-        bytes_append_u8(out, marked == SHARD_NONE || marked == SHARD_HERE ? (uint8_t)p.shard
-                                                                          : SHARD_NONE);
+        bytes_append_u8(out, stray ? SHARD_NONE : (uint8_t)p.shard);
     }
     return 0;
 }
@@ -103,37 +99,75 @@ static int match_payment(struct state *s, const struct query *q, struct fault *f
 }
 
 /* Returns an enum owner_match, or -1. */
-static int match_owner(struct state *s, const struct query *q, struct fault *fault)
+static int match_transaction(struct state *s, const struct query *q, struct holding *h,
+                             struct fault *fault)
 {
-    struct payment_name name = {q->principal, q->id, .gateway = q->name};
+    struct payment_name name = {q->principal, q->id, q->name, .player = q->player};
     enum owner_match match = MATCH_EXACT;
     struct entry_ref found;
-    int rc;
+    int rc = state_id_space(s, q->principal, q->player, &found.ids, fault);
+
+    rc = rc != 0 ? -1 : state_find_transaction(s, found.ids, q->id, &found.transaction, fault);
+    if (rc == 1 && found.transaction.seq != 0 &&
+        state_record(s, found.transaction.seq, &found.record, fault) != 0) {
+        return -1;
+    }
+    if (rc == 0) {
+        rc = state_payment(s, &name, &found, fault);
+        match = rc == 1 && (q->name.len > 0 || slice_equal(found.record.gateway, q->principal))
+                    ? MATCH_SHARED_ID
+                    : MATCH_OTHER_REPORTER;
+    }
+    if (rc == 0) {
+        name.any_reporter = true;
+        rc = state_payment(s, &name, &found, fault);
+    }
+    if (rc < 1 || found.transaction.seq == 0) {
+        return rc == 1 ? MATCH_TOMBSTONE : rc;
+    }
+    return holding_of_entry(s, &found, h, fault) != 0 ? -1 : (int)match;
+}
+
+/* Likewise. *h starts as that of a missing id. */
+static int match_owner(struct state *s, const struct query *q, struct holding *h,
+                       struct fault *fault)
+{
+    const struct claimed_id claim = {q->seq == OWNED_GRANT ? CLAIM_GRANT : CLAIM_PAYMENT,
+                                     q->principal, q->id};
+    int rc = 0;
 
     if (s->level >= FEATURE_LEVEL_3 && (q->seq == OWNED_UNALLOCATED || q->seq == OWNED_PAYMENT) &&
         (rc = match_payment(s, q, fault)) != MATCH_NONE) {
-        return rc;
+        if (rc < 0 || holding_of_claim(s, &claim, h, fault) != 0) {
+            return -1;
+        }
+        return h->standing == STANDING_RETRACTED ? MATCH_OTHER_REPORTER : rc;
     }
     if (q->seq == OWNED_GRANT) {
         rc = state_grant(s, q->principal, q->id, &(struct grant){0}, fault);
     } else if (q->seq == OWNED_UNALLOCATED) {
         rc = state_unallocated(s, q->principal, q->id, &(struct unallocated){0}, fault);
-    } else {
-        rc = state_find_transaction(s, (struct id_space){.principal = q->principal}, q->id,
-                                    &found.transaction, fault);
-        if (rc == 0) {
-            rc = state_payment(s, &name, &found, fault);
-            match = rc == 1 && (q->name.len > 0 || slice_equal(found.record.gateway, q->principal))
-                        ? MATCH_SHARED_ID
-                        : MATCH_OTHER_REPORTER;
-        }
-        if (rc == 0) {
-            name.any_reporter = true;
-            rc = state_payment(s, &name, &found, fault);
-        }
-        match = rc == 1 && found.transaction.seq == 0 ? MATCH_TOMBSTONE : match;
+    } else if (q->seq == OWNED_ENTRY && s->level >= FEATURE_LEVEL_3) {
+        rc = state_carried(s, q->principal, q->id, &(struct carried_entry){0}, fault);
     }
-    return rc == 1 ? (int)match : rc;
+    if (rc != 0) {
+        return rc < 0 || holding_of_claim(s, &claim, h, fault) != 0 ? -1 : MATCH_EXACT;
+    }
+    return q->seq == OWNED_GRANT || q->seq == OWNED_UNALLOCATED ? MATCH_NONE
+                                                                : match_transaction(s, q, h, fault);
+}
+
+static int read_owner(struct state *s, const struct query *q, struct bytes *out,
+                      struct fault *fault)
+{
+    struct holding h = {.standing = STANDING_REJECTED};
+    int rc = match_owner(s, q, &h, fault);
+
+    bytes_append_u8(out, (uint8_t)rc);
+    if (rc >= 0 && q->limit == OWNER_WITH_HOLDING) {
+        holding_append(out, &h);
+    }
+    return rc;
 }
 
 int query_for_shard(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
@@ -157,9 +191,10 @@ int query_for_shard(struct machine *m, const struct query *q, struct answer *a, 
 
         rc = state_roster(&m->state, &roster, fault);
         bytes_append(&m->records, roster.base, roster.len);
+    } else if (q->type == QUERY_HOLDINGS) {
+        rc = query_holdings(&m->state, q, &m->records, fault);
     } else {
-        rc = match_owner(&m->state, q, fault);
-        bytes_append_u8(&m->records, (uint8_t)rc);
+        rc = read_owner(&m->state, q, &m->records, fault);
     }
     a->payload = slice_of_bytes(&m->records);
     return rc < 0 ? -1 : 0;

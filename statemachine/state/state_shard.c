@@ -93,6 +93,24 @@ int state_locate(const struct state *s, struct slice player, unsigned *shard, st
     return rc < 0 ? -1 : 0;
 }
 
+/* A player who happens to have the mark's name is no mark, and on the home shard, which has no
+ * strays, neither is that player's directory entry. */
+int state_is_stray(const struct state *s, struct slice player, struct fault *fault)
+{
+    char mark[DUPLICATE_MARK_BYTES];
+    unsigned marked;
+
+    if (state_locate(s, duplicate_mark(player, SHARD_NONE, mark), &marked, fault) != 0) {
+        return -1;
+    }
+    if (marked == SHARD_NONE || marked == SHARD_HERE) {
+        return 0;
+    }
+    struct shard_state shard;
+
+    return state_shard(s, &shard, fault) < 0 ? -1 : !slice_is(shard.name, SHARD_HOME_NAME);
+}
+
 void state_put_placement(struct state *s, struct placement placement)
 {
     const char shard = (char)placement.shard;

@@ -152,6 +152,7 @@ void answer_encode(const struct answer *a, enum query_type type, struct bytes *o
     case QUERY_CLAIM:
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
+    case QUERY_HOLDINGS:
     case QUERY_REOPENING:
     case QUERY_WAIVED:
     case QUERY_ROSTER:
@@ -380,6 +381,7 @@ static void take_body(struct cursor *in, uint8_t type, struct answer *a)
     case QUERY_CLAIM:
     case QUERY_SWEEP:
     case QUERY_HANDOVER:
+    case QUERY_HOLDINGS:
     case QUERY_REOPENING:
     case QUERY_WAIVED:
     case QUERY_ROSTER:

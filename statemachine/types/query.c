@@ -57,6 +57,7 @@ static const struct query_spec specs[] = {
     [QUERY_HANDOVER] = {.level = 3, .together = PRINCIPAL | ID},
     [QUERY_REOPENING] = {.level = 3, .paging = PAGED_OR_ZERO},
     [QUERY_WAIVED] = {.level = 3, .paging = PAGED},
+    [QUERY_HOLDINGS] = {.level = 3, .tail = TAIL_PAYLOAD},
     [QUERY_ROSTER] = {.level = 3},
     [QUERY_SECRETS] = {.level = 3, .local = true},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},

@@ -46,7 +46,7 @@ enum query_type {
     QUERY_SHARD = 28,       /* these four: see types/shard/shard.h */
     QUERY_CATALOGUE = 29,   /* seq: the version to continue after */
     QUERY_DIRECTORY = 30,   /* payload */
-    QUERY_OWNER = 31,       /* principal, id, seq; optional name (gateway) */
+    QUERY_OWNER = 31,       /* principal, id, seq; optional name (gateway), player, limit */
 
     /* Feature level 3, answered likewise. See claim.h and handover.h in types/shard. */
     QUERY_CLAIM = 32,     /* optional payload, seq */
@@ -54,6 +54,7 @@ enum query_type {
     QUERY_HANDOVER = 34,  /* optional principal and id, or seq */
     QUERY_ROSTER = 35,    /* see types/shard/roster.h */
     QUERY_SECRETS = 36,   /* see types/dialect/secret.h; below level 3, only as a stale query */
+    QUERY_HOLDINGS = 37,  /* payload: see types/shard/holding.h */
     QUERY_REOPENING = 38, /* optional limit, seq: see types/reopening */
     QUERY_WAIVED = 39,    /* seq (from), limit: likewise */
 
@@ -70,7 +71,7 @@ struct query {
     uint32_t limit; /* 1 to QUERY_RECORDS_MAX; only for _HISTORY, _LEDGER, _ROUNDS, _ACTIONS... and
                        _KEYS */
     struct list_filter list; /* encoded only for QUERY_LIST, after the names */
-    struct slice payload;    /* likewise for QUERY_DIRECTORY and QUERY_CLAIM */
+    struct slice payload;    /* likewise for QUERY_DIRECTORY, _CLAIM and _HOLDINGS */
 };
 
 struct balance {

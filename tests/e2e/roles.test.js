@@ -82,6 +82,7 @@ const ACCESS = {
     GET /v1/reports/{name}
     GET /v1/request-counts
     GET /v1/shards
+    GET /v1/shards/conflicts
     GET /v1/shards/duplicates
     GET /v1/search
     GET /v1/sessions

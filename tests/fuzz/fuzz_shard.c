@@ -1,12 +1,16 @@
-/* The decoders of all that travels between shards. Each input goes to every one of them. */
+/* The decoders of all that travels between shards, and of the repair's cursors. Each input
+ * goes to every one of them. */
 #include <assert.h>
+#include <sodium.h>
 
 #include "api/request/relay.h"
+#include "api/v1/shards/cursor.h"
 #include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/reopening/rejection.h"
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
+#include "statemachine/types/shard/holding.h"
 #include "statemachine/types/shard/roster.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -54,6 +58,34 @@ static void check_roster_and_secrets(struct slice input)
     bytes_release(&again);
 }
 
+static void check_cursor_text(struct slice text)
+{
+    char once[CURSOR_TEXT_MAX + 1], twice[CURSOR_TEXT_MAX + 1];
+    struct repair_cursor cursor;
+    struct position at;
+
+    if (repair_cursor_parse(text, &cursor)) {
+        assert(cursor.stage < STAGE_DONE && cursor.at.shard <= SHARDS_MAX + 1);
+        assert(repair_cursor_parse(repair_cursor_format(&cursor, once), &cursor));
+        assert(slice_is(repair_cursor_format(&cursor, twice), once));
+    }
+    if (position_parse(text, &at)) {
+        assert(at.shard >= SHARD_HOME && position_format(&at, once).len == text.len);
+    }
+}
+
+/* A mutation of hex is rarely hex, so the input also stands for a cursor's bytes. */
+static void check_cursors(struct slice input)
+{
+    char hex[CURSOR_TEXT_MAX + 3];
+
+    check_cursor_text(input);
+    if (input.len > 0 && 2 * input.len < sizeof hex) {
+        check_cursor_text(
+            slice_of(sodium_bin2hex(hex, sizeof hex, (const uint8_t *)input.base, input.len)));
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct slice input = {(const char *)data, size};
@@ -96,6 +128,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(reopening_take(&in).phase < CLUSTER_PHASES);
     rejection_take(&in);
     phase_command_valid(&(struct command){COMMAND_RESTORE, .payload = input});
+    in = cursor_of(data, size);
+    assert(holding_take(&in).player.len <= ID_MAX);
+    check_cursors(input);
     check_envelope(input);
     check_roster_and_secrets(input);
     bytes_release(&again);

@@ -1,6 +1,7 @@
 /* Grants tell the ledger whose free spins a provider will pay out under an id. */
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
+#include "api/request/routing.h"
 #include "api/request/submit.h"
 #include "api/v1/dialects/handlers.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -71,14 +72,19 @@ int handle_grant_create(struct exchange *x)
     return change_grant(x, &c);
 }
 
+/* A player selects the shard, where two have the id. */
 static int read_provider(struct exchange *x, char provider[static ID_MAX + 1])
 {
+    char player[ID_MAX + 1] = "";
+    const struct parameter parameters[] = {{"provider", PARAMETER_ID, provider},
+                                           {"player", PARAMETER_LONG_ID, player}};
+
     provider[0] = '\0';
-    if (parameters_read(x, &(struct parameter){"provider", PARAMETER_ID, provider}, 1) != 0) {
+    if (parameters_read(x, parameters, 2) != 0) {
         return -1;
     }
     return provider[0] != '\0'
-               ? 0
+               ? routing_follow_player(x, slice_of(player))
                : problem_set(&x->problem, PROBLEM_MALFORMED, "missing parameter: provider");
 }
 

@@ -32,7 +32,7 @@ static int read_entries(const struct shard_call *call, unsigned shard, struct pl
 
 static void walk_past(struct player_walk *walk, struct slice player)
 {
-    snprintf(walk->after, sizeof walk->after, "%.*s", (int)player.len, player.base);
+    snprintf(walk->at->after, sizeof walk->at->after, "%.*s", (int)player.len, player.base);
 }
 
 /* Returns 1 if the walk is to pause. */
@@ -44,13 +44,14 @@ static int walk_page(struct shard_call *call, struct player_walk *walk, struct l
     size_t n = 0;
 
     while (n < DIRECTORY_PAGE_MAX && list_step_next(&step, &item) == 1) {
-        players[n++] = (struct placement){item.name, walk->shard};
+        players[n++] = (struct placement){item.name, walk->at->shard};
     }
     int rc = walk->enters ? directory_place(call, players, n)
                           : read_entries(call, SHARD_HOME, players, n);
 
     for (size_t i = 0; rc == 0 && i < n; i++) {
-        if (players[i].shard != walk->shard && (rc = walk->visit(call, walk, players[i])) == 0) {
+        if (players[i].shard != walk->at->shard &&
+            (rc = walk->visit(call, walk, players[i])) == 0) {
             rc = shard_call_left_ms(call) <= reserve_ms;
         }
         walk_past(walk, players[i].player);
@@ -58,7 +59,7 @@ static int walk_page(struct shard_call *call, struct player_walk *walk, struct l
     }
     if (rc == 0) {
         walk_past(walk, step.cursor.len > 0 ? step.cursor : slice_of(""));
-        walk->shard += step.cursor.len == 0;
+        walk->at->shard += step.cursor.len == 0;
     }
     return rc;
 }
@@ -69,12 +70,12 @@ int players_walk(struct shard_call *call, struct player_walk *walk)
     struct bytes page = {0};
     int rc = 0;
 
-    while (rc == 0 && walk->shard <= call->topology->map.count) {
+    while (rc == 0 && walk->at->shard <= call->topology->map.count) {
         const struct query q = {QUERY_LIST, .limit = DIRECTORY_PAGE_MAX,
-                                .list = {LIST_PLAYERS, .cursor = slice_of(walk->after)}};
+                                .list = {LIST_PLAYERS, .cursor = slice_of(walk->at->after)}};
 
         bytes_clear(&page);
-        rc = shard_query(call, walk->shard, TICKET_QUERY, &q, &page);
+        rc = shard_query(call, walk->at->shard, TICKET_QUERY, &q, &page);
         rc = rc != 0 ? -1 : walk_page(call, walk, list_step_of(slice_of_bytes(&page)), reserve_ms);
         rc = rc != 0 ? rc : shard_call_left_ms(call) <= reserve_ms;
     }

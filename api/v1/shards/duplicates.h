@@ -7,12 +7,12 @@
 #define FLORIN_V1_DUPLICATES_H
 
 #include "api/request/routing.h"
+#include "api/v1/shards/cursor.h"
 
 /* A walk over the players of every shard but the home shard, whose players are never strays. */
 struct player_walk {
-    unsigned shard;         /* beyond the last shard at the end */
-    char after[ID_MAX + 1]; /* the last player visited there, or empty */
-    bool enters;            /* it enters in the directory the players that are missing there */
+    struct position *at;
+    bool enters; /* it enters in the directory the players that are missing there */
     /* Gets each player whose owner is another shard or SHARD_NONE. May return 1 to pause. */
     int (*visit)(struct shard_call *call, const struct player_walk *walk, struct placement owner);
     void *context;

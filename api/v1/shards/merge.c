@@ -66,7 +66,7 @@ static int list_duplicate(struct shard_call *call, const struct player_walk *wal
     }
     uint64_t strays = duplicate_strays(&d);
 
-    if ((strays & -strays) != SHARD_BIT(walk->shard)) {
+    if ((strays & -strays) != SHARD_BIT(walk->at->shard)) {
         return 0; /* listed with its first stray */
     }
     int rc = d.owner == SHARD_NONE ? 0 : transfers_plan(call, &d, &plan);
@@ -84,7 +84,8 @@ int handle_duplicate_list(struct exchange *x)
     struct parameter_pair after = {0};
     const struct parameter parameter = {"after", PARAMETER_PAIR, &after};
     struct listing listing = {.w = &x->w};
-    struct player_walk walk = {SHARD_HOME + 1, .visit = list_duplicate, .context = &listing};
+    struct position at = {.shard = SHARD_HOME + 1};
+    struct player_walk walk = {&at, .visit = list_duplicate, .context = &listing};
     char next[PARAMETER_PAIR_MAX + 1];
     struct shard_call call;
 
@@ -95,11 +96,11 @@ int handle_duplicate_list(struct exchange *x)
     if (after.first[0] != '\0' && call.topology != NULL) {
         bool starts = strcmp(after.first, SHARD_HOME_NAME) == 0;
 
-        walk.shard =
+        at.shard =
             shard_map_find(&call.topology->map, slice_of(starts ? after.second : after.first));
-        memcpy(walk.after, after.second, starts ? 0 : sizeof walk.after);
+        memcpy(at.after, after.second, starts ? 0 : sizeof at.after);
     }
-    if (walk.shard <= SHARD_HOME) {
+    if (at.shard <= SHARD_HOME) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "after: expected the `next` of the previous response");
     }
@@ -111,14 +112,14 @@ int handle_duplicate_list(struct exchange *x)
     }
     writer_close_list(&x->w);
     writer_key(&x->w, "next");
-    if (call.topology == NULL || walk.shard > call.topology->map.count) {
+    if (call.topology == NULL || at.shard > call.topology->map.count) {
         writer_null(&x->w);
     } else {
-        struct slice name = call.topology->map.shards[walk.shard].name;
-        bool starts = walk.after[0] == '\0';
+        struct slice name = call.topology->map.shards[at.shard].name;
+        bool starts = at.after[0] == '\0';
 
         parameters_format_pair(starts ? slice_of(SHARD_HOME_NAME) : name,
-                               starts ? name : slice_of(walk.after), next);
+                               starts ? name : slice_of(at.after), next);
         writer_text(&x->w, slice_of(next));
     }
     writer_close_map(&x->w);

@@ -1,7 +1,7 @@
 /* POST /v1/shards/repair: makes the shards agree again, and readmits those that were restored.
  *
  * Every repair does all stages, because no shard can tell what another has lost. A request does a
- * bounded part and returns a cursor. A restored shard keeps its restrictions until the last step
+ * bounded part and returns a cursor. A restored shard keeps its restrictions until the admission
  * gives it a map with its cluster_id. */
 #include "api/v1/shards/repair.h"
 
@@ -11,12 +11,12 @@
 #include "api/request/submit.h"
 #include "api/shard/directory.h"
 #include "api/shard/handovers.h"
+#include "api/shard/strays.h"
+#include "api/v1/shards/conflicts.h"
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/rivals.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
-
-enum { CURSOR_MAX = ID_MAX + 64 };
 
 static int inspect_shard(struct shard_call *call, unsigned shard, void *context)
 {
@@ -39,10 +39,11 @@ static int inspect(struct repair *r)
     }
     crypto_generichash(fingerprint, sizeof fingerprint, ids.base, ids.len, NULL, 0);
     bytes_release(&ids);
-    if (map->epoch < r->epoch || memcmp(fingerprint, r->fingerprint, sizeof fingerprint) != 0) {
-        r->stage = STAGE_CATALOGUE;
+    if (map->epoch < r->cursor.epoch ||
+        memcmp(fingerprint, r->cursor.fingerprint, sizeof fingerprint) != 0) {
+        r->cursor.stage = STAGE_CATALOGUE;
     }
-    memcpy(r->fingerprint, fingerprint, sizeof fingerprint);
+    memcpy(r->cursor.fingerprint, fingerprint, sizeof fingerprint);
     return 0;
 }
 
@@ -63,20 +64,23 @@ static int contain(struct shard_call *call, const struct player_walk *walk, stru
     return duplicate_contain(call, audit_actor(r->edit.x), &d);
 }
 
+/* Enters the next stage if the walk has ended. */
+static void conclude_walk(struct repair *r)
+{
+    if (r->cursor.at.shard > r->edit.draft.map.count) {
+        r->cursor.stage++;
+        r->cursor.at = (struct position){.shard = SHARD_HOME};
+    }
+}
+
 static int recover_players(struct repair *r)
 {
-    r->walk.enters = true;
-    r->walk.visit = contain;
-    r->walk.context = r;
-    if (players_walk(&r->edit.call, &r->walk) != 0) {
-        return -1;
-    }
-    if (r->walk.shard > r->edit.draft.map.count) {
-        r->stage = STAGE_PAYMENTS;
-        r->walk.shard = SHARD_HOME;
-        r->handovers = 0;
-    }
-    return 0;
+    struct player_walk walk = {&r->cursor.at, .enters = true, .visit = contain, .context = r};
+    int rc = players_walk(&r->edit.call, &walk);
+
+    r->n_players = walk.n_players;
+    conclude_walk(r);
+    return rc;
 }
 
 /* An unallocated payment has placed the player that it names, who may not exist. This follows
@@ -111,20 +115,43 @@ static int enter_payees(struct repair *r, unsigned shard)
 static int recover_payments(struct repair *r)
 {
     struct shard_call call = r->edit.call;
+    struct position *at = &r->cursor.at;
 
-    do {
-        int rc = handover_repeat(&call, r->walk.shard, ++r->handovers, &r->conflicts);
+    for (bool more = true; more && at->shard <= r->edit.draft.map.count; more = has_time(r)) {
+        int rc = handover_repeat(&call, at->shard, ++at->number);
 
-        if (rc < 0 || (rc == 1 && enter_payees(r, r->walk.shard) != 0)) {
+        if (rc < 0 || (rc == 1 && enter_payees(r, at->shard) != 0)) {
             return -1;
         }
         if (rc == 1) {
-            r->walk.shard++;
-            r->handovers = 0;
+            *at = (struct position){.shard = at->shard + 1};
         }
-    } while (r->walk.shard <= r->edit.draft.map.count && has_time(r));
-    r->stage = r->walk.shard > r->edit.draft.map.count ? STAGE_ADMISSION : STAGE_PAYMENTS;
+    }
+    conclude_walk(r);
     return 0;
+}
+
+static int freeze_holders(struct shard_call *call, const struct conflict *c, void *context)
+{
+    struct repair *r = context;
+
+    text_append(&r->conflicts, c->id.id);
+    for (uint64_t set = c->shards; set != 0; set &= set - 1) {
+        if (strays_freeze(call, audit_actor(r->edit.x), c->of[__builtin_ctzll(set)].player,
+                          "Another player has the same payment or grant.") != 0) {
+            return -1;
+        }
+    }
+    return 1;
+}
+
+static int contain_conflicts(struct repair *r)
+{
+    struct shard_call call = r->edit.call;
+    int rc = conflicts_walk(&call, &r->cursor.at, freeze_holders, r);
+
+    conclude_walk(r);
+    return rc;
 }
 
 static int admit(struct repair *r)
@@ -140,68 +167,36 @@ static int admit(struct repair *r)
     if (reachable < 0 || repair_begin_epoch(r) != 0) {
         return -1;
     }
-    r->home_unreachable = reachable == 0;
-    r->stage = STAGE_DONE;
+    r->cursor.home_unreachable = reachable == 0;
+    r->cursor.stage = STAGE_CONFLICTS;
+    r->cursor.at = (struct position){.shard = SHARD_HOME};
     return 0;
 }
 
 static int advance(struct repair *r)
 {
     if (r->edit.draft.map.revision == 0) { /* unsharded */
-        r->stage = STAGE_DONE;
+        r->cursor.stage = STAGE_DONE;
         return 0;
     }
-    switch (r->stage) {
+    switch (r->cursor.stage) {
     case STAGE_CATALOGUE:
         return repair_catalogue(r);
     case STAGE_PLAYERS:
         return recover_players(r);
     case STAGE_PAYMENTS:
         return recover_payments(r);
-    default:
+    case STAGE_ADMISSION:
         return admit(r);
+    default:
+        return contain_conflicts(r);
     }
-}
-
-static void write_cursor(struct writer *w, const struct repair *r)
-{
-    char next[2 * CURSOR_MAX + 1];
-    struct bytes out = {0};
-
-    bytes_append_u8(&out, (uint8_t)r->stage);
-    bytes_append_u32(&out, r->epoch);
-    bytes_append(&out, r->fingerprint, sizeof r->fingerprint);
-    bytes_append_u8(&out, (uint8_t)r->walk.shard);
-    text_append(&out, slice_of(r->walk.after));
-    bytes_append_u64(&out, r->handovers);
-    writer_text(w, slice_of(sodium_bin2hex(next, sizeof next, out.base, out.len)));
-    bytes_release(&out);
-}
-
-static bool read_cursor(struct slice hex, struct repair *r)
-{
-    uint8_t raw[CURSOR_MAX];
-    size_t len = 0;
-    int rc = sodium_hex2bin(raw, sizeof raw, hex.base, hex.len, NULL, &len, NULL);
-    struct cursor in = cursor_of(raw, len);
-
-    r->stage = cursor_u8(&in);
-    r->epoch = cursor_u32(&in);
-    cursor_copy(&in, r->fingerprint, sizeof r->fingerprint);
-    r->walk.shard = cursor_u8(&in);
-    struct slice after = text_take_long_id(&in);
-
-    r->handovers = cursor_u64(&in);
-    if (rc != 0 || in.failed || in.left > 0 || r->stage >= STAGE_DONE ||
-        (r->stage == STAGE_PLAYERS && r->walk.shard <= SHARD_HOME)) {
-        return false;
-    }
-    memcpy(r->walk.after, after.base, after.len);
-    return true;
 }
 
 static void write_progress(struct writer *w, const struct repair *r)
 {
+    char next[CURSOR_TEXT_MAX + 1];
+
     writer_open_map(w);
     writer_key(w, "restored");
     writer_open_list(w);
@@ -209,7 +204,7 @@ static void write_progress(struct writer *w, const struct repair *r)
         writer_text(w, slice_of(r->status[__builtin_ctzll(set)].name));
     }
     writer_close_list(w);
-    writer_put_u64(w, "players", r->walk.n_players);
+    writer_put_u64(w, "players", r->n_players);
     writer_put_u64(w, "frozen", r->n_frozen);
     writer_key(w, "conflicts");
     writer_open_list(w);
@@ -217,14 +212,14 @@ static void write_progress(struct writer *w, const struct repair *r)
         writer_text(w, text_take(&in));
     }
     writer_close_list(w);
-    if (r->stage == STAGE_DONE) {
-        writer_put_bool(w, "home_reachable", !r->home_unreachable);
+    if (r->cursor.stage == STAGE_DONE) {
+        writer_put_bool(w, "home_reachable", !r->cursor.home_unreachable);
     }
     writer_key(w, "next");
-    if (r->stage == STAGE_DONE) {
+    if (r->cursor.stage == STAGE_DONE) {
         writer_null(w);
     } else {
-        write_cursor(w, r);
+        writer_text(w, repair_cursor_format(&r->cursor, next));
     }
     writer_close_map(w);
 }
@@ -238,14 +233,11 @@ int handle_shard_repair(struct exchange *x)
     if (x->tree.root != NULL && fields_read(x->tree.root, &field, 1, &r, &x->problem) != 0) {
         return -1;
     }
-    if (after.len > 0 && !read_cursor(after, &r)) {
+    if (after.len > 0 && !repair_cursor_parse(after, &r.cursor)) {
         return field_wrong(&field, "the `next` of the previous response", &x->problem);
     }
     int rc = inspect(&r);
 
-    if (rc == 0 && r.stage == STAGE_PAYMENTS && r.walk.shard > r.edit.draft.map.count) {
-        rc = field_wrong(&field, "the `next` of the previous response", &x->problem);
-    }
     if (rc == 0 && (rc = advance(&r)) == 0) {
         write_progress(&x->w, &r);
     }

@@ -8,10 +8,6 @@
 #include "api/v1/shards/duplicates.h"
 #include "api/v1/shards/map_edit.h"
 
-enum stage { STAGE_CATALOGUE, STAGE_PLAYERS, STAGE_PAYMENTS, STAGE_ADMISSION, STAGE_DONE };
-
-enum { FINGERPRINT_BYTES = 16 };
-
 struct repair {
     struct map_edit edit;
     struct shard_status status[SHARDS_MAX + 1];
@@ -19,16 +15,9 @@ struct repair {
     struct catalogues catalogues;
     struct shard_map newest; /* of those in the catalogues */
 
-    /* The cursor. The repair starts over if a shard is restored in the middle of it. */
-    enum stage stage;
-    uint32_t epoch;                         /* that the first stage began */
-    uint8_t fingerprint[FINGERPRINT_BYTES]; /* of the cluster ids */
-    struct player_walk walk;                /* its shard serves STAGE_PAYMENTS too */
-    uint64_t handovers;                     /* of that shard, which are done */
-
-    uint64_t n_frozen;
-    struct bytes conflicts; /* texts: the ids of payments */
-    bool home_unreachable;
+    struct repair_cursor cursor; /* it starts over if a shard is restored in the middle */
+    uint64_t n_players, n_frozen;
+    struct bytes conflicts; /* texts: the ids of payments and grants */
 };
 
 /* Changes nothing while a rival answers. Leaves the stage to be repeated after it has learned of

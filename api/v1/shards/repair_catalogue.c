@@ -119,14 +119,14 @@ static int deliver(struct shard_call *call, unsigned shard, void *context)
 {
     const struct repair *r = context;
 
-    return catalogue_copy(call, shard, &r->status[shard], r->stage == STAGE_ADMISSION);
+    return catalogue_copy(call, shard, &r->status[shard], r->cursor.stage == STAGE_ADMISSION);
 }
 
 int repair_begin_epoch(struct repair *r)
 {
     struct map_edit *edit = &r->edit;
 
-    r->epoch = edit->draft.map.epoch = next_epoch(r);
+    r->cursor.epoch = edit->draft.map.epoch = next_epoch(r);
     return map_edit_commit(edit, slice_of(SHARD_HOME_NAME), "repair") != 0 ||
                    shards_fan_out(&edit->call, shards_all(&edit->draft) & ~SHARD_BIT(SHARD_HOME),
                                   deliver, r) != 0
@@ -161,7 +161,7 @@ int repair_catalogue(struct repair *r)
     if (catalogues_merge(&r->edit.call, &r->catalogues, map) != 0 || repair_begin_epoch(r) != 0) {
         return -1;
     }
-    r->stage = STAGE_PLAYERS;
-    r->walk = (struct player_walk){.shard = SHARD_HOME + 1};
+    r->cursor.stage = STAGE_PLAYERS;
+    r->cursor.at = (struct position){.shard = SHARD_HOME + 1};
     return 0;
 }

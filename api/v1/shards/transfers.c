@@ -6,15 +6,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/shard/directory.h"
 #include "statemachine/types/texts.h"
 
-enum { CURRENCIES_MAX = 2 * BALANCES_MAX };
+enum { CURRENCIES_MAX = 2 * BALANCES_MAX, KEY_BYTES = crypto_generichash_BYTES_MIN };
 
-/* How much a copy knows of a transaction. The copy that knows most decides its effect. */
-enum rank { RANK_ASSIGNED, RANK_BOOKED, RANK_TOMBSTONE, RANK_ROLLED_BACK };
+/* How much a copy knows of a transaction. The copy that knows most decides its effect. An
+ * assignment is net of the refunds that the house has borne, so the smaller of two knows more. */
+enum rank { RANK_BOOKED, RANK_ASSIGNED, RANK_TOMBSTONE, RANK_ROLLED_BACK };
 
 struct effect {
-    uint8_t key[crypto_generichash_BYTES_MIN]; /* shared by a transaction and its rollback */
+    uint8_t key[KEY_BYTES];    /* shared by a transaction and its rollback */
+    uint8_t parent[KEY_BYTES]; /* of a refund, chargeback or reversal: the key of its original */
+    uint64_t known;            /* of those: the set of other copies where the house bore it */
     uint8_t currency, shard, rank;
     int64_t amount_minor;
 };
@@ -52,25 +56,45 @@ static wide_sum effect_of(const struct record *r)
 
 /* A payment may have reached one copy from the gateway, and another from the platform or by an
  * assignment, whose id is "ID:assign:SEQ". */
-static void classify(const struct record *r, struct effect *e)
+static bool make_key(const struct record *r, struct slice id, uint8_t key[static KEY_BYTES])
 {
-    const char *assigned = memmem(r->id.base, r->id.len, ":assign:", strlen(":assign:"));
-    struct slice id = r->id;
+    const char *assigned =
+        r->gateway.len > 0 ? memmem(id.base, id.len, ":assign:", strlen(":assign:")) : NULL;
     struct bytes name = {0};
 
-    e->rank = RANK_BOOKED;
-    if (r->type == COMMAND_ROLLBACK) {
-        e->rank = r->verdict == VERDICT_TOMBSTONE ? RANK_TOMBSTONE : RANK_ROLLED_BACK;
-        id = r->original;
-    } else if (r->type == COMMAND_DEPOSIT && assigned != NULL) {
-        e->rank = RANK_ASSIGNED;
-        id.len = (size_t)(assigned - id.base);
-    }
+    id.len = assigned != NULL ? (size_t)(assigned - id.base) : id.len;
     text_append(&name, r->gateway.len > 0 ? r->gateway : r->principal);
     text_append(&name, id);
     text_append(&name, r->currency);
-    crypto_generichash(e->key, sizeof e->key, name.base, name.len, NULL, 0);
+    crypto_generichash(key, KEY_BYTES, name.base, name.len, NULL, 0);
     bytes_release(&name);
+    return assigned != NULL;
+}
+
+static int classify(const struct shard_call *call, const struct duplicate *d,
+                    const struct record *r, struct effect *e)
+{
+    if (r->type == COMMAND_ROLLBACK) {
+        e->rank = r->verdict == VERDICT_TOMBSTONE ? RANK_TOMBSTONE : RANK_ROLLED_BACK;
+        make_key(r, r->original, e->key);
+        return 0;
+    }
+    e->rank = make_key(r, r->id, e->key) ? RANK_ASSIGNED : RANK_BOOKED;
+    if (r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK && r->type != COMMAND_REVERSAL) {
+        return 0;
+    }
+    make_key(r, r->original, e->parent);
+    for (uint64_t set = d->copies & ~SHARD_BIT(e->shard); set != 0; set &= set - 1) {
+        const struct query q = {QUERY_OWNER, r->gateway, r->id, .seq = OWNED_ENTRY};
+        struct owner found;
+
+        if (directory_match(call, (unsigned)__builtin_ctzll(set), TICKET_QUERY, &q, &found) != 0) {
+            return -1;
+        }
+        e->known |=
+            found.match == MATCH_EXACT && found.player[0] == '\0' ? SHARD_BIT(found.shard) : 0;
+    }
+    return 0;
 }
 
 static int add_record(const struct shard_call *call, struct plan *plan, unsigned shard,
@@ -98,11 +122,13 @@ static int add_record(const struct shard_call *call, struct plan *plan, unsigned
     snprintf(sums->currency, sizeof sums->currency, "%.*s", (int)r->currency.len, r->currency.base);
     sums->scale = r->scale;
     sums->due_minor[shard] -= amount_minor;
-    if (!merges) {
-        classify(r, &e);
-        bytes_append(&plan->effects, &e, sizeof e);
+    if (merges) {
+        return 0;
     }
-    return 0;
+    int rc = classify(call, plan->d, r, &e);
+
+    bytes_append(&plan->effects, &e, sizeof e);
+    return rc;
 }
 
 static int add_history(const struct shard_call *call, struct plan *plan, unsigned shard)
@@ -129,35 +155,94 @@ static int add_history(const struct shard_call *call, struct plan *plan, unsigne
 
 static int compare_effects(const void *a, const void *b)
 {
-    return memcmp(a, b, sizeof(struct effect){0}.key);
+    return memcmp(a, b, KEY_BYTES);
+}
+
+struct effects {
+    struct effect *begin, *end;
+};
+
+/* Those of the sorted effects that have this key. */
+static struct effects find_effects(struct effects all, const uint8_t key[static KEY_BYTES])
+{
+    struct effect *any =
+        bsearch(key, all.begin, (size_t)(all.end - all.begin), sizeof *any, compare_effects);
+    struct effects same = {any, any};
+
+    while (any != NULL && same.begin > all.begin && compare_effects(key, same.begin - 1) == 0) {
+        same.begin--;
+    }
+    while (any != NULL && same.end < all.end && compare_effects(key, same.end) == 0) {
+        same.end++;
+    }
+    return same;
+}
+
+static wide_sum total_on(struct effects same, unsigned shard)
+{
+    wide_sum sum = 0;
+
+    for (const struct effect *e = same.begin; e != same.end; e++) {
+        sum += e->shard == shard ? e->amount_minor : 0;
+    }
+    return sum;
 }
 
 /* Among equals the owner decides, and then the first shard. */
-static unsigned weight(const struct effect *e, unsigned owner)
+static bool knows_more(const struct effect *a, const struct effect *b, struct effects same,
+                       unsigned owner)
 {
-    return (unsigned)e->rank << 8 | (e->shard == owner ? SHARDS_MAX : SHARDS_MAX - e->shard);
+    wide_sum excess = total_on(same, a->shard) - total_on(same, b->shard);
+
+    if (a->rank != b->rank || (a->rank == RANK_ASSIGNED && excess != 0)) {
+        return a->rank != b->rank ? a->rank > b->rank : excess < 0;
+    }
+    return b->shard != owner && (a->shard == owner || a->shard < b->shard);
+}
+
+/* The one that decides a transaction, or NULL if there is none. */
+static const struct effect *choose(struct effects same, unsigned owner)
+{
+    const struct effect *best = same.begin;
+
+    for (const struct effect *e = same.begin; e != same.end; e++) {
+        best = knows_more(e, best, same, owner) ? e : best;
+    }
+    return best;
+}
+
+/* Whether the assignment that decides its payment is already net of this effect. */
+static bool is_borne_by_house(struct effects all, const struct effect *e, unsigned owner)
+{
+    const struct effect *payment = choose(find_effects(all, e->parent), owner);
+
+    if (payment != NULL && payment->rank != RANK_ASSIGNED) { /* it may be a reversal's refund */
+        payment = choose(find_effects(all, payment->parent), owner);
+    }
+    return payment != NULL && payment->rank == RANK_ASSIGNED &&
+           (e->known & SHARD_BIT(payment->shard)) != 0 &&
+           total_on(find_effects(all, e->key), payment->shard) == 0;
 }
 
 /* So far each copy is due the negative of its total. The owner is also due every transaction. */
 static void credit_owner(struct plan *plan)
 {
-    struct effect *effects = (struct effect *)(void *)plan->effects.base;
-    size_t n = plan->effects.len / sizeof *effects;
+    size_t n = plan->effects.len / sizeof(struct effect);
     unsigned owner = plan->d->owner;
 
-    if (n > 0) {
-        qsort(effects, n, sizeof *effects, compare_effects);
+    if (n == 0) {
+        return;
     }
-    for (size_t first = 0, end = 0; first < n; first = end) {
-        const struct effect *best = &effects[first];
+    struct effect *first = (struct effect *)(void *)plan->effects.base;
+    const struct effects all = {first, first + n};
 
-        for (; end < n && compare_effects(best, &effects[end]) == 0; end++) {
-            best = weight(&effects[end], owner) > weight(best, owner) ? &effects[end] : best;
-        }
-        for (size_t i = first; i < end; i++) {
-            if (effects[i].shard == best->shard) {
-                plan->sums[best->currency].due_minor[owner] += effects[i].amount_minor;
-            }
+    qsort(first, n, sizeof *first, compare_effects);
+    for (struct effects same = {first, first}; same.end < all.end;) {
+        same = find_effects(all, same.end->key);
+        const struct effect *best = choose(same, owner);
+
+        if (!is_borne_by_house(all, best, owner)) {
+            plan->sums[best->currency].due_minor[owner] += total_on(same, best->shard);
         }
     }
 }

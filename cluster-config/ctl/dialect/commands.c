@@ -57,6 +57,9 @@ static int grant_request(struct ctl *ctl, const char *method, char **args)
         return CTL_USAGE;
     }
     ctl_path_add(path, sizeof path, "provider", args[0]);
+    if (ctl_option(ctl, "player") != NULL) {
+        ctl_path_add(path, sizeof path, "player", ctl_option(ctl, "player"));
+    }
     return send_and_show(ctl, method, path, NULL);
 }
 
@@ -136,8 +139,9 @@ const struct ctl_command ctl_dialect_commands[] = {
      gateway_dialect, "Show or change a gateway's dialect settings, as `provider dialect` does."},
     {"grant add", "PROVIDER ID PLAYER CURRENCY [--game GAME]", 4, 4, CTL_PLATFORM, grant_add,
      "Record whose free spins the provider will pay out under ID (Beexar's issue_id)."},
-    {"grant show", "PROVIDER ID", 2, 2, CTL_PLATFORM, grant_show, "Show a grant of free spins."},
-    {"grant cancel", "PROVIDER ID", 2, 2, CTL_PLATFORM, grant_cancel,
+    {"grant show", "PROVIDER ID [--player PLAYER]", 2, 2, CTL_PLATFORM, grant_show,
+     "Show a grant of free spins."},
+    {"grant cancel", "PROVIDER ID [--player PLAYER]", 2, 2, CTL_PLATFORM, grant_cancel,
      "Reject the payout of a grant that has not been paid."},
     {"unallocated list", "[--gateway ID] [--status STATUS]", 0, 0, CTL_PLATFORM, unallocated_list,
      "List payments that could not be credited. STATUS is open (default), assigned, refunded or "

@@ -149,7 +149,9 @@ static int shard_repair(struct ctl *ctl, char **args, int n_args)
     }
     json_object_foreach(conflicts, id, value)
     {
-        ctl_say(ctl, "Payment %s is on two shards, and one has assigned it. Reconcile its gateway.",
+        ctl_say(ctl,
+                "Two players have the payment or grant %s, and are frozen. See: florinctl shard "
+                "conflicts",
                 id);
     }
     if (json_is_false(json_object_get(reply.body, "home_reachable"))) {
@@ -181,5 +183,9 @@ const struct ctl_command ctl_shard_commands[] = {
      "List the players who exist on several shards, with the corrections that would merge them."},
     {"shard merge", "PLAYER --reason TEXT", 1, 1, CTL_PLATFORM, ctl_shard_merge,
      "Move a duplicate player's money to the shard that the directory names. Safe to repeat."},
+    {"shard conflicts", "", 0, 0, CTL_OPERATOR, ctl_shard_conflicts,
+     "List the payments and grants that two shards have given to different players."},
+    {"shard retract", "GATEWAY PAYMENT PLAYER --reason TEXT", 3, 3, CTL_PLATFORM, ctl_shard_retract,
+     "Take such a payment back from the wrong player. What the player cannot pay becomes debt."},
     {0},
 };

@@ -31,6 +31,9 @@ struct sweep {
 
 #define SWEEP_DONE UINT64_MAX
 
+/* As the `limit` of QUERY_SWEEP: also the unallocated payments of gateways without shared_ids. */
+enum { SWEEP_ALL_UNALLOCATED = 1 };
+
 void sweep_append(struct bytes *out, const struct sweep *sweep);
 struct sweep sweep_take(struct cursor *in);
 

@@ -104,6 +104,7 @@ enum owned_kind {
     OWNED_GRANT = 1,
     OWNED_UNALLOCATED = 2,
     OWNED_PAYMENT = 3, /* for a gateway's events; below level 3, the same as OWNED_TRANSACTION */
+    OWNED_ENTRY = 4,   /* a transaction, or an entry that a handover has carried here */
 };
 /* Its answer, as a byte. The shard with the best match owns the id. */
 enum owner_match {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { payment, refund } from '../support/providers/stripe.js';
+import { dispute, payment, refund } from '../support/providers/stripe.js';
 import { waitFor } from '../support/util.js';
 import { openCashier } from './cashier.js';
 import { accepts, once, startSite } from './restoring.js';
@@ -223,22 +223,60 @@ test('a repair freezes a duplicate, and a merge counts each transaction once', a
   assert.equal(await balance(s3, 'twin'), 145);
 });
 
-test('a payment counts once if one copy was credited and the other assigned', async () => {
+test('a payment counts once, net of its refunds, if one copy was credited and the other assigned', async () => {
   const c = await openCashier(home);
-  const paid = payment('pi', 'payer', 100_00);
+  const paid = ['whole', 'missed', 'known', 'late'].map((id) => payment(id, 'payer', 100_00));
+  const [missed, known, late] = ['missed', 'known', 'late'].map((id) => refund(`re-${id}`, id, 30_00));
   const file = await forget(async () => {
     await site.addPlayer('payer', 's3');
-    await c.deliver(paid);
+    await c.deliver(...paid, known, late);
   });
   await site.addPlayer('payer', 's2');
   await home.ctlOk('player', 'freeze', 'payer');
-  await c.deliver(paid);
+  await c.deliver(...paid, missed, known);
   await home.ctlOk('player', 'unfreeze', 'payer');
-  assert.equal(await c.assign('pi', 'payer'), 'ok');
+  for (const id of ['whole', 'missed', 'known', 'late']) assert.equal(await c.assign(id, 'payer'), 'ok');
   await site.restore('s3', file);
   await site.repair();
   assert.equal((await site.merge('payer')).code, 0);
-  assert.equal(await c.net('payer'), 100);
+  assert.equal(await c.net('payer'), 310);
+});
+
+test('refunds and chargebacks find the deposits of either copy', async () => {
+  const c = await openCashier(home);
+  const withdrawal = { id: 'out', player: 'split', currency: 'EUR', amount: '1' };
+  const both = async () => {
+    await c.deliver(payment('both', 'split', 100_00));
+    assert.equal(await c.post('withdrawals', withdrawal), 'ok');
+  };
+  const file = await forget(async () => {
+    await site.addPlayer('split', 's3');
+    await both();
+    await c.deliver(payment('hook', 'split', 100_00));
+    assert.equal(await c.deposit('native', 'split'), 'ok');
+  });
+  await site.addPlayer('split', 's2');
+  await both();
+  await site.restore('s3', file);
+  await site.repair();
+  for (let copy = 0; copy < 2; copy++) await home.ok('platform', 'POST', '/v1/withdrawals/out/cancel', {});
+  const frozen = async () => (await home.ok('platform', 'GET', '/v1/players/split')).frozen;
+  const settle = async (expected) => {
+    assert.ok(await frozen());
+    assert.equal((await site.merge('split')).code, 0);
+    await home.ctlOk('player', 'unfreeze', 'split');
+    assert.equal(await c.net('split'), expected);
+  };
+  await settle(300);
+
+  await c.deliver(refund('re', 'both', 10_00));
+  assert.deepEqual([await c.net('split'), await frozen()], [290, false]);
+  const refunded = { id: 'r', player: 'split', currency: 'EUR', original: 'native', amount: '20' };
+  assert.equal(await c.post('refunds', refunded), 'ok');
+  await settle(270);
+  assert.deepEqual([await c.post('refunds', refunded), await frozen()], ['ok', false]);
+  await c.deliver(dispute('dp', 'hook', 100_00));
+  await settle(170);
 });
 
 test('a player whom the directory places elsewhere moves there', async () => {
@@ -290,18 +328,48 @@ test('all shards return at new addresses, each from another moment', async () =>
   }
 });
 
-test('a repair reports a payment that two histories have assigned', async () => {
+test('a repair freezes the players to whom two histories gave one payment or grant', async () => {
   const c = await openCashier(home);
-  await site.addPlayer('of-s2', 's2');
+  await site.addPlayer('right', 's2');
+  await site.addPlayer('wrong', 's3');
   await c.deliver(payment('forked', 'ann', 100_00));
-  const before = { s2: await site.backUp('s2'), s3: await site.backUp('s3') };
-  assert.equal(await c.assign('forked', 'of-s3'), 'ok');
+  const before = {};
+  for (const shard of ['home', 's2', 's3']) before[shard] = await site.backUp(shard);
+  const give = async (player) => {
+    assert.deepEqual([await c.assign('forked', player), await c.deposit('twice', player)], ['ok', 'ok']);
+    await home.ok('platform', 'POST', '/v1/grants', { id: 'spins', player, provider: 'demo', currency: 'EUR' });
+  };
+  await give('wrong');
+  await play('bets', 'spent', 'wrong', '50');
   const file = await site.backUp('s3');
-  for (const shard of ['s2', 's3']) await site.restore(shard, before[shard]);
+  for (const shard of ['home', 's2', 's3']) await site.restore(shard, before[shard]);
   await site.repair();
-  assert.equal(await c.assign('forked', 'of-s2'), 'ok');
+  await give('right');
   await site.restore('s3', file);
-  assert.match(await site.repair(), /Payment forked is on two shards/);
+
+  assert.match(await site.repair(), /payment or grant forked/);
+  for (const player of ['right', 'wrong']) assert.equal(await betCode(home, player), 'player_frozen');
+  await assertFails(home.ctl('verify'), /to different players/);
+  const { holders } = JSON.parse(await home.ctlOk('--json', 'shard', 'conflicts'));
+  assert.deepEqual(
+    holders.map(({ id, player }) => `${id} ${player}`).sort(),
+    ['forked', 'spins', 'twice'].flatMap((id) => [`${id} right`, `${id} wrong`]),
+  );
+
+  const retract = (id, player) => home.ctl('shard', 'retract', c.gateway, id, player, '--reason', 'restore');
+  const refunded = { id: 'all', player: 'wrong', currency: 'EUR', original: 'twice' };
+  assert.equal(await c.post('refunds', refunded), 'ok');
+  await assertFails(retract('twice', 'wrong'), /reverse its refund/);
+  await home.ctlOk('refund', 'reverse', 'all', '--player', 'wrong');
+  for (const id of ['forked', 'twice']) assert.equal((await retract(id, 'wrong')).code, 0);
+  await assertFails(retract('forked', 'right'), /no such payment/);
+  await home.ctlOk('grant', 'cancel', 'demo', 'spins', '--player', 'wrong');
+  await home.ctlOk('verify');
+  await home.ctlOk('player', 'unfreeze', 'right');
+  await site.repair();
+  await c.deliver(refund('re', 'forked', 30_00), refund('re2', 'twice', 5_00));
+  assert.equal((await home.ok('platform', 'GET', '/v1/grants/spins?provider=demo')).player, 'right');
+  assert.deepEqual([await c.net('right'), await c.net('wrong'), await betCode(home, 'right')], [165, -50, 'applied']);
 });
 
 test('duplicates come in pages, and closing an account does not hide its exclusion', async () => {
@@ -326,6 +394,7 @@ test('duplicates come in pages, and closing an account does not hide its exclusi
 
   for (const after of ['zz', '00', 'ff'.repeat(300)]) {
     assert.equal((await home.request('operator', 'POST', '/v1/shards/repair', { after })).status, 400);
+    assert.equal((await home.request('auditor', 'GET', `/v1/shards/conflicts?after=${after}`)).status, 400);
   }
   assert.equal((await home.request('auditor', 'GET', '/v1/shards/duplicates?after=s9/a')).status, 400);
   await assertFails(site.merge('ann'), /no duplicate/);

@@ -1,0 +1,40 @@
+/* The cursors of the walks over all shards. Clients get them as hex. Pure; any thread. */
+#ifndef FLORIN_V1_SHARD_CURSOR_H
+#define FLORIN_V1_SHARD_CURSOR_H
+
+#include "statemachine/types/shard/shard.h"
+
+struct position {
+    unsigned shard;                   /* beyond the last shard at the end */
+    uint64_t number;                  /* of the last handover, or the next record */
+    char principal[SHORT_ID_MAX + 1]; /* of the last grant */
+    char after[ID_MAX + 1];           /* the last player or grant; empty at the start */
+};
+
+enum stage {
+    STAGE_CATALOGUE,
+    STAGE_PLAYERS,
+    STAGE_PAYMENTS,
+    STAGE_ADMISSION,
+    STAGE_CONFLICTS, /* reads every ledger, so the shards do not wait for it */
+    STAGE_DONE,
+};
+
+enum { FINGERPRINT_BYTES = 16, CURSOR_TEXT_MAX = 2 * (ID_MAX + SHORT_ID_MAX + 64) };
+
+struct repair_cursor {
+    enum stage stage;
+    uint32_t epoch;                         /* that the first stage began */
+    uint8_t fingerprint[FINGERPRINT_BYTES]; /* of the cluster ids */
+    bool home_unreachable;
+    struct position at;
+};
+
+/* A format returns `text`. A parse returns false for a text that its format cannot give. */
+struct slice position_format(const struct position *at, char text[static CURSOR_TEXT_MAX + 1]);
+bool position_parse(struct slice text, struct position *at);
+struct slice repair_cursor_format(const struct repair_cursor *c,
+                                  char text[static CURSOR_TEXT_MAX + 1]);
+bool repair_cursor_parse(struct slice text, struct repair_cursor *c);
+
+#endif
