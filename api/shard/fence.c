@@ -4,6 +4,15 @@
 
 #include "statemachine/types/reopening/phase.h"
 
+/* A repair's epoch is at least the Unix time. A lower one is from release 0.2.0, whose repair also
+ * succeeded on a test copy, so it does not show that the original has been given up. */
+enum { REPAIR_EPOCH_MIN = 1000000000 };
+
+static bool supersedes(const struct shard_map *map, uint32_t epoch)
+{
+    return map->epoch > epoch && map->epoch >= REPAIR_EPOCH_MIN;
+}
+
 /* The map's secret keeps a player from having the mark's name. */
 static void append_mark(const struct shard_call *call, uint32_t epoch, struct bytes *page)
 {
@@ -29,7 +38,7 @@ bool fence_is_due(const struct shard_map *later, const struct shard_status *stat
 {
     unsigned self = shard_map_find(later, slice_of(status->name));
 
-    return !status->restored && self != SHARD_NONE && later->epoch > status->epoch &&
+    return !status->restored && self != SHARD_NONE && supersedes(later, status->epoch) &&
            !slice_is(later->shards[self].cluster_id, status->cluster_id);
 }
 
@@ -68,7 +77,7 @@ int fence_consider(const struct shard_call *call, const struct shard_map *peer)
     struct shard_call plain = *call;
     struct shard_status own;
 
-    if (peer->epoch <= atomic_load(&call->shards->own_epoch)) {
+    if (!supersedes(peer, atomic_load(&call->shards->own_epoch))) {
         return 0;
     }
     plain.authoritative = false;
@@ -86,7 +95,7 @@ int fence_consider(const struct shard_call *call, const struct shard_map *peer)
     if (shard_status_read(&plain, SHARD_LOCAL, TICKET_QUERY, &own) != 0) {
         return -1;
     }
-    return !own.restored && peer->epoch > own.epoch ? fence_raise(call, own.epoch) : 0;
+    return !own.restored && supersedes(peer, own.epoch) ? fence_raise(call, own.epoch) : 0;
 }
 
 int fence_load(const struct shard_call *call, uint32_t epoch)
