@@ -86,7 +86,7 @@ static int read_opening(struct exchange *x, enum opening *opening)
 int handle_cluster_open(struct exchange *x)
 {
     struct reopening before;
-    enum opening opening;
+    enum opening opening = OPENING_PLAIN;
     bool replicated;
 
     if (read_opening(x, &opening) != 0) {
