@@ -237,12 +237,11 @@ static void credit_owner(struct plan *plan)
     const struct effects all = {first, first + n};
 
     qsort(first, n, sizeof *first, compare_effects);
-    for (struct effects same = {first, first}; same.end < all.end;) {
-        same = find_effects(all, same.end->key);
-        const struct effect *best = choose(same, owner);
+    for (const struct effect *e = all.begin; e < all.end; e++) {
+        const struct effects same = find_effects(all, e->key);
 
-        if (!is_borne_by_house(all, best, owner)) {
-            plan->sums[best->currency].due_minor[owner] += total_on(same, best->shard);
+        if (e == choose(same, owner) && !is_borne_by_house(all, e, owner)) {
+            plan->sums[e->currency].due_minor[owner] += total_on(same, e->shard);
         }
     }
 }
