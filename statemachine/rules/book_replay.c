@@ -121,11 +121,20 @@ static int find_rebooked(struct money *m, struct entry_ref *first, struct fault 
     const struct command *c = m->command;
     const struct payment_name name = {
         c->principal, c->id, c->gateway, c->player, .any_reporter = true, .same_player = true};
+    struct record known;
     int rc = state_payment(m->state, &name, first, fault);
 
-    if (rc != 1 || first->record.type != c->type || first->record.verdict != VERDICT_APPLIED ||
+    if (rc != 1) {
+        return rc;
+    }
+    /* Once resent, the id is taken for its sender, whatever the type. */
+    rc = state_alias(m->state, m->ids, c->id, &known, fault);
+    if (rc < 0 || (rc == 1 && known.seq == first->record.seq)) {
+        return rc;
+    }
+    if (first->record.type != c->type || first->record.verdict != VERDICT_APPLIED ||
         !state_precedes_opening(m->state, first->record.seq)) {
-        return rc < 0 ? -1 : 0;
+        return 0;
     }
     state_put_alias(m->state, m->ids, c->id, first->record.seq);
     return 1;
