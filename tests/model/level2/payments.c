@@ -104,7 +104,7 @@ const struct m_transaction *model_lookup(struct model *m, const struct query *q)
     size_t at = q->id.len;
     struct command c;
 
-    if (model_evidence(m, own) != NULL || !m->level_2) {
+    if (model_evidence(m, own) != NULL) {
         return own;
     }
     while (at > 0 && q->id.base[at - 1] != ':') {
@@ -123,7 +123,7 @@ const struct m_transaction *model_lookup(struct model *m, const struct query *q)
     command_init(&c);
     c.principal = q->principal;
     c.player = q->player;
-    other = model_payment(m, &c, q->id, false);
+    other = m->level_2 ? model_payment(m, &c, q->id, false) : NULL;
     return other != NULL ? other : own;
 }
 

@@ -1,7 +1,22 @@
 /* Plays the peer of a home shard: it claims ids, takes payments over and hands them back. */
+#define _GNU_SOURCE /* memmem */
 #include "tests/model/generate.h"
 
 #include "tests/model/shard/rules.h"
+
+/* The generator cannot foresee VERDICT_INDEXING, so its seqs may differ from those of the run. An
+ * id that holds one would then name an entry of the peer's own, which the model does not keep. */
+static struct slice without_parts(struct slice entries, struct bytes *out)
+{
+    for (struct cursor in = cursor_of(entries.base, entries.len); in.left > 0;) {
+        const struct handover_entry entry = handover_entry_take(&in);
+
+        if (memmem(entry.id.base, entry.id.len, ":part:", strlen(":part:")) == NULL) {
+            handover_entry_append(out, &entry);
+        }
+    }
+    return slice_of_bytes(out);
+}
 
 static void next_step(struct generator *g, struct command *c, const struct unallocated *payment,
                       struct bytes *payload)
@@ -21,7 +36,11 @@ static void next_step(struct generator *g, struct command *c, const struct unall
         h.payment.remaining_minor =
             1 + (payment->amount_minor - 1) / (1 + chance_below(&g->chance, 3));
     }
+    struct bytes entries = {0};
+
+    h.entries = without_parts(h.entries, &entries);
     write_commit(c, payload, &h);
+    bytes_release(&entries);
 }
 
 void generator_shard(struct generator *g, struct command *c)
