@@ -41,13 +41,22 @@ static bool decode(struct slice frame, struct peer_word *word, uint64_t *wall_ms
            *wall_ms <= INT64_MAX / 2; /* there is room to reckon with it */
 }
 
+static bool is_member(const struct cluster_status *s, uint64_t id)
+{
+    uint32_t m = 0;
+
+    while (m < s->n_members && s->members[m].id != id) {
+        m++;
+    }
+    return m < s->n_members;
+}
+
 /* Where a peer's word goes: the place of its last one, a free one, or that of a node that is no
  * member any more, of which there is one: those of today leave room. */
 static struct peer_word *place_for(struct replica *r, uint64_t peer, const struct cluster_status *s)
 {
     struct peer_word *place = NULL;
     size_t i;
-    uint32_t m;
 
     for (i = 0; i < STATUS_MEMBERS_MAX; i++) {
         struct peer_word *word = &r->words[i];
@@ -55,9 +64,7 @@ static struct peer_word *place_for(struct replica *r, uint64_t peer, const struc
         if (word->peer == peer) {
             return word;
         }
-        for (m = 0; m < s->n_members && s->members[m].id != word->peer; m++) {
-        }
-        if (m == s->n_members && (place == NULL || word->peer == 0)) {
+        if (!is_member(s, word->peer) && (place == NULL || word->peer == 0)) {
             place = word;
         }
     }
@@ -100,6 +107,11 @@ void replica_take_room(struct replica *r, uint64_t peer, struct slice frame)
         place->clock_distance_ms = (int64_t)wall_ms - (int64_t)replica_now_ms(r);
         replica_settle_level(r, place);
         replica_judge_clocks(r, &s);
+    }
+    /* Only members are told every second, and a joiner knows none. A leader that has missed its one
+     * advertisement would never replicate to it. */
+    if (!is_member(&s, peer)) {
+        replica_advertise(r, peer, false);
     }
 }
 

@@ -133,6 +133,24 @@ static void test_malformed_advertisements_are_dropped(void **state)
     host_free(h);
 }
 
+/* Node 2 is no member here, as the leader is none to a joiner. */
+static void test_an_unknown_peer_gets_the_advertisement_again(void **state)
+{
+    static const char level[] = {ROOM_LEVEL, 3, 1, 'v'}, status[] = {ROOM_DISK, 0};
+
+    (void)state;
+    for (unsigned members = 1; members <= 3; members += 2) {
+        struct host *h = host_at(members, 1);
+        size_t before = sent(h, FRAME_ROOM);
+
+        receive(h, level, sizeof level);
+        assert_int_equal(sent(h, FRAME_ROOM), before);
+        receive(h, status, sizeof status);
+        assert_int_equal(sent(h, FRAME_ROOM), before + (members == 1));
+        host_free(h);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -141,6 +159,7 @@ int main(void)
         cmocka_unit_test(test_the_leader_waits_for_an_activation_in_its_log),
         cmocka_unit_test(test_an_old_node_is_excluded_after_activation),
         cmocka_unit_test(test_malformed_advertisements_are_dropped),
+        cmocka_unit_test(test_an_unknown_peer_gets_the_advertisement_again),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
