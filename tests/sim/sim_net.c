@@ -313,9 +313,10 @@ void net_started(struct world *w, struct node *n)
         if (other == n->id) {
             continue;
         }
-        if (in->up) { /* to the life before: nothing of it arrives, and its sender is told */
-            in->connection = ++w->net->next_connection;
-            link_forget_held(in);
+        /* Nothing sent to the previous process arrives, even if the sender has died too. */
+        in->connection = ++w->net->next_connection;
+        link_forget_held(in);
+        if (in->up) {
             break_later(w, other, n->id, random_between(&w->random, 0, 5000));
         }
     }
