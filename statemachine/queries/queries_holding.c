@@ -41,7 +41,8 @@ int holding_of_entry(const struct state *s, const struct entry_ref *entry, struc
 
     holds |= rc == 1 && hold.closed_by == 0 && hold.expires_at_ms > s->clock_ms;
     *h = (struct holding){verdict_is_success(r->verdict) ? STANDING_OWN : STANDING_REJECTED,
-                          r->player, r->currency, r->id};
+                          r->player, r->currency, r->id,
+                          .reversed = entry->transaction.rolled_by != 0};
     return rc < 0 ? -1 : check_stray(s, h, holds, fault);
 }
 
@@ -54,7 +55,8 @@ static int holding_of_payment(struct state *s, const struct claimed_id *claim, s
     int rc = state_unallocated(s, claim->principal, claim->id, &payment, fault);
 
     if (rc == 1) {
-        *h = (struct holding){STANDING_OWN, payment.player, payment.currency, payment.deposit};
+        *h = (struct holding){STANDING_OWN, payment.player, payment.currency,
+                              .record = payment.deposit};
         rc = check_stray(s, h, false, fault);
     } else if (rc == 0 && (rc = state_payment(s, &name, &found, fault)) == 1 &&
                found.record.type == COMMAND_DEPOSIT) {
@@ -86,7 +88,7 @@ static int holding_of_grant(const struct state *s, const struct claimed_id *clai
     bool stands = grant.status != GRANT_CANCELLED && win.rolled_by == 0;
 
     *h = (struct holding){stands ? STANDING_OWN : STANDING_RETRACTED, grant.player, grant.currency,
-                          grant.transaction};
+                          .record = grant.transaction};
     return check_stray(s, h, false, fault);
 }
 

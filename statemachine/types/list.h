@@ -32,6 +32,8 @@ enum list_kind {
     LIST_BY_ID = 12,      /* id: the record of each principal that has one */
     LIST_BY_SCOPED_ID = 13, /* id: the same for principals whose ids are unique per player */
     LIST_ROUNDS = 14,       /* round: the first record of each round of that name, with its state */
+    LIST_HOUSE_ENTRIES =
+        15, /* principal, id: that payment's `unallocated` records of level 3, in one step */
     LIST_KINDS
 };
 

@@ -119,6 +119,8 @@ static bool list_complete(const struct query *q)
     case LIST_BY_ID:
     case LIST_BY_SCOPED_ID:
         return q->id.len > 0;
+    case LIST_HOUSE_ENTRIES:
+        return q->principal.len > 0 && q->id.len > 0;
     default:
         return true;
     }

@@ -11,7 +11,7 @@ static const struct {
     [LIST_CURRENCIES] = {list_currencies, false},
     [LIST_SESSIONS] = {list_sessions, true},
     [LIST_WITHDRAWALS] = {list_holds, true},
-    [LIST_HELD_WINS] = {list_holds, false}, /* level 1 has none to backfill */
+    [LIST_HELD_WINS] = {list_holds, false},
     [LIST_HISTORY] = {list_history, true},
     [LIST_BALANCE_AT] = {list_balance_at, true},
     [LIST_ROUND] = {list_round, true},
@@ -20,6 +20,7 @@ static const struct {
     [LIST_BY_ID] = {list_by_id, false},
     [LIST_BY_SCOPED_ID] = {list_by_scoped_id, true},
     [LIST_ROUNDS] = {list_rounds, true},
+    [LIST_HOUSE_ENTRIES] = {list_house_entries, false}, /* level 1 has none */
 };
 
 int query_list(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)

@@ -1,6 +1,8 @@
 /* Lists of ledger records that are found by id, by round or by what they hold. */
 #include "statemachine/queries/lists/step.h"
 #include "statemachine/state/lifecycle.h"
+#include "statemachine/state/state_handover.h"
+#include "statemachine/types/texts.h"
 
 static int indexed_record(const struct step *step, struct slice key, struct record *r)
 {
@@ -200,6 +202,21 @@ int list_references(struct step *step)
     }
     return step_scan_index(step, INDEX_REFERENCE, step->subject.id, step->subject.player,
                            reference_row);
+}
+
+int list_house_entries(struct step *step)
+{
+    const struct id_space gateway = {.principal = step->query->principal};
+    struct cursor ids;
+    int rc = state_entry_ids(step->state, gateway.principal, step->query->id, &ids, step->fault);
+
+    while (rc >= 0 && ids.left > 0 && step->n_items < step->query->limit) {
+        struct entry_ref entry;
+
+        rc = state_entry(step->state, gateway, text_take(&ids), &entry, step->fault);
+        rc = rc == 1 ? add_if_wanted(step, &entry.record) : rc;
+    }
+    return rc < 0 ? -1 : 0;
 }
 
 /* Loads an indexed record and its round: 1, 0 if the query does not want the record, or -1. */

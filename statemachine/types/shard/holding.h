@@ -27,6 +27,7 @@ struct holding {
     struct slice player; /* empty if the shard lacks the id, or no player has it */
     struct slice currency;
     struct slice record; /* the id of the deposit or other transaction; may be empty */
+    bool reversed;       /* a transaction that has been rolled back or reversed */
 };
 
 void holding_append(struct bytes *out, const struct holding *holding);
