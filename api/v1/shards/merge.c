@@ -2,6 +2,7 @@
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
+#include "api/shard/strays.h"
 #include "api/v1/render.h"
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/transfers.h"
@@ -174,13 +175,22 @@ static int book(struct exchange *x, const struct shard_call *call, struct slice 
         x->changed = true;
         return 0;
     }
+    if (call->problem->verdict != VERDICT_INSUFFICIENT_FUNDS) {
+        return -1;
+    }
+    /* A correction cannot create debt, so the freeze stands in for it. */
+    struct shard_call freeze = *call;
+
+    *call->problem = (struct problem){0};
+    if (strays_freeze(&freeze, audit_actor(x), c.player, "The player owes money to a merge.") !=
+        0) {
+        return -1;
+    }
     money_format(size, t->scale, amount);
-    return call->problem->verdict != VERDICT_INSUFFICIENT_FUNDS
-               ? -1
-               : problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
-                             "The copies spent the same money, and the player cannot return %s %s. "
-                             "Write off the shortfall with a correction, then repeat the merge.",
-                             amount, t->currency);
+    return problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
+                       "The player owes %s %s, has less, and is frozen. Collect or write off the "
+                       "shortfall, book it as a correction, then repeat the merge.",
+                       amount, t->currency);
 }
 
 static int merge(struct exchange *x, const struct shard_call *call, const struct duplicate *d,
