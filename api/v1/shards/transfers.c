@@ -7,13 +7,16 @@
 #include <stdlib.h>
 
 #include "api/shard/directory.h"
+#include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/dialect/play.h"
 #include "statemachine/types/texts.h"
 
 enum { CURRENCIES_MAX = 2 * BALANCES_MAX, KEY_BYTES = crypto_generichash_BYTES_MIN };
 
 /* How much a copy knows of a transaction. The copy that knows most decides its effect. An
- * assignment is net of the refunds that the house has borne, so the smaller of two knows more. */
-enum rank { RANK_BOOKED, RANK_ASSIGNED, RANK_TOMBSTONE, RANK_ROLLED_BACK };
+ * assignment is net of the refunds that the house has borne, so the smaller of two knows more.
+ * Those refunds are on no copy, and have RANK_HOUSE. */
+enum rank { RANK_HOUSE, RANK_BOOKED, RANK_ASSIGNED, RANK_TOMBSTONE, RANK_ROLLED_BACK };
 
 struct effect {
     uint8_t key[KEY_BYTES];    /* shared by a transaction and its rollback */
@@ -21,6 +24,8 @@ struct effect {
     uint64_t known;            /* of those: the set of other copies where the house bore it */
     uint8_t currency, shard, rank;
     int64_t amount_minor;
+    int64_t forgiven_minor; /* of a rollback: what the copy lacked, and the house paid */
+    uint64_t seq;
 };
 
 struct account_sums {
@@ -31,9 +36,10 @@ struct account_sums {
 
 struct plan {
     const struct duplicate *d;
-    char prefix[DUPLICATE_MARK_BYTES]; /* of the ids of corrections */
-    uint64_t n_booked[SHARDS_MAX + 1]; /* such corrections, rejected ones included */
-    struct bytes effects;              /* struct effect */
+    char prefix[DUPLICATE_MARK_BYTES];   /* of the ids of corrections */
+    uint64_t n_booked[SHARDS_MAX + 1];   /* such corrections, rejected ones included */
+    uint64_t merged_seq[SHARDS_MAX + 1]; /* of a stray's first such correction, or 0 */
+    struct bytes effects;                /* struct effect */
     struct account_sums sums[CURRENCIES_MAX];
     unsigned n_sums;
 };
@@ -54,21 +60,38 @@ static wide_sum effect_of(const struct record *r)
     return sum;
 }
 
+static int64_t forgiven_by(const struct record *r)
+{
+    for (const struct posting *p = r->postings; p < r->postings + r->n_postings; p++) {
+        if (p->debit.kind == ACCOUNT_HOUSE && slice_is(p->debit.name, "shortfall")) {
+            return p->amount_minor;
+        }
+    }
+    return 0;
+}
+
 /* A payment may have reached one copy from the gateway, and another from the platform or by an
  * assignment, whose id is "ID:assign:SEQ". */
-static bool make_key(const struct record *r, struct slice id, uint8_t key[static KEY_BYTES])
+static struct slice payment_of(const struct record *r, struct slice id)
 {
     const char *assigned =
         r->gateway.len > 0 ? memmem(id.base, id.len, ":assign:", strlen(":assign:")) : NULL;
+
+    return (struct slice){id.base, assigned != NULL ? (size_t)(assigned - id.base) : id.len};
+}
+
+/* Returns true for an assignment. */
+static bool make_key(const struct record *r, struct slice id, uint8_t key[static KEY_BYTES])
+{
+    const struct slice payment = payment_of(r, id);
     struct bytes name = {0};
 
-    id.len = assigned != NULL ? (size_t)(assigned - id.base) : id.len;
     text_append(&name, r->gateway.len > 0 ? r->gateway : r->principal);
-    text_append(&name, id);
+    text_append(&name, payment);
     text_append(&name, r->currency);
     crypto_generichash(key, KEY_BYTES, name.base, name.len, NULL, 0);
     bytes_release(&name);
-    return assigned != NULL;
+    return payment.len < id.len;
 }
 
 static int classify(const struct shard_call *call, const struct duplicate *d,
@@ -97,6 +120,65 @@ static int classify(const struct shard_call *call, const struct duplicate *d,
     return 0;
 }
 
+/* Adds a refund or chargeback that the house has borne on this shard, unless it was reversed. */
+static int add_house_entry(const struct shard_call *call, struct plan *plan, unsigned shard,
+                           uint8_t currency, struct record *r)
+{
+    struct slice amount = metadata_get(r->metadata, command_type_name(COMMAND_REFUND));
+    struct effect e = {.currency = currency, .shard = SHARD_NONE};
+    char id[ID_MAX + 1];
+    const struct query reversal = {QUERY_OWNER, r->gateway,
+                                   foreign_id_derive(r->id, slice_of("reverse"), id),
+                                   .seq = OWNED_ENTRY};
+    bool exact;
+
+    if (amount.len == 0) {
+        amount = metadata_get(r->metadata, command_type_name(COMMAND_CHARGEBACK));
+    }
+    if (!play_amount_valid(amount) ||
+        play_amount_to_minor(amount, r->scale, &e.amount_minor, &exact) != 0) {
+        return 0;
+    }
+    for (uint64_t set = plan->d->copies | SHARD_BIT(shard); set != 0; set &= set - 1) {
+        struct owner found;
+        int rc =
+            directory_match(call, (unsigned)__builtin_ctzll(set), TICKET_QUERY, &reversal, &found);
+
+        if (rc != 0 || found.match == MATCH_EXACT) {
+            return rc;
+        }
+    }
+    r->type = COMMAND_REFUND;
+    int rc = classify(call, plan->d, r, &e);
+
+    e.rank = RANK_HOUSE;
+    e.amount_minor = -e.amount_minor;
+    bytes_append(&plan->effects, &e, sizeof e);
+    return rc;
+}
+
+/* Another copy's assignment may decide the payment, and lack refunds that preceded this one. */
+static int add_house_entries(const struct shard_call *call, struct plan *plan, unsigned shard,
+                             uint8_t currency, const struct record *assignment)
+{
+    const struct query q = {QUERY_LIST, assignment->gateway, payment_of(assignment, assignment->id),
+                            .limit = QUERY_RECORDS_MAX, .list.kind = LIST_HOUSE_ENTRIES};
+    struct bytes page = {0};
+    int rc = shard_query(call, shard, TICKET_QUERY, &q, &page);
+    struct list_step step = list_step_of(slice_of_bytes(&page));
+    struct list_item item;
+    struct fault fault;
+    struct record r;
+
+    while (rc == 0 && list_step_next(&step, &item) == 1) {
+        rc = record_unseal(item.body.base, item.body.len, &r, &fault) != 0
+                 ? problem_set(call->problem, PROBLEM_INTERNAL, "%s", fault.text)
+                 : add_house_entry(call, plan, shard, currency, &r);
+    }
+    bytes_release(&page);
+    return rc;
+}
+
 static int add_record(const struct shard_call *call, struct plan *plan, unsigned shard,
                       const struct record *r)
 {
@@ -104,10 +186,17 @@ static int add_record(const struct shard_call *call, struct plan *plan, unsigned
     bool merges = r->type == COMMAND_CORRECTION && r->id.len > prefix_len &&
                   memcmp(r->id.base, plan->prefix, prefix_len) == 0;
     wide_sum amount_minor = effect_of(r);
-    struct effect e = {.shard = (uint8_t)shard, .amount_minor = (int64_t)amount_minor};
+    struct effect e = {.shard = (uint8_t)shard,
+                       .amount_minor = (int64_t)amount_minor,
+                       .forgiven_minor = forgiven_by(r),
+                       .seq = r->seq};
 
     plan->n_booked[shard] += merges;
-    if (amount_minor == 0 && r->verdict != VERDICT_TOMBSTONE) {
+    if (merges && shard != plan->d->owner &&
+        (plan->merged_seq[shard] == 0 || r->seq < plan->merged_seq[shard])) {
+        plan->merged_seq[shard] = r->seq;
+    }
+    if (amount_minor == 0 && e.forgiven_minor == 0 && r->verdict != VERDICT_TOMBSTONE) {
         return 0;
     }
     while (e.currency < plan->n_sums && !slice_is(r->currency, plan->sums[e.currency].currency)) {
@@ -128,6 +217,10 @@ static int add_record(const struct shard_call *call, struct plan *plan, unsigned
     int rc = classify(call, plan->d, r, &e);
 
     bytes_append(&plan->effects, &e, sizeof e);
+    for (unsigned other = SHARD_HOME;
+         rc == 0 && e.rank == RANK_ASSIGNED && other <= call->topology->map.count; other++) {
+        rc = add_house_entries(call, plan, other, e.currency, r);
+    }
     return rc;
 }
 
@@ -236,12 +329,19 @@ static void credit_owner(struct plan *plan)
     struct effect *first = (struct effect *)(void *)plan->effects.base;
     const struct effects all = {first, first + n};
 
+    /* A stray that a merge has emptied cannot pay for a rollback, but the owner has the money. */
+    for (struct effect *e = all.begin; e < all.end; e++) {
+        if (plan->merged_seq[e->shard] != 0 && e->seq > plan->merged_seq[e->shard]) {
+            e->amount_minor -= e->forgiven_minor;
+        }
+    }
     qsort(first, n, sizeof *first, compare_effects);
     for (const struct effect *e = all.begin; e < all.end; e++) {
         const struct effects same = find_effects(all, e->key);
 
         if (e == choose(same, owner) && !is_borne_by_house(all, e, owner)) {
-            plan->sums[e->currency].due_minor[owner] += total_on(same, e->shard);
+            plan->sums[e->currency].due_minor[owner] +=
+                e->rank == RANK_HOUSE ? e->amount_minor : total_on(same, e->shard);
         }
     }
 }
