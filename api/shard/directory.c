@@ -213,6 +213,7 @@ int directory_match(const struct shard_call *call, unsigned shard, enum ticket_k
         const struct holding holding = holding_take(&in);
 
         owner->standing = holding.standing;
+        owner->reversed = holding.reversed;
         snprintf(owner->player, sizeof owner->player, "%.*s", (int)holding.player.len,
                  holding.player.base);
     }

@@ -50,8 +50,7 @@ static int owner_of_id(struct shard_call *call, enum owned_kind kind, const stru
     struct owner owner;
     int rc = directory_find_owner(call, TICKET_QUERY, &q, &owner);
 
-    *shard = owner.shard;
-    return rc != 0 ? -1 : strays_secure(call, c, &owner);
+    return rc != 0 ? -1 : strays_follow_found(call, c, &owner, shard);
 }
 
 /* A payment for an unknown player is booked as unallocated. Placing the id makes a redelivery reach
@@ -130,9 +129,13 @@ static int owner_of_payment(struct shard_call *call, const struct command *c, un
     enum payment_event event = (uint8_t)c->payload.base[0];
     struct owner owner;
 
+    if (event == PAYMENT_RECEIVED && c->player.len == 0) {
+        return owner_of_id(call, OWNED_PAYMENT, c, c->id, shard);
+    }
     if (event == PAYMENT_RECEIVED) {
-        return c->player.len > 0 ? owner_of_payee(call, c->player, shard)
-                                 : owner_of_id(call, OWNED_PAYMENT, c, c->id, shard);
+        return owner_of_payee(call, c->player, shard) != 0
+                   ? -1
+                   : strays_follow(call, c, c->player, shard);
     }
     if (event == PAYMENT_STAFF_ASSIGN) {
         return owner_of_assignment(call, c, shard);
@@ -140,8 +143,7 @@ static int owner_of_payment(struct shard_call *call, const struct command *c, un
     int rc = find_payment(call, event == PAYMENT_STAFF_REFUND ? OWNED_UNALLOCATED : OWNED_PAYMENT,
                           c, &owner);
 
-    *shard = owner.shard;
-    return rc != 0 ? -1 : strays_secure(call, c, &owner);
+    return rc != 0 ? -1 : strays_follow_found(call, c, &owner, shard);
 }
 
 int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard)
@@ -159,7 +161,9 @@ int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard
         return 0; /* the shard that its token names */
     }
     if (c->player.len > 0) {
-        return owner_of_player(call, c->player, shard) != 0 ? -1 : strays_follow(call, c, shard);
+        return owner_of_player(call, c->player, shard) != 0
+                   ? -1
+                   : strays_follow(call, c, c->player, shard);
     }
     if (c->type == COMMAND_PLAY) { /* PLAY_PAYS_GRANT */
         struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);

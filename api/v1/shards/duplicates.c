@@ -273,6 +273,7 @@ int duplicate_contain(const struct shard_call *call, struct actor by, const stru
         rc = shard_command(call, (unsigned)__builtin_ctzll(set), &freeze, NULL);
     }
     rc = rc != 0 ? -1 : duplicate_restrict(call, by, d);
+    rc = rc != 0 ? -1 : set_mark(call, d->owner, d->player, d->owner);
     for (uint64_t set = strays & ~d->marked; rc == 0 && set != 0; set &= set - 1) {
         rc = set_mark(call, (unsigned)__builtin_ctzll(set), d->player, SHARD_NONE);
     }
