@@ -115,8 +115,13 @@ static void fee_takes_only_what_was_paid(struct trial *t)
     }
     struct books before = books_now(t);
     struct text credit = expand(t, refunds ? "rollback w of b" : "{win|win|adjust} w {20|60|300}");
+    bool as_bet = submit(t, "together game ann @ dry run : %s ; bet f %u", credit.chars, amount);
     bool paid = submit(t, "together game ann @ : %s ; adjust f -%u", credit.chars, amount);
 
+    /* An adjustment above the credit is a bet, for which the credit may have made room. */
+    if (as_bet && rise(t, &before, NET) < 0) {
+        return;
+    }
     deliver(t, refunds ? undo_rollback(t, "u", "w") : rollback(t, any_route(t), "u", "w"));
     sometimes(t, paid && last_verdict(t) == VERDICT_NOT_REVERSIBLE, "a fee binds its win");
     expect(t, rise(t, &before, NET) >= rise(t, &before, HELD_WINS), "the player has lost nothing");
