@@ -45,6 +45,10 @@ static void play_round(struct trial *t, struct tail *tail, unsigned i)
     struct text b = expand(t, "b%u", i), w = expand(t, "w%u", i), v = expand(t, "v%u", i);
     bool accepted = open_round(t, tail, route, i);
 
+    /* Exception: only the lost rejection lets a rollback name such a currency. It moves nothing. */
+    if (!accepted && last_verdict(t) == VERDICT_CURRENCY_MISMATCH) {
+        return;
+    }
     if (one_in(t, 3)) {
         send_first(t, tail, release(t, w.chars));
     }
