@@ -1265,13 +1265,13 @@ paths:
   /v1/grants/{id}:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string}}
-      - {name: player, in: query, description: "Selects this player's shard, if several shards have the id.", schema: {$ref: "#/components/schemas/LongId"}}
     get:
       operationId: getGrant
       summary: Get a grant
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {name: provider, in: query, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: player, in: query, description: "Selects this player's shard, if several shards have the id.", schema: {$ref: "#/components/schemas/LongId"}}
       responses:
         "200":
           description: The grant.
@@ -1284,6 +1284,7 @@ paths:
       x-florin-roles: [platform]
       parameters:
         - {name: provider, in: query, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: player, in: query, description: "Selects this player's shard, if several shards have the id.", schema: {$ref: "#/components/schemas/LongId"}}
       responses:
         "200":
           description: The cancelled grant.
