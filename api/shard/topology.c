@@ -107,7 +107,8 @@ static int read_map(struct shard_call *call, unsigned shard, enum ticket_kind ki
         struct slice self =
             call->topology == NULL ? state.name : slice_of(call->topology->self_name);
         /* Another shard's map may know this cluster_id from an earlier restore. */
-        bool restored = !slice_equal(self, state.name) && call->topology->restored;
+        bool restored =
+            call->topology != NULL && call->topology->restored && !slice_equal(self, state.name);
 
         pthread_mutex_lock(&call->shards->lock);
         const struct topology *t = intern(call->shards, self, state.map, restored);

@@ -26,6 +26,7 @@ struct money {
     /* Its type, as player protection sees it. From level 3 an adjustment is a bet, a win or a fee.
      */
     enum command_type effect;
+    enum verdict waived; /* a check that a resent command has failed; applied if none */
 
     /* What it names. */
     struct currency *currency;
@@ -55,7 +56,6 @@ struct money {
     bool holds_changed;     /* in the purse */
     bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
     int64_t borrowed_minor; /* new debt */
-    enum verdict waived;    /* a check that a resent command has failed; applied if none */
 };
 
 /* The seq that the record will get. */
