@@ -118,8 +118,8 @@ done < <(awk 'FNR == 1 {begin = 0} /^{/ {begin = FNR} /^}/ && begin {
 }' $(below '*.c' $rooms))
 
 while read -r count folder; do
-    found "$folder: $count files; at most 32, so make a subfolder"
-done < <(below '*.[ch]' $rooms | xargs dirname | sort | uniq -c | awk '$1 > 32')
+    found "$folder: $count modules; at most 32, so make a subfolder"
+done < <(below '*.[ch]' $rooms | sed 's/\.[ch]$//' | sort -u | xargs dirname | sort | uniq -c | awk '$1 > 32')
 
 if [ "$findings" != 0 ]; then
     echo "tidy: $findings findings in ${#sources[@]} files"
