@@ -1,5 +1,5 @@
 /* Any command, field by field, so that a new command or field needs no words of its own. */
-#include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/command_fields.h"
 #include "tests/scenarios/run.h"
 
 static bool set_field(struct run *r, const struct field *f, const char *value, struct command *c)

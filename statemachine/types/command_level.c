@@ -1,4 +1,4 @@
-#include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/command_fields.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/level.h"

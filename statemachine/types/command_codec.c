@@ -6,7 +6,7 @@
  * out. */
 #include <msgpack.h>
 
-#include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/command_fields.h"
 #include "statemachine/base/unpack.h"
 
 static int write_bytes(void *data, const char *buf, size_t len)

@@ -1,6 +1,6 @@
 #include "statemachine/types/command_spec.h"
 
-#include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/command_fields.h"
 
 /* Fields that go together. */
 #define ALL     (BIT(KEY_TYPE) | BIT(KEY_ORIGIN))

@@ -1,5 +1,5 @@
 /* The tables of fields, and what holds for a value by itself. */
-#include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/command_fields.h"
 
 #define PLACE(s, member)                                                                           \
     .offset = offsetof(struct s, member), .size = sizeof(((struct s *)0)->member)

@@ -5,7 +5,7 @@
 #include "statemachine/types/command.h"
 
 #include "statemachine/base/utf8.h"
-#include "statemachine/types/command/command_fields.h"
+#include "statemachine/types/command_fields.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/secret.h"
