@@ -9,7 +9,7 @@ set -euo pipefail
 # folder belongs to the layer above it unless it is listed. Under "NAME/*", every subfolder is a
 # layer of its own that may include NAME but no sibling.
 layers='
-statemachine   base types store store/lmdb state rules . queries verify
+statemachine   base types store store/lmdb state rules . queries verify files
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect monitor v1|adapters/*|console router tls .
 node           os datadir tasks reporting runtime .
@@ -23,9 +23,9 @@ imports="
 statemachine/
 statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
-api/                $wallet consensus/submit.h
-cluster-config/     $wallet
-cluster-config/archive/ $wallet consensus/submit.h consensus/replica/entry.h cluster-config/archive/
+api/                $wallet statemachine/files/ consensus/submit.h
+cluster-config/     $wallet statemachine/files/
+cluster-config/archive/ $wallet statemachine/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
 

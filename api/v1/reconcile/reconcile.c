@@ -8,7 +8,7 @@
 #include "api/request/parameters.h"
 #include "api/request/route.h"
 #include "api/request/submit.h"
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "statemachine/types/dialect/settings.h"
 
 enum { RUNNING_MAX = 2, BLOCK_BYTES = 16 << 10, RESULT_ID_BYTES = 16 };

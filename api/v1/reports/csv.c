@@ -2,7 +2,7 @@
 #include <errno.h>
 
 #include "api/v1/reports/output.h"
-#include "statemachine/base/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 
 struct csv_output {
     struct report_run *run;

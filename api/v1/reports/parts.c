@@ -5,7 +5,7 @@
  * two u64 each, and the keys as frames. */
 #include "api/request/relay.h"
 #include "api/v1/reports/output.h"
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/scratch.h"
 
 enum { ROW_BYTES_MAX = 16 << 10 };
 

@@ -5,7 +5,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "statemachine/base/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 
 /* Appends the header if `entry` is NULL. */
 static void append_csv(struct bytes *out, const json_t *entry, struct bytes *scratch)

@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "cluster-config/ctl/files/player_file.h"
-#include "statemachine/base/scratch/sorter.h"
+#include "statemachine/files/sorter.h"
 
 enum {
     BATCH_ROWS = 2000,

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/scratch.h"
 
 typedef int filter_fn(const struct ctl *ctl, FILE *from, FILE *to, struct fault *fault);
 

@@ -4,7 +4,7 @@
 #define FLORIN_CTL_PLAYER_FILE_H
 
 #include "cluster-config/ctl/files/input.h"
-#include "statemachine/base/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 enum { IMPORT_LIMITS = LIMIT_KINDS * LIMIT_PERIODS, IMPORT_CURRENCIES_MAX = 512 };
 

@@ -4,8 +4,8 @@
 
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/files/upload.h"
-#include "statemachine/base/csv/table.h"
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/csv/table.h"
+#include "statemachine/files/scratch.h"
 
 static void set_parameter(json_t *parameters, struct slice name, const char *suffix,
                           struct slice value)

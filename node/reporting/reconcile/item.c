@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
-#include "statemachine/base/csv/table.h"
-#include "statemachine/base/scratch/sorter.h"
+#include "statemachine/files/csv/table.h"
+#include "statemachine/files/sorter.h"
 
 static const struct {
     const char *name;

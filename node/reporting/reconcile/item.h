@@ -2,7 +2,7 @@
 #ifndef FLORIN_RECONCILE_ITEM_H
 #define FLORIN_RECONCILE_ITEM_H
 
-#include "statemachine/base/csv/number.h"
+#include "statemachine/files/csv/number.h"
 #include "statemachine/types/record.h"
 
 enum item_type {

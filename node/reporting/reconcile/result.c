@@ -2,7 +2,7 @@
 #include "node/reporting/reconcile/run.h"
 
 #include "api/codec/time.h"
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/scratch.h"
 
 /* Valid until the next call. NULL with the problem set. */
 static struct currency_total *total_of(struct run *run, const char *code)

@@ -4,7 +4,7 @@
 #define FLORIN_RECONCILE_RUN_H
 
 #include "node/reporting/reconcile/statement.h"
-#include "statemachine/base/scratch/sorter.h"
+#include "statemachine/files/sorter.h"
 
 enum finding {
     MATCHED,

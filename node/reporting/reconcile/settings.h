@@ -4,7 +4,7 @@
 
 #include "api/backend/reconciler.h"
 #include "node/reporting/reconcile/item.h"
-#include "statemachine/base/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 enum column {
     COLUMN_ID,

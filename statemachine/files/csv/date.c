@@ -1,4 +1,4 @@
-#include "statemachine/base/csv/date.h"
+#include "statemachine/files/csv/date.h"
 
 #include <ctype.h>
 #include <strings.h>

@@ -1,4 +1,4 @@
-#include "statemachine/base/csv/reader.h"
+#include "statemachine/files/csv/reader.h"
 
 #include <csv.h>
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* Typed access to the cells of a table's current row. */
-#include "statemachine/base/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 #include <inttypes.h>
 #include <strings.h>

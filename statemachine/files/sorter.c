@@ -1,9 +1,9 @@
-#include "statemachine/base/scratch/sorter.h"
+#include "statemachine/files/sorter.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/scratch.h"
 
 struct sorter {
     sqlite3 *db;

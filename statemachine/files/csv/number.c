@@ -1,4 +1,4 @@
-#include "statemachine/base/csv/number.h"
+#include "statemachine/files/csv/number.h"
 
 #include <ctype.h>
 #include <stdlib.h>

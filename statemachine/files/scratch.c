@@ -1,4 +1,4 @@
-#include "statemachine/base/scratch/scratch.h"
+#include "statemachine/files/scratch.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,9 +8,9 @@
 #ifndef FLORIN_CSV_TABLE_H
 #define FLORIN_CSV_TABLE_H
 
-#include "statemachine/base/csv/date.h"
-#include "statemachine/base/csv/number.h"
-#include "statemachine/base/csv/reader.h"
+#include "statemachine/files/csv/date.h"
+#include "statemachine/files/csv/number.h"
+#include "statemachine/files/csv/reader.h"
 
 enum { CSV_NO_COLUMN = -1, CSV_HEADER_SEARCH_ROWS = 50 };
 
