@@ -1,4 +1,4 @@
-/* Reconciliation, which node/reporting/reconcile provides to the API.
+/* Reconciliation, which node/reconcile provides to the API.
  *
  * A run uses the caller's thread, needs a large stack and changes nothing. Every function that
  * returns -1 has set the request's problem. */

@@ -12,7 +12,7 @@ layers='
 statemachine   base types store store/lmdb state rules . queries verify files
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect monitor v1|adapters/*|console router tls .
-node           os datadir tasks reporting runtime .
+node           os datadir tasks reporting reconcile runtime .
 cluster-config config pki verify archive ctl
 jepsen         history checks html power runner .'
 

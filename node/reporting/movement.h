@@ -3,7 +3,25 @@
 #define FLORIN_MOVEMENT_H
 
 #include "api/backend/report_table.h"
-#include "node/reporting/reconcile/item.h"
+#include "statemachine/types/command.h"
+
+/* The type of a statement row or ledger record in a reconciliation. */
+enum item_type {
+    ITEM_UNTYPED, /* the statement has no type column */
+    ITEM_BET,
+    ITEM_WIN,
+    ITEM_ROLLBACK,
+    ITEM_ADJUST,
+    ITEM_DEPOSIT,
+    ITEM_WITHDRAWAL,
+    ITEM_REFUND,
+    ITEM_CHARGEBACK,
+    ITEM_REVERSAL,
+    ITEM_UNCAPTURED, /* a row that lowers its deposit from the authorized to the captured amount */
+    ITEM_ROUND,
+    ITEM_SKIP, /* a row without a counterpart in a wallet, such as a fee */
+    ITEM_TYPES,
+};
 
 struct movement {
     /* NO_MEASURE: the type moves nothing, or counts under its subject (types/feed.h). */

@@ -26,7 +26,7 @@
 #include "node/runtime/install_source.h"
 #include "node/os/short_timer.h"
 #include "node/os/supervisor.h"
-#include "node/reporting/reconcile/reconcile.h"
+#include "node/reconcile/reconcile.h"
 #include "node/tasks/vault.h"
 
 enum node_phase { PHASE_RUNNING, PHASE_DRAINING, PHASE_ENDED };

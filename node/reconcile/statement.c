@@ -1,4 +1,4 @@
-#include "node/reporting/reconcile/statement.h"
+#include "node/reconcile/statement.h"
 
 #include <inttypes.h>
 

@@ -1,5 +1,5 @@
 /* Translates ledger records into what the counterparty's statement should list. */
-#include "node/reporting/reconcile/run.h"
+#include "node/reconcile/run.h"
 
 #include <ctype.h>
 

@@ -2,7 +2,7 @@
 #ifndef FLORIN_RECONCILE_STATEMENT_H
 #define FLORIN_RECONCILE_STATEMENT_H
 
-#include "node/reporting/reconcile/settings.h"
+#include "node/reconcile/settings.h"
 
 struct statement {
     struct settings settings;

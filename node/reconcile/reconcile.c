@@ -1,8 +1,8 @@
-#include "node/reporting/reconcile/reconcile.h"
+#include "node/reconcile/reconcile.h"
 
 #include <stdlib.h>
 
-#include "node/reporting/reconcile/run.h"
+#include "node/reconcile/run.h"
 #include "statemachine/base/utf8.h"
 
 enum { HOUR_MS = 3600000, PREVIEW_ROWS = 20, PREVIEW_CELL_MAX = 200 };

@@ -3,7 +3,7 @@
  * A group usually has one item of each side. It has more when a row is duplicated, when several
  * refunds carry their payment's id, or when players share an id. Equal items are paired first, so
  * that one wrong row yields one difference. */
-#include "node/reporting/reconcile/run.h"
+#include "node/reconcile/run.h"
 
 #include <stdlib.h>
 

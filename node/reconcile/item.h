@@ -2,25 +2,9 @@
 #ifndef FLORIN_RECONCILE_ITEM_H
 #define FLORIN_RECONCILE_ITEM_H
 
+#include "node/reporting/movement.h"
 #include "statemachine/files/csv/number.h"
 #include "statemachine/types/record.h"
-
-enum item_type {
-    ITEM_UNTYPED, /* the statement has no type column */
-    ITEM_BET,
-    ITEM_WIN,
-    ITEM_ROLLBACK,
-    ITEM_ADJUST,
-    ITEM_DEPOSIT,
-    ITEM_WITHDRAWAL,
-    ITEM_REFUND,
-    ITEM_CHARGEBACK,
-    ITEM_REVERSAL,
-    ITEM_UNCAPTURED, /* a row that lowers its deposit from the authorized to the captured amount */
-    ITEM_ROUND,
-    ITEM_SKIP, /* a row without a counterpart in a wallet, such as a fee */
-    ITEM_TYPES,
-};
 
 enum { ITEM_NO_TIME = -1 };
 

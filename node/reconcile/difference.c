@@ -1,5 +1,5 @@
 /* Renders one difference. JSON, MessagePack and CSV share one list of fields. */
-#include "node/reporting/reconcile/run.h"
+#include "node/reconcile/run.h"
 
 #include <inttypes.h>
 

@@ -1,4 +1,4 @@
-#include "node/reporting/reconcile/settings.h"
+#include "node/reconcile/settings.h"
 
 #include <inttypes.h>
 #include <strings.h>

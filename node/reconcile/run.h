@@ -3,7 +3,7 @@
 #ifndef FLORIN_RECONCILE_RUN_H
 #define FLORIN_RECONCILE_RUN_H
 
-#include "node/reporting/reconcile/statement.h"
+#include "node/reconcile/statement.h"
 #include "statemachine/files/sorter.h"
 
 enum finding {

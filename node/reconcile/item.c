@@ -1,4 +1,4 @@
-#include "node/reporting/reconcile/item.h"
+#include "node/reconcile/item.h"
 
 #include <ctype.h>
 

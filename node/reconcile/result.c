@@ -1,5 +1,5 @@
 /* Counts the findings, sums them by currency, and writes the differences in file order. */
-#include "node/reporting/reconcile/run.h"
+#include "node/reconcile/run.h"
 
 #include "api/codec/time.h"
 #include "statemachine/files/scratch.h"

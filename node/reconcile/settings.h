@@ -3,7 +3,7 @@
 #define FLORIN_RECONCILE_SETTINGS_H
 
 #include "api/backend/reconciler.h"
-#include "node/reporting/reconcile/item.h"
+#include "node/reconcile/item.h"
 #include "statemachine/files/csv/table.h"
 
 enum column {
