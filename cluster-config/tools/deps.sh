@@ -43,7 +43,7 @@ want_group() {
     test)
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
-            ccache mold postgresql rclone chromium-headless-shell fonts-inter)
+            ccache mold postgresql rclone hledger chromium-headless-shell fonts-inter)
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
