@@ -311,6 +311,7 @@ static int decide_items(struct state *s, const struct command *c, struct netting
         command_of_item(c, i, &item);
         item.netting = netting;
         item.is_fee = item.negative && fees->covered;
+        item.needs_review = item.type == COMMAND_ADJUST && fees->in_doubt;
         item.returns_fee = fees->returned;
         if (rules_money(s, &item, &of_item, fault) != 0) {
             return -1;

@@ -2,7 +2,10 @@
  *
  * No limit or exclusion stops a fee, because that would stop its win too. A fee that they would
  * have stopped as a stake is therefore bound to the credits that cover it. Otherwise a rollback of
- * those would leave the player paying it from money that is protected. */
+ * those would leave the player paying it from money that is protected.
+ *
+ * An adjustment names no original. A positive one beside a rollback that moves nothing may return a
+ * fee that was never taken, or return it twice, so it is held for staff. */
 #include <sys/param.h>
 
 #include "statemachine/rules/rules_money.h"
@@ -11,12 +14,16 @@ struct call {
     struct state *state;
     const struct command *command;
     struct id_space ids;
+    struct fees *fees;
     struct fault *fault;
     struct principal provider;
     uint8_t scale;
-    wide_sum adjusted_minor; /* the net of its adjustments, without held ones */
-    wide_sum left_minor;     /* the net of credits and adjustments that no later bet has staked */
+    wide_sum adjusted_minor; /* the net of its adjustments, without those above max_win */
     wide_sum bound_minor;    /* the fees that are bound to what it rolls back */
+    /* What no later bet has staked, without held money. */
+    wide_sum credits_minor; /* of wins and returned stakes */
+    wide_sum spare_minor;   /* of the net of its adjustments */
+    wide_sum staked_minor;  /* the rest of its bets, which the player pays */
 };
 
 /* Whether one of the first `n` items is a rollback of `id`. */
@@ -30,53 +37,86 @@ static bool rolls_back(const struct command *c, unsigned n, struct slice id)
     return false;
 }
 
-static int add_rollback(struct call *call, unsigned i, int64_t *credit_minor)
+static bool has_item(const struct command *c, struct slice id)
+{
+    for (unsigned i = 0; i < c->n_items; i++) {
+        if (slice_equal(c->items[i].id, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int add_rollback(struct call *call, unsigned i)
 {
     struct slice id = call->command->items[i].original;
     struct entry_ref original;
+
+    if (rolls_back(call->command, i, id) || has_item(call->command, id)) {
+        return 0;
+    }
     int rc = state_entry(call->state, call->ids, id, &original, call->fault);
 
-    if (rc < 1 || original.transaction.rolled_by != 0 || rolls_back(call->command, i, id)) {
+    if (rc < 1 || original.transaction.rolled_by != 0 ||
+        original.record.verdict != VERDICT_APPLIED) {
+        call->fees->in_doubt = true;
         return rc < 0 ? -1 : 0;
     }
     call->bound_minor += original.transaction.fee_minor;
-    return original.record.type == COMMAND_BET && original.record.verdict == VERDICT_APPLIED
-               ? rules_stake_paid(call->state, &original, credit_minor, call->fault)
+    return original.record.type == COMMAND_BET
+               ? rules_stake_paid(call->state, &original, &call->fees->credit_minor[i], call->fault)
                : 0;
 }
 
-static int add_item(struct call *call, unsigned i, int64_t *credit_minor)
+/* The credits before a bet may have made room for it in a limit, so they cover no fee as well. */
+static void add_bet(struct call *call, unsigned i, int64_t stake_minor)
+{
+    wide_sum paid_minor = MIN(stake_minor, MAX(call->credits_minor + call->spare_minor, 0));
+    wide_sum part_minor = MIN(paid_minor, MAX(call->spare_minor, 0));
+
+    call->staked_minor += stake_minor - paid_minor;
+    call->spare_minor -= part_minor;
+    paid_minor -= part_minor;
+    call->credits_minor -= paid_minor;
+    while (paid_minor > 0) {
+        int64_t *credit_minor = &call->fees->credit_minor[--i];
+
+        part_minor = MIN(paid_minor, *credit_minor);
+        *credit_minor -= (int64_t)part_minor;
+        paid_minor -= part_minor;
+    }
+}
+
+/* Follows add_rollback for all items. */
+static void add_item(struct call *call, unsigned i)
 {
     const struct command *c = call->command;
     const struct command_item *item = &c->items[i];
     int64_t minor;
 
-    *credit_minor = 0;
-    if (item->type == COMMAND_ROLLBACK) {
-        return add_rollback(call, i, credit_minor);
+    if (item->type == COMMAND_ROLLBACK ||
+        decimal_to_minor(item->amount, call->scale, &minor) != 0) {
+        return;
     }
-    if (decimal_to_minor(item->amount, call->scale, &minor) != 0) {
-        return 0;
-    }
-    if (item->type == COMMAND_BET) { /* the credits may have made room for it in a limit */
-        call->left_minor -= MIN(minor, MAX(call->left_minor, 0));
-        return 0;
-    }
-    if (!item->negative && rules_exceeds_max_win(&call->provider.policy, c->currency, minor)) {
-        return 0;
-    }
-    if (item->type == COMMAND_ADJUST) {
-        call->adjusted_minor += item->negative ? -minor : minor;
-        call->left_minor += item->negative ? -minor : minor;
+    if (item->type == COMMAND_BET) {
+        add_bet(call, i, minor);
+    } else if (item->negative) {
+        call->adjusted_minor -= minor;
+        call->spare_minor -= minor;
+    } else if (rules_exceeds_max_win(&call->provider.policy, c->currency, minor)) {
+        return;
+    } else if (item->type == COMMAND_ADJUST) {
+        call->adjusted_minor += minor;
+        call->spare_minor += call->fees->in_doubt ? 0 : minor;
     } else if (!rolls_back(c, c->n_items, item->id)) {
-        *credit_minor = minor;
+        call->fees->credit_minor[i] = minor;
     }
-    return 0;
 }
 
-/* Whether the player is protected from a stake of this amount: 1, 0 or -1. */
-static int is_protected(const struct call *call, wide_sum amount_minor)
+/* Whether the player is protected from staking the fees on top of the bets: 1, 0 or -1. */
+static int is_protected(const struct call *call)
 {
+    wide_sum amount_minor = call->staked_minor - call->spare_minor;
     struct decision d = {.verdict = VERDICT_APPLIED};
     struct command stake;
     unsigned i = 0;
@@ -105,28 +145,32 @@ static bool adjusts(const struct command *c)
 int fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids,
               struct fault *fault)
 {
-    struct call call = {s, c, ids, fault, .scale = 0};
+    struct call call = {s, c, ids, fees, fault, .scale = 0};
     struct currency *currency = NULL;
     int rc = s->level >= FEATURE_LEVEL_3 && adjusts(c)
                  ? state_currency(s, c->currency, &currency, fault)
                  : 0;
 
-    fees->covered = fees->returned = false;
+    fees->covered = fees->returned = fees->in_doubt = false;
     fees->to_bind_minor = 0;
     if (rc < 1 || (rc = state_principal(s, c->principal, &call.provider, fault)) < 1) {
         return rc;
     }
     call.scale = currency->scale;
     for (unsigned i = 0; i < c->n_items; i++) {
-        if (add_item(&call, i, &fees->credit_minor[i]) != 0) {
+        fees->credit_minor[i] = 0;
+        if (c->items[i].type == COMMAND_ROLLBACK && add_rollback(&call, i) != 0) {
             return -1;
         }
-        call.left_minor += fees->credit_minor[i];
     }
-    fees->covered = call.left_minor >= 0;
+    for (unsigned i = 0; i < c->n_items; i++) {
+        add_item(&call, i);
+        call.credits_minor += fees->credit_minor[i];
+    }
+    fees->covered = call.credits_minor + call.spare_minor >= 0;
     fees->returned = call.adjusted_minor >= call.bound_minor;
-    rc = fees->covered && call.adjusted_minor < 0 ? is_protected(&call, -call.adjusted_minor) : 0;
-    fees->to_bind_minor = rc == 1 ? -call.adjusted_minor : 0;
+    rc = fees->covered && call.spare_minor < 0 ? is_protected(&call) : 0;
+    fees->to_bind_minor = rc == 1 ? -call.spare_minor : 0;
     return rc < 0 ? -1 : 0;
 }
 

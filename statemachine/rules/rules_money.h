@@ -25,8 +25,9 @@ int rules_stake_paid(const struct state *s, const struct entry_ref *bet, int64_t
 struct fees {
     bool covered;  /* the negative ones are fees */
     bool returned; /* they return the fees that are bound to what the command rolls back */
+    bool in_doubt; /* one of its rollbacks moves nothing, so the positive ones are held */
     wide_sum to_bind_minor;
-    int64_t credit_minor[ITEMS_MAX]; /* of each win and returned stake; set if `covered` */
+    int64_t credit_minor[ITEMS_MAX]; /* the unstaked part of each win and returned stake */
 };
 
 int fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids,

@@ -95,7 +95,8 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    if (rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor)) {
+    if (m->command->needs_review ||
+        rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor)) {
         r->held = true;
         m->purse.review_minor += r->amount_minor;
     }

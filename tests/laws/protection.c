@@ -147,6 +147,37 @@ static void fee_keeps_the_loss_limit(struct trial *t)
     expect(t, !lost || books_now(t).of[LOST] <= limit_minor, "the loss stays within its limit");
 }
 
+/* The fee stays within the limit when the win that covered it is rolled back. */
+static void fee_keeps_the_loss_limit_without_its_win(struct trial *t)
+{
+    int64_t limit_minor = strcmp(t->currency, "EUR") == 0 ? 20 * 100 : 20;
+
+    upgrade(t);
+    submit(t, "limit ann loss day @ 20");
+    struct books before = books_now(t);
+    bool paid = submit(t, "together game ann @ : {win v 10 ; |adjust v 10 ; |}bet d {10|20|30} ; "
+                          "win w 20 ; adjust f -{5|20}");
+
+    submit(t, "rollback u game ann @ of w");
+    sometimes(t, paid && last_verdict(t) == VERDICT_NOT_REVERSIBLE, "a bet leaves a fee no room");
+    expect(t, rise(t, &before, LOST) <= 0 || books_now(t).of[LOST] <= limit_minor,
+           "the loss stays within its limit");
+}
+
+/* However the transaction ended, returning its fee with its rollback gives the player nothing. */
+static void fee_returns_only_if_taken(struct trial *t)
+{
+    upgrade(t);
+    struct books before = books_now(t);
+
+    optional(t, "{together game ann @ : win w 20 ; adjust f -5|}");
+    for (unsigned i = 0; i < 2; i++) {
+        submit(t, "together game ann @ : rollback u%u of w ; adjust g%u 5", i, i);
+    }
+    expect(t, rise(t, &before, NET) <= rise(t, &before, HELD_WINS) + rise(t, &before, SHORTFALL),
+           "what was not taken is held");
+}
+
 /* Whatever follows a held win goes as it would without the win. Its release then acts as a win of
  * that moment, and its void as if it had never come. */
 static void held_is_not_won(struct trial *t)
@@ -184,5 +215,6 @@ const struct law law_protection = {
     MUTANT_COUNT_HELD,
     {PROPERTY(stakes_are_alike), PROPERTY(prizes_are_alike), PROPERTY(deposits_are_alike),
      PROPERTY(fee_is_a_loss), PROPERTY(fee_takes_only_what_was_paid),
-     PROPERTY(fee_keeps_the_loss_limit), PROPERTY(held_is_not_won)},
+     PROPERTY(fee_keeps_the_loss_limit), PROPERTY(fee_keeps_the_loss_limit_without_its_win),
+     PROPERTY(fee_returns_only_if_taken), PROPERTY(held_is_not_won)},
 };

@@ -212,6 +212,7 @@ struct model {
         unsigned flags;         /* of a play */
         bool has_fees;          /* an atomic command that pays as much as its adjustments take */
         bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
+        bool in_doubt;          /* ... or has a rollback that undoes nothing */
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_waiver;
         uint64_t seq_before;

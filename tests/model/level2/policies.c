@@ -110,7 +110,8 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
         !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c))) {
         return VERDICT_SESSION_REQUIRED;
     }
-    if (pays && model_above_max_win(m, c, d->asked)) {
+    if (pays &&
+        (model_above_max_win(m, c, d->asked) || (c->type == COMMAND_ADJUST && m->call.in_doubt))) {
         d->review_minor = d->asked;
     }
     if (c->type != COMMAND_WIN) {

@@ -61,32 +61,90 @@ static bool stake_is_barred(struct model *m, const struct command *c, unsigned f
     return o.verdict != VERDICT_APPLIED && o.verdict != VERDICT_INSUFFICIENT_FUNDS;
 }
 
+/* Whether the item is a rollback of nothing that stands or that its own command makes. */
+static bool undoes_nothing(struct model *m, const struct command *c,
+                           const struct command_item *item)
+{
+    if (item->type != COMMAND_ROLLBACK) {
+        return false;
+    }
+    const struct record *original = model_record(m, c, item->original);
+
+    for (const struct command_item *other = c->items; other < c->items + c->n_items; other++) {
+        if (slice_equal(other->id, item->original)) {
+            return false;
+        }
+    }
+    return original == NULL || original->verdict != VERDICT_APPLIED ||
+           transaction_of(m, original)->rolled_by != 0;
+}
+
+static wide_sum take(wide_sum *from, wide_sum most)
+{
+    wide_sum part = *from < most ? *from : most;
+
+    part = part > 0 ? part : 0;
+    *from -= part;
+    return part;
+}
+
+/* The money of an atomic command that no bet has staked yet. */
+struct pot {
+    wide_sum adjustments, credits[ITEMS_MAX];
+};
+
+static wide_sum pot_total(const struct pot *pot)
+{
+    wide_sum total = pot->adjustments;
+
+    for (unsigned i = 0; i < ITEMS_MAX; i++) {
+        total += pot->credits[i];
+    }
+    return total;
+}
+
+/* Stakes adjustments first, then the latest credits. Returns what the player adds. */
+static wide_sum stake_from(struct pot *pot, wide_sum stake)
+{
+    wide_sum due = take(&stake, pot_total(pot));
+
+    due -= take(&pot->adjustments, due);
+    for (unsigned i = ITEMS_MAX; i-- > 0;) {
+        due -= take(&pot->credits[i], due);
+    }
+    return stake;
+}
+
 void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees)
 {
-    wide_sum credits = 0, taken = 0, to_return = 0;
+    struct pot pot = {0};
+    wide_sum own_stakes = 0, unreturned = 0;
     unsigned fee = 0;
 
+    m->call.in_doubt = false;
     for (unsigned i = 0; i < c->n_items; i++) {
-        const struct record *original = undone_by(m, c, &c->items[i]);
-
-        if (c->items[i].type == COMMAND_BET && credits > taken) {
-            credits -= amount_of(m, c, &c->items[i]);
-            credits = credits < taken ? taken : credits;
-        }
-        credits += credit(m, c, &c->items[i]);
-        taken -= c->items[i].type == COMMAND_ADJUST ? gain(m, c, &c->items[i]) : 0;
-        to_return += original != NULL ? m->notes[original->seq - 1].fee_minor : 0;
-        fee = c->items[i].negative ? i : fee;
+        m->call.in_doubt |= undoes_nothing(m, c, &c->items[i]);
     }
-    bool barred = m->level_3 && taken > 0 && taken <= credits && stake_is_barred(m, c, fee, taken);
-
-    m->call.has_fees = taken <= credits;
-    m->call.returns_fees = to_return <= -taken;
     for (unsigned i = 0; i < c->n_items; i++) {
-        int64_t most = barred ? credit(m, c, &c->items[i]) : 0;
+        const struct command_item *item = &c->items[i];
+        const struct record *original = undone_by(m, c, item);
+        int64_t adjusted = item->type == COMMAND_ADJUST ? gain(m, c, item) : 0;
 
-        fees->paid_minor[i] = barred && taken < most ? (int64_t)taken : most;
-        taken -= fees->paid_minor[i];
+        own_stakes += item->type == COMMAND_BET ? stake_from(&pot, amount_of(m, c, item)) : 0;
+        pot.credits[i] = credit(m, c, item);
+        pot.adjustments += adjusted > 0 && m->call.in_doubt ? 0 : adjusted;
+        unreturned += (original != NULL ? m->notes[original->seq - 1].fee_minor : 0);
+        unreturned -= adjusted;
+        fee = item->negative ? i : fee;
+    }
+    wide_sum taken = -pot.adjustments;
+    bool barred = m->level_3 && taken > 0 && pot_total(&pot) >= 0 &&
+                  stake_is_barred(m, c, fee, own_stakes + taken);
+
+    m->call.has_fees = pot_total(&pot) >= 0;
+    m->call.returns_fees = unreturned <= 0;
+    for (unsigned i = 0; i < c->n_items; i++) {
+        fees->paid_minor[i] = barred ? (int64_t)take(&taken, pot.credits[i]) : 0;
     }
 }
 
