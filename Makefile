@@ -50,7 +50,7 @@ GLIB_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkgconf --cflags-only-I glib-2.0
 # msgpack-c's package and library are called one way or the other by Debian release; both have
 # msgpack.h.
 LIBS := -lraft -luv -llmdb -lmsgpackc -lcivetweb -lyajl -ljansson -lssl -lcrypto -lsodium -lisal -lcurl -lsystemd \
-        -lsqlite3 -lcsv -lxlsxwriter -lpq -lglib-2.0 -lzstd -lm
+        -lsqlite3 -lcsv -lxlsxwriter -lpq -lglib-2.0 -lzstd -ljose -lm
 ifneq ($(wildcard /usr/lib/*/libmsgpack-c.so),)
 LIBS := $(subst -lmsgpackc,-lmsgpack-c,$(LIBS))
 endif

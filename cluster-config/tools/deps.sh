@@ -38,7 +38,7 @@ want_group() {
         wanted+=(gcc libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
             libssl-dev libsodium-dev libisal-dev libcurl4-openssl-dev libsystemd-dev curl
             libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata xlsx2csv
-            libglib2.0-dev pkgconf libzstd-dev age)
+            libglib2.0-dev pkgconf libzstd-dev age libjose-dev)
         ;;
     test)
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.

@@ -51,6 +51,7 @@ civetweb.h api
 yajl/ api
 jansson.h cluster-config jepsen
 curl/ cluster-config api
+jose/ api
 openssl/ api consensus cluster-config
 isa-l statemachine
 systemd/ node
