@@ -144,6 +144,7 @@ static void take_key(const struct credentials *c, struct slice id, const struct 
     memcpy(key->who.key, id.base, id.len);
     key->who.role = a->role;
     key->who.ids_scope = a->policy.ids_scope;
+    key->who.rights = a->rights;
     key->kind = a->key_kind;
     memcpy(key->secret_hash, a->secret_hash, SECRET_HASH_BYTES);
     if (key->kind == KEY_HMAC) {
@@ -368,6 +369,10 @@ int credentials_check(struct credentials *c, struct claim *claim, unsigned timeo
     int result = is_signed ? check_signature(c, claim, timeout_ms, &key, problem)
                            : check_bearer(c, claim, timeout_ms, &key, problem);
 
+    if (result == 0 && key.who.rights.expires_at_ms != 0 &&
+        rights_expired(&key.who.rights, time_now_ms())) {
+        result = bad(problem, "This key has expired. Ask the operator for a new one.");
+    }
     if (result == 0) {
         result =
             access_check(&key.access, key.who.name, claim->address, c->limiter, key.id, problem);

@@ -18,6 +18,7 @@
 #include "api/codec/problem.h"
 #include "api/auth/signature.h"
 #include "consensus/submit.h"
+#include "statemachine/types/staff/rights.h"
 
 enum {
     /* A linearizable read for an unknown key: this many at once, and this many a second. */
@@ -32,6 +33,7 @@ struct caller {
     char key[ID_MAX + 1]; /* the one that it came with */
     enum role role;
     enum ids_scope ids_scope;
+    struct rights rights;
 };
 
 /* What a request brings along to be let in; headers that were not sent are NULL. */
@@ -52,7 +54,7 @@ struct credentials *credentials_new(struct gate *gate, struct limiter *limiter,
                                     const struct keyring *keyring);
 void credentials_free(struct credentials *c);
 
-/* 0 and *who, or -1 and the problem: 401 when the claim is not good, 403 when the principal is
+/* 0 and *who, or -1 and the problem: 401 when the claim is not good or expired, 403 when the principal is
  * disabled or may not come from this address, 429 when it comes too often or was guessed at, 503
  * when that can't be decided now. Worker threads; may wait up to timeout_ms. */
 int credentials_check(struct credentials *c, struct claim *claim, unsigned timeout_ms,

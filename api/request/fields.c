@@ -250,8 +250,8 @@ static int read_seconds(const struct field *f, const struct value *value, uint32
     return 0;
 }
 
-static int read_time(const struct field *f, const struct value *value, uint64_t *out,
-                     struct problem *problem)
+int field_read_time(const struct field *f, const struct value *value, uint64_t *out,
+                    struct problem *problem)
 {
     struct slice text = value_text(value);
 
@@ -343,7 +343,7 @@ static int read_field(const struct field *f, const struct value *value, void *ta
     case FIELD_RATE:
         return read_seconds(f, value, out, problem) == 0 ? 0 : append_value(value, problem);
     case FIELD_TIME:
-        return read_time(f, value, out, problem);
+        return field_read_time(f, value, out, problem);
     case FIELD_SCALE:
     case FIELD_NODE:
     case FIELD_BOOL:

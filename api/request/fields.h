@@ -78,6 +78,10 @@ int field_read_id(const char *name, const struct value *value, struct slice *out
 int field_read_amount(const struct field *f, const struct value *value, struct decimal *out,
                       struct problem *problem);
 
+/* Unix ms above zero. 0, or -1 and the problem. */
+int field_read_time(const struct field *f, const struct value *value, uint64_t *out,
+                    struct problem *problem);
+
 /* The amount and kind of a bet together. 0, or -1 and the problem. */
 int field_check_stake(struct decimal amount, enum win_kind kind, struct problem *problem);
 

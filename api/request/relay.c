@@ -2,6 +2,9 @@
 
 #include <stdio.h>
 
+/* Rights exist only from feature level 3, so a node that does not know the flag never meets it. */
+enum { IS_HEAD = 1, HAS_RIGHTS = 2 };
+
 /* With its NUL; an empty frame stands for NULL. */
 static void string_append(struct bytes *out, const char *text)
 {
@@ -27,6 +30,8 @@ static void string_copy(struct cursor *in, char *out, size_t size)
 
 static void encode(const struct exchange *x, struct bytes *out)
 {
+    bool restricted = rights_restrict(&x->who.rights);
+
     string_append(out, x->method);
     string_append(out, x->path);
     string_append(out, x->query);
@@ -37,7 +42,10 @@ static void encode(const struct exchange *x, struct bytes *out)
     string_append(out, x->who.name);
     string_append(out, x->who.key);
     bytes_append_u8(out, (uint8_t)x->who.role);
-    bytes_append_u8(out, x->head);
+    bytes_append_u8(out, (x->head ? IS_HEAD : 0) | (restricted ? HAS_RIGHTS : 0));
+    if (restricted) {
+        rights_append(&x->who.rights, out);
+    }
     bytes_append(out, x->body.base, x->body.len);
 }
 
@@ -56,7 +64,12 @@ int relay_decode(struct slice encoded, struct exchange *x)
     string_copy(&in, x->who.name, sizeof x->who.name);
     string_copy(&in, x->who.key, sizeof x->who.key);
     x->who.role = cursor_u8(&in);
-    x->head = cursor_u8(&in) != 0;
+    unsigned flags = cursor_u8(&in);
+
+    x->head = (flags & IS_HEAD) != 0;
+    if (flags & HAS_RIGHTS) {
+        rights_take(&in, &x->who.rights);
+    }
     x->body = (struct slice){(const char *)in.at, in.left};
     return in.failed || x->method == NULL || x->path == NULL || x->who.role > ROLE_AUDITOR ? -1 : 0;
 }

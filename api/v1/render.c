@@ -1,5 +1,7 @@
 #include "api/v1/render.h"
 
+#include "api/v1/staff/key_rights.h"
+
 void render_hex(const uint8_t *data, size_t len, char *text)
 {
     static const char digits[] = "0123456789abcdef";
@@ -292,6 +294,7 @@ void render_key(struct writer *w, const struct key_info *k)
     if (k->created_at_ms != 0) {
         render_put_time(w, "created_at", k->created_at_ms);
     }
+    key_rights_write(w, &k->rights);
 }
 
 void render_round(struct writer *w, const struct round_info *r)

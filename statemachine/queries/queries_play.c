@@ -37,6 +37,7 @@ int query_key(struct machine *m, const struct query *q, struct answer *a, struct
     a->disabled = k.disabled;
     a->key_kind = k.sealed.len > 0 ? KEY_HMAC : KEY_BEARER;
     a->key_sealed = k.sealed;
+    a->rights = k.rights;
     memcpy(a->secret_hash, k.secret_hash, SECRET_HASH_BYTES);
     return of_principal(m, k.principal, a, fault) == 1 ? 0 : -1;
 }
@@ -69,7 +70,7 @@ static int add_key(struct machine *m, struct answer *a, struct slice id, const s
     text_append(&m->records, k->principal);
     bytes_append_u8(&m->records, (uint8_t)k->role);
     bytes_append_u8(&m->records, k->sealed.len > 0 ? KEY_HMAC : KEY_BEARER);
-    bytes_append_u8(&m->records, k->disabled ? 1 : 0);
+    key_state_append(k->disabled, &k->rights, &m->records);
     bytes_append_u64(&m->records, made.at_ms);
     a->n_keys++;
     return 0;

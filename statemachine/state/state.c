@@ -160,6 +160,10 @@ int key_decode(struct slice name, struct slice value, struct key *k, struct faul
     k->origin = cursor_u64(&in);
     k->principal = text_take(&in);
     k->sealed = in.left > 0 ? text_take(&in) : slice_of(NULL);
+    k->rights = (struct rights){0};
+    if (in.left > 0) {
+        rights_take(&in, &k->rights);
+    }
     if (in.failed || in.left > 0 || k->role < ROLE_PROVIDER || k->role > ROLE_AUDITOR) {
         return state_damaged(fault, "key", name);
     }
@@ -190,7 +194,7 @@ int state_other_operator(const struct state *s, struct slice name, struct fault 
             rc = -1;
             break;
         }
-        if (k.role == ROLE_OPERATOR && !k.disabled && !slice_equal(other, name)) {
+        if (key_is_lasting_operator(&k) && !slice_equal(other, name)) {
             break;
         }
     }
@@ -208,8 +212,11 @@ void state_put_key(struct state *s, struct slice name, const struct key *k)
     bytes_append(&s->value, k->secret_hash == NULL ? none : k->secret_hash, SECRET_HASH_BYTES);
     bytes_append_u64(&s->value, k->origin);
     text_append(&s->value, k->principal);
-    if (k->sealed.len > 0) {
+    if (k->sealed.len > 0 || rights_restrict(&k->rights)) {
         text_append(&s->value, k->sealed);
+    }
+    if (rights_restrict(&k->rights)) {
+        rights_append(&k->rights, &s->value);
     }
     state_put(s, TABLE_KEY, name);
     s->directory++;

@@ -69,6 +69,7 @@
 #ifndef FLORIN_STATE_H
 #define FLORIN_STATE_H
 
+#include "statemachine/types/staff/rights.h"
 #include "statemachine/types/action.h"
 #include "statemachine/store/layers.h"
 #include "statemachine/base/mutant.h"
@@ -125,7 +126,14 @@ struct key {
     const uint8_t *secret_hash; /* a bearer key's; else zeros */
     struct slice principal;
     struct slice sealed; /* an hmac key's; else empty */
+    struct rights rights;
 };
+
+/* Operators make all other keys, so one such key must always remain. */
+static inline bool key_is_lasting_operator(const struct key *k)
+{
+    return k->role == ROLE_OPERATOR && !k->disabled && k->rights.expires_at_ms == 0;
+}
 
 struct player {
     enum player_status status; /* as set; see player_status_at */

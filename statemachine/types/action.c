@@ -50,6 +50,17 @@ static void put_list(struct bytes *out, const char *name, const struct slice *li
     }
 }
 
+static void put_amount(struct bytes *out, const char *name, struct slice currency,
+                       struct decimal amount)
+{
+    char text[AMOUNT_TEXT_MAX];
+    int len = money_format(amount.digits, amount.after_point, text);
+
+    put(out, name, currency);
+    bytes_append_u8(out, ':');
+    bytes_append(out, text, (size_t)len);
+}
+
 /* limit=deposit/day/EUR:100.00 */
 static void put_limits(struct bytes *out, const struct command *c)
 {
@@ -134,13 +145,7 @@ static void describe_rules(const struct command *c, uint32_t sets, struct bytes 
         put_word(out, "max_win", "none");
     }
     for (uint8_t i = 0; i < c->n_max_wins; i++) {
-        const struct limit_change *max = &c->max_wins[i];
-        char amount[AMOUNT_TEXT_MAX];
-        int len = money_format(max->amount.digits, max->amount.after_point, amount);
-
-        put(out, "max_win", max->currency);
-        bytes_append_u8(out, ':');
-        bytes_append(out, amount, (size_t)len);
+        put_amount(out, "max_win", c->max_wins[i].currency, c->max_wins[i].amount);
     }
 }
 
@@ -180,6 +185,40 @@ static void describe_dialect(const struct command *c, struct bytes *out)
     }
 }
 
+static void put_scopes(struct bytes *out, const struct rights *r)
+{
+    put_word(out, "scopes", !r->scoped ? "any" : r->scopes == 0 ? "none" : "");
+    for (unsigned left = r->scopes; left != 0; left &= left - 1) {
+        const char *name = scope_name(left & -left);
+
+        bytes_append(out, ",", left != r->scopes);
+        bytes_append(out, name, strlen(name));
+    }
+}
+
+static void describe_rights(const struct command *c, struct bytes *out)
+{
+    struct rights r;
+
+    if (rights_decode(c->rights, &r) != 0) {
+        return;
+    }
+    if (r.scoped || (c->sets & SET_SCOPES)) {
+        put_scopes(out, &r);
+    }
+    if (r.n_allowances == 0 && (r.limited || (c->sets & SET_ALLOWANCE))) {
+        put_word(out, "allowance", r.limited ? "none" : "any");
+    }
+    for (unsigned i = 0; i < r.n_allowances; i++) {
+        put_amount(out, "allowance", slice_of(r.allowances[i].currency), r.allowances[i].amount);
+    }
+    if (r.expires_at_ms != 0) {
+        put_number(out, "expires_at_ms", r.expires_at_ms);
+    } else if (c->sets & SET_EXPIRY) {
+        put_word(out, "expires_at_ms", "never");
+    }
+}
+
 static void describe_restore(const struct command *c, struct bytes *out)
 {
     char digest[2 * HASH_BYTES + 1];
@@ -214,9 +253,13 @@ void action_describe(const struct command *c, struct bytes *out)
         put_word(out, "role", role_name(c->role));
         put(out, "principal", c->principal);
         put_word(out, "kind", key_kind_name(c->key_kind));
+        describe_rights(c, out);
         break;
     case COMMAND_KEY_UPDATE:
-        put_word(out, "disabled", c->disabled ? "true" : "false");
+        if (c->sets == 0 || (c->sets & SET_DISABLED)) {
+            put_word(out, "disabled", c->disabled ? "true" : "false");
+        }
+        describe_rights(c, out);
         break;
     case COMMAND_PLAYER_CREATE:
         put_list(out, "currencies", c->currencies, c->n_currencies);

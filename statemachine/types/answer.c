@@ -26,11 +26,23 @@ static void append_balances(const struct answer *a, struct bytes *out)
     }
 }
 
+enum { KEY_IS_DISABLED = 1, KEY_HAS_RIGHTS = 2 };
+
+void key_state_append(bool disabled, const struct rights *rights, struct bytes *out)
+{
+    bool restricted = rights_restrict(rights);
+
+    bytes_append_u8(out, (disabled ? KEY_IS_DISABLED : 0) | (restricted ? KEY_HAS_RIGHTS : 0));
+    if (restricted) {
+        rights_append(rights, out);
+    }
+}
+
 static void append_key(const struct answer *a, struct bytes *out)
 {
     text_append(out, a->principal);
     bytes_append_u8(out, (uint8_t)a->role);
-    bytes_append_u8(out, a->disabled ? 1 : 0);
+    key_state_append(a->disabled, &a->rights, out);
     bytes_append(out, a->secret_hash, SECRET_HASH_BYTES);
     bytes_append_u8(out, (uint8_t)a->key_kind);
     text_append(out, a->key_sealed);
@@ -231,11 +243,22 @@ static struct slice take_record_id(struct cursor *in)
     return id;
 }
 
+static void take_key_state(struct cursor *in, bool *disabled, struct rights *rights)
+{
+    unsigned bits = take_small(in, KEY_IS_DISABLED | KEY_HAS_RIGHTS);
+
+    *disabled = (bits & KEY_IS_DISABLED) != 0;
+    *rights = (struct rights){0};
+    if (bits & KEY_HAS_RIGHTS) {
+        rights_take(in, rights);
+    }
+}
+
 static void take_key(struct cursor *in, struct answer *a)
 {
     a->principal = text_take_id(in);
     a->role = take_small(in, ROLE_AUDITOR);
-    a->disabled = take_small(in, 1) != 0;
+    take_key_state(in, &a->disabled, &a->rights);
     take_hash(in, a->secret_hash, SECRET_HASH_BYTES);
     a->key_kind = take_small(in, KEY_HMAC);
     a->key_sealed = text_take(in);
@@ -471,7 +494,7 @@ int answer_next_key(struct answer *a, struct key_info *k, struct fault *fault)
     k->principal = text_take_id(&a->keys);
     k->role = take_small(&a->keys, ROLE_AUDITOR);
     k->kind = take_small(&a->keys, KEY_HMAC);
-    k->disabled = take_small(&a->keys, 1) != 0;
+    take_key_state(&a->keys, &k->disabled, &k->rights);
     k->created_at_ms = cursor_u64(&a->keys);
     if (a->keys.failed) {
         return fault_set(fault, "answer: a key is cut short");

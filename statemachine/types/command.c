@@ -12,6 +12,7 @@
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/shard/shard.h"
+#include "statemachine/types/staff/rights.h"
 
 field_set command_always(const struct command *c)
 {
@@ -94,6 +95,26 @@ static int check_key(const struct command *c, struct fault *fault)
                          hmac ? "secret_hash" : "sealed secret");
     }
     return 0;
+}
+
+static int check_key_rights(const struct command *c, struct fault *fault)
+{
+    struct rights rights;
+
+    return rights_decode(c->rights, &rights) == 0 &&
+                   (c->role == ROLE_PLATFORM || !rights_are_staff(&rights))
+               ? 0
+               : fault_set(fault, "command: only a platform key has scopes or an allowance");
+}
+
+static int check_key_update(const struct command *c, struct fault *fault)
+{
+    const uint32_t of_rights = SET_SCOPES | SET_ALLOWANCE | SET_EXPIRY;
+
+    return (c->sets & ~(of_rights | SET_DISABLED)) == 0 &&
+                   (c->rights.len > 0) == ((c->sets & of_rights) != 0)
+               ? 0
+               : fault_set(fault, "command: a key_update's sets do not match its fields");
 }
 
 /* What an update does not set must be left out: it would look as if it were set. */
@@ -241,7 +262,9 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
     }
     switch (c->type) {
     case COMMAND_KEY_CREATE:
-        return check_key(c, fault);
+        return check_key(c, fault) != 0 ? -1 : check_key_rights(c, fault);
+    case COMMAND_KEY_UPDATE:
+        return check_key_update(c, fault);
     case COMMAND_BET:
         return c->win_kind == WIN_PLAIN || c->win_kind == WIN_FREESPIN
                    ? 0

@@ -204,6 +204,10 @@ enum update_field {
     SET_METADATA = 1 << 15,
     SET_TIME_ZONE = 1 << 16,    /* time_zone and zone_rules */
     SET_TIGHTEN_ONLY = 1 << 17, /* player: ignore a status or limit that is no stricter */
+    /* Level 3. The parts of a key's `rights`. With any of them, `disabled` needs SET_DISABLED. */
+    SET_SCOPES = 1 << 18,
+    SET_ALLOWANCE = 1 << 19,
+    SET_EXPIRY = 1 << 20,
 };
 
 /* Slices borrow: from the request that was parsed, or from the bytes that were decoded. */
@@ -316,6 +320,7 @@ struct command {
 
     /* Level 3. The epoch of the shard map in which the id was found to be this shard's; or 0. */
     uint32_t claim_epoch;
+    struct slice rights; /* of a key that is created or updated: see staff/rights.h */
     bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
 
     /* Never encoded: a rule sets these on the steps that it is made of. */

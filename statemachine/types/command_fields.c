@@ -1,6 +1,8 @@
 /* The tables of fields, and what holds for a value by itself. */
 #include "statemachine/types/command_fields.h"
 
+#include "statemachine/types/staff/rights.h"
+
 #define PLACE(s, member)                                                                           \
     .offset = offsetof(struct s, member), .size = sizeof(((struct s *)0)->member)
 #define TEXT(s, member)                                                                            \
@@ -99,6 +101,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_MAX_WINS] = LIST(command, max_wins, FORM_LIMITS, MAX_WINS_MAX),
     [KEY_CLAIM_EPOCH] = NUMBER(command, claim_epoch, "claim_epoch", UINT32_MAX),
     [KEY_RESENT] = FLAG(command, resent),
+    [KEY_RIGHTS] = CHECKED(command, rights, RIGHTS_BYTES_MAX, rights_valid),
 };
 
 const struct field item_fields[KEY_COUNT] = {

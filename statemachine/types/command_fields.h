@@ -74,6 +74,7 @@ enum field_key {
     /* Level 3. */
     KEY_CLAIM_EPOCH = 78,
     KEY_RESENT = 79,
+    KEY_RIGHTS = 80,
     KEY_COUNT,
 };
 

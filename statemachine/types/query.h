@@ -6,6 +6,7 @@
 #include "statemachine/types/outcome.h"
 #include "statemachine/types/policy.h"
 #include "statemachine/types/list.h"
+#include "statemachine/types/staff/rights.h"
 
 enum {
     QUERY_RECORDS_MAX = 1000, /* records in one answer */
@@ -99,6 +100,7 @@ struct key_info {
     enum key_kind kind;
     bool disabled;
     uint64_t created_at_ms; /* 0: nobody put that down */
+    struct rights rights;
 };
 
 /* A limit as it is now, and what will become of it. */
@@ -150,6 +152,7 @@ struct answer {
     bool disabled; /* the key */
     enum key_kind key_kind;
     struct slice key_sealed; /* an hmac key's secret, sealed */
+    struct rights rights;
     bool principal_disabled; /* QUERY_KEY, _PRINCIPAL (with role), as the policy */
     struct policy policy;
 
@@ -219,6 +222,7 @@ int query_decode(const void *data, size_t len, struct query *q, struct fault *fa
  *   QUERY_CURRENCY             u8 scale
  *   QUERY_KEYS                 next key (text), u32 count, each: id, principal (texts), u8 role, u8
  *                              kind, u8 disabled, u64 created at
+ * where a key's `disabled` is followed by its rights if it has bit 2 (key_state_append);
  * where a policy is u8 bits (1: shortfall is reject, 2: ids are unique per player), u32 rate, u8
  * count and texts: currencies, the same: ip_allow;
  * where records are u32 count, and for each u32 length, sealed record; integers little-endian.
@@ -229,6 +233,9 @@ int answer_decode(const void *data, size_t len, struct answer *a, struct fault *
 
 /* The next round of an answer: 1 with *r filled (borrowing), 0 at the end, -1 when malformed. */
 int answer_next_round(struct answer *a, struct round_info *r, struct fault *fault);
+
+/* The `disabled` of a key in an answer, with its rights. */
+void key_state_append(bool disabled, const struct rights *rights, struct bytes *out);
 
 /* The next key, likewise. */
 int answer_next_key(struct answer *a, struct key_info *k, struct fault *fault);

@@ -146,9 +146,12 @@ static const struct verdict_entry verdicts[] = {
      "The scope of ids is fixed at creation. Create another provider or gateway with the scope "
      "that you need."},
     {VERDICT_LAST_OPERATOR, 409, "last_operator", "The last operator key cannot be disabled.",
-     "One operator key must stay enabled. Create another with `florinctl key add` first."},
+     "One operator key must stay enabled and never expire. Create another with `florinctl key add` "
+     "first."},
+    {VERDICT_NOT_PLATFORM_KEY, 400, "malformed", "The key is not a platform key.",
+     "Only a platform key has scopes or an allowance. Any key may have expires_at."},
     {VERDICT_KEY_DISABLED, 403, "forbidden", "The key is disabled.",
-     "The key was disabled while the request was in flight. Use another key."},
+     "The key was disabled or expired while the request was in flight. Use another key."},
     {VERDICT_UPGRADE_REQUIRED, 409, "upgrade_required", "The request needs a higher feature level.",
      "Upgrade florind on every node, then run `florinctl cluster upgrade --yes`."},
     {VERDICT_UNTIL_IN_PAST, 422, "until_in_past", "The end of the exclusion is in the past.",

@@ -92,6 +92,7 @@ enum verdict {
     VERDICT_DEFERRED = 123,
     VERDICT_UNRESOLVED = 124,
     VERDICT_ALREADY_OPEN = 125,
+    VERDICT_NOT_PLATFORM_KEY = 126,
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

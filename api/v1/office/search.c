@@ -1,6 +1,7 @@
 /* GET /v1/search and GET /v1/whoami: where a back-office client starts. */
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
+#include "api/v1/staff/key_rights.h"
 #include "api/v1/render.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -109,6 +110,7 @@ int handle_whoami(struct exchange *x)
     writer_put_string(&x->w, "principal", x->who.name);
     writer_put_string(&x->w, "role", role_name(x->who.role));
     writer_put_string(&x->w, "key", x->who.key);
+    key_rights_write(&x->w, &x->who.rights);
     writer_close_map(&x->w);
     return 0;
 }

@@ -1,0 +1,123 @@
+#include "statemachine/types/staff/rights.h"
+
+#include "statemachine/types/texts.h"
+
+enum { FLAG_SCOPED = 1, FLAG_LIMITED = 2 };
+
+static const char *const scope_names[] = {
+    "read",        "players", "sessions", "payments", "disputes",
+    "corrections", "bonuses", "imports",  "approve",
+};
+
+const char *scope_name(enum staff_scope scope)
+{
+    return scope_names[__builtin_ctz(scope)];
+}
+
+int scope_parse(struct slice text, enum staff_scope *scope)
+{
+    for (unsigned bit = 1; bit & SCOPES_ALL; bit <<= 1) {
+        if (slice_is(text, scope_name(bit))) {
+            *scope = bit;
+            return 0;
+        }
+    }
+    return -1;
+}
+
+static const struct allowance *find(const struct rights *r, struct slice currency)
+{
+    for (unsigned i = 0; i < r->n_allowances; i++) {
+        if (slice_is(currency, r->allowances[i].currency)) {
+            return &r->allowances[i];
+        }
+    }
+    return NULL;
+}
+
+struct decimal rights_allowance(const struct rights *r, struct slice currency)
+{
+    const struct allowance *listed = find(r, currency);
+
+    return listed != NULL ? listed->amount : (struct decimal){0};
+}
+
+int rights_allow(struct rights *r, struct slice currency, struct decimal amount)
+{
+    if (r->n_allowances == ALLOWANCES_MAX || !id_valid(currency) ||
+        currency.len > CURRENCY_CODE_MAX || find(r, currency) != NULL) {
+        return -1;
+    }
+    struct allowance *added = &r->allowances[r->n_allowances++];
+
+    *added = (struct allowance){.amount = amount};
+    memcpy(added->currency, currency.base, currency.len);
+    r->limited = true;
+    return 0;
+}
+
+void rights_update(struct rights *r, const struct rights *from, uint32_t sets)
+{
+    if (sets & SET_SCOPES) {
+        r->scoped = from->scoped;
+        r->scopes = from->scopes;
+    }
+    if (sets & SET_ALLOWANCE) {
+        r->limited = from->limited;
+        r->n_allowances = from->n_allowances;
+        memcpy(r->allowances, from->allowances, sizeof r->allowances);
+    }
+    if (sets & SET_EXPIRY) {
+        r->expires_at_ms = from->expires_at_ms;
+    }
+}
+
+void rights_append(const struct rights *r, struct bytes *out)
+{
+    bytes_append_u8(out, (r->scoped ? FLAG_SCOPED : 0) | (r->limited ? FLAG_LIMITED : 0));
+    bytes_append_u16(out, r->scopes);
+    bytes_append_u64(out, r->expires_at_ms);
+    bytes_append_u8(out, r->n_allowances);
+    for (const struct allowance *a = r->allowances; a < r->allowances + r->n_allowances; a++) {
+        text_append(out, slice_of(a->currency));
+        bytes_append_u64(out, (uint64_t)a->amount.digits);
+        bytes_append_u8(out, a->amount.after_point);
+    }
+}
+
+void rights_take(struct cursor *in, struct rights *r)
+{
+    unsigned flags = cursor_u8(in);
+
+    *r = (struct rights){.scoped = flags & FLAG_SCOPED, .limited = flags & FLAG_LIMITED};
+    r->scopes = cursor_u16(in);
+    r->expires_at_ms = cursor_u64(in);
+    in->failed |= flags > (FLAG_SCOPED | FLAG_LIMITED) ||
+                  r->scopes > (r->scoped ? SCOPES_ALL : 0) || r->expires_at_ms > INT64_MAX;
+    for (unsigned left = cursor_u8(in); left > 0 && !in->failed; left--) {
+        struct slice currency = text_take(in);
+        struct decimal amount = {.digits = (int64_t)cursor_u64(in)};
+
+        amount.after_point = cursor_u8(in);
+        in->failed |= !r->limited || amount.digits < 0 || amount.after_point > SCALE_MAX ||
+                      rights_allow(r, currency, amount) != 0;
+    }
+}
+
+int rights_decode(struct slice encoded, struct rights *r)
+{
+    struct cursor in = cursor_of(encoded.base, encoded.len);
+
+    *r = (struct rights){0};
+    if (in.left > 0) {
+        rights_take(&in, r);
+    }
+    return in.failed || in.left > 0 ? -1 : 0;
+}
+
+bool rights_valid(struct slice encoded)
+{
+    struct rights r;
+
+    return rights_decode(encoded, &r) == 0;
+}

@@ -1,0 +1,86 @@
+/* What a key may do within its role (feature level 3): scopes, an allowance and an expiry.
+ *
+ * All zero restricts nothing. A value owns its data and may be copied. All functions are pure. */
+#ifndef FLORIN_TYPES_RIGHTS_H
+#define FLORIN_TYPES_RIGHTS_H
+
+#include "statemachine/types/command.h"
+
+/* The bits are stored: never renumber, only add. */
+enum staff_scope {
+    SCOPE_READ = 1 << 0,
+    SCOPE_PLAYERS = 1 << 1,
+    SCOPE_SESSIONS = 1 << 2,
+    SCOPE_PAYMENTS = 1 << 3,
+    SCOPE_DISPUTES = 1 << 4,
+    SCOPE_CORRECTIONS = 1 << 5,
+    SCOPE_BONUSES = 1 << 6,
+    SCOPE_IMPORTS = 1 << 7,
+    SCOPE_APPROVE = 1 << 8,
+    SCOPES_ALL = (1 << 9) - 1,
+};
+
+enum {
+    ALLOWANCES_MAX = 16,
+    RIGHTS_BYTES_MAX = 12 + ALLOWANCES_MAX * (1 + CURRENCY_CODE_MAX + 9),
+};
+
+/* What a principal may move alone in one UTC day on one shard. */
+struct allowance {
+    char currency[CURRENCY_CODE_MAX + 1];
+    struct decimal amount; /* once stored it has the currency's scale, so digits are minor units */
+};
+
+struct rights {
+    bool scoped;            /* only `scopes` are granted; otherwise all are */
+    bool limited;           /* only `allowances` may be moved alone; otherwise any amount */
+    uint8_t n_allowances;   /* each currency at most once */
+    uint16_t scopes;        /* bits of enum staff_scope */
+    uint64_t expires_at_ms; /* 0: never */
+    struct allowance allowances[ALLOWANCES_MAX];
+};
+
+/* Whether they are a person's, as opposed to a back end's. */
+static inline bool rights_are_staff(const struct rights *r)
+{
+    return r->scoped || r->limited;
+}
+
+static inline bool rights_restrict(const struct rights *r)
+{
+    return rights_are_staff(r) || r->expires_at_ms != 0;
+}
+
+/* Whether every one of `scopes` is granted. */
+static inline bool rights_grant(const struct rights *r, unsigned scopes)
+{
+    return !r->scoped || (scopes & ~r->scopes) == 0;
+}
+
+static inline bool rights_expired(const struct rights *r, uint64_t now_ms)
+{
+    return r->expires_at_ms != 0 && now_ms >= r->expires_at_ms;
+}
+
+/* The listed amount, or zero. It applies only if r->limited. */
+struct decimal rights_allowance(const struct rights *r, struct slice currency);
+
+/* Lists an amount and sets `limited`. 0, or -1 if the list is full, already has the currency, or
+ * the currency is not a valid code. */
+int rights_allow(struct rights *r, struct slice currency, struct decimal amount);
+
+/* Copies the parts that `sets` names: SET_SCOPES, SET_ALLOWANCE, SET_EXPIRY. */
+void rights_update(struct rights *r, const struct rights *from, uint32_t sets);
+
+/* u8 flags, u16 scopes, u64 expiry, u8 count, then each: text currency, u64 digits, u8 scale. */
+void rights_append(const struct rights *r, struct bytes *out);
+/* Sets in->failed if they are malformed. */
+void rights_take(struct cursor *in, struct rights *r);
+/* Exactly these bytes; none are the zero value. 0, or -1. */
+int rights_decode(struct slice encoded, struct rights *r);
+bool rights_valid(struct slice encoded);
+
+const char *scope_name(enum staff_scope scope); /* of one bit: "read" ... */
+int scope_parse(struct slice text, enum staff_scope *scope);
+
+#endif
