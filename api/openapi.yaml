@@ -1419,9 +1419,11 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateKey
-      summary: Disable or enable an API key
+      summary: Disable, enable or restrict an API key
       description: |
-        The last enabled operator key cannot be disabled (409 `last_operator`).
+        A field that is left out stays as it is, and null lifts a restriction. A change of `scopes`,
+        `allowance` or `expires_at` returns the whole key. One operator key must stay enabled and
+        never expire (409 `last_operator`).
       x-florin-roles: [operator]
       requestBody:
         required: true
@@ -2489,6 +2491,28 @@ components:
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
         dialect: {$ref: "#/components/schemas/DialectChange"}
+    Scopes:
+      type: array
+      nullable: true
+      description: "What a platform key may do; other calls get 403. Absent or null: everything. Feature level 3."
+      items: {type: string, enum: [read, players, sessions, payments, disputes, corrections, bonuses, imports, approve]}
+    Allowance:
+      type: array
+      nullable: true
+      maxItems: 16
+      description: "What a platform key's principal may move alone in a UTC day, on each shard. A currency that is not listed has zero. Absent or null: any amount. Feature level 3."
+      items:
+        type: object
+        additionalProperties: false
+        required: [currency, amount]
+        properties:
+          currency: {$ref: "#/components/schemas/Id"}
+          amount: {$ref: "#/components/schemas/Amount"}
+    KeyExpiry:
+      type: string
+      format: date-time
+      nullable: true
+      description: "From this time the key gets 401. Absent or null: never. Feature level 3."
     KeyCreate:
       type: object
       additionalProperties: false
@@ -2499,12 +2523,17 @@ components:
         key: {$ref: "#/components/schemas/Id"}
         secret: {type: string, minLength: 16, maxLength: 128, description: "Printable characters without spaces. At most 88 for an HMAC key."}
         kind: {type: string, enum: [bearer, hmac], description: "Default: bearer."}
+        scopes: {$ref: "#/components/schemas/Scopes"}
+        allowance: {$ref: "#/components/schemas/Allowance"}
+        expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     KeyUpdate:
       type: object
       additionalProperties: false
-      required: [disabled]
       properties:
         disabled: {type: boolean}
+        scopes: {$ref: "#/components/schemas/Scopes"}
+        allowance: {$ref: "#/components/schemas/Allowance"}
+        expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     MemberAdd:
       type: object
       additionalProperties: false
@@ -2980,6 +3009,9 @@ components:
         principal: {$ref: "#/components/schemas/Id"}
         role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
         key: {$ref: "#/components/schemas/Id"}
+        scopes: {$ref: "#/components/schemas/Scopes"}
+        allowance: {$ref: "#/components/schemas/Allowance"}
+        expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     PlayerSummary:
       type: object
       required: [id, status]
@@ -3257,6 +3289,9 @@ components:
         kind: {type: string, enum: [bearer, hmac]}
         secret: {type: string}
         credential: {type: string, description: "KEYID.SECRET, for bearer keys."}
+        scopes: {$ref: "#/components/schemas/Scopes"}
+        allowance: {$ref: "#/components/schemas/Allowance"}
+        expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     Key:
       type: object
       required: [key, principal, role, kind, disabled]
@@ -3267,6 +3302,9 @@ components:
         kind: {type: string, enum: [bearer, hmac]}
         disabled: {type: boolean}
         created_at: {type: string, format: date-time, description: "Absent for keys that predate the audit log."}
+        scopes: {$ref: "#/components/schemas/Scopes"}
+        allowance: {$ref: "#/components/schemas/Allowance"}
+        expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     Keys:
       type: object
       required: [keys, next]
@@ -3280,6 +3318,13 @@ components:
         key: {$ref: "#/components/schemas/Id"}
         disabled: {type: boolean}
         shards: {$ref: "#/components/schemas/ShardsApplied"}
+        principal: {$ref: "#/components/schemas/Id"}
+        role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
+        kind: {type: string, enum: [bearer, hmac]}
+        created_at: {type: string, format: date-time}
+        scopes: {$ref: "#/components/schemas/Scopes"}
+        allowance: {$ref: "#/components/schemas/Allowance"}
+        expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     Member:
       type: object
       properties:

@@ -2,9 +2,11 @@
  * taken from then on (409 `already_exists`). */
 #include <sodium.h>
 
+#include "api/codec/time.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 #include "api/v1/similar_name.h"
+#include "api/v1/staff/key_rights.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
@@ -55,6 +57,7 @@ struct key_request {
     struct slice secret;
     uint8_t hash[SECRET_HASH_BYTES];
     uint8_t sealed[SEALED_MAX];
+    struct rights rights;
 };
 
 static void write_credential(struct exchange *x, const struct key_request *k)
@@ -80,7 +83,48 @@ static void write_key(struct exchange *x, const struct key_request *k)
     if (k->command.key_kind == KEY_BEARER) { /* an hmac key's secret is never sent */
         write_credential(x, k);
     }
+    key_rights_write(&x->w, &k->rights);
     writer_close_map(&x->w);
+}
+
+static int read_rights(struct exchange *x, struct key_request *k)
+{
+    uint32_t sets;
+
+    if (key_rights_read(x->tree.root, &k->rights, &sets, &x->problem) != 0) {
+        return -1;
+    }
+    if (rights_are_staff(&k->rights) && k->command.role != ROLE_PLATFORM) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "scopes, allowance: only a platform key has these");
+    }
+    return rights_expired(&k->rights, time_now_ms())
+               ? problem_set(&x->problem, PROBLEM_MALFORMED, "expires_at: this time is in the past")
+               : 0;
+}
+
+static int create_key(struct exchange *x, struct key_request *k)
+{
+    struct bytes rights = {0};
+    struct ticket *held;
+    struct key_info stored;
+
+    if (rights_restrict(&k->rights)) {
+        rights_append(&k->rights, &rights);
+        k->command.rights = slice_of_bytes(&rights);
+    }
+    int rc = create(x, &k->command);
+
+    bytes_release(&rights);
+    /* The stored amounts have their currency's scale. A failed read must not lose the secret. */
+    if (rc == 0 && k->rights.n_allowances > 0) {
+        if (reads_key(x, TICKET_QUERY, k->command.name, &held, &stored) == 0) {
+            k->rights = stored.rights;
+            ticket_release(held);
+        }
+        x->problem = (struct problem){0};
+    }
+    return rc;
 }
 
 /* A bearer key's secret is kept as its hash, an hmac key's sealed. */
@@ -115,13 +159,15 @@ int handle_key_create(struct exchange *x)
         {"key", FIELD_ID, offsetof(struct key_request, command.name), false},
         {"secret", FIELD_SECRET, offsetof(struct key_request, secret), false},
         {"kind", FIELD_KEY_KIND, offsetof(struct key_request, command.key_kind), false},
+        KEY_RIGHTS_FIELDS,
     };
     uint8_t random[KEY_RANDOM_BYTES + SECRET_RANDOM_BYTES];
     char key_text[2 * KEY_RANDOM_BYTES + 1];
     char secret_text[2 * SECRET_RANDOM_BYTES + 1];
     struct key_request k = {.command = {.type = COMMAND_KEY_CREATE}};
 
-    if (fields_read(x->tree.root, fields, COUNT(fields), &k, &x->problem) != 0) {
+    if (fields_read(x->tree.root, fields, COUNT(fields), &k, &x->problem) != 0 ||
+        read_rights(x, &k) != 0) {
         return -1;
     }
     randombytes_buf(random, sizeof random);
@@ -137,7 +183,7 @@ int handle_key_create(struct exchange *x)
     if (memchr(k.command.name.base, '.', k.command.name.len) != NULL) {
         return problem_set(&x->problem, PROBLEM_BAD_ID, "key: a key id cannot contain a period");
     }
-    if (keep_secret(x, &k) != 0 || create(x, &k.command) != 0) {
+    if (keep_secret(x, &k) != 0 || create_key(x, &k) != 0) {
         return -1;
     }
     write_key(x, &k);

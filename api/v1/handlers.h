@@ -49,6 +49,9 @@ int handle_gateway_update(struct exchange *x);
 int handle_currency(struct exchange *x);
 int handle_keys(struct exchange *x);
 int handle_key(struct exchange *x);
+/* *k borrows from *held, which the caller releases after 0. */
+int reads_key(struct exchange *x, enum ticket_kind kind, struct slice id, struct ticket **held,
+              struct key_info *k);
 int handle_key_update(struct exchange *x);
 
 /* create.c */

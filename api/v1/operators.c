@@ -3,6 +3,7 @@
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
+#include "api/v1/staff/key_rights.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
@@ -77,50 +78,93 @@ int handle_keys(struct exchange *x)
     return result;
 }
 
-int handle_key(struct exchange *x)
+int reads_key(struct exchange *x, enum ticket_kind kind, struct slice id, struct ticket **held,
+              struct key_info *k)
 {
-    const struct query q = {.type = QUERY_KEYS, .id = slice_of(x->ids[0])};
-    enum ticket_kind kind = TICKET_QUERY;
-    struct ticket *held;
-    struct key_info k;
+    const struct query q = {.type = QUERY_KEYS, .id = id};
     struct fault fault;
     struct answer a;
-    int result = 0;
 
-    if (reads_consistency(x, &kind) != 0 || reads_ask(x, kind, &q, &held, &a) != 0) {
+    if (reads_ask(x, kind, &q, held, &a) != 0) {
         return -1;
     }
-    if (answer_next_key(&a, &k, &fault) == 1) {
-        writer_open_map(&x->w);
-        render_key(&x->w, &k);
-        writer_close_map(&x->w);
-    } else {
-        result = problem_set(&x->problem, PROBLEM_INTERNAL, "the answer about a key has none");
+    if (answer_next_key(&a, k, &fault) != 1) {
+        ticket_release(*held);
+        return problem_set(&x->problem, PROBLEM_INTERNAL, "the answer about a key has none");
     }
+    return 0;
+}
+
+/* Leaves the map open. */
+static int write_key(struct exchange *x, enum ticket_kind kind)
+{
+    struct ticket *held;
+    struct key_info k;
+
+    if (reads_key(x, kind, slice_of(x->ids[0]), &held, &k) != 0) {
+        return -1;
+    }
+    writer_open_map(&x->w);
+    render_key(&x->w, &k);
     ticket_release(held);
-    return result;
+    return 0;
+}
+
+int handle_key(struct exchange *x)
+{
+    enum ticket_kind kind = TICKET_QUERY;
+
+    if (reads_consistency(x, &kind) != 0 || write_key(x, kind) != 0) {
+        return -1;
+    }
+    writer_close_map(&x->w);
+    return 0;
+}
+
+static int read_update(struct exchange *x, struct command *c, struct bytes *encoded)
+{
+    static const struct field fields[] = {
+        {"disabled", FIELD_BOOL, offsetof(struct command, disabled), false},
+        KEY_RIGHTS_FIELDS,
+    };
+    bool sets_disabled = value_get(x->tree.root, "disabled") != NULL;
+    struct rights rights;
+
+    if (fields_read(x->tree.root, fields, COUNT(fields), c, &x->problem) != 0 ||
+        key_rights_read(x->tree.root, &rights, &c->sets, &x->problem) != 0) {
+        return -1;
+    }
+    if (c->sets != 0) {
+        c->sets |= sets_disabled ? SET_DISABLED : 0;
+        rights_append(&rights, encoded);
+        c->rights = slice_of_bytes(encoded);
+    } else if (!sets_disabled) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "missing field: disabled, scopes, allowance or expires_at");
+    }
+    return 0;
 }
 
 int handle_key_update(struct exchange *x)
 {
-    static const struct field fields[] = {
-        {"disabled", FIELD_BOOL, offsetof(struct command, disabled), true},
-    };
-    struct command c;
+    struct command c = {.type = COMMAND_KEY_UPDATE, .name = slice_of(x->ids[0])};
+    struct bytes rights = {0};
     struct outcome o;
     struct ticket *held;
+    bool done = read_update(x, &c, &rights) == 0 && commands_run(x, &c, &held, &o) == 0;
 
-    command_init(&c);
-    c.type = COMMAND_KEY_UPDATE;
-    c.name = slice_of(x->ids[0]);
-    if (fields_read(x->tree.root, fields, 1, &c, &x->problem) != 0 ||
-        commands_run(x, &c, &held, &o) != 0) {
+    bytes_release(&rights);
+    if (!done) {
         return -1;
     }
     ticket_release(held);
-    writer_open_map(&x->w);
-    writer_put_text(&x->w, "key", c.name);
-    writer_put_bool(&x->w, "disabled", c.disabled);
+    if (c.sets == 0) {
+        writer_open_map(&x->w);
+        writer_put_text(&x->w, "key", c.name);
+        writer_put_bool(&x->w, "disabled", c.disabled);
+    } else if (write_key(x, TICKET_QUERY) != 0) {
+        return -1;
+    }
     routing_put_applied(x);
     writer_close_map(&x->w);
     return 0;

@@ -169,11 +169,35 @@ int rules_principal_update(struct state *s, const struct command *c, struct deci
     return put_policy(s, c, c->sets, &p, &d->verdict, fault);
 }
 
+/* The command's rights, with each allowance at its currency's scale, or a rejection. */
+static int read_rights(struct state *s, const struct command *c, struct rights *r,
+                       enum verdict *verdict, struct fault *fault)
+{
+    if (rights_decode(c->rights, r) != 0) {
+        return fault_set(fault, "state machine: a key's rights are malformed");
+    }
+    for (struct allowance *a = r->allowances; a < r->allowances + r->n_allowances; a++) {
+        struct currency *currency;
+        int rc = state_currency(s, slice_of(a->currency), &currency, fault);
+
+        if (rc < 1) {
+            *verdict = VERDICT_UNKNOWN_CURRENCY;
+            return rc;
+        }
+        if (decimal_to_minor(a->amount, currency->scale, &a->amount.digits) != 0) {
+            *verdict = VERDICT_BAD_AMOUNT;
+        }
+        a->amount.after_point = currency->scale;
+    }
+    return 0;
+}
+
 int rules_key_create(struct state *s, const struct command *c, struct decision *d,
                      struct fault *fault)
 {
     struct key k;
     struct principal p;
+    struct rights rights;
     int rc = state_key(s, c->name, &k, fault);
 
     if (rc < 0) {
@@ -182,6 +206,10 @@ int rules_key_create(struct state *s, const struct command *c, struct decision *
     if (rc == 1) {
         d->verdict = taken(k.origin, c);
         return 0;
+    }
+    rc = read_rights(s, c, &rights, &d->verdict, fault);
+    if (rc != 0 || d->verdict != VERDICT_APPLIED) {
+        return rc;
     }
     rc = state_principal(s, c->principal, &p, fault);
     if (rc < 0) {
@@ -198,7 +226,7 @@ int rules_key_create(struct state *s, const struct command *c, struct decision *
         state_put_principal(s, c->principal,
                             &(struct principal){.role = c->role, .origin = c->origin});
     }
-    k = (struct key){c->role, false, c->origin, c->secret_hash, c->principal, c->sealed};
+    k = (struct key){c->role, false, c->origin, c->secret_hash, c->principal, c->sealed, rights};
     state_put_key(s, c->name, &k);
     return 0;
 }
@@ -206,6 +234,7 @@ int rules_key_create(struct state *s, const struct command *c, struct decision *
 int rules_key_update(struct state *s, const struct command *c, struct decision *d,
                      struct fault *fault)
 {
+    struct rights rights;
     struct key k;
     int rc = state_key(s, c->name, &k, fault);
 
@@ -213,15 +242,25 @@ int rules_key_update(struct state *s, const struct command *c, struct decision *
         d->verdict = VERDICT_UNKNOWN_KEY;
         return rc;
     }
-    /* Operators make all other keys: without one there would be no way back. */
-    if (c->disabled && !k.disabled && k.role == ROLE_OPERATOR) {
+    rc = read_rights(s, c, &rights, &d->verdict, fault);
+    if (rc != 0 || d->verdict != VERDICT_APPLIED) {
+        return rc;
+    }
+    if (rights_are_staff(&rights) && k.role != ROLE_PLATFORM) {
+        d->verdict = VERDICT_NOT_PLATFORM_KEY;
+        return 0;
+    }
+    bool was_lasting = key_is_lasting_operator(&k);
+
+    k.disabled = c->sets == 0 || (c->sets & SET_DISABLED) ? c->disabled : k.disabled;
+    rights_update(&k.rights, &rights, c->sets);
+    if (was_lasting && !key_is_lasting_operator(&k)) {
         rc = state_other_operator(s, c->name, fault);
         if (rc < 1) {
             d->verdict = VERDICT_LAST_OPERATOR;
             return rc;
         }
     }
-    k.disabled = c->disabled;
     state_put_key(s, c->name, &k);
     return 0;
 }

@@ -1,0 +1,63 @@
+// A key's scopes, allowance and expiry: how they are set, shown and carried to shards.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startShards } from '../support/shards.js';
+
+const site = await startShards(2, { nodes: 1 });
+after(() => site.stop());
+const { home, s2 } = site.shards;
+
+const create = (body) => home.request('operator', 'POST', '/v1/keys', { principal: 'ann', role: 'platform', ...body });
+const patch = (key, body) => home.request('operator', 'PATCH', `/v1/keys/${key}`, body);
+const rightsOf = ({ scopes, allowance, expires_at }) => ({ scopes, allowance, expires_at });
+const FAR = '2999-01-01T00:00:00.000Z';
+
+test('rights are stored, shown and carried to every shard', async () => {
+  const allowance = [{ currency: 'EUR', amount: '500' }];
+  const { body } = await create({ key: 'shown', scopes: ['payments', 'read'], allowance, expires_at: FAR });
+  const expected = { scopes: ['read', 'payments'], allowance: [{ currency: 'EUR', amount: '500.00000' }], expires_at: FAR };
+  const { keys } = await home.ok('auditor', 'GET', '/v1/keys');
+  const whoami = await s2.ok(body.credential, 'GET', '/v1/whoami');
+  for (const shown of [body, keys.find(({ key }) => key === 'shown'), whoami]) assert.deepEqual(rightsOf(shown), expected);
+
+  const { actions } = await home.ok('auditor', 'GET', '/v1/audit?shard=home&limit=1');
+  assert.match(actions[0].detail, /scopes=read,payments allowance=EUR:500 expires_at_ms=\d+$/);
+});
+
+test('an update changes only what it names, and null lifts a restriction', async () => {
+  await create({ key: 'changed', scopes: ['read'], expires_at: FAR });
+  await patch('changed', { disabled: true });
+  const limited = (await patch('changed', { allowance: [] })).body;
+  assert.deepEqual(rightsOf(limited), { scopes: ['read'], allowance: [], expires_at: FAR });
+  assert.equal(limited.disabled, true);
+  const lifted = (await patch('changed', { scopes: null, expires_at: null, disabled: false })).body;
+  assert.deepEqual(rightsOf(lifted), { scopes: undefined, allowance: [], expires_at: undefined });
+  assert.equal(lifted.disabled, false);
+});
+
+test('bad rights are rejected and leave no key', async () => {
+  const euros = (amount) => ({ currency: 'EUR', amount });
+  for (const [body, code] of [
+    [{ scopes: ['everything'] }, 'malformed'],
+    [{ scopes: 'read' }, 'malformed'],
+    [{ scopes: ['read'], role: 'auditor', principal: 'audit' }, 'malformed'],
+    [{ allowance: [euros('1'), euros('2')] }, 'malformed'],
+    [{ allowance: [euros('-1')] }, 'bad_amount'],
+    [{ allowance: [euros('0.000001')] }, 'bad_amount'],
+    [{ allowance: [{ currency: 'XXX', amount: '1' }] }, 'unknown_currency'],
+    [{ expires_at: '2001-01-01T00:00:00Z' }, 'malformed'],
+  ]) {
+    assert.equal((await create({ key: 'bad', ...body })).body.code, code, JSON.stringify(body));
+  }
+  assert.equal((await home.request('operator', 'GET', '/v1/keys/bad')).status, 404);
+  assert.equal((await patch('root', { scopes: ['read'] })).status, 400);
+  assert.equal((await patch('root', {})).status, 400);
+});
+
+test('one operator key stays enabled and never expires', async () => {
+  await create({ key: 'temporary', principal: 'otto', role: 'operator', expires_at: FAR });
+  assert.equal((await patch('root', { expires_at: FAR })).body.code, 'last_operator');
+  assert.equal((await patch('root', { disabled: true })).body.code, 'last_operator');
+  assert.equal((await patch('temporary', { disabled: true })).status, 200);
+});
