@@ -174,7 +174,7 @@ static void add_dispute(struct trial *t, struct events *e)
     bool partly_won = false;
 
     for (unsigned n = 3; n <= 4; n++) {
-        unsigned lost = 1 + chance_below(&t->chance, amount);
+        unsigned lost = one_in(t, 3) ? amount : 1 + chance_below(&t->chance, amount);
 
         partly_won |=
             add_one_in(t, n, e, expand(t, "payment psp partly_reinstated c of p @ %u", lost));

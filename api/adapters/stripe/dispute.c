@@ -2,7 +2,10 @@
  *
  * Each withdrawal is a chargeback: ID, ID:2 and so on. Returned funds go to the oldest first, so
  * what stays lost of each can only fall as the list grows. The ledger keeps the lowest amount, and
- * therefore ends at the longest list in every order of events. */
+ * therefore ends at the longest list in every order of events.
+ *
+ * A dispute that closes as lost reports what stays lost even if that is everything, so that a
+ * platform's reversal cannot return it. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -137,7 +140,7 @@ static unsigned plan(struct call *call, const struct dispute_funds *funds,
             steps[n++] = (struct step){PAYMENT_REINSTATED, i + 1, 0};
             continue;
         }
-        if (back > 0) {
+        if (back > 0 || (change == DISPUTE_LOST && funds->n > 0)) {
             steps[n++] = (struct step){PAYMENT_PARTLY_REINSTATED, i + 1, amount - back};
         }
         if (i > 0 || change == DISPUTE_WITHDRAWN) {

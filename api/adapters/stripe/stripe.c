@@ -178,6 +178,10 @@ static void parse_event(struct call *call, const struct value *event)
         parse_failed_refund(call, object);
     } else if (slice_is(type, "charge.dispute.funds_reinstated")) {
         stripe_parse_dispute(call, object, DISPUTE_REINSTATED);
+    } else if (slice_is(type, "charge.dispute.closed") &&
+               slice_is(value_text(value_get(object, "status")), "lost") &&
+               call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
+        stripe_parse_dispute(call, object, DISPUTE_LOST);
     }
 }
 

@@ -6,7 +6,7 @@ import { Evolution } from '../support/providers/evolution.js';
 import { Hub88 } from '../support/providers/hub88.js';
 import { staffOf } from '../support/providers/staff.js';
 import {
-  Stripe, amended, dispute, partialCapture, partlyWon, payment, refund, refundCreated,
+  Stripe, amended, closed, dispute, partialCapture, partlyWon, payment, refund, refundCreated,
 } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 
@@ -60,6 +60,13 @@ test('a partly won dispute asks for the upgrade', async () => {
     const { status, body } = await stripe.attempt('webhook', reinstatement(id));
     assert.deepEqual([status, body.code, await net(id)], [503, 'upgrade_required', 0]);
     assert.match(body.detail, /florinctl cluster upgrade/);
+  }
+});
+
+test('the closing of a lost dispute is acknowledged', async () => {
+  for (const id of IDS) {
+    const { body } = await stripe.attempt('webhook', closed(`dp-${id}`, id, 100_00, [-100_00]));
+    assert.deepEqual([body, await net(id)], [{ received: true, ignored: true }, 0]);
   }
 });
 

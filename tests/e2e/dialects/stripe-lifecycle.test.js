@@ -6,8 +6,8 @@ import { after, test } from 'node:test';
 import { startCluster } from '../support/cluster.js';
 import { staffOf } from '../support/providers/staff.js';
 import {
-  Stripe, amended, dispute, disputeHistory, partialCapture, partlyWon, payment, refund,
-  refundCreated,
+  Stripe, amended, closed, dispute, disputeHistory, partialCapture, partlyWon, payment,
+  refund, refundCreated,
 } from '../support/providers/stripe.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -54,6 +54,12 @@ const STORIES = [
     refund(`re${id}`, id, 30_00),
     dispute(`dp${id}`, id, 100_00),
     partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00]),
+  ]],
+  ['a lost dispute that is won late', 100, (id) => [
+    payment(id, id, 100_00),
+    dispute(`dp${id}`, id, 100_00),
+    closed(`dp${id}`, id, 100_00, [-100_00]),
+    amended(partlyWon(`dp${id}`, id, 100_00, [-100_00, 100_00]), { status: 'won' }),
   ]],
   ['a partly won dispute at an account in another currency', 30, (id) => [
     payment(id, id, 100_00),
@@ -169,16 +175,35 @@ test('a fee is no withdrawal, and a dispute has at most 16 withdrawals', async (
   assert.equal(await staff.net({ player: id }), 90);
 });
 
-test('a reversal by the platform does not return the lost part of a dispute', async () => {
-  for (const order of permutations([0, 1])) {
-    const id = await newPlayer();
-    await deliver(payment(id, id, 100_00), dispute(`dp${id}`, id, 100_00));
-    const steps = [
+const OUTCOMES = [
+  ['partly won', 30, (id) => [partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00])]],
+  ['lost', 0, (id) => [closed(`dp${id}`, id, 100_00, [-100_00])]],
+  ['lost and then partly won', 30, (id) => [
+    closed(`dp${id}`, id, 100_00, [-100_00]),
+    partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00]),
+  ]],
+  ['won', 100, (id) => [closed(`dp${id}`, id, 100_00, [-100_00, 100_00], 'won')]],
+];
+
+for (const [name, expected, outcomeOf] of OUTCOMES) {
+  test(`the platform reverses a dispute that is ${name}: every order leaves ${expected}`, async () => {
+    const stepsOf = (id) => [
       () => cluster.request('platform', 'POST', `/v1/chargebacks/dp${id}/reverse`, {}),
-      () => deliver(partlyWon(`dp${id}`, id, 100_00, [-100_00, 30_00])),
+      ...[dispute(`dp${id}`, id, 100_00), ...outcomeOf(id)].map((each) => () => stripe.deliver(each)),
     ];
-    for (const n of [...order, ...order]) await steps[n]();
-    assert.equal(await staff.net({ player: id }), 30);
+    await Promise.all(permutations([...stepsOf('').keys()]).map(async (order) => {
+      const id = await newPlayer();
+      await deliver(payment(id, id, 100_00));
+      for (const n of [...order, ...order]) await stepsOf(id)[n]();
+      assert.equal(await staff.net({ player: id }), expected, `in the order ${order}`);
+    }));
+  });
+}
+
+test('a dispute that closes without a withdrawal is acknowledged', async () => {
+  for (const status of ['lost', 'warning_closed']) {
+    const { body } = await stripe.post('webhook', closed('inquiry', 'unknown', 100, [], status));
+    assert.deepEqual(body, { received: true, ignored: true });
   }
 });
 

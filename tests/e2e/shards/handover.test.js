@@ -5,7 +5,7 @@ import { createServer, request } from 'node:http';
 import { after, test } from 'node:test';
 
 import {
-  dispute, partialCapture, payment, refund, refundCreated,
+  closed, dispute, partialCapture, payment, refund, refundCreated,
 } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
@@ -48,6 +48,27 @@ test('a partial capture leaves 60, whichever of its events precede the handover'
       assert.equal(await c.assign('pi', player), 'ok');
       await c.deliver(...events, captured, ...events);
       assert.deepEqual([await c.net(player), (await c.totals()).net], [60, 60]);
+    }
+  }
+});
+
+test('the platform cannot reverse a lost dispute, on any shard and in any order', async () => {
+  for (const order of ['wrc', 'wcr', 'cwr']) {
+    for (const handedOver of [false, true]) {
+      const c = await openCashier(home);
+      const [player, id] = [`of-${c.gateway}`, `dp-${c.gateway}`];
+      await site.addPlayer(player, 's3');
+      await c.deliver(payment('pi', handedOver ? 'blocked' : player, 100_00));
+      if (handedOver) assert.equal(await c.assign('pi', player), 'ok');
+      const steps = {
+        w: () => c.deliver(dispute(id, 'pi', 100_00)),
+        r: () => c.post(`chargebacks/${id}/reverse`, {}),
+        c: () => c.stripe.deliver(closed(id, 'pi', 100_00, [-100_00])),
+      };
+      for (const step of order + order) await steps[step]();
+      assert.deepEqual([await c.net(player), (await c.totals()).net], [0, 0], order);
+      await c.deliver(dispute(id, 'pi', 100_00, 'funds_reinstated'));
+      assert.equal(await c.net(player), 100);
     }
   }
 });

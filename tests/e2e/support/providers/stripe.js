@@ -73,6 +73,10 @@ export function partlyWon(id, intent, amount, moved, currency = 'eur') {
   });
 }
 
+export function closed(id, intent, amount, moved, status = 'lost') {
+  return { ...amended(partlyWon(id, intent, amount, moved), { status }), type: 'charge.dispute.closed' };
+}
+
 /** The event of each amount in `moved`, with the balance transactions so far, newest first. */
 export function disputeHistory(id, intent, amount, moved, currency = 'eur', rates = []) {
   const all = moved.map((each, n) => ({ amount: each, currency, created: n, exchange_rate: rates[n] }));
