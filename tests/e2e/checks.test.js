@@ -25,7 +25,7 @@ test('includes may only point down the layers', async () => {
     ['consensus/raft/a.c', 'consensus/fsm.h'],
     ['api/adapters/one/a.c', 'api/adapters/adapter.h'],
     ['node/main.c', 'cluster-config/config/config.h'],
-    ['cluster-config/ctl/deep/a.c', 'cluster-config/ctl/ctl.h'],
+    ['cluster-config/ctl/deep/a.c', 'cluster-config/ctl/base/ctl.h'],
     ['jepsen/runner/a.c', 'tests/cluster/http.h'],
   ];
   const forbidden = [

@@ -3,7 +3,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-#include "cluster-config/ctl/prom.h"
+#include "cluster-config/ctl/base/prom.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

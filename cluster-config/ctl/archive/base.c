@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
-#include "cluster-config/ctl/ctl_backup.h"
+#include "cluster-config/ctl/archive/ctl_backup.h"
 
 /* The download is not encrypted, so it gets no name that a copy of the directory could pick up. */
 static int open_download(const struct archiver *a, struct ctl_partial *download,

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "cluster-config/archive/choice.h"
-#include "cluster-config/ctl/ctl_backup.h"
+#include "cluster-config/ctl/archive/ctl_backup.h"
 #include "statemachine/types/query.h"
 #include "statemachine/types/shard/shard.h"
 

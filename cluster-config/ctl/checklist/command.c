@@ -1,7 +1,7 @@
 /* `provider test` and `gateway test`: finds the dialect, reads the credential, runs the checklist.
  */
 #include "cluster-config/ctl/checklist/checklist.h"
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/dialect/setup.h"
 
 struct target {

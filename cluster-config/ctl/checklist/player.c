@@ -1,7 +1,7 @@
 #include "cluster-config/ctl/checklist/player.h"
 
 #include "cluster-config/ctl/cli/command.h"
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 
 #define FUNDS       (5 * PROVIDER_UNIT)
 #define BALANCE_MAX (INT64_MAX / 2)

@@ -6,7 +6,7 @@
 #ifndef FLORIN_CTL_COMMAND_H
 #define FLORIN_CTL_COMMAND_H
 
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 struct ctl_command {
     const char *name; /* one or two words; the longest matching name wins */

@@ -1,5 +1,5 @@
 /* Corrections, chargebacks, refunds, held wins and stuck rounds. */
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/money.h"
 
 static int post_about(struct ctl *ctl, const char *collection, const char *id, const char *verb,

@@ -1,7 +1,7 @@
 /* The back office's reads: balances, history, lookups, lists and search. Each is one GET whose
  * parameters are the command's options. */
 #include "cluster-config/ctl/cli/command.h"
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 enum { TABLES_MAX = 3, DEFAULT_ROWS = 100 };

@@ -1,6 +1,6 @@
 /* Commands that show or change one player or session. */
 #include "cluster-config/ctl/cli/command.h"
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 
 /* The limits get a table of their own, and a warning if they leave currencies open. */
 static int print_player(json_t *player)

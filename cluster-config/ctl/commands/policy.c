@@ -1,5 +1,5 @@
 /* The policies of providers and gateways. The server validates the values. */
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/money.h"
 
 /* Each parser returns NULL for text that it cannot read. */

@@ -1,5 +1,5 @@
 /* Dialect settings, grants of free spins and unallocated payments. */
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/dialect/setup.h"
 
 /* Takes over `body`, which may be NULL. */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 
 /* Appends all pages of /v1/shards/NAME to `list`. A release without the route has none. */
 static int fetch(struct ctl *ctl, const char *name, json_t *list)

@@ -4,7 +4,7 @@
 #include "tests/unit/support/ctl_fixture.h"
 
 #include "api/v1/render.h"
-#include "cluster-config/ctl/ctl_audit.h"
+#include "cluster-config/ctl/commands/ctl_audit.h"
 #include "statemachine/machine_private.h"
 #include "tests/unit/support/ledger_fixture.h"
 

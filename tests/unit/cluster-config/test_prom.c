@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "cluster-config/ctl/prom.h"
+#include "cluster-config/ctl/base/prom.h"
 
 #define TEXT                                                                                       \
     "# HELP requests_total Requests.\n"                                                            \

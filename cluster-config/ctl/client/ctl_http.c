@@ -4,7 +4,7 @@
  * once. So an attempt that was lost, or answered 503 or 504, is repeated at the next endpoint until
  * the command's time is up. If any attempt may have been applied and none was answered for certain,
  * the exit code says "unknown", never "refused". */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <curl/curl.h>
 #include <inttypes.h>

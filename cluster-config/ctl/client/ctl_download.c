@@ -1,6 +1,6 @@
 /* A large answer into a file, as it comes. Nothing of it is kept in memory, and it may take as long
  * as it moves. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <curl/curl.h>
 #include <errno.h>

@@ -3,7 +3,7 @@
  * Verified is, from the answers alone: numbers without a gap, each action's hash over its content
  * and the action before it, the clock, and the two ends by which the actions and the ledger hold
  * each other. What the ledger's own records say among themselves, `ledger --verify` recomputes. */
-#include "cluster-config/ctl/ctl_audit.h"
+#include "cluster-config/ctl/commands/ctl_audit.h"
 
 #include <inttypes.h>
 #include <sodium.h>

@@ -6,7 +6,7 @@
  * that can't be said. How a node is restarted is the operator's command: this program knows
  * neither hosts nor service managers. Given again it begins anew, which only costs time. */
 #include "cluster-config/config/config.h"
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <ctype.h>
 #include <inttypes.h>

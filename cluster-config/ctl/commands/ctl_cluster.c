@@ -1,5 +1,5 @@
 /* The cluster at a glance, and handing leadership over. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* Output for people: columns as wide as their widest cell, numbers and amounts to the right. What
  * came from a node is shown with control characters replaced: a terminal must not obey it. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 
 enum { CELL_MAX = 8192, COLUMNS_MAX = 32, PROGRESS_EVERY_MS = 1000 };
 

@@ -3,7 +3,7 @@
  * Each has a name of its own, so two that make the same file never write into one. It is locked as
  * long as its maker lives: one that is not locked was left by a maker that was interrupted. */
 #define _GNU_SOURCE /* mkostemps, renameat2 */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <dirent.h>
 #include <errno.h>

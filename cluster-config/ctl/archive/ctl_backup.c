@@ -1,6 +1,6 @@
 /* Backups: fetched from a node, checked whole before they get their name; and audits, of a file
  * here or of what a node has. */
-#include "cluster-config/ctl/ctl_backup.h"
+#include "cluster-config/ctl/archive/ctl_backup.h"
 
 #include <errno.h>
 #include <inttypes.h>

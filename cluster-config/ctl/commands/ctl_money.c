@@ -1,9 +1,9 @@
 /* The commands that move money. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <string.h>
 
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/money.h"
 
 /* Adds a member when the value was given. */

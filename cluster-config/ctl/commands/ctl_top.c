@@ -4,7 +4,7 @@
  * The terminal: the alternate screen, so that what was there comes back; keys come one by one, and
  * Ctrl-C is one of them. Signals are read as keys are, so there is one way out, and it leaves the
  * terminal as it was. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <inttypes.h>
 #include <poll.h>
@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "cluster-config/ctl/prom.h"
+#include "cluster-config/ctl/base/prom.h"
 
 enum { LOOK_MS = 1000, TRY_MS = 800, MIB_SHIFT = 20 };
 

@@ -1,5 +1,5 @@
 /* The ledger page by page: to read, or to verify as a whole. */
-#include "cluster-config/ctl/ctl_audit.h"
+#include "cluster-config/ctl/commands/ctl_audit.h"
 
 #include <inttypes.h>
 #include <sodium.h>

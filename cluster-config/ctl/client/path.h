@@ -2,7 +2,7 @@
 #ifndef FLORIN_CTL_PATH_H
 #define FLORIN_CTL_PATH_H
 
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 /* Appends percent-encoded text to the string in `path`, as much as fits in `cap` bytes. */
 void ctl_path_escape(char *path, size_t cap, const char *text);

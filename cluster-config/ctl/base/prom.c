@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/prom.h"
+#include "cluster-config/ctl/base/prom.h"
 
 #include "cluster-config/config/value.h"
 

@@ -1,5 +1,5 @@
 /* Endpoints and credentials: from the command line, then the environment; nothing is guessed. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <ctype.h>
 #include <errno.h>

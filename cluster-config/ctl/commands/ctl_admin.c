@@ -1,9 +1,9 @@
 /* The commands that create: currencies, principals, keys, players; and the list of keys. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <string.h>
 
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/money.h"
 #include "cluster-config/config/secret.h"
 #include "cluster-config/config/value.h"

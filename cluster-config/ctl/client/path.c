@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/cli/path.h"
+#include "cluster-config/ctl/client/path.h"
 
 #include "statemachine/types/dialect/foreign_id.h"
 

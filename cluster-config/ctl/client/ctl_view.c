@@ -1,6 +1,6 @@
 /* The cluster as each node sees it, for status and for the commands that wait for it. Every
  * endpoint is asked once: a node that does not answer is a row, not a reason to ask another. */
-#include "cluster-config/ctl/ctl.h"
+#include "cluster-config/ctl/base/ctl.h"
 
 #include <inttypes.h>
 #include <string.h>
