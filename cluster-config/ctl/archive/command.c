@@ -103,8 +103,8 @@ static int open_directory(const char *dir, struct archive_settings *s)
 /* A retry would not help with these. A cluster that is down is no error yet. */
 static int check_access(struct ctl *ctl)
 {
-    const struct ctl_request request = {"GET", "/v1/log?after=9223372036854775807&shard=home",
-                                        NULL};
+    const struct ctl_request request = {.method = "GET",
+                                        .path = "/v1/log?after=9223372036854775807&shard=home"};
     struct ctl_reply reply = {0};
     struct fault fault;
     int rc = CTL_OK;

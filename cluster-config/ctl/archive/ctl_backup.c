@@ -8,8 +8,10 @@
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/verify.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 enum { HEX_BYTES = 2 * HASH_BYTES + 1, AUDIT_MS_MAX = 24 * 3600 * 1000 };
+enum { SILENCE_S = 90 }; /* longer than a node takes to begin a backup */
 
 /* On a terminal: one line that changes. */
 static void progress(void *context, uint64_t done, uint64_t all)
@@ -73,45 +75,6 @@ static json_t *describe(const struct backup_seal *seal)
     return o;
 }
 
-/* Another endpoint may do better: this one did not answer, is busy, or was cut off. */
-static bool worth_another(enum ctl_try t, const struct ctl_reply *reply)
-{
-    return t == TRY_UNREACHED || t == TRY_LOST || reply->status == 429 || reply->status >= 500;
-}
-
-/* One endpoint's: CTL_OK with a whole file. */
-static int fetch_from(struct ctl *ctl, unsigned endpoint, const struct ctl_partial *partial,
-                      struct backup_seal *seal, bool *another, struct fault *fault)
-{
-    const struct backup_watch watch = {progress, NULL};
-    const char *path = ctl->options.stale ? "/v1/backup?consistency=stale" : "/v1/backup";
-    struct ctl_reply reply = {0};
-    int rc = CTL_UNAVAILABLE;
-    enum ctl_try t;
-
-    *another = false;
-    if (ftruncate(partial->fd, 0) != 0 || lseek(partial->fd, 0, SEEK_SET) != 0) {
-        fault_set(fault, "can't write %s: %s", partial->path, strerror(errno));
-        return rc;
-    }
-    t = ctl_download(ctl, endpoint, path, partial->fd, progress, &reply, fault);
-    *another = worth_another(t, &reply);
-    if (t == TRY_ANSWERED && reply.status != 200) {
-        rc = reply.status == 401 || reply.status == 403 ? CTL_CREDENTIALS : CTL_UNAVAILABLE;
-        if (reply.status == 400 || (reply.status == 404 && ctl->shard != NULL)) {
-            rc = CTL_USAGE; /* a missing or unknown shard */
-        }
-        ctl_reply_fault(ctl, endpoint, &reply, fault);
-    } else if (t == TRY_ANSWERED) {
-        *another = backup_check(partial->path, seal, &watch, fault) != 0;
-        rc = *another ? CTL_UNAVAILABLE : CTL_OK;
-        seal->outdated = reply.outdated;
-    }
-    progress_end();
-    ctl_reply_release(&reply);
-    return rc;
-}
-
 /* Whether a node after `endpoint` is serving and can still write checkpoints. */
 static bool later_node_has_space(struct ctl *ctl, unsigned endpoint)
 {
@@ -130,24 +93,56 @@ static bool later_node_has_space(struct ctl *ctl, unsigned endpoint)
     return found;
 }
 
+struct download {
+    const char *file;
+    struct backup_seal *seal;
+};
+
+/* A backup is final once its digest is checked, unless a later node can give a more recent one. */
+static bool backup_is_final(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault)
+{
+    const struct backup_watch watch = {progress, NULL};
+    const struct download *d = r->context;
+
+    if (reply->status != 200) {
+        return !ctl_is_transient(reply);
+    }
+    bool whole = backup_check(d->file, d->seal, &watch, fault) == 0;
+
+    progress_end();
+    d->seal->outdated = ctl_http_header(r->ctl, "Florin-Backup-Outdated")[0] != '\0';
+    if (whole && d->seal->outdated && later_node_has_space(r->ctl, r->endpoint)) {
+        fault_set(fault, "%s has no space for a current checkpoint",
+                  r->ctl->endpoints[r->endpoint]);
+        return false;
+    }
+    return whole;
+}
+
 int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct backup_seal *seal,
                      struct fault *fault)
 {
-    bool another = true;
-    int rc = CTL_UNAVAILABLE;
+    const struct ctl_sink sink = {.fd = partial->fd, .silence_s = SILENCE_S, .progress = progress};
+    const struct ctl_request request = {.method = "GET",
+                                        .path = ctl->options.stale ? "/v1/backup?consistency=stale"
+                                                                   : "/v1/backup",
+                                        .sink = &sink};
+    struct download d = {partial->path, seal};
+    struct ctl_retry r = {
+        .is_final = backup_is_final, .context = &d, .once = true, .verbose = true};
+    struct ctl_reply reply = {0};
+    bool final = ctl_retry(ctl, &request, &r, &reply);
+    int status = reply.status;
 
-    for (unsigned i = 0; another && i < ctl->n_endpoints; i++) {
-        rc = fetch_from(ctl, i, partial, seal, &another, fault);
-        if (rc == CTL_OK && seal->outdated && later_node_has_space(ctl, i)) {
-            fault_set(fault, "%s has no space for a current checkpoint", ctl->endpoints[i]);
-            rc = CTL_UNAVAILABLE;
-            another = true;
-        }
-        if (rc != CTL_OK && another && i + 1 < ctl->n_endpoints) {
-            ctl_fail(rc, "%s; trying the next node", fault->text);
-        }
+    progress_end();
+    ctl_reply_release(&reply);
+    if (final && status == 200) {
+        return CTL_OK;
     }
-    return rc;
+    *fault = r.fault;
+    /* With --shard, 404 means that the shard is unknown. */
+    return status == 404 && ctl->shard != NULL ? CTL_USAGE
+                                               : ctl_exit_of_status(EXITS_BACKUP, status);
 }
 
 static int fetch(struct ctl *ctl, const char *file, struct backup_seal *seal)
@@ -282,6 +277,14 @@ static int verify_file(struct ctl *ctl, const char *file)
     return rc;
 }
 
+static bool any_response(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault)
+{
+    (void)r;
+    (void)reply;
+    (void)fault;
+    return true;
+}
+
 /* A node takes as long as its ledger is long, so it is asked once, and waited for. */
 static int verify_node(struct ctl *ctl)
 {
@@ -290,26 +293,19 @@ static int verify_node(struct ctl *ctl)
                                                              : "/v1/verify",
                                   .body = "{}"};
     struct ctl_reply reply = {0};
-    struct fault fault = {"no endpoint"};
-    enum ctl_try t = TRY_UNREACHED;
+    struct ctl_retry r = {.is_final = any_response, .attempt_ms = AUDIT_MS_MAX, .once = true};
     int rc;
 
-    for (unsigned i = 0; t != TRY_ANSWERED && i < ctl->n_endpoints; i++) {
-        t = ctl_http_try(ctl, i, &request, AUDIT_MS_MAX, &reply, &fault);
-    }
-    if (t != TRY_ANSWERED) {
-        return ctl_fail(CTL_UNAVAILABLE, "no node audited: %s", fault.text);
+    if (!ctl_retry(ctl, &request, &r, &reply)) {
+        return ctl_fail(CTL_UNAVAILABLE, "no node audited: %s", r.fault.text);
     }
     if (reply.status == 200) {
         warn_if_outdated(reply.body);
         rc = ctl_show_verified(ctl, reply.body, "the node's ledger does not verify: ");
     } else {
-        const char *code = json_string_value(json_object_get(reply.body, "code"));
-        const char *detail = json_string_value(json_object_get(reply.body, "detail"));
-        rc =
-            ctl_fail(reply.status == 401 || reply.status == 403 ? CTL_CREDENTIALS : CTL_UNAVAILABLE,
-                     "%s (%d): %s", code != NULL ? code : "refused", reply.status,
-                     detail != NULL ? detail : "");
+        rc = ctl_fail(ctl_exit_of_status(EXITS_VERIFY, reply.status), "%s (%d): %s",
+                      ctl_text_or(reply.body, "code", "refused"), reply.status,
+                      ctl_text(reply.body, "detail"));
     }
     ctl_reply_release(&reply);
     return rc;

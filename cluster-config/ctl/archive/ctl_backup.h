@@ -2,7 +2,7 @@
 #ifndef FLORIN_CTL_BACKUP_H
 #define FLORIN_CTL_BACKUP_H
 
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 #include "statemachine/backup.h"
 
 /* Downloads a backup from the first endpoint that can serve one, and checks its digest. Returns

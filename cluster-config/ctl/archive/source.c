@@ -28,7 +28,7 @@ struct events {
 int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t **body,
                  struct fault *fault)
 {
-    const struct ctl_request request = {"GET", path, NULL};
+    const struct ctl_request request = {.method = "GET", .path = path};
     uint64_t timeout_ms = body != NULL ? REQUEST_TIMEOUT_MS : LOG_TIMEOUT_MS;
     struct ctl_reply reply = {0};
 

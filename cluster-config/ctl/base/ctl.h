@@ -1,5 +1,5 @@
-/* florinctl's shared parts: what was asked for on the command line, how a node is called, how an
- * answer is shown. One thread; everything hangs off struct ctl. */
+/* florinctl's shared parts: what was asked for on the command line, and how a
+ * response is shown. One thread; everything hangs off struct ctl. */
 #ifndef FLORIN_CTL_H
 #define FLORIN_CTL_H
 
@@ -50,7 +50,7 @@ struct ctl_options {
     bool json, stale, verify, if_missing, force, once;
 };
 
-struct ctl_http; /* ctl_http.c */
+struct ctl_http; /* client/transfer.c */
 
 struct ctl {
     struct ctl_options options;
@@ -89,72 +89,6 @@ int ctl_fail(int code, const char *format, ...) __attribute__((format(printf, 2,
 /* An id that is safe in a URL; says so when it is not. */
 bool ctl_id_ok(const char *what, const char *id);
 
-/* --- calling a node (ctl_http.c) --- */
-
-struct ctl_reply {
-    int status;    /* HTTP */
-    json_t *body;  /* NULL when it was not JSON; owned */
-    bool outdated; /* a download had the header Florin-Backup-Outdated */
-};
-
-void ctl_reply_release(struct ctl_reply *r);
-
-int ctl_http_open(struct ctl *ctl); /* 0 or an exit code */
-void ctl_http_close(struct ctl *ctl);
-
-enum ctl_try {
-    TRY_ANSWERED,
-    TRY_UNREACHED, /* nothing was sent */
-    TRY_LOST,      /* it was sent, and no whole answer came */
-    TRY_NOT_KEPT,  /* an answer came, and can't be written here: no other node can help */
-};
-
-struct ctl_request {
-    const char *method, *path;
-    const char *body; /* NULL: none */
-};
-
-/* One request to one endpoint. The reply is filled when answered, the fault else. */
-enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_request *request,
-                          uint64_t timeout_ms, struct ctl_reply *reply, struct fault *fault);
-
-/* The body of the last answer as it came; good until the next request. */
-struct slice ctl_http_answer(const struct ctl *ctl);
-/* One of its headers, or "". */
-const char *ctl_http_header(const struct ctl *ctl, const char *name);
-
-/* The options that every transfer has, on a curl handle: where to, which protocols, whom to trust.
- * False when curl refuses one. */
-bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url);
-
-/* Why a transfer failed, in words that can be acted on. */
-void ctl_http_fault(const struct ctl *ctl, unsigned endpoint, int curl_code, struct fault *fault);
-
-/* What a node answered that is no success, and which node. */
-void ctl_reply_fault(const struct ctl *ctl, unsigned endpoint, const struct ctl_reply *reply,
-                     struct fault *fault);
-
-/* The request at any endpoint, repeated while that is safe and can help (every command carries its
- * idempotency key; every change of the members asks for a state of things), until --timeout. Takes
- * over `body` (NULL: none). CTL_OK with the 2xx reply, or another exit code after the line on
- * stderr; the reply is released by the caller either way. */
-int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
-             struct ctl_reply *reply);
-
-/* The same: a GET without a body, a POST with one. */
-int ctl_call(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
-
-/* A GET whose answer is the caller's to judge: CTL_OK with whatever it is. */
-int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
-
-/* How far a long piece of work is; all is 0 when it is not known. */
-typedef void ctl_progress_fn(void *context, uint64_t done, uint64_t all);
-
-/* A GET at one endpoint whose 200 is written to `fd` as it comes, however long that takes; any
- * other answer goes into the reply, as above (ctl_download.c). */
-enum ctl_try ctl_download(struct ctl *ctl, unsigned endpoint, const char *path, int fd,
-                          ctl_progress_fn *progress, struct ctl_reply *reply, struct fault *fault);
-
 /* --- a file in the making (ctl_partial.c) --- */
 
 struct ctl_partial {
@@ -179,45 +113,21 @@ void ctl_partial_drop(struct ctl_partial *p);
 int ctl_offline(int argc, char **argv);
 bool ctl_is_offline(int argc, char **argv);
 
-/* True when the reply is a problem of this code. */
-bool ctl_is_problem(const struct ctl_reply *reply, const char *code);
-
 uint64_t ctl_now_ms(void); /* monotonic */
 void ctl_pause_ms(uint64_t ms);
 
-/* --- the cluster as its nodes see it (ctl_view.c) --- */
+/* A string member of an object, borrowed; or the fallback if there is none. */
+static inline const char *ctl_text_or(const json_t *object, const char *key, const char *fallback)
+{
+    const char *text = json_string_value(json_object_get(object, key));
 
-struct ctl_view {
-    json_t *rows; /* for each endpoint, in order: its GET /v1/cluster, or what came instead */
-    json_t
-        *best;   /* the row whose members count: the leader's, else any node's, or NULL; borrowed */
-    bool denied; /* an endpoint did not take the key */
-};
+    return text != NULL ? text : fallback;
+}
 
-/* Asks every endpoint once; one that does not answer is a row that says so. */
-void ctl_view_take(struct ctl *ctl, struct ctl_view *v);
-void ctl_view_release(struct ctl_view *v);
-
-/* True when `best` is of a node that leads. */
-bool ctl_view_has_leader(const struct ctl_view *v);
-/* The member of that id, or NULL: {id, address, role, connected, match_index}. Borrowed. */
-json_t *ctl_view_member(const struct ctl_view *v, json_int_t id);
-/* The row of the endpoint where this node answered, or NULL. */
-json_t *ctl_view_node(const struct ctl_view *v, json_int_t id);
-/* The row's node leads, and the cluster does not know it, or it the cluster: it has a ledger of its
- * own. */
-bool ctl_view_apart(const struct ctl_view *v, const json_t *row);
-/* One line about how far the member is with catching up: the copy it gets, or its entries. */
-void ctl_view_progress(const struct ctl_view *v, json_int_t id, char *text, size_t cap);
-/* True when there is something to say about that: it gets a copy, or is not connected. */
-bool ctl_view_behind(const struct ctl_view *v, json_int_t id);
-/* True when it may have caught up, as far as can be seen from here. */
-bool ctl_view_near(const struct ctl_view *v, json_int_t id);
-/* The members as a table, or as JSON; an exit code. */
-int ctl_members_show(struct ctl *ctl);
-
-/* A node's id from a command line: 0, or an exit code after the line on stderr. */
-int ctl_node_id(const char *text, json_int_t *id);
+static inline const char *ctl_text(const json_t *object, const char *key)
+{
+    return ctl_text_or(object, key, "");
+}
 
 /* --- showing (ctl_show.c) --- */
 
@@ -243,10 +153,5 @@ struct ctl_progress {
 void ctl_progress(struct ctl_progress *p, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void ctl_progress_end(struct ctl_progress *p);
-
-/* "?key=value", "&key=value" as they come, into a path of `cap` bytes; values are percent-encoded.
- */
-void ctl_path_add(char *path, size_t cap, const char *key, const char *value);
-void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value);
 
 #endif

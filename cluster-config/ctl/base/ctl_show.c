@@ -8,8 +8,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cluster-config/ctl/client/path.h"
-
 enum { CELL_MAX = 8192, COLUMNS_MAX = 32, PROGRESS_EVERY_MS = 1000 };
 
 static int flushed(void)
@@ -179,22 +177,6 @@ void ctl_progress_end(struct ctl_progress *p)
         fputc('\n', stderr);
     }
     *p = (struct ctl_progress){0};
-}
-
-void ctl_path_add(char *path, size_t cap, const char *key, const char *value)
-{
-    size_t len = strlen(path);
-
-    snprintf(path + len, cap - len, "%c%s=", strchr(path, '?') == NULL ? '?' : '&', key);
-    ctl_path_escape(path, cap, value);
-}
-
-void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value)
-{
-    char text[24];
-
-    snprintf(text, sizeof text, "%" PRIu64, value);
-    ctl_path_add(path, cap, key, text);
 }
 
 json_t *ctl_totals(const struct audit_total *totals, size_t n)

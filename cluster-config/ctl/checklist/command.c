@@ -10,11 +10,6 @@ struct target {
     bool is_gateway;
 };
 
-static const char *member(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 static bool is_url(const char *text)
 {
     return strncmp(text, "http://", strlen("http://")) == 0 ||
@@ -66,10 +61,10 @@ static int choose_credential(const json_t *given, struct provider_config *config
 {
     bool rsa = strcmp(config->dialect, "hub88") == 0;
 
-    if (member(given, "merchant_id") != NULL) {
-        config->merchant_id = member(given, "merchant_id");
+    if (ctl_text_or(given, "merchant_id", NULL) != NULL) {
+        config->merchant_id = ctl_text_or(given, "merchant_id", NULL);
     }
-    config->credential = member(given, rsa ? "private_key" : "secret");
+    config->credential = ctl_text_or(given, rsa ? "private_key" : "secret", NULL);
     if (config->credential != NULL) {
         return CTL_OK;
     }
@@ -116,9 +111,9 @@ static int test_principal(struct ctl *ctl, const struct target *target, const js
     const json_t *dialect = json_object_get(principal, "dialect");
     const char *wanted = ctl_option(ctl, "dialect");
     struct provider_config config = {
-        .dialect = member(dialect, "name"),
-        .url = target->url != NULL ? target->url : member(dialect, "path"),
-        .merchant_id = member(dialect, "merchant_id"),
+        .dialect = ctl_text_or(dialect, "name", NULL),
+        .url = target->url != NULL ? target->url : ctl_text_or(dialect, "path", NULL),
+        .merchant_id = ctl_text_or(dialect, "merchant_id", NULL),
     };
 
     if (config.dialect == NULL || config.url == NULL) {

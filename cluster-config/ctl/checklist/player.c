@@ -6,13 +6,6 @@
 #define FUNDS       (5 * PROVIDER_UNIT)
 #define BALANCE_MAX (INT64_MAX / 2)
 
-static const char *member(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-
-    return text != NULL ? text : "";
-}
-
 /* Takes over `body`, and discards the response. */
 static int submit(struct ctl *ctl, const char *method, const char *path, json_t *body)
 {
@@ -39,7 +32,7 @@ static void choose_currency(struct test_player *p, const json_t *list, const cha
 {
     for (size_t i = json_array_size(list); i-- > 0;) {
         const json_t *item = json_array_get(list, i);
-        const char *code = json_is_string(item) ? json_string_value(item) : member(item, name);
+        const char *code = json_is_string(item) ? json_string_value(item) : ctl_text(item, name);
 
         if (strcmp(code, "EUR") == 0 || strcmp(code, "USD") == 0 ||
             (i == 0 && p->currency[0] == '\0')) {
@@ -112,9 +105,9 @@ int test_player_balance(const struct test_player *p, int64_t *balance)
     *balance = 0;
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *row = json_array_get(list, i);
-        const char *text = member(row, "available");
+        const char *text = ctl_text(row, "available");
 
-        if (strcmp(member(row, "currency"), p->currency) == 0 &&
+        if (strcmp(ctl_text(row, "currency"), p->currency) == 0 &&
             (!provider_decimal_parse(slice_of(text), balance) || *balance > BALANCE_MAX)) {
             *balance = 0;
             rc = ctl_fail(CTL_REFUSED, "the balance %s is too large; use another player", text);
@@ -159,8 +152,8 @@ int test_player_launch(struct test_player *p, const char *provider)
                       &reply);
     }
     if (rc == CTL_OK) {
-        snprintf(p->session, sizeof p->session, "%s", member(reply.body, "id"));
-        snprintf(p->token, sizeof p->token, "%s", member(reply.body, "token"));
+        snprintf(p->session, sizeof p->session, "%s", ctl_text(reply.body, "id"));
+        snprintf(p->token, sizeof p->token, "%s", ctl_text(reply.body, "token"));
     }
     ctl_reply_release(&reply);
     return rc;

@@ -6,7 +6,8 @@
 #ifndef FLORIN_CTL_COMMAND_H
 #define FLORIN_CTL_COMMAND_H
 
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/client/client.h"
+#include "cluster-config/ctl/client/path.h"
 
 struct ctl_command {
     const char *name; /* one or two words; the longest matching name wins */
@@ -23,6 +24,8 @@ struct ctl_command {
 const char *ctl_option(const struct ctl *ctl, const char *name);
 /* The value of the index-th occurrence of a repeatable option, or NULL. */
 const char *ctl_option_at(const struct ctl *ctl, const char *name, size_t index);
+/* Appends an option to a path as the parameter of the same name, if it was given. */
+void ctl_path_add_option(const struct ctl *ctl, char path[static CTL_PATH_MAX], const char *name);
 bool ctl_flag(const struct ctl *ctl, const char *name);
 /* Parses a positive integer; leaves *out unchanged if the option is absent. Returns CTL_OK, or
  * CTL_USAGE after printing the error. */

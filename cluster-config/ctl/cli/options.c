@@ -23,6 +23,15 @@ const char *ctl_option(const struct ctl *ctl, const char *name)
     return NULL;
 }
 
+void ctl_path_add_option(const struct ctl *ctl, char path[static CTL_PATH_MAX], const char *name)
+{
+    const char *value = ctl_option(ctl, name);
+
+    if (value != NULL) {
+        ctl_path_add(path, CTL_PATH_MAX, name, value);
+    }
+}
+
 bool ctl_flag(const struct ctl *ctl, const char *name)
 {
     return ctl_option(ctl, name) != NULL;

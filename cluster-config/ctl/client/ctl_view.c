@@ -1,6 +1,6 @@
 /* The cluster as each node sees it, for status and for the commands that wait for it. Every
  * endpoint is asked once: a node that does not answer is a row, not a reason to ask another. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -12,8 +12,8 @@ enum { LOOK_MS = 2000, NEAR_ENTRIES = 1000 };
 /* The row of one endpoint. */
 static json_t *row_of(struct ctl *ctl, unsigned endpoint, bool *answered)
 {
-    static const struct ctl_request ask_cluster = {"GET", "/v1/cluster", NULL};
-    static const struct ctl_request ask_ready = {"GET", "/readyz", NULL};
+    static const struct ctl_request ask_cluster = {.method = "GET", .path = "/v1/cluster"};
+    static const struct ctl_request ask_ready = {.method = "GET", .path = "/readyz"};
     struct ctl_reply reply = {0};
     struct fault fault = {""};
     json_t *row;

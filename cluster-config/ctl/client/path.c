@@ -1,15 +1,39 @@
 #include "cluster-config/ctl/client/path.h"
 
+#include <curl/curl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
 #include "statemachine/types/dialect/foreign_id.h"
 
 void ctl_path_escape(char *path, size_t cap, const char *text)
 {
-    for (size_t len = strlen(path); *text != '\0' && len + sizeof "%00" <= cap; text++) {
-        bool plain = id_valid((struct slice){text, 1});
+    char *escaped = curl_easy_escape(NULL, text, 0);
+    size_t len = strlen(path);
 
-        len +=
-            (size_t)snprintf(path + len, cap - len, plain ? "%c" : "%%%02X", (unsigned char)*text);
+    if (escaped == NULL) {
+        exit(ctl_fail(CTL_UNAVAILABLE, "out of memory"));
     }
+    snprintf(path + len, cap - len, "%s", escaped);
+    curl_free(escaped);
+}
+
+void ctl_path_add(char *path, size_t cap, const char *key, const char *value)
+{
+    size_t len = strlen(path);
+
+    snprintf(path + len, cap - len, "%c", strchr(path, '?') == NULL ? '?' : '&');
+    ctl_path_escape(path, cap, key);
+    strncat(path, "=", cap - strlen(path) - 1);
+    ctl_path_escape(path, cap, value);
+}
+
+void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value)
+{
+    char text[24];
+
+    snprintf(text, sizeof text, "%" PRIu64, value);
+    ctl_path_add(path, cap, key, text);
 }
 
 bool ctl_path_of(char path[static CTL_PATH_MAX], const char *before, const char *id,

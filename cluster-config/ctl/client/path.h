@@ -7,6 +7,11 @@
 /* Appends percent-encoded text to the string in `path`, as much as fits in `cap` bytes. */
 void ctl_path_escape(char *path, size_t cap, const char *text);
 
+/* "?key=value", "&key=value" as they come, into a path of `cap` bytes; values are percent-encoded.
+ */
+void ctl_path_add(char *path, size_t cap, const char *key, const char *value);
+void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value);
+
 /* Writes `before`, the encoded id of a transaction, player or round, and `after`. Returns false
  * after printing an error if the id is invalid. */
 bool ctl_path_of(char path[static CTL_PATH_MAX], const char *before, const char *id,

@@ -1,5 +1,5 @@
 /* The commands that create: currencies, principals, keys, players; and the list of keys. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 
 #include <string.h>
 
@@ -9,6 +9,7 @@
 #include "cluster-config/config/value.h"
 #include "statemachine/types/money.h"
 #include "cluster-config/ctl/dialect/setup.h"
+#include "cluster-config/ctl/client/pager.h"
 
 enum { PATH_BYTES = 512 };
 
@@ -59,16 +60,7 @@ static int already_there(struct ctl *ctl, struct ctl_reply *reply)
 
 static bool member_is(const struct ctl_reply *reply, const char *name, const char *wanted)
 {
-    const char *text = json_string_value(json_object_get(reply->body, name));
-
-    return text != NULL && strcmp(text, wanted) == 0;
-}
-
-static const char *member_of(const struct ctl_reply *reply, const char *name)
-{
-    const char *text = json_string_value(json_object_get(reply->body, name));
-
-    return text == NULL ? "unknown" : text;
+    return strcmp(ctl_text(reply->body, name), wanted) == 0;
 }
 
 static json_t *with(const char *key, const char *value)
@@ -141,7 +133,7 @@ static int principal_add(struct ctl *ctl, const char *path, const char *id, cons
     }
     if (rc == CTL_OK && scope != NULL && !member_is(&reply, "ids_scope", scope)) {
         rc = ctl_fail(CTL_REFUSED, "%s is there, but the scope of its ids is %s, for ever", id,
-                      member_of(&reply, "ids_scope"));
+                      ctl_text_or(reply.body, "ids_scope", "unknown"));
     }
     if (rc == CTL_OK) {
         rc = ctl_option(ctl, "dialect") != NULL ? ctl_dialect_show_existing(ctl, reply.body)
@@ -227,7 +219,8 @@ static int check_key(struct ctl *ctl, const char *principal, const char *role,
     } else if (rc == CTL_OK &&
                (!member_is(&reply, "principal", principal) || !member_is(&reply, "role", role))) {
         rc = ctl_fail(CTL_REFUSED, "the key %s is there, but belongs to the %s %s", credential->key,
-                      member_of(&reply, "role"), member_of(&reply, "principal"));
+                      ctl_text_or(reply.body, "role", "unknown"),
+                      ctl_text_or(reply.body, "principal", "unknown"));
     } else if (rc == CTL_OK && json_is_true(json_object_get(reply.body, "disabled"))) {
         rc = ctl_fail(CTL_REFUSED, "the key %s is there, but is disabled", credential->key);
     } else if (rc == CTL_OK) {
@@ -265,30 +258,16 @@ int ctl_key_list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {"key",      "principal",  "role", "kind",
                                           "disabled", "created_at", NULL};
-    json_t *all = json_object();
-    json_t *keys = json_array();
-    const char *next = "";
+    struct ctl_pager pager = {.path = "/v1/keys?limit=1000", .cursor = "after", .member = "keys"};
     struct ctl_reply reply = {0};
-    int rc = CTL_OK;
+    int rc = ctl_pager_all(ctl, &pager, &reply);
 
     (void)args;
     (void)n_args;
-    while (rc == CTL_OK && next != NULL) {
-        char path[PATH_BYTES] = "/v1/keys?limit=1000";
-
-        if (next[0] != '\0') {
-            ctl_path_add(path, sizeof path, "after", next);
-        }
-        ctl_reply_release(&reply);
-        rc = ctl_call(ctl, path, NULL, &reply);
-        json_array_extend(keys, json_object_get(reply.body, "keys"));
-        next = json_string_value(json_object_get(reply.body, "next"));
-    }
-    json_object_set_new(all, "keys", keys);
     if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(all) : ctl_show_rows(keys, columns);
+        rc = ctl->options.json ? ctl_show_json(reply.body)
+                               : ctl_show_rows(json_object_get(reply.body, "keys"), columns);
     }
-    json_decref(all);
     ctl_reply_release(&reply);
     return rc;
 }

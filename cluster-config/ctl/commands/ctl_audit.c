@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "cluster-config/verify/ledger_json.h"
+#include "cluster-config/ctl/client/pager.h"
 
 enum { PAGE = 1000, PATH_BYTES = 256 };
 
@@ -24,26 +25,21 @@ struct walk {
     struct bytes scratch;
 };
 
-static int page_fetch(struct ctl *ctl, const char *name, uint64_t number, uint64_t limit,
-                      struct ctl_reply *reply)
+/* The pager borrows `path`. `cursor` is "from" or "before". A number or limit of 0 is absent. */
+static struct ctl_pager actions_at(const struct ctl *ctl, const char *cursor, uint64_t number,
+                                   uint64_t limit, char path[static PATH_BYTES])
 {
-    char path[PATH_BYTES] = "/v1/audit";
-    int rc;
-
-    if (number != 0) {
-        ctl_path_add_number(path, sizeof path, name, number);
-    }
+    snprintf(path, PATH_BYTES, "/v1/audit");
     if (limit != 0) {
-        ctl_path_add_number(path, sizeof path, "limit", limit);
+        ctl_path_add_number(path, PATH_BYTES, "limit", limit);
     }
     if (ctl->options.stale) {
-        ctl_path_add(path, sizeof path, "consistency", "stale");
+        ctl_path_add(path, PATH_BYTES, "consistency", "stale");
     }
-    rc = ctl_call(ctl, path, NULL, reply);
-    if (rc == CTL_OK && !json_is_array(json_object_get(reply->body, "actions"))) {
-        rc = ctl_fail(CTL_UNAVAILABLE, "the answer has no list \"actions\"");
-    }
-    return rc;
+    return (struct ctl_pager){.path = path,
+                              .cursor = cursor,
+                              .member = "actions",
+                              .next = number != 0 ? json_integer((json_int_t)number) : NULL};
 }
 
 static int list(struct ctl *ctl)
@@ -52,17 +48,15 @@ static int list(struct ctl *ctl)
                                           "from",    "node",   "call",      "subject", "outcome",
                                           "request", "detail", NULL};
     bool ascending = ctl->options.from != 0;
-    struct ctl_reply reply = {0};
-    int rc =
-        page_fetch(ctl, ascending ? "from" : "before",
-                   ascending ? ctl->options.from : ctl->options.before, ctl->options.limit, &reply);
+    char path[PATH_BYTES];
+    struct ctl_pager p =
+        actions_at(ctl, ascending ? "from" : "before",
+                   ascending ? ctl->options.from : ctl->options.before, ctl->options.limit, path);
 
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body)
-                               : ctl_show_rows(json_object_get(reply.body, "actions"), columns);
+    if (ctl_pager_next(ctl, &p)) {
+        p.rc = ctl->options.json ? ctl_show_json(p.reply.body) : ctl_show_rows(p.rows, columns);
     }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_pager_end(&p);
 }
 
 static int broken(struct fault *fault, uint64_t number, const char *what)
@@ -173,11 +167,10 @@ static int check_action(struct ctl *ctl, struct walk *walk, const struct action 
     return CTL_OK;
 }
 
-static int page_verify(struct ctl *ctl, struct walk *walk, uint64_t *next, struct fault *fault)
+static int page_verify(struct ctl *ctl, struct walk *walk, const json_t *actions,
+                       struct fault *fault)
 {
-    struct ctl_reply reply = {0};
-    int rc = page_fetch(ctl, "from", *next, PAGE, &reply);
-    const json_t *actions = json_object_get(reply.body, "actions");
+    int rc = CTL_OK;
     json_t *entry;
     size_t i;
 
@@ -194,12 +187,20 @@ static int page_verify(struct ctl *ctl, struct walk *walk, uint64_t *next, struc
             rc = check_action(ctl, walk, &a, fault);
         }
     }
-    *next = (uint64_t)json_integer_value(json_object_get(reply.body, "next"));
-    if (json_array_size(actions) == 0) {
-        *next = 0;
-    }
-    ctl_reply_release(&reply);
     return rc;
+}
+
+/* Verifies the actions after the walk's last one. */
+static int walk_on(struct ctl *ctl, struct walk *walk, struct fault *fault)
+{
+    char path[PATH_BYTES];
+    struct ctl_pager p = actions_at(ctl, "from", walk->number + 1, PAGE, path);
+
+    while ((walk->last == 0 || walk->number < walk->last) && ctl_pager_next(ctl, &p) &&
+           json_array_size(p.rows) > 0) {
+        p.rc = page_verify(ctl, walk, p.rows, fault);
+    }
+    return ctl_pager_end(&p);
 }
 
 int ctl_audit_find_reset(struct ctl *ctl, struct ledger_verifier *v, const struct record *r,
@@ -214,9 +215,7 @@ int ctl_audit_find_reset(struct ctl *ctl, struct ledger_verifier *v, const struc
     rc = ctl_key_resolve(ctl, CTL_OPERATOR); /* a platform key cannot read the audit log */
     walk.number = ledger_verifier_actions(v, walk.hash);
     bytes_init(&walk.scratch);
-    for (uint64_t next = walk.number + 1; rc == CTL_OK && next != 0 && next <= walk.last;) {
-        rc = page_verify(ctl, &walk, &next, fault);
-    }
+    rc = rc == CTL_OK ? walk_on(ctl, &walk, fault) : rc;
     bytes_release(&walk.scratch);
     if (rc == CTL_OK && walk.saw_reset && memcmp(walk.hash, r->action_hash, HASH_BYTES) == 0) {
         ledger_verifier_clock_reset(v, walk.at_ms);
@@ -253,13 +252,8 @@ static int walk_all(struct ctl *ctl, struct walk *walk, struct fault *fault)
     int rc;
 
     do {
-        uint64_t next = walk->number + 1;
-
         more = false;
-        rc = CTL_OK;
-        while (rc == CTL_OK && next != 0) {
-            rc = page_verify(ctl, walk, &next, fault);
-        }
+        rc = walk_on(ctl, walk, fault);
         if (rc == CTL_OK && walk->number != 0) {
             /* Asked for again and not there: it is kept from us, and the ledger says so. */
             rc = check_weave(ctl, walk, walk->number == behind ? NULL : &more, fault);

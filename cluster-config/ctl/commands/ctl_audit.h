@@ -2,7 +2,7 @@
 #ifndef FLORIN_CTL_AUDIT_H
 #define FLORIN_CTL_AUDIT_H
 
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/verify/ledger_verify.h"
 
 /* Call before ledger_verifier_add. If `r` steps back in time, verifies the audit events that it

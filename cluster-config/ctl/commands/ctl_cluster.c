@@ -1,5 +1,6 @@
 /* The cluster at a glance, and handing leadership over. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,6 +7,7 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
+#include "cluster-config/ctl/client/pager.h"
 
 enum { PAGE = 1000, PATH_BYTES = 256 };
 
@@ -18,21 +19,19 @@ static void add_consistency(const struct ctl *ctl, char path[static PATH_BYTES])
     }
 }
 
-static int page_fetch(struct ctl *ctl, uint64_t from, uint64_t limit, struct ctl_reply *reply)
+/* The pager borrows `path`. A limit of 0 is the node's default. */
+static struct ctl_pager entries_from(const struct ctl *ctl, uint64_t from, uint64_t limit,
+                                     char path[static PATH_BYTES])
 {
-    char path[PATH_BYTES] = "/v1/ledger";
-    int rc;
-
-    ctl_path_add_number(path, sizeof path, "from", from);
+    snprintf(path, PATH_BYTES, "/v1/ledger");
     if (limit != 0) {
-        ctl_path_add_number(path, sizeof path, "limit", limit);
+        ctl_path_add_number(path, PATH_BYTES, "limit", limit);
     }
     add_consistency(ctl, path);
-    rc = ctl_call(ctl, path, NULL, reply);
-    if (rc == CTL_OK && !json_is_array(json_object_get(reply->body, "entries"))) {
-        rc = ctl_fail(CTL_UNAVAILABLE, "the answer has no list \"entries\"");
-    }
-    return rc;
+    return (struct ctl_pager){.path = path,
+                              .cursor = "from",
+                              .member = "entries",
+                              .next = json_integer((json_int_t)from)};
 }
 
 static int list(struct ctl *ctl)
@@ -40,16 +39,14 @@ static int list(struct ctl *ctl)
     static const char *const columns[] = {"seq",     "at",      "type",   "provider",
                                           "id",      "player",  "amount", "currency",
                                           "balance", "outcome", NULL};
-    struct ctl_reply reply = {0};
-    int rc =
-        page_fetch(ctl, ctl->options.from != 0 ? ctl->options.from : 1, ctl->options.limit, &reply);
+    char path[PATH_BYTES];
+    struct ctl_pager p =
+        entries_from(ctl, ctl->options.from != 0 ? ctl->options.from : 1, ctl->options.limit, path);
 
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body)
-                               : ctl_show_rows(json_object_get(reply.body, "entries"), columns);
+    if (ctl_pager_next(ctl, &p)) {
+        p.rc = ctl->options.json ? ctl_show_json(p.reply.body) : ctl_show_rows(p.rows, columns);
     }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_pager_end(&p);
 }
 
 /* Tells the verifier where the ids of the record's principal are unique. A payment that does not
@@ -82,14 +79,11 @@ static int learn_ids(struct ctl *ctl, struct ledger_verifier *v, const struct re
     return rc;
 }
 
-/* Feeds one page; *next is where the next begins, 0 at the end. CTL_REFUSED with the fault when
- * the ledger breaks. */
-static int page_verify(struct ctl *ctl, struct ledger_verifier *v, uint64_t *next,
+/* Feeds one page. CTL_REFUSED with the fault when the ledger breaks. */
+static int page_verify(struct ctl *ctl, struct ledger_verifier *v, const json_t *entries,
                        struct fault *fault)
 {
-    struct ctl_reply reply = {0};
-    int rc = page_fetch(ctl, *next, PAGE, &reply);
-    const json_t *entries = json_object_get(reply.body, "entries");
+    int rc = CTL_OK;
     uint8_t hash[HASH_BYTES];
     json_t *entry;
     size_t i;
@@ -115,11 +109,6 @@ static int page_verify(struct ctl *ctl, struct ledger_verifier *v, uint64_t *nex
             rc = CTL_REFUSED;
         }
     }
-    *next = (uint64_t)json_integer_value(json_object_get(reply.body, "next"));
-    if (json_array_size(entries) == 0) {
-        *next = 0;
-    }
-    ctl_reply_release(&reply);
     return rc;
 }
 
@@ -161,12 +150,13 @@ static int verify(struct ctl *ctl)
 {
     struct ledger_verifier *v = ledger_verifier_new();
     struct fault fault = {""};
-    uint64_t next = 1;
-    int rc = CTL_OK;
+    char path[PATH_BYTES];
+    struct ctl_pager p = entries_from(ctl, 1, PAGE, path);
 
-    while (rc == CTL_OK && next != 0) {
-        rc = page_verify(ctl, v, &next, &fault);
+    while (ctl_pager_next(ctl, &p) && json_array_size(p.rows) > 0) {
+        p.rc = page_verify(ctl, v, p.rows, &fault);
     }
+    int rc = ctl_pager_end(&p);
     if (rc == CTL_OK && ledger_verifier_finish(v, &fault) != 0) {
         rc = CTL_REFUSED;
     }

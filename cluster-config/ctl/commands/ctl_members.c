@@ -4,7 +4,8 @@
  * Each call asks for a state of things, not for a step: what is so already is answered as done. So
  * every command here can be given again, after a time-out as after Ctrl-C, and goes on where the
  * cluster is. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* The commands that move money. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* The commands about one thing that is named by its id: sessions, principals, keys. Each
  * is one call, which says what is to be, so it may be made again. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/shard/select.h"
 
 enum { PATH_BYTES = 128 };

@@ -1,5 +1,5 @@
 #define _GNU_SOURCE /* execvp's search, readlink */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* florinctl pki: the cluster's own authority, in a folder. No node is asked. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 
 #include <string.h>
 

@@ -6,7 +6,8 @@
  * that can't be said. How a node is restarted is the operator's command: this program knows
  * neither hosts nor service managers. Given again it begins anew, which only costs time. */
 #include "cluster-config/config/config.h"
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -24,13 +25,6 @@ struct restart {
     json_int_t goal;     /* the index to have applied; 0: not known yet */
 };
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-
-    return text == NULL ? "" : text;
-}
-
 static json_int_t number_of(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
@@ -38,7 +32,7 @@ static json_int_t number_of(const json_t *object, const char *key)
 
 static bool is_ready(const json_t *row)
 {
-    return strcmp(text_of(row, "ready"), "yes") == 0;
+    return strcmp(ctl_text(row, "ready"), "yes") == 0;
 }
 
 /* --- before ------------------------------------------------------------------------------------
@@ -221,7 +215,7 @@ static bool is_back(const struct ctl_view *v, struct restart *r, char text[stati
 
     if (row == NULL) {
         snprintf(text, TEXT_MAX, "does not answer");
-    } else if (strcmp(text_of(row, "started_at"), r->started_at) == 0) {
+    } else if (strcmp(ctl_text(row, "started_at"), r->started_at) == 0) {
         snprintf(text, TEXT_MAX, "still runs as the process that started at %s", r->started_at);
     } else if (!is_ready(row)) {
         snprintf(text, TEXT_MAX, "is up, and not ready");
@@ -283,8 +277,9 @@ static int restart_one(struct ctl *ctl, json_int_t id)
     if (rc != CTL_OK) {
         return rc;
     }
-    snprintf(r.address, sizeof r.address, "%s", text_of(ctl_view_member(&v, id), "address"));
-    snprintf(r.started_at, sizeof r.started_at, "%s", text_of(ctl_view_node(&v, id), "started_at"));
+    snprintf(r.address, sizeof r.address, "%s", ctl_text(ctl_view_member(&v, id), "address"));
+    snprintf(r.started_at, sizeof r.started_at, "%s",
+             ctl_text(ctl_view_node(&v, id), "started_at"));
     ctl_view_release(&v);
     if (r.started_at[0] == '\0' || !is_address(r.address)) {
         return ctl_fail(CTL_UNAVAILABLE,

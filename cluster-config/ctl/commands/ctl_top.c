@@ -4,7 +4,7 @@
  * The terminal: the alternate screen, so that what was there comes back; keys come one by one, and
  * Ctrl-C is one of them. Signals are read as keys are, so there is one way out, and it leaves the
  * terminal as it was. */
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/command.h"
 
 #include <inttypes.h>
 #include <poll.h>
@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "cluster-config/ctl/base/prom.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 enum { LOOK_MS = 1000, TRY_MS = 800, MIB_SHIFT = 20 };
 
@@ -96,7 +97,7 @@ static void put_metrics(json_t *row, struct look *last, struct slice text)
 
 static void look_at(struct top *t, unsigned endpoint, json_t *row)
 {
-    static const struct ctl_request ask = {"GET", "/metrics", NULL};
+    static const struct ctl_request ask = {.method = "GET", .path = "/metrics"};
     struct look *last = &t->last[endpoint];
     struct ctl_reply reply = {0};
     struct fault fault;

@@ -2,6 +2,7 @@
  * parameters are the command's options. */
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/client/pager.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 enum { TABLES_MAX = 3, DEFAULT_ROWS = 100 };
@@ -37,76 +38,62 @@ static const char *const withdrawal_columns[] = {
 static const char *const win_columns[] = {"at",       "id",    "player", "provider", "amount",
                                           "currency", "state", "round",  "type",     NULL};
 
-/* `continued`: `start` already has the limit and the cursor. */
-static int fetch(struct ctl *ctl, const char *start, bool continued, struct ctl_reply *reply)
+/* Appends the command's options, apart from those of paging. */
+static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
 {
-    enum { PAGING_PARAMETERS = 3 };
-    static const char *const parameters[] = {"limit",   "before", "after",  "player",  "provider",
-                                             "gateway", "prefix", "status", "from",    "to",
-                                             "at",      "type",   "round",  "currency"};
-    char path[CTL_PATH_MAX];
+    static const char *const filters[] = {"player", "provider", "gateway", "prefix",
+                                          "status", "from",     "to",      "at",
+                                          "type",   "round",    "currency"};
 
-    snprintf(path, sizeof path, "%s", start);
-    for (size_t i = continued ? PAGING_PARAMETERS : 0; i < sizeof parameters / sizeof *parameters;
-         i++) {
-        const char *value = ctl_option(ctl, parameters[i]);
-
-        if (value != NULL) {
-            ctl_path_add(path, sizeof path, parameters[i], value);
-        }
+    for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
+        ctl_path_add_option(ctl, path, filters[i]);
     }
     if (ctl->options.stale) {
-        ctl_path_add(path, sizeof path, "consistency", "stale");
+        ctl_path_add(path, CTL_PATH_MAX, "consistency", "stale");
     }
-    return ctl_call(ctl, path, NULL, reply);
 }
 
-/* Appends up to `rows` rows to the list in `body`, and updates its `next`. */
-static int fetch_more(struct ctl *ctl, const char *start, const char *member, size_t rows,
-                      json_t *body)
+static void first_path(const struct ctl *ctl, const char *start, char path[static CTL_PATH_MAX])
 {
-    const json_t *next = json_object_get(body, "next");
-    struct ctl_reply more = {0};
-    char path[CTL_PATH_MAX];
-    int rc;
+    snprintf(path, CTL_PATH_MAX, "%s", start);
+    ctl_path_add_option(ctl, path, "limit");
+    ctl_path_add_option(ctl, path, "before");
+    ctl_path_add_option(ctl, path, "after");
+    add_filters(ctl, path);
+}
 
-    if (json_is_string(next)) {
-        snprintf(path, sizeof path, "%s?limit=%zu", start, rows);
-        ctl_path_add(path, sizeof path, "after", json_string_value(next));
-    } else {
-        snprintf(path, sizeof path, "%s?limit=%zu&before=%lld", start, rows,
-                 (long long)json_integer_value(next));
-    }
-    rc = fetch(ctl, path, true, &more);
-    if (rc == CTL_OK && (json_equal(next, json_object_get(more.body, "next")) ||
-                         json_array_extend(json_object_get(body, member),
-                                           json_object_get(more.body, member)) != 0 ||
-                         json_object_set(body, "next", json_object_get(more.body, "next")) != 0)) {
-        rc = ctl_fail(CTL_UNAVAILABLE, "the response does not continue the list \"%s\"", member);
-    }
-    ctl_reply_release(&more);
-    return rc;
+static int fetch(struct ctl *ctl, const char *start, struct ctl_reply *reply)
+{
+    char path[CTL_PATH_MAX];
+
+    first_path(ctl, start, path);
+    return ctl_call(ctl, path, NULL, reply);
 }
 
 /* A node examines a bounded number of rows for each request, so a filtered page can be short or
  * empty. Continues until the page is full or the list ends. */
-static int fetch_page(struct ctl *ctl, const char *path, const char *member,
+static int fetch_page(struct ctl *ctl, const char *start, const char *member,
                       struct ctl_reply *reply)
 {
     const char *limit = ctl_option(ctl, "limit");
     size_t wanted = limit == NULL ? DEFAULT_ROWS : strtoul(limit, NULL, 10);
-    int rc = fetch(ctl, path, false, reply);
+    char path[CTL_PATH_MAX];
+    struct ctl_pager pager = {.path = path, .member = member};
 
-    while (rc == CTL_OK) {
-        const json_t *next = json_object_get(reply->body, "next");
+    first_path(ctl, start, path);
+    while (ctl_pager_next(ctl, &pager)) {
+        ctl_pager_collect(&pager, reply);
         size_t rows = json_array_size(json_object_get(reply->body, member));
 
-        if (rows >= wanted || next == NULL || json_is_null(next)) {
+        if (rows >= wanted) {
             break;
         }
-        rc = fetch_more(ctl, path, member, wanted - rows, reply->body);
+        pager.cursor = json_is_string(pager.next) ? "after" : "before";
+        snprintf(path, sizeof path, "%s", start);
+        ctl_path_add_number(path, sizeof path, "limit", wanted - rows);
+        add_filters(ctl, path);
     }
-    return rc;
+    return ctl_pager_end(&pager);
 }
 
 /* On stderr, so that stdout holds only the table. */
@@ -133,8 +120,6 @@ static int show_list(struct ctl *ctl, const char *path, const char *member,
 
     if (rc == CTL_OK && ctl->options.json) {
         rc = ctl_show_json(reply.body);
-    } else if (rc == CTL_OK && !json_is_array(list)) {
-        rc = ctl_fail(CTL_UNAVAILABLE, "the answer has no list \"%s\"", member);
     } else if (rc == CTL_OK) {
         rc = ctl_show_rows(list, columns);
         print_next(reply.body, "before");
@@ -175,7 +160,7 @@ static int show_object(struct ctl *ctl, const char *path,
                        const struct table tables[static TABLES_MAX])
 {
     struct ctl_reply reply = {0};
-    int rc = fetch(ctl, path, false, &reply);
+    int rc = fetch(ctl, path, &reply);
 
     if (rc == CTL_OK && reply.body != NULL) {
         rc = ctl->options.json ? ctl_show_json(reply.body) : print_object(reply.body, tables);

@@ -1,5 +1,7 @@
 /* Returning a restored cluster to service. */
 #include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/client/ctl_view.h"
 
 static const char open_path[] = "/v1/cluster/open";
 
@@ -10,7 +12,7 @@ static bool has_text(const json_t *object, const char *key, const char *text)
 
 static void open_endpoint(struct ctl *ctl, unsigned endpoint)
 {
-    const struct ctl_request request = {"POST", open_path, "{}"};
+    const struct ctl_request request = {.method = "POST", .path = open_path, .body = "{}"};
     struct ctl_reply reply = {0};
     struct fault fault;
 
@@ -88,7 +90,6 @@ static int show_list(const struct ctl *ctl, json_t *list, const char *label)
     const json_t *rows = json_object_get(list, "transactions");
 
     if (ctl->options.json) {
-        json_object_del(list, "next");
         return ctl_show_json(list);
     }
     int rc = json_array_size(rows) == 0 ? CTL_OK : ctl_show_rows(rows, columns);
@@ -102,28 +103,14 @@ static int show_list(const struct ctl *ctl, json_t *list, const char *label)
 
 static int list_all(struct ctl *ctl, const char *name, const char *label)
 {
-    json_t *list = NULL;
-    json_int_t from = 1;
-    int rc = CTL_OK;
+    char path[CTL_PATH_MAX];
+    struct ctl_pager pager = {.path = path, .cursor = "from", .member = "transactions"};
+    struct ctl_reply all = {0};
 
-    while (rc == CTL_OK && from != 0) {
-        char path[CTL_PATH_MAX];
-        struct ctl_reply reply = {0};
-
-        snprintf(path, sizeof path, "/v1/cluster/%s?limit=1000", name);
-        ctl_path_add_number(path, sizeof path, "from", (uint64_t)from);
-        rc = ctl_call(ctl, path, NULL, &reply);
-        from = json_integer_value(json_object_get(reply.body, "next"));
-        if (list == NULL) {
-            list = json_incref(reply.body);
-        } else {
-            json_array_extend(json_object_get(list, "transactions"),
-                              json_object_get(reply.body, "transactions"));
-        }
-        ctl_reply_release(&reply);
-    }
-    rc = rc == CTL_OK ? show_list(ctl, list, label) : rc;
-    json_decref(list);
+    snprintf(path, sizeof path, "/v1/cluster/%s?limit=1000", name);
+    int rc = ctl_pager_all(ctl, &pager, &all);
+    rc = rc == CTL_OK ? show_list(ctl, all.body, label) : rc;
+    ctl_reply_release(&all);
     return rc;
 }
 

@@ -9,11 +9,6 @@ static bool is_true(const json_t *object, const char *member)
     return json_is_true(json_object_get(object, member));
 }
 
-static const char *text_of(const json_t *object, const char *member)
-{
-    return json_string_value(json_object_get(object, member));
-}
-
 static int show_tables(const json_t *status)
 {
     static const char *const node_columns[] = {"shard",         "id",      "reported",
@@ -23,7 +18,8 @@ static int show_tables(const json_t *status)
     const json_t *nodes = json_object_get(status, "nodes");
 
     if (json_array_size(nodes) > 0) {
-        ctl_show_rows(nodes, node_columns + (text_of(json_array_get(nodes, 0), "shard") == NULL));
+        ctl_show_rows(nodes,
+                      node_columns + (ctl_text(json_array_get(nodes, 0), "shard")[0] == '\0'));
         putchar('\n');
     }
     return ctl_show_rows(json_object_get(status, "keys"), key_columns);
@@ -39,7 +35,7 @@ static int show(const struct ctl *ctl, const json_t *status)
             CTL_REFUSED,
             "stored secrets that the responding node cannot decrypt: %" JSON_INTEGER_FORMAT
             ", first %s. Give it their key as secret_box_accept_file, or replace them",
-            undecryptable, text_of(status, "first_undecryptable"));
+            undecryptable, ctl_text(status, "first_undecryptable"));
     }
     if (!is_true(status, "consistent")) {
         return ctl_fail(CTL_REFUSED, "a node lacks a key that is needed, or has not reported its "
@@ -60,7 +56,7 @@ static int status(struct ctl *ctl, char **args, int n_args)
     for (size_t i = 0; rc == CTL_OK && i < json_array_size(keys); i++) {
         if (json_is_false(json_object_get(json_array_get(keys, i), "on_every_node"))) {
             ctl_say(ctl, "Key %s is not on every node, so no node may encrypt with it.",
-                    text_of(json_array_get(keys, i), "id"));
+                    ctl_text(json_array_get(keys, i), "id"));
         }
     }
     ctl_reply_release(&reply);
@@ -76,11 +72,11 @@ static int advise(const struct ctl *ctl, const json_t *keys)
         if (is_true(key, "needed")) {
             return ctl_fail(CTL_UNKNOWN,
                             "a shard still has secrets under key %s; repeat the command",
-                            text_of(key, "id"));
+                            ctl_text(key, "id"));
         }
         ctl_say(ctl,
                 "Key %s can be removed from the nodes. Keep a copy for older backups and archives.",
-                text_of(key, "id"));
+                ctl_text(key, "id"));
     }
     return CTL_OK;
 }

@@ -1,6 +1,7 @@
 /* Dialect settings, grants of free spins and unallocated payments. */
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/dialect/setup.h"
+#include "cluster-config/ctl/client/pager.h"
 
 /* Takes over `body`, which may be NULL. */
 static int send_and_show(struct ctl *ctl, const char *method, const char *path, json_t *body)
@@ -79,32 +80,19 @@ static int unallocated_list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {
         "at", "gateway", "id", "remaining", "currency", "status", "cause", "named_player", NULL};
-    static const char *const filters[] = {"gateway", "status"};
-    json_t *all = json_pack("{s[]}", "payments"), *payments = json_object_get(all, "payments");
+    char path[CTL_PATH_MAX] = "/v1/unallocated?limit=1000";
+    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "payments"};
     struct ctl_reply reply = {0};
-    const char *next = "";
-    int rc = CTL_OK;
 
     (void)args;
     (void)n_args;
-    while (rc == CTL_OK && next != NULL) {
-        char path[CTL_PATH_MAX] = "/v1/unallocated?limit=1000";
-
-        for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
-            if (ctl_option(ctl, filters[i]) != NULL) {
-                ctl_path_add(path, sizeof path, filters[i], ctl_option(ctl, filters[i]));
-            }
-        }
-        ctl_path_add(path, sizeof path, "after", next);
-        ctl_reply_release(&reply);
-        rc = ctl_call(ctl, path, NULL, &reply);
-        json_array_extend(payments, json_object_get(reply.body, "payments"));
-        next = json_string_value(json_object_get(reply.body, "next"));
-    }
+    ctl_path_add_option(ctl, path, "gateway");
+    ctl_path_add_option(ctl, path, "status");
+    int rc = ctl_pager_all(ctl, &pager, &reply);
     if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(all) : ctl_show_rows(payments, columns);
+        rc = ctl->options.json ? ctl_show_json(reply.body)
+                               : ctl_show_rows(json_object_get(reply.body, "payments"), columns);
     }
-    json_decref(all);
     ctl_reply_release(&reply);
     return rc;
 }

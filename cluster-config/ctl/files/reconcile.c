@@ -3,7 +3,7 @@
 #include <errno.h>
 
 #include "cluster-config/ctl/cli/period.h"
-#include "cluster-config/ctl/files/upload.h"
+#include "cluster-config/ctl/files/input.h"
 #include "statemachine/files/csv/table.h"
 #include "statemachine/files/scratch.h"
 
@@ -111,13 +111,6 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
     return CTL_OK;
 }
 
-static const char *text_or(const json_t *object, const char *key, const char *fallback)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-
-    return text != NULL ? text : fallback;
-}
-
 static long long count(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
@@ -134,7 +127,7 @@ static int show_tables(const struct ctl *ctl, const json_t *result)
     static const char *const totals[] = {"currency",   "file",    "ledger",
                                          "net_effect", "cut_off", NULL};
     const json_t *differences = json_object_get(result, "differences");
-    bool by_round = strcmp(text_or(result, "by", ""), "round") == 0;
+    bool by_round = strcmp(ctl_text_or(result, "by", ""), "round") == 0;
 
     if (json_array_size(differences) > 0) {
         ctl_show_rows(differences, by_round ? of_rounds : of_transactions);
@@ -143,8 +136,8 @@ static int show_tables(const struct ctl *ctl, const json_t *result)
         }
         putchar('\n');
     }
-    ctl_say(ctl, "Period: from %s until %s", text_or(result, "period_start", "the first entry"),
-            text_or(result, "period_end", "now"));
+    ctl_say(ctl, "Period: from %s until %s", ctl_text_or(result, "period_start", "the first entry"),
+            ctl_text_or(result, "period_end", "now"));
     printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
            count(result, "rows"), count(result, "outside_period"), count(result, "skipped"));
     ctl_show_fields(json_object_get(result, "summary"));
@@ -152,7 +145,7 @@ static int show_tables(const struct ctl *ctl, const json_t *result)
     int rc = ctl_show_rows(json_object_get(result, "currencies"), totals);
     if (json_object_get(result, "note") != NULL) {
         putchar('\n');
-        ctl_say(ctl, "%s", text_or(result, "note", ""));
+        ctl_say(ctl, "%s", ctl_text_or(result, "note", ""));
     }
     printf("\nThe statement and the ledger %s.\n",
            json_is_true(json_object_get(result, "agrees")) ? "agree" : "differ");
@@ -195,6 +188,48 @@ static int show(const struct ctl *ctl, const char *format, FILE *response)
     return rc;
 }
 
+static bool is_final(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault)
+{
+    (void)r;
+    if (reply->status == 400 && ctl_text(reply->body, "detail")[0] != '\0') {
+        fault_set(fault, "%s", ctl_text(reply->body, "detail"));
+    }
+    return !ctl_is_transient(reply);
+}
+
+/* Neither the statement nor the response is held in memory. */
+static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
+                      const struct input *input, FILE *response)
+{
+    enum { PATH_BYTES = 32 << 10, SILENCE_S = 3600 };
+    char path[PATH_BYTES];
+    const struct ctl_sink sink = {.fd = fileno(response), .silence_s = SILENCE_S};
+    const struct ctl_request request = {.method = "POST",
+                                        .path = path,
+                                        .csv = input->file,
+                                        .csv_bytes = input->size,
+                                        .sink = &sink};
+    struct ctl_retry r = {.is_final = is_final};
+    struct ctl_reply reply = {0};
+    const char *name;
+    json_t *value;
+    int rc = CTL_UNAVAILABLE;
+
+    snprintf(path, sizeof path, "%s", route);
+    json_object_foreach(parameters, name, value)
+    {
+        ctl_path_add(path, sizeof path, name, json_string_value(value));
+    }
+    if (strlen(path) == sizeof path - 1) {
+        return ctl_fail(CTL_USAGE, "the options exceed %d bytes when URL-encoded", PATH_BYTES);
+    }
+    if (ctl_retry(ctl, &request, &r, &reply)) {
+        rc = reply.status == 200 ? CTL_OK : ctl_exit_of_status(EXITS_FILE, reply.status);
+    }
+    ctl_reply_release(&reply);
+    return rc == CTL_OK ? rc : ctl_fail(rc, "%s", r.fault.text);
+}
+
 static int send_statement(struct ctl *ctl, json_t *parameters, const struct input *input)
 {
     const char *path =
@@ -212,7 +247,7 @@ static int send_statement(struct ctl *ctl, json_t *parameters, const struct inpu
     }
     int rc = upload_csv(ctl, path, parameters, input, response);
     if (rc == CTL_OK) {
-        rc = show(ctl, text_or(parameters, "format", ""), response);
+        rc = show(ctl, ctl_text_or(parameters, "format", ""), response);
     }
     fclose(response);
     return rc;

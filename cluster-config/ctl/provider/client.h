@@ -5,7 +5,7 @@
 #ifndef FLORIN_CTL_PROVIDER_CLIENT_H
 #define FLORIN_CTL_PROVIDER_CLIENT_H
 
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/client/client.h"
 
 /* Amounts count 1/100,000 of the currency, the finest unit that all game protocols carry. */
 #define PROVIDER_UNIT INT64_C(100000)

@@ -2,13 +2,6 @@
 
 enum { COLUMNS_MAX = 32 };
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-
-    return text == NULL ? "" : text;
-}
-
 static bool is_headline(const char *name)
 {
     static const char *const headlines[] = {"opening", "closing", "ggr",
@@ -25,13 +18,13 @@ static bool is_headline(const char *name)
 /* Whether the column is null, or an amount of zero, in every row. */
 static bool is_blank(const json_t *rows, const json_t *column)
 {
-    bool amount = strcmp(text_of(column, "type"), "amount") == 0;
-    const char *name = text_of(column, "name");
+    bool amount = strcmp(ctl_text(column, "type"), "amount") == 0;
+    const char *name = ctl_text(column, "name");
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
 
-        if (amount ? strpbrk(text_of(row, name), "123456789") != NULL
+        if (amount ? strpbrk(ctl_text(row, name), "123456789") != NULL
                    : !json_is_null(json_object_get(row, name))) {
             return false;
         }
@@ -48,7 +41,7 @@ static int show_rows(struct ctl *ctl, const json_t *rows, const json_t *columns)
 
     for (size_t i = 0; i < json_array_size(columns) && i < COLUMNS_MAX; i++) {
         const json_t *column = json_array_get(columns, i);
-        const char *name = text_of(column, "name");
+        const char *name = ctl_text(column, "name");
         size_t len = strlen(omitted);
 
         if (is_headline(name) || !is_blank(rows, column)) {
@@ -69,14 +62,14 @@ static int show_rows(struct ctl *ctl, const json_t *rows, const json_t *columns)
 int ctl_report_show(struct ctl *ctl, const json_t *page)
 {
     const json_t *rows = json_object_get(page, "rows");
-    const char *from = text_of(page, "from");
+    const char *from = ctl_text(page, "from");
 
-    ctl_say(ctl, "%s, %s to %s (%s), as of seq %lld", text_of(page, "report"),
-            from[0] != '\0' ? from : "up", text_of(page, "to"), text_of(page, "tz"),
+    ctl_say(ctl, "%s, %s to %s (%s), as of seq %lld", ctl_text(page, "report"),
+            from[0] != '\0' ? from : "up", ctl_text(page, "to"), ctl_text(page, "tz"),
             json_integer_value(json_object_get(page, "as_of_seq")));
     putchar('\n');
     if (json_array_size(rows) == 0) {
-        ctl_say(ctl, "%s", text_of(page, "note"));
+        ctl_say(ctl, "%s", ctl_text(page, "note"));
         return CTL_OK;
     }
     return show_rows(ctl, rows, json_object_get(page, "columns"));

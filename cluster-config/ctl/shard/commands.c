@@ -1,6 +1,7 @@
 /* florinctl shard ... */
 #include "cluster-config/ctl/shard/duplicates.h"
 #include "cluster-config/ctl/shard/select.h"
+#include "cluster-config/ctl/client/pager.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/shard/shard.h"
 
@@ -116,28 +117,28 @@ static int shard_endpoints(struct ctl *ctl, char **args, int n_args)
 static int shard_repair(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_progress progress = {0};
-    struct ctl_reply reply = {0};
+    struct ctl_pager pager = {.path = "/v1/shards/repair", .cursor = "after", .post = true};
     json_int_t players = 0, frozen = 0;
+    bool home_lost = false;
     json_t *conflicts = json_object(), *value;
     const char *id;
     size_t i;
     int rc;
 
     ctl->patient = true;
-    do {
-        json_t *body = json_pack("{sO*}", "after", json_object_get(reply.body, "next"));
-
-        rc = ctl_call(ctl, "/v1/shards/repair", body, &reply);
-        players += json_integer_value(json_object_get(reply.body, "players"));
-        frozen += json_integer_value(json_object_get(reply.body, "frozen"));
-        json_array_foreach(json_object_get(reply.body, "conflicts"), i, value)
+    while (ctl_pager_next(ctl, &pager)) {
+        players += json_integer_value(json_object_get(pager.reply.body, "players"));
+        frozen += json_integer_value(json_object_get(pager.reply.body, "frozen"));
+        json_array_foreach(json_object_get(pager.reply.body, "conflicts"), i, value)
         {
             json_object_set(conflicts, json_string_value(value), value);
         }
+        home_lost = json_is_false(json_object_get(pager.reply.body, "home_reachable"));
         if (players > 0) {
             ctl_progress(&progress, "checked %" JSON_INTEGER_FORMAT " directory entries", players);
         }
-    } while (rc == CTL_OK && json_is_string(json_object_get(reply.body, "next")));
+    }
+    rc = ctl_pager_end(&pager);
     ctl_progress_end(&progress);
     ctl->patient = false;
     rc = rc == CTL_OK ? shard_list(ctl, args, n_args) : rc;
@@ -154,12 +155,11 @@ static int shard_repair(struct ctl *ctl, char **args, int n_args)
                 "conflicts",
                 id);
     }
-    if (json_is_false(json_object_get(reply.body, "home_reachable"))) {
+    if (home_lost) {
         ctl_say(ctl, "The home shard does not answer at its endpoints. Run: florinctl shard "
                      "endpoints home URL...");
     }
     json_decref(conflicts);
-    ctl_reply_release(&reply);
     return rc;
 }
 

@@ -3,26 +3,19 @@
 #include <stdlib.h>
 
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/client/pager.h"
 
 /* Appends all pages of /v1/shards/NAME to `list`. A release without the route has none. */
 static int fetch(struct ctl *ctl, const char *name, json_t *list)
 {
+    char path[CTL_PATH_MAX];
+    struct ctl_pager pager = {.path = path, .cursor = "after", .member = name};
     struct ctl_reply reply = {0};
-    const char *next = NULL;
-    int rc;
 
     ctl->patient = true;
-    do {
-        char path[CTL_PATH_MAX];
-
-        snprintf(path, sizeof path, "/v1/shards/%s", name);
-        if (next != NULL) {
-            ctl_path_add(path, sizeof path, "after", next);
-        }
-        rc = ctl_call(ctl, path, NULL, &reply);
-        json_array_extend(list, json_object_get(reply.body, name));
-        next = json_string_value(json_object_get(reply.body, "next"));
-    } while (rc == CTL_OK && next != NULL);
+    snprintf(path, sizeof path, "/v1/shards/%s", name);
+    int rc = ctl_pager_all(ctl, &pager, &reply);
+    json_array_extend(list, json_object_get(reply.body, name));
     if (ctl->expected != NULL && ctl_is_problem(&reply, ctl->expected)) {
         rc = CTL_OK;
     }

@@ -14,24 +14,6 @@ static bool starts_with_any(const char *text, const char *const *prefixes)
 
 #define STARTS_WITH(text, ...) starts_with_any(text, (const char *const[]){__VA_ARGS__, NULL})
 
-static const char *id_of(const json_t *shard)
-{
-    const char *id = json_string_value(json_object_get(shard, "id"));
-
-    return id == NULL ? "" : id;
-}
-
-void ctl_shard_qualify(const struct ctl *ctl, char *url, size_t size)
-{
-    const char *path = strstr(url, "/v1/");
-
-    if (ctl->shard != NULL && path != NULL &&
-        STARTS_WITH(path, "/v1/ledger", "/v1/audit", "/v1/backup", "/v1/log", "/v1/verify",
-                    "/v1/cluster/")) {
-        ctl_path_add(url, size, "shard", ctl->shard);
-    }
-}
-
 int ctl_shard_check_applied(const json_t *response)
 {
     const json_t *shards = json_object_get(response, "shards");
@@ -43,7 +25,7 @@ int ctl_shard_check_applied(const json_t *response)
                           "shard %s has not applied the change; it will when it reaches the home "
                           "shard, unless `florinctl shard list` asks for a repair. Repeat the "
                           "command to check",
-                          id_of(json_array_get(shards, i)));
+                          ctl_text(json_array_get(shards, i), "id"));
         }
     }
     return rc;
@@ -55,7 +37,7 @@ static const char *probe(struct ctl *ctl, unsigned endpoint)
     struct ctl_reply reply = {0};
     struct fault fault;
     enum ctl_try result =
-        ctl_http_try(ctl, endpoint, &(struct ctl_request){"GET", "/healthz", NULL},
+        ctl_http_try(ctl, endpoint, &(struct ctl_request){.method = "GET", .path = "/healthz"},
                      PROBE_TIMEOUT_MS, &reply, &fault);
 
     ctl_reply_release(&reply);
@@ -81,7 +63,7 @@ static const char *shard_of_endpoint(struct ctl *ctl, const json_t *shards, unsi
         for (size_t k = 0; k < json_array_size(urls); k++) {
             if (slice_is(slice_of(json_string_value(json_array_get(urls, k))),
                          ctl->endpoints[endpoint])) {
-                return id_of(json_array_get(shards, i));
+                return ctl_text(json_array_get(shards, i), "id");
             }
         }
     }
@@ -118,7 +100,7 @@ static int run_on_each(const struct ctl *ctl, const json_t *shards,
     for (size_t i = 0; i < json_array_size(shards); i++) {
         struct ctl one = *ctl;
 
-        one.shard = id_of(json_array_get(shards, i));
+        one.shard = ctl_text(json_array_get(shards, i), "id");
         if (ctl->shard == NULL) {
             ctl_say(ctl, "shard %s:", one.shard);
         } else if (strcmp(ctl->shard, one.shard) != 0) {

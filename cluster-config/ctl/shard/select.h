@@ -8,9 +8,6 @@
 /* Runs a command. One that works on a single cluster sees only the endpoints of its shard. */
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args);
 
-/* Appends shard=ID to a URL if a shard is selected and the route takes one. */
-void ctl_shard_qualify(const struct ctl *ctl, char *url, size_t size);
-
 /* CTL_UNKNOWN if a catalogue change's response lists a shard that has not applied it. */
 int ctl_shard_check_applied(const json_t *response);
 

@@ -234,7 +234,7 @@ static void one_way_at_a_time(void **state)
     assert_int_equal(ctl_audit(&r.ctl, NULL, 0), CTL_USAGE);
     r.ctl.options = (struct ctl_options){.timeout_ms = TEST_TIMEOUT_MS, .before = 3, .limit = 2};
     assert_int_equal(ctl_audit(&r.ctl, NULL, 0), CTL_UNAVAILABLE); /* no list came */
-    assert_non_null(strstr(got(&r.a, r.a.last), "GET /v1/audit?before=3&limit=2 "));
+    assert_non_null(strstr(got(&r.a, r.a.last), "GET /v1/audit?limit=2&before=3 "));
     rig_close(&r);
 }
 

@@ -17,7 +17,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#include "cluster-config/ctl/base/ctl.h"
+#include "cluster-config/ctl/cli/cli.h"
 
 enum { HANG_UP = 0, VANISH = -1, SCRIPT_MAX = 16, REQUEST_MAX = 4096, TEST_TIMEOUT_MS = 10000 };
 

@@ -1,0 +1,111 @@
+/* florinctl's client of the API: one transfer (transfer.c), its retries over the endpoints
+ * (retry.c), and the JSON calls that most commands make (ctl_http.c). One thread. */
+#ifndef FLORIN_CTL_CLIENT_H
+#define FLORIN_CTL_CLIENT_H
+
+#include "cluster-config/ctl/base/ctl.h"
+
+/* How far a long piece of work is; `all` is 0 if that is unknown. */
+typedef void ctl_progress_fn(void *context, uint64_t done, uint64_t all);
+
+/* A regular file that receives the body of a 200 response. Each attempt empties it first and
+ * rewinds it afterwards. */
+struct ctl_sink {
+    int fd;
+    uint32_t silence_s;        /* the attempt fails if nothing moves for this long */
+    ctl_progress_fn *progress; /* or NULL */
+};
+
+/* Everything is borrowed. */
+struct ctl_request {
+    const char *method, *path;
+    const char *body;            /* JSON, or NULL */
+    FILE *csv;                   /* a seekable body instead, or NULL */
+    uint64_t csv_bytes;          /* its size */
+    const struct ctl_sink *sink; /* NULL: the response stays in memory */
+};
+
+struct ctl_reply {
+    int status;   /* HTTP */
+    json_t *body; /* owned; NULL if it was not JSON, or went to a sink */
+};
+
+void ctl_reply_release(struct ctl_reply *r);
+bool ctl_is_problem(const struct ctl_reply *reply, const char *code);
+
+/* --- one transfer --- */
+
+int ctl_http_open(struct ctl *ctl); /* 0 or an exit code */
+void ctl_http_close(struct ctl *ctl);
+
+enum ctl_try {
+    TRY_ANSWERED,
+    TRY_UNREACHED, /* nothing was sent */
+    TRY_LOST,      /* it was sent, and no whole response came */
+    TRY_NOT_KEPT,  /* the sink cannot be written, so no other node can help */
+};
+
+/* One request to one endpoint. Fills the reply if it was answered, and otherwise the fault. A
+ * request with a sink may have the timeout 0, which is none. */
+enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_request *request,
+                          uint64_t timeout_ms, struct ctl_reply *reply, struct fault *fault);
+
+/* The last response's body, and one of its headers or "". Valid until the next request. */
+struct slice ctl_http_answer(const struct ctl *ctl);
+const char *ctl_http_header(const struct ctl *ctl, const char *name);
+
+/* Sets a curl handle's URL, protocols and trusted authority. False if curl refuses one. */
+bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url);
+
+/* Describes a response that is no success, with its endpoint. */
+void ctl_reply_fault(const struct ctl *ctl, unsigned endpoint, const struct ctl_reply *reply,
+                     struct fault *fault);
+
+/* --- retries --- */
+
+struct ctl_retry {
+    /* Decides whether a response ends the attempts. The fault describes the response; the function
+     * may replace that text, or empty it if the response says nothing about the cluster. */
+    bool (*is_final)(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault);
+    void *context;
+    uint64_t attempt_ms; /* the timeout of one attempt; 0: what fits --timeout */
+    bool once;           /* tries each endpoint once, whatever --timeout is */
+    bool verbose;        /* prints why it goes on to the next endpoint */
+
+    /* Set by ctl_retry. */
+    struct ctl *ctl;
+    unsigned endpoint;    /* of the current attempt */
+    uint64_t deadline_ms; /* is_final may extend it */
+    bool maybe_applied;   /* an attempt was lost or timed out */
+    struct fault fault;   /* of the last response, or of the last attempt if none was answered */
+};
+
+/* Sends the request to the endpoints in turn, so it must be safe to repeat. True if a response was
+ * final. The caller releases the reply either way. */
+bool ctl_retry(struct ctl *ctl, const struct ctl_request *request, struct ctl_retry *r,
+               struct ctl_reply *reply);
+
+/* True for a status that another node, or a later attempt, may not give. */
+bool ctl_is_transient(const struct ctl_reply *reply);
+
+/* Released commands differ in the exit code of some statuses. */
+enum ctl_exits { EXITS_CALL, EXITS_FILE, EXITS_BACKUP, EXITS_VERIFY, EXITS_KINDS };
+
+/* The exit code for a status that is no success. */
+int ctl_exit_of_status(enum ctl_exits exits, int status);
+
+/* --- JSON calls --- */
+
+/* Repeats the request until --timeout while that can help. Takes over `body` (NULL: none). Returns
+ * CTL_OK with a 2xx reply, or another exit code after printing the error. The caller releases the
+ * reply either way. */
+int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
+             struct ctl_reply *reply);
+
+/* The same: a GET without a body, a POST with one. */
+int ctl_call(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
+
+/* A GET that returns CTL_OK for any final response, and leaves its status to the caller. */
+int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
+
+#endif
