@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cluster-config/ctl/shard/select.h"
+#include "cluster-config/ctl/commands/ctl_offline.h"
 
 static bool has_control_character(int argc, char **argv)
 {
@@ -37,7 +38,7 @@ static int run(struct ctl *ctl, const struct ctl_command *c, char **args, int n_
     int rc;
 
     if (c->role == CTL_NOBODY ||
-        (c->run == ctl_verify && n_args == 1)) { /* a file is verified here */
+        (strcmp(c->name, "verify") == 0 && n_args == 1)) { /* a file is verified here */
         return c->run(ctl, args, n_args);
     }
     rc = ctl_endpoints_resolve(ctl);

@@ -13,7 +13,7 @@ statemachine   base types store store/lmdb state rules . queries verify files
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect monitor v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
-cluster-config config pki verify archive ctl
+cluster-config config pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/checklist|ctl/archive|ctl/files|ctl/report|ctl/export ctl/commands ctl
 jepsen         history checks html power runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.

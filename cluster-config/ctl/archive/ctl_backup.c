@@ -2,15 +2,13 @@
  * here or of what a node has. */
 #include "cluster-config/ctl/archive/ctl_backup.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "cluster-config/ctl/archive/verify.h"
 #include "cluster-config/ctl/client/ctl_view.h"
 
-enum { HEX_BYTES = 2 * HASH_BYTES + 1, AUDIT_MS_MAX = 24 * 3600 * 1000 };
+enum { HEX_BYTES = 2 * HASH_BYTES + 1 };
 enum { SILENCE_S = 90 }; /* longer than a node takes to begin a backup */
 
 /* On a terminal: one line that changes. */
@@ -47,21 +45,9 @@ static void put_number(json_t *object, const char *key, uint64_t number)
     json_object_set_new(object, key, json_integer((json_int_t)number));
 }
 
-static void warn_if_outdated(const json_t *result)
-{
-    if (json_is_true(json_object_get(result, "outdated"))) {
-        fprintf(
-            stderr,
-            "florinctl: warning: this covers the ledger only up to seq %" JSON_INTEGER_FORMAT
-            ". Later changes are in the Raft log, because the node has no space for a checkpoint. "
-            "Run `florinctl cluster status`, add space, then repeat this command.\n",
-            json_integer_value(json_object_get(result, "seq")));
-    }
-}
-
 /* ---- backup ---- */
 
-static json_t *describe(const struct backup_seal *seal)
+json_t *ctl_backup_describe(const struct backup_seal *seal)
 {
     json_t *o = json_object();
 
@@ -145,48 +131,6 @@ int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct 
                                                : ctl_exit_of_status(EXITS_BACKUP, status);
 }
 
-static int fetch(struct ctl *ctl, const char *file, struct backup_seal *seal)
-{
-    struct ctl_partial partial;
-    struct fault fault = {"no endpoint"};
-    int rc;
-
-    if (ctl_partial_begin(&partial, file, &fault) != 0) {
-        return ctl_fail(CTL_USAGE, "no backup was made: %s", fault.text);
-    }
-    rc = ctl_backup_fetch(ctl, &partial, seal, &fault);
-    if (rc != CTL_OK) {
-        ctl_partial_drop(&partial);
-    } else {
-        rc = ctl_partial_end(&partial, file, ctl->options.force, &fault);
-    }
-    return rc == CTL_OK ? rc : ctl_fail(rc, "no backup was made: %s", fault.text);
-}
-
-int ctl_backup(struct ctl *ctl, char **args, int n_args)
-{
-    struct backup_seal seal;
-    int rc;
-
-    (void)n_args;
-    if (!ctl->options.force && access(args[0], F_OK) == 0) {
-        return ctl_fail(CTL_USAGE, "%s exists already; --force replaces it", args[0]);
-    }
-    rc = fetch(ctl, args[0], &seal);
-    if (rc == CTL_OK) {
-        json_t *o = describe(&seal);
-
-        json_object_set_new(o, "file", json_string(args[0]));
-        if (seal.outdated) {
-            json_object_set_new(o, "outdated", json_true());
-        }
-        warn_if_outdated(o);
-        rc = ctl->options.json ? ctl_show_json(o) : ctl_show_fields(o);
-        json_decref(o);
-    }
-    return rc;
-}
-
 /* ---- verify ---- */
 
 /* What a node answers and what is found in a file look the same. */
@@ -226,7 +170,7 @@ int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *f
     int rv = machine_audit_report(m, &report, fault);
 
     if (rv == 0) {
-        json_object_update_new(found, describe(seal));
+        json_object_update_new(found, ctl_backup_describe(seal));
         put_number(found, "actions", report.actions);
         put_number(found, "players", report.players);
         put_number(found, "balances", report.balances);
@@ -237,8 +181,7 @@ int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *f
     return rv;
 }
 
-/* Digest first: only what is whole is opened. 0 and what was found, or -1 and the fault. */
-static int audit_file(const char *file, json_t *found, struct fault *fault)
+int ctl_audit_file(const char *file, json_t *found, struct fault *fault)
 {
     const struct backup_watch watch = {progress, NULL};
     struct backup_seal seal;
@@ -249,76 +192,10 @@ static int audit_file(const char *file, json_t *found, struct fault *fault)
     randombytes_buf(hash_key, sizeof hash_key);
     if (backup_check(file, &seal, &watch, fault) != 0 ||
         backup_open(file, &seal, hash_key, &m, fault) != 0) {
+        progress_end();
         return -1;
     }
     rv = ctl_audit_state(m, &seal, found, fault);
     machine_close(m);
     return rv;
-}
-
-static int verify_file(struct ctl *ctl, const char *file)
-{
-    json_t *found;
-    struct fault fault;
-    int rc;
-
-    if (access(file, R_OK) != 0) {
-        return ctl_fail(CTL_USAGE, "can't read %s: %s", file, strerror(errno));
-    }
-    found = json_object();
-    json_object_set_new(found, "verified", json_true());
-    if (audit_file(file, found, &fault) != 0) {
-        json_object_set_new(found, "verified", json_false());
-        json_object_set_new(found, "breaks", json_string(fault.text));
-    }
-    progress_end();
-    rc = ctl_show_verified(ctl, found, "");
-    json_decref(found);
-    return rc;
-}
-
-static bool any_response(struct ctl_retry *r, const struct ctl_reply *reply, struct fault *fault)
-{
-    (void)r;
-    (void)reply;
-    (void)fault;
-    return true;
-}
-
-/* A node takes as long as its ledger is long, so it is asked once, and waited for. */
-static int verify_node(struct ctl *ctl)
-{
-    struct ctl_request request = {.method = "POST",
-                                  .path = ctl->options.stale ? "/v1/verify?consistency=stale"
-                                                             : "/v1/verify",
-                                  .body = "{}"};
-    struct ctl_reply reply = {0};
-    struct ctl_retry r = {.is_final = any_response, .attempt_ms = AUDIT_MS_MAX, .once = true};
-    int rc;
-
-    if (!ctl_retry(ctl, &request, &r, &reply)) {
-        return ctl_fail(CTL_UNAVAILABLE, "no node audited: %s", r.fault.text);
-    }
-    if (reply.status == 200) {
-        warn_if_outdated(reply.body);
-        rc = ctl_show_verified(ctl, reply.body, "the node's ledger does not verify: ");
-    } else {
-        rc = ctl_fail(ctl_exit_of_status(EXITS_VERIFY, reply.status), "%s (%d): %s",
-                      ctl_text_or(reply.body, "code", "refused"), reply.status,
-                      ctl_text(reply.body, "detail"));
-    }
-    ctl_reply_release(&reply);
-    return rc;
-}
-
-int ctl_verify(struct ctl *ctl, char **args, int n_args)
-{
-    if (n_args == 1 && archive_is_directory(args[0])) {
-        return archive_verify(ctl, args[0]);
-    }
-    struct archive_options options = archive_options_of(ctl);
-    if (archive_options_given(&options)) {
-        return ctl_fail(CTL_USAGE, ARCHIVE_OPTIONS_MISPLACED);
-    }
-    return n_args == 1 ? verify_file(ctl, args[0]) : verify_node(ctl);
 }

@@ -1,4 +1,4 @@
-/* The parts of `backup` and `verify` that an archive uses too. */
+/* Fetches and verifies backups, for `backup`, `verify` and `archive`. */
 #ifndef FLORIN_CTL_BACKUP_H
 #define FLORIN_CTL_BACKUP_H
 
@@ -10,9 +10,15 @@
 int ctl_backup_fetch(struct ctl *ctl, const struct ctl_partial *partial, struct backup_seal *seal,
                      struct fault *fault);
 
+/* A new object with the backup's origin, position and digest. */
+json_t *ctl_backup_describe(const struct backup_seal *seal);
+
 /* Verifies a whole state, and adds its position and totals to the object `found`. 0 or -1. */
 int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *found,
                     struct fault *fault);
+
+/* The same for a backup file, which is opened only if its digest is right. */
+int ctl_audit_file(const char *file, json_t *found, struct fault *fault);
 
 /* Prints such an object. If it has `breaks`, prints `what` and that as an error instead, and
  * returns CTL_REFUSED. */

@@ -68,16 +68,6 @@ struct ctl {
 /* A command after parsing: `args` are the words after its name. Returns the exit code. */
 typedef int ctl_command_fn(struct ctl *ctl, char **args, int n_args);
 
-ctl_command_fn ctl_bet, ctl_win, ctl_rollback, ctl_deposit, ctl_ledger, ctl_cluster_status,
-    ctl_cluster_transfer, ctl_cluster_add, ctl_cluster_promote, ctl_cluster_demote,
-    ctl_cluster_remove, ctl_cluster_replace, ctl_cluster_rolling_restart, ctl_currency_add,
-    ctl_provider_add, ctl_gateway_add, ctl_player_add, ctl_key_add, ctl_withdrawal_add,
-    ctl_withdrawal_confirm, ctl_withdrawal_cancel, ctl_provider_show, ctl_provider_disable,
-    ctl_provider_enable, ctl_gateway_show, ctl_gateway_disable, ctl_gateway_enable, ctl_key_list,
-    ctl_key_disable, ctl_key_enable, ctl_session_show, ctl_session_close, ctl_player_show,
-    ctl_player_status, ctl_player_limit, ctl_pki_init, ctl_pki_issue, ctl_pki_renew, ctl_pki_show,
-    ctl_backup, ctl_verify, ctl_top, ctl_audit;
-
 /* Fills in endpoints and key from options, environment and files; says what is missing and how to
  * mend it. 0 or an exit code. */
 int ctl_endpoints_resolve(struct ctl *ctl);
@@ -104,14 +94,6 @@ int ctl_partial_begin(struct ctl_partial *p, const char *file, struct fault *fau
  * fault; the partial one is gone either way. */
 int ctl_partial_end(struct ctl_partial *p, const char *file, bool force, struct fault *fault);
 void ctl_partial_drop(struct ctl_partial *p);
-
-/* --- what florind does offline (ctl_offline.c) --- */
-
-/* `restore FILE ...` and `recover ...` are florind's work, for they make a node's data: it is
- * called with what stands behind the command's name. Returns, with an exit code, only when it can't
- * be. */
-int ctl_offline(int argc, char **argv);
-bool ctl_is_offline(int argc, char **argv);
 
 uint64_t ctl_now_ms(void); /* monotonic */
 void ctl_pause_ms(uint64_t ms);

@@ -3,17 +3,23 @@
 /* One line for each group of commands, in the order of --help. */
 #define GROUPS(X)                                                                                  \
     X(ctl_cluster_commands)                                                                        \
+    X(ctl_member_commands)                                                                         \
+    X(ctl_rolling_commands)                                                                        \
+    X(ctl_upgrade_commands)                                                                        \
+    X(ctl_top_commands)                                                                            \
     X(ctl_shard_commands)                                                                          \
     X(ctl_money_commands)                                                                          \
     X(ctl_back_office_commands)                                                                    \
     X(ctl_lookup_commands)                                                                         \
     X(ctl_player_commands)                                                                         \
     X(ctl_catalogue_commands)                                                                      \
+    X(ctl_key_commands)                                                                            \
     X(ctl_secret_box_commands)                                                                     \
     X(ctl_policy_commands)                                                                         \
     X(ctl_dialect_commands)                                                                        \
     X(ctl_checklist_commands)                                                                      \
     X(ctl_ledger_commands)                                                                         \
+    X(ctl_audit_commands)                                                                          \
     X(ctl_report_commands)                                                                         \
     X(ctl_reconcile_commands)                                                                      \
     X(ctl_export_commands)                                                                         \

@@ -286,7 +286,7 @@ static int verify(struct ctl *ctl)
     return rc;
 }
 
-int ctl_audit(struct ctl *ctl, char **args, int n_args)
+static int ctl_audit(struct ctl *ctl, char **args, int n_args)
 {
     const struct ctl_options *o = &ctl->options;
 
@@ -300,3 +300,11 @@ int ctl_audit(struct ctl *ctl, char **args, int n_args)
     }
     return o->verify ? verify(ctl) : list(ctl);
 }
+
+const struct ctl_command ctl_audit_commands[] = {
+    {"audit", "[--before NUMBER | --from NUMBER] [--limit N] [--stale] | --verify", 0, 0,
+     CTL_OPERATOR, ctl_audit,
+     "List the audit log, newest first, or oldest first with --from. --verify recomputes its hash "
+     "chain and checks it against the ledger."},
+    {0},
+};

@@ -156,7 +156,7 @@ static void show_phases(const struct ctl_view *v)
     }
 }
 
-int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {"endpoint",    "node",   "state",        "ready",
                                           "term",        "leader", "commit_index", "applied_index",
@@ -204,7 +204,7 @@ int ctl_members_show(struct ctl *ctl)
     return rc;
 }
 
-int ctl_cluster_transfer(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_transfer(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};
     json_t *body;
@@ -225,3 +225,12 @@ int ctl_cluster_transfer(struct ctl *ctl, char **args, int n_args)
     ctl_reply_release(&reply);
     return rc;
 }
+
+const struct ctl_command ctl_cluster_commands[] = {
+    {"cluster status", "", 0, 0, CTL_OPERATOR, ctl_cluster_status,
+     "Show each endpoint's state, term, leader, commit index, applied index and readiness, then "
+     "the members, the feature level and the clock skew."},
+    {"cluster transfer", "[NODE_ID]", 0, 1, CTL_OPERATOR, ctl_cluster_transfer,
+     "Transfer leadership to NODE_ID, or to the most up-to-date follower."},
+    {0},
+};

@@ -177,7 +177,7 @@ static int verify(struct ctl *ctl)
     return rc;
 }
 
-int ctl_ledger(struct ctl *ctl, char **args, int n_args)
+static int ctl_ledger(struct ctl *ctl, char **args, int n_args)
 {
     (void)args;
     (void)n_args;
@@ -189,3 +189,9 @@ int ctl_ledger(struct ctl *ctl, char **args, int n_args)
     }
     return verify(ctl);
 }
+
+const struct ctl_command ctl_ledger_commands[] = {
+    {"ledger", "[--from SEQ] [--limit N] [--stale] | --verify [--stale]", 0, 0, CTL_PLATFORM,
+     ctl_ledger, "List ledger entries. --verify recomputes the hash chain, balances and totals."},
+    {0},
+};

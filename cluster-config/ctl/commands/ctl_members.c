@@ -85,7 +85,7 @@ static int promote(struct ctl *ctl, json_int_t id, struct ctl_reply *reply)
     return rc;
 }
 
-int ctl_cluster_add(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_add(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};
     json_int_t id;
@@ -102,7 +102,7 @@ int ctl_cluster_add(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-int ctl_cluster_promote(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_promote(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};
     json_int_t id;
@@ -142,13 +142,13 @@ static int change(struct ctl *ctl, const char *id_text, const char *method, cons
     return rc;
 }
 
-int ctl_cluster_demote(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_demote(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return change(ctl, args[0], "POST", "/demote");
 }
 
-int ctl_cluster_remove(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_remove(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return change(ctl, args[0], "DELETE", "");
@@ -238,7 +238,7 @@ static int remove_old(struct ctl *ctl, const struct replacement *r)
     return rc;
 }
 
-int ctl_cluster_replace(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_replace(struct ctl *ctl, char **args, int n_args)
 {
     struct replacement r = {.address = args[2]};
     int rc = ctl_node_id(args[0], &r.old);
@@ -269,3 +269,19 @@ int ctl_cluster_replace(struct ctl *ctl, char **args, int n_args)
     }
     return rc == CTL_OK ? ctl_members_show(ctl) : rc;
 }
+
+const struct ctl_command ctl_member_commands[] = {
+    {"cluster add", "NODE_ID ADDRESS", 2, 2, CTL_OPERATOR, ctl_cluster_add,
+     "Add a non-voting node. ADDRESS is the host:port at which its peers reach it."},
+    {"cluster promote", "NODE_ID [--wait TIME]", 1, 1, CTL_OPERATOR, ctl_cluster_promote,
+     "Make a node a voter once it has caught up."},
+    {"cluster demote", "NODE_ID", 1, 1, CTL_OPERATOR, ctl_cluster_demote,
+     "Make a voter a standby, which replicates the ledger without voting."},
+    {"cluster remove", "NODE_ID", 1, 1, CTL_OPERATOR, ctl_cluster_remove,
+     "Remove and stop a node. Its id cannot be reused. A leader transfers leadership first."},
+    {"cluster replace", "OLD_ID NEW_ID ADDRESS [--wait TIME]", 3, 3, CTL_OPERATOR,
+     ctl_cluster_replace,
+     "Add the new node, promote it and remove the old one. Repeat the command to resume after an "
+     "interruption."},
+    {0},
+};

@@ -87,7 +87,7 @@ static void put_play(json_t *body, const struct ctl_options *o)
     put(body, "session", o->session);
 }
 
-int ctl_bet(struct ctl *ctl, char **args, int n_args)
+static int ctl_bet(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = transaction(args);
 
@@ -97,7 +97,7 @@ int ctl_bet(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/bets", body);
 }
 
-int ctl_win(struct ctl *ctl, char **args, int n_args)
+static int ctl_win(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = transaction(args);
 
@@ -108,7 +108,7 @@ int ctl_win(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/wins", body);
 }
 
-int ctl_rollback(struct ctl *ctl, char **args, int n_args)
+static int ctl_rollback(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = transaction(args);
 
@@ -117,7 +117,7 @@ int ctl_rollback(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/rollbacks", body);
 }
 
-int ctl_deposit(struct ctl *ctl, char **args, int n_args)
+static int ctl_deposit(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = transaction(args);
 
@@ -127,7 +127,7 @@ int ctl_deposit(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/deposits", body);
 }
 
-int ctl_withdrawal_add(struct ctl *ctl, char **args, int n_args)
+static int ctl_withdrawal_add(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = transaction(args);
 
@@ -153,13 +153,42 @@ static int end_withdrawal(struct ctl *ctl, const char *id, const char *how, cons
     return ctl_post_transaction(ctl, path, body);
 }
 
-int ctl_withdrawal_confirm(struct ctl *ctl, char **args, int n_args)
+static int ctl_withdrawal_confirm(struct ctl *ctl, char **args, int n_args)
 {
     return end_withdrawal(ctl, args[0], "/confirm", n_args == 2 ? args[1] : NULL);
 }
 
-int ctl_withdrawal_cancel(struct ctl *ctl, char **args, int n_args)
+static int ctl_withdrawal_cancel(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return end_withdrawal(ctl, args[0], "/cancel", NULL);
 }
+
+const struct ctl_command ctl_money_commands[] = {
+    {"bet",
+     "ID PLAYER CURRENCY AMOUNT [--kind freespin] [--round R] [--game G] [--session S] "
+     "[--dry-run] " METADATA_USAGE,
+     4, 4, CTL_PROVIDER, ctl_bet, "Debit a stake from the player."},
+    {"win",
+     "ID PLAYER CURRENCY AMOUNT [--bet ID] [--kind KIND] [--round R] [--game G] [--session S] "
+     "[--dry-run] " METADATA_USAGE,
+     4, 4, CTL_PROVIDER, ctl_win,
+     "Credit a win to the player. KIND is win, jackpot, promo or freespin."},
+    {"rollback", "ID PLAYER CURRENCY ORIGINAL [--dry-run] " METADATA_USAGE, 4, 4, CTL_PROVIDER,
+     ctl_rollback, "Reverse the bet or win with the id ORIGINAL."},
+    {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--dry-run] " METADATA_USAGE, 5, 5, CTL_PLATFORM,
+     ctl_deposit, "Credit a deposit received through GATEWAY."},
+    {"withdrawal add",
+     "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] [--resent] " METADATA_USAGE,
+     5, 5, CTL_PLATFORM, ctl_withdrawal_add,
+     "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
+     "days). --resent books one that was accepted before a restore."},
+    {"withdrawal confirm", "ID [AMOUNT] [--player PLAYER] [--gateway ID] [--reason TEXT]", 1, 2,
+     CTL_PLATFORM, ctl_withdrawal_confirm,
+     "Confirm that the withdrawal, or AMOUNT of it, was paid out. Use a key of the principal that "
+     "created it, unless the gateway has shared ids. --player is required if ids are scoped by "
+     "player."},
+    {"withdrawal cancel", "ID [--player PLAYER] [--gateway ID] [--reason TEXT]", 1, 1, CTL_PLATFORM,
+     ctl_withdrawal_cancel, "Cancel a withdrawal and release its hold."},
+    {0},
+};

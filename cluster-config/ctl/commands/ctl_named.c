@@ -1,13 +1,12 @@
-/* The commands about one thing that is named by its id: sessions, principals, keys. Each
- * is one call, which says what is to be, so it may be made again. */
-#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/commands/ctl_named.h"
+
+#include "cluster-config/ctl/dialect/setup.h"
 #include "cluster-config/ctl/shard/select.h"
 
-enum { PATH_BYTES = 128 };
+enum { PATH_BYTES = 512 };
 
-/* One call at FOLDER/ID; takes over `body` (NULL: none). */
-static int call(struct ctl *ctl, const char *method, const char *folder, const char *id,
-                json_t *body)
+int ctl_named_call(struct ctl *ctl, const char *method, const char *folder, const char *id,
+                   json_t *body)
 {
     struct ctl_reply reply = {0};
     char path[PATH_BYTES];
@@ -27,70 +26,56 @@ static int call(struct ctl *ctl, const char *method, const char *folder, const c
     return rc;
 }
 
-static int set_disabled(struct ctl *ctl, const char *folder, const char *id, bool disabled)
+int ctl_set_disabled(struct ctl *ctl, const char *folder, const char *id, bool disabled)
 {
     json_t *body = json_object();
 
     json_object_set_new(body, "disabled", json_boolean(disabled));
-    return call(ctl, "PATCH", folder, id, body);
+    return ctl_named_call(ctl, "PATCH", folder, id, body);
 }
 
-int ctl_provider_show(struct ctl *ctl, char **args, int n_args)
+int ctl_create(struct ctl *ctl, const char *path, json_t *body, bool *there)
 {
-    (void)n_args;
-    return call(ctl, "GET", "/v1/providers", args[0], NULL);
+    struct ctl_reply reply = {0};
+    int rc = ctl_call(ctl, path, body, &reply);
+
+    *there = rc == CTL_OK && reply.status >= 400;
+    if (rc == CTL_OK && !*there && reply.body != NULL) {
+        rc = ctl_dialect_show(ctl, reply.body);
+    }
+    ctl_reply_release(&reply);
+    return rc;
 }
 
-int ctl_provider_disable(struct ctl *ctl, char **args, int n_args)
+int ctl_look_at(struct ctl *ctl, const char *folder, const char *id, const char *missing,
+                struct ctl_reply *reply)
 {
-    (void)n_args;
-    return set_disabled(ctl, "/v1/providers", args[0], true);
+    char path[PATH_BYTES];
+    int rc;
+
+    snprintf(path, sizeof path, "%s/", folder);
+    ctl_path_escape(path, sizeof path, id);
+    rc = ctl_look(ctl, path, reply);
+    if (rc != CTL_OK || reply->status == 200) {
+        return rc;
+    }
+    if (reply->status == 404) {
+        return ctl_fail(CTL_REFUSED, "%s is there, but is no %s", id, missing);
+    }
+    return ctl_fail(CTL_REFUSED, "%s is there, but %s can't be looked at (%d)", id, path,
+                    reply->status);
 }
 
-int ctl_provider_enable(struct ctl *ctl, char **args, int n_args)
+int ctl_already_there(struct ctl *ctl, struct ctl_reply *reply)
 {
-    (void)n_args;
-    return set_disabled(ctl, "/v1/providers", args[0], false);
+    if (ctl->options.json) {
+        return ctl_show_json(reply->body);
+    }
+    puts("already there");
+    return CTL_OK;
 }
 
-int ctl_gateway_show(struct ctl *ctl, char **args, int n_args)
+bool ctl_member_is(const struct ctl_reply *reply, const char *name, const char *wanted)
 {
-    (void)n_args;
-    return call(ctl, "GET", "/v1/gateways", args[0], NULL);
-}
-
-int ctl_gateway_disable(struct ctl *ctl, char **args, int n_args)
-{
-    (void)n_args;
-    return set_disabled(ctl, "/v1/gateways", args[0], true);
-}
-
-int ctl_gateway_enable(struct ctl *ctl, char **args, int n_args)
-{
-    (void)n_args;
-    return set_disabled(ctl, "/v1/gateways", args[0], false);
-}
-
-int ctl_key_disable(struct ctl *ctl, char **args, int n_args)
-{
-    (void)n_args;
-    return set_disabled(ctl, "/v1/keys", args[0], true);
-}
-
-int ctl_key_enable(struct ctl *ctl, char **args, int n_args)
-{
-    (void)n_args;
-    return set_disabled(ctl, "/v1/keys", args[0], false);
-}
-
-int ctl_session_show(struct ctl *ctl, char **args, int n_args)
-{
-    (void)n_args;
-    return call(ctl, "GET", "/v1/sessions", args[0], NULL);
-}
-
-int ctl_session_close(struct ctl *ctl, char **args, int n_args)
-{
-    (void)n_args;
-    return call(ctl, "DELETE", "/v1/sessions", args[0], NULL);
+    return strcmp(ctl_text(reply->body, name), wanted) == 0;
 }

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE /* execvp's search, readlink */
 #include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/commands/ctl_offline.h"
 
 #include <errno.h>
 #include <string.h>

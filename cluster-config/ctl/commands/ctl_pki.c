@@ -53,7 +53,7 @@ static int show_in(struct ctl *ctl, const char *dir, const char *name)
     return show(ctl, path);
 }
 
-int ctl_pki_init(struct ctl *ctl, char **args, int n_args)
+static int ctl_pki_init(struct ctl *ctl, char **args, int n_args)
 {
     struct fault fault;
 
@@ -64,7 +64,7 @@ int ctl_pki_init(struct ctl *ctl, char **args, int n_args)
     return show_in(ctl, args[0], "ca");
 }
 
-int ctl_pki_issue(struct ctl *ctl, char **args, int n_args)
+static int ctl_pki_issue(struct ctl *ctl, char **args, int n_args)
 {
     struct pki_request r = {.hosts = (const char *const *)args + 2,
                             .n_hosts = (unsigned)(n_args - 2),
@@ -91,7 +91,7 @@ int ctl_pki_issue(struct ctl *ctl, char **args, int n_args)
     return show_in(ctl, args[0], r.name);
 }
 
-int ctl_pki_renew(struct ctl *ctl, char **args, int n_args)
+static int ctl_pki_renew(struct ctl *ctl, char **args, int n_args)
 {
     struct fault fault;
     uint64_t days = 0;
@@ -107,8 +107,21 @@ int ctl_pki_renew(struct ctl *ctl, char **args, int n_args)
     return show_in(ctl, args[0], args[1]);
 }
 
-int ctl_pki_show(struct ctl *ctl, char **args, int n_args)
+static int ctl_pki_show(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return show(ctl, args[0]);
 }
+
+const struct ctl_command ctl_pki_commands[] = {
+    {"pki init", "DIR CLUSTER_ID [--force]", 2, 2, CTL_NOBODY, ctl_pki_init,
+     "Create a CA for connections between nodes. Do not store DIR/ca.key on a node."},
+    {"pki issue", "DIR NODE_ID|NAME HOST... [--days N] [--force]", 3, 2 + PKI_HOSTS_MAX, CTL_NOBODY,
+     ctl_pki_issue,
+     "Issue a certificate and key for a node or, given a NAME, for an HTTPS server."},
+    {"pki renew", "DIR NAME [--days N]", 2, 2, CTL_NOBODY, ctl_pki_renew,
+     "Reissue a certificate, such as node-1, with the same names and a new key."},
+    {"pki show", "FILE", 1, 1, CTL_NOBODY, ctl_pki_show,
+     "Show a certificate's names and expiry date."},
+    {0},
+};

@@ -291,7 +291,7 @@ static int restart_one(struct ctl *ctl, json_int_t id)
     return rc == CTL_OK ? wait_back(ctl, &r) : rc;
 }
 
-int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
+static int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
 {
     json_int_t ids[CONFIG_MEMBERS_MAX];
     struct ctl_view v;
@@ -319,3 +319,11 @@ int ctl_cluster_rolling_restart(struct ctl *ctl, char **args, int n_args)
     ctl_say(ctl, "%zu nodes restarted", n);
     return ctl->options.json ? ctl_members_show(ctl) : CTL_OK;
 }
+
+const struct ctl_command ctl_rolling_commands[] = {
+    {"cluster rolling-restart", "--restart-command CMD [--wait TIME]", 0, 0, CTL_OPERATOR,
+     ctl_cluster_rolling_restart,
+     "Run CMD for each node, the leader last, substituting {id} and {address}. Each node must "
+     "catch up before the next one restarts."},
+    {0},
+};

@@ -286,7 +286,7 @@ static int once(struct top *t)
     return rc;
 }
 
-int ctl_top(struct ctl *ctl, char **args, int n_args)
+static int ctl_top(struct ctl *ctl, char **args, int n_args)
 {
     struct top top = {.ctl = ctl};
 
@@ -297,3 +297,10 @@ int ctl_top(struct ctl *ctl, char **args, int n_args)
     }
     return ctl->options.once ? once(&top) : live(&top);
 }
+
+const struct ctl_command ctl_top_commands[] = {
+    {"top", "[--once]", 0, 0, CTL_OPERATOR, ctl_top,
+     "Show rates, latencies, queues, lag and members every second. Press q to quit. --once prints "
+     "one sample."},
+    {0},
+};

@@ -1,6 +1,7 @@
 /* Commands that show or change one player or session. */
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/commands/ctl_named.h"
 
 /* The limits get a table of their own, and a warning if they leave currencies open. */
 static int print_player(json_t *player)
@@ -57,14 +58,14 @@ static int update(struct ctl *ctl, const char *id, json_t *changes)
     return request(ctl, id, changes);
 }
 
-int ctl_player_show(struct ctl *ctl, char **args, int n_args)
+static int ctl_player_show(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return request(ctl, args[0], NULL);
 }
 
 /* A self-exclusion cannot be ended or shortened, so a permanent one has to be asked for. */
-int ctl_player_status(struct ctl *ctl, char **args, int n_args)
+static int ctl_player_status(struct ctl *ctl, char **args, int n_args)
 {
     const char *status = args[1], *until = ctl->options.until;
     bool never = until != NULL && strcmp(until, "never") == 0;
@@ -84,7 +85,7 @@ int ctl_player_status(struct ctl *ctl, char **args, int n_args)
     return update(ctl, args[0], json_pack("{ssss}", "status", status, "until", until));
 }
 
-int ctl_player_limit(struct ctl *ctl, char **args, int n_args)
+static int ctl_player_limit(struct ctl *ctl, char **args, int n_args)
 {
     json_t *amount = strcmp(args[4], "none") == 0 ? json_null() : json_string(args[4]);
 
@@ -144,6 +145,46 @@ static int set_metadata(struct ctl *ctl, char **args, int n_args)
         }
     }
     return update(ctl, args[0], json_pack("{so}", "metadata", pairs));
+}
+
+static int ctl_player_add(struct ctl *ctl, char **args, int n_args)
+{
+    struct ctl_reply reply = {0};
+    json_t *body = json_pack("{ss}", "id", args[0]);
+    bool there;
+    int rc;
+
+    if (n_args > 1) {
+        json_t *list = json_array();
+
+        for (int i = 1; i < n_args; i++) {
+            json_array_append_new(list, json_string(args[i]));
+        }
+        json_object_set_new(body, "currencies", list);
+    }
+    if (ctl->shard != NULL) {
+        json_object_set_new(body, "shard", json_string(ctl->shard));
+    }
+    rc = ctl_create(ctl, "/v1/players", body, &there);
+    if (rc != CTL_OK || !there) {
+        return rc;
+    }
+    rc = ctl_look_at(ctl, "/v1/players", args[0], "player", &reply);
+    rc = rc == CTL_OK ? ctl_already_there(ctl, &reply) : rc;
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+static int ctl_session_show(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return ctl_named_call(ctl, "GET", "/v1/sessions", args[0], NULL);
+}
+
+static int ctl_session_close(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return ctl_named_call(ctl, "DELETE", "/v1/sessions", args[0], NULL);
 }
 
 const struct ctl_command ctl_player_commands[] = {

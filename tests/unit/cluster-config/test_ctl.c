@@ -248,47 +248,59 @@ static void paths(void **state)
 
 static void one_call_each(void **state)
 {
-    static const struct {
+    const struct {
         ctl_command_fn *command;
         const char *args[6];
         const char *line, *body;
     } cases[] = {
-        {ctl_withdrawal_add,
+        {command_named("withdrawal add"),
          {"w1", "alice", "EUR", "5", "bank"},
          "POST /v1/withdrawals ",
          "{\"id\":\"w1\",\"player\":\"alice\",\"currency\":\"EUR\",\"amount\":\"5\",\"gateway\":"
          "\"bank\"}"},
-        {ctl_withdrawal_confirm, {"w1"}, "POST /v1/withdrawals/w1/confirm ", "{}"},
-        {ctl_withdrawal_confirm,
+        {command_named("withdrawal confirm"), {"w1"}, "POST /v1/withdrawals/w1/confirm ", "{}"},
+        {command_named("withdrawal confirm"),
          {"w1", "2.5"},
          "POST /v1/withdrawals/w1/confirm ",
          "{\"amount\":\"2.5\"}"},
-        {ctl_withdrawal_cancel, {"w1"}, "POST /v1/withdrawals/w1/cancel ", "{}"},
-        {ctl_player_show, {"alice"}, "GET /v1/players/alice ", ""},
-        {ctl_player_status,
+        {command_named("withdrawal cancel"), {"w1"}, "POST /v1/withdrawals/w1/cancel ", "{}"},
+        {command_named("player show"), {"alice"}, "GET /v1/players/alice ", ""},
+        {command_named("player status"),
          {"alice", "blocked"},
          "PATCH /v1/players/alice ",
          "{\"status\":\"blocked\"}"},
-        {ctl_player_limit,
+        {command_named("player limit"),
          {"alice", "loss", "day", "EUR", "50"},
          "PATCH /v1/players/alice ",
          "{\"limits\":[{\"kind\":\"loss\",\"period\":\"day\",\"currency\":\"EUR\",\"amount\":"
          "\"50\"}]}"},
-        {ctl_player_limit,
+        {command_named("player limit"),
          {"alice", "loss", "day", "EUR", "none"},
          "PATCH /v1/players/alice ",
          "{\"limits\":[{\"kind\":\"loss\",\"period\":\"day\",\"currency\":\"EUR\",\"amount\":null}]"
          "}"},
-        {ctl_session_show, {"s1"}, "GET /v1/sessions/s1 ", ""},
-        {ctl_session_close, {"s1"}, "DELETE /v1/sessions/s1 ", ""},
-        {ctl_provider_show, {"demo"}, "GET /v1/providers/demo ", ""},
-        {ctl_provider_disable, {"demo"}, "PATCH /v1/providers/demo ", "{\"disabled\":true}"},
-        {ctl_provider_enable, {"demo"}, "PATCH /v1/providers/demo ", "{\"disabled\":false}"},
-        {ctl_gateway_show, {"bank"}, "GET /v1/gateways/bank ", ""},
-        {ctl_gateway_disable, {"bank"}, "PATCH /v1/gateways/bank ", "{\"disabled\":true}"},
-        {ctl_gateway_enable, {"bank"}, "PATCH /v1/gateways/bank ", "{\"disabled\":false}"},
-        {ctl_key_disable, {"k1"}, "PATCH /v1/keys/k1 ", "{\"disabled\":true}"},
-        {ctl_key_enable, {"k1"}, "PATCH /v1/keys/k1 ", "{\"disabled\":false}"},
+        {command_named("session show"), {"s1"}, "GET /v1/sessions/s1 ", ""},
+        {command_named("session close"), {"s1"}, "DELETE /v1/sessions/s1 ", ""},
+        {command_named("provider show"), {"demo"}, "GET /v1/providers/demo ", ""},
+        {command_named("provider disable"),
+         {"demo"},
+         "PATCH /v1/providers/demo ",
+         "{\"disabled\":true}"},
+        {command_named("provider enable"),
+         {"demo"},
+         "PATCH /v1/providers/demo ",
+         "{\"disabled\":false}"},
+        {command_named("gateway show"), {"bank"}, "GET /v1/gateways/bank ", ""},
+        {command_named("gateway disable"),
+         {"bank"},
+         "PATCH /v1/gateways/bank ",
+         "{\"disabled\":true}"},
+        {command_named("gateway enable"),
+         {"bank"},
+         "PATCH /v1/gateways/bank ",
+         "{\"disabled\":false}"},
+        {command_named("key disable"), {"k1"}, "PATCH /v1/keys/k1 ", "{\"disabled\":true}"},
+        {command_named("key enable"), {"k1"}, "PATCH /v1/keys/k1 ", "{\"disabled\":false}"},
     };
     struct rig r = {0};
     size_t i;
@@ -309,7 +321,7 @@ static void one_call_each(void **state)
         assert_string_equal(strstr(request, "\r\n\r\n") + 4, cases[i].body);
     }
     assert_int_equal(requests(&r.a), i);
-    assert_int_equal(ctl_key_disable(&r.ctl, (char *[]){"k/1"}, 1), CTL_USAGE);
+    assert_int_equal(command_named("key disable")(&r.ctl, (char *[]){"k/1"}, 1), CTL_USAGE);
     assert_int_equal(requests(&r.a), i);
     rig_close(&r);
 }
@@ -324,10 +336,10 @@ static void a_withdrawal_ends_for_its_player(void **state)
     SCRIPT(&r.a, {200, "{}"});
     rig_open(&r);
     r.ctl.options.player = "alice";
-    assert_int_equal(ctl_withdrawal_confirm(&r.ctl, part, 2), CTL_OK);
+    assert_int_equal(command_named("withdrawal confirm")(&r.ctl, part, 2), CTL_OK);
     assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4,
                         "{\"amount\":\"2.5\",\"player\":\"alice\"}");
-    assert_int_equal(ctl_withdrawal_cancel(&r.ctl, part, 1), CTL_OK);
+    assert_int_equal(command_named("withdrawal cancel")(&r.ctl, part, 1), CTL_OK);
     assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4, "{\"player\":\"alice\"}");
     rig_close(&r);
 }
@@ -341,16 +353,16 @@ static void a_self_exclusion_says_until_when(void **state)
     (void)state;
     SCRIPT(&r.a, {200, "{}"});
     rig_open(&r);
-    assert_int_equal(ctl_player_status(&r.ctl, excluded, 2), CTL_USAGE);
+    assert_int_equal(command_named("player status")(&r.ctl, excluded, 2), CTL_USAGE);
     assert_int_equal(requests(&r.a), 0);
     r.ctl.options.until = "2027-01-31T00:00:00Z";
-    assert_int_equal(ctl_player_status(&r.ctl, active, 2), CTL_USAGE);
+    assert_int_equal(command_named("player status")(&r.ctl, active, 2), CTL_USAGE);
     assert_int_equal(requests(&r.a), 0);
-    assert_int_equal(ctl_player_status(&r.ctl, excluded, 2), CTL_OK);
+    assert_int_equal(command_named("player status")(&r.ctl, excluded, 2), CTL_OK);
     assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4,
                         "{\"status\":\"self_excluded\",\"until\":\"2027-01-31T00:00:00Z\"}");
     r.ctl.options.until = "never";
-    assert_int_equal(ctl_player_status(&r.ctl, excluded, 2), CTL_OK);
+    assert_int_equal(command_named("player status")(&r.ctl, excluded, 2), CTL_OK);
     assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4,
                         "{\"status\":\"self_excluded\"}");
     rig_close(&r);
@@ -389,7 +401,7 @@ static void a_stale_verification_asks_nothing_else(void **state)
             "\"credit\":\"provider:demo\",\"amount\":\"2.50\",\"debit_balance\":\"1.00\","
             "\"credit_balance\":\"2.50\"}]}],\"next\":null}"},
            {404, "{\"code\":\"unknown_provider\"}"});
-    assert_int_equal(ctl_ledger(&r.ctl, NULL, 0), CTL_REFUSED);
+    assert_int_equal(command_named("ledger")(&r.ctl, NULL, 0), CTL_REFUSED);
     assert_non_null(
         strstr(got(&r.a, r.a.last), "GET /v1/providers/demo?consistency=stale HTTP/1.1"));
     rig_close(&r);

@@ -143,7 +143,7 @@ static int verify_answers(const char *const *pages, unsigned n)
     SCRIPT(&r.b, {500, ""});
     rig_open(&r);
     r.ctl.options.verify = true;
-    rc = ctl_audit(&r.ctl, NULL, 0);
+    rc = command_named("audit")(&r.ctl, NULL, 0);
     rig_close(&r);
     return rc;
 }
@@ -229,11 +229,11 @@ static void one_way_at_a_time(void **state)
     SCRIPT(&r.b, {200, "{}"});
     rig_open(&r);
     r.ctl.options.from = r.ctl.options.before = 3;
-    assert_int_equal(ctl_audit(&r.ctl, NULL, 0), CTL_USAGE);
+    assert_int_equal(command_named("audit")(&r.ctl, NULL, 0), CTL_USAGE);
     r.ctl.options.verify = true;
-    assert_int_equal(ctl_audit(&r.ctl, NULL, 0), CTL_USAGE);
+    assert_int_equal(command_named("audit")(&r.ctl, NULL, 0), CTL_USAGE);
     r.ctl.options = (struct ctl_options){.timeout_ms = TEST_TIMEOUT_MS, .before = 3, .limit = 2};
-    assert_int_equal(ctl_audit(&r.ctl, NULL, 0), CTL_UNAVAILABLE); /* no list came */
+    assert_int_equal(command_named("audit")(&r.ctl, NULL, 0), CTL_UNAVAILABLE); /* no list came */
     assert_non_null(strstr(got(&r.a, r.a.last), "GET /v1/audit?limit=2&before=3 "));
     rig_close(&r);
 }

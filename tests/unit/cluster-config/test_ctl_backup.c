@@ -88,14 +88,18 @@ static int backup(struct world *w, struct ctl *ctl)
 {
     char *args[] = {w->file};
 
-    return ctl_backup(ctl, args, 1);
+    return command_named("backup")(ctl, args, 1);
 }
 
 static void another_one_is_made(void *context)
 {
     struct world *w = context;
 
-    w->other_rc = backup(w, &w->other);
+    w->other_rc = ctl_http_open(&w->other);
+    if (w->other_rc == CTL_OK) {
+        w->other_rc = backup(w, &w->other);
+        ctl_http_close(&w->other);
+    }
 }
 
 static int other_rc(struct world *w)

@@ -3,6 +3,8 @@
  * already, what a repeat finds. */
 #include "tests/unit/support/ctl_fixture.h"
 
+#include "cluster-config/ctl/client/ctl_view.h"
+
 #define LEADER                                                                                     \
     "{\"node\":1,\"state\":\"leader\",\"leader\":1,\"last_index\":90,\"members\":["                \
     "{\"id\":1,\"address\":\"127.0.0.1:1\",\"role\":\"voter\",\"connected\":true},"                \
@@ -63,7 +65,7 @@ static void promotion_waits_until_it_can_be(void **state)
     SCRIPT(&r.b, {503, "{}"});
     rig_open(&r);
     r.ctl.options.wait_ms = TEST_TIMEOUT_MS;
-    assert_int_equal(run(&r, ctl_cluster_promote, "4", NULL, NULL), CTL_OK);
+    assert_int_equal(run(&r, command_named("cluster promote"), "4", NULL, NULL), CTL_OK);
     assert_int_equal(requests(&r.a), 9);
     assert_non_null(strstr(got(&r.a, r.a.last), "POST /v1/cluster/members/4/promote HTTP/1.1\r\n"));
     assert_null(r.ctl.expected);
@@ -79,7 +81,7 @@ static void promotion_waits_no_longer_than_told(void **state)
     SCRIPT(&r.b, {503, "{}"});
     rig_open(&r);
     r.ctl.options.wait_ms = 1;
-    assert_int_equal(run(&r, ctl_cluster_promote, "4", NULL, NULL), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster promote"), "4", NULL, NULL), CTL_REFUSED);
     rig_close(&r);
 }
 
@@ -92,7 +94,7 @@ static void another_refusal_is_not_waited_out(void **state)
     SCRIPT(&r.b, {200, "{}"});
     rig_open(&r);
     r.ctl.options.wait_ms = TEST_TIMEOUT_MS;
-    assert_int_equal(run(&r, ctl_cluster_promote, "4", NULL, NULL), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster promote"), "4", NULL, NULL), CTL_REFUSED);
     assert_int_equal(requests(&r.a), 1);
     rig_close(&r);
 }
@@ -106,18 +108,18 @@ static void a_repeated_removal_finds_its_work_done(void **state)
     SCRIPT(&r.a, {504, "{}"});
     SCRIPT(&r.b, {404, "{\"code\":\"unknown_member\"}"});
     rig_open(&r);
-    assert_int_equal(run_to(out, &r, ctl_cluster_remove, "4"), CTL_OK);
+    assert_int_equal(run_to(out, &r, command_named("cluster remove"), "4"), CTL_OK);
     assert_string_equal(out, "id       4\nremoved  true\n");
     assert_non_null(strstr(got(&r.b, r.b.last), "DELETE /v1/cluster/members/4 HTTP/1.1\r\n"));
     /* ... but who is unknown from the first is a mistake. */
     r.ctl.n_endpoints = 1;
     snprintf(r.ctl.endpoints[0], sizeof r.ctl.endpoints[0], "http://127.0.0.1:%u", r.b.port);
-    assert_int_equal(run(&r, ctl_cluster_remove, "4", NULL, NULL), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster remove"), "4", NULL, NULL), CTL_REFUSED);
     /* And so is a demotion that was repeated. */
     snprintf(r.ctl.endpoints[0], sizeof r.ctl.endpoints[0], "http://127.0.0.1:%u", r.a.port);
     snprintf(r.ctl.endpoints[1], sizeof r.ctl.endpoints[1], "http://127.0.0.1:%u", r.b.port);
     r.ctl.n_endpoints = 2;
-    assert_int_equal(run(&r, ctl_cluster_demote, "4", NULL, NULL), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster demote"), "4", NULL, NULL), CTL_REFUSED);
     rig_close(&r);
 }
 
@@ -130,7 +132,7 @@ static void busy_with_our_own_change_is_waited_out(void **state)
     SCRIPT(&r.a, {504, "{}"}, {200, "{\"id\":4}"});
     SCRIPT(&r.b, {409, BUSY});
     rig_open(&r);
-    assert_int_equal(run(&r, ctl_cluster_demote, "4", NULL, NULL), CTL_OK);
+    assert_int_equal(run(&r, command_named("cluster demote"), "4", NULL, NULL), CTL_OK);
     assert_int_equal(requests(&r.a), 2);
     rig_close(&r);
 }
@@ -145,7 +147,7 @@ static void busy_with_our_own_change_is_no_refusal(void **state)
     SCRIPT(&r.b, {409, BUSY});
     rig_open(&r);
     r.ctl.options.timeout_ms = 200;
-    assert_int_equal(run(&r, ctl_cluster_demote, "4", NULL, NULL), CTL_UNKNOWN);
+    assert_int_equal(run(&r, command_named("cluster demote"), "4", NULL, NULL), CTL_UNKNOWN);
     rig_close(&r);
 }
 
@@ -157,7 +159,7 @@ static void busy_with_another_change_is_said(void **state)
     SCRIPT(&r.a, {409, BUSY});
     SCRIPT(&r.b, {200, "{}"});
     rig_open(&r);
-    assert_int_equal(run(&r, ctl_cluster_add, "4", "127.0.0.1:4", NULL), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster add"), "4", "127.0.0.1:4", NULL), CTL_REFUSED);
     assert_int_equal(requests(&r.b), 0);
     assert_non_null(strstr(got(&r.a, r.a.last), "\r\n\r\n{\"id\":4,\"address\":\"127.0.0.1:4\"}"));
     rig_close(&r);
@@ -172,7 +174,7 @@ static void a_leader_that_finds_no_successor_is_asked_again(void **state)
     SCRIPT(&r.a, {409, "{\"code\":\"no_successor\"}"}, {200, "{\"id\":4}"});
     rig_open(&r);
     r.ctl.n_endpoints = 1;
-    assert_int_equal(run(&r, ctl_cluster_remove, "4", NULL, NULL), CTL_OK);
+    assert_int_equal(run(&r, command_named("cluster remove"), "4", NULL, NULL), CTL_OK);
     assert_int_equal(requests(&r.a), 2);
     rig_close(&r);
 }
@@ -187,7 +189,7 @@ static void a_refusal_that_stays_is_the_answer(void **state)
     rig_open(&r);
     r.ctl.n_endpoints = 1;
     r.ctl.options.timeout_ms = 200;
-    assert_int_equal(run(&r, ctl_cluster_remove, "4", NULL, NULL), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster remove"), "4", NULL, NULL), CTL_REFUSED);
     assert_true(requests(&r.a) > 1);
     rig_close(&r);
 }
@@ -201,10 +203,10 @@ static void a_replacement_goes_on_where_it_was(void **state)
     SCRIPT(&r.a, {200, VOTERS}, {200, "{}"}, {200, "{\"id\":1}"}, {200, VOTERS});
     rig_open(&r);
     r.ctl.n_endpoints = 1;
-    assert_int_equal(run(&r, ctl_cluster_replace, "1", "4", "127.0.0.1:4"), CTL_OK);
+    assert_int_equal(run(&r, command_named("cluster replace"), "1", "4", "127.0.0.1:4"), CTL_OK);
     assert_int_equal(requests(&r.a), 5);
     /* All of it is done: nothing is changed, whatever the nodes would say to a change. */
-    assert_int_equal(run(&r, ctl_cluster_replace, "3", "4", "127.0.0.1:4"), CTL_OK);
+    assert_int_equal(run(&r, command_named("cluster replace"), "3", "4", "127.0.0.1:4"), CTL_OK);
     rig_close(&r);
 }
 
@@ -216,11 +218,13 @@ static void a_replacement_that_can_not_be(void **state)
     SCRIPT(&r.a, {200, VOTERS});
     rig_open(&r);
     r.ctl.n_endpoints = 1;
-    assert_int_equal(run(&r, ctl_cluster_replace, "1", "1", "127.0.0.1:4"), CTL_USAGE);
-    assert_int_equal(run(&r, ctl_cluster_replace, "1", "x", "127.0.0.1:4"), CTL_USAGE);
+    assert_int_equal(run(&r, command_named("cluster replace"), "1", "1", "127.0.0.1:4"), CTL_USAGE);
+    assert_int_equal(run(&r, command_named("cluster replace"), "1", "x", "127.0.0.1:4"), CTL_USAGE);
     assert_int_equal(requests(&r.a), 0);
-    assert_int_equal(run(&r, ctl_cluster_replace, "2", "3", "127.0.0.1:4"), CTL_REFUSED);
-    assert_int_equal(run(&r, ctl_cluster_replace, "1", "4", "127.0.0.1:5"), CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster replace"), "2", "3", "127.0.0.1:4"),
+                     CTL_REFUSED);
+    assert_int_equal(run(&r, command_named("cluster replace"), "1", "4", "127.0.0.1:5"),
+                     CTL_REFUSED);
     assert_null(strstr(got(&r.a, r.a.first), "POST"));
     assert_null(strstr(got(&r.a, r.a.last), "POST"));
     rig_close(&r);

@@ -149,6 +149,17 @@ static inline void node_close(struct node *n)
     pthread_mutex_destroy(&n->lock);
 }
 
+static inline ctl_command_fn *command_named(const char *name)
+{
+    size_t i = 0;
+
+    while (cli_command_at(i) != NULL && strcmp(cli_command_at(i)->name, name) != 0) {
+        i++;
+    }
+    assert_non_null(cli_command_at(i));
+    return cli_command_at(i)->run;
+}
+
 /* Two nodes with their scripts and a ctl that knows both. */
 struct rig {
     struct node a, b;
