@@ -33,7 +33,7 @@ test('a list continues until it has --limit rows', async () => {
     { withdrawals: [{ id: 'b' }], next: '03' },
   ]);
   assert.deepEqual(page, { withdrawals: [{ id: 'a' }, { id: 'b' }], next: '03' });
-  assert.equal(queries[2], 'limit=1&after=02&status=pending');
+  assert.equal(queries[2], 'limit=1&status=pending&after=02');
 });
 
 test('a history continues to its end', async () => {
@@ -42,5 +42,5 @@ test('a history continues to its end', async () => {
     { transactions: [{ id: 'a' }], next: null },
   ]);
   assert.deepEqual(page, { transactions: [{ id: 'a' }], next: null });
-  assert.equal(queries[1], 'limit=100&before=7&type=deposit');
+  assert.equal(queries[1], 'limit=100&type=deposit&before=7');
 });
