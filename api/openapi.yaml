@@ -430,8 +430,9 @@ paths:
         - $ref: "#/components/parameters/Provider"
         - $ref: "#/components/parameters/OfGateway"
         - {name: next, in: query, description: "The same as `before`.", schema: {type: integer}}
-        - {name: from, in: query, description: "An RFC 3339 time or a UTC date, inclusive.", schema: {type: string}}
-        - {name: to, in: query, description: "An RFC 3339 time or a UTC date, inclusive.", schema: {type: string}}
+        - {name: from, in: query, description: "An RFC 3339 time or a date in `tz`, inclusive.", schema: {type: string}}
+        - {name: to, in: query, description: "An RFC 3339 time or a date in `tz`, inclusive.", schema: {type: string}}
+        - {name: tz, in: query, description: "An IANA time zone. Default: UTC.", schema: {type: string}}
         - {name: type, in: query, description: "A transaction type, such as `bet`.", schema: {type: string}}
         - {name: round, in: query, description: "Filter by round.", schema: {$ref: "#/components/schemas/LongId"}}
         - {name: currency, in: query, description: "Filter by currency.", schema: {$ref: "#/components/schemas/Id"}}

@@ -84,9 +84,9 @@ struct slice parameters_decode_suffixed_id(struct slice text, char id[static REC
     return foreign_id_with_suffix((struct slice){decoded, n < 0 ? 0 : (size_t)n}, id);
 }
 
-static int read_text(struct slice value, char text[static PARAMETER_TEXT_MAX + 1])
+static int read_text(struct slice value, char plus, char text[static PARAMETER_TEXT_MAX + 1])
 {
-    int n = decode(value, ' ', text, PARAMETER_TEXT_MAX);
+    int n = decode(value, plus, text, PARAMETER_TEXT_MAX);
 
     return n >= 0 && utf8_printable((struct slice){text, (size_t)n}) ? 0 : -1;
 }
@@ -225,7 +225,8 @@ static int read_value(struct exchange *x, const struct parameter *p, struct slic
                    : problem_set(&x->problem, PROBLEM_BAD_ID,
                                  "%s is not a valid id: expected " LONG_ID_RULE, p->name);
     case PARAMETER_TEXT:
-        return read_text(value, p->out) == 0
+    case PARAMETER_PERIOD:
+        return read_text(value, p->kind == PARAMETER_TEXT ? ' ' : '+', p->out) == 0
                    ? 0
                    : problem_set(&x->problem, PROBLEM_MALFORMED,
                                  "%s: expected at most %d bytes of printable UTF-8", p->name,

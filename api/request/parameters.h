@@ -14,6 +14,7 @@ enum parameter_kind {
     PARAMETER_ID,       /* char[ID_MAX + 1]: an id */
     PARAMETER_LONG_ID,  /* char[ID_MAX + 1]: the id of a transaction, player, round or game */
     PARAMETER_TEXT,     /* char[PARAMETER_TEXT_MAX + 1]: printable UTF-8, possibly empty */
+    PARAMETER_PERIOD,   /* the same, for files/period.h: an unencoded `+` is not a space */
     PARAMETER_TIME,     /* uint64_t: Unix ms of an RFC 3339 time or a UTC date, at least 1 */
     PARAMETER_END_TIME, /* the same, but a date means its last millisecond */
     PARAMETER_PAIR,     /* struct parameter_pair: two ids with a slash between them */

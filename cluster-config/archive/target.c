@@ -53,8 +53,8 @@ static int read_time(const char *text, uint64_t *time_ms, struct fault *fault)
     struct csv_date date;
     int64_t unix_ms = -1;
 
-    if (utc != NULL && csv_date_parse(text, false, &date) == 0 && date.has_time) {
-        csv_date_parse_bound(text, utc, false, &unix_ms);
+    if (utc != NULL && csv_date_parse_unambiguous(text, &date) == 0 && date.has_time) {
+        unix_ms = csv_date_start_ms(date, utc);
     }
     zone_close(utc);
     if (unix_ms < 0) {

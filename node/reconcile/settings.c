@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "statemachine/files/period.h"
+
 enum { CUTOFF_S_MAX = 86400, MARGIN_H_MAX = 366 * 24, LIMIT_MAX = 50000 };
 
 static const struct reconcile_options defaults = {
@@ -110,31 +112,23 @@ static int read_number(const char *name, const char *text, uint64_t max, uint64_
     return 0;
 }
 
-static int read_zone(const char *name, struct zone **out, struct fault *fault)
-{
-    *out = zone_open(slice_of(name));
-    return *out != NULL
-               ? 0
-               : fault_set(fault, "unknown time zone '%s'; expected a name such as Europe/Malta",
-                           name);
-}
-
 static int read_period(struct settings *s, const struct reconcile_options *o, struct fault *fault)
 {
-    static const char expected[] = "expected a date such as 2026-03-31, or an RFC 3339 time";
+    struct interval interval;
 
-    if (read_zone(o->tz, &s->zone, fault) != 0 ||
-        read_zone(either(o->file_tz, o->tz), &s->file_zone, fault) != 0) {
+    if (period_read((struct period_texts){o->from, o->to, o->tz}, PERIOD_ENDS_BEFORE, &interval,
+                    fault) != 0) {
         return -1;
     }
-    if (o->from != NULL && csv_date_parse_bound(o->from, s->zone, false, &s->from_ms) != 0) {
-        return fault_set(fault, "from is '%s'; %s", o->from, expected);
-    }
-    if (o->to != NULL && csv_date_parse_bound(o->to, s->zone, true, &s->to_ms) != 0) {
-        return fault_set(fault, "to is '%s'; %s", o->to, expected);
-    }
-    return s->from_ms < s->to_ms ? 0
-                                 : fault_set(fault, "the period is empty; from must precede to");
+    s->zone = interval.zone;
+    s->from_ms = interval.from_ms;
+    s->to_ms = interval.end_ms;
+    s->file_zone = zone_open(slice_of(either(o->file_tz, zone_name(s->zone))));
+    return s->file_zone != NULL
+               ? 0
+               : fault_set(fault,
+                           "file_tz is '%s'; expected an IANA time zone such as Europe/Malta",
+                           o->file_tz);
 }
 
 /* "B:bet,W:win" */

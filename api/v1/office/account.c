@@ -1,7 +1,10 @@
 /* A player's balances and history. Without the newer parameters both work at feature level 1. */
+#include <sys/param.h>
+
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
 #include "api/v1/render.h"
+#include "statemachine/files/period.h"
 #include "statemachine/types/command_spec.h"
 
 static void take_balance(struct listing *l, const struct listed *listed)
@@ -138,28 +141,47 @@ static int read_type(struct exchange *x, const char *name, enum command_type *ty
         command_type_name(COMMAND_WITHDRAW));
 }
 
+static int read_period(struct exchange *x, struct period_texts texts, struct list_filter *f)
+{
+    struct interval interval;
+    struct fault fault;
+
+    if (period_read(texts, PERIOD_ENDS_THROUGH, &interval, &fault) != 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "%s", fault.text);
+    }
+    zone_close(interval.zone);
+    /* To the filter, zero is no bound. */
+    f->from_ms = (uint64_t)MAX(interval.from_ms, 0);
+    f->to_ms = interval.end_ms == INT64_MAX ? 0 : (uint64_t)MAX(interval.end_ms - 1, 1);
+    return 0;
+}
+
 int handle_history(struct exchange *x)
 {
     char type[ID_MAX + 1] = "", round[ID_MAX + 1] = "", currency[ID_MAX + 1] = "";
+    char from[PARAMETER_TEXT_MAX + 1] = "", to[sizeof from] = "", tz[sizeof from] = "";
     uint64_t before = 0;
     struct listing l;
     struct list_filter *f = &l.query.list;
     const struct parameter parameters[] = {
-        {"limit", PARAMETER_LIMIT, &l.query.limit}, {"before", PARAMETER_BEFORE, &before},
-        {"next", PARAMETER_BEFORE, &before},        {"from", PARAMETER_TIME, &f->from_ms},
-        {"to", PARAMETER_END_TIME, &f->to_ms},      {"type", PARAMETER_ID, type},
-        {"round", PARAMETER_LONG_ID, round},        {"currency", PARAMETER_ID, currency},
+        {"limit", PARAMETER_LIMIT, &l.query.limit},
+        {"before", PARAMETER_BEFORE, &before},
+        {"next", PARAMETER_BEFORE, &before},
+        {"from", PARAMETER_PERIOD, from},
+        {"to", PARAMETER_PERIOD, to},
+        {"tz", PARAMETER_PERIOD, tz},
+        {"type", PARAMETER_ID, type},
+        {"round", PARAMETER_LONG_ID, round},
+        {"currency", PARAMETER_ID, currency},
     };
     bool filtered;
 
     listing_init(&l, x, LIST_HISTORY);
     if (listing_parameters(&l, BY_PROVIDER | BY_GATEWAY, parameters,
                            sizeof parameters / sizeof *parameters) != 0 ||
-        read_type(x, type, &f->type) != 0) {
+        read_type(x, type, &f->type) != 0 ||
+        read_period(x, (struct period_texts){from, to, tz}, f) != 0) {
         return -1;
-    }
-    if (f->to_ms != 0 && f->from_ms > f->to_ms) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED, "`from` is later than `to`.");
     }
     l.query.player = slice_of(x->ids[0]);
     l.query.name = slice_of(currency);

@@ -5,6 +5,8 @@
 #include <strings.h>
 #include <sys/param.h>
 
+#include "statemachine/files/period.h"
+
 enum {
     LIMIT_MAX = 10000,
     STUCK_AFTER_S_DEFAULT = 3600,
@@ -34,9 +36,9 @@ static int reject(struct exchange *x, const char *name, const char *value, const
 static int read_parameters(struct exchange *x, struct report_request *request, struct texts *texts)
 {
     const struct parameter parameters[] = {
-        {"from", PARAMETER_TEXT, texts->from},
-        {"to", PARAMETER_TEXT, texts->to},
-        {"tz", PARAMETER_TEXT, texts->tz},
+        {"from", PARAMETER_PERIOD, texts->from},
+        {"to", PARAMETER_PERIOD, texts->to},
+        {"tz", PARAMETER_PERIOD, texts->tz},
         {"group_by", PARAMETER_TEXT, texts->group_by},
         {"format", PARAMETER_TEXT, texts->format},
         {"after", PARAMETER_TEXT, texts->after},
@@ -67,53 +69,29 @@ static int read_number(struct exchange *x, const char *name, const char *text, u
     return reject(x, name, text, expected);
 }
 
-static int read_date(struct exchange *x, const char *name, const char *text, int64_t *day)
-{
-    char midnight[TIME_TEXT_MAX];
-    uint64_t unix_ms;
-
-    if (text[0] == '\0') {
-        return 0;
-    }
-    snprintf(midnight, sizeof midnight, "%.10sT00:00:00Z", text);
-    if (strlen(text) != DATE_LENGTH || time_parse(slice_of(midnight), &unix_ms) != 0) {
-        return reject(x, name, text, "a calendar date as YYYY-MM-DD, in 1970 or later");
-    }
-    *day = (int64_t)unix_ms / ZONE_DAY_MS;
-    return 0;
-}
-
 static void format_date(int64_t day, char text[static TIME_TEXT_MAX])
 {
     time_render((uint64_t)(day * ZONE_DAY_MS), text);
     text[DATE_LENGTH] = '\0';
 }
 
-static int read_period(struct exchange *x, struct report_request *request, struct texts *texts)
+static int read_period(struct exchange *x, struct report_request *request,
+                       const struct texts *texts)
 {
     struct report_query *query = &request->query;
-    char *space = strchr(texts->tz, ' ');
+    struct interval interval;
+    struct fault fault;
 
-    /* An unencoded "Etc/GMT+2" arrives with a space. */
-    if (space != NULL && space[1] >= '0' && space[1] <= '9') {
-        *space = '+';
+    if (period_read((struct period_texts){texts->from, texts->to, texts->tz}, PERIOD_WHOLE_DAYS,
+                    &interval, &fault) != 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "%s", fault.text);
     }
-    query->zone = request->zone = zone_open(slice_of(texts->tz[0] != '\0' ? texts->tz : "UTC"));
-    if (query->zone == NULL) {
-        return reject(x, "tz", texts->tz, "an IANA time zone such as Europe/Malta or UTC");
-    }
+    query->zone = request->zone = interval.zone;
     query->now_ms = (int64_t)time_now_ms();
-    if (read_date(x, "from", texts->from, &query->from_day) != 0) {
-        return -1;
-    }
-    query->to_day = MAX(query->from_day, zone_day(query->zone, query->now_ms));
-    if (read_date(x, "to", texts->to, &query->to_day) != 0) {
-        return -1;
-    }
-    if (query->from_day > query->to_day) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED, "from (%s) is after to (%s)",
-                           texts->from, texts->to);
-    }
+    query->from_day = texts->from[0] == '\0' ? 0 : zone_day(query->zone, interval.from_ms);
+    query->to_day = texts->to[0] == '\0' ? zone_day(query->zone, query->now_ms)
+                                         : zone_day(query->zone, interval.end_ms - 1);
+    query->to_day = MAX(query->from_day, query->to_day);
     if (query->type == REPORT_TRIAL_BALANCE) {
         query->from_day = 0;
     } else if (texts->from[0] != '\0') {

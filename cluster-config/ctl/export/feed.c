@@ -7,7 +7,7 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/ctl/cli/period.h"
-#include "statemachine/files/csv/date.h"
+#include "statemachine/files/period.h"
 
 enum { PAGE = 1000, POLL_MS = 250, LIST_SHARDS_MS = 5000 };
 
@@ -33,12 +33,25 @@ static int seq_before(struct ctl *ctl, int64_t unix_ms, uint64_t *seq)
     return rc;
 }
 
+static int read_period(const struct ctl *ctl, const char *from, const char *to,
+                       struct interval *interval)
+{
+    const struct period_texts texts = {from, to, ctl_option(ctl, "tz")};
+    struct fault fault;
+
+    if (period_read(texts, PERIOD_ENDS_BEFORE, interval, &fault) != 0) {
+        return ctl_fail(CTL_USAGE, "%s", fault.text);
+    }
+    zone_close(interval->zone);
+    return CTL_OK;
+}
+
 /* Sets *seq to the last entry before the range (--from) or in it (--to). */
-static int read_bound(struct export_feed *feed, const struct zone *zone, bool is_end, uint64_t *seq)
+static int read_bound(struct export_feed *feed, bool is_end, uint64_t *seq)
 {
     const char *name = is_end ? "to" : "from";
     struct ctl_period period;
-    int64_t unix_ms;
+    struct interval interval;
 
     if (ctl_period_read(feed->ctl, &period) != CTL_OK) {
         return CTL_USAGE;
@@ -57,13 +70,10 @@ static int read_bound(struct export_feed *feed, const struct zone *zone, bool is
                          "--%s is a seq, and each shard has its own; add --shard ID or give a date",
                          name);
     }
-    if (csv_date_parse_bound(text, zone, is_end, &unix_ms) != 0) {
-        return ctl_fail(
-            CTL_USAGE,
-            "--%s is \"%s\"; expected a seq, a date such as 2026-03-31 or an RFC 3339 time", name,
-            text);
+    if (read_period(feed->ctl, is_end ? NULL : text, is_end ? text : NULL, &interval) != CTL_OK) {
+        return CTL_USAGE;
     }
-    return seq_before(feed->ctl, unix_ms, seq);
+    return seq_before(feed->ctl, is_end ? interval.end_ms : interval.from_ms, seq);
 }
 
 static void select_ledger(struct export_feed *feed, size_t index)
@@ -104,12 +114,12 @@ static int list_shards(struct export_feed *feed)
     return rc == CTL_REFUSED ? CTL_OK : rc;
 }
 
-static int read_range(struct export_feed *feed, const struct zone *zone)
+static int read_range(struct export_feed *feed)
 {
     struct export_ledger *ledger = feed->current;
-    int rc = read_bound(feed, zone, false, &ledger->start_seq);
+    int rc = read_bound(feed, false, &ledger->start_seq);
 
-    rc = rc == CTL_OK ? read_bound(feed, zone, true, &ledger->last_seq) : rc;
+    rc = rc == CTL_OK ? read_bound(feed, true, &ledger->last_seq) : rc;
     ledger->position.seq = ledger->start_seq;
     if (rc == CTL_OK && ledger->start_seq > ledger->last_seq) {
         return ctl_fail(CTL_USAGE, "--from is after --to");
@@ -123,13 +133,9 @@ static int read_range(struct export_feed *feed, const struct zone *zone)
 
 int export_feed_open(struct export_feed *feed, struct ctl *ctl)
 {
-    const char *tz = ctl_flag(ctl, "tz") ? ctl_option(ctl, "tz") : "UTC";
-    struct zone *zone = zone_open(slice_of(tz));
-
     *feed = (struct export_feed){ctl, .follow = ctl_flag(ctl, "follow")};
-    if (zone == NULL) {
-        return ctl_fail(CTL_USAGE, "unknown time zone \"%s\"; expected a name such as Europe/Malta",
-                        tz);
+    if (read_period(ctl, NULL, NULL, &(struct interval){0}) != CTL_OK) {
+        return CTL_USAGE;
     }
     int rc = list_shards(feed);
     if (feed->n_shards == 0) {
@@ -140,9 +146,8 @@ int export_feed_open(struct export_feed *feed, struct ctl *ctl)
     }
     for (size_t i = feed->n_ledgers; rc == CTL_OK && i-- > 0;) {
         select_ledger(feed, i);
-        rc = read_range(feed, zone);
+        rc = read_range(feed);
     }
-    zone_close(zone);
     return rc;
 }
 

@@ -215,14 +215,12 @@ int64_t csv_date_end_ms(struct csv_date date, const struct zone *zone)
     return csv_date_start_ms(date, zone);
 }
 
-int csv_date_parse_bound(const char *text, const struct zone *zone, bool is_end, int64_t *unix_ms)
+int csv_date_parse_unambiguous(const char *text, struct csv_date *out)
 {
-    struct csv_date date, swapped;
+    struct csv_date swapped;
 
-    if (csv_date_parse(text, false, &date) != 0 || csv_date_parse(text, true, &swapped) != 0 ||
-        date.ms != swapped.ms) {
-        return -1;
-    }
-    *unix_ms = is_end ? csv_date_end_ms(date, zone) : csv_date_start_ms(date, zone);
-    return 0;
+    return csv_date_parse(text, false, out) == 0 && csv_date_parse(text, true, &swapped) == 0 &&
+                   out->ms == swapped.ms
+               ? 0
+               : -1;
 }

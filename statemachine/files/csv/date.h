@@ -23,7 +23,7 @@ int64_t csv_date_start_ms(struct csv_date date, const struct zone *zone);
 /* The exclusive end: a date without a time includes its whole day. */
 int64_t csv_date_end_ms(struct csv_date date, const struct zone *zone);
 
-/* Parses a period's bound, which must not depend on the order of day and month. Returns 0 or -1. */
-int csv_date_parse_bound(const char *text, const struct zone *zone, bool is_end, int64_t *unix_ms);
+/* Parses a date that does not depend on the order of day and month. Returns 0 or -1. */
+int csv_date_parse_unambiguous(const char *text, struct csv_date *out);
 
 #endif

@@ -142,3 +142,23 @@ test('rounds end alike whether or not their bets are already indexed', async () 
     rounds.map((i) => [i % 5 && i % 2, i % 5 && i % 3, i % 7 === 0].filter(Boolean).length),
   );
 });
+
+test('a history, a report and an export read a period alike', async () => {
+  const bets = (await cluster.ledger()).filter((entry) => entry.type === 'bet');
+  const dayOf = (timeZone, at) => new Date(at).toLocaleDateString('sv-SE', { timeZone });
+  // These zones are 25 hours apart, so the second one's date has no bets in the first.
+  const day = dayOf('Pacific/Pago_Pago', bets.at(-1).at);
+  for (const tz of ['Pacific/Kiritimati', 'Pacific/Pago_Pago']) {
+    const period = { from: day, to: day, tz };
+    const expected = bets.filter((bet) => dayOf(tz, bet.at) === day).length;
+    const query = new URLSearchParams({ ...period, type: 'bet', limit: 1000 });
+    const history = await cluster.ok('auditor', 'GET', `/v1/players/alice/transactions?${query}`);
+    const options = Object.entries(period).flatMap(([name, value]) => [`--${name}`, value]);
+    const exported = await cluster.ctlOk('export', '--format', 'jsonl', ...options);
+    const [row] = await allRows(node, 'ggr', period);
+    assert.deepEqual(
+      [history.transactions.length, exported.split('"type":"bet"').length - 1, row?.bet_count ?? 0],
+      [expected, expected, expected],
+    );
+  }
+});

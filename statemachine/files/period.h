@@ -1,0 +1,31 @@
+/* Reads `from`, `to` and `tz`, so that the same parameters select the same entries in a history, a
+ * report, a reconciliation and an export. Any thread; never used by apply. */
+#ifndef FLORIN_FILES_PERIOD_H
+#define FLORIN_FILES_PERIOD_H
+
+#include "statemachine/base/report.h"
+#include "statemachine/base/zone.h"
+
+/* NULL or empty: the period is open at that end, or the zone is UTC. */
+struct period_texts {
+    const char *from, *to, *tz;
+};
+
+/* A date in `to` always includes its whole day. These differ in what a time of day means. */
+enum period_times {
+    PERIOD_WHOLE_DAYS,   /* it is an error */
+    PERIOD_ENDS_BEFORE,  /* the period ends just before it */
+    PERIOD_ENDS_THROUGH, /* the period includes its millisecond */
+};
+
+struct interval {
+    struct zone *zone;       /* the caller closes it */
+    int64_t from_ms, end_ms; /* Unix ms, from_ms <= time < end_ms; 0 and INT64_MAX if open */
+};
+
+/* Takes the forms of csv/date.h that do not depend on the order of day and month.
+ * Returns 0 with an interval that is not empty, or -1 with a NULL zone. */
+int period_read(struct period_texts texts, enum period_times times, struct interval *out,
+                struct fault *fault);
+
+#endif
