@@ -39,7 +39,7 @@ static int fetch(struct ctl *ctl, const char *file, struct backup_seal *seal)
 
 static int ctl_backup(struct ctl *ctl, char **args, int n_args)
 {
-    struct backup_seal seal;
+    struct backup_seal seal = {0};
     int rc;
 
     (void)n_args;
