@@ -2,7 +2,7 @@
  *
  * Each page is one transaction: a compare-and-set of the stored position, then COPY of its entries
  * and postings. After a lost connection or a lost race with another exporter, the stored position
- * says where to continue. */
+ * says where to continue. No setting outlasts a transaction, so a pool can share the connection. */
 #include "cluster-config/ctl/export/export.h"
 
 #include <inttypes.h>
@@ -19,6 +19,7 @@ enum {
 struct sink {
     struct export_feed *feed;
     const char *schema;
+    char *quoted_schema;
     PGconn *db;
     PGresult *result; /* of the last statement */
     struct bytes text, scratch;
@@ -63,6 +64,19 @@ static int execute(struct sink *s, const char *sql)
     return take_result(s, PQexec(s->db, sql));
 }
 
+/* Executes the first statements of a transaction, which ends with them unless they include BEGIN.
+ * The idle timeout frees the position's lock if an exporter's host disappears in a transaction. */
+static int execute_first(struct sink *s, const char *statements)
+{
+    char sql[2 * SQL_MAX];
+
+    snprintf(
+        sql, sizeof sql,
+        "SET LOCAL search_path = %s; SET LOCAL idle_in_transaction_session_timeout = '1min'; %s",
+        s->quoted_schema, statements);
+    return execute(s, sql);
+}
+
 static void append_columns(struct bytes *out, const struct export_column *columns, bool with_types)
 {
     for (const struct export_column *c = columns; c->name != NULL; c++) {
@@ -73,14 +87,14 @@ static void append_columns(struct bytes *out, const struct export_column *column
     }
 }
 
-static int create_tables(struct sink *s, bool has_schema, const char *quoted_schema)
+static int create_tables(struct sink *s, bool has_schema)
 {
     struct bytes *sql = &s->text;
 
     bytes_clear(sql);
     if (!has_schema) {
         append(sql, "CREATE SCHEMA ");
-        append(sql, quoted_schema);
+        append(sql, s->quoted_schema);
     }
     append(sql, "; CREATE TABLE entries (");
     append_columns(sql, export_entry_columns, true);
@@ -94,27 +108,17 @@ static int create_tables(struct sink *s, bool has_schema, const char *quoted_sch
     return execute(s, (const char *)sql->base);
 }
 
-/* Creates only what is missing, so an existing export needs no CREATE privilege. The idle timeout
- * frees the position's lock if an exporter's host disappears in a transaction. */
+/* Creates only what is missing, so an existing export needs no CREATE privilege. */
 static int prepare_schema(struct sink *s)
 {
-    char *schema = PQescapeIdentifier(s->db, s->schema, strlen(s->schema));
-    char sql[SQL_MAX];
+    int rc =
+        execute_first(s, "BEGIN; SELECT pg_advisory_xact_lock(hashtext('florin export'));"
+                         "SELECT (SELECT oid FROM pg_namespace WHERE nspname = current_schema()),"
+                         " to_regclass('export_position')");
 
-    if (schema == NULL) {
-        return failed(s);
-    }
-    snprintf(sql, sizeof sql,
-             "BEGIN; SELECT pg_advisory_xact_lock(hashtext('florin export'));"
-             "SET search_path = %s; SET idle_in_transaction_session_timeout = '1min';"
-             "SELECT (SELECT oid FROM pg_namespace WHERE nspname = current_schema()),"
-             " to_regclass('export_position')",
-             schema);
-    int rc = execute(s, sql);
     if (rc == CTL_OK && PQgetisnull(s->result, 0, 1)) {
-        rc = create_tables(s, !PQgetisnull(s->result, 0, 0), schema);
+        rc = create_tables(s, !PQgetisnull(s->result, 0, 0));
     }
-    PQfreemem(schema);
     return rc == CTL_OK ? execute(s, "COMMIT") : rc;
 }
 
@@ -142,7 +146,7 @@ static int load_position(struct sink *s, struct export_ledger *ledger)
              ", NULL, now()) ON CONFLICT DO NOTHING;"
              "SELECT seq, hash FROM export_position WHERE shard = '%s'",
              ledger->shard, ledger->start_seq, ledger->shard);
-    int rc = execute(s, sql);
+    int rc = execute_first(s, sql);
 
     if (rc != CTL_OK || read_position(s, &ledger->position)) {
         return rc;
@@ -238,7 +242,7 @@ static int store_page(struct sink *s, const json_t *entries)
              ", hash = '%s', updated_at = now() WHERE shard = '%s' AND seq = %" PRIu64,
              p->seq, sodium_bin2hex(hex, sizeof hex, p->hash, HASH_BYTES), s->feed->current->shard,
              p->seq - json_array_size(entries));
-    int rc = execute(s, sql);
+    int rc = execute_first(s, sql);
     if (rc == CTL_OK && strcmp(PQcmdTuples(s->result), "1") != 0) {
         rc = execute(s, "ROLLBACK");
         return rc == CTL_OK ? load_position(s, s->feed->current) : rc;
@@ -255,7 +259,7 @@ static int store_page(struct sink *s, const json_t *entries)
 
 static int check_shards(struct sink *s)
 {
-    int rc = execute(s, "SELECT shard FROM export_position WHERE hash IS NOT NULL");
+    int rc = execute_first(s, "SELECT shard FROM export_position WHERE hash IS NOT NULL");
 
     for (int row = 0; rc == CTL_OK && row < PQntuples(s->result); row++) {
         rc = export_feed_check_shard(s->feed, PQgetvalue(s->result, row, 0));
@@ -280,7 +284,7 @@ static void show_last_match(struct sink *s)
                  "SELECT seq, hash FROM entries WHERE shard = '%s' AND seq BETWEEN %" PRIu64
                  " AND %" PRIu64 " ORDER BY seq LIMIT 1",
                  ledger->shard, middle, high);
-        if (execute(s, sql) != CTL_OK ||
+        if (execute_first(s, sql) != CTL_OK ||
             (read_position(s, &row) && export_feed_contains(s->feed, &row, &contains) != CTL_OK)) {
             return;
         }
@@ -355,7 +359,10 @@ int export_to_postgres(struct export_feed *feed, const char *url)
         return ctl_fail(CTL_USAGE, "--schema must have 1 to %d bytes", SCHEMA_NAME_MAX);
     }
     s.db = PQconnectdbParams(keys, values, 1);
-    if (PQstatus(s.db) != CONNECTION_OK) {
+    s.quoted_schema = PQstatus(s.db) == CONNECTION_OK
+                          ? PQescapeIdentifier(s.db, s.schema, strlen(s.schema))
+                          : NULL;
+    if (s.quoted_schema == NULL) {
         failed(&s); /* probably a wrong URL, so even --follow gives up */
     } else {
         while ((rc = run_session(&s)) == RECONNECT) {
@@ -365,6 +372,7 @@ int export_to_postgres(struct export_feed *feed, const char *url)
     }
     ctl_progress_end(&s.progress);
     PQclear(s.result);
+    PQfreemem(s.quoted_schema);
     PQfinish(s.db);
     bytes_release(&s.text);
     bytes_release(&s.scratch);

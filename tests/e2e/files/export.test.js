@@ -75,15 +75,16 @@ test('a changed or missing entry stops the export and leaves no file', async () 
   }
 });
 
-function follow() {
+function follow(url = postgres.url, ...options) {
   const args = [
     '--pdeathsig',
     'KILL',
     `${BUILD}/florinctl`,
     'export',
     '--postgres',
-    postgres.url,
+    url,
     '--follow',
+    ...options,
   ];
   exporters.push(spawn('setpriv', args, { env: cluster.env, stdio: 'ignore' }));
   return exporters.at(-1);
@@ -162,4 +163,25 @@ test('an export resumes, but not on a ledger that lacks its last entry', async (
     assert.equal(code, 1);
     assert.match(stderr, /another cluster or was restored/);
   }
+});
+
+test('an export shares a pooled connection with other clients', async () => {
+  const pooled = await postgres.pool();
+  const settings = () =>
+    postgres.query('SHOW search_path; SHOW idle_in_transaction_session_timeout', pooled);
+  const exportedAll = () =>
+    waitFor('the pooled export', async () => {
+      const seq = await postgres.query('SELECT seq FROM pooled.export_position');
+      return Number(seq) === bets + 3;
+    });
+  const before = await settings();
+  const exporter = follow(pooled, '--schema', 'pooled');
+  await exportedAll();
+  assert.equal(await settings(), before);
+
+  await postgres.query('DISCARD ALL', pooled);
+  await play(10);
+  await exportedAll();
+  assert.equal(exporter.exitCode, null);
+  assert.equal(Number(await postgres.query('SELECT count(*) FROM pooled.entries')), bets + 3);
 });

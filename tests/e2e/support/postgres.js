@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -10,7 +10,7 @@ import { run, waitFor } from './util.js';
 
 const VERSIONS = '/usr/lib/postgresql';
 
-/** Resolves to { url, query, script, kill, start, stop }. */
+/** Resolves to { url, query, script, pool, kill, start, stop }. */
 export async function startPostgres() {
   const bin = join(VERSIONS, String(Math.max(...readdirSync(VERSIONS).map(Number))), 'bin');
   const dir = mkdtempSync(join(tmpdir(), 'florin-pg.'));
@@ -19,11 +19,11 @@ export async function startPostgres() {
   const isRoot = process.getuid() === 0;
   const user = isRoot ? ['--reuid', 'nobody', '--regid', 'nogroup', '--clear-groups'] : [];
   const program = (name) => [...user, '--pdeathsig', 'QUIT', join(bin, name), '-D', 'data'];
-  let server, exited;
+  let server, exited, pooler;
 
   /** Resolves to the output of psql, unaligned and without a header. */
-  async function query(sql) {
-    const result = await run(join(bin, 'psql'), ['-XAt', '-c', sql, url]);
+  async function query(sql, at = url) {
+    const result = await run(join(bin, 'psql'), ['-XAt', '-c', sql, at]);
     assert.equal(result.code, 0, result.stderr);
     return result.stdout.trim();
   }
@@ -46,12 +46,27 @@ export async function startPostgres() {
       return query('SELECT 1');
     });
 
+  /** Starts PgBouncer in transaction mode with one server connection, and resolves to its URL. */
+  async function pool() {
+    const pooled = `${url}&port=6432`;
+    writeFileSync(
+      join(dir, 'pgbouncer.ini'),
+      `[databases]\npostgres = host=${dir} user=florin\n[pgbouncer]\nunix_socket_dir = ${dir}\n` +
+        'auth_type = any\npool_mode = transaction\ndefault_pool_size = 1\n',
+    );
+    const args = [...user, '--pdeathsig', 'QUIT', '/usr/sbin/pgbouncer', 'pgbouncer.ini'];
+    pooler = spawn('setpriv', args, { cwd: dir, stdio: 'ignore' });
+    await waitFor('PgBouncer', () => query('SELECT 1', pooled));
+    return pooled;
+  }
+
   function kill(signal = 'SIGKILL') {
     server?.kill(signal);
     return exited;
   }
 
   async function stop() {
+    pooler?.kill('SIGKILL');
     await kill('SIGQUIT');
     rmSync(dir, { recursive: true, force: true });
   }
@@ -61,5 +76,5 @@ export async function startPostgres() {
   const created = await run('setpriv', [...program('initdb'), ...options], { cwd: dir });
   assert.equal(created.code, 0, created.stderr);
   await start();
-  return { url, query, script, kill, start, stop };
+  return { url, query, script, pool, kill, start, stop };
 }
