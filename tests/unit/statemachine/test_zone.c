@@ -35,6 +35,20 @@ static void opens_only_iana_names(void **state)
     }
 }
 
+static void opens_former_names(void **state)
+{
+    static const char *const names[] = {"Asia/Calcutta", "America/Indianapolis", "US/Eastern"};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        struct zone *zone = zone_open(slice_of(names[i]));
+
+        assert_non_null(zone);
+        assert_string_equal(zone_name(zone), names[i]);
+        zone_close(zone);
+    }
+}
+
 static void resolves_gaps_and_repeats(void **state)
 {
     struct zone *malta = zone_open(slice_of("Europe/Malta"));
@@ -95,6 +109,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(opens_only_iana_names),
+        cmocka_unit_test(opens_former_names),
         cmocka_unit_test(resolves_gaps_and_repeats),
         cmocka_unit_test(days_agree_with_libc),
     };
