@@ -343,7 +343,7 @@ paths:
         - $ref: "#/components/parameters/PageAfter"
         - $ref: "#/components/parameters/PageNext"
         - $ref: "#/components/parameters/Prefix"
-        - {name: status, in: query, description: "Default: all.", schema: {type: string, enum: [active, blocked, self_excluded, closed, frozen, all]}}
+        - {name: status, in: query, description: "Default: all. `closed_with_funds` (feature level 3) lists closed accounts that have a balance or a debt.", schema: {type: string, enum: [active, blocked, self_excluded, closed, frozen, closed_with_funds, all]}}
       responses:
         "200":
           description: A page. It can be short or empty and still have a `next`.
@@ -1299,7 +1299,7 @@ paths:
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {name: gateway, in: query, schema: {$ref: "#/components/schemas/Id"}}
-        - {name: status, in: query, schema: {type: string, enum: [open, assigned, refunded, all], default: open}}
+        - {name: status, in: query, description: "`unresolved` (feature level 3) lists the open payments and those with an `unconfirmed_refund`.", schema: {type: string, enum: [open, unresolved, assigned, refunded, all], default: open}}
         - {name: after, in: query, description: The `next` value of the previous page., schema: {type: string}}
         - {$ref: "#/components/parameters/Limit"}
       responses:
@@ -2749,6 +2749,7 @@ components:
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}
         provider: {$ref: "#/components/schemas/Id"}
         settled_by: {type: string}
+        unallocated: {type: string, description: "For staff: the id of the unallocated payment that this rejected deposit, house entry or assignment belongs to."}
         related: {type: array, items: {$ref: "#/components/schemas/Entry"}, description: "For staff: the entries that name this one."}
         debit: {type: string}
         credit: {type: string}
@@ -3271,6 +3272,7 @@ components:
         named_player: {type: string, description: "The player that the gateway reported."}
         player: {type: string, description: "The player that it was assigned to."}
         deposit: {type: string, description: "The id of the assignment's deposit."}
+        entries: {type: array, items: {$ref: "#/components/schemas/Entry"}, description: "Only in the lookup, from feature level 3: its entries in `house:unallocated` on this shard that were booked at that level."}
         seq: {type: integer}
         at: {type: string, format: date-time}
         shard: {$ref: "#/components/schemas/ShardId"}

@@ -115,7 +115,12 @@ static int read_reason(const struct field *f, const struct value *value, struct 
                        struct problem *problem)
 {
     *out = value_text(value);
-    return reason_valid(*out) ? 0 : field_wrong(f, "one line of text, 1 to 500 bytes", problem);
+    return reason_valid(*out)
+               ? 0
+               : field_wrong(
+                     f,
+                     "one line of text, 1 to 500 bytes, without tabs or other control characters",
+                     problem);
 }
 
 static int read_password(const struct field *f, const struct value *value, struct slice *out,

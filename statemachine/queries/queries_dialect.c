@@ -204,8 +204,7 @@ static int list_payments(struct reading *r)
                                 r->fault)) >= 0) {
         gateway = id_copy(payment.gateway, last_gateway);
         id = id_copy(payment.id, last_id);
-        if (rc != HANDOVER_SENT &&
-            (q->seq == UNALLOCATED_ANY || q->seq == unallocated_status(&payment))) {
+        if (rc != HANDOVER_SENT && unallocated_matches(&payment, q->seq)) {
             bytes_append_u8(r->out, 1);
             bytes_append(r->out, value.base, value.len);
             listed++;

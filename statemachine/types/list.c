@@ -23,6 +23,7 @@ const char *item_state_name(enum item_state state)
         [ITEM_VOIDED] = "voided",
         [ITEM_OPEN] = "open",
         [ITEM_REJECTED] = "rejected",
+        [ITEM_CLOSED_WITH_FUNDS] = "closed_with_funds",
     };
 
     return names[state];

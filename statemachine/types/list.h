@@ -54,6 +54,7 @@ enum item_state {
     ITEM_VOIDED,
     ITEM_OPEN,
     ITEM_REJECTED,
+    ITEM_CLOSED_WITH_FUNDS, /* only as a filter of players; level 3 */
     ITEM_STATES
 };
 

@@ -1,6 +1,7 @@
 #include "statemachine/types/query.h"
 
 #include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/level.h"
 #include "statemachine/types/texts.h"
 
@@ -75,6 +76,10 @@ unsigned query_level(const struct query *q)
 
     if (spec->local || q->list.local) {
         return FEATURE_LEVEL_1;
+    }
+    if (q->list.state == ITEM_CLOSED_WITH_FUNDS ||
+        (q->type == QUERY_UNALLOCATED && q->seq == UNALLOCATED_UNRESOLVED)) {
+        return FEATURE_LEVEL_3;
     }
     if (spec->level == FEATURE_LEVEL_1 &&
         (id_is_long(q->id) || id_is_long(q->player) || id_is_long(q->name))) {

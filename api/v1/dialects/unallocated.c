@@ -6,6 +6,7 @@
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/dialects/handlers.h"
+#include "api/v1/office/listing.h"
 #include "api/v1/render.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/dialect/payment.h"
@@ -16,9 +17,11 @@ enum { PAGE_DEFAULT = 100 };
 static const char *const statuses[] = {[UNALLOCATED_ANY] = "all",
                                        [UNALLOCATED_OPEN] = "open",
                                        [UNALLOCATED_ASSIGNED] = "assigned",
-                                       [UNALLOCATED_REFUNDED] = "refunded"};
+                                       [UNALLOCATED_REFUNDED] = "refunded",
+                                       [UNALLOCATED_UNRESOLVED] = "unresolved"};
 
-static void write_payment(struct exchange *x, struct cursor *in)
+/* Writes the members, without the braces. */
+static void put_payment(struct exchange *x, struct cursor *in)
 {
     struct writer *w = &x->w;
     struct unallocated payment = unallocated_take(in);
@@ -28,7 +31,6 @@ static void write_payment(struct exchange *x, struct cursor *in)
         return;
     }
     time_render(payment.at_ms, at);
-    writer_open_map(w);
     writer_put_text(w, "id", payment.id);
     writer_put_text(w, "gateway", payment.gateway);
     writer_put_string(w, "status", statuses[unallocated_status(&payment)]);
@@ -43,14 +45,13 @@ static void write_payment(struct exchange *x, struct cursor *in)
     routing_put_shard(x);
     writer_put_u64(w, "seq", payment.seq);
     writer_put_string(w, "at", at);
-    writer_close_map(w);
 }
 
 /* A cursor is "GATEWAY/ID". With several shards, "SHARD/" precedes it. */
 enum { CURSOR_MAX = sizeof "255/" + SHORT_ID_MAX + 1 + ID_MAX };
 
-/* Writes the payments of x->shard and deducts them from the limit, or the one payment that a query
- * without a limit names. Sets `next` if the shard has more. */
+/* Writes the payments of x->shard and deducts them from the limit, or the members of the one
+ * payment that a query without a limit names. Sets `next` if the shard has more. */
 static int write_payments(struct exchange *x, struct query *q, char next[static CURSOR_MAX])
 {
     struct ticket *held;
@@ -61,10 +62,12 @@ static int write_payments(struct exchange *x, struct query *q, char next[static 
     }
     struct cursor in = cursor_of(answer.payload.base, answer.payload.len);
     if (q->limit == 0) {
-        write_payment(x, &in);
+        put_payment(x, &in);
     } else {
         for (; cursor_u8(&in) == 1; q->limit--) {
-            write_payment(x, &in);
+            writer_open_map(&x->w);
+            put_payment(x, &in);
+            writer_close_map(&x->w);
         }
         struct slice gateway = text_take_id(&in), id = text_take_long_id(&in);
         if (id.len > 0) {
@@ -133,9 +136,9 @@ int handle_unallocated_list(struct exchange *x)
         return -1;
     }
     while (strcmp(status, statuses[q.seq]) != 0) {
-        if (++q.seq > UNALLOCATED_REFUNDED) {
+        if (++q.seq > UNALLOCATED_UNRESOLVED) {
             return problem_set(&x->problem, PROBLEM_MALFORMED,
-                               "status: expected open, assigned, refunded or all");
+                               "status: expected open, unresolved, assigned, refunded or all");
         }
     }
     q.principal = slice_of(gateway);
@@ -149,12 +152,34 @@ int handle_unallocated_list(struct exchange *x)
     return write_page(x, &q);
 }
 
-static int respond_with_payment(struct exchange *x, struct slice gateway)
+/* The ledger lists a payment's house entries from level 3. */
+static int put_entries(struct exchange *x, const struct query *payment)
+{
+    struct gate_view view;
+    struct listing l;
+
+    gate_view(x->api->gate, &view);
+    if (view.feature_level < FEATURE_LEVEL_3) {
+        return 0;
+    }
+    listing_init(&l, x, LIST_HOUSE_ENTRIES);
+    l.query.principal = payment->principal;
+    l.query.id = payment->id;
+    l.query.limit = QUERY_RECORDS_MAX;
+    return listing_write(&l, "entries", listing_write_entry);
+}
+
+static int respond_with_payment(struct exchange *x, struct slice gateway, bool with_entries)
 {
     char unused[CURSOR_MAX];
     struct query q = {QUERY_UNALLOCATED, .principal = gateway, .id = slice_of(x->ids[0])};
 
-    return write_payments(x, &q, unused);
+    writer_open_map(&x->w);
+    if (write_payments(x, &q, unused) != 0 || (with_entries && put_entries(x, &q) != 0)) {
+        return -1;
+    }
+    writer_close_map(&x->w);
+    return 0;
 }
 
 int handle_unallocated(struct exchange *x)
@@ -167,7 +192,7 @@ int handle_unallocated(struct exchange *x)
     if (gateway[0] == '\0') {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "missing parameter: gateway");
     }
-    return respond_with_payment(x, slice_of(gateway));
+    return respond_with_payment(x, slice_of(gateway), true);
 }
 
 static int resolve(struct exchange *x, enum payment_event event)
@@ -191,7 +216,7 @@ static int resolve(struct exchange *x, enum payment_event event)
         return -1;
     }
     ticket_release(held);
-    return respond_with_payment(x, c.principal);
+    return respond_with_payment(x, c.principal, false);
 }
 
 int handle_unallocated_assign(struct exchange *x)

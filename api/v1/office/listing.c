@@ -178,8 +178,9 @@ static bool spans_shards(const struct listing *l)
 {
     enum list_kind kind = l->query.list.kind;
 
-    return kind == LIST_PLAYERS || (l->query.player.len == 0 && l->x->route->scope != ON_HOME &&
-                                    kind != LIST_RECORD && kind != LIST_REFERENCES);
+    return kind == LIST_PLAYERS ||
+           (l->query.player.len == 0 && l->x->route->scope != ON_HOME && kind != LIST_RECORD &&
+            kind != LIST_REFERENCES && kind != LIST_HOUSE_ENTRIES);
 }
 
 int listing_run(struct listing *l, listing_visit_fn *visit)

@@ -6,7 +6,7 @@
 #include "api/v1/office/office.h"
 #include "api/v1/render.h"
 
-enum { STATES_MAX = 5 };
+enum { STATES_MAX = 6 };
 
 struct list_spec {
     const char *member;
@@ -115,9 +115,10 @@ static void write_session(struct listing *l, const struct listed *listed)
 
 int handle_player_list(struct exchange *x)
 {
-    static const struct list_spec spec = {
-        "players", LIST_PLAYERS, listing_write_player,
-        .states = {ITEM_ACTIVE, ITEM_BLOCKED, ITEM_SELF_EXCLUDED, ITEM_CLOSED, ITEM_FROZEN}};
+    static const struct list_spec spec = {"players", LIST_PLAYERS, listing_write_player,
+                                          .states = {ITEM_ACTIVE, ITEM_BLOCKED, ITEM_SELF_EXCLUDED,
+                                                     ITEM_CLOSED, ITEM_FROZEN,
+                                                     ITEM_CLOSED_WITH_FUNDS}};
 
     return handle_list(x, &spec);
 }

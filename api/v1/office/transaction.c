@@ -3,6 +3,7 @@
 
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
+#include "api/v1/office/payment_link.h"
 #include "api/v1/render.h"
 
 struct lookup {
@@ -186,7 +187,7 @@ static int put_transaction(struct lookup *lookup, const struct record *r)
         return -1;
     }
     writer_put_given(&l->x->w, "settled_by", slice_of(lookup->settled_by));
-    return 0;
+    return lookup->staff ? payment_link_put(l, r) : 0;
 }
 
 static int next_record(struct exchange *x, struct answer *a, struct record *r)

@@ -12,6 +12,22 @@ static int add_player(struct step *step, struct slice name, const struct player 
     return 0;
 }
 
+/* Whether the player and the house owe each other anything: 1, 0 or -1. */
+static int has_funds(const struct step *step, struct slice name, const struct player *p)
+{
+    for (uint8_t i = 0; i < p->n_held; i++) {
+        struct purse purse;
+
+        if (state_purse(step->state, name, p->held[i], &purse, step->fault) < 0) {
+            return -1;
+        }
+        if (purse.balance_minor != purse.debt_minor || purse_held(&purse) != 0) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
 static int player_row(struct step *step, struct slice name)
 {
     static const enum item_state states[] = {
@@ -24,6 +40,11 @@ static int player_row(struct step *step, struct slice name)
 
     if (state_player(step->state, name, &p, step->fault) != 1) {
         return -1;
+    }
+    if (step->filter->state == ITEM_CLOSED_WITH_FUNDS) {
+        int rc = p.closed ? has_funds(step, name, &p) : 0;
+
+        return rc == 1 ? add_player(step, name, &p) : rc;
     }
     if (step_wants_state(step, states[player_status_at(&p, step->state->clock_ms)]) ||
         (p.frozen && step_wants_state(step, ITEM_FROZEN))) {

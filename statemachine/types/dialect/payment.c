@@ -52,6 +52,14 @@ enum unallocated_status unallocated_status(const struct unallocated *payment)
     return payment->player.len > 0 ? UNALLOCATED_ASSIGNED : UNALLOCATED_REFUNDED;
 }
 
+bool unallocated_matches(const struct unallocated *payment, uint64_t filter)
+{
+    if (filter == UNALLOCATED_UNRESOLVED) {
+        return payment->remaining_minor > 0 || payment->unconfirmed_minor > 0;
+    }
+    return filter == UNALLOCATED_ANY || filter == unallocated_status(payment);
+}
+
 void unallocated_append(struct bytes *out, const struct unallocated *payment)
 {
     text_append(out, payment->gateway);

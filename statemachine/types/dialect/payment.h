@@ -39,6 +39,7 @@ enum unallocated_status {
     UNALLOCATED_OPEN = 1,
     UNALLOCATED_ASSIGNED = 2,
     UNALLOCATED_REFUNDED = 3,
+    UNALLOCATED_UNRESOLVED = 4, /* only as a filter, at level 3: open or an unconfirmed refund */
 };
 
 struct unallocated {
@@ -63,6 +64,7 @@ bool payment_command_hint(const struct command *c, struct capture_hint *hint);
 unsigned payment_command_level(const struct command *c);
 
 enum unallocated_status unallocated_status(const struct unallocated *payment);
+bool unallocated_matches(const struct unallocated *payment, uint64_t filter);
 
 void unallocated_append(struct bytes *out, const struct unallocated *payment);
 /* Sets in->failed on malformed input. */
