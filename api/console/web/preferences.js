@@ -1,4 +1,4 @@
-// The theme and the time zone, which are all that the console keeps in localStorage.
+// The theme and the time zone.
 /** @import {Params} from './lib/types.js' */
 import { h } from './lib/dom.js';
 import { refresh, remember } from './lib/router.js';

@@ -16,6 +16,7 @@ import { reportsPage } from './pages/reports.js';
 import { roundPage } from './pages/round.js';
 import { searchPage } from './pages/search.js';
 import { transactionPage } from './pages/transaction.js';
+import { unallocatedPage } from './pages/unallocated.js';
 
 /**
  * @typedef {object} Route
@@ -42,6 +43,7 @@ export const ROUTES = [
   { name: 'player', render: playerPage, parent: 'players' },
   { name: 'round', render: roundPage, parent: 'players' },
   { name: 'transaction', render: transactionPage, parent: 'players' },
+  { name: 'unallocated', render: unallocatedPage, parent: 'attention' },
   { name: 'provider', render: providerPage, parent: 'providers' },
   { name: 'gateway', render: gatewayPage, parent: 'providers' },
 ];

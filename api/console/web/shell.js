@@ -117,7 +117,7 @@ export function startShell() {
   const indicator = h('a', { href: href('cluster'), title: 'Cluster status' });
   const banner = div('slot');
   const preferences = button('', editPreferences, 'quiet');
-  preferences.title = preferences.ariaLabel = 'Preferences';
+  preferences.title = 'Preferences';
 
   fill(document.body, div('shell',
     button('Skip to content', () => main.focus(), 'skip'),
@@ -132,6 +132,7 @@ export function startShell() {
     document.title = [params.id, label(page), 'Florin'].filter(Boolean).join(' · ');
     fill(nav, navigation(ROUTES.find(({ name }) => name === page)?.parent ?? page));
     fill(preferences, icon('settings'), zone());
+    preferences.ariaLabel = `Preferences: ${zone()}`;
     fill(main, pending && notice('warn', `“${pending.title}” has an unknown outcome.`,
       button('Resolve', resolveOutbox, 'small')), renderPage());
     if (event.newURL) { // a navigation, not a refresh
@@ -139,6 +140,9 @@ export function startShell() {
       scrollTo(0, 0);
     }
     main.focus({ preventScroll: true });
+  });
+  addEventListener('click', ({ target }) => { // a link to the current page reads it again
+    if (target instanceof Element && target.closest('a')?.href === location.href) refresh();
   });
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', refresh); // redraws charts
   refresh();

@@ -68,7 +68,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     ['round', { id: win.round, ...scope }],
     ['provider', { id: 'hub88' }],
     ['gateway', { id: 'stripe' }],
-    ...['held-wins', 'stuck-rounds', 'unallocated', 'withdrawals'].map((queue) =>
+    ...['held-wins', 'stuck-rounds', 'unallocated', 'withdrawals', 'closed-accounts'].map((queue) =>
       ['attention', { queue }]),
     ...reports.map((name) => ['reports', { name }]),
     ['audit'],
@@ -175,7 +175,7 @@ test('support works through what needs attention', async (t) => {
   await tab.follow('Unallocated payments');
   await tab.perform('Assign', { Player: 'player-1046', Reason: 'Typo' }, row('Unknown player'));
   await tab.perform('Refund', { Reason: 'Over the limit' }, row('Limit reached'));
-  await tab.see('No unallocated payments');
+  await tab.see('Refund unconfirmed');
   assert.equal((await funds('player-1046')).balance, '65.00000');
 
   await tab.open('attention', { queue: 'stuck-rounds', age: 0 });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
+import axe from 'axe-core';
 import { chromium } from 'playwright-core';
 
 import { BUILD } from '../support/cluster.js';
@@ -33,6 +34,7 @@ class Tab {
 
   constructor(page, node) {
     this.page = page;
+    this.node = node;
     this.base = `${node.url}/console/`;
     this.main = page.getByRole('main');
     this.dialog = page.getByRole('dialog');
@@ -122,6 +124,37 @@ class Tab {
     return { name: file.suggestedFilename(), path: await file.path() };
   }
 
+  /** A second tab of the same browser profile, signed in with this key. */
+  async another(key) {
+    const tab = new Tab(await this.page.context().newPage(), this.node);
+    await tab.page.goto(`${tab.base}#/search`);
+    const form = tab.page.getByLabel('API key', { exact: true });
+    await form.or(tab.page.locator('.shell')).waitFor();
+    if (await form.count()) await tab.signIn(key);
+    await tab.loaded();
+    return tab;
+  }
+
+  /** Checks the page with axe-core in both themes. SCREENSHOTS=DIR also saves pictures. */
+  async look(name) {
+    if (!(await this.page.evaluate(() => 'axe' in globalThis))) await this.page.evaluate(axe.source);
+    for (const theme of ['dark', 'light']) {
+      const found = await this.page.evaluate(async (chosen) => {
+        document.documentElement.dataset.theme = chosen;
+        const only = chosen === 'dark' && { runOnly: ['color-contrast', 'link-in-text-block'] };
+        const options = { preload: false, resultTypes: ['violations'], ...only };
+        return (await globalThis.axe.run(options)).violations;
+      }, theme);
+      if (process.env.SCREENSHOTS) {
+        const path = join(process.env.SCREENSHOTS, `${name}-${theme}.png`);
+        await this.page.screenshot({ path, fullPage: true, caret: 'initial' });
+      }
+      const serious = found.filter(({ impact }) => ['serious', 'critical'].includes(impact));
+      assert.deepEqual(serious.flatMap(({ id, nodes }) =>
+        nodes.map(({ html, failureSummary }) => `${name}, ${theme}, ${id}: ${html} ${failureSummary}`)), []);
+    }
+  }
+
   /** Chromium logs each failed request. A 503 is normal in an election, and is retried. */
   assertNoErrors(expected = /^$/) {
     const isExpected = (error) => /status of 503/.test(error) || expected.test(error);
@@ -132,7 +165,7 @@ class Tab {
 /** A browser tab with storage of its own, signed in unless `role` is null. */
 export async function openTab(browser, node, role) {
   const options = { viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' };
-  const tab = new Tab(await browser.newPage(options), node);
+  const tab = new Tab(await (await browser.newContext(options)).newPage(), node);
   await tab.page.goto(`${tab.base}#/search`);
   if (role) {
     await tab.signIn(node.cluster.keys[role]);
@@ -145,7 +178,7 @@ export async function openTab(browser, node, role) {
 export async function testTab(t, ...args) {
   const tab = await openTab(...args);
   t.after(async () => {
-    await tab.page.close();
+    await tab.page.context().close();
     tab.assertNoErrors();
   });
   return tab;

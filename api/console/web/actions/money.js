@@ -1,14 +1,14 @@
-// The actions that move or release money. They need a platform key.
+// Corrections, and the actions on rounds, bets and wins.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Entry, Round, Unallocated} from '../lib/types.js' */
+/** @import {Entry, Round} from '../lib/types.js' */
 import { formatMoney, isZero, negate, parseAmount } from '../lib/amount.js';
-import { get, path, request } from '../lib/api.js';
+import { path, request } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
-import { currencyField, field, input, reasonField, select } from '../ui/form.js';
+import { amountField, currencyField, field, reasonField, select } from '../ui/form.js';
 
 /**
  * @param {string} player
@@ -21,8 +21,7 @@ export const postCorrection = async (player, usedCurrencies) => perform({
   movesMoney: true,
   fields: [
     div('fields',
-      field('Amount',
-        input('amount', { required: true, inputmode: 'decimal', placeholder: '0.00' })),
+      amountField(),
       currencyField(await currencyCodes(), usedCurrencies),
       field('Direction',
         select('direction', [['credit', 'Credit player'], ['debit', 'Debit player']]))),
@@ -55,7 +54,7 @@ export const postCorrection = async (player, usedCurrencies) => perform({
  * @param {() => object} body Called for each review, because a rejection uses up an id.
  * @param {Change['facts']} facts
  */
-const withReason = (texts, target, body, facts) => perform({
+export const withReason = (texts, target, body, facts) => perform({
   ...texts,
   movesMoney: true,
   fields: reasonField(),
@@ -119,38 +118,3 @@ export const voidTransaction = (entry) => withReason({
   success: `${label(nounOf(entry))} voided.`,
   danger: true,
 }, path`/transactions/${entry.id}/void`, () => owner(entry), entryFacts(entry));
-
-/**
- * @param {Unallocated} payment
- * @returns {Change['facts']}
- */
-const paymentFacts = ({ id, remaining, currency }) =>
-  [['Payment', id], ['Amount', formatMoney(remaining, currency)]];
-
-/** @param {Unallocated} payment */
-export const assignPayment = (payment) => perform({
-  title: 'Assign payment',
-  effect: 'Credits the payment to a player as a deposit.',
-  success: 'Payment assigned.',
-  movesMoney: true,
-  fields: [
-    field('Player', input('player', { required: true, value: payment.named_player })),
-    reasonField(),
-  ],
-  async prepare({ player, reason }) {
-    await get(path`/players/${player}`); // reports a mistyped id before the confirmation
-    const body = { gateway: payment.gateway, player, reason };
-    return {
-      call: { method: 'POST', path: path`/unallocated/${payment.id}/assign`, body },
-      facts: [...paymentFacts(payment), ['Player', player], ['Reason', reason]],
-    };
-  },
-});
-
-/** @param {Unallocated} payment */
-export const refundPayment = (payment) => withReason({
-  title: 'Record refund',
-  effect: 'Books the payment as returned. Florin sends no money: also refund it at the gateway.',
-  success: 'Refund recorded.',
-}, path`/unallocated/${payment.id}/refund`, () => ({ gateway: payment.gateway }),
-  paymentFacts(payment));

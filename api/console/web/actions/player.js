@@ -1,15 +1,15 @@
 // Player controls. They need a platform key.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Limit, Player, Session} from '../lib/types.js' */
+/** @import {Limit, Params, Player, Session} from '../lib/types.js' */
 import { formatMoney, parseAmount } from '../lib/amount.js';
 import { path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { label } from '../lib/text.js';
-import { endOfDay, formatTime, zone } from '../lib/time.js';
+import { endOfDay, formatTime, today } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
 import {
-  checkbox, currencyField, dateInput, field, input, labelled, reasonField, select,
+  amountField, checkbox, currencyField, dateInput, field, labelled, reasonField, select,
 } from '../ui/form.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
@@ -41,6 +41,32 @@ export const toggleFreeze = (player) => perform({
 });
 
 /** @param {Player} player */
+export const zoneOf = (player) => player.time_zone ?? 'UTC';
+
+/**
+ * Rejects input that would be ignored. The last day ends at the player's midnight.
+ * @param {Player} player
+ * @param {Params} values
+ */
+function statusChange(player, { status, day, permanent, reason }) {
+  const [timed, zone] = [status === 'blocked' || status === 'self_excluded', zoneOf(player)];
+  if (!timed && (day || permanent)) {
+    throw new Error('Only a block or a self-exclusion has an end. Choose that status, or clear it.');
+  }
+  if (timed && !day === !permanent) throw new Error('Choose either a last day or “No end date”.');
+  if (day && day < today(zone)) {
+    throw new Error(`That last day is over. For this player it is now ${today(zone)} (${zone}).`);
+  }
+  const until = day ? endOfDay(day, zone) : undefined;
+  if (status === player.status && until === player.until) {
+    throw new Error('The player already has this status.');
+  }
+  return update(player, { status, until, reason },
+    ['Status', label(status)],
+    ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent']);
+}
+
+/** @param {Player} player */
 export const changeStatus = (player) => perform({
   title: 'Change status',
   effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened. ' +
@@ -50,18 +76,11 @@ export const changeStatus = (player) => perform({
   fields: [
     div('fields',
       field('Status', select('status', labelled(STATUSES), player.status)),
-      field('Last day', dateInput('day'), 'Of a block or self-exclusion.')),
+      field('Last day', dateInput('day'), `In the player’s zone, ${zoneOf(player)}.`)),
     checkbox('No end date', 'permanent'),
     reasonField(),
   ],
-  prepare({ status, day, permanent, reason }) {
-    const timed = status === 'blocked' || status === 'self_excluded';
-    if (timed && !day === !permanent) throw new Error('Choose either a last day or “No end date”.');
-    const until = timed && day ? endOfDay(day, zone()) : undefined;
-    return update(player, { status, until, reason },
-      ['Status', label(status)],
-      ['Until', until ? `${formatTime(until)} ${zone()}` : timed && 'Permanent']);
-  },
+  prepare: (values) => statusChange(player, values),
 });
 
 /**
@@ -77,8 +96,7 @@ export const setLimit = async (player, usedCurrencies) => perform({
       field('Kind', select('kind', labelled(['deposit', 'stake', 'loss']))),
       field('Period', select('period', labelled(['day', 'week', 'month'])))),
     div('fields',
-      field('Amount',
-        input('amount', { required: true, inputmode: 'decimal', placeholder: '0.00' })),
+      amountField(),
       currencyField(await currencyCodes(), usedCurrencies)),
     reasonField(),
   ],

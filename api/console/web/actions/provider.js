@@ -1,7 +1,7 @@
 // Setting up providers and gateways. These actions need an operator key.
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Kind, Params, Principal} from '../lib/types.js' */
-import { formatAmount, formatMoney, parseAmount, toUnits } from '../lib/amount.js';
+import { editableAmount, formatMoney, parseAmount, toUnits } from '../lib/amount.js';
 import { path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
@@ -135,8 +135,7 @@ function providerFields(provider, currencies) {
         'When a spent win is rolled back.')),
     div('fields', currencies.map((code) => {
       const amount = provider.max_win?.find(({ currency }) => currency === code)?.amount;
-      // Padding keeps three decimal places from being read back as a thousands group.
-      const value = amount && formatAmount(amount, 2).replace(/\.\d{3}$/, '$&0');
+      const value = amount && editableAmount(amount);
       return field(`Hold wins above (${code})`,
         input(`max:${code}`, { value, placeholder: 'No limit' }));
     })),

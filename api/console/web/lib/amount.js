@@ -57,6 +57,12 @@ export function formatAmount(amount, minPlaces = 0) {
 export const formatMoney = (amount, currency) => `${formatAmount(amount)} ${currency}`;
 
 /**
+ * For an input. Padding keeps three decimal places from being read back as a thousands group.
+ * @param {string} amount
+ */
+export const editableAmount = (amount) => formatAmount(amount, 2).replace(/\.\d{3}$/, '$&0');
+
+/**
  * Reads an unsigned amount as people type it: "12.5", "12,50", "1,234.50" or "1 234,50".
  * @param {string} typed
  */

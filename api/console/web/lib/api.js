@@ -3,6 +3,17 @@
 import { h } from './dom.js';
 import { pageSignal, queryString } from './router.js';
 import { session, signOut } from './session.js';
+import { label } from './text.js';
+
+/**
+ * The title of a 400 addresses a programmer. Its detail, "rate_per_s: expected ...", names a field.
+ * @param {number} status
+ * @param {{title?: string, detail?: string}} problem
+ */
+function describe(status, { title = `The server returned ${status}.`, detail = '' }) {
+  if (status !== 400 || !detail) return `${title} ${detail}`.trim();
+  return detail.replace(/^[a-z_]+/, label).replace(/(?<!\.)$/, '.');
+}
 
 export class ApiError extends Error {
   /**
@@ -12,7 +23,7 @@ export class ApiError extends Error {
    * @param {boolean} [noLeader]
    */
   constructor(status, problem, noLeader = false) {
-    super([problem.title ?? `The server returned ${status}.`, problem.detail].join(' ').trim());
+    super(describe(status, problem));
     this.status = status;
     this.problem = problem;
     this.noLeader = noLeader;

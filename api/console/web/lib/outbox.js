@@ -1,6 +1,6 @@
 // Makes a request that moves money take effect once. The request, with its id, is stored before it
 // is sent, and stays stored until the ledger has decided it. Until then the console offers only to
-// send that same request again, also after a reload or a new sign-in.
+// send that same request again, in every tab, also after a restart or a new sign-in.
 /** @import {Call} from './api.js' */
 import { ApiError, request } from './api.js';
 import { session } from './session.js';
@@ -22,7 +22,10 @@ const FINAL = [400, 404, 409, 422];
 const item = () => `florin.outbox.${session()?.principal}`;
 
 /** @returns {(Change & {title: string}) | null} */
-export const unresolved = () => JSON.parse(sessionStorage.getItem(item()) ?? 'null');
+export const unresolved = () => JSON.parse(localStorage.getItem(item()) ?? 'null');
+
+/** Gives up on the stored request, whose outcome stays unknown. */
+export const discardUnresolved = () => localStorage.removeItem(item());
 
 /** @param {string} prefix */
 export function newId(prefix) {
@@ -37,14 +40,14 @@ export function newId(prefix) {
 export async function sendOnce(title, change) {
   const [name, stored] = [item(), JSON.stringify({ title, ...change })];
   // A slow attempt can end after a retry has been decided and another request has been stored.
-  const forget = () => sessionStorage.getItem(name) === stored && sessionStorage.removeItem(name);
+  const forget = () => localStorage.getItem(name) === stored && localStorage.removeItem(name);
   let uncertain = unresolved() !== null;
-  sessionStorage.setItem(name, stored);
+  localStorage.setItem(name, stored);
   for (let attempt = 1; ; attempt++) {
     try {
       const result = await request({ ...change.call, signal: AbortSignal.timeout(TIMEOUT_MS) });
       forget();
-      return result;
+      return { ...result, replayed: result.replayed && !uncertain }; // by an earlier request
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       uncertain = (uncertain || error.uncertain) && !FINAL.includes(error.status);

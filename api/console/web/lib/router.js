@@ -48,5 +48,18 @@ export function go(address) {
  */
 export function remember(changes) {
   const { page, params } = currentRoute();
-  history.replaceState(null, '', href(page, { ...params, ...changes }));
+  const address = href(page, { ...params, ...changes });
+  if (address !== href(page, params)) history.replaceState(null, '', address); // lists start over
 }
+
+/**
+ * What `keep` stored with this entry of the browser's history, for Back and reloads.
+ * @param {string} name
+ */
+export const kept = (name) => history.state?.[name];
+
+/**
+ * @param {string} name
+ * @param {unknown} value
+ */
+export const keep = (name, value) => history.replaceState({ ...history.state, [name]: value }, '');

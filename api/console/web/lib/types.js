@@ -1,7 +1,7 @@
 // The parts of the /v1 responses that the console uses; api/openapi.yaml has the full schemas.
 // Every amount is a decimal string.
 
-/** @typedef {{principal: string, role: string, key: string}} Caller */
+/** @typedef {{principal: string, role: string, key: string, scopes?: string[]}} Caller */
 /** @typedef {'provider' | 'gateway'} Kind */
 /** @typedef {Record<string, string | number | boolean | null | undefined>} Query */
 /** @typedef {Record<string, string>} Params The parameters of a page, or the values of a form. */
@@ -16,12 +16,13 @@
  *   kind?: string, held?: boolean, state?: string, expires_at?: string, reversed_by?: string,
  *   settled_by?: string, actor?: string, key?: string, reason?: string, metadata?: Params,
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
- *   transactions?: Entry[]}} Entry
+ *   transactions?: Entry[], unallocated?: string}} Entry
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
  *   transactions: Entry[], next: number | null, lifecycle?: string}} Round
  * @typedef {{id: string, gateway: string, cause: string, currency: string, remaining: string,
- *   named_player?: string, at: string}} Unallocated
+ *   named_player?: string, at: string, status: string, amount: string, player?: string,
+ *   unconfirmed_refund: string, deposit?: string, entries?: Entry[], shard?: string}} Unallocated
  */
 
 /**

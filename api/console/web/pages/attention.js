@@ -1,31 +1,70 @@
 // The queues of items that wait for a decision.
-/** @import {Entry, Params, Query, Row, Unallocated} from '../lib/types.js' */
+/** @import {Balance, Entry, Params, Player, Query, Row, Unallocated} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
 /** @import {Column} from '../ui/table.js' */
-import { assignPayment, refundPayment, releaseWin, voidTransaction } from '../actions/money.js';
-import { get } from '../lib/api.js';
+import { releaseWin, voidTransaction } from '../actions/money.js';
+import { cancelWithdrawal, confirmWithdrawal } from '../actions/payments.js';
+import { ApiError, get, path } from '../lib/api.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
+import { staffButton } from '../ui/access.js';
 import { sourceOf } from '../ui/entries.js';
 import { switcher } from '../ui/form.js';
 import { idLink, playerLink, roundLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { button, card, clipped, empty, pageHeader, tabs, time } from '../ui/widgets.js';
+import { card, empty, pageHeader, tabs, time } from '../ui/widgets.js';
+import { isUnsettled } from './player.js';
+import { intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
 
 /**
- * @param {string} path
+ * @param {string} target
  * @param {string} member The name of the response's list.
  * @param {Query} [filter]
  * @returns {(limit: number, query?: Query) => Promise<{items: any[], next: Cursor | null}>}
  */
-const reader = (path, member, filter) => async (limit, query) => {
-  const page = await get(path, { ...filter, ...query, limit });
+const reader = (target, member, filter) => async (limit, query) => {
+  const page = await get(target, { ...filter, ...query, limit });
   return { items: page[member], next: page.next };
 };
+
+/**
+ * Below feature level 3 the API lists only the open payments.
+ * @type {ReturnType<typeof reader>}
+ */
+const readUnallocated = (limit, query) =>
+  reader('/unallocated', 'payments', { status: 'unresolved' })(limit, query).catch((error) => {
+    if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
+    return reader('/unallocated', 'payments')(limit, query);
+  });
+
+/** @typedef {Balance & {player: string}} Leftover */
+
+/**
+ * One row for each currency that is not settled.
+ * @param {Player[]} players
+ * @returns {Promise<Leftover[]>}
+ */
+async function readLeftovers(players) {
+  const rows = await Promise.all(players.map(async ({ id }) => {
+    /** @type {{balances: Balance[]}} */
+    const { balances } = await get(path`/players/${id}/balances`);
+    const unsettled = balances.filter(isUnsettled);
+    return (unsettled.length > 0 ? unsettled : balances).map((each) => ({ ...each, player: id }));
+  }));
+  return rows.flat();
+}
+
+/** @returns {Column<Leftover>[]} */
+const leftoverColumns = () => [
+  { title: 'Player', cell: (row) => playerLink(row.player) },
+  { title: 'Balance', amount: (row) => row.balance, currency: (row) => row.currency },
+  { title: 'Available', amount: (row) => row.available },
+  { title: 'Debt', amount: (row) => row.debt, tone: () => 'alarming' },
+];
 
 /** @returns {(Column<Entry> | false)[]} */
 const heldWinColumns = () => [
@@ -36,8 +75,8 @@ const heldWinColumns = () => [
   { title: 'Provider', cell: sourceOf, class: 'wide' },
   { title: 'Amount', amount: (win) => win.amount, currency: (win) => win.currency },
   can('support') && { title: '', class: 'actions', cell: (win) => [
-    button('Release', () => releaseWin(win), 'small'),
-    button('Void', () => voidTransaction(win), 'small danger'),
+    staffButton('disputes', 'Release', () => releaseWin(win), 'small'),
+    staffButton('disputes', 'Void', () => voidTransaction(win), 'small danger'),
   ] },
 ];
 
@@ -53,22 +92,22 @@ const stuckRoundColumns = () => [
 /** @returns {(Column<Unallocated> | false)[]} */
 const unallocatedColumns = () => [
   { title: 'Time', cell: (payment) => time(payment.at), class: 'wide' },
-  { title: 'Payment', cell: ({ id, gateway }) => transactionLink(id, { gateway }) },
+  { title: 'Payment', cell: ({ id, gateway }) => idLink('unallocated', id, { gateway }) },
   { title: 'Gateway', cell: (payment) => idLink('gateway', payment.gateway), class: 'wide' },
-  { title: 'Sent for', cell: (payment) => clipped(payment.named_player) },
+  { title: 'Sent for', cell: intendedPlayer },
   { title: 'Cause', cell: (payment) => label(payment.cause) },
+  { title: 'Status', cell: paymentBadge },
   {
     title: 'Amount',
-    amount: (payment) => payment.remaining,
+    amount: (payment) =>
+      payment.status === 'open' ? payment.remaining : payment.unconfirmed_refund,
     currency: (payment) => payment.currency,
   },
-  can('support') && { title: '', class: 'actions', cell: (payment) => [
-    button('Assign', () => assignPayment(payment), 'small'),
-    button('Refund', () => refundPayment(payment), 'small'),
-  ] },
+  can('support') &&
+    { title: '', class: 'actions', cell: (payment) => paymentActions(payment, 'small') },
 ];
 
-/** @returns {Column<Entry>[]} */
+/** @returns {(Column<Entry> | false)[]} */
 const withdrawalColumns = () => [
   { title: 'Time', cell: (hold) => time(hold.at) },
   { title: 'Withdrawal', cell: (hold) => transactionLink(hold.id, hold) },
@@ -76,11 +115,16 @@ const withdrawalColumns = () => [
   { title: 'Gateway', cell: sourceOf, class: 'wide' },
   { title: 'Expires', cell: (hold) => time(hold.expires_at) ?? 'Never' },
   { title: 'Amount', amount: (hold) => hold.requested, currency: (hold) => hold.currency },
+  can('support') && { title: '', class: 'actions', cell: (hold) => [
+    staffButton('payments', 'Confirm', () => confirmWithdrawal(hold), 'small'),
+    staffButton('payments', 'Cancel', () => cancelWithdrawal(hold), 'small danger'),
+  ] },
 ];
 
 /**
  * @type {{name: string, title: string, summary: string, read: ReturnType<typeof reader>,
- *   columns: () => (Column<any> | false)[]}[]}
+ *   columns: () => (Column<any> | false)[], rows?: (items: any[]) => Promise<any[]>,
+ *   none?: string}[]}
  */
 export const QUEUES = [
   {
@@ -101,7 +145,7 @@ export const QUEUES = [
     name: 'unallocated',
     title: 'Unallocated payments',
     summary: 'Received but not credited',
-    read: reader('/unallocated', 'payments'),
+    read: readUnallocated,
     columns: unallocatedColumns,
   },
   {
@@ -111,19 +155,41 @@ export const QUEUES = [
     read: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
     columns: withdrawalColumns,
   },
+  {
+    name: 'closed-accounts',
+    title: 'Closed accounts',
+    summary: 'With a balance or a debt',
+    read: reader('/players', 'players', { status: 'closed_with_funds' }),
+    none: 'Every closed account is settled',
+    rows: readLeftovers,
+    columns: leftoverColumns,
+  },
 ];
 
 /** @param {Params} params */
 export function attentionPage(params) {
   const queue = QUEUES.find(({ name }) => name === params.queue) ?? QUEUES[0];
-  const none = empty(`No ${queue.title.toLowerCase()}`, 'Nothing here needs attention.', 'check');
+  const none = empty(queue.none ?? `No ${queue.title.toLowerCase()}`,
+    'Nothing here needs attention.', 'check');
+
+  /**
+   * A request scans a bounded number of rows, so this reads on until it finds some.
+   * @param {Cursor} after
+   */
+  async function read(after) {
+    let page = await queue.read(50, { after, stuck_after_s: params.age });
+    while (page.items.length === 0 && page.next != null) {
+      page = await queue.read(50, { after: page.next, stuck_after_s: params.age });
+    }
+    return { ...page, items: (await queue.rows?.(page.items)) ?? page.items };
+  }
+
   return [
     pageHeader('Needs attention'),
     tabs(QUEUES.map(({ name, title }) =>
       ({ text: title, href: href('attention', { queue: name }), current: name === queue.name }))),
     card(queue.summary,
-      paged((after) => queue.read(50, { after, stuck_after_s: params.age }),
-        ({ items }) => table(items, queue.columns(), none)),
+      paged(read, ({ items }) => table(items, queue.columns(), none)),
       queue.name === 'stuck-rounds' && switcher('age', AGES, params.age)),
   ];
 }

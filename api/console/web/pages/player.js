@@ -1,8 +1,9 @@
 // One player: balances, limits, history and sessions.
 /** @import {Balance, Limit, Params, Player, Session} from '../lib/types.js' */
 import { postCorrection } from '../actions/money.js';
+import { createWithdrawal } from '../actions/payments.js';
 import {
-  changeStatus, endSession, limitName, removeLimit, setLimit, toggleFreeze,
+  changeStatus, endSession, limitName, removeLimit, setLimit, toggleFreeze, zoneOf,
 } from '../actions/player.js';
 import { formatAmount, negate, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
@@ -11,15 +12,25 @@ import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { endOfDay, formatTime, startOfDay, zone } from '../lib/time.js';
+import { staffButton } from '../ui/access.js';
 import { ENTRY_TYPES, entryTable } from '../ui/entries.js';
 import { dateInput, field, filtered, input, labelled, select } from '../ui/form.js';
 import { idLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
-  badge, button, card, clipped, empty, facts, metadata, pageHeader, time,
+  badge, card, clipped, empty, facts, metadata, notice, pageHeader, time,
 } from '../ui/widgets.js';
 import { statusBadges } from './players.js';
+
+/** @param {Balance} funds */
+export const isUnsettled = ({ balance, debt = '0' }) => toUnits(balance) !== toUnits(debt);
+
+/**
+ * @param {string} at
+ * @param {Player} player
+ */
+const inPlayersZone = (at, player) => `${formatTime(at, zoneOf(player))} ${zoneOf(player)}`;
 
 /** @param {Balance[]} balances */
 const balanceTable = (balances) =>
@@ -55,7 +66,7 @@ function limitTable(player) {
       { title: 'Maximum', amount: (limit) => limit.amount, currency: (limit) => limit.currency },
       can('support') && { title: '', class: 'actions', cell: (limit) =>
         limit.pending?.amount !== null &&
-          button('Remove', () => removeLimit(player, limit), 'small') },
+          staffButton('players', 'Remove', () => removeLimit(player, limit), 'small') },
     ], h('p', 'note', 'No limits are set.')),
     uncovered &&
       h('p', 'note', `These limits do not cover ${uncovered}, which the player can also use.`),
@@ -100,7 +111,8 @@ const sessionTable = ({ sessions }) =>
       class: 'wide',
     },
     can('support') && { title: '', class: 'actions', cell: (session) =>
-      session.state === 'active' && button('End', () => endSession(session), 'small') },
+      session.state === 'active' &&
+        staffButton('sessions', 'End', () => endSession(session), 'small') },
   ], h('p', 'note', 'No sessions.'));
 
 /**
@@ -121,26 +133,32 @@ export const playerPage = (params) =>
       pageHeader(player.id, {
         above: h('a', { href: href('players') }, 'Players'),
         beside: statusBadges(player),
-        actions: can('support') && [
-          button('Change status', () => changeStatus(player)),
-          button(player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
-          button('Post correction', () => postCorrection(player.id, currencies), 'primary'),
+        actions: [
+          staffButton('players', 'Change status', () => changeStatus(player)),
+          staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
+          staffButton('corrections', 'Post correction',
+            () => postCorrection(player.id, currencies)),
+          staffButton('payments', 'Create withdrawal',
+            () => createWithdrawal(player.id, currencies)),
         ],
       }),
+      player.status === 'closed' && balances.some(isUnsettled) && notice('warn',
+        'This account is closed, but has a balance or a debt. A withdrawal can still pay it out.'),
       div('columns',
         div('stack',
           card('Balances', balanceTable(balances)),
           card('Limits', limitTable(player),
-            can('support') && button('Set limit', () => setLimit(player, currencies), 'small'))),
+            staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),
         card('Details', [facts([
-          ['Status until', time(player.until)],
+          ['Status until', player.until && inPlayersZone(player.until, player)],
           ['Created', time(player.created_at)],
           ['Currencies', player.currencies?.join(', ') || 'Any'],
-          ['Time zone', player.time_zone ?? 'UTC'],
+          ['Time zone', zoneOf(player)],
           ['Shard', player.shard],
         ]), metadata(player.metadata)])),
       card('History', historyList(params, providers, currencies)),
       card('Sessions',
-        paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable)),
+        paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable,
+          'sessions')),
     ];
   });

@@ -68,7 +68,7 @@ function principalList(kind, all) {
     const listed = page[`${kind}s`];
     const principals = await Promise.all(listed.map(({ id }) => get(path`/${kind}s/${id}`)));
     return { principals, next: page.next };
-  }, ({ principals }) => render(principals));
+  }, ({ principals }) => render(principals), kind);
 }
 
 export const providersPage = () => [

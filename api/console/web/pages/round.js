@@ -5,19 +5,19 @@ import { endRound } from '../actions/money.js';
 import { negate, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
-import { can } from '../lib/session.js';
+import { staffButton } from '../ui/access.js';
 import { timeline } from '../ui/entries.js';
 import { idLink, playerLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import {
-  badge, button, card, copyable, facts, money, pageHeader, stats, time,
+  badge, card, copyable, facts, money, pageHeader, stats, time,
 } from '../ui/widgets.js';
 
 /** @param {Round} round */
 const actions = (round) => [
-  round.state === 'open' && button('Close round', () => endRound(round, 'close')),
+  round.state === 'open' && staffButton('disputes', 'Close round', () => endRound(round, 'close')),
   ['open', 'closed'].includes(round.state) &&
-    button('Void round', () => endRound(round, 'void'), 'danger'),
+    staffButton('disputes', 'Void round', () => endRound(round, 'void'), 'danger'),
 ];
 
 /** @param {Params} params */
@@ -28,7 +28,7 @@ export function roundPage({ id, provider, player }) {
     pageHeader(round.round, {
       above: 'Round',
       beside: badge(round.lifecycle ?? round.state),
-      actions: can('support') && actions(round),
+      actions: actions(round),
     }),
     div('card', stats([
       ['Staked', money(round.bet, round.currency)],

@@ -1,31 +1,60 @@
 // One transaction, with the entries that settled or reversed it.
 /** @import {Entry, Params} from '../lib/types.js' */
 import { nounOf, releaseWin, voidTransaction } from '../actions/money.js';
+import {
+  cancelWithdrawal, confirmWithdrawal, reverseTakeBack, takeBack,
+} from '../actions/payments.js';
 import { formatMoney } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
-import { div } from '../lib/dom.js';
-import { can } from '../lib/session.js';
+import { div, h } from '../lib/dom.js';
+import { href } from '../lib/router.js';
 import { label } from '../lib/text.js';
-import { roundOf, signedAmount, sourceOf, stateOf, timeline } from '../ui/entries.js';
-import { playerLink, scopeOf, transactionLink } from '../ui/links.js';
+import { staffButton } from '../ui/access.js';
+import { roundOf, signedAmount, sourceOf, stateOf, timeline, typeName } from '../ui/entries.js';
+import { idLink, playerLink, scopeOf, transactionLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import {
-  badge, button, card, copyable, facts, metadata, money, notice, pageHeader, time,
+  badge, card, copyable, facts, metadata, money, notice, pageHeader, time,
 } from '../ui/widgets.js';
 
 /** @param {Entry} entry */
 function actions(entry) {
-  const stands = entry.outcome === 'applied' && !entry.reversed_by;
+  const { type, state } = entry;
+  if (entry.outcome !== 'applied' || entry.reversed_by) return [];
+  if (type === 'withdrawal') {
+    return state === 'pending' && [
+      staffButton('payments', 'Cancel withdrawal', () => cancelWithdrawal(entry), 'danger'),
+      staffButton('payments', 'Confirm withdrawal', () => confirmWithdrawal(entry), 'primary'),
+    ];
+  }
+  if (type === 'deposit') {
+    return entry.lifecycle !== 'returned' && [
+      staffButton('payments', 'Book refund', () => takeBack(entry, 'refund')),
+      staffButton('payments', 'Book chargeback', () => takeBack(entry, 'chargeback')),
+    ];
+  }
+  if (type === 'chargeback' || type === 'refund') {
+    return staffButton('payments', `Reverse ${type}`, () => reverseTakeBack(entry));
+  }
   return [
-    stands && (['bet', 'win'].includes(entry.type) || entry.state === 'held') &&
-      button(`Void ${nounOf(entry)}`, () => voidTransaction(entry), 'danger'),
-    entry.state === 'held' &&
-      button(`Release ${nounOf(entry)}`, () => releaseWin(entry), 'primary'),
+    (['bet', 'win'].includes(type) || state === 'held') &&
+      staffButton('disputes', `Void ${nounOf(entry)}`, () => voidTransaction(entry), 'danger'),
+    state === 'held' &&
+      staffButton('disputes', `Release ${nounOf(entry)}`, () => releaseWin(entry), 'primary'),
   ];
 }
 
 /** @param {Entry} entry */
-function explanation({ outcome, state }) {
+function explanation({ outcome, state, unallocated, gateway }) {
+  if (unallocated && outcome !== 'applied') {
+    return notice('warn',
+      'The payer was charged, but the deposit was rejected. The money was set aside.',
+      h('a', { href: href('unallocated', { id: unallocated, gateway }) }, 'Open the payment'));
+  }
+  if (state === 'expired') {
+    return notice('info', 'The hold has lapsed, and the player can use the amount again. ' +
+      'If it was paid out, create a new withdrawal and confirm it.');
+  }
   if (state === 'held') {
     return notice('warn',
       'This amount exceeds the provider’s maximum. It is not available until released.');
@@ -33,7 +62,8 @@ function explanation({ outcome, state }) {
   if (outcome === 'tombstone') {
     return notice('info', 'There was nothing to reverse. A late original will be rejected.');
   }
-  return outcome !== 'applied' && notice('info', 'This request was rejected, and no money moved.');
+  return outcome !== 'applied' &&
+    notice('info', 'This request was rejected, and the ledger moved no money.');
 }
 
 /** @param {Entry} entry */
@@ -49,7 +79,8 @@ function details(entry) {
     ['Kind', entry.kind && label(entry.kind)],
     ['Requested', entry.requested && money(entry.requested, entry.currency)],
     ['Bet', transactionLink(entry.bet, scope)],
-    ['Original', transactionLink(entry.original, scope)],
+    ['Original', entry.type !== 'unallocated' && transactionLink(entry.original, scope)],
+    ['Unallocated payment', idLink('unallocated', entry.unallocated, { gateway: entry.gateway })],
     ['Settled by', transactionLink(entry.settled_by, scope)],
     ['Reversed by', transactionLink(entry.reversed_by, scope)],
     ['Expires', time(entry.expires_at)],
@@ -71,9 +102,9 @@ function render(entry) {
   const story = [entry, ...(entry.related ?? [])].sort((a, b) => a.seq - b.seq);
   return [
     pageHeader(amount ? formatMoney(amount, entry.currency) : entry.id, {
-      above: label(entry.type),
+      above: typeName(entry),
       beside: badge(stateOf(entry)),
-      actions: can('support') && actions(entry),
+      actions: actions(entry),
     }),
     explanation(entry),
     div('columns',

@@ -4,7 +4,7 @@
 /** @import {Params} from '../lib/types.js' */
 import { ApiError, request } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { sendOnce, unresolved } from '../lib/outbox.js';
+import { discardUnresolved, sendOnce, unresolved } from '../lib/outbox.js';
 import { refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
 import { form } from './form.js';
@@ -57,27 +57,59 @@ export function inform(title, ...content) {
 
 /**
  * @param {Action} action
+ * @param {any} result
+ */
+function announce(action, result) {
+  if (result.replayed) toast('This was already booked. No money moved again.', 'info');
+  else toast(action.success);
+  refresh();
+  action.done?.(result);
+}
+
+/** @param {Dialog} dialog */
+function offerDiscard(dialog) {
+  const discard = () => {
+    discardUnresolved();
+    dialog.close();
+    refresh();
+  };
+  dialog.show(
+    notice('warn', 'The request may have been applied. Check the player’s history before you ' +
+      'make it again: a new request would move the money a second time.'),
+    h('footer', {}, button('Later', dialog.close), button('Discard request', discard, 'danger')));
+}
+
+/**
+ * @param {Action} action
  * @param {Dialog} dialog
  * @param {Change} change
  * @param {(() => void) | null} back Returns to the form.
  */
 function review(action, dialog, change, back) {
   const [problem, footer] = [div('slot'), h('footer')];
-  const isUnresolved = () => action.movesMoney && unresolved();
+  const isUnresolved = () =>
+    action.movesMoney && JSON.stringify(unresolved()?.call) === JSON.stringify(change.call);
   const confirm = h('button', { class: action.danger ? 'primary danger' : 'primary', onclick });
 
-  function offerButtons() {
+  /** @param {boolean} [hopeless] Retrying will not settle it. */
+  function offerButtons(hopeless) {
     confirm.textContent = isUnresolved() ? 'Retry' : action.title;
     confirm.ariaBusy = null;
     footer.inert = false;
     const leave = button(isUnresolved() ? 'Later' : 'Cancel', dialog.close);
-    fill(footer, back && !isUnresolved() ? button('Back', back) : leave, confirm);
+    fill(footer, hopeless && button('Discard…', () => offerDiscard(dialog)),
+      back && !isUnresolved() ? button('Back', back) : leave, confirm);
   }
 
   /** @param {MouseEvent} event */
   async function onclick(event) {
     // The second half of a double click on "Review" can land on this button.
     if (event.detail > 1 || footer.inert) return;
+    if (action.movesMoney && unresolved() && !isUnresolved()) { // another tab has stored one
+      dialog.close();
+      resolveOutbox();
+      return;
+    }
     footer.inert = true;
     confirm.ariaBusy = 'true';
     fill(problem);
@@ -85,17 +117,16 @@ function review(action, dialog, change, back) {
       const result =
         await (action.movesMoney ? sendOnce(action.title, change) : request(change.call));
       dialog.close();
-      toast(action.success);
-      refresh();
-      action.done?.(result);
+      announce(action, result);
     } catch (error) {
       const uncertain = error instanceof ApiError && error.uncertain;
       let text = messageOf(error);
       if (uncertain) text = 'The outcome is unknown. Check the page before you repeat the change.';
-      if (isUnresolved()) text = UNKNOWN;
+      const hopeless = isUnresolved() && error instanceof ApiError && !error.transient;
+      if (isUnresolved()) text = hopeless ? `${messageOf(error)} ${UNKNOWN}` : UNKNOWN;
       if (problem.isConnected) fill(problem, notice('bad', text));
       else toast(text, 'bad');
-      offerButtons();
+      offerButtons(hopeless);
       if (uncertain || action.movesMoney) refresh();
     }
   }

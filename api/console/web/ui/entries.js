@@ -1,6 +1,6 @@
 // Ledger entries as a table or a timeline.
 /** @import {Entry} from '../lib/types.js' */
-import { formatAmount, isZero, negate } from '../lib/amount.js';
+import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { div, h } from '../lib/dom.js';
 import { formatCount, label } from '../lib/text.js';
 import { idLink, playerLink, roundLink, transactionLink } from './links.js';
@@ -20,6 +20,12 @@ export function stateOf(entry) {
   return entry.held ? 'sent_for_review' : 'applied'; // only a lookup says how the review ended
 }
 
+/** @param {Entry} entry */
+export function typeName({ type, credit }) {
+  if (type !== 'unallocated') return label(type);
+  return credit.startsWith('house:') ? 'Set aside' : 'Taken from unallocated';
+}
+
 /**
  * The game provider. `entry.provider` is whoever owns the id, which can be the platform.
  * @param {Entry} entry
@@ -37,20 +43,44 @@ export const roundOf = (entry) =>
   roundLink(entry.round, { player: entry.player, provider: providerOf(entry) ?? entry.provider });
 
 /**
- * The amount, negative if the player pays. If nothing moved, it is the amount requested or held.
+ * The part that the player could not pay and now owes. A history has no postings, but any entry
+ * that adds to a debt leaves one.
  * @param {Entry} entry
  */
-export function signedAmount({ type, amount, requested, debit }) {
+function addedDebt({ type, outcome, amount, requested = amount, debt, debit, postings }) {
+  if (postings) {
+    return sum(postings.filter((each) => each.debit.startsWith('debt:') &&
+      !each.credit.startsWith('player:')).map((each) => each.amount));
+  }
+  const short = outcome === 'applied' && debt && debit.startsWith('player:') &&
+    !type.startsWith('withdrawal');
+  return short ? sum([requested, negate(amount)]) : '0';
+}
+
+/**
+ * The amount, negative if the player pays, new debt included. If nothing moved, it is the amount
+ * requested or held.
+ * @param {Entry} entry
+ */
+export function signedAmount(entry) {
+  const { type, amount, requested, debit } = entry;
   if (type.startsWith('round_')) return undefined;
-  const shown = isZero(amount) ? (requested ?? amount) : amount;
+  const shown = isZero(amount) ? (requested ?? amount) : sum([amount, addedDebt(entry)]);
   return debit.startsWith('player:') && !shown.startsWith('-') ? negate(shown) : shown;
 }
 
 /** @param {Entry} entry */
-export function amountTone({ outcome, amount, credit }) {
-  if (outcome !== 'applied') return 'struck';
-  if (isZero(amount)) return 'muted';
-  return credit.startsWith('player:') ? 'credit' : '';
+export function amountTone(entry) {
+  if (entry.outcome !== 'applied') return 'struck';
+  if (isZero(entry.amount) && isZero(addedDebt(entry))) return 'muted';
+  return entry.credit.startsWith('player:') ? 'credit' : '';
+}
+
+/** @param {Entry} entry */
+function shortfall(entry) {
+  const [paid, owed] = [entry.amount, addedDebt(entry)];
+  return !isZero(owed) &&
+    div('muted', `${formatAmount(paid)} from the balance, ${formatAmount(owed)} as debt`);
 }
 
 /**
@@ -62,7 +92,7 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
     { title: 'Time', cell: (e) => time(e.at) },
     {
       title: 'Type',
-      cell: (e) => [label(e.type), ' ', stateOf(e) !== 'applied' && badge(stateOf(e))],
+      cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && badge(stateOf(e))],
     },
     { title: 'Transaction', cell: (e) => transactionLink(e.id, e) },
     !onePlayer && { title: 'Player', cell: (e) => playerLink(e.player) },
@@ -81,7 +111,7 @@ const proof = (entry) =>
       { title: 'Debit', cell: (posting) => clipped(posting.debit) },
       { title: 'Credit', cell: (posting) => clipped(posting.credit) },
       { title: 'Amount', amount: (posting) => posting.amount, currency: () => entry.currency },
-    ], h('p', 'note', 'No postings: this entry moved no money.')),
+    ], h('p', 'note', 'This entry has no postings.')),
     facts([
       ['Ledger entry', formatCount(entry.seq)],
       ['Exact time', entry.at],
@@ -99,11 +129,12 @@ export const timeline = (entries, current) =>
     const debt = entry.debt && `, debt ${formatAmount(entry.debt)}`;
     return h('li', toneOf(stateOf(entry)),
       div('row spread',
-        div('row', h('strong', {}, label(entry.type)), badge(stateOf(entry))),
+        div('row', h('strong', {}, typeName(entry)), badge(stateOf(entry))),
         amount && h('strong', amountTone(entry), money(amount, entry.currency))),
       div('row spread muted',
         div('row', time(entry.at), transactionLink(entry.id, entry)),
         entry.player && h('span', 'money', `Balance ${formatAmount(entry.balance)}`, debt)),
+      shortfall(entry),
       entry.reason && h('blockquote', {},
         h('bdi', {}, entry.reason), entry.key && h('small', {}, `By key ${entry.key}`)),
       h('details', { open: entry === current },

@@ -4,6 +4,7 @@
 import { div, fill, h } from '../lib/dom.js';
 import { refresh, remember } from '../lib/router.js';
 import { label } from '../lib/text.js';
+import { empty } from './widgets.js';
 
 /** @typedef {string | string[]} Option A value, or a value and its text. */
 
@@ -70,16 +71,31 @@ export function currencyField(all, used) {
   return field('Currency', select('currency', [['', 'Choose…'], ...all], only, { required: true }));
 }
 
-export const reasonField = () =>
-  field('Reason', input('reason', { required: true, maxlength: 500, pattern: '.*\\S.*' }),
-    'Recorded permanently. Leave out personal data.');
+/**
+ * @param {string} [value]
+ * @param {string} [hint]
+ */
+export const amountField = (value, hint) =>
+  field('Amount',
+    input('amount', { required: true, inputmode: 'decimal', placeholder: '0.00', value }), hint);
+
+const REASON_BYTES = 500;
+
+export function reasonField() {
+  const control = input('reason', { required: true, pattern: '.*\\S.*' });
+  control.addEventListener('input', () => control.setCustomValidity(
+    new Blob([control.value]).size > REASON_BYTES ? 'This reason is too long. Shorten it.' : ''));
+  return field('Reason', control, 'Recorded permanently. Leave out personal data.');
+}
 
 /**
+ * Tabs and other control characters, as pasted from a spreadsheet, become spaces in a reason.
  * @param {HTMLFormElement} element
  * @returns {Params}
  */
 export const valuesOf = (element) =>
-  Object.fromEntries([...new FormData(element)].map(([name, value]) => [name, `${value}`.trim()]));
+  Object.fromEntries([...new FormData(element)].map(([name, value]) =>
+    [name, (name === 'reason' ? `${value}`.replace(/\p{Cc}+/gu, ' ') : `${value}`).trim()]));
 
 /**
  * @param {string} classes
@@ -105,7 +121,10 @@ export function filtered(fields, render) {
   const bar = form('filters', () => {}, fields);
   const update = () => {
     remember(valuesOf(bar));
-    fill(results, render(valuesOf(bar)));
+    const values = valuesOf(bar);
+    const backwards = values.from && values.to && values.from > values.to;
+    fill(results, backwards ? empty('The period ends before it starts', 'Check From and To.', 'alert')
+      : render(values));
   };
   bar.addEventListener('change', () => bar.checkValidity() && update());
   update();

@@ -2,7 +2,7 @@
 /** @import {Child} from '../lib/dom.js' */
 import { ApiError } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { pageSignal } from '../lib/router.js';
+import { keep, kept, pageSignal } from '../lib/router.js';
 import { formatCount, messageOf } from '../lib/text.js';
 import { sleep } from '../lib/time.js';
 import { button, empty, muted } from './widgets.js';
@@ -96,12 +96,13 @@ export function load(read, render, everyMs = 0) {
 /** @typedef {string | number | undefined} Cursor */
 
 /**
- * Shows one page of a list at a time.
+ * Shows one page of a list at a time. Back and a reload return to the same page.
  * @template {{next: Cursor | null}} T
  * @param {(cursor: Cursor) => Promise<T> | T} read
  * @param {(page: T, partial: boolean) => Child} render `partial`: there are other pages.
+ * @param {string} [name] Needed by every further list of a page.
  */
-export function paged(read, render) {
+export function paged(read, render, name = 'list') {
   const slot = div({ class: 'slot', tabindex: -1 });
 
   /** @param {Cursor[]} trail The cursors that led here. */
@@ -126,12 +127,13 @@ export function paged(read, render) {
    */
   function turn(text, trail) {
     const onclick = () => {
+      keep(name, trail);
       show(trail || []);
       slot.focus();
     };
     return h('button', { class: 'small', disabled: !trail, onclick }, text);
   }
 
-  show([]);
+  show(kept(name) ?? []);
   return slot;
 }

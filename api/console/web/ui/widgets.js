@@ -14,7 +14,7 @@ const TONES = {
   good: ['active', 'applied', 'assigned', 'confirmed', 'connected', 'credited', 'debited',
     'released', 'settled', 'up'],
   warn: ['drill', 'duplicated', 'held', 'mismatched', 'partly_returned', 'partly_reversed',
-    'pending', 'restored', 'sent_for_review', 'tombstone'],
+    'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone'],
   info: ['asked', 'leader', 'open', 'waiting'],
   plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'refunded', 'returned',
     'reversed', 'spare', 'standby', 'voided', 'voter'],
