@@ -14,6 +14,7 @@ enum {
     KEEP_BUFFER = 64 * 1024,     /* a larger buffer is freed after the request */
     PIECE = 16 * 1024,           /* a streamed body must deliver this much per request timeout */
     DRAIN_MAX = 4 * 1024 * 1024, /* of an unauthenticated client's rejected body */
+    SHORT_REQUEST_US = 200000,
 };
 
 struct worker {
@@ -38,6 +39,7 @@ struct request {
     enum body_state body_state;
     uint64_t received; /* bytes of the body */
     uint64_t began_us;
+    atomic_int fd; /* of the connection; 0 until it is looked up */
 };
 
 struct worker *worker_new(const struct worker_shared *shared)
@@ -179,6 +181,23 @@ static bool write_piece(void *context, const void *data, size_t len)
     return written;
 }
 
+/* Finding the descriptor is slow, and some clients half-close after a request: a short request
+ * never looks. */
+static bool client_has_closed(void *context)
+{
+    struct request *r = context;
+    const struct mg_request_info *ri = mg_get_request_info(r->conn);
+
+    if (time_steady_us() - r->began_us < SHORT_REQUEST_US) {
+        return false;
+    }
+    if (r->fd == 0) {
+        r->fd = descriptors_find(ri->remote_addr, ri->remote_port, ri->server_port);
+    }
+    /* A connection that was reset has no peer by which to find it. */
+    return r->fd == DESCRIPTOR_NOT_FOUND || (r->fd >= 0 && descriptor_peer_closed(r->fd));
+}
+
 static void send_response(struct request *r)
 {
     struct worker *w = r->worker;
@@ -242,6 +261,7 @@ static int read_headers(struct request *r, const struct mg_request_info *ri)
         return -1;
     }
     r->x.headers = r->head.headers;
+    r->x.accepts_chunks = !r->head.is_old;
     r->x.fields = p->fields;
     r->x.n_fields = p->n_fields;
     r->x.content_length = r->head.body_len;
@@ -295,7 +315,7 @@ static void request_begin(struct request *r, struct mg_connection *conn, struct 
     *r = (struct request){.conn = conn,
                           .worker = w,
                           .source = {buffer_body, stream_body, r},
-                          .sink = {write_piece, r},
+                          .sink = {write_piece, r, client_has_closed},
                           .began_us = time_steady_us()};
     exchange_init(&r->x, w->shared.api, &w->out);
     r->x.source = &r->source;

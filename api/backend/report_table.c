@@ -21,6 +21,16 @@ void report_table_init(struct report_table *table, struct slice after, size_t li
     table->rows = allocate(table->capacity * sizeof(struct report_row *));
 }
 
+void report_table_init_spilling(struct report_table *table,
+                                int (*spill)(void *context, const struct report_row *row),
+                                void *context)
+{
+    report_table_init(table, slice_of(""), 0);
+    table->limit = SIZE_MAX;
+    table->spill = spill;
+    table->context = context;
+}
+
 void report_table_release(struct report_table *table)
 {
     for (size_t i = 0; i < table->n_rows; i++) {
@@ -63,10 +73,31 @@ static int compare_cursors(struct slice a, struct slice b)
     return memcmp(a.base, b.base, a.len < b.len ? a.len : b.len);
 }
 
+int report_row_compare(const struct report_row *a, const struct report_row *b)
+{
+    return compare_cursors(report_row_cursor(a), report_row_cursor(b));
+}
+
 static int compare_rows(const void *a, const void *b)
 {
-    return compare_cursors(report_row_cursor(*(struct report_row *const *)a),
-                           report_row_cursor(*(struct report_row *const *)b));
+    return report_row_compare(*(struct report_row *const *)a, *(struct report_row *const *)b);
+}
+
+void report_row_absorb(struct report_row *row, struct report_row *other)
+{
+    for (int m = 0; m < MEASURES; m++) {
+        row->sums.of[m] += other->sums.of[m];
+    }
+    free(other);
+}
+
+static void spill_rows(struct report_table *table)
+{
+    for (size_t i = 0; i < table->n_rows; i++) {
+        table->stopped = table->stopped || table->spill(table->context, table->rows[i]) != 0;
+        free(table->rows[i]);
+    }
+    table->n_rows = 0;
 }
 
 /* A dropped key stays behind `limit` smaller keys, so it never returns with a partial sum. */
@@ -78,10 +109,7 @@ void report_table_finish(struct report_table *table)
     qsort(rows, table->n_rows, sizeof(struct report_row *), compare_rows);
     for (size_t i = 0; i < table->n_rows; i++) {
         if (kept > 0 && compare_rows(&rows[kept - 1], &rows[i]) == 0) {
-            for (int m = 0; m < MEASURES; m++) {
-                rows[kept - 1]->sums.of[m] += rows[i]->sums.of[m];
-            }
-            free(rows[i]);
+            report_row_absorb(rows[kept - 1], rows[i]);
         } else if (kept == table->limit) {
             table->more = true;
             free(rows[i]);
@@ -90,9 +118,13 @@ void report_table_finish(struct report_table *table)
         }
     }
     table->n_rows = kept;
+    if (table->spill != NULL) {
+        spill_rows(table);
+    }
 }
 
-static struct report_row *new_row(const struct slice keys[REPORT_KEYS])
+struct report_row *report_row_new(const struct slice keys[REPORT_KEYS], uint8_t scale,
+                                  const struct sums *sums)
 {
     size_t size = sizeof(struct report_row);
 
@@ -112,23 +144,33 @@ static struct report_row *new_row(const struct slice keys[REPORT_KEYS])
         }
         row->keys[len++] = '\0';
     }
+    row->sums = *sums;
+    row->scale = scale;
     return row;
 }
 
 bool report_table_add(struct report_table *table, const struct slice keys[REPORT_KEYS],
                       uint8_t scale, const struct sums *sums)
 {
-    struct report_row *row = new_row(keys);
+    struct report_row *row = report_row_new(keys, scale, sums);
 
     if (table->after.len > 0 && compare_cursors(report_row_cursor(row), table->after) <= 0) {
         free(row);
         return false;
     }
-    row->sums = *sums;
-    row->scale = scale;
     if (table->n_rows == table->capacity) {
         report_table_finish(table);
     }
     table->rows[table->n_rows++] = row;
     return true;
+}
+
+void report_table_add_row(struct report_table *table, const struct report_row *row)
+{
+    struct slice keys[REPORT_KEYS];
+
+    for (enum report_key k = 0; k < REPORT_KEYS; k++) {
+        keys[k] = report_row_key(row, k);
+    }
+    report_table_add(table, keys, row->scale, &row->sums);
 }

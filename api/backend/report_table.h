@@ -3,7 +3,8 @@
  * A row has text keys and 128-bit sums. Rows with equal keys are added together, so a table can
  * combine any number of sources. Figures that cannot be added, such as RTP, are derived when
  * rendering. A table keeps only the first `limit` rows after its cursor, which bounds its memory
- * however many rows are offered. One thread at a time. */
+ * however many rows are offered. A spilling table passes all rows on instead. One thread at a time.
+ */
 #ifndef FLORIN_REPORT_TABLE_H
 #define FLORIN_REPORT_TABLE_H
 
@@ -81,17 +82,34 @@ struct report_table {
     size_t n_rows;
     size_t capacity;
     bool more; /* rows were dropped beyond the limit */
+    int (*spill)(void *context, const struct report_row *row);
+    void *context;
+    bool stopped; /* `spill` has failed; further rows are dropped */
 };
 
 void report_table_init(struct report_table *table, struct slice after, size_t limit);
+/* Without a limit. Whenever the table is full or finished, it gives its rows to `spill`, which
+ * returns 0 or -1. Equal keys may thus be spilled more than once. */
+void report_table_init_spilling(struct report_table *table,
+                                int (*spill)(void *context, const struct report_row *row),
+                                void *context);
 void report_table_release(struct report_table *table);
 
 /* Copies a row. Returns false if it belongs to an earlier page. */
 bool report_table_add(struct report_table *table, const struct slice keys[REPORT_KEYS],
                       uint8_t scale, const struct sums *sums);
 
+void report_table_add_row(struct report_table *table, const struct report_row *row);
+
 /* Sorts, merges and truncates the rows. More may be added afterwards. */
 void report_table_finish(struct report_table *table);
+
+/* The caller frees the row. */
+struct report_row *report_row_new(const struct slice keys[REPORT_KEYS], uint8_t scale,
+                                  const struct sums *sums);
+int report_row_compare(const struct report_row *a, const struct report_row *b);
+/* Adds the sums of `other`, and frees it. */
+void report_row_absorb(struct report_row *row, struct report_row *other);
 
 /* The results borrow from the argument. A key that a malformed cursor lacks is empty. */
 struct slice report_row_key(const struct report_row *row, enum report_key key);

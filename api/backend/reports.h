@@ -55,13 +55,14 @@ struct report_snapshot;
 
 struct reports {
     void *impl;
-    const char *directory;   /* for the temporary files of downloads */
+    const char *directory;   /* for the temporary files of workbooks */
     uint64_t min_free_bytes; /* disk space that reporting leaves to the ledger */
 
     /* Waits until entry *seq is indexed, then opens a snapshot and sets *seq to its last entry. */
     enum reports_result (*open)(void *impl, uint64_t *seq, unsigned timeout_ms,
                                 struct report_snapshot **snapshot, struct fault *fault);
-    /* Adds the rows of the table's page; the caller finishes the table. Returns 0 or -1. */
+    /* Adds the rows of the table's page, until the table has stopped. The caller finishes the
+     * table. Returns 0 or -1. */
     int (*read)(struct report_snapshot *snapshot, const struct report_query *query,
                 struct report_table *table, struct fault *fault);
     void (*close)(struct report_snapshot *snapshot);

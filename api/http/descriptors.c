@@ -1,3 +1,5 @@
+#define _GNU_SOURCE /* POLLRDHUP */
+
 #include "api/http/descriptors.h"
 
 #include <dirent.h>
@@ -70,20 +72,32 @@ static void find_connection(void *context, int fd)
     }
 }
 
+int descriptors_find(const char *address, int port, int own_port)
+{
+    struct search s = {address, port, own_port, .fd = DESCRIPTOR_NOT_FOUND};
+
+    return descriptors_each(find_connection, &s) != 0 ? DESCRIPTORS_UNREADABLE : s.fd;
+}
+
+bool descriptor_peer_closed(int fd)
+{
+    return poll(&(struct pollfd){.fd = fd, .events = POLLRDHUP}, 1, 0) == 1;
+}
+
 void descriptors_linger(const char *address, int port, int own_port)
 {
-    struct search s = {address, port, own_port, .fd = -1};
+    int fd = descriptors_find(address, port, own_port);
     char discarded[4096];
 
-    if (descriptors_each(find_connection, &s) != 0 || s.fd < 0) {
+    if (fd < 0) {
         return;
     }
-    shutdown(s.fd, SHUT_WR);
+    shutdown(fd, SHUT_WR);
     for (int i = 0; i < LINGER_READS; i++) {
-        struct pollfd input = {.fd = s.fd, .events = POLLIN};
+        struct pollfd input = {.fd = fd, .events = POLLIN};
 
         if (poll(&input, 1, LINGER_MS) != 1 ||
-            recv(s.fd, discarded, sizeof discarded, MSG_DONTWAIT) <= 0) {
+            recv(fd, discarded, sizeof discarded, MSG_DONTWAIT) <= 0) {
             break;
         }
     }

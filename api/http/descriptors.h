@@ -21,6 +21,14 @@ bool descriptor_peer_end(int fd, struct socket_end *end);
  * system's error. */
 int descriptors_each(void (*each)(void *context, int fd), void *context);
 
+enum { DESCRIPTOR_NOT_FOUND = -1, DESCRIPTORS_UNREADABLE = -2 };
+
+/* The descriptor of the connection from `address` and `port` to `own_port`, or one of the above. */
+int descriptors_find(const char *address, int port, int own_port);
+
+/* Whether the peer has closed or reset the connection. Does not wait. */
+bool descriptor_peer_closed(int fd);
+
 /* Lingering close of the caller's connection from `address` and `port` to `own_port`: half-closes
  * it, then discards up to about 4 MiB of input, until the client closes or is silent for 2 s. */
 void descriptors_linger(const char *address, int port, int own_port);

@@ -327,6 +327,11 @@ static void render_shards(const struct exchange *x, struct bytes *wire)
     }
 }
 
+bool exchange_client_left(const struct exchange *x)
+{
+    return x->client != NULL && x->client->closed != NULL && x->client->closed(x->client->context);
+}
+
 bool exchange_keeps_alive(const struct exchange *x, bool wants)
 {
     struct gate_view view;

@@ -71,6 +71,7 @@ struct source {
 struct sink {
     bool (*write)(void *context, const void *data, size_t len);
     void *context;
+    bool (*closed)(void *context); /* see exchange_client_left; may be NULL */
 };
 
 struct exchange {
@@ -79,6 +80,7 @@ struct exchange {
     /* The request; all borrowed from the connection until the answer is sent. */
     const char *method;          /* GET for a HEAD, too */
     bool head;                   /* ... which gets no body */
+    bool accepts_chunks;         /* HTTP/1.1 */
     char request_id[ID_MAX + 1]; /* the client's, or one of ours */
     /* The client's address, as text; a trusted proxy's is its client's. */
     char remote[NETWORK_TEXT_MAX];
@@ -172,6 +174,9 @@ void exchange_choose_form(struct exchange *x);
 
 /* True when the request brings a key along, of either kind, good or bad. */
 bool exchange_has_credentials(const struct exchange *x);
+
+/* Whether the client has closed its side of the connection. Any thread, while the handler runs. */
+bool exchange_client_left(const struct exchange *x);
 
 /* Finds out who asks, by the request's headers: 0 and x->who, or -1 and the problem. */
 int exchange_authenticate(struct exchange *x);

@@ -218,7 +218,7 @@ static void answer_relayed(struct rpc *r, struct exchange *inner)
     exchange_render(inner, false, &r->scratch);
     send_frame(r, slice_of_bytes(&r->scratch));
     if (inner->stream != NULL) {
-        inner->stream(inner, &(struct sink){send_piece, r});
+        inner->stream(inner, &(struct sink){send_piece, r, NULL});
     }
 }
 
@@ -235,6 +235,7 @@ static void serve_relay(struct exchange *x, const struct sink *sink)
     exchange_init(&inner, x->api, &out);
     memcpy(inner.request_id, x->request_id, sizeof inner.request_id);
     inner.timeout_ms = x->timeout_ms;
+    inner.client = &(struct sink){.context = sink->context, .closed = sink->closed};
     inner.directory_version = view.directory_version;
     if (relay_decode(r->body, &inner) == 0) {
         answer_relayed(r, &inner);

@@ -70,6 +70,7 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
         rpc->endpoints = call->probed;
     }
     rpc->deadline_us = call->deadline_us;
+    rpc->cancel = call->cancel;
     rpc->header.flags |= call->authoritative && !call->repairing ? RPC_AUTHORITATIVE : 0U;
     rpc->header.shard = name;
     rpc->header.joining = shard == call->joining;

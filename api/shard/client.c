@@ -168,6 +168,11 @@ static int on_send(void *context, char *to, char *from, int to_port, int from_po
     return CURL_PREREQFUNC_OK;
 }
 
+static bool is_cancelled(const struct rpc_call *call)
+{
+    return call->cancel.wanted != NULL && call->cancel.wanted(call->cancel.context);
+}
+
 /* Called at least once a second during a long-running call. */
 static int on_progress(void *context, curl_off_t total, curl_off_t got, curl_off_t due,
                        curl_off_t sent)
@@ -177,8 +182,9 @@ static int on_progress(void *context, curl_off_t total, curl_off_t got, curl_off
 
     (void)total, (void)got, (void)due, (void)sent;
     gate_view(a->client->gate, &view);
-    return view.stopping || (a->n_frames == 0 && a->status != RPC_WORKING &&
-                             time_steady_us() > a->call->deadline_us);
+    return view.stopping || is_cancelled(a->call) ||
+           (a->n_frames == 0 && a->status != RPC_WORKING &&
+            time_steady_us() > a->call->deadline_us);
 }
 
 static struct connection *connection_new(const struct rpc_client *client, unsigned number)
@@ -360,6 +366,9 @@ static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call
         tried |= 1U << index;
         connection->endpoint = index;
         try_endpoint(&a, connection->curl);
+        if (is_cancelled(call)) { /* the endpoint is not at fault */
+            return ROUND_FAILED;
+        }
         bool accepted = a.n_frames > 0 && a.status == RPC_OK;
 
         atomic_store(&pool->endpoint_suspect_until_us[index],

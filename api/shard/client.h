@@ -18,6 +18,12 @@ void rpc_client_free(struct rpc_client *client);
 /* Its calls keep no connection open, and do not wait for an election. */
 enum { RPC_POOL_PROBES = SHARDS_MAX + 1 };
 
+/* Lets the caller give up a long-running call. Polled at least once a second. */
+struct rpc_cancel {
+    bool (*wanted)(const void *context); /* may be NULL */
+    const void *context;
+};
+
 struct rpc_call {
     unsigned pool; /* the shard's number, SHARD_NONE for long-running calls, or RPC_POOL_PROBES */
     unsigned in_flight_max;
@@ -29,6 +35,7 @@ struct rpc_call {
     /* Receives each data frame; false aborts. A call that has delivered data is not retried. */
     bool (*receive)(void *context, struct slice data);
     void *context;
+    struct rpc_cancel cancel;
 
     bool uncertain; /* an attempt was sent and its response was lost */
     enum rpc_cause cause;

@@ -59,6 +59,7 @@ struct shard_call {
     unsigned joining;      /* the number of a shard that may still be an empty cluster */
     struct slice probed;   /* if given, the only endpoint to try, once and on a new connection */
     enum rpc_cause *cause; /* if given, receives why a call to another shard failed */
+    struct rpc_cancel cancel;
 };
 
 /* This node's own shard, even in an unsharded cluster. */

@@ -94,7 +94,7 @@ static bool visit(void *context, const struct exception *exception)
     if (listing->n_batched == BATCH_MAX) {
         read_batch(listing);
     }
-    return !listing->failed && listing->n_rows <= listing->table->limit;
+    return !listing->failed && !listing->table->stopped && listing->n_rows <= listing->table->limit;
 }
 
 static struct exception_range range_of(const struct report_query *query, struct slice after)

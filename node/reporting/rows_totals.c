@@ -167,7 +167,8 @@ static void scan_series(struct scan *scan)
         first = report_cursor_key(scan->table->after, BY_PLAYER);
     }
     series_scan(scan->db, scan->kind, first);
-    while (series_next(scan->db, &series) && matches(scan, scan->name_key, series.key.name)) {
+    while (!scan->table->stopped && series_next(scan->db, &series) &&
+           matches(scan, scan->name_key, series.key.name)) {
         if (in_order && scan->n_rows > scan->table->limit &&
             !slice_equal(series.key.name,
                          (struct slice){(const char *)previous.base, previous.len})) {

@@ -1,10 +1,10 @@
 /* GET /v1/reports/{name}.
  *
- * A download is written to a temporary file before the response starts. A failure therefore gets
- * an error status instead of a truncated file, and a slow client holds no snapshot open. */
+ * A download's rows are sorted on disk before the response starts. Most failures therefore get an
+ * error status, and a slow client holds no snapshot open. CSV is then rendered as the client reads
+ * it. Every body has a length or a last chunk, so a client can tell one that was cut. */
 #include <errno.h>
 #include <inttypes.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -12,6 +12,7 @@
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/v1/reports/output.h"
+#include "statemachine/files/scratch.h"
 
 enum { SEND_BYTES = 128 << 10 };
 
@@ -27,71 +28,121 @@ static const struct download {
 
 static const struct download shard_part = {"part", "application/octet-stream", report_write_part};
 
-static FILE *open_temporary(const char *directory)
+/* Lives until the response has been sent. */
+struct job {
+    struct report_request request;
+    struct report_run run;
+    FILE *body;
+};
+
+static void free_job(void *context)
 {
-    char path[PATH_MAX];
+    struct job *job = context;
 
-    snprintf(path, sizeof path, "%s/download.XXXXXX", directory);
-    int fd = mkstemp(path);
-
-    if (fd < 0) {
-        return NULL;
+    if (job->body != NULL) {
+        fclose(job->body);
     }
-    unlink(path);
-    FILE *file = fdopen(fd, "w+");
-
-    if (file == NULL) {
-        close(fd);
-    }
-    return file;
+    report_close_parts(&job->run);
+    report_request_release(&job->request);
+    free(job);
 }
 
-static void close_file(void *file)
+static bool is_overdue(const struct report_run *run)
 {
-    fclose(file);
+    return time_steady_us() > run->deadline_us;
+}
+
+static const char *interruption(const struct report_run *run)
+{
+    struct gate_view view;
+
+    gate_view(run->x->api->gate, &view);
+    if (view.stopping) {
+        return "the node is stopping";
+    }
+    if (exchange_client_left(run->x)) {
+        return "the client has closed the connection";
+    }
+    return is_overdue(run) ? "the time limit has passed" : NULL;
 }
 
 static void send_file(struct exchange *x, const struct sink *sink)
 {
+    const struct job *job = x->context;
     uint8_t *buffer = bytes_room(x->out, SEND_BYTES);
     off_t offset = 0;
     ssize_t n;
 
-    while ((n = pread(fileno(x->context), buffer, SEND_BYTES, offset)) > 0 &&
+    while ((n = pread(fileno(job->body), buffer, SEND_BYTES, offset)) > 0 &&
            sink->write(sink->context, buffer, (size_t)n)) {
         offset += n;
     }
 }
 
-static int prepare_download(struct exchange *x, struct report_run *run)
+static void send_csv(struct exchange *x, const struct sink *sink)
 {
-    const struct report_request *request = run->request;
-    const struct download *download = x->relayed ? &shard_part : &downloads[request->format];
-    FILE *file = open_temporary(run->backend->directory);
-    struct stat info;
-    char value[192];
+    struct report_run *run = &((struct job *)x->context)->run;
 
-    if (file == NULL) {
-        return fault_set(&run->fault, "cannot create a temporary file: %s", strerror(errno));
+    run->deadline_us = UINT64_MAX;
+    if (report_stream_csv(run, sink) != 0) {
+        report(x->api->reporter, LEVEL_INFO, "reports", "a download ended before its last row",
+               "request=%s why=\"%s\"", x->request_id, run->fault.text);
     }
-    x->context = file;
-    x->release = close_file;
-    if (download->write(run, file) != 0) {
+}
+
+static int write_body(struct exchange *x, struct job *job, const struct download *download)
+{
+    struct report_run *run = &job->run;
+    struct stat info;
+
+    job->body = scratch_open(&run->fault);
+    if (job->body == NULL || download->write(run, job->body) != 0) {
         return -1;
     }
-    if (fstat(fileno(file), &info) != 0) {
-        return fault_set(&run->fault, "cannot read a temporary file: %s", strerror(errno));
+    if (fflush(job->body) != 0 || fstat(fileno(job->body), &info) != 0) {
+        return fault_set(&run->fault, "cannot write a temporary file: %s", strerror(errno));
+    }
+    x->stream_length = (uint64_t)info.st_size;
+    x->stream = x->head && !x->relayed ? NULL : send_file;
+    return 0;
+}
+
+static int prepare_download(struct exchange *x, struct job *job)
+{
+    const struct report_request *request = &job->request;
+    const struct download *download = x->relayed ? &shard_part : &downloads[request->format];
+    char value[192];
+
+    if (download == &downloads[REPORT_CSV] && x->accepts_chunks && !x->head) {
+        x->stream = send_csv;
+        exchange_add_header(x, "Transfer-Encoding", "chunked");
+    } else if (write_body(x, job, download) != 0) {
+        return -1;
     }
     snprintf(value, sizeof value, "attachment; filename=\"%s_%s%s%s.%s\"",
              request->definition->name, request->from, request->from[0] != '\0' ? "_" : "",
              request->to, download->extension);
     exchange_add_header(x, "Content-Disposition", value);
-    snprintf(value, sizeof value, "%" PRIu64, run->as_of_seq);
+    snprintf(value, sizeof value, "%" PRIu64, job->run.as_of_seq);
     exchange_add_header(x, "Florin-As-Of-Seq", value);
     x->content_type = download->content_type;
-    x->stream_length = (uint64_t)info.st_size;
-    x->stream = x->head && !x->relayed ? NULL : send_file;
     return 0;
+}
+
+/* Closes the snapshot as early as possible: a node has only a few. */
+static int render(struct exchange *x, struct job *job)
+{
+    struct report_run *run = &job->run;
+    int rc;
+
+    if (job->request.format == REPORT_JSON) {
+        rc = x->relayed ? prepare_download(x, job) : report_write_page(run, &x->w);
+        run->backend->close(run->snapshot);
+        return rc;
+    }
+    rc = report_collect_rows(run);
+    run->backend->close(run->snapshot);
+    return rc != 0 ? -1 : prepare_download(x, job);
 }
 
 static int not_ready(struct exchange *x, const struct report_run *run, enum reports_result result)
@@ -117,8 +168,9 @@ static int not_ready(struct exchange *x, const struct report_run *run, enum repo
     return -1;
 }
 
-static int respond(struct exchange *x, struct report_run *run)
+static int respond(struct exchange *x, struct job *job)
 {
+    struct report_run *run = &job->run;
     const struct report_request *request = run->request;
     struct ticket *held;
     struct answer head;
@@ -142,24 +194,35 @@ static int respond(struct exchange *x, struct report_run *run)
         return not_ready(x, run, result);
     }
     report_total_positions(run);
-    int rc = request->format == REPORT_JSON && !x->relayed ? report_write_page(run, &x->w)
-                                                           : prepare_download(x, run);
-
-    run->backend->close(run->snapshot);
-    return rc == 0 ? 0 : not_ready(x, run, REPORTS_FAILED);
+    return render(x, job) == 0 ? 0 : not_ready(x, run, REPORTS_FAILED);
 }
 
 int handle_report(struct exchange *x)
 {
-    struct report_request request;
-    int rc = report_request_read(x, x->ids[0], &request);
+    struct job *job = calloc(1, sizeof *job);
 
-    if (rc == 0) {
-        struct report_run run = {&request, x->api->reports, .x = x};
-
-        rc = respond(x, &run);
-        report_close_parts(&run);
+    if (job == NULL) {
+        abort();
     }
-    report_request_release(&request);
+    x->context = job;
+    x->release = free_job;
+    job->run = (struct report_run){
+        .request = &job->request,
+        .backend = x->api->reports,
+        .x = x,
+        .interruption = interruption,
+        .deadline_us = time_steady_us() + REPORT_PREPARE_MAX_S * UINT64_C(1000000),
+    };
+    if (report_request_read(x, x->ids[0], &job->request) != 0) {
+        return -1;
+    }
+    int rc = respond(x, job);
+
+    if (rc != 0 && is_overdue(&job->run)) {
+        return problem_set(&x->problem, PROBLEM_TOO_LARGE,
+                           "The report took more than %d minutes to prepare. Choose a shorter "
+                           "period or fewer groups.",
+                           REPORT_PREPARE_MAX_S / 60);
+    }
     return rc;
 }

@@ -2,30 +2,40 @@
 #ifndef FLORIN_REPORT_OUTPUT_H
 #define FLORIN_REPORT_OUTPUT_H
 
-#include <stdio.h>
-
-#include "api/v1/reports/request.h"
 #include "api/request/routing.h"
+#include "api/v1/reports/part_file.h"
+#include "api/v1/reports/request.h"
 
 #define REPORT_EMPTY_NOTE "Nothing to report in this period."
 
-/* A request and the snapshot that answers it. All pointers are borrowed. */
+/* Until the response starts. The timeouts of florinctl and of the sample proxy must exceed it. */
+enum { REPORT_PREPARE_MAX_S = 600 };
+
+/* A request and the rows that answer it. Pointers are borrowed, except the parts' files. */
 struct report_run {
     const struct report_request *request;
     const struct reports *backend;
     struct report_snapshot *snapshot;
     uint64_t as_of_seq; /* with shards, the sum of shard_seqs */
     struct exchange *x;
-    FILE *parts[SHARDS_MAX + 1]; /* owned: the rows of the other shards */
+    /* By shard: the rows of the others. SHARD_NONE: this node's, for a download. */
+    struct part_file parts[SHARDS_MAX + 1];
     uint64_t shard_seqs[SHARDS_MAX + 1];
-    struct fault fault; /* set by each function that returns -1 */
+    /* Why the work must stop, or NULL. Called often, also by the threads that fetch parts. */
+    const char *(*interruption)(const struct report_run *run);
+    uint64_t deadline_us; /* time_steady_us */
+    struct fault fault;   /* set by each function that returns -1 */
 };
 
-/* pages.c: reads one page. The caller releases the table, also after -1. */
+/* rows.c: reads one page of all shards. The caller releases the table, also after -1. */
 int report_read_page(struct report_run *run, struct slice after, size_t limit,
                      struct report_table *table);
 
-/* pages.c: visits every row in order, in bounded memory. Stops when `visit` returns -1. */
+/* rows.c: sorts all of this node's rows into a part, in one pass over the snapshot. */
+int report_collect_rows(struct report_run *run);
+
+/* rows.c: visits the merged rows of all parts in order, once, without the snapshot. Stops when
+ * `visit` returns -1. */
 int report_each_row(struct report_run *run,
                     int (*visit)(void *context, const struct report_row *row), void *context);
 
@@ -34,16 +44,17 @@ int report_fetch_parts(struct report_run *run);
 void report_close_parts(struct report_run *run);
 /* Adds the parts' positions to as_of_seq, once the local snapshot is open. */
 void report_total_positions(struct report_run *run);
-/* Adds the parts' rows to a page. Pages must be read in order. */
-int report_merge_parts(struct report_run *run, struct report_table *table);
 /* This shard's part, for a relayed request. */
 int report_write_part(struct report_run *run, FILE *file);
 
 /* json.c: the requested page, as JSON or MessagePack. */
 int report_write_page(struct report_run *run, struct writer *w);
 
-/* csv.c and xlsx.c: all rows, into an empty file. */
+/* csv.c and xlsx.c: all collected rows, into an empty file. */
 int report_write_csv(struct report_run *run, FILE *file);
 int report_write_xlsx(struct report_run *run, FILE *file);
+
+/* csv.c: the same as a chunked body. After a failure it lacks the last chunk. */
+int report_stream_csv(struct report_run *run, const struct sink *sink);
 
 #endif

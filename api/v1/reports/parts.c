@@ -1,68 +1,46 @@
 /* A report across shards. Each other shard computes its rows from one snapshot and sends them as a
- * part, which this node keeps in a temporary file and merges into its own rows page by page.
- *
- * A part is a u64 as_of_seq and then the rows in order, each a u32 length, a u8 scale, the sums as
- * two u64 each, and the keys as frames. */
+ * part (part_file.h), which this node keeps in a temporary file. */
 #include "api/request/relay.h"
 #include "api/v1/reports/output.h"
 #include "statemachine/files/scratch.h"
 
-enum { ROW_BYTES_MAX = 16 << 10 };
-
 struct part_writer {
-    FILE *file;
-    struct bytes row;
+    struct part_file part;
+    struct fault *fault;
 };
 
 static int write_row(void *context, const struct report_row *row)
 {
     struct part_writer *w = context;
 
-    bytes_clear(&w->row);
-    bytes_append_u32(&w->row, 0);
-    bytes_append_u8(&w->row, row->scale);
-    for (int m = 0; m < MEASURES; m++) {
-        bytes_append_u64(&w->row, (uint64_t)row->sums.of[m]);
-        bytes_append_u64(&w->row, (uint64_t)(row->sums.of[m] >> 64));
-    }
-    for (enum report_key k = 0; k < REPORT_KEYS; k++) {
-        struct slice key = report_row_key(row, k);
-
-        frame_append(&w->row, key.base, key.len);
-    }
-    store_le32(w->row.base, (uint32_t)w->row.len - 4);
-    fwrite(w->row.base, 1, w->row.len, w->file);
-    return 0;
+    return part_write_row(&w->part, row, w->fault);
 }
 
 int report_write_part(struct report_run *run, FILE *file)
 {
-    struct part_writer w = {.file = file};
-    int rc;
+    const char *accept = run->x->headers.accept;
+    struct part_writer w = {
+        {file, .of_0_2 = accept == NULL || strcmp(accept, PART_MEDIA_TYPE) != 0}, &run->fault};
+    struct report_table table;
 
-    bytes_append_u64(&w.row, run->as_of_seq);
-    fwrite(w.row.base, 1, w.row.len, file);
-    if (run->request->format == REPORT_JSON) {
-        struct report_table table;
-
-        /* The extra row tells the merging node that there is another page. */
-        rc = report_read_page(run, run->request->after, run->request->limit + 1, &table);
-        for (size_t i = 0; rc == 0 && i < table.n_rows; i++) {
-            write_row(&w, table.rows[i]);
-        }
-        report_table_release(&table);
-    } else {
-        rc = report_each_row(run, write_row, &w);
+    if (part_write_head(&w.part, run->as_of_seq, w.fault) != 0) {
+        return -1;
     }
-    bytes_release(&w.row);
-    return fflush(file) == 0 && !ferror(file)
-               ? rc
-               : fault_set(&run->fault, "cannot write a temporary file");
+    if (run->request->format != REPORT_JSON) {
+        return report_each_row(run, write_row, &w);
+    }
+    /* The extra row tells the merging node that there is another page. */
+    int rc = report_read_page(run, run->request->after, run->request->limit + 1, &table);
+
+    for (size_t i = 0; rc == 0 && i < table.n_rows; i++) {
+        rc = write_row(&w, table.rows[i]);
+    }
+    report_table_release(&table);
+    return rc;
 }
 
 struct part_download {
-    FILE *file;
-    uint64_t size;
+    struct part_file *part;
     unsigned status;
     struct fault fault;
 };
@@ -73,7 +51,7 @@ static bool receive_part(void *context, struct slice data)
     struct cursor head = cursor_of(data.base, data.len);
 
     if (d->status != 0) {
-        return scratch_write(d->file, &d->size, data, &d->fault) == 0;
+        return scratch_write(d->part->file, &d->part->size, data, &d->fault) == 0;
     }
     d->status = cursor_u16(&head);
     return d->status == 200 || fault_set(&d->fault, "it answered %u", d->status) == 0;
@@ -83,21 +61,24 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
 {
     struct report_run *run = context;
     struct slice name = routing_shard_name(run->x, shard);
-    struct part_download d = {0};
-    uint8_t seq[8];
+    struct part_download d = {.part = &run->parts[shard]};
 
-    d.file = run->parts[shard] = scratch_open(&d.fault);
-    int rc = d.file == NULL ? -1 : relay_send(run->x, call, shard, receive_part, &d);
-
-    if (rc == 0 && fseeko(d.file, 0, SEEK_SET) == 0 && fread(seq, sizeof seq, 1, d.file) == 1) {
-        run->shard_seqs[shard] = load_le64(seq);
+    d.part->file = scratch_open(&d.fault);
+    if (d.part->file != NULL && relay_send(run->x, call, shard, receive_part, &d) == 0 &&
+        part_rewind(d.part, &run->shard_seqs[shard], &d.fault) == 0) {
         return 0;
     }
-    return rc != 0 && d.fault.text[0] == '\0'
-               ? -1
-               : problem_set(call->problem, PROBLEM_UNAVAILABLE,
-                             "Cannot fetch the rows of shard %.*s: %s", (int)name.len, name.base,
-                             rc == 0 ? "cannot write a temporary file" : d.fault.text);
+    return d.fault.text[0] == '\0' ? -1
+                                   : problem_set(call->problem, PROBLEM_UNAVAILABLE,
+                                                 "Cannot fetch the rows of shard %.*s: %s",
+                                                 (int)name.len, name.base, d.fault.text);
+}
+
+static bool is_interrupted(const void *context)
+{
+    const struct report_run *run = context;
+
+    return run->interruption(run) != NULL;
 }
 
 int report_fetch_parts(struct report_run *run)
@@ -112,8 +93,14 @@ int report_fetch_parts(struct report_run *run)
     }
     struct shard_call call = routing_call(x);
     uint64_t others = shards_all(x->topology) & ~SHARD_BIT(x->topology->self);
+    const char *accept = x->headers.accept;
 
-    return shards_fan_out(&call, others, fetch_part, run) == 0 ? 0 : -1;
+    call.cancel = (struct rpc_cancel){is_interrupted, run};
+    x->headers.accept = PART_MEDIA_TYPE;
+    uint64_t failed = shards_fan_out(&call, others, fetch_part, run);
+
+    x->headers.accept = accept;
+    return failed == 0 ? 0 : -1;
 }
 
 void report_total_positions(struct report_run *run)
@@ -126,63 +113,11 @@ void report_total_positions(struct report_run *run)
     }
 }
 
-enum row_result { ROW_ADDED, ROW_OF_EARLIER_PAGE, ROW_END, ROW_FAILED };
-
-static enum row_result read_row(FILE *part, struct report_table *table)
-{
-    uint8_t row[ROW_BYTES_MAX];
-    struct slice keys[REPORT_KEYS];
-    struct sums sums;
-
-    if (fread(row, 4, 1, part) != 1) {
-        return ferror(part) ? ROW_FAILED : ROW_END;
-    }
-    struct cursor in = cursor_of(row, load_le32(row));
-    if (in.left > sizeof row || fread(row, in.left, 1, part) != 1) {
-        return ROW_FAILED;
-    }
-    uint8_t scale = cursor_u8(&in);
-    for (int m = 0; m < MEASURES; m++) {
-        sums.of[m] = cursor_u64(&in);
-        sums.of[m] += (int64_t)cursor_u64(&in) * ((wide_sum)1 << 64);
-    }
-    for (int k = 0; k < REPORT_KEYS; k++) {
-        in.failed |= !frame_next(&in, &keys[k]);
-    }
-    if (in.failed || in.left > 0 || scale > SCALE_MAX) {
-        return ROW_FAILED;
-    }
-    return report_table_add(table, keys, scale, &sums) ? ROW_ADDED : ROW_OF_EARLIER_PAGE;
-}
-
-/* Leaves the file at the page's first row, since some of these rows may fall on the next page. */
-static int merge_part(FILE *part, struct report_table *table)
-{
-    enum row_result result = ROW_ADDED;
-    off_t resume = ftello(part);
-
-    for (size_t n = 0; n <= table->limit && result < ROW_END; n += result == ROW_ADDED) {
-        result = read_row(part, table);
-        resume = result == ROW_OF_EARLIER_PAGE ? ftello(part) : resume;
-    }
-    return result == ROW_FAILED ? -1 : fseeko(part, resume, SEEK_SET);
-}
-
-int report_merge_parts(struct report_run *run, struct report_table *table)
-{
-    for (unsigned shard = SHARD_HOME; shard <= SHARDS_MAX; shard++) {
-        if (run->parts[shard] != NULL && merge_part(run->parts[shard], table) != 0) {
-            return fault_set(&run->fault, "cannot read another shard's rows");
-        }
-    }
-    return 0;
-}
-
 void report_close_parts(struct report_run *run)
 {
-    for (unsigned shard = SHARD_HOME; shard <= SHARDS_MAX; shard++) {
-        if (run->parts[shard] != NULL) {
-            fclose(run->parts[shard]);
+    for (struct part_file *part = run->parts; part <= run->parts + SHARDS_MAX; part++) {
+        if (part->file != NULL) {
+            fclose(part->file);
         }
     }
 }

@@ -10,6 +10,7 @@
 #include "api/v1/reports/output.h"
 
 enum { EXACT_DIGITS_MAX = 15, COLUMN_WIDTH_MAX = 60, COLUMN_PADDING = 4 };
+enum { CHECK_EVERY_ROWS = 4096, ROW_BYTES = 1024 }; /* for the disk space check; an estimate */
 
 struct xlsx_output {
     struct report_run *run;
@@ -136,6 +137,11 @@ static int write_row(void *context, const struct report_row *row)
     struct xlsx_output *out = context;
 
     if (out->n_rows == LXW_ROW_MAX && (end_sheet(out) != 0 || begin_sheet(out) != 0)) {
+        return -1;
+    }
+    if (out->n_rows % CHECK_EVERY_ROWS == 1 &&
+        reports_check_space(out->run->backend, CHECK_EVERY_ROWS * ROW_BYTES, &out->run->fault) !=
+            0) {
         return -1;
     }
     for (size_t i = 0; i < out->layout->n_columns; i++) {

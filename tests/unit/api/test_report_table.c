@@ -9,14 +9,17 @@
 
 enum { PLAYERS = 60000, SOURCES = 3, STRIDE = 7919 };
 
+struct report_snapshot {
+    long n_offered;
+};
+
 /* Offers every player once per source, in scattered order. */
 static int read_scattered(struct report_snapshot *snapshot, const struct report_query *query,
                           struct report_table *table, struct fault *fault)
 {
-    (void)snapshot;
     (void)query;
     (void)fault;
-    for (long i = 0; i < SOURCES * PLAYERS; i++) {
+    for (long i = 0; i < SOURCES * PLAYERS && !table->stopped; i++, snapshot->n_offered++) {
         long player = i * STRIDE % PLAYERS;
         char name[24];
 
@@ -37,15 +40,45 @@ static int expect_next(void *context, const struct report_row *row)
     return 0;
 }
 
-static void pages_hold_every_row_once_with_its_whole_sum(void **state)
+static const char *go_on(const struct report_run *run)
+{
+    (void)run;
+    return NULL;
+}
+
+static const char *give_up(const struct report_run *run)
+{
+    (void)run;
+    return "the client left";
+}
+
+static void a_download_reads_once_and_has_every_row_with_its_whole_sum(void **state)
 {
     const struct reports backend = {.directory = ".", .read = read_scattered};
-    struct report_run run = {.request = &(struct report_request){0}, .backend = &backend};
+    struct report_snapshot snapshot = {0};
+    struct report_run run = {&(struct report_request){0}, &backend, &snapshot,
+                             .interruption = go_on};
     uint64_t rows = 0;
 
     (void)state;
+    assert_int_equal(report_collect_rows(&run), 0);
     assert_int_equal(report_each_row(&run, expect_next, &rows), 0);
     assert_int_equal(rows, PLAYERS);
+    assert_int_equal(snapshot.n_offered, SOURCES * PLAYERS);
+    report_close_parts(&run);
+}
+
+static void an_interruption_stops_the_read(void **state)
+{
+    const struct reports backend = {.directory = ".", .read = read_scattered};
+    struct report_snapshot snapshot = {0};
+    struct report_run run = {&(struct report_request){0}, &backend, &snapshot,
+                             .interruption = give_up};
+
+    (void)state;
+    assert_int_equal(report_collect_rows(&run), -1);
+    assert_string_equal(run.fault.text, "the client left");
+    assert_true(snapshot.n_offered < PLAYERS / 10);
 }
 
 static void downloads_leave_the_disk_reserve_alone(void **state)
@@ -53,20 +86,24 @@ static void downloads_leave_the_disk_reserve_alone(void **state)
     const struct reports backend = {
         .directory = ".", .min_free_bytes = INT64_MAX, .read = read_scattered};
     struct report_request request = {.definition = report_definition("players")};
-    struct report_run run = {.request = &request, .backend = &backend};
+    struct report_run run = {&request, &backend, &(struct report_snapshot){0},
+                             .interruption = go_on};
     FILE *file = tmpfile();
 
     (void)state;
     report_layout_init(&request.layout, request.definition, REPORT_BIT(BY_PLAYER));
+    assert_int_equal(report_collect_rows(&run), 0);
     assert_int_equal(report_write_xlsx(&run, file), -1);
     assert_non_null(strstr(run.fault.text, "low disk space"));
+    report_close_parts(&run);
     fclose(file);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pages_hold_every_row_once_with_its_whole_sum),
+        cmocka_unit_test(a_download_reads_once_and_has_every_row_with_its_whole_sum),
+        cmocka_unit_test(an_interruption_stops_the_read),
         cmocka_unit_test(downloads_leave_the_disk_reserve_alone),
     };
 

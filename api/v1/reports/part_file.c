@@ -1,0 +1,175 @@
+#include "api/v1/reports/part_file.h"
+
+#include <assert.h>
+#include <errno.h>
+
+#include "consensus/submit.h"
+#include "statemachine/files/scratch.h"
+
+#define PART_MARK    UINT64_MAX
+#define COUNT(table) (sizeof(table) / sizeof *(table))
+
+enum { ROW_BYTES_MAX = 16 << 10, MEASURES_OF_0_2 = 23, KEYS_OF_0_2 = 17 };
+
+/* Shards may run different releases: only append. */
+static const enum measure sent_measures[] = {
+    SUM_BETS,       SUM_WINS,        SUM_PROMO_WINS,     SUM_ADJUSTMENTS,   SUM_SHORTFALLS,
+    SUM_DEPOSITS,   SUM_WITHDRAWALS, SUM_REFUNDS,        SUM_CHARGEBACKS,   SUM_CORRECTIONS,
+    SUM_MIGRATIONS, SUM_DEBT_CHANGE, SUM_BALANCE,        SUM_HELD,          SUM_UNALLOCATED,
+    SUM_BET_COUNT,  SUM_WIN_COUNT,   SUM_ROLLBACK_COUNT, SUM_DEPOSIT_COUNT, SUM_WITHDRAWAL_COUNT,
+    SUM_OPENING,    SUM_DEBT,        SUM_AMOUNT,
+};
+static_assert(COUNT(sent_measures) == MEASURES, "a part carries every measure");
+
+static const enum report_key keys_of_0_2[KEYS_OF_0_2] = {
+    BY_AT,       BY_SEQ,          BY_KIND,      BY_PLAYER,   BY_MONTH,      BY_DAY,
+    BY_PROVIDER, BY_GATEWAY,      BY_GAME,      BY_CURRENCY, BY_ACCOUNT,    BY_NAME,
+    DETAIL_ID,   DETAIL_ORIGINAL, DETAIL_ROUND, DETAIL_KEY,  DETAIL_REASON,
+};
+
+static void append_sum(struct bytes *out, wide_sum value)
+{
+    store_wide(bytes_room(out, sizeof value), value);
+    out->len += sizeof value;
+}
+
+void part_encode_row(const struct report_row *row, struct bytes *out)
+{
+    struct slice last = report_row_key(row, REPORT_KEYS - 1);
+    uint32_t present = 0;
+
+    for (int i = 0; i < MEASURES; i++) {
+        present |= row->sums.of[sent_measures[i]] != 0 ? REPORT_BIT(i) : 0;
+    }
+    bytes_append(out, row->keys, (size_t)(last.base - row->keys) + last.len + 1);
+    bytes_append_u8(out, row->scale);
+    bytes_append_u32(out, present);
+    for (; present != 0; present &= present - 1) {
+        append_sum(out, row->sums.of[sent_measures[__builtin_ctz(present)]]);
+    }
+}
+
+static void encode_as_0_2(const struct report_row *row, struct bytes *out)
+{
+    bytes_append_u8(out, row->scale);
+    for (int i = 0; i < MEASURES_OF_0_2; i++) {
+        append_sum(out, row->sums.of[sent_measures[i]]);
+    }
+    for (int i = 0; i < KEYS_OF_0_2; i++) {
+        struct slice key = report_row_key(row, keys_of_0_2[i]);
+
+        frame_append(out, key.base, key.len);
+    }
+}
+
+struct decoded_row {
+    struct slice keys[REPORT_KEYS];
+    uint8_t scale;
+    struct sums sums;
+};
+
+static void decode(struct cursor *in, struct decoded_row *row)
+{
+    for (int k = 0; k < REPORT_KEYS && !in->failed; k++) {
+        row->keys[k] =
+            (struct slice){(const char *)in->at, strnlen((const char *)in->at, in->left)};
+        cursor_take(in, row->keys[k].len + 1);
+    }
+    row->scale = cursor_u8(in);
+    uint32_t present = cursor_u32(in);
+
+    for (int i = 0; i < MEASURES; i++) {
+        row->sums.of[sent_measures[i]] = present & REPORT_BIT(i) ? cursor_wide(in) : 0;
+    }
+}
+
+static void decode_as_0_2(struct cursor *in, struct decoded_row *row)
+{
+    row->scale = cursor_u8(in);
+    for (int i = 0; i < MEASURES_OF_0_2; i++) {
+        row->sums.of[sent_measures[i]] = cursor_wide(in);
+    }
+    for (int i = 0; i < KEYS_OF_0_2; i++) {
+        in->failed |= !frame_next(in, &row->keys[keys_of_0_2[i]]);
+    }
+}
+
+static int write_number(struct part_file *part, uint64_t value, size_t size, struct fault *fault)
+{
+    uint8_t bytes[sizeof value];
+
+    store_le64(bytes, value);
+    return scratch_write(part->file, &part->size, (struct slice){(const char *)bytes, size}, fault);
+}
+
+int part_write_head(struct part_file *part, uint64_t as_of_seq, struct fault *fault)
+{
+    if (!part->of_0_2 && write_number(part, PART_MARK, sizeof(uint64_t), fault) != 0) {
+        return -1;
+    }
+    return write_number(part, as_of_seq, sizeof(uint64_t), fault);
+}
+
+int part_write_encoded(struct part_file *part, struct slice row, struct fault *fault)
+{
+    return write_number(part, row.len, sizeof(uint32_t), fault) != 0
+               ? -1
+               : scratch_write(part->file, &part->size, row, fault);
+}
+
+int part_write_row(struct part_file *part, const struct report_row *row, struct fault *fault)
+{
+    struct bytes encoded = {0};
+
+    (part->of_0_2 ? encode_as_0_2 : part_encode_row)(row, &encoded);
+    int rc = part_write_encoded(part, slice_of_bytes(&encoded), fault);
+
+    bytes_release(&encoded);
+    return rc;
+}
+
+static int unreadable(struct fault *fault)
+{
+    return fault_set(fault, "a temporary file of rows is truncated or malformed");
+}
+
+int part_rewind(struct part_file *part, uint64_t *as_of_seq, struct fault *fault)
+{
+    uint8_t number[sizeof *as_of_seq];
+
+    if (fseeko(part->file, 0, SEEK_SET) != 0) {
+        return fault_set(fault, "cannot write a temporary file: %s", strerror(errno));
+    }
+    if (fread(number, sizeof number, 1, part->file) != 1) {
+        return unreadable(fault);
+    }
+    part->of_0_2 = load_le64(number) != PART_MARK;
+    if (!part->of_0_2 && fread(number, sizeof number, 1, part->file) != 1) {
+        return unreadable(fault);
+    }
+    *as_of_seq = load_le64(number);
+    return 0;
+}
+
+int part_read_row(struct part_file *part, struct report_row **row, struct fault *fault)
+{
+    uint8_t encoded[ROW_BYTES_MAX];
+    struct decoded_row decoded = {0};
+    size_t n = fread(encoded, 1, sizeof(uint32_t), part->file);
+
+    *row = NULL;
+    if (n < sizeof(uint32_t)) {
+        return n == 0 && !ferror(part->file) ? 0 : unreadable(fault);
+    }
+    struct cursor in = cursor_of(encoded, load_le32(encoded));
+
+    if (in.left > sizeof encoded || fread(encoded, in.left, 1, part->file) != 1) {
+        return unreadable(fault);
+    }
+    (part->of_0_2 ? decode_as_0_2 : decode)(&in, &decoded);
+    if (in.failed || in.left > 0 || decoded.scale > SCALE_MAX) {
+        return unreadable(fault);
+    }
+    *row = report_row_new(decoded.keys, decoded.scale, &decoded.sums);
+    return 0;
+}
