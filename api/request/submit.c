@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "api/codec/time.h"
+#include "statemachine/types/command_fields.h"
 
 struct actor audit_actor(const struct exchange *x)
 {
@@ -25,10 +26,22 @@ struct actor audit_actor(const struct exchange *x)
     };
 }
 
+/* Every command of a person names the key, by which the rules find the person. */
+static void name_staff(const struct exchange *x, struct command *c)
+{
+    field_set fields = command_spec_fields(command_spec(c->type));
+
+    c->key = fields & BIT(KEY_KEY) ? slice_of(x->who.key) : c->key;
+    c->staff = (fields & BIT(KEY_STAFF)) != 0;
+}
+
 int commands_ask(struct exchange *x, struct command *c, struct ticket **ticket)
 {
     struct ticket *t = ticket_new(TICKET_COMMANDS);
 
+    if (rights_are_staff(&x->who.rights)) {
+        name_staff(x, c);
+    }
     scale_trim_limits(x, c);
     c->origin = ask_origin(x->api->origins);
     if (command_is_recorded_action(c->type) && x->who.role != ROLE_NONE) {

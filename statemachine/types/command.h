@@ -321,6 +321,7 @@ struct command {
     /* Level 3. The epoch of the shard map in which the id was found to be this shard's; or 0. */
     uint32_t claim_epoch;
     struct slice rights; /* of a key that is created or updated: see staff/rights.h */
+    bool staff;  /* a payment of a key with scopes or an allowance: it uses the gateway's ids */
     bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
 
     /* Never encoded: a rule sets these on the steps that it is made of. */

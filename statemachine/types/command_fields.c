@@ -102,6 +102,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_CLAIM_EPOCH] = NUMBER(command, claim_epoch, "claim_epoch", UINT32_MAX),
     [KEY_RESENT] = FLAG(command, resent),
     [KEY_RIGHTS] = CHECKED(command, rights, RIGHTS_BYTES_MAX, rights_valid),
+    [KEY_STAFF] = FLAG(command, staff),
 };
 
 const struct field item_fields[KEY_COUNT] = {

@@ -75,6 +75,7 @@ enum field_key {
     KEY_CLAIM_EPOCH = 78,
     KEY_RESENT = 79,
     KEY_RIGHTS = 80,
+    KEY_STAFF = 81,
     KEY_COUNT,
 };
 

@@ -55,7 +55,7 @@ static const struct command_spec specs[] = {
                          .level = 1,
                          .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_GATEWAY),
                          .since[2] = WHY | BIT(KEY_DRY_RUN),
-                         .since[3] = BIT(KEY_CLAIM_EPOCH),
+                         .since[3] = BIT(KEY_STAFF) | BIT(KEY_CLAIM_EPOCH),
                          .roles = PAYERS,
                          .counterparty = ACCOUNT_GATEWAY,
                          .flow = FLOW_TO_PLAYER,
@@ -74,7 +74,7 @@ static const struct command_spec specs[] = {
                           .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_GATEWAY),
                           .may_have = BIT(KEY_EXPIRES_S),
                           .since[2] = BIT(KEY_METADATA) | BIT(KEY_NO_EXPIRY),
-                          .since[3] = BIT(KEY_RESENT),
+                          .since[3] = BIT(KEY_STAFF) | BIT(KEY_KEY) | BIT(KEY_RESENT),
                           .roles = PAYERS,
                           .counterparty = ACCOUNT_GATEWAY,
                           .flow = FLOW_NONE},
@@ -83,6 +83,7 @@ static const struct command_spec specs[] = {
                                   .needs = BY | BIT(KEY_ORIGINAL),
                                   .may_have = BIT(KEY_PLAYER) | BIT(KEY_AMOUNT),
                                   .since[2] = WHY | BIT(KEY_GATEWAY),
+                                  .since[3] = BIT(KEY_STAFF),
                                   .roles = PAYERS,
                                   .counterparty = ACCOUNT_GATEWAY,
                                   .flow = FLOW_FROM_PLAYER,
@@ -92,6 +93,7 @@ static const struct command_spec specs[] = {
                                  .needs = BY | BIT(KEY_ORIGINAL),
                                  .may_have = BIT(KEY_PLAYER),
                                  .since[2] = WHY | BIT(KEY_GATEWAY),
+                                 .since[3] = BIT(KEY_STAFF),
                                  .roles = PAYERS,
                                  .counterparty = ACCOUNT_GATEWAY,
                                  .flow = FLOW_NONE,
@@ -114,6 +116,7 @@ static const struct command_spec specs[] = {
                             .level = 2,
                             .needs = MONEY | BIT(KEY_GATEWAY) | BIT(KEY_ORIGINAL),
                             .may_have = WHY | BIT(KEY_AMOUNT),
+                            .since[3] = BIT(KEY_STAFF),
                             .records_key = true,
                             .roles = PAYERS,
                             .counterparty = ACCOUNT_GATEWAY,
@@ -122,6 +125,7 @@ static const struct command_spec specs[] = {
                         .level = 2,
                         .needs = MONEY | BIT(KEY_GATEWAY) | BIT(KEY_ORIGINAL),
                         .may_have = WHY | BIT(KEY_AMOUNT),
+                        .since[3] = BIT(KEY_STAFF),
                         .records_key = true,
                         .roles = PAYERS,
                         .counterparty = ACCOUNT_GATEWAY,
@@ -130,6 +134,7 @@ static const struct command_spec specs[] = {
                           .level = 2,
                           .needs = BY | BIT(KEY_ORIGINAL),
                           .may_have = WHY | BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_GATEWAY),
+                          .since[3] = BIT(KEY_STAFF),
                           .records_key = true,
                           .roles = PAYERS,
                           .counterparty = ACCOUNT_GATEWAY,
@@ -196,7 +201,7 @@ static const struct command_spec specs[] = {
                        .needs = BY | BIT(KEY_ID),
                        .may_have =
                            BIT(KEY_PLAYER) | BIT(KEY_CURRENCY) | BIT(KEY_GAME) | BIT(KEY_DISABLED),
-                       .since[3] = BIT(KEY_CLAIM_EPOCH)},
+                       .since[3] = BIT(KEY_KEY) | BIT(KEY_CLAIM_EPOCH)},
     [COMMAND_CURRENCY_CREATE] = {.name = "currency_create",
                                  .level = 1,
                                  .needs = NAMED | BIT(KEY_SCALE),
@@ -296,6 +301,16 @@ enum { TYPES = sizeof specs / sizeof *specs };
 const struct command_spec *command_spec(enum command_type type)
 {
     return (unsigned)type < TYPES && specs[type].name != NULL ? &specs[type] : NULL;
+}
+
+field_set command_spec_fields(const struct command_spec *spec)
+{
+    field_set fields = spec->needs | spec->may_have;
+
+    for (unsigned level = 0; level <= FEATURE_LEVEL_MAX; level++) {
+        fields |= spec->since[level];
+    }
+    return fields;
 }
 
 const char *command_type_name(enum command_type type)

@@ -40,4 +40,7 @@ struct command_spec {
 /* NULL if there is no such type. */
 const struct command_spec *command_spec(enum command_type type);
 
+/* Every field that the type may have, at any level. */
+field_set command_spec_fields(const struct command_spec *spec);
+
 #endif
