@@ -2,12 +2,13 @@
  *
  * An event is `id: SEQ`, `data: ` and the entry as GET /v1/ledger has it. It comes from this node's
  * own applied state, which holds only what a majority has; so a stream has no gaps and never goes
- * back. It ends when the client leaves, when the node stops, and when any key or policy changes: a
- * disabled key must not go on listening. A client that comes back says where it was by the header
- * Last-Event-ID (browsers do that themselves). With `ids=hash` an id is `SEQ-HASH`, so that a
- * reconnect also detects a restored ledger that has grown past SEQ again. */
+ * back. It ends when the client leaves, when the node stops, when its key expires, and when any key
+ * or policy changes: a disabled key must not go on listening. A client that comes back says where
+ * it was by the header Last-Event-ID (browsers do that themselves). With `ids=hash` an id is
+ * `SEQ-HASH`, so that a reconnect also detects a restored ledger that has grown past SEQ again. */
 #include <time.h>
 
+#include "api/codec/time.h"
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
@@ -77,6 +78,9 @@ static int send_page(struct exchange *x, const struct sink *sink, uint64_t from)
     gate_view(x->api->gate, &view);
     if (view.directory_version != x->directory_version) {
         return -1; /* a key has changed, perhaps this one: the client comes back and shows it */
+    }
+    if (rights_expired(&x->who.rights, time_now_ms())) {
+        return -1;
     }
     if (view.applied_seq < from) {
         return 0;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { signedPost } from '../support/secrets.js';
 import { startShards } from '../support/shards.js';
 
 const site = await startShards(2, { nodes: 1 });
@@ -60,4 +61,30 @@ test('one operator key stays enabled and never expires', async () => {
   assert.equal((await patch('root', { expires_at: FAR })).body.code, 'last_operator');
   assert.equal((await patch('root', { disabled: true })).body.code, 'last_operator');
   assert.equal((await patch('temporary', { disabled: true })).status, 200);
+});
+
+/** A bearer key, a signing key and two streams, all used before the keys' common expiry. */
+async function useExpiringKeys(lifetimeMs = 1000) {
+  const expiry = Date.now() + lifetimeMs;
+  const expires_at = new Date(expiry).toISOString();
+  const signer = (await create({ principal: 'demo', role: 'provider', kind: 'hmac', expires_at })).body;
+  const { credential } = (await create({ principal: 'audit', role: 'auditor', expires_at })).body;
+  const [node] = s2.nodes;
+  const statuses = async () => [
+    (await node.request(credential, 'GET', '/v1/whoami')).status,
+    (await signedPost(node, signer, '/v1/bets', {})).status,
+  ];
+  const follow = (shard) =>
+    fetch(`${node.url}/v1/ledger/stream?shard=${shard}`, { headers: { authorization: `Bearer ${credential}` } });
+  const before = credential && (await statuses());
+  const streams = await Promise.all(['s2', 'home'].map(follow));
+  return Date.now() < expiry ? { expiry, before, statuses, streams } : useExpiringKeys(2 * lifetimeMs);
+}
+
+test('an expired key gets 401 although it is cached, and its streams end', { timeout: 120_000 }, async () => {
+  const { expiry, before, statuses, streams } = await useExpiringKeys();
+  assert.deepEqual([...before, ...streams.map(({ status }) => status)], [200, 400, 200, 200]);
+  await Promise.all(streams.map((stream) => stream.text()));
+  assert.ok(Date.now() >= expiry);
+  assert.deepEqual(await statuses(), [401, 401]);
 });
