@@ -11,6 +11,8 @@ info:
   license: {name: Apache-2.0}
   description: |
     Any node serves any request. `x-florin-roles` lists the roles that may call an operation.
+    A key with scopes also needs one of the operation's `x-florin-scopes`, unless that list is empty.
+    A GET without the list needs `read`.
 
     ## Outcomes and retries
     - 2xx: the change is on disk on a majority of the nodes and has been applied.
@@ -282,11 +284,24 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/RequestCounts"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/staff-presets:
+    get:
+      operationId: listStaffPresets
+      summary: List the scopes of common staff jobs
+      x-florin-roles: [platform, operator, auditor]
+      x-florin-scopes: []
+      responses:
+        "200":
+          description: The presets.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/StaffPresets"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/whoami:
     get:
       operationId: whoami
       summary: Identify the calling key
       x-florin-roles: [provider, gateway, platform, operator, auditor]
+      x-florin-scopes: []
       responses:
         "200":
           description: The caller.
@@ -308,6 +323,7 @@ paths:
         round that was never opened returns 404 `unknown_round`. A platform must give `provider` and
         `reason`; a provider gives neither.
       x-florin-roles: [provider, platform]
+      x-florin-scopes: [disputes]
       requestBody:
         required: true
         content:
@@ -323,6 +339,7 @@ paths:
       operationId: createPlayer
       summary: Create a player
       x-florin-roles: [platform]
+      x-florin-scopes: [players]
       requestBody:
         required: true
         content:
@@ -382,6 +399,7 @@ paths:
         balances and no debt (409 `balance_not_zero`), and erases the password and the metadata.
         Closing and self-exclusion end all sessions. `metadata` replaces all pairs.
       x-florin-roles: [platform]
+      x-florin-scopes: [players]
       requestBody:
         required: true
         content:
@@ -456,6 +474,7 @@ paths:
         For platforms without their own user authentication. Florin stores only an Argon2id hash.
         Changing the password ends the player's sessions and player tokens.
       x-florin-roles: [platform]
+      x-florin-scopes: [sessions]
       requestBody:
         required: true
         content:
@@ -475,6 +494,7 @@ paths:
         only if a platform key is sent. An unknown player and a wrong password get the same response
         in the same time.
       x-florin-roles: []
+      x-florin-scopes: [sessions]
       security: [{}, {bearer: []}, {hmacKey: [], hmacTimestamp: [], hmacSignature: []}]
       requestBody:
         required: true
@@ -494,6 +514,7 @@ paths:
         Authenticate with a platform key, or send the `player_token` from `/v1/login`. A player
         cannot set `ttl_s` or `reminder_s` (403).
       x-florin-roles: []
+      x-florin-scopes: [sessions]
       security: [{}, {bearer: []}, {hmacKey: [], hmacTimestamp: [], hmacSignature: []}]
       requestBody:
         required: true
@@ -546,6 +567,7 @@ paths:
       operationId: closeSession
       summary: Close a session
       x-florin-roles: [platform]
+      x-florin-scopes: [players, sessions]
       responses:
         "200":
           description: The closed session. Later bets in it are rejected.
@@ -563,6 +585,7 @@ paths:
       operationId: rotateSessionToken
       summary: Replace a session's token
       x-florin-roles: [platform]
+      x-florin-scopes: [sessions]
       requestBody:
         required: false
         content:
@@ -581,6 +604,7 @@ paths:
         A gateway key can only name its own gateway. Rejections include `limit_reached`,
         `self_excluded` and `currency_not_allowed`.
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: true
         content:
@@ -600,6 +624,7 @@ paths:
         debt. Chargebacks and refunds together cannot exceed the deposit (422 `exceeds_deposit`).
         The player's status does not matter.
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: true
         content:
@@ -624,6 +649,7 @@ paths:
         Returns the full amount to the player, once. It repays debt first. The response's `id` ends
         in `:reverse`.
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: false
         content:
@@ -643,6 +669,7 @@ paths:
         debt. Chargebacks and refunds together cannot exceed the deposit (422 `exceeds_deposit`).
         The player's status does not matter.
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: true
         content:
@@ -667,6 +694,7 @@ paths:
         Returns the full amount to the player, once. It repays debt first. The response's `id` ends
         in `:reverse`.
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: false
         content:
@@ -685,6 +713,7 @@ paths:
         Posts against `house:adjustment` and records the key and the reason. A negative amount must
         be available.
       x-florin-roles: [platform]
+      x-florin-scopes: [corrections]
       requestBody:
         required: true
         content:
@@ -708,6 +737,7 @@ paths:
       description: |
         Makes a win above `max_win` available. Any other transaction returns 409 `win_not_held`.
       x-florin-roles: [platform]
+      x-florin-scopes: [disputes]
       requestBody:
         required: true
         content:
@@ -733,6 +763,7 @@ paths:
         policy applies. A held win is taken back in full. A rejected or reversed transaction returns
         409 `invalid_state`.
       x-florin-roles: [platform]
+      x-florin-scopes: [disputes]
       requestBody:
         required: true
         content:
@@ -757,6 +788,7 @@ paths:
         Voids all standing bets and wins of the round, or none, and closes it. Later bets and wins
         get 409 `round_closed`. A round with over 1000 entries returns 409 `round_too_large`.
       x-florin-roles: [platform]
+      x-florin-scopes: [disputes]
       requestBody:
         required: true
         content:
@@ -772,6 +804,7 @@ paths:
       operationId: reserveWithdrawal
       summary: Place a hold for a withdrawal
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: true
         content:
@@ -819,6 +852,7 @@ paths:
         response's `id` is the withdrawal's id plus `:confirm` (or `:cancel`), so it can exceed the
         length limit of ids. A gateway with `ids_scope` set to `player` must send `player`.
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: false
         content:
@@ -840,6 +874,7 @@ paths:
       operationId: cancelWithdrawal
       summary: Cancel a withdrawal
       x-florin-roles: [platform, gateway]
+      x-florin-scopes: [payments]
       requestBody:
         required: false
         content:
@@ -932,6 +967,7 @@ paths:
         key. A node reads two at a time (503 `overloaded`). An unreadable or ambiguous value is a 400
         that names the line and the parameter that settles it.
       x-florin-roles: [platform, operator, auditor]
+      x-florin-scopes: [read]
       parameters:
         - {$ref: "#/components/parameters/StatementProvider"}
         - {$ref: "#/components/parameters/StatementGateway"}
@@ -983,6 +1019,7 @@ paths:
       summary: Show how a statement would be read
       description: Reads the first 20 rows, so the beginning of a large file is enough.
       x-florin-roles: [platform, operator, auditor]
+      x-florin-scopes: [read]
       parameters:
         - {$ref: "#/components/parameters/StatementProvider"}
         - {$ref: "#/components/parameters/StatementGateway"}
@@ -1036,6 +1073,7 @@ paths:
         keeps any stricter status or limit. A malformed row fails the request with 400 and `item`.
         Otherwise each row has its own result. Balances, statuses and limits need feature level 2.
       x-florin-roles: [platform]
+      x-florin-scopes: [imports]
       requestBody:
         required: true
         content:
@@ -1253,6 +1291,7 @@ paths:
       description: |
         Tells the ledger whose free spins the provider will pay out under this id.
       x-florin-roles: [platform]
+      x-florin-scopes: [bonuses]
       requestBody:
         required: true
         content:
@@ -1283,6 +1322,7 @@ paths:
       operationId: cancelGrant
       summary: Cancel an unpaid grant
       x-florin-roles: [platform]
+      x-florin-scopes: [bonuses]
       parameters:
         - {name: provider, in: query, required: true, schema: {$ref: "#/components/schemas/Id"}}
         - {name: player, in: query, description: "Selects this player's shard, if several shards have the id.", schema: {$ref: "#/components/schemas/LongId"}}
@@ -1335,6 +1375,7 @@ paths:
         With shards, all must be up. The payment moves to the player's shard, and stays there even if
         the deposit is rejected. Below feature level 3 it cannot move: 409 `shard_conflict`.
       x-florin-roles: [platform]
+      x-florin-scopes: [payments]
       requestBody:
         required: true
         content:
@@ -1355,6 +1396,7 @@ paths:
         Florin sends no money, so also refund the payment at the gateway. The gateway's report of
         that refund is not booked again.
       x-florin-roles: [platform]
+      x-florin-scopes: [payments]
       requestBody:
         required: true
         content:
@@ -1778,6 +1820,7 @@ paths:
       summary: Move a duplicate player's money to one shard
       description: Books the listed corrections. Safe to repeat. The player stays frozen.
       x-florin-roles: [platform]
+      x-florin-scopes: [corrections]
       requestBody:
         required: true
         content:
@@ -3308,6 +3351,18 @@ components:
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
+    StaffPresets:
+      type: object
+      required: [presets]
+      properties:
+        presets:
+          type: array
+          items:
+            type: object
+            required: [name, scopes]
+            properties:
+              name: {type: string}
+              scopes: {$ref: "#/components/schemas/Scopes"}
     Keys:
       type: object
       required: [keys, next]

@@ -157,16 +157,40 @@ int exchange_authenticate(struct exchange *x)
     return credentials_check(x->api->credentials, &claim, x->timeout_ms, &x->who, &x->problem);
 }
 
+static int check_scope(struct exchange *x)
+{
+    const struct route *r = x->route;
+    unsigned needs = r->needs == 0 && strcmp(r->method, "GET") == 0 ? SCOPE_READ : r->needs;
+
+    if (!x->who.rights.scoped || needs == NO_SCOPE || (needs & x->who.rights.scopes) != 0) {
+        return 0;
+    }
+    if (needs == 0) {
+        return problem_set(&x->problem, PROBLEM_FORBIDDEN, "No scope covers this call.");
+    }
+    unsigned others = needs & (needs - 1);
+
+    return problem_set(&x->problem, PROBLEM_FORBIDDEN,
+                       "This call needs the scope %s%s%s, which this key lacks. Ask the operator "
+                       "to add it.",
+                       scope_name(needs), others != 0 ? " or " : "",
+                       others != 0 ? scope_name(others) : "");
+}
+
+int exchange_authorize(struct exchange *x, unsigned roles)
+{
+    if (!(roles & (1U << x->who.role))) {
+        return problem_set(
+            &x->problem, PROBLEM_FORBIDDEN,
+            "This key's role is %s. Use a role that /openapi.yaml lists for this operation.",
+            role_name(x->who.role));
+    }
+    return check_scope(x);
+}
+
 int exchange_require_role(struct exchange *x, enum role role)
 {
-    if (exchange_authenticate(x) != 0) {
-        return -1;
-    }
-    return x->who.role == role ? 0
-                               : problem_set(&x->problem, PROBLEM_FORBIDDEN,
-                                             "This key's role is %s. Use a role that /openapi.yaml "
-                                             "lists for this operation.",
-                                             role_name(x->who.role));
+    return exchange_authenticate(x) != 0 ? -1 : exchange_authorize(x, 1U << role);
 }
 
 int exchange_check_player(struct exchange *x, struct slice player)

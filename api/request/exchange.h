@@ -181,7 +181,11 @@ bool exchange_client_left(const struct exchange *x);
 /* Finds out who asks, by the request's headers: 0 and x->who, or -1 and the problem. */
 int exchange_authenticate(struct exchange *x);
 
-/* The same, for a call that only this role may make: -1 with 401, 403, ... */
+/* 0 if the caller's role is among `roles` (bits 1 << enum role) and its scopes cover the route, or
+ * -1 with 403. */
+int exchange_authorize(struct exchange *x, unsigned roles);
+
+/* Both, for a call that only this role may make: -1 with 401, 403, ... */
 int exchange_require_role(struct exchange *x, enum role role);
 
 /* An id in a path names a transaction of the caller's, but where the caller's ids are unique per

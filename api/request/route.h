@@ -28,6 +28,9 @@ enum route_scope {
     ON_THIS_OR_NAMED, /* likewise, but without the parameter it runs on this node */
 };
 
+/* As a route's `needs`: open to a key with any scopes, or none. */
+enum { NO_SCOPE = SCOPES_ALL + 1 };
+
 struct route {
     const char *method;
     /* Matched against the undecoded path, and used as the label in metrics and logs. `{name}`
@@ -36,6 +39,9 @@ struct route {
     unsigned roles; /* bits 1 << enum role; 0: the router does not authenticate */
     enum route_body body;
     enum route_scope scope;
+    /* A key with scopes must have one of these (enum staff_scope). If none is stated, a GET needs
+     * SCOPE_READ and any other method is closed to such a key. */
+    unsigned needs;
     bool long_ids;    /* the ids in the path are of transactions, players or rounds, not names */
     bool foreign_ids; /* with long_ids: any other id is mapped by foreign_id, not rejected */
     bool reads_query; /* without it, a query string is an error on any method but GET */

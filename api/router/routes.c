@@ -161,13 +161,7 @@ static int check_credentials(struct exchange *x, const struct route *r)
                                                        : exchange_authenticate(x)) != 0) {
         return -1;
     }
-    if (!(r->roles & (1U << x->who.role))) {
-        return problem_set(
-            &x->problem, PROBLEM_FORBIDDEN,
-            "This key's role is %s. Use a role that /openapi.yaml lists for this operation.",
-            role_name(x->who.role));
-    }
-    return closed_check_caller(x);
+    return exchange_authorize(x, r->roles) != 0 ? -1 : closed_check_caller(x);
 }
 
 /* Whoever writes ?dry_run=true must not find it done. */

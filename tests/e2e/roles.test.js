@@ -85,6 +85,7 @@ const ACCESS = {
     GET /v1/shards/conflicts
     GET /v1/shards/duplicates
     GET /v1/search
+    GET /v1/staff-presets
     GET /v1/sessions
     GET /v1/sessions/{session}
     GET /v1/withdrawals`,

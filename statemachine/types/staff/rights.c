@@ -25,6 +25,19 @@ int scope_parse(struct slice text, enum staff_scope *scope)
     return -1;
 }
 
+/* No preset imports, and only a supervisor can act as a player. */
+static const struct scope_preset presets[] = {
+    {"support", SCOPE_READ | SCOPE_PLAYERS | SCOPE_DISPUTES | SCOPE_BONUSES},
+    {"payments", SCOPE_READ | SCOPE_PAYMENTS},
+    {"finance", SCOPE_READ | SCOPE_CORRECTIONS},
+    {"supervisor", SCOPES_ALL & ~SCOPE_IMPORTS},
+};
+
+const struct scope_preset *scope_preset(unsigned i)
+{
+    return i < sizeof presets / sizeof *presets ? &presets[i] : NULL;
+}
+
 static const struct allowance *find(const struct rights *r, struct slice currency)
 {
     for (unsigned i = 0; i < r->n_allowances; i++) {

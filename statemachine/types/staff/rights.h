@@ -80,7 +80,16 @@ void rights_take(struct cursor *in, struct rights *r);
 int rights_decode(struct slice encoded, struct rights *r);
 bool rights_valid(struct slice encoded);
 
-const char *scope_name(enum staff_scope scope); /* of one bit: "read" ... */
+const char *scope_name(enum staff_scope scope); /* of the lowest bit: "read" ... */
 int scope_parse(struct slice text, enum staff_scope *scope);
+
+/* The scopes of a common job. */
+struct scope_preset {
+    const char *name;
+    unsigned scopes;
+};
+
+/* NULL after the last one. */
+const struct scope_preset *scope_preset(unsigned i);
 
 #endif

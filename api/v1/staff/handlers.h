@@ -1,0 +1,9 @@
+/* The routes that manage and review staff. Handlers follow api/request/route.h. */
+#ifndef FLORIN_V1_STAFF_HANDLERS_H
+#define FLORIN_V1_STAFF_HANDLERS_H
+
+#include "api/request/exchange.h"
+
+int handle_staff_presets(struct exchange *x);
+
+#endif
