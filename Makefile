@@ -196,7 +196,9 @@ $(FUZZ_TARGETS:=.fuzz): %.fuzz: %.o $(TEST_ARCHIVES)
 
 # The assembler takes the API's reference into the program.
 # ccache does not notice changes to embedded files.
-$(BUILD)/api/v1/openapi.o $(BUILD)/jepsen/html/report_assets.o: export CCACHE_DISABLE := 1
+$(BUILD)/api/v1/openapi.o $(BUILD)/jepsen/html/report_assets.o \
+    $(BUILD)/cluster-config/ctl/files/workbook.o: export CCACHE_DISABLE := 1
+$(BUILD)/cluster-config/ctl/files/workbook.o: cluster-config/ctl/files/workbook.py
 $(BUILD)/api/v1/openapi.o: api/openapi.yaml
 $(BUILD)/jepsen/html/report_assets.o: jepsen/html/report.css jepsen/html/report.js
 

@@ -37,7 +37,7 @@ want_group() {
     run)
         wanted+=(gcc libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
             libssl-dev libsodium-dev libisal-dev libcurl4-openssl-dev libsystemd-dev curl
-            libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata xlsx2csv
+            libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata python3-openpyxl
             libglib2.0-dev pkgconf libzstd-dev age libjose-dev)
         # Later releases keep former zone names, such as Asia/Calcutta, in a package of their own.
         [ "$codename" = bookworm ] || wanted+=(tzdata-legacy)
@@ -45,7 +45,8 @@ want_group() {
     test)
         # systemd for systemd-analyze; ccache and mold shorten rebuilds.
         wanted+=(libcmocka-dev libyaml-dev valgrind clang-format clang-tidy shellcheck systemd git jq
-            ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter)
+            ccache mold postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
+            flake8 mypy xlsx2csv)
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Lints the files added since release 0.1.0: clang-tidy for C, shellcheck for scripts, ESLint for
-# JavaScript, and tsc for JavaScript that has a jsconfig.json.
+# JavaScript, tsc for JavaScript that has a jsconfig.json, and flake8 and mypy for Python.
 #
 #   cluster-config/tools/lint.sh [FILE...]      only these files
 #   cluster-config/tools/lint.sh --list         print the files that would be checked
@@ -36,7 +36,7 @@ else
     files=$(printf '%s\n' "$@")
 fi
 matching() { grep -E "$1" <<<"$files" || true; }
-files=$(matching '\.([ch]|sh|bash|m?js)$')
+files=$(matching '\.([ch]|sh|bash|m?js|py)$')
 [ "${1:-}" != --list ] || exec echo "$files"
 
 # New headers are checked through the files that include them. max-nodes bounds the analyzer's
@@ -64,6 +64,9 @@ matching '\.(ba)?sh$' | xargs -r shellcheck -x || failed+=(shellcheck)
 matching 'js$' | xargs -r "$npm_bin/eslint" -c tests/eslint.config.js --max-warnings 0 ||
     failed+=(eslint)
 check_types || failed+=(tsc)
+matching '\.py$' | xargs -r flake8 --max-line-length 100 || failed+=(flake8)
+matching '^(cluster-config|api|node)/.*\.py$' | xargs -r mypy --strict --ignore-missing-imports \
+    --no-error-summary --cache-dir /dev/null || failed+=(mypy)
 
 if [ ${#failed[@]} != 0 ]; then
     echo "lint: FAILED: ${failed[*]}"

@@ -3,7 +3,9 @@
 #include <inttypes.h>
 #include <time.h>
 
+#include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/player_file.h"
+#include "cluster-config/ctl/files/workbook.h"
 #include "statemachine/files/sorter.h"
 
 enum {
@@ -136,7 +138,49 @@ static int check_duplicates(struct import *im, struct sorter *keys)
     return rc;
 }
 
-static int validate(struct import *im)
+/* 1 if the player exists and has an opening balance, else 0; or -1 with the request's error set. */
+static int has_opening_balance(struct import *im, uint64_t player)
+{
+    char path[128];
+    struct ctl_pager p = {.path = path, .cursor = "before", .member = "transactions"};
+    bool found = false;
+
+    snprintf(path, sizeof path, "/v1/players/%" PRIu64 "/transactions?type=opening_balance",
+             player);
+    im->ctl->expected = "unknown_player";
+    while (!found && ctl_pager_next(im->ctl, &p)) {
+        found = json_array_size(p.rows) > 0;
+    }
+    im->ctl->expected = NULL;
+    bool unknown = ctl_is_problem(&p.reply, "unknown_player");
+    int rc = ctl_pager_end(&p);
+
+    im->file.request_error = unknown ? CTL_OK : rc;
+    return im->file.request_error != CTL_OK ? -1 : found;
+}
+
+/* A cell that shows 000123 stores 123, and release 0.2.0 imported it as that player.
+ * Importing the row under its other id would credit the balance twice. */
+static void check_formatted_ids(struct import *im, FILE *formatted)
+{
+    struct formatted_id id;
+
+    while (im->errors < ERRORS_SHOWN && im->file.request_error == CTL_OK &&
+           workbook_next_formatted(formatted, &id)) {
+        if (id.column == im->file.columns[IMPORT_PLAYER] &&
+            has_opening_balance(im, id.stored) == 1) {
+            fault_set(&im->fault,
+                      "line %" PRIu64 ": the id's cell stores %" PRIu64
+                      " but displays another id, and player %" PRIu64
+                      " has been imported. If this is that player, give the cell the format "
+                      "General; if not, enter the id as text",
+                      id.line, id.stored, id.stored);
+            report_error(im);
+        }
+    }
+}
+
+static int validate(struct import *im, const struct input *input)
 {
     struct sorter *keys = sorter_open(&im->fault);
 
@@ -144,6 +188,9 @@ static int validate(struct import *im)
         report_error(im);
     }
     sorter_close(keys);
+    if (input->formatted != NULL) {
+        check_formatted_ids(im, input->formatted);
+    }
     if (im->file.request_error != CTL_OK) {
         return im->file.request_error;
     }
@@ -340,7 +387,7 @@ static int import_file(struct import *im, const struct input *input)
     if (player_file_open(&im->file, im->ctl, input, &im->fault) != 0) {
         return ctl_fail(CTL_USAGE, "%s: %s", im->path, im->fault.text);
     }
-    int rc = validate(im);
+    int rc = validate(im, input);
     if (rc != CTL_OK) {
         return rc;
     }
@@ -367,7 +414,7 @@ static int import_players(struct ctl *ctl, char **args, int n_args)
         rc = import_file(&im, &input);
         json_decref(im.batch.players);
         player_file_close(&im.file);
-        fclose(input.file);
+        input_close(&input);
     }
     return rc;
 }

@@ -10,13 +10,15 @@
     "[--encoding NAME] [--separator CHAR] [--header-line N] [--sheet NAME] [--literal-ids]"
 
 struct input {
-    FILE *file;       /* seekable CSV; the caller closes it */
+    FILE *file;       /* seekable CSV */
     uint64_t size;    /* bytes */
     bool spreadsheet; /* converted from a workbook */
+    FILE *formatted;  /* of a workbook: see workbook_next_formatted */
 };
 
-/* Opens a file, a pipe or "-" (standard input). An xlsx workbook is converted with xlsx2csv.
+/* Opens a file, a pipe or "-" (standard input). An xlsx workbook is converted to CSV.
  * Returns an exit code, after printing any error. */
 int input_open(const struct ctl *ctl, const char *path, struct input *out);
+void input_close(struct input *in);
 
 #endif

@@ -262,7 +262,7 @@ static int reconcile(struct ctl *ctl, char **args, int n_args)
     (void)n_args;
     if (rc == CTL_OK && (rc = input_open(ctl, args[0], &input)) == CTL_OK) {
         rc = send_statement(ctl, parameters, &input);
-        fclose(input.file);
+        input_close(&input);
     }
     json_decref(parameters);
     return rc;

@@ -64,6 +64,27 @@ static bool is_scientific(const char *text)
     return *text != '\0' && text[strspn(text, digits)] == '\0';
 }
 
+/* What a spreadsheet shows for a formula that has failed or has no result. */
+static bool is_formula_error(struct slice s)
+{
+    static const char *const errors[] = {"#N/A",  "#REF!",  "#VALUE!", "#NAME?", "#DIV/0!",
+                                         "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#UNCALCULATED!"};
+
+    for (size_t i = 0; s.base[0] == '#' && i < sizeof errors / sizeof *errors; i++) {
+        if (slice_is(s, errors[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int formula_error(const struct csv_table *t, int column, struct fault *fault)
+{
+    return csv_cell_error(t, column, fault,
+                          "is a formula without a result; correct or recalculate it in a "
+                          "spreadsheet, and save the file");
+}
+
 int csv_id(const struct csv_table *t, int column, struct slice *out, struct fault *fault)
 {
     struct slice s = t->options.literal_ids ? cell_at(&t->row, column) : csv_text(t, column);
@@ -76,6 +97,9 @@ int csv_id(const struct csv_table *t, int column, struct slice *out, struct faul
     }
     if (s.len == 0 || t->options.literal_ids) {
         return 0;
+    }
+    if (is_formula_error(s)) {
+        return formula_error(t, column, fault);
     }
     if (is_scientific(s.base)) {
         return csv_cell_error(t, column, fault,
@@ -196,6 +220,9 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, nanos *ou
                               "is ambiguous; set decimal (--decimal) to point or comma, whichever "
                               "starts the fraction");
     }
+    if (reading == 0 && is_formula_error(text)) {
+        return formula_error(t, column, fault);
+    }
     if (reading == 0) {
         return csv_cell_error(t, column, fault, "%s",
                               valid != 0
@@ -219,6 +246,9 @@ int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault
     if (reading == BOTH) {
         return csv_cell_error(t, column, fault,
                               "is ambiguous; set date_order (--date-order) to dmy or mdy");
+    }
+    if (reading == 0 && is_formula_error(text)) {
+        return formula_error(t, column, fault);
     }
     if (reading == 0) {
         return csv_cell_error(

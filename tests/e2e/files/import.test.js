@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 
 import { BUILD, startCluster } from '../support/cluster.js';
 import { minor } from '../support/util.js';
-import { writeWorkbook } from './support.js';
+import { writeWorkbook } from './workbook.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());

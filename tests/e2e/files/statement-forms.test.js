@@ -4,7 +4,8 @@ import { truncateSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
-import { HEADER, book, reconcile, upload, writeWorkbook } from './support.js';
+import { HEADER, book, reconcile, upload } from './support.js';
+import { writeWorkbook } from './workbook.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());

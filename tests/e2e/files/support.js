@@ -1,7 +1,7 @@
 // Helpers for the tests and benchmarks of reconciliation, export and import.
 import assert from 'node:assert/strict';
 
-import { run, seededRandom } from '../support/util.js';
+import { seededRandom } from '../support/util.js';
 
 export const HEADER = 'id,type,player,currency,amount,time';
 
@@ -68,30 +68,4 @@ export function plantDifferences(count, firstSeq) {
       [...listed, ...omitted],
     );
   return { text: lines.join('\n'), check };
-}
-
-/** Writes a workbook. A cell is text, { number: 'stored digits' } or { date: serial }. */
-export async function writeWorkbook(path, rows) {
-  const cell = (value, ref) =>
-    typeof value === 'string'
-      ? `<c r="${ref}" t="inlineStr"><is><t>${value}</t></is></c>`
-      : `<c r="${ref}" s="${value.date ? 2 : 1}"><v>${value.date ?? value.number}</v></c>`;
-  const row = (cells, r) =>
-    `<row r="${r + 1}">${cells.map((v, c) => cell(v, 'ABCDEFGH'[c] + (r + 1))).join('')}</row>`;
-  const part = (name, type) =>
-    `<Override PartName="/xl/${name}.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.${type}+xml"/>`;
-  const parts = {
-    '[Content_Types].xml': `<Types>${part('workbook', 'sheet.main')}${part('styles', 'styles')}${part('worksheets/sheet1', 'worksheet')}</Types>`,
-    'xl/workbook.xml': '<workbook><sheets><sheet name="Data" sheetId="1"/></sheets></workbook>',
-    'xl/styles.xml':
-      '<styleSheet><cellXfs><xf numFmtId="0"/><xf numFmtId="2"/><xf numFmtId="14"/></cellXfs></styleSheet>',
-    'xl/worksheets/sheet1.xml': `<worksheet><sheetData>${rows.map(row).join('')}</sheetData></worksheet>`,
-  };
-  // Python is there because xlsx2csv needs it.
-  const zip = `import json, sys, zipfile
-with zipfile.ZipFile(sys.argv[1], 'w') as z:
-    for name, text in json.load(sys.stdin).items(): z.writestr(name, text)`;
-  const result = await run('python3', ['-c', zip, path], { input: JSON.stringify(parts) });
-  assert.equal(result.code, 0, result.stderr);
-  return path;
 }
