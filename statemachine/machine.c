@@ -13,6 +13,7 @@
 #include "statemachine/state/backfill.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/rules/reopening/rules_phase.h"
+#include "statemachine/rules/staff/rules_sign_on.h"
 
 /* The stopped nodes may be the majority, and the leader may be the node that is wrong. */
 #define DIVERGENCE_ADVICE                                                                          \
@@ -139,6 +140,12 @@ static rule_fn *cluster_rule_of(enum command_type type)
         return rules_roster;
     case COMMAND_REENCRYPT:
         return rules_reencrypt;
+    case COMMAND_SSO_LINK:
+        return rules_sso_link;
+    case COMMAND_SIGN_ON:
+        return rules_sign_on;
+    case COMMAND_SIGN_OUT:
+        return rules_sign_out;
     case COMMAND_REINDEX:
         return rules_reindex;
     case COMMAND_UPGRADE:

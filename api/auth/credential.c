@@ -285,7 +285,7 @@ static int check_bearer(struct credentials *c, const struct claim *claim, unsign
         return -1;
     }
     credential_hash(secret, hash);
-    if (found == 0 || key->kind != KEY_BEARER ||
+    if (found == 0 || key->kind == KEY_HMAC ||
         sodium_memcmp(hash, key->secret_hash, sizeof hash) != 0) {
         credentials_note_wrong(c, id, claim->address);
         return bad(problem, "");
@@ -371,7 +371,9 @@ int credentials_check(struct credentials *c, struct claim *claim, unsigned timeo
 
     if (result == 0 && key.who.rights.expires_at_ms != 0 &&
         rights_expired(&key.who.rights, time_now_ms())) {
-        result = bad(problem, "This key has expired. Ask the operator for a new one.");
+        result = bad(problem, key.kind == KEY_SSO
+                                  ? "This session has expired. Sign on again."
+                                  : "This key has expired. Ask the operator for a new one.");
     }
     if (result == 0) {
         result =

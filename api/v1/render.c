@@ -295,6 +295,10 @@ void render_key(struct writer *w, const struct key_info *k)
         render_put_time(w, "created_at", k->created_at_ms);
     }
     key_rights_write(w, &k->rights);
+    writer_put_given(w, "subject", k->subject);
+    if (k->signed_on_ms != 0) {
+        render_put_time(w, "signed_on_at", k->signed_on_ms);
+    }
 }
 
 void render_round(struct writer *w, const struct round_info *r)

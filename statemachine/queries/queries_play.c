@@ -35,7 +35,7 @@ int query_key(struct machine *m, const struct query *q, struct answer *a, struct
     }
     a->principal = k.principal;
     a->disabled = k.disabled;
-    a->key_kind = k.sealed.len > 0 ? KEY_HMAC : KEY_BEARER;
+    a->key_kind = key_kind_of(&k);
     a->key_sealed = k.sealed;
     a->rights = k.rights;
     memcpy(a->secret_hash, k.secret_hash, SECRET_HASH_BYTES);
@@ -69,9 +69,13 @@ static int add_key(struct machine *m, struct answer *a, struct slice id, const s
     text_append(&m->records, id);
     text_append(&m->records, k->principal);
     bytes_append_u8(&m->records, (uint8_t)k->role);
-    bytes_append_u8(&m->records, k->sealed.len > 0 ? KEY_HMAC : KEY_BEARER);
+    bytes_append_u8(&m->records, (uint8_t)key_kind_of(k));
     key_state_append(k->disabled, &k->rights, &m->records);
     bytes_append_u64(&m->records, made.at_ms);
+    if (key_kind_of(k) == KEY_SSO) {
+        text_append(&m->records, k->subject);
+        bytes_append_u64(&m->records, k->signed_on_ms);
+    }
     a->n_keys++;
     return 0;
 }

@@ -59,6 +59,9 @@ int rules_principal_create(struct state *s, const struct command *c, struct deci
                            struct fault *fault);
 int rules_principal_update(struct state *s, const struct command *c, struct decision *d,
                            struct fault *fault);
+/* The command's rights, with each allowance at its currency's scale, or a rejection. */
+int rules_read_rights(struct state *s, const struct command *c, struct rights *r,
+                      enum verdict *verdict, struct fault *fault);
 int rules_key_create(struct state *s, const struct command *c, struct decision *d,
                      struct fault *fault);
 int rules_key_update(struct state *s, const struct command *c, struct decision *d,

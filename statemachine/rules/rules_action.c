@@ -40,7 +40,8 @@ int rules_may_act(const struct state *s, const struct command *c, struct decisio
     if (state_principal(s, k.principal, &p, fault) < 0) {
         return -1;
     }
-    if (k.disabled || p.disabled || rights_expired(&k.rights, s->clock_ms)) {
+    if (k.disabled || p.disabled ||
+        (c->type != COMMAND_SIGN_ON && rights_expired(&k.rights, s->clock_ms))) {
         d->verdict = VERDICT_KEY_DISABLED;
         return 0;
     }

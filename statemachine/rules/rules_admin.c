@@ -5,6 +5,7 @@
 #include "statemachine/rules/rules.h"
 #include "statemachine/state/index.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
+#include "statemachine/rules/staff/rules_sign_on.h"
 
 static enum verdict taken(uint64_t origin, const struct command *c)
 {
@@ -169,9 +170,8 @@ int rules_principal_update(struct state *s, const struct command *c, struct deci
     return put_policy(s, c, c->sets, &p, &d->verdict, fault);
 }
 
-/* The command's rights, with each allowance at its currency's scale, or a rejection. */
-static int read_rights(struct state *s, const struct command *c, struct rights *r,
-                       enum verdict *verdict, struct fault *fault)
+int rules_read_rights(struct state *s, const struct command *c, struct rights *r,
+                      enum verdict *verdict, struct fault *fault)
 {
     if (rights_decode(c->rights, r) != 0) {
         return fault_set(fault, "state machine: a key's rights are malformed");
@@ -207,7 +207,7 @@ int rules_key_create(struct state *s, const struct command *c, struct decision *
         d->verdict = taken(k.origin, c);
         return 0;
     }
-    rc = read_rights(s, c, &rights, &d->verdict, fault);
+    rc = rules_read_rights(s, c, &rights, &d->verdict, fault);
     if (rc != 0 || d->verdict != VERDICT_APPLIED) {
         return rc;
     }
@@ -226,7 +226,8 @@ int rules_key_create(struct state *s, const struct command *c, struct decision *
         state_put_principal(s, c->principal,
                             &(struct principal){.role = c->role, .origin = c->origin});
     }
-    k = (struct key){c->role, false, c->origin, c->secret_hash, c->principal, c->sealed, rights};
+    k = (struct key){c->role,      false,     c->origin,       c->secret_hash,
+                     c->principal, c->sealed, .rights = rights};
     state_put_key(s, c->name, &k);
     return 0;
 }
@@ -242,7 +243,7 @@ int rules_key_update(struct state *s, const struct command *c, struct decision *
         d->verdict = VERDICT_UNKNOWN_KEY;
         return rc;
     }
-    rc = read_rights(s, c, &rights, &d->verdict, fault);
+    rc = rules_read_rights(s, c, &rights, &d->verdict, fault);
     if (rc != 0 || d->verdict != VERDICT_APPLIED) {
         return rc;
     }
@@ -250,10 +251,17 @@ int rules_key_update(struct state *s, const struct command *c, struct decision *
         d->verdict = VERDICT_NOT_PLATFORM_KEY;
         return 0;
     }
+    if (key_kind_of(&k) == KEY_SSO && c->rights.len > 0) { /* its groups decide them */
+        d->verdict = VERDICT_INVALID_STATE;
+        return 0;
+    }
     bool was_lasting = key_is_lasting_operator(&k);
 
     k.disabled = c->sets == 0 || (c->sets & SET_DISABLED) ? c->disabled : k.disabled;
     rights_update(&k.rights, &rights, c->sets);
+    if (k.disabled) {
+        key_end_session(s, &k);
+    }
     if (was_lasting && !key_is_lasting_operator(&k)) {
         rc = state_other_operator(s, c->name, fault);
         if (rc < 1) {

@@ -164,6 +164,8 @@ int key_decode(struct slice name, struct slice value, struct key *k, struct faul
     if (in.left > 0) {
         rights_take(&in, &k->rights);
     }
+    k->subject = in.left > 0 ? text_take(&in) : slice_of(NULL);
+    k->signed_on_ms = k->subject.len > 0 ? cursor_u64(&in) : 0;
     if (in.failed || in.left > 0 || k->role < ROLE_PROVIDER || k->role > ROLE_AUDITOR) {
         return state_damaged(fault, "key", name);
     }
@@ -217,6 +219,10 @@ void state_put_key(struct state *s, struct slice name, const struct key *k)
     }
     if (rights_restrict(&k->rights)) {
         rights_append(&k->rights, &s->value);
+    }
+    if (k->subject.len > 0) {
+        text_append(&s->value, k->subject);
+        bytes_append_u64(&s->value, k->signed_on_ms);
     }
     state_put(s, TABLE_KEY, name);
     s->directory++;

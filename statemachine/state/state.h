@@ -127,7 +127,17 @@ struct key {
     struct slice principal;
     struct slice sealed; /* an hmac key's; else empty */
     struct rights rights;
+    struct slice subject;  /* a sign-on key's, which always has an expiry; else empty */
+    uint64_t signed_on_ms; /* when its latest sign-on began; 0: never */
 };
+
+static inline enum key_kind key_kind_of(const struct key *k)
+{
+    if (k->subject.len > 0) {
+        return KEY_SSO;
+    }
+    return k->sealed.len > 0 ? KEY_HMAC : KEY_BEARER;
+}
 
 /* Operators make all other keys, so one such key must always remain. */
 static inline bool key_is_lasting_operator(const struct key *k)

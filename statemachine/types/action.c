@@ -255,6 +255,15 @@ void action_describe(const struct command *c, struct bytes *out)
         put_word(out, "kind", key_kind_name(c->key_kind));
         describe_rights(c, out);
         break;
+    case COMMAND_SSO_LINK:
+        put_word(out, "role", role_name(c->role));
+        put(out, "principal", c->principal);
+        put(out, "subject", c->id);
+        break;
+    case COMMAND_SIGN_ON:
+        put_word(out, "role", role_name(c->role));
+        describe_rights(c, out);
+        break;
     case COMMAND_KEY_UPDATE:
         if (c->sets == 0 || (c->sets & SET_DISABLED)) {
             put_word(out, "disabled", c->disabled ? "true" : "false");

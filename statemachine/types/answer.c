@@ -260,7 +260,7 @@ static void take_key(struct cursor *in, struct answer *a)
     a->role = take_small(in, ROLE_AUDITOR);
     take_key_state(in, &a->disabled, &a->rights);
     take_hash(in, a->secret_hash, SECRET_HASH_BYTES);
-    a->key_kind = take_small(in, KEY_HMAC);
+    a->key_kind = take_small(in, KEY_SSO);
     a->key_sealed = text_take(in);
     a->principal_disabled = take_small(in, 1) != 0;
     policy_take(in, &a->policy);
@@ -493,9 +493,11 @@ int answer_next_key(struct answer *a, struct key_info *k, struct fault *fault)
     k->id = text_take_id(&a->keys);
     k->principal = text_take_id(&a->keys);
     k->role = take_small(&a->keys, ROLE_AUDITOR);
-    k->kind = take_small(&a->keys, KEY_HMAC);
+    k->kind = take_small(&a->keys, KEY_SSO);
     take_key_state(&a->keys, &k->disabled, &k->rights);
     k->created_at_ms = cursor_u64(&a->keys);
+    k->subject = k->kind == KEY_SSO ? text_take(&a->keys) : slice_of(NULL);
+    k->signed_on_ms = k->kind == KEY_SSO ? cursor_u64(&a->keys) : 0;
     if (a->keys.failed) {
         return fault_set(fault, "answer: a key is cut short");
     }

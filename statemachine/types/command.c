@@ -107,6 +107,20 @@ static int check_key_rights(const struct command *c, struct fault *fault)
                : fault_set(fault, "command: only a platform key has scopes or an allowance");
 }
 
+static int check_sign_on(const struct command *c, struct fault *fault)
+{
+    struct rights rights;
+
+    if (c->role == ROLE_PROVIDER || c->role == ROLE_GATEWAY) {
+        return fault_set(fault, "command: a provider or gateway cannot sign on");
+    }
+    if (c->type == COMMAND_SIGN_ON &&
+        (rights_decode(c->rights, &rights) != 0 || rights.expires_at_ms == 0)) {
+        return fault_set(fault, "command: a sign-on must expire");
+    }
+    return check_key_rights(c, fault);
+}
+
 static int check_key_update(const struct command *c, struct fault *fault)
 {
     const uint32_t of_rights = SET_SCOPES | SET_ALLOWANCE | SET_EXPIRY;
@@ -265,6 +279,9 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
         return check_key(c, fault) != 0 ? -1 : check_key_rights(c, fault);
     case COMMAND_KEY_UPDATE:
         return check_key_update(c, fault);
+    case COMMAND_SSO_LINK:
+    case COMMAND_SIGN_ON:
+        return check_sign_on(c, fault);
     case COMMAND_BET:
         return c->win_kind == WIN_PLAIN || c->win_kind == WIN_FREESPIN
                    ? 0

@@ -93,6 +93,9 @@ enum command_type {
     COMMAND_HANDOVER = 61,  /* see types/shard/handover.h */
     COMMAND_ROSTER = 62,    /* see types/shard/roster.h */
     COMMAND_REENCRYPT = 63, /* see types/dialect/secret.h */
+    COMMAND_SSO_LINK = 70,  /* level 3, these three: see rules/staff/rules_sign_on.h */
+    COMMAND_SIGN_ON = 71,
+    COMMAND_SIGN_OUT = 72,
 };
 
 /* A bet is WIN_PLAIN or WIN_FREESPIN. */
@@ -107,7 +110,7 @@ enum role {
     ROLE_AUDITOR = 5,
 };
 
-enum key_kind { KEY_BEARER = 0, KEY_HMAC = 1 };
+enum key_kind { KEY_BEARER = 0, KEY_HMAC = 1, KEY_SSO = 2 /* never in a command */ };
 
 enum player_status {
     PLAYER_ACTIVE = 0,

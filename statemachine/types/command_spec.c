@@ -259,6 +259,16 @@ static const struct command_spec specs[] = {
                             .needs = NAMED | BIT(KEY_DISABLED),
                             .may_have = BIT(KEY_BY),
                             .since[3] = BIT(KEY_SETS) | BIT(KEY_RIGHTS)},
+    [COMMAND_SSO_LINK] = {.name = "sso_link",
+                          .level = 3,
+                          .needs = NAMED | BIT(KEY_ID) | BIT(KEY_PRINCIPAL) | BIT(KEY_ROLE) |
+                                   BIT(KEY_BY)},
+    [COMMAND_SIGN_ON] = {.name = "sign_on",
+                         .level = 3,
+                         .needs = NAMED | BIT(KEY_PRINCIPAL) | BIT(KEY_ROLE) |
+                                  BIT(KEY_SECRET_HASH) | BIT(KEY_RIGHTS) | BIT(KEY_UNTIL_MS) |
+                                  BIT(KEY_BY)},
+    [COMMAND_SIGN_OUT] = {.name = "sign_out", .level = 3, .needs = NAMED | BIT(KEY_BY)},
     [COMMAND_ACTION] = {.name = "action",
                         .level = 1,
                         .needs = ALL | BIT(KEY_ID) | BIT(KEY_BY),

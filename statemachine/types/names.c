@@ -4,7 +4,7 @@
 static const char *const win_kinds[] = {"win", "jackpot", "promo", "freespin"};
 static const char *const roles[] = {"none",     "provider", "gateway",
                                     "platform", "operator", "auditor"};
-static const char *const key_kinds[] = {"bearer", "hmac"};
+static const char *const key_kinds[] = {"bearer", "hmac", "sso"};
 static const char *const player_statuses[] = {"active", "blocked", "self_excluded", "closed"};
 static const char *const shortfalls[] = {"clamp", "reject", "debt"};
 static const char *const settlements[] = {"unchecked", "checked", "once"};
@@ -71,7 +71,7 @@ const char *key_kind_name(enum key_kind kind)
 
 int key_kind_parse(struct slice text, enum key_kind *kind)
 {
-    int place = place_of(key_kinds, COUNT(key_kinds), 0, text);
+    int place = place_of(key_kinds, KEY_HMAC + 1, 0, text);
 
     if (place < 0) {
         return -1;

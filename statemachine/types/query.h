@@ -101,6 +101,8 @@ struct key_info {
     bool disabled;
     uint64_t created_at_ms; /* 0: nobody put that down */
     struct rights rights;
+    struct slice subject;  /* KEY_SSO */
+    uint64_t signed_on_ms; /* KEY_SSO; 0: never */
 };
 
 /* A limit as it is now, and what will become of it. */
@@ -221,8 +223,8 @@ int query_decode(const void *data, size_t len, struct query *q, struct fault *fa
  *   QUERY_PASSWORD             u8 length, hash
  *   QUERY_CURRENCY             u8 scale
  *   QUERY_KEYS                 next key (text), u32 count, each: id, principal (texts), u8 role, u8
- *                              kind, u8 disabled, u64 created at
- * where a key's `disabled` is followed by its rights if it has bit 2 (key_state_append);
+ *                              kind, u8 disabled, u64 created at; if sso, subject (text), u64
+ * signed on where a key's `disabled` is followed by its rights if it has bit 2 (key_state_append);
  * where a policy is u8 bits (1: shortfall is reject, 2: ids are unique per player), u32 rate, u8
  * count and texts: currencies, the same: ip_allow;
  * where records are u32 count, and for each u32 length, sealed record; integers little-endian.

@@ -5,6 +5,7 @@
 #include "statemachine/rules/reopening/resend.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/types/reopening/restoration.h"
+#include "statemachine/rules/staff/rules_sign_on.h"
 
 static void enter(struct state *s, const struct command *c, enum cluster_phase phase)
 {
@@ -34,7 +35,7 @@ int rules_restore(struct state *s, const struct command *c, struct decision *d, 
     }
     enter(s, c,
           restoration.closed || s->reopening.phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN);
-    return 0;
+    return rules_end_sign_ons(s, fault);
 }
 
 /* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */

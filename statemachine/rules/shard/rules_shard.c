@@ -4,6 +4,7 @@
 #include "statemachine/store/scan.h"
 #include "statemachine/types/texts.h"
 #include "statemachine/state/state_dialect.h"
+#include "statemachine/rules/staff/rules_sign_on.h"
 
 typedef int visit_fn(struct state *s, struct slice name, struct fault *fault);
 
@@ -52,9 +53,12 @@ static int publish_change(struct state *s, const struct command *c, struct fault
     case COMMAND_PRINCIPAL_CREATE:
     case COMMAND_PRINCIPAL_UPDATE:
         return publish_principal(s, c->name, fault);
-    case COMMAND_KEY_CREATE: /* may have created its principal */
+    case COMMAND_KEY_CREATE: /* these may have created the principal */
+    case COMMAND_SSO_LINK:
         return publish_principal(s, c->principal, fault) != 0 ? -1 : publish_key(s, c->name, fault);
     case COMMAND_KEY_UPDATE:
+    case COMMAND_SIGN_ON:
+    case COMMAND_SIGN_OUT:
         return publish_key(s, c->name, fault);
     default:
         return 0;
@@ -121,6 +125,11 @@ int rules_shard_update(struct state *s, const struct command *c, struct decision
     }
     state_put_shard(s, slice_of(SHARD_HOME_NAME), c->payload);
     if (stored.revision == 0 && place_payees(s, fault) != 0) {
+        return -1;
+    }
+    /* A repair may have taken sessions from a restored shard's log. */
+    if (given.epoch != stored.epoch && given.count == stored.count &&
+        rules_end_sign_ons(s, fault) != 0) {
         return -1;
     }
     /* An epoch starts with the whole catalogue, each row after those that it refers to. */

@@ -131,7 +131,9 @@ static inline bool command_changes_catalogue(enum command_type type)
 {
     return type == COMMAND_CURRENCY_CREATE || type == COMMAND_PRINCIPAL_CREATE ||
            type == COMMAND_PRINCIPAL_UPDATE || type == COMMAND_KEY_CREATE ||
-           type == COMMAND_KEY_UPDATE || type == COMMAND_SHARD_UPDATE || type == COMMAND_REENCRYPT;
+           type == COMMAND_KEY_UPDATE || type == COMMAND_SHARD_UPDATE ||
+           type == COMMAND_REENCRYPT || type == COMMAND_SSO_LINK || type == COMMAND_SIGN_ON ||
+           type == COMMAND_SIGN_OUT;
 }
 
 #endif
