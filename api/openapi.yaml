@@ -1478,6 +1478,87 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/KeyUpdated"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/sso:
+    get:
+      operationId: getSso
+      summary: Tell whether this node offers single sign-on
+      x-florin-roles: []
+      security: []
+      responses:
+        "200":
+          description: The setting.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Sso"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sso/start:
+    post:
+      operationId: startSignOn
+      summary: Start a sign-on
+      description: |
+        Send the person to `url`, and keep `verifier` secret. The identity provider redirects to
+        `redirect_uri` with a `code` and a `state`. Without an `sso_file` the response is 404.
+      x-florin-roles: []
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/SignOnStart"}}
+      responses:
+        "200":
+          description: Where the person authenticates.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SignOnStarted"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sso/finish:
+    post:
+      operationId: finishSignOn
+      summary: Finish a sign-on
+      description: |
+        Send it to any node, within ten minutes of the start. It works once: after a failure, start
+        again. It ends the previous session of that person. Feature level 3.
+      x-florin-roles: []
+      security: []
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/SignOnFinish"}}
+      responses:
+        "200":
+          description: The person's key, with a bearer credential.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SignedOn"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sso/sign-out:
+    post:
+      operationId: signOut
+      summary: End the caller's sign-on session
+      description: |
+        An API key gets 403.
+      x-florin-roles: [platform, operator, auditor]
+      responses:
+        "200":
+          description: The session has ended.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/SignedOut"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/sso/links:
+    post:
+      operationId: linkSubject
+      summary: Link an identity provider's subject to a principal
+      description: |
+        Creates the key of kind `sso` with which that person signs on, and the principal if it is new.
+        A subject can be linked again only while its key is disabled. Feature level 3.
+      x-florin-roles: [operator]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/SsoLink"}}
+      responses:
+        "201":
+          description: The person's key.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Key"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/cluster:
     get:
       operationId: getCluster
@@ -2066,7 +2147,7 @@ components:
 
         - 400: malformed, unknown_field, bad_amount, bad_id, shard_required
         - 401: bad_credentials, bad_signature, stale_signature
-        - 403: forbidden
+        - 403: forbidden, sign_on_refused
         - 404: not_found, unknown_player, unknown_currency, unknown_provider, unknown_gateway,
           unknown_transaction, unknown_key, unknown_session, unknown_round, unknown_member,
           unknown_grant, unknown_shard
@@ -2086,6 +2167,7 @@ components:
           player_frozen, player_closed, session_required, invalid_bet, invalid_deposit,
           exceeds_deposit
         - 429: rate_limited
+        - 502: identity_provider_error
         - 503: unavailable, overloaded, report_not_ready (with `progress`), reports_disabled,
           cluster_closed, deferred
         - 504: outcome_unknown
@@ -2578,6 +2660,29 @@ components:
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
+    SignOnStart:
+      type: object
+      additionalProperties: false
+      required: [redirect_uri]
+      properties:
+        redirect_uri: {type: string, maxLength: 4096, description: "One that is registered at the identity provider."}
+    SignOnFinish:
+      type: object
+      additionalProperties: false
+      required: [redirect_uri, code, state, verifier]
+      properties:
+        redirect_uri: {type: string, maxLength: 4096}
+        code: {type: string, maxLength: 4096}
+        state: {type: string, maxLength: 4096}
+        verifier: {type: string, maxLength: 4096}
+    SsoLink:
+      type: object
+      additionalProperties: false
+      required: [subject, principal, role]
+      properties:
+        subject: {type: string, minLength: 1, maxLength: 128, description: "The `sub` claim of the person's ID tokens."}
+        principal: {$ref: "#/components/schemas/Id"}
+        role: {type: string, enum: [platform, operator, auditor]}
     MemberAdd:
       type: object
       additionalProperties: false
@@ -3345,12 +3450,14 @@ components:
         key: {$ref: "#/components/schemas/Id"}
         principal: {$ref: "#/components/schemas/Id"}
         role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
-        kind: {type: string, enum: [bearer, hmac]}
+        kind: {type: string, enum: [bearer, hmac, sso]}
         disabled: {type: boolean}
         created_at: {type: string, format: date-time, description: "Absent for keys that predate the audit log."}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
+        subject: {type: string, description: "Kind `sso`: the identity provider's id of the person."}
+        signed_on_at: {type: string, format: date-time, description: "Kind `sso`: when the latest sign-on began."}
     StaffPresets:
       type: object
       required: [presets]
@@ -3378,11 +3485,36 @@ components:
         shards: {$ref: "#/components/schemas/ShardsApplied"}
         principal: {$ref: "#/components/schemas/Id"}
         role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
-        kind: {type: string, enum: [bearer, hmac]}
+        kind: {type: string, enum: [bearer, hmac, sso]}
         created_at: {type: string, format: date-time}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
+    Sso:
+      type: object
+      required: [enabled]
+      properties:
+        enabled: {type: boolean}
+    SignOnStarted:
+      type: object
+      required: [url, verifier]
+      properties:
+        url: {type: string}
+        verifier: {type: string}
+    SignedOn:
+      allOf:
+        - {$ref: "#/components/schemas/Key"}
+        - type: object
+          required: [credential]
+          properties:
+            credential: {type: string, description: "KEYID.SECRET, valid until `expires_at`."}
+            shards: {$ref: "#/components/schemas/ShardsApplied"}
+    SignedOut:
+      type: object
+      required: [key]
+      properties:
+        key: {$ref: "#/components/schemas/Id"}
+        shards: {$ref: "#/components/schemas/ShardsApplied"}
     Member:
       type: object
       properties:

@@ -29,6 +29,7 @@ enum {
     ACCEPT_QUEUE = 1024,
     RELAY_SPARE = 512, /* relayed connections beyond one per worker */
     LARGE_BODIES = 4,  /* taken apart at once: some 3 MiB each, 7 MiB at most */
+    SIGN_ONS = 8,      /* waiting for the identity provider at once */
     START_WAIT_MS = 30000,
     STOP_WAIT_S = TIMEOUT_MAX_MS / 1000 + 5, /* longer than any call may take */
 };
@@ -38,7 +39,7 @@ struct api_server {
     struct origins origins;
     struct pace pace;
     struct delays delays;
-    struct turns bodies;
+    struct turns bodies, sign_ons;
     struct keyring keyring;
     struct worker_shared shared;
     struct mg_context *context;
@@ -330,6 +331,7 @@ static void release(struct api_server *s)
     streams_free(s->api.streams);
     passwords_free(s->api.passwords);
     turns_release(&s->bodies);
+    turns_release(&s->sign_ons);
     sodium_memzero(&s->keyring, sizeof s->keyring);
     https_clients_free(s->shared.https_clients);
     free(s);
@@ -351,6 +353,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     s->delays.max = (threads + 3) / 4;
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
+    turns_init(&s->sign_ons, streams < SIGN_ONS ? streams : SIGN_ONS);
     if (options->keyring != NULL) {
         s->keyring = *options->keyring;
     }
@@ -364,6 +367,8 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .pace = &s->pace,
         .delays = &s->delays,
         .bodies = &s->bodies,
+        .sign_ons = &s->sign_ons,
+        .sso_file = options->sso_file,
         .streams = streams_new(streams),
         .passwords = passwords_new(),
         .origins = &s->origins,

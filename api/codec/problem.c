@@ -118,6 +118,12 @@ static const struct kind kinds[] = {
     [PROBLEM_SECRET_BOX_MISMATCH] =
         {409, 0, "secret_box_mismatch", "The nodes do not all encrypt with the same key.",
          "Restart every node with the same secret_box_file. See docs/operating/secret-box.md."},
+    [PROBLEM_SIGN_ON_REFUSED] = {403, 0, "sign_on_refused", "The sign-on was refused.",
+                                 "The detail gives the reason. See "
+                                 "docs/operating/single-sign-on.md."},
+    [PROBLEM_IDENTITY_PROVIDER] = {502, 0, "identity_provider_error",
+                                   "The identity provider is not working.",
+                                   "Start the sign-on again later, or use an API key."},
     [PROBLEM_OUTCOME_UNKNOWN] = {504, 0, "outcome_unknown", "The outcome is unknown.",
                                  "The request may have been applied, or may be applied later. "
                                  "Retry with the same id until the status is neither 503 nor 504."},

@@ -39,7 +39,9 @@ struct api {
     struct streams *streams;
     struct delays *delays;
     struct passwords *passwords;
-    struct turns *bodies; /* at taking large bodies apart */
+    struct turns *bodies;   /* at taking large bodies apart */
+    struct turns *sign_ons; /* at waiting for the identity provider */
+    const char *sso_file;   /* NULL: single sign-on is off */
     struct origins *origins;
     struct reporter *reporter;
     unsigned deadline_ms; /* how long a call may wait, unless the client wants less */

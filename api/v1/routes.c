@@ -7,6 +7,7 @@
 #include "api/v1/reopening/handlers.h"
 #include "api/v1/secret_box/handlers.h"
 #include "api/v1/shards/handlers.h"
+#include "api/v1/sso/handlers.h"
 #include "api/v1/staff/handlers.h"
 
 #define PROVIDER (1U << ROLE_PROVIDER)
@@ -142,6 +143,12 @@ static const struct route routes[] = {
     {"GET", "/v1/keys", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_keys},
     {"GET", "/v1/keys/{id}", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_key},
     {"PATCH", "/v1/keys/{id}", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_key_update},
+    {"GET", "/v1/sso", ANYBODY, BODY_NONE, ON_THIS_NODE, .handle = handle_sso},
+    {"POST", "/v1/sso/start", ANYBODY, BODY_REQUIRED, ON_THIS_NODE, .handle = handle_sso_start},
+    {"POST", "/v1/sso/finish", ANYBODY, BODY_REQUIRED, ON_HOME, .handle = handle_sso_finish},
+    {"POST", "/v1/sso/sign-out", READERS, BODY_NONE, ON_HOME, .handle = handle_sso_sign_out,
+     .needs = NO_SCOPE},
+    {"POST", "/v1/sso/links", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_sso_link},
     {"GET", "/v1/secret-box", OPERATOR | AUDITOR, BODY_NONE, ON_ALL, .handle = handle_secret_box},
     {"POST", "/v1/secret-box/reencrypt", OPERATOR, BODY_NONE, ON_ALL,
      .handle = handle_secret_box_reencrypt},

@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "api/v1/sso/settings.h"
 #include "cluster-config/config/secret.h"
 #include "node/os/logfmt.h"
 #include "node/runtime/node_private.h"
@@ -61,13 +62,23 @@ static int check_credential(const char *path, struct fault *fault)
     return rv;
 }
 
+static int check_sso(const char *path, struct fault *fault)
+{
+    struct sso_settings settings;
+    int rv = sso_settings_load(path, &settings, fault);
+
+    sso_settings_release(&settings);
+    return rv;
+}
+
 int node_check_files(const struct florin_config *c, bool at_any_time, struct fault *fault)
 {
     struct tls_files links;
     struct https_files https = node_https_files(c);
 
     if (check_secret(c->cluster_secret_file, fault) != 0 || check_keyring(c, fault) != 0 ||
-        (c->operator_key_file[0] != '\0' && check_credential(c->operator_key_file, fault) != 0)) {
+        (c->operator_key_file[0] != '\0' && check_credential(c->operator_key_file, fault) != 0) ||
+        (c->sso_file[0] != '\0' && check_sso(c->sso_file, fault) != 0)) {
         return -1;
     }
     if (node_tls_files(c, &links)

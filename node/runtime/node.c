@@ -252,6 +252,7 @@ static int open_api(struct node *n, struct fault *fault)
         .phase = &n->keeper.view,
         .vault = &vault,
         .log_feed = log_server_feed(n->log_server),
+        .sso_file = n->config.sso_file[0] != '\0' ? n->config.sso_file : NULL,
         .reporter = n->reporter,
     };
     struct keyring keyring;

@@ -12,6 +12,9 @@ const ACCESS = {
     GET /healthz
     GET /readyz
     GET /metrics
+    GET /v1/sso
+    POST /v1/sso/finish
+    POST /v1/sso/start
     GET /openapi.yaml`,
   'provider gateway platform operator auditor': `
     GET /v1/transactions/{id}
@@ -85,6 +88,7 @@ const ACCESS = {
     GET /v1/shards/conflicts
     GET /v1/shards/duplicates
     GET /v1/search
+    POST /v1/sso/sign-out
     GET /v1/staff-presets
     GET /v1/sessions
     GET /v1/sessions/{session}
@@ -115,6 +119,7 @@ const ACCESS = {
     POST /v1/gateways
     PATCH /v1/gateways/{id}
     POST /v1/keys
+    POST /v1/sso/links
     PATCH /v1/keys/{id}
     POST /v1/providers
     PATCH /v1/providers/{id}`,

@@ -1,0 +1,30 @@
+/* HTTP requests to the identity provider, on libcurl. They block, follow no redirect, and verify
+ * the server's certificate. Any thread. */
+#ifndef FLORIN_SSO_FETCH_H
+#define FLORIN_SSO_FETCH_H
+
+#include "api/codec/problem.h"
+
+enum { FETCH_BYTES_MAX = 256 << 10 };
+
+enum url_class {
+    URL_INVALID,  /* also http on another host, and a URL with credentials or a fragment */
+    URL_LOOPBACK, /* http or https */
+    URL_REMOTE,   /* https */
+};
+
+enum url_class url_classify(const char *url);
+
+struct fetch {
+    const char *what; /* for messages: "token endpoint" */
+    const char *url;
+    const char *ca_file;         /* or NULL */
+    const char *user, *password; /* for Basic authentication, or NULL */
+    struct slice form;           /* the body of a POST; empty: GET */
+    uint64_t deadline_us;        /* by time_steady_us */
+};
+
+/* Appends the response's body and returns its status, or returns -1 with the problem. */
+int fetch_run(const struct fetch *f, struct bytes *body, struct problem *problem);
+
+#endif

@@ -1,0 +1,220 @@
+#include "api/v1/sso/oidc.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+
+#include "api/codec/body.h"
+#include "api/codec/time.h"
+#include "api/codec/urlencoded.h"
+#include "api/v1/sso/fetch.h"
+#include "statemachine/base/split.h"
+
+enum { DIGEST_SIZE = 44, URL_SIZE = SSO_TEXT_MAX + 64 };
+
+struct provider {
+    const struct sso_settings *settings;
+    uint64_t deadline_us;
+    struct problem *problem;
+    char authorization_url[URL_SIZE], token_url[URL_SIZE], keys_url[URL_SIZE];
+};
+
+struct response {
+    struct bytes body;
+    struct tree json; /* without a root if the body is no JSON object */
+};
+
+static void response_release(struct response *r)
+{
+    tree_release(&r->json);
+    bytes_release(&r->body);
+}
+
+/* SHA-256 of the label and the verifier in base64url. Without a label, it is PKCE's challenge. */
+static const char *digest(const char *label, struct slice verifier, char out[static DIGEST_SIZE])
+{
+    uint8_t hash[crypto_hash_sha256_BYTES];
+    crypto_hash_sha256_state state;
+
+    crypto_hash_sha256_init(&state);
+    crypto_hash_sha256_update(&state, (const uint8_t *)label, strlen(label));
+    crypto_hash_sha256_update(&state, (const uint8_t *)verifier.base, verifier.len);
+    crypto_hash_sha256_final(&state, hash);
+    return sodium_bin2base64(out, DIGEST_SIZE, hash, sizeof hash,
+                             sodium_base64_VARIANT_URLSAFE_NO_PADDING);
+}
+
+static void put(struct bytes *form, const char *prefix, struct slice value)
+{
+    bytes_append(form, prefix, strlen(prefix));
+    urlencoded_append(form, value);
+}
+
+/* Succeeds only for a 200 with a JSON object. */
+static int request(const struct provider *p, struct fetch f, struct response *r)
+{
+    f.ca_file = p->settings->ca_file;
+    f.deadline_us = p->deadline_us;
+    int status = fetch_run(&f, &r->body, p->problem);
+
+    if (status < 0) {
+        return -1;
+    }
+    if (r->body.len > 0 &&
+        body_parse_foreign(slice_of_bytes(&r->body), &r->json, &(struct problem){0}) == 0 &&
+        status == 200) {
+        return 0;
+    }
+    struct slice error = value_text(value_get(r->json.root, "error"));
+
+    if (slice_is(error, "invalid_grant")) {
+        return problem_set(p->problem, PROBLEM_SIGN_ON_REFUSED,
+                           "The code has expired or was already used. Sign on again.");
+    }
+    return problem_set(
+        p->problem, PROBLEM_IDENTITY_PROVIDER, "Its %s returned %d%s.", f.what, status,
+        slice_is(error, "invalid_client") ? ". The operator must check client_id and client_secret"
+                                          : " without the expected JSON");
+}
+
+/* A remote provider may not direct a node to its own loopback interface. */
+static int read_url(const struct provider *p, const struct value *metadata, const char *name,
+                    char url[static URL_SIZE])
+{
+    struct slice text = value_text(value_get(metadata, name));
+    enum url_class class = URL_INVALID;
+
+    if (text.len > 0 && text.len < URL_SIZE) {
+        snprintf(url, URL_SIZE, "%.*s", (int)text.len, text.base);
+        class = url_classify(url);
+    }
+    return class == URL_REMOTE || class == url_classify(p->settings->issuer)
+               ? 0
+               : problem_set(p->problem, PROBLEM_IDENTITY_PROVIDER,
+                             "Its discovery document has no https URL as %s.", name);
+}
+
+static int read_metadata(struct provider *p, const struct value *metadata)
+{
+    if (!slice_is(value_text(value_get(metadata, "issuer")), p->settings->issuer)) {
+        return problem_set(p->problem, PROBLEM_IDENTITY_PROVIDER,
+                           "Its discovery document names another issuer. The operator must copy "
+                           "that one exactly, with any final slash.");
+    }
+    return read_url(p, metadata, "authorization_endpoint", p->authorization_url) != 0 ||
+                   read_url(p, metadata, "token_endpoint", p->token_url) != 0
+               ? -1
+               : read_url(p, metadata, "jwks_uri", p->keys_url);
+}
+
+static int discover(struct provider *p)
+{
+    const char *issuer = p->settings->issuer;
+    struct response r = {0};
+    char url[URL_SIZE];
+
+    snprintf(url, sizeof url, "%s%s.well-known/openid-configuration", issuer,
+             issuer[strlen(issuer) - 1] == '/' ? "" : "/");
+    int rc = request(p, (struct fetch){.what = "discovery endpoint", .url = url}, &r) != 0
+                 ? -1
+                 : read_metadata(p, r.json.root);
+
+    response_release(&r);
+    return rc;
+}
+
+int oidc_start(const struct sso_settings *s, struct slice redirect_uri, uint64_t deadline_us,
+               char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url, struct problem *problem)
+{
+    struct provider p = {s, deadline_us, .problem = problem};
+    uint8_t random[32];
+    char text[2 * sizeof random + 1];
+
+    if (discover(&p) != 0) {
+        return -1;
+    }
+    randombytes_buf(random, sizeof random);
+    snprintf(verifier, OIDC_VERIFIER_SIZE, "%" PRIu64 ".%s", time_now_ms(),
+             sodium_bin2hex(text, sizeof text, random, sizeof random));
+    bytes_append(url, p.authorization_url, strlen(p.authorization_url));
+    bytes_append_u8(url, strchr(p.authorization_url, '?') == NULL ? '?' : '&');
+    put(url, "response_type=code&client_id=", slice_of(s->client_id));
+    put(url, "&scope=", slice_of(s->scope));
+    put(url, "&redirect_uri=", redirect_uri);
+    put(url, "&state=", slice_of(digest("state:", slice_of(verifier), text)));
+    put(url, "&nonce=", slice_of(digest("nonce:", slice_of(verifier), text)));
+    put(url, "&code_challenge_method=S256&code_challenge=",
+        slice_of(digest("", slice_of(verifier), text)));
+    return 0;
+}
+
+static int check_state(struct oidc_callback *callback, struct problem *problem)
+{
+    struct slice rest = callback->verifier;
+    uint64_t now_ms = time_now_ms();
+    char state[DIGEST_SIZE];
+
+    if (!slice_is(callback->state, digest("state:", callback->verifier, state)) ||
+        slice_number(slice_cut(&rest, '.'), &callback->started_ms) != 0) {
+        return problem_set(problem, PROBLEM_SIGN_ON_REFUSED,
+                           "The state belongs to another sign-on. Sign on again.");
+    }
+    if (callback->started_ms > now_ms + SSO_CLOCK_SKEW_S * UINT64_C(1000) ||
+        callback->started_ms + OIDC_FLOW_S * UINT64_C(1000) < now_ms) {
+        return problem_set(problem, PROBLEM_SIGN_ON_REFUSED,
+                           "It must finish within %d minutes of its start. Sign on again.",
+                           OIDC_FLOW_S / 60);
+    }
+    return 0;
+}
+
+static int redeem(const struct provider *p, const struct oidc_callback *callback,
+                  struct response *r)
+{
+    struct bytes form = {0}, user = {0}, password = {0};
+
+    put(&form, "grant_type=authorization_code&code=", callback->code);
+    put(&form, "&redirect_uri=", callback->redirect_uri);
+    put(&form, "&code_verifier=", callback->verifier);
+    /* RFC 6749, 2.3.1: both are form-encoded before Basic authentication encodes them again. */
+    urlencoded_append(&user, slice_of(p->settings->client_id));
+    urlencoded_append(&password, slice_of(p->settings->client_secret));
+    bytes_append_u8(&user, '\0');
+    bytes_append_u8(&password, '\0');
+    int rc = request(p,
+                     (struct fetch){.what = "token endpoint",
+                                    .url = p->token_url,
+                                    .user = (const char *)user.base,
+                                    .password = (const char *)password.base,
+                                    .form = slice_of_bytes(&form)},
+                     r);
+
+    sodium_memzero(password.base, password.len);
+    bytes_release(&password);
+    bytes_release(&user);
+    bytes_release(&form);
+    return rc;
+}
+
+int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, uint64_t deadline_us,
+                struct id_token *token, struct problem *problem)
+{
+    struct provider p = {s, deadline_us, .problem = problem};
+    struct response tokens = {0}, keys = {0};
+    char nonce[DIGEST_SIZE];
+    int rc = -1;
+
+    if (check_state(callback, problem) == 0 && discover(&p) == 0 &&
+        redeem(&p, callback, &tokens) == 0 &&
+        request(&p, (struct fetch){.what = "key set", .url = p.keys_url}, &keys) == 0) {
+        const struct id_token_expected expected = {s->issuer, s->client_id,
+                                                   digest("nonce:", callback->verifier, nonce),
+                                                   time_now_ms() / 1000};
+
+        rc = id_token_verify(value_text(value_get(tokens.json.root, "id_token")),
+                             slice_of_bytes(&keys.body), &expected, token, problem);
+    }
+    response_release(&tokens);
+    response_release(&keys);
+    return rc;
+}

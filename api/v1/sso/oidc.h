@@ -1,0 +1,31 @@
+/* The client side of OpenID Connect's authorization code flow with PKCE.
+ *
+ * A node keeps nothing between the two steps. The caller holds the PKCE verifier, which begins with
+ * the time of the first step; the state and the nonce are hashes of it. Discovery and the keys are
+ * fetched for each sign-on, so the provider may change either at any time.
+ *
+ * Worker threads. Both steps block until deadline_us (time_steady_us) at most, and return 0, or -1
+ * with the problem. */
+#ifndef FLORIN_SSO_OIDC_H
+#define FLORIN_SSO_OIDC_H
+
+#include "api/v1/sso/id_token.h"
+#include "api/v1/sso/settings.h"
+
+enum { OIDC_FLOW_S = 600, OIDC_VERIFIER_SIZE = 96 };
+
+/* Makes a verifier, and appends the URL at which the person authenticates. */
+int oidc_start(const struct sso_settings *s, struct slice redirect_uri, uint64_t deadline_us,
+               char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url,
+               struct problem *problem);
+
+struct oidc_callback {
+    struct slice redirect_uri, code, state, verifier;
+    uint64_t started_ms; /* set by oidc_finish */
+};
+
+/* Redeems the code for a verified token. *token starts as zero, and the caller releases it. */
+int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, uint64_t deadline_us,
+                struct id_token *token, struct problem *problem);
+
+#endif
