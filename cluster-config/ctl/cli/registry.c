@@ -14,6 +14,7 @@
     X(ctl_player_commands)                                                                         \
     X(ctl_catalogue_commands)                                                                      \
     X(ctl_key_commands)                                                                            \
+    X(ctl_sign_on_commands)                                                                        \
     X(ctl_secret_box_commands)                                                                     \
     X(ctl_policy_commands)                                                                         \
     X(ctl_dialect_commands)                                                                        \

@@ -13,7 +13,7 @@ export const once = (cluster, ...request) => cluster.nodes[0].request(...request
 export const accepts = async (cluster, key) =>
   (await once(cluster, key, 'GET', '/v1/whoami')).status !== 401;
 
-async function restoreInto(cluster, file, flags) {
+export async function restoreInto(cluster, file, flags) {
   const [node] = cluster.nodes;
   await node.kill();
   rmSync(node.dataDir, { recursive: true, force: true });

@@ -1,0 +1,320 @@
+// Single sign-on against oidc-provider, on two shards.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { createHmac, sign } from 'node:crypto';
+import { once } from 'node:events';
+import { chmodSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import { after, afterEach, test } from 'node:test';
+
+import { restoreInto } from '../shards/restoring.js';
+import { BUILD } from '../support/cluster.js';
+import { send } from '../support/http.js';
+import { newSigningKey, startIdentityProvider } from '../support/identity.js';
+import { startShards } from '../support/shards.js';
+import { run, waitFor } from '../support/util.js';
+
+const euros = (amount) => [{ currency: 'EUR', amount }];
+const idp = await startIdentityProvider({
+  groups: {
+    support: { role: 'platform', scopes: ['read', 'players'] },
+    finance: { role: 'platform', scopes: ['read', 'corrections'], allowance: euros('99.99') },
+    leads: { role: 'platform', scopes: ['approve'], allowance: euros('100') },
+    ops: { role: 'operator' },
+    audit: { role: 'auditor' },
+  },
+  people: { anna: ['support', 'canteen'] },
+});
+const site = await startShards(2, { nodes: 1, config: { sso_file: idp.file, http_threads: 32 } });
+const { home, s2 } = site.shards;
+const [url, otherUrl] = site.nodes.map((node) => node.url);
+after(() => site.stop().finally(() => idp.stop()));
+afterEach(() => {
+  idp.rewrite = idp.intercept = null;
+  idp.configure();
+});
+await site.addPlayer('bob', 's2', '100');
+
+const finish = (body, at = url) => send(at, 'POST', '/v1/sso/finish', { body });
+const start = (headers) =>
+  send(url, 'POST', '/v1/sso/start', { body: { redirect_uri: 'x' }, headers });
+const statuses = ({ credential }) => Promise.all(
+  site.nodes.map(async (node) => (await node.request(credential, 'GET', '/v1/whoami')).status));
+const setDisabled = ({ key }, disabled) =>
+  home.ok('operator', 'PATCH', `/v1/keys/${key}`, { disabled });
+const link = (login, principal, role) =>
+  home.request('operator', 'POST', '/v1/sso/links', { subject: `id-${login}`, principal, role });
+
+function assertRefused({ status, body, text }, detail, code = 'sign_on_refused') {
+  assert.equal(body.code, code, text);
+  assert.equal(status, code === 'sign_on_refused' ? 403 : 502);
+  assert.match(body.detail, detail);
+}
+
+test('a sign-on starts and finishes on different shards, and both accept it', async () => {
+  for (const [from, to] of [[url, otherUrl], [otherUrl, url]]) {
+    const anna = await idp.signOn(from, 'anna', to);
+    assert.deepEqual([anna.principal, anna.role, anna.kind, anna.subject, anna.scopes, anna.allowance],
+      ['anna', 'platform', 'sso', 'id-anna', ['read', 'players'], []]);
+    assert.deepEqual(await statuses(anna), [200, 200]);
+    await home.ok(anna.credential, 'GET', '/v1/players/bob');
+  }
+  const { keys } = await home.ok('auditor', 'GET', '/v1/keys');
+  assert.equal(keys.filter(({ kind }) => kind === 'sso').length, 1);
+  const { actions } = await home.ok('auditor', 'GET', '/v1/audit?shard=home&limit=1000');
+  const [second, first, linked] = actions.filter(({ subject }) => subject?.startsWith('sso-'));
+  assert.equal(linked.detail, 'role=platform principal=anna subject=id-anna');
+  for (const event of [first, second]) {
+    assert.deepEqual([event.call, event.principal, event.outcome], ['sign_on', 'anna', 'applied']);
+    assert.match(event.detail, /scopes=read,players allowance=none/);
+  }
+});
+
+test('groups add their scopes, give the highest allowance, and must agree on one role', async () => {
+  idp.people.fred = ['finance', 'leads'];
+  const fred = await idp.signOn(url, 'fred');
+  assert.deepEqual([fred.scopes, fred.allowance], [['read', 'corrections', 'approve'], euros('100.00000')]);
+  idp.people.fred = 'finance';
+  assert.deepEqual((await idp.signOn(url, 'fred')).allowance, euros('99.99000'));
+
+  for (const [groups, detail] of [
+    [['finance', 'ops'], /two roles, platform and operator/],
+    [['canteen'], /names no group/],
+    [undefined, /names no group/],
+    [{ finance: 'finance' }, /names no group/],
+    [['ops'], /role operator, but fred has another/],
+  ]) {
+    idp.people.fred = groups;
+    assertRefused(await idp.attempt(url, 'fred'), detail);
+  }
+  assert.equal((await link('fred', 'fred-ops', 'operator')).status, 409);
+  await setDisabled(fred, true);
+  assert.equal((await link('fred', 'fred-ops', 'operator')).status, 201);
+  assert.equal((await idp.signOn(url, 'fred')).principal, 'fred-ops');
+});
+
+test('a name claim makes nobody another principal, and a renamed person stays the same', async () => {
+  idp.people.mal = ['support'];
+  for (const name of ['anna', 'office', 'demo']) {
+    idp.claims.mal = { preferred_username: name };
+    assertRefused(await idp.attempt(url, 'mal'), /already in use.*subject id-mal/);
+  }
+  idp.claims.mal = { preferred_username: 'mal@example.com' };
+  assertRefused(await idp.attempt(url, 'mal'), /no valid name/);
+  idp.claims.anna = { preferred_username: 'anna2' };
+  assert.equal((await idp.signOn(url, 'anna')).principal, 'anna');
+});
+
+test('an operator links a person to the principal of their keys', async () => {
+  idp.configure({ principal_claim: undefined });
+  idp.people.kim = ['audit'];
+  assertRefused(await idp.attempt(url, 'kim'), /link the subject id-kim with the role auditor/);
+  assert.equal((await link('kim', 'office', 'auditor')).status, 409);
+  assert.equal((await link('kim', 'demo', 'provider')).status, 400);
+  const { key } = JSON.parse(await home.ctlOk('--json', 'key', 'link', 'audit', 'auditor', 'id-kim'));
+  assert.deepEqual(await statuses({ credential: `${key}.x` }), [401, 401]);
+  assert.equal((await idp.signOn(otherUrl, 'kim')).principal, 'audit');
+  const lifted = await home.request('operator', 'PATCH', `/v1/keys/${key}`, { expires_at: null });
+  assert.equal(lifted.status, 409);
+});
+
+test('a session ends by sign-out, the next sign-on, expiry or a cut-off', async () => {
+  const replaced = await idp.signOn(url, 'anna');
+  let anna = await idp.signOn(url, 'anna');
+  assert.deepEqual(await statuses(replaced), [401, 401]);
+  await s2.ok(anna.credential, 'POST', '/v1/sso/sign-out');
+  assert.deepEqual(await statuses(anna), [401, 401]);
+  assert.equal((await home.request('platform', 'POST', '/v1/sso/sign-out')).status, 403);
+
+  anna = await idp.signOn(url, 'anna');
+  await setDisabled(anna, true);
+  assert.deepEqual(await statuses(anna), [401, 401]);
+  assertRefused(await idp.attempt(otherUrl, 'anna'), /disabled the sign-on of anna/);
+  await setDisabled(anna, false);
+  assert.deepEqual(await statuses(anna), [401, 401]);
+
+  idp.configure({ session_s: 1 });
+  anna = await idp.signOn(url, 'anna');
+  await waitFor('the expiry', async () => `${await statuses(anna)}` === '401,401');
+});
+
+test('florinctl signs on and out', async () => {
+  const [florinctl, env] = [`${BUILD}/florinctl`, { FLORIN_ENDPOINTS: otherUrl }];
+  const args = ['sign-on', 'http://127.0.0.1/console/'];
+  assert.match((await run(florinctl, args, { env, input: 'x?code=\n' })).stderr, /code and a state/);
+  const child = spawn(florinctl, args, { env });
+  const [prompt] = await once(child.stderr, 'data');
+  const { code, state } = await idp.authorize({ url: /http\S+/.exec(prompt)[0] }, 'anna');
+  child.stdin.end(` ${args[1]}?${new URLSearchParams({ code, state })}#\r\n`);
+  const credential = (await child.stdout.toArray()).join('').trim();
+  assert.deepEqual(await statuses({ credential }), [200, 200]);
+  assert.equal((await run(florinctl, ['sign-out'], { env: { ...env, FLORIN_KEY: credential } })).code, 0);
+  assert.deepEqual(await statuses({ credential }), [401, 401]);
+});
+
+test('a code or a state works once, and only with its verifier', async () => {
+  const [flow, other] = [await idp.begin(url), await idp.begin(url)];
+  const callback = await idp.authorize(flow, 'anna');
+  const foreign = await idp.authorize(other, 'anna');
+  assertRefused(await finish({ ...callback, state: foreign.state }), /another sign-on/);
+  assertRefused(await finish({ ...foreign, code: callback.code }), /code has expired/);
+  const anna = (await finish(callback)).body;
+  assertRefused(await finish(callback, otherUrl), /already used/);
+  assertRefused(await finish(await idp.authorize(flow, 'anna'), otherUrl), /state was already used/);
+  assert.deepEqual(await statuses(anna), [200, 200]);
+});
+
+const encode = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
+const signWith = (key) => (input) => sign('sha256', Buffer.from(input), key.privateKey);
+
+/** Makes the provider issue its next tokens with these changes. */
+function reissue({ header, claims, signer = signWith(idp.key) }) {
+  idp.rewrite = ({ body }) => {
+    if (!body?.id_token) return;
+    const parts = body.id_token.split('.', 2).map((part) => JSON.parse(Buffer.from(part, 'base64url')));
+    const input = `${encode({ ...parts[0], ...header })}.${encode({ ...parts[1], ...claims })}`;
+    body.id_token = `${input}.${Buffer.from(signer(input)).toString('base64url')}`;
+  };
+}
+
+test('a token with a wrong claim, algorithm or signature is rejected', async () => {
+  const now = Math.floor(Date.now() / 1000);
+  const pem = idp.key.publicKey.export({ type: 'spki', format: 'pem' });
+  const hmac = (input) => createHmac('sha256', pem).update(input).digest();
+  for (const [change, detail] of [
+    [{ claims: { iss: `${idp.issuer}/` } }, /another issuer/],
+    [{ claims: { aud: 'shop' } }, /another audience/],
+    [{ claims: { aud: ['florin', 'shop'] } }, /another audience/],
+    [{ claims: { azp: 'shop' } }, /another audience/],
+    [{ claims: { exp: now - 61 } }, /has expired/],
+    [{ claims: { exp: undefined } }, /has expired/],
+    [{ claims: { nbf: now + 3600 } }, /not valid yet/],
+    [{ claims: { iat: now + 3600 } }, /not valid yet/],
+    [{ claims: { nonce: 'other' } }, /nonce/],
+    [{ claims: { nonce: undefined } }, /nonce/],
+    [{ claims: { sub: '' } }, /no subject/],
+    [{ header: { alg: 'none' }, signer: () => '' }, /algorithm/],
+    [{ header: { alg: 'HS256' }, signer: hmac }, /algorithm/],
+    [{ header: { alg: 'ES256' } }, /signature/],
+    [{ header: { crit: ['exp'] } }, /critical/],
+    [{ signer: () => '' }, /signature/],
+    [{ signer: signWith(newSigningKey()) }, /signature/],
+    [{ signer: (input) => signWith(idp.key)(`${input}x`) }, /signature/],
+  ]) {
+    reissue(change);
+    assertRefused(await idp.attempt(url, 'anna'), detail);
+  }
+  reissue({ claims: { aud: ['florin'], exp: now + 600.5 } });
+  await idp.signOn(url, 'anna');
+});
+
+test('the provider rotates its keys, and a retired one is rejected', async () => {
+  const [anna, retired] = [await idp.signOn(url, 'anna'), idp.key];
+  idp.useKey(newSigningKey('ES256'));
+  assert.deepEqual(await statuses(anna), [200, 200]);
+  await idp.signOn(url, 'anna');
+  idp.useKey(newSigningKey('PS256'));
+  await idp.signOn(url, 'anna');
+  reissue({ header: { alg: 'RS256', kid: retired.kid }, signer: signWith(retired) });
+  assertRefused(await idp.attempt(url, 'anna'), /signature/);
+});
+
+test('keys, sessions and bets work while the provider hangs', async () => {
+  const anna = await idp.signOn(url, 'anna');
+  const held = [];
+  idp.intercept = (request, response) => held.push(response);
+  const waiting = Array.from({ length: 8 }, () => start({ 'florin-timeout-ms': 30000 }));
+  await waitFor('eight calls to the provider', () => held.length === 8);
+  assert.equal((await start()).body.code, 'overloaded');
+  const bet = { id: 'b1', player: 'bob', currency: 'EUR', amount: '1', round: 'r1' };
+  await home.ok('provider', 'POST', '/v1/bets', bet);
+  assert.deepEqual(await statuses(anna), [200, 200]);
+  for (const response of held) response.destroy();
+  for (const response of await Promise.all(waiting)) {
+    assertRefused(response, /API keys still work/, 'identity_provider_error');
+  }
+  assertRefused(await start({ 'florin-timeout-ms': 100 }), /Timeout/, 'identity_provider_error');
+});
+
+test('a faulty provider gives a clear error', async () => {
+  for (const [intercept, detail] of [
+    [(_, response) => response.end(' '.repeat(300_000)), /exceeds 256 KiB/],
+    [(_, response) => response.end('<html>'), /200 without the expected JSON/],
+    [(_, response) => response.writeHead(302, { location: idp.issuer }).end(), /returned 302/],
+    [(_, response) => response.end('{"issuer": "other"}'), /another issuer/],
+    [(_, response) => response.end(JSON.stringify(
+      { issuer: idp.issuer, authorization_endpoint: 'javascript:0' })), /no https URL/],
+  ]) {
+    idp.intercept = intercept;
+    assertRefused(await start(), detail, 'identity_provider_error');
+  }
+  idp.intercept = null;
+  idp.configure({ client_secret: 'wrong' });
+  assertRefused(await idp.attempt(url, 'anna'), /client_secret/, 'identity_provider_error');
+});
+
+test('an HTTPS provider needs a trusted certificate', async (t) => {
+  const [key, cert] = [home.path('idp.key'), home.path('idp.pem')];
+  await run('openssl', ['req', '-x509', '-newkey', 'ed25519', '-nodes', '-keyout', key, '-out', cert,
+    '-subj', '/CN=idp', '-addext', 'subjectAltName=IP:127.0.0.1']);
+  const server = createServer({ key: readFileSync(key), cert: readFileSync(cert) }, (_, response) =>
+    response.end(JSON.stringify(
+      { issuer, authorization_endpoint: issuer, token_endpoint: issuer, jwks_uri: issuer })));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const issuer = `https://127.0.0.1:${server.address().port}/`;
+  idp.configure({ issuer });
+  assertRefused(await start(), /certificate/, 'identity_provider_error');
+  idp.configure({ issuer, ca_file: cert });
+  assert.ok((await start()).body.url.startsWith(`${issuer}?response_type=code&`));
+});
+
+test('florind --check rejects an unsafe or mistaken sso_file', async () => {
+  const [node] = home.nodes;
+  const check = () => run(node.binary, ['--config', node.writeConfig(), '--check']);
+  for (const [change, message] of [
+    [{ issuer: undefined }, /issuer/],
+    [{ issuer: 'http://id.invalid' }, /https/],
+    [{ issuer: 'http://127.0.0.1.invalid' }, /https/],
+    [{ issuer: 'http://127.0.0.1@id.invalid' }, /https/],
+    [{ group: {} }, /group/],
+    [{ session_s: 90000 }, /session_s/],
+    [{ groups: { all: { role: 'platform' } } }, /group all: .*with scopes/],
+    [{ groups: { all: { role: 'provider' } } }, /group all/],
+  ]) {
+    idp.configure(change);
+    const { code, stderr } = await check();
+    assert.notEqual(code, 0);
+    assert.match(stderr, message);
+  }
+  assert.equal((await start()).status, 503);
+  idp.configure();
+  assert.equal((await check()).code, 0);
+  chmodSync(idp.file, 0o644);
+  assert.notEqual((await check()).code, 0);
+});
+
+test('no log has the client secret or a token', async () => {
+  const { credential } = await idp.signOn(url, 'anna');
+  const audit = await home.request('auditor', 'GET', '/v1/audit?shard=home&limit=1000');
+  const logs = site.nodes.map((node) => node.log()).join('') + audit.text;
+  assert.match(logs, /sign-on refused/);
+  for (const secret of [idp.clientSecret.slice(-36), credential.split('.')[1], ...idp.tokens]) {
+    assert.ok(!logs.includes(secret));
+  }
+});
+
+test('a restore revives no session, also from the log of another shard', async () => {
+  const backUp = (shard) => home.ctlOk('backup', `${shard}.backup`, '--shard', shard);
+  const kim = await idp.signOn(url, 'kim');
+  await backUp('home');
+  const anna = await idp.signOn(url, 'anna');
+  await backUp('s2');
+  for (const shard of ['home', 's2']) {
+    await restoreInto(site.shards[shard], home.path(`${shard}.backup`), []);
+  }
+  assert.deepEqual([await statuses(kim), await statuses(anna)], [[401, 401], [401, 401]]);
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  assert.deepEqual([await statuses(kim), await statuses(anna)], [[401, 401], [401, 401]]);
+  assert.deepEqual(await statuses(await idp.signOn(otherUrl, 'anna')), [200, 200]);
+});
