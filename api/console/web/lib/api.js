@@ -2,7 +2,7 @@
 /** @import {Query} from './types.js' */
 import { h } from './dom.js';
 import { pageSignal, queryString } from './router.js';
-import { session, signOut } from './session.js';
+import { session, sessionRejected } from './session.js';
 import { label } from './text.js';
 
 /**
@@ -80,9 +80,7 @@ export async function send({ method, path, query, body, signal, credential }) {
   }).catch(noResponse);
   if (response.ok) return response;
   const problem = await response.json().catch(() => ({}));
-  if (response.status === 401 && !credential && session()) {
-    signOut('Your key is no longer valid. Sign in with another one.');
-  }
+  if (response.status === 401 && !credential && session()) sessionRejected();
   throw new ApiError(response.status, problem, response.headers.get('Florin-Leader') === 'none');
 }
 

@@ -2,10 +2,11 @@
 /** @import {Params} from '../lib/types.js' */
 import { request } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { can, signIn, signOutReason } from '../lib/session.js';
+import { can, joinOtherTabs, signIn, signOutReason } from '../lib/session.js';
+import { isOffered, startSignOn } from '../lib/sign-on.js';
 import { messageOf } from '../lib/text.js';
 import { field, form, input } from '../ui/form.js';
-import { notice } from '../ui/widgets.js';
+import { button, notice } from '../ui/widgets.js';
 
 /** @param {string} pasted A key, also with "Bearer" before it or as NAME=key. */
 async function authenticate(pasted) {
@@ -16,10 +17,16 @@ async function authenticate(pasted) {
   signIn(caller, credential);
 }
 
-/** @param {() => void} signedIn */
-export function signInPage(signedIn) {
+/**
+ * @param {() => void} signedIn
+ * @param {Error} [failure] Of a sign-on.
+ */
+export function signInPage(signedIn, failure) {
   const reason = signOutReason();
   const problem = div('slot', reason && notice('warn', reason));
+  const signOn = div('slot');
+  /** @param {Error} error */
+  const show = (error) => fill(problem, notice('bad', messageOf(error)));
   const key = input('key', { type: 'password', required: true, autocomplete: 'current-password' });
   const submit = h('button', 'primary', 'Sign in');
 
@@ -27,7 +34,7 @@ export function signInPage(signedIn) {
   async function attempt(values) {
     submit.disabled = true;
     await authenticate(values.key).then(signedIn, (error) => {
-      fill(problem, notice('bad', messageOf(error)));
+      show(error);
       key.select();
     });
     submit.disabled = false;
@@ -42,7 +49,12 @@ export function signInPage(signedIn) {
         notice('warn', 'This connection is not encrypted. Use HTTPS to protect your key.'),
       field('API key', key, 'A platform, operator or auditor key.'),
       problem,
-      submit),
-    h('p', 'muted', 'The key is kept in this tab only.')));
+      submit,
+      signOn),
+    h('p', 'muted', 'You stay signed in until you close the last tab of the console.')));
   key.focus();
+  if (failure) show(failure);
+  joinOtherTabs(signedIn);
+  isOffered().then((offered) => offered &&
+    fill(signOn, div('stack', button('Use single sign-on', () => startSignOn().catch(show)))));
 }

@@ -1,0 +1,33 @@
+// Single sign-on: the trip to the identity provider and back.
+import { request } from './api.js';
+import { signIn } from './session.js';
+
+const ITEM = 'florin.sign-on';
+const redirect_uri = new URL('.', location.href).href;
+
+/** @returns {Promise<boolean>} */
+export const isOffered = () => request({ path: '/sso' }).then(({ enabled }) => enabled, () => false);
+
+/** Leaves the console. Only this tab knows the verifier, so only it can finish the sign-on. */
+export async function startSignOn() {
+  const { url, verifier } =
+    await request({ method: 'POST', path: '/sso/start', body: { redirect_uri } });
+  sessionStorage.setItem(ITEM, JSON.stringify({ verifier, page: location.hash }));
+  location.assign(url);
+}
+
+/** Whether the identity provider has just sent the browser here. */
+export const isCallback = () => new URLSearchParams(location.search).has('state');
+
+/** Signs in, and replaces the address with that of the page that was asked for. */
+export async function finishSignOn() {
+  const { code, state, error } = Object.fromEntries(new URLSearchParams(location.search));
+  const { verifier, page = '' } = JSON.parse(sessionStorage.getItem(ITEM) ?? '{}');
+  sessionStorage.removeItem(ITEM);
+  history.replaceState(null, '', redirect_uri + page);
+  if (!verifier) throw new Error('This sign-on did not start in this tab. Sign on again.');
+  if (!code) throw new Error(`The identity provider did not sign you on (${error}).`);
+  const body = { redirect_uri, code, state, verifier };
+  const { credential } = await request({ method: 'POST', path: '/sso/finish', body });
+  signIn(await request({ path: '/whoami', credential }), credential, true);
+}
