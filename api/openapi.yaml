@@ -1535,6 +1535,7 @@ paths:
       description: |
         An API key gets 403.
       x-florin-roles: [platform, operator, auditor]
+      x-florin-scopes: []
       responses:
         "200":
           description: The session has ended.
