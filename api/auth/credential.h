@@ -54,9 +54,9 @@ struct credentials *credentials_new(struct gate *gate, struct limiter *limiter,
                                     const struct keyring *keyring);
 void credentials_free(struct credentials *c);
 
-/* 0 and *who, or -1 and the problem: 401 when the claim is not good or expired, 403 when the principal is
- * disabled or may not come from this address, 429 when it comes too often or was guessed at, 503
- * when that can't be decided now. Worker threads; may wait up to timeout_ms. */
+/* 0 and *who, or -1 and the problem: 401 when the claim is not good or expired, 403 when the
+ * principal is disabled or may not come from this address, 429 when it comes too often or was
+ * guessed at, 503 when that can't be decided now. Worker threads; may wait up to timeout_ms. */
 int credentials_check(struct credentials *c, struct claim *claim, unsigned timeout_ms,
                       struct caller *who, struct problem *problem);
 

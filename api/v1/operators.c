@@ -140,7 +140,7 @@ static int read_update(struct exchange *x, struct command *c, struct bytes *enco
         c->rights = slice_of_bytes(encoded);
     } else if (!sets_disabled) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "missing field: disabled, scopes, allowance or expires_at");
+                           "expected at least one of disabled, scopes, allowance, expires_at");
     }
     return 0;
 }
