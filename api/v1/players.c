@@ -21,6 +21,29 @@ enum {
 
 static const int64_t SECOND_NS = 1000000000;
 
+/* A self-exclusion or block keeps running beneath a closed account. */
+static int put_restriction(struct exchange *x, enum ticket_kind kind)
+{
+    const struct query q = {QUERY_PLAYER, .player = slice_of(x->ids[0]), .seq = PLAYER_AS_IF_OPEN};
+    struct ticket *held;
+    struct answer a;
+
+    if (reads_ask(x, kind, &q, &held, &a) != 0) {
+        return -1;
+    }
+    if (a.status == PLAYER_SELF_EXCLUDED || a.status == PLAYER_BLOCKED) {
+        writer_key(&x->w, "restriction");
+        writer_open_map(&x->w);
+        writer_put_string(&x->w, "status", player_status_name(a.status));
+        if (a.until_ms != 0) {
+            render_put_time(&x->w, "until", a.until_ms);
+        }
+        writer_close_map(&x->w);
+    }
+    ticket_release(held);
+    return 0;
+}
+
 static int write_player(struct exchange *x, enum ticket_kind kind)
 {
     const struct query q = {.type = QUERY_PLAYER, .player = slice_of(x->ids[0])};
@@ -32,9 +55,12 @@ static int write_player(struct exchange *x, enum ticket_kind kind)
     }
     writer_open_map(&x->w);
     render_player(&x->w, q.player, &a);
+    ticket_release(held);
+    if (a.status == PLAYER_CLOSED && put_restriction(x, kind) != 0) {
+        return -1;
+    }
     routing_put_shard(x);
     writer_close_map(&x->w);
-    ticket_release(held);
     return 0;
 }
 
