@@ -96,8 +96,7 @@ static int check_until(const struct command *c, uint64_t ledger_ms, struct probl
     return -1;
 }
 
-int commands_run(struct exchange *x, struct command *c, struct ticket **held,
-                 struct outcome *outcome)
+static int run(struct exchange *x, struct command *c, struct ticket **held, struct outcome *outcome)
 {
     struct ticket *t;
     struct gate_view view;
@@ -119,6 +118,48 @@ int commands_run(struct exchange *x, struct command *c, struct ticket **held,
     }
     *held = t;
     return 0;
+}
+
+static bool leaves_no_trace(enum command_type type)
+{
+    return type == COMMAND_SESSION_OPEN || type == COMMAND_SESSION_CLOSE ||
+           type == COMMAND_SESSION_ROTATE || type == COMMAND_GRANT;
+}
+
+/* Puts a person's request into the audit log of the shard that will decide it. */
+static int record_request(struct exchange *x, const struct command *c)
+{
+    const char *call = c->disabled ? "grant_cancel" : command_type_name(c->type);
+    struct slice what = c->type == COMMAND_GRANT ? c->id : c->name;
+    char note[NOTE_MAX + 1];
+    struct outcome outcome;
+    struct ticket *held;
+
+    snprintf(note, sizeof note, "id=%.*s%s%.*s%s%.*s", (int)what.len, what.base,
+             c->player.len > 0 ? " player=" : "", (int)c->player.len, c->player.base,
+             c->principal.len > 0 ? " provider=" : "", (int)c->principal.len, c->principal.base);
+    for (char *at = note; *at != '\0'; at++) {
+        *at = note_valid((struct slice){at, 1}) ? *at : (char)'?';
+    }
+    struct command action = {COMMAND_ACTION, .id = slice_of(call), .note = slice_of(note),
+                             .name = id_valid(c->player) ? c->player : slice_of("")};
+    unsigned shard = x->shard;
+
+    if (routing_follow_player(x, c->player) != 0 || run(x, &action, &held, &outcome) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    x->shard = shard;
+    return 0;
+}
+
+int commands_run(struct exchange *x, struct command *c, struct ticket **held,
+                 struct outcome *outcome)
+{
+    if (rights_are_staff(&x->who.rights) && leaves_no_trace(c->type) && record_request(x, c) != 0) {
+        return -1;
+    }
+    return run(x, c, held, outcome);
 }
 
 /* A question's verdict says that something does not exist: -1 and the problem. */
