@@ -79,7 +79,7 @@ void index_record_keys(const struct record *r, struct id_space ids, struct index
 void index_record(struct state *s, const struct record *r, struct id_space ids,
                   const struct player *p, unsigned n_held_before)
 {
-    struct index_sink sink = {put, s};
+    struct index_sink sink = index_sink_of(s);
 
     index_record_keys(r, ids, sink);
     if (p->n_held > 1) {
@@ -110,7 +110,32 @@ void index_session_keys(const struct session_info *session, struct index_sink si
 
 void index_session(struct state *s, const struct session_info *session)
 {
-    index_session_keys(session, (struct index_sink){put, s});
+    index_session_keys(session, index_sink_of(s));
+}
+
+struct index_sink index_sink_of(struct state *s)
+{
+    return (struct index_sink){put, s};
+}
+
+void index_person_keys(const struct state *s, const struct record *r, struct index_sink sink)
+{
+    struct slice person = record_person(r);
+
+    if (person.len > 0 && state_is_level_3(s, r->seq)) {
+        add(sink, INDEX_PERSON, person, NONE, r->seq);
+    }
+}
+
+void index_action_keys(const struct state *s, const struct action *a, struct index_sink sink)
+{
+    if (!state_is_level_3(s, a->seq)) {
+        return;
+    }
+    add(sink, INDEX_ACTION_BY, a->by.principal, NONE, a->number);
+    if (a->subject.len > 0) {
+        add(sink, INDEX_ACTION_ON, a->subject, NONE, a->number);
+    }
 }
 
 int index_inherit_round(const struct state *s, struct record *r, struct fault *fault)

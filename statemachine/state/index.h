@@ -25,6 +25,10 @@ enum index_kind {
     INDEX_WITHDRAWAL = 17, /* player; a second entry has no name, for the list of all players */
     INDEX_HELD_WIN = 18,   /* likewise */
     INDEX_SESSION = 19,    /* likewise; the position is the opening time, followed by the id */
+    /* Level 3, not backfilled: only records of that level, and the actions after the first one. */
+    INDEX_PERSON = 24,    /* record_person */
+    INDEX_ACTION_BY = 25, /* principal; the position is the action's number */
+    INDEX_ACTION_ON = 26, /* subject; likewise */
 };
 
 enum {
@@ -58,6 +62,11 @@ struct index_sink {
 /* The keys that those two put, except the currency kinds, which depend on the player's past. */
 void index_record_keys(const struct record *r, struct id_space ids, struct index_sink sink);
 void index_session_keys(const struct session_info *session, struct index_sink sink);
+
+/* The keys that state_append and state_append_action put, through index_sink_of. */
+void index_person_keys(const struct state *s, const struct record *r, struct index_sink sink);
+void index_action_keys(const struct state *s, const struct action *a, struct index_sink sink);
+struct index_sink index_sink_of(struct state *s);
 
 /* Gives a level 1 rollback the round of its original, which later rollbacks record. *r then no
  * longer matches its hash. */

@@ -1,4 +1,5 @@
 /* The actions, and which command left which. */
+#include "statemachine/state/index.h"
 #include "statemachine/state/state_private.h"
 
 /* Big-endian, so that the order of the keys is the order of the actions. */
@@ -29,6 +30,7 @@ void state_append_action(struct state *s, struct action *a, uint64_t origin)
     head->number = a->number;
     memcpy(head->hash, a->hash, HASH_BYTES);
     head->seq = s->seq;
+    index_action_keys(s, a, index_sink_of(s));
 
     bytes_clear(&s->value);
     bytes_append_u64(&s->value, a->number);

@@ -1,4 +1,5 @@
 /* The idempotency table and the ledger. */
+#include "statemachine/state/index.h"
 #include "statemachine/state/state_private.h"
 
 /* In a key, before a client's id that could be mistaken for a derived name. */
@@ -318,4 +319,5 @@ void state_append(struct state *s, struct record *r)
                (struct slice){(const char *)s->sealed.base, s->sealed.len});
     s->seq = r->seq;
     memcpy(s->hash, r->hash, HASH_BYTES);
+    index_person_keys(s, r, index_sink_of(s));
 }

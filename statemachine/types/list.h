@@ -34,6 +34,10 @@ enum list_kind {
     LIST_ROUNDS = 14,       /* round: the first record of each round of that name, with its state */
     LIST_HOUSE_ENTRIES =
         15, /* principal, id: that payment's `unallocated` records of level 3, in one step */
+    /* Level 3, newest first. An item is a sealed record, or a sealed action if it has a name. The
+     * cursor is the u64 seq and the u64 action number to continue with; 0: that part has ended. */
+    LIST_ACTIONS = 16,  /* optional principal, id (the subject) and prefix (of the call) */
+    LIST_ACTIVITY = 17, /* principal: its actions, and the records that it caused */
     LIST_KINDS
 };
 

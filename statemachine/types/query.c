@@ -77,6 +77,9 @@ unsigned query_level(const struct query *q)
     if (spec->local || q->list.local) {
         return FEATURE_LEVEL_1;
     }
+    if (q->list.kind >= LIST_ACTIONS) {
+        return FEATURE_LEVEL_3;
+    }
     if (q->list.state == ITEM_CLOSED_WITH_FUNDS ||
         (q->type == QUERY_UNALLOCATED && q->seq == UNALLOCATED_UNRESOLVED)) {
         return FEATURE_LEVEL_3;
@@ -124,6 +127,8 @@ static bool list_complete(const struct query *q)
     case LIST_BY_ID:
     case LIST_BY_SCOPED_ID:
         return q->id.len > 0;
+    case LIST_ACTIVITY:
+        return q->principal.len > 0;
     case LIST_HOUSE_ENTRIES:
         return q->principal.len > 0 && q->id.len > 0;
     default:

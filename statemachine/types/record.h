@@ -154,4 +154,15 @@ int record_unseal(const void *data, size_t len, struct record *r, struct fault *
  * which were validated on entry and are checksummed on disk. */
 int record_unseal_stored(const void *data, size_t len, struct record *r, struct fault *fault);
 
+/* The principal that caused the record. Empty for a provider's or a gateway's routine traffic. */
+static inline struct slice record_person(const struct record *r)
+{
+    if (r->actor.len > 0) {
+        return r->actor;
+    }
+    return r->key.len > 0 || (r->gateway.len > 0 && !slice_equal(r->gateway, r->principal))
+               ? r->principal
+               : slice_of("");
+}
+
 #endif

@@ -112,7 +112,7 @@ int machine_audit_report(struct machine *m, struct audit_report *report, struct 
         rc = audit_ledger(&a, fault);
     }
     if (rc == 0) {
-        rc = audit_actions(&m->state, a.n_woven, &a.watch, fault);
+        rc = audit_actions(&a, fault);
     }
     if (rc == 0) {
         rc = audit_tables(&a, fault);

@@ -49,9 +49,10 @@ static int is_last(const struct state *s, const struct action *a, bool *last, st
     return 0;
 }
 
-static int audit_action(const struct state *s, uint64_t number, struct action_head *head,
+static int audit_action(struct audit *audit, uint64_t number, struct action_head *head,
                         uint64_t *woven, struct fault *fault)
 {
+    const struct state *s = audit->state;
     struct slice sealed;
     struct action a;
     uint8_t hash[HASH_BYTES];
@@ -75,12 +76,15 @@ static int audit_action(const struct state *s, uint64_t number, struct action_he
     head->number = number;
     head->seq = a.seq;
     memcpy(head->hash, a.hash, HASH_BYTES);
+    audit_index_action(audit, &a);
     return audit_weave(s, &a, last, fault);
 }
 
-int audit_actions(const struct state *s, uint64_t woven, struct audit_watch *watch,
-                  struct fault *fault)
+int audit_actions(struct audit *a, struct fault *fault)
 {
+    const struct state *s = a->state;
+    struct audit_watch *watch = &a->watch;
+    uint64_t woven = a->n_woven;
     struct action_head head = {.number = 0};
     struct scan scan;
     struct slice key, value;
@@ -88,7 +92,7 @@ int audit_actions(const struct state *s, uint64_t woven, struct audit_watch *wat
     int rc;
 
     for (number = 1; number <= s->actions.number; number++) {
-        if (audit_action(s, number, &head, &found, fault) != 0 ||
+        if (audit_action(a, number, &head, &found, fault) != 0 ||
             audit_go_on(watch, s->seq, fault) != 0) {
             return -1;
         }

@@ -22,7 +22,8 @@ static void expect(void *audit, struct slice key)
 
 static int mismatch(struct fault *fault)
 {
-    return fault_set(fault, "audit: the secondary indexes differ from the ledger or the sessions");
+    return fault_set(
+        fault, "audit: the secondary indexes differ from the ledger, the actions or the sessions");
 }
 
 /* The entry must point to a record of its player. */
@@ -121,6 +122,7 @@ int audit_index_record(struct audit *a, struct record *r, struct fault *fault)
     struct entry_ref bet;
     int rc;
 
+    index_person_keys(a->state, r, (struct index_sink){expect, a});
     if (r->seq <= a->backfill.records_left || r->player.len == 0) {
         return 0;
     }
@@ -134,6 +136,11 @@ int audit_index_record(struct audit *a, struct record *r, struct fault *fault)
         a->wins_sum -= hash_of(a, &bet.record.seq, sizeof bet.record.seq);
     }
     return rc < 0 ? -1 : check_currency_indexed(a, r, fault);
+}
+
+void audit_index_action(struct audit *a, const struct action *action)
+{
+    index_action_keys(a->state, action, (struct index_sink){expect, a});
 }
 
 void audit_index_session(struct audit *a, const struct session_info *session)

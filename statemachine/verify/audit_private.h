@@ -66,6 +66,7 @@ int audit_each(struct audit *a, enum store_table table,
  * transaction row, and end. */
 int audit_index_begin(struct audit *a, struct fault *fault);
 int audit_index_record(struct audit *a, struct record *r, struct fault *fault);
+void audit_index_action(struct audit *a, const struct action *action);
 void audit_index_session(struct audit *a, const struct session_info *session);
 void audit_index_row(struct audit *a, const struct transaction *t);
 int audit_index_end(const struct audit *a, struct fault *fault);
@@ -74,8 +75,7 @@ int audit_index_end(const struct audit *a, struct fault *fault);
 int audit_ledger(struct audit *a, struct fault *fault);
 
 /* The actions; `woven` of the ledger's records hold one. */
-int audit_actions(const struct state *s, uint64_t woven, struct audit_watch *watch,
-                  struct fault *fault);
+int audit_actions(struct audit *a, struct fault *fault);
 
 /* The tables, held against the books and the ledger; sums up the balances. */
 int audit_tables(struct audit *a, struct fault *fault);

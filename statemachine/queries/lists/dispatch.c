@@ -21,6 +21,8 @@ static const struct {
     [LIST_BY_SCOPED_ID] = {list_by_scoped_id, true},
     [LIST_ROUNDS] = {list_rounds, true},
     [LIST_HOUSE_ENTRIES] = {list_house_entries, false}, /* level 1 has none */
+    [LIST_ACTIONS] = {list_activity, false},
+    [LIST_ACTIVITY] = {list_activity, false},
 };
 
 int query_list(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
