@@ -430,6 +430,30 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Balances"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/players/{player}/timeline:
+    parameters:
+      - name: player
+        in: path
+        required: true
+        description: The player id.
+        schema: {$ref: "#/components/schemas/LongId"}
+    get:
+      operationId: getPlayerTimeline
+      summary: List the changes of a player's account, newest first
+      description: |
+        Each event has the fields that its request set, and who sent it. A higher limit appears when
+        it is requested. A page can be short or empty and still have a `next`. Feature level 3.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {$ref: "#/components/parameters/Consistency"}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/PageAfter"}
+      responses:
+        "200":
+          description: A page of events.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Timeline"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/players/{player}/transactions:
     parameters:
       - name: player
@@ -1931,6 +1955,29 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Shard"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/reports/activity:
+    get:
+      operationId: getActivity
+      summary: List all that a principal did
+      description: |
+        The ledger entries that the principal caused and its audit events, newest first, one shard
+        after the other. A page can be short or empty and still have a `next`. Feature level 3.
+      x-florin-roles: [operator, auditor]
+      parameters:
+        - {name: principal, in: query, required: true, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: from, in: query, description: "The first UTC date, or an RFC 3339 time.", schema: {type: string}}
+        - {name: to, in: query, description: "The last UTC date, or an RFC 3339 time.", schema: {type: string}}
+        - {$ref: "#/components/parameters/Consistency"}
+        - {$ref: "#/components/parameters/Limit"}
+        - {$ref: "#/components/parameters/PageAfter"}
+        - {$ref: "#/components/parameters/Download"}
+      responses:
+        "200":
+          description: A page of the principal's activity.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Activity"}}
+            text/csv: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/audit:
     get:
       operationId: listAuditEvents
@@ -1940,6 +1987,9 @@ paths:
         and passwords, applied or rejected. Membership changes, leadership transfers, backups and
         verifications are recorded before they start. Events are listed newest first, or oldest
         first with `from`. They form their own hash chain, which ledger entries anchor.
+
+        The filters and `format=csv` need feature level 3 and cannot be combined with `from`. A
+        filtered page can be short or empty and still have a `next`.
       x-florin-roles: [operator, auditor]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
@@ -1948,10 +1998,17 @@ paths:
         - {name: from, in: query, description: "List events from this number on. Cannot be combined with `before`.", schema: {type: integer}}
         - {$ref: "#/components/parameters/PrevHash"}
         - {$ref: "#/components/parameters/Limit"}
+        - {name: principal, in: query, description: "Who made the call.", schema: {$ref: "#/components/schemas/Id"}}
+        - {name: subject, in: query, description: "The player, key or other thing that the call concerned.", schema: {$ref: "#/components/schemas/LongId"}}
+        - {name: call, in: query, description: "The call, or the start of its name, such as `key_`.", schema: {$ref: "#/components/schemas/Id"}}
+        - {name: since, in: query, description: "The first UTC date, or an RFC 3339 time.", schema: {type: string}}
+        - {name: until, in: query, description: "The last UTC date, or an RFC 3339 time.", schema: {type: string}}
+        - {$ref: "#/components/parameters/Download"}
       responses:
         "200":
           description: A page of audit events.
           content:
+            text/csv: {schema: {type: string}}
             application/json: {schema: {$ref: "#/components/schemas/Actions"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/backup:
@@ -2102,6 +2159,7 @@ components:
       schema: {$ref: "#/components/schemas/Id"}
     OfGateway: {name: gateway, in: query, description: "The payment gateway.", schema: {$ref: "#/components/schemas/Id"}}
     Prefix: {name: prefix, in: query, description: "The start of the id.", schema: {type: string}}
+    Download: {name: format, in: query, description: "CSV has all matches instead of a page, up to 32 MiB (otherwise 413).", schema: {type: string, enum: [json, csv]}}
     PageNext: {name: next, in: query, description: "The same as `after`.", schema: {type: string}}
     PageAfter: {name: after, in: query, description: "The `next` value of the previous page.", schema: {type: string}}
     StatementProvider: {name: provider, in: query, description: "The provider that issued the statement. Set this or `gateway`.", schema: {type: string}}
@@ -3286,6 +3344,13 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
+        restriction:
+          type: object
+          description: "On a closed account: the self-exclusion or block that is still running."
+          required: [status]
+          properties:
+            status: {type: string, enum: [blocked, self_excluded]}
+            until: {$ref: "#/components/schemas/Time"}
         unlimited_currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, description: "Usable currencies that lack a kind of limit set in another currency."}
         shard: {$ref: "#/components/schemas/ShardId"}
     CurrencyCreated:
@@ -3459,6 +3524,66 @@ components:
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
         subject: {type: string, description: "Kind `sso`: the identity provider's id of the person."}
         signed_on_at: {type: string, format: date-time, description: "Kind `sso`: when the latest sign-on began."}
+    Timeline:
+      type: object
+      required: [events, next]
+      properties:
+        next: {type: string, nullable: true}
+        events:
+          type: array
+          items:
+            type: object
+            required: [number, at, type, principal, key]
+            properties:
+              number: {type: integer, description: "In the audit log of the player's shard."}
+              at: {$ref: "#/components/schemas/Time"}
+              type: {type: string, enum: [created, updated, password_set]}
+              principal: {$ref: "#/components/schemas/Id"}
+              key: {$ref: "#/components/schemas/Id"}
+              status: {type: string, enum: [active, blocked, self_excluded, closed]}
+              until: {$ref: "#/components/schemas/Time"}
+              frozen: {type: boolean}
+              reminder_s: {type: integer}
+              currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
+              time_zone: {type: string}
+              metadata: {type: string, enum: [set, erased]}
+              reason: {type: string}
+              limits:
+                type: array
+                items:
+                  type: object
+                  required: [kind, period, currency, amount]
+                  properties:
+                    kind: {type: string}
+                    period: {type: string}
+                    currency: {$ref: "#/components/schemas/Id"}
+                    amount: {type: string, nullable: true, description: "Null removes the limit."}
+    Activity:
+      type: object
+      required: [principal, rows, next]
+      properties:
+        principal: {$ref: "#/components/schemas/Id"}
+        next: {type: string, nullable: true}
+        rows:
+          type: array
+          items:
+            type: object
+            required: [at, source, number, type, outcome]
+            properties:
+              at: {$ref: "#/components/schemas/Time"}
+              source: {type: string, enum: [ledger, audit]}
+              number: {type: integer, description: "The entry's `seq`, or the audit event's number."}
+              type: {type: string, description: "The entry's type, or the audit event's call."}
+              key: {$ref: "#/components/schemas/Id"}
+              subject: {type: string, description: "The player, key or other thing concerned."}
+              id: {type: string}
+              currency: {$ref: "#/components/schemas/Id"}
+              amount: {type: string, description: "As requested, so also what was held or became debt."}
+              debit: {type: string}
+              credit: {type: string}
+              outcome: {type: string}
+              detail: {type: string, description: "The entry's reason, or the audit event's detail."}
+              shard: {$ref: "#/components/schemas/ShardId"}
     StaffPresets:
       type: object
       required: [presets]

@@ -5,6 +5,8 @@
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
 #include "api/v1/resume.h"
+#include "api/v1/staff/audit_search.h"
+#include "api/v1/staff/download.h"
 
 enum { LIMIT_DEFAULT = 100 };
 
@@ -72,19 +74,35 @@ int handle_audit(struct exchange *x)
     enum ticket_kind kind = TICKET_QUERY;
     uint64_t from = 0;
     struct parameter_hash prev_hash = {0};
+    struct audit_search search = {0};
+    char format[ID_MAX + 1] = "";
     const struct parameter parameters[] = {
         {"consistency", PARAMETER_CONSISTENCY, &kind},
         {"before", PARAMETER_BEFORE, &q.seq},
         {"from", PARAMETER_NUMBER, &from},
         {"prev_hash", PARAMETER_HASH, &prev_hash},
         {"limit", PARAMETER_LIMIT, &q.limit},
+        {"principal", PARAMETER_ID, search.principal},
+        {"subject", PARAMETER_LONG_ID, search.subject},
+        {"call", PARAMETER_ID, search.call},
+        {"since", PARAMETER_TIME, &search.since_ms},
+        {"until", PARAMETER_END_TIME, &search.until_ms},
+        {"format", PARAMETER_ID, format},
     };
     struct ticket *held;
     struct answer a;
     int result;
 
-    if (parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0) {
+    if (parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0 ||
+        download_is_wanted(x, format, &search.csv) != 0) {
         return -1;
+    }
+    if (audit_search_is_set(&search)) {
+        return from == 0 && !prev_hash.given
+                   ? audit_search_respond(x, &search, kind, &q)
+                   : problem_set(&x->problem, PROBLEM_MALFORMED,
+                                 "Filters and downloads page with `before`, not `from`. For a "
+                                 "time, use `since`.");
     }
     if (from != 0 && q.seq != 0) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,

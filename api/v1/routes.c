@@ -47,6 +47,8 @@ static const struct route routes[] = {
      .handle = handle_balances, .long_ids = true},
     {"GET", "/v1/players/{player}/transactions", READERS, BODY_NONE, ON_OWNER,
      .handle = handle_history, .long_ids = true},
+    {"GET", "/v1/players/{player}/timeline", READERS, BODY_NONE, ON_OWNER,
+     .handle = handle_timeline, .long_ids = true},
     {"POST", "/v1/players/{player}/password", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_password_set, .long_ids = true, .needs = SCOPE_SESSIONS},
     /* These two look at the key themselves: a player's own secret can stand in for it. */
@@ -127,6 +129,8 @@ static const struct route routes[] = {
      .needs = SCOPE_READ},
     {"POST", "/v1/imports/players", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_import_players, .needs = SCOPE_IMPORTS},
+    {"GET", "/v1/reports/activity", OPERATOR | AUDITOR, BODY_NONE, ON_ALL,
+     .handle = handle_activity},
     {"GET", "/v1/reports/{name}", READERS, BODY_NONE, ON_ALL, .handle = handle_report},
 
     {"POST", "/v1/currencies", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_currency_create},

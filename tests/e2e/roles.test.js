@@ -77,6 +77,7 @@ const ACCESS = {
     GET /v1/ledger/stream
     GET /v1/players
     GET /v1/players/{player}
+    GET /v1/players/{player}/timeline
     GET /v1/players/{player}/transactions
     GET /v1/providers
     GET /v1/providers/{id}
@@ -95,6 +96,7 @@ const ACCESS = {
     GET /v1/withdrawals`,
   'operator auditor': `
     GET /v1/audit
+    GET /v1/reports/activity
     GET /v1/secret-box
     GET /v1/keys
     GET /v1/keys/{id}

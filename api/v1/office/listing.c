@@ -1,6 +1,7 @@
 #include "api/v1/office/listing.h"
 
 #include <assert.h>
+#include <sodium.h>
 
 #include "api/v1/office/player_view.h"
 #include "api/v1/render.h"
@@ -44,22 +45,40 @@ int listing_parameters(struct listing *l, unsigned filters, const struct paramet
     return 0;
 }
 
+union body {
+    struct record record;
+    struct answer answer;
+    struct action action;
+};
+
+static int decode(enum list_kind kind, struct listed *listed, union body *body, struct fault *fault)
+{
+    struct slice bytes = listed->item.body;
+
+    *listed = (struct listed){.item = listed->item};
+    if (kind < LIST_WITHDRAWALS) {
+        listed->answer = &body->answer;
+        return answer_decode(bytes.base, bytes.len, &body->answer, fault);
+    }
+    if ((kind == LIST_ACTIONS || kind == LIST_ACTIVITY) && listed->item.name.len > 0) {
+        listed->action = &body->action;
+        return action_unseal(bytes.base, bytes.len, &body->action, fault);
+    }
+    listed->record = &body->record;
+    return record_unseal(bytes.base, bytes.len, &body->record, fault);
+}
+
 /* Returns the number of items, or -1. `origins` has each item's shard, or is NULL. */
 static int visit_step(struct listing *l, struct list_step *step, const uint8_t *origins,
                       listing_visit_fn *visit)
 {
-    bool records = l->query.list.kind >= LIST_WITHDRAWALS;
     struct fault fault = {"The list is malformed."};
-    struct record record;
-    struct answer answer;
-    struct listed listed = {.record = records ? &record : NULL, .answer = records ? NULL : &answer};
+    union body body;
+    struct listed listed;
     int n = 0, rc;
 
     for (; (rc = list_step_next(step, &listed.item)) == 1; n++) {
-        struct slice body = listed.item.body;
-
-        if ((records ? record_unseal(body.base, body.len, &record, &fault)
-                     : answer_decode(body.base, body.len, &answer, &fault)) != 0) {
+        if (decode(l->query.list.kind, &listed, &body, &fault) != 0) {
             break;
         }
         l->x->shard = origins != NULL ? origins[n] : l->x->shard;
@@ -180,7 +199,7 @@ static bool spans_shards(const struct listing *l)
 
     return kind == LIST_PLAYERS ||
            (l->query.player.len == 0 && l->x->route->scope != ON_HOME && kind != LIST_RECORD &&
-            kind != LIST_REFERENCES && kind != LIST_HOUSE_ENTRIES);
+            kind != LIST_REFERENCES && kind != LIST_HOUSE_ENTRIES && kind != LIST_ACTIONS);
 }
 
 int listing_run(struct listing *l, listing_visit_fn *visit)
@@ -210,6 +229,33 @@ int listing_write(struct listing *l, const char *member, listing_visit_fn *visit
     rc = listing_run(l, visit);
     writer_close_list(&l->x->w);
     return rc;
+}
+
+int listing_resume(struct listing *l, const char *after)
+{
+    return sodium_hex2bin((uint8_t *)l->cursor, sizeof l->cursor, after, strlen(after), NULL,
+                          &l->cursor_len, NULL) == 0
+               ? 0
+               : problem_set(&l->x->problem, PROBLEM_MALFORMED,
+                             "after: expected the `next` of the previous page");
+}
+
+int listing_write_page(struct listing *l, const char *member, listing_visit_fn *visit)
+{
+    char next[2 * LIST_CURSOR_MAX + 1];
+    struct writer *w = &l->x->w;
+
+    if (listing_write(l, member, visit) != 0) {
+        return -1;
+    }
+    writer_key(w, "next");
+    if (l->cursor_len > 0) {
+        render_hex((const uint8_t *)l->cursor, l->cursor_len, next);
+        writer_text(w, slice_of(next));
+    } else {
+        writer_null(w);
+    }
+    return 0;
 }
 
 bool listing_id_was_too_long(const struct listing *l)

@@ -13,11 +13,12 @@ enum { LISTING_LIMIT_DEFAULT = 100, LISTING_STEPS_MAX = 25 };
 
 struct listing;
 
-/* An item with its body decoded, valid during the call. One of record and answer is set. */
+/* An item with its body decoded, valid during the call. One of the pointers is set. */
 struct listed {
     struct list_item item;
     const struct record *record;
     const struct answer *answer;
+    const struct action *action;
 };
 
 typedef void listing_visit_fn(struct listing *l, const struct listed *listed);
@@ -49,6 +50,11 @@ int listing_run(struct listing *l, listing_visit_fn *visit);
 int listing_run_kind(struct listing *l, enum list_kind kind, listing_visit_fn *visit);
 /* listing_run inside a response member that is a list. */
 int listing_write(struct listing *l, const char *member, listing_visit_fn *visit);
+
+/* Sets the cursor from the parameter `after`. */
+int listing_resume(struct listing *l, const char *after);
+/* listing_write, followed by the member `next`. */
+int listing_write_page(struct listing *l, const char *member, listing_visit_fn *visit);
 
 /* After a failure: whether a 0.2.0 node may have been unable to decode the query's id. That release
  * finds no record by such an id, so the caller treats it as unknown. */

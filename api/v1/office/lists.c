@@ -1,5 +1,4 @@
 /* The paged lists: GET /v1/players, /providers, /sessions and so on. */
-#include <sodium.h>
 #include <stdio.h>
 
 #include "api/v1/office/listing.h"
@@ -38,26 +37,6 @@ static int read_status(struct listing *l, const struct list_spec *spec, const ch
                        expected);
 }
 
-static int write_page(struct listing *l, const struct list_spec *spec)
-{
-    char next[2 * LIST_CURSOR_MAX + 1];
-    struct writer *w = &l->x->w;
-
-    writer_open_map(w);
-    if (listing_write(l, spec->member, spec->write) != 0) {
-        return -1;
-    }
-    writer_key(w, "next");
-    if (l->cursor_len > 0) {
-        render_hex((const uint8_t *)l->cursor, l->cursor_len, next);
-        writer_text(w, slice_of(next));
-    } else {
-        writer_null(w);
-    }
-    writer_close_map(w);
-    return 0;
-}
-
 static int handle_list(struct exchange *x, const struct list_spec *spec)
 {
     char after[PARAMETER_TEXT_MAX + 1] = "", status[PARAMETER_TEXT_MAX + 1] = "";
@@ -82,12 +61,12 @@ static int handle_list(struct exchange *x, const struct list_spec *spec)
         return problem_set(&x->problem, PROBLEM_MALFORMED, "prefix: expected at most %d bytes",
                            ID_MAX);
     }
-    if (sodium_hex2bin((uint8_t *)l.cursor, sizeof l.cursor, after, strlen(after), NULL,
-                       &l.cursor_len, NULL) != 0) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "after: expected the `next` of the previous page");
+    writer_open_map(&x->w);
+    if (listing_resume(&l, after) != 0 || listing_write_page(&l, spec->member, spec->write) != 0) {
+        return -1;
     }
-    return write_page(&l, spec);
+    writer_close_map(&x->w);
+    return 0;
 }
 
 static void write_principal(struct listing *l, const struct listed *listed)

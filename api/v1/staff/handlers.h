@@ -4,6 +4,8 @@
 
 #include "api/request/exchange.h"
 
+int handle_activity(struct exchange *x);
+int handle_timeline(struct exchange *x);
 int handle_staff_presets(struct exchange *x);
 
 #endif

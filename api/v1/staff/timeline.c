@@ -1,0 +1,161 @@
+/* GET /v1/players/{player}/timeline: the applied changes of an account, from the audit log.
+ *
+ * An event's detail is words of the form NAME=VALUE, as action_describe writes them. Only the
+ * reason can contain spaces, and it comes last. */
+#include "api/request/routing.h"
+#include "api/v1/office/listing.h"
+#include "api/v1/render.h"
+#include "api/v1/staff/handlers.h"
+#include "statemachine/base/split.h"
+
+static bool next_word(struct slice *detail, struct slice *name, struct slice *value)
+{
+    if (detail->len == 0) {
+        return false;
+    }
+    *name = slice_cut(detail, '=');
+    *value = slice_cut(detail, slice_is(*name, "reason") ? '\0' : ' ');
+    return true;
+}
+
+/* KIND/PERIOD/CURRENCY:AMOUNT, where the currency may contain a colon. */
+static void write_limit(struct writer *w, struct slice text)
+{
+    writer_open_map(w);
+    writer_put_text(w, "kind", slice_cut(&text, '/'));
+    writer_put_text(w, "period", slice_cut(&text, '/'));
+    struct slice amount = {text.base + text.len, 0};
+
+    while (text.len > 0 && text.base[--text.len] != ':') {
+        amount = (struct slice){amount.base - 1, amount.len + 1};
+    }
+    writer_put_text(w, "currency", text);
+    writer_key(w, "amount");
+    if (slice_is(amount, "none")) {
+        writer_null(w);
+    } else {
+        writer_text(w, amount);
+    }
+    writer_close_map(w);
+}
+
+static void put_limits(struct writer *w, struct slice detail)
+{
+    struct slice name, value;
+    unsigned n = 0;
+
+    while (next_word(&detail, &name, &value)) {
+        if (!slice_is(name, "limit")) {
+            continue;
+        }
+        if (n++ == 0) {
+            writer_key(w, "limits");
+            writer_open_list(w);
+        }
+        write_limit(w, value);
+    }
+    if (n > 0) {
+        writer_close_list(w);
+    }
+}
+
+static void put_currencies(struct writer *w, struct slice list)
+{
+    writer_key(w, "currencies");
+    writer_open_list(w);
+    for (list.len = slice_is(list, "any") ? 0 : list.len; list.len > 0;) {
+        writer_text(w, slice_cut(&list, ','));
+    }
+    writer_close_list(w);
+}
+
+static void put_change(struct writer *w, struct slice name, struct slice value)
+{
+    static const char *const texts[] = {"status", "time_zone", "metadata", "reason"};
+    uint64_t number;
+
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        if (slice_is(name, texts[i])) {
+            writer_put_text(w, texts[i], value);
+        }
+    }
+    if (slice_is(name, "frozen")) {
+        writer_put_bool(w, "frozen", slice_is(value, "true"));
+    } else if (slice_is(name, "currencies")) {
+        put_currencies(w, value);
+    } else if (slice_is(name, "until_ms") && slice_number(value, &number) == 0) {
+        render_put_time(w, "until", number);
+    } else if (slice_is(name, "reminder_s") && slice_number(value, &number) == 0) {
+        writer_put_u64(w, "reminder_s", number);
+    }
+}
+
+/* NULL if the action is about a key or a provider of the same name, or changed nothing. */
+static const char *type_of(const struct action *a)
+{
+    if (a->verdict != VERDICT_APPLIED) {
+        return NULL;
+    }
+    return slice_is(a->call, "player_create")   ? "created"
+           : slice_is(a->call, "player_update") ? "updated"
+           : slice_is(a->call, "password_set")  ? "password_set"
+                                                : NULL;
+}
+
+static void write_event(struct listing *l, const struct listed *listed)
+{
+    const struct action *a = listed->action;
+    const char *type = type_of(a);
+    struct writer *w = &l->x->w;
+    struct slice name, value;
+
+    if (type == NULL) {
+        return;
+    }
+    writer_open_map(w);
+    writer_put_u64(w, "number", a->number);
+    render_put_time(w, "at", a->at_ms);
+    writer_put_string(w, "type", type);
+    writer_put_text(w, "principal", a->by.principal);
+    writer_put_text(w, "key", a->by.key);
+    for (struct slice detail = a->detail; next_word(&detail, &name, &value);) {
+        put_change(w, name, value);
+    }
+    put_limits(w, a->detail);
+    writer_close_map(w);
+}
+
+/* Selects the player's shard. 404 if there is no such player. */
+static int find_player(struct listing *l)
+{
+    const struct query q = {QUERY_PLAYER, .player = l->query.id};
+    struct ticket *held;
+    struct answer a;
+
+    if (reads_ask(l->x, l->consistency, &q, &held, &a) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    return 0;
+}
+
+int handle_timeline(struct exchange *x)
+{
+    char after[PARAMETER_TEXT_MAX + 1] = "";
+    struct listing l;
+    const struct parameter parameters[] = {
+        {"limit", PARAMETER_LIMIT, &l.query.limit},
+        {"after", PARAMETER_TEXT, after},
+    };
+
+    listing_init(&l, x, LIST_ACTIONS);
+    l.query.id = slice_of(x->ids[0]);
+    writer_open_map(&x->w);
+    if (listing_parameters(&l, 0, parameters, sizeof parameters / sizeof *parameters) != 0 ||
+        listing_resume(&l, after) != 0 || find_player(&l) != 0 ||
+        listing_write_page(&l, "events", write_event) != 0) {
+        return -1;
+    }
+    writer_close_map(&x->w);
+    return 0;
+}
