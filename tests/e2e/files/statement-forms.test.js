@@ -52,7 +52,7 @@ const errors = [
   ['1.23E+17,bet,al,EUR,1', /line 3, column id.*--literal-ids/, { literal_ids: true }],
   ['b1,Misé,al,EUR,1', /line 3, column type: 'Misé'.*--types/, { types: 'Misé:bet' }],
   ['\xc8\xe2\xe0\xed,bet,al,EUR,1', /line 3, column id.*--encoding/, { encoding: 'cp1251' }],
-  ['b1,bet,al,EUR,#REF!', /line 3, column amount: '#REF!' is not an amount/],
+  ['b1,bet,al,EUR,#REF!', /line 3, column amount: '#REF!' is a formula without a result/],
   ['b1,bet,al,EUR,1,234.50,2026-03-31', /line 3 has 7 cells/],
   ['"b1,bet,al,EUR,1\n"b2",bet,al,EUR,1', /line 3: a quoted cell is not closed/],
   ['x'.repeat(70_000), /line 3: the row exceeds 65536 bytes/],
