@@ -51,7 +51,7 @@ export function signInPage(signedIn, failure) {
       problem,
       submit,
       signOn),
-    h('p', 'muted', 'You stay signed in until you close the last tab of the console.')));
+    h('p', 'muted', 'The key is kept in the console’s open tabs only.')));
   key.focus();
   if (failure) show(failure);
   joinOtherTabs(signedIn);
