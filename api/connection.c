@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "api/http/descriptors.h"
 #include "api/router/request_log.h"
@@ -90,6 +91,19 @@ static int check_running(struct request *r)
                                   : 0;
 }
 
+/* CivetWeb does not expose the socket, but keeps it a few words behind its two public structures.
+ * Another layout only makes the search slower. The result is that of descriptors_find.
+ */
+static int find_socket(const struct request *r)
+{
+    const struct mg_request_info *ri = mg_get_request_info(r->conn);
+    int guesses[16];
+
+    memcpy(guesses, (const char *)(ri + 1) + sizeof(struct mg_response_info), sizeof guesses);
+    return descriptors_find(ri->remote_addr, ri->remote_port, ri->server_port, guesses,
+                            sizeof guesses / sizeof *guesses);
+}
+
 /* ---- request body ---- */
 
 /* mg_read has no overall deadline, so callers enter TURN_BODY, which has one. */
@@ -159,10 +173,7 @@ static void drain(struct request *r, uint64_t max)
 
     take_turn(w, TURN_BODY);
     if (r->body_state == BODY_BROKEN && !seats_was_cut(w->shared.seats, w->seat)) {
-        const struct mg_request_info *ri = mg_get_request_info(r->conn);
-
-        /* mg_read cannot go on without valid framing. */
-        descriptors_linger(ri->remote_addr, ri->remote_port, ri->server_port);
+        descriptors_linger(find_socket(r)); /* mg_read cannot go on without valid framing */
     }
     while (r->received < max && read_piece(r, bytes_room(&w->body, PIECE), PIECE) > 0) {
     }
@@ -181,21 +192,38 @@ static bool write_piece(void *context, const void *data, size_t len)
     return written;
 }
 
-/* Finding the descriptor is slow, and some clients half-close after a request: a short request
- * never looks. */
+/* Some clients half-close after a request, so a short request never looks. */
 static bool client_has_closed(void *context)
 {
     struct request *r = context;
-    const struct mg_request_info *ri = mg_get_request_info(r->conn);
 
     if (time_steady_us() - r->began_us < SHORT_REQUEST_US) {
         return false;
     }
     if (r->fd == 0) {
-        r->fd = descriptors_find(ri->remote_addr, ri->remote_port, ri->server_port);
+        r->fd = find_socket(r);
     }
     /* A connection that was reset has no peer by which to find it. */
     return r->fd == DESCRIPTOR_NOT_FOUND || (r->fd >= 0 && descriptor_peer_closed(r->fd));
+}
+
+/* Hands the connection to the queue of delays. Without room there, the response is due at once. */
+static bool delay_response(struct request *r)
+{
+    struct worker *w = r->worker;
+    struct exchange *x = &r->x;
+
+    if (x->delay.end_us == 0 || x->delay.end_us <= time_steady_us()) {
+        return false;
+    }
+    exchange_render(x, false, &w->wire);
+    if (!delays_add(w->shared.delays, x->delay, find_socket(r), slice_of_bytes(&w->wire))) {
+        bytes_clear(&w->wire);
+        x->status = x->problem.status;
+        return false;
+    }
+    r->body_state = BODY_CONSUMED; /* this worker can read no more of it */
+    return true;
 }
 
 static void send_response(struct request *r)
@@ -206,7 +234,7 @@ static void send_response(struct request *r)
     if (x->who.role != ROLE_NONE) {
         seats_trust(w->shared.seats, w->seat);
     }
-    if (x->responded) {
+    if (x->responded || delay_response(r)) {
         w->closing = true;
         mg_disable_connection_keep_alive(r->conn);
         return;

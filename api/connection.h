@@ -13,6 +13,7 @@
 struct worker_shared {
     const struct api *api;
     struct seats *seats;
+    struct delays *delays;
     struct under_way *under_way;
     struct https_clients *https_clients;
 };

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -30,6 +31,7 @@ enum {
     RELAY_SPARE = 512, /* relayed connections beyond one per worker */
     LARGE_BODIES = 4,  /* taken apart at once: some 3 MiB each, 7 MiB at most */
     SIGN_ONS = 8,      /* waiting for the identity provider at once */
+    DELAYS_MAX = 8192,
     START_WAIT_MS = 30000,
     STOP_WAIT_S = TIMEOUT_MAX_MS / 1000 + 5, /* longer than any call may take */
 };
@@ -38,7 +40,6 @@ struct api_server {
     struct api api;
     struct origins origins;
     struct pace pace;
-    struct delays delays;
     struct turns bodies, sign_ons;
     struct keyring keyring;
     struct worker_shared shared;
@@ -288,6 +289,7 @@ static int start_relays(struct api_server *s, const struct api_server_options *o
         .handshake_timeout_ms = request_ms(o),
         .idle_timeout_ms = keep_alive_ms(o),
         .answer_timeout_ms = request_ms(o),
+        .delays = s->shared.delays,
         .clients = s->shared.https_clients,
         .metrics = s->api.metrics,
         .reporter = o->reporter,
@@ -313,8 +315,10 @@ static void release(struct api_server *s)
     if (s->context != NULL) {
         mg_stop(s->context);
     }
+    delays_stop(s->shared.delays);
     https_close(s->https);
     https_close(s->ipv6);
+    delays_free(s->shared.delays);
     mg_exit_library();
     if (s->api.shards != NULL) {
         monitor_stop(s->api.monitor);
@@ -344,13 +348,20 @@ unsigned api_server_descriptors_max(unsigned num_threads, unsigned relays)
     return n + ACCEPT_QUEUE + 1 + relays * 2 * (n + RELAY_SPARE);
 }
 
+/* A relayed connection has two further descriptors. */
+static unsigned delays_max(const struct api_server_options *o)
+{
+    unsigned relays = (unsigned)(o->https_listen != NULL) + (o->listen[0] == '[');
+
+    return (unsigned)MIN(o->spare_descriptors / (1 + 2 * relays), DELAYS_MAX);
+}
+
 static void make_parts(struct api_server *s, const struct api_server_options *options)
 {
     struct limiter *limiter = limiter_new();
     unsigned threads = workers(options->num_threads);
     unsigned streams = (threads + 3) / 4; /* each keeps a worker for as long as it lasts */
 
-    s->delays.max = (threads + 3) / 4;
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
     turns_init(&s->sign_ons, streams < SIGN_ONS ? streams : SIGN_ONS);
@@ -365,7 +376,6 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .metrics = metrics_new(mounts_route_count()),
         .limiter = limiter,
         .pace = &s->pace,
-        .delays = &s->delays,
         .bodies = &s->bodies,
         .sign_ons = &s->sign_ons,
         .sso_file = options->sso_file,
@@ -396,6 +406,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     s->shared = (struct worker_shared){
         .api = &s->api,
         .seats = seats_new(threads, request_ms(options), s->api.metrics, options->reporter),
+        .delays = delays_new(delays_max(options)),
         .under_way = &s->under_way,
         .https_clients = https_clients_new(),
     };

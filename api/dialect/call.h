@@ -29,9 +29,7 @@ struct call {
     struct tree body;
     bool wrong_type; /* the problem is a field of the wrong JSON type */
     bool is_signed;  /* with a current or former key of the provider, even if it is denied */
-    /* Set by `reject`: the least time from the request to its response. A node without room for
-     * the delay responds at once, with the problem's HTTP status. */
-    unsigned delay_ms;
+    bool is_delayed; /* set by `reject`: the response waits for the dialect's delay_ms */
 
     /* What parsing has prepared. command.player and `token` identify the wallet of both kinds. */
     enum call_kind kind;

@@ -42,7 +42,8 @@ struct dialect {
     bool has_merchant_id;
     const struct dialect_option *options; /* ends with a NULL name; may be NULL */
     unsigned deadline_ms;                 /* less than the provider waits for a response */
-    size_t body_max;                      /* bytes */
+    unsigned delay_ms; /* more than that, if the provider retries only after a time-out; else 0 */
+    size_t body_max;   /* bytes */
 
     /* The policies that a provider gets with this dialect. It cannot change `settlement`. */
     enum settlement settlement;

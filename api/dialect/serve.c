@@ -294,13 +294,17 @@ static int handle(struct exchange *x)
     return 0;
 }
 
-static void delay(struct exchange *x, const struct request *r)
+/* Without the endpoint, only the path tells that the provider may need a time-out. */
+static unsigned delay_by_path(const struct exchange *x)
 {
-    bool trusted = r->call.is_signed && !call_is_denied(&r->call);
+    const struct dialect *const *dialect = endpoints_dialects(x->api->endpoints);
 
-    if (!delays_sleep(x->api->delays, trusted, r->began_us + UINT64_C(1000) * r->call.delay_ms)) {
-        x->status = x->problem.status;
+    for (; *dialect != NULL && x->problem.status >= 500; dialect++) {
+        if (strcmp(strrchr(x->path, '/'), (*dialect)->url_path) == 0) {
+            return (*dialect)->delay_ms;
+        }
     }
+    return 0;
 }
 
 static void fail(struct exchange *x)
@@ -310,8 +314,12 @@ static void fail(struct exchange *x)
     writer_open_map(&x->w);
     if (r != NULL) {
         x->status = r->call.dialect->reject(&r->call, &x->problem, &x->w);
-        delay(x, r);
+        if (r->call.is_delayed) {
+            x->delay = (struct delay){r->began_us + UINT64_C(1000) * r->call.dialect->delay_ms,
+                                      .trusted = r->call.is_signed && !call_is_denied(&r->call)};
+        }
     } else {
+        x->delay.end_us = time_steady_us() + UINT64_C(1000) * delay_by_path(x);
         x->content_type = "application/problem+json";
         problem_write(&x->problem, &x->w);
     }

@@ -72,11 +72,14 @@ static void find_connection(void *context, int fd)
     }
 }
 
-int descriptors_find(const char *address, int port, int own_port)
+int descriptors_find(const char *address, int port, int own_port, const int *guesses, size_t n)
 {
     struct search s = {address, port, own_port, .fd = DESCRIPTOR_NOT_FOUND};
 
-    return descriptors_each(find_connection, &s) != 0 ? DESCRIPTORS_UNREADABLE : s.fd;
+    for (size_t i = 0; i < n; i++) {
+        find_connection(&s, guesses[i]);
+    }
+    return s.fd < 0 && descriptors_each(find_connection, &s) != 0 ? DESCRIPTORS_UNREADABLE : s.fd;
 }
 
 bool descriptor_peer_closed(int fd)
@@ -84,15 +87,13 @@ bool descriptor_peer_closed(int fd)
     return poll(&(struct pollfd){.fd = fd, .events = POLLRDHUP}, 1, 0) == 1;
 }
 
-void descriptors_linger(const char *address, int port, int own_port)
+void descriptors_linger(int fd)
 {
-    int fd = descriptors_find(address, port, own_port);
     char discarded[4096];
 
-    if (fd < 0) {
+    if (shutdown(fd, SHUT_WR) != 0) {
         return;
     }
-    shutdown(fd, SHUT_WR);
     for (int i = 0; i < LINGER_READS; i++) {
         struct pollfd input = {.fd = fd, .events = POLLIN};
 

@@ -23,15 +23,16 @@ int descriptors_each(void (*each)(void *context, int fd), void *context);
 
 enum { DESCRIPTOR_NOT_FOUND = -1, DESCRIPTORS_UNREADABLE = -2 };
 
-/* The descriptor of the connection from `address` and `port` to `own_port`, or one of the above. */
-int descriptors_find(const char *address, int port, int own_port);
+/* The descriptor of the connection from `address` and `port` to `own_port`, or one of the above.
+ * Unless it is among the `n` guesses, which may be any numbers, this looks at all descriptors. */
+int descriptors_find(const char *address, int port, int own_port, const int *guesses, size_t n);
 
 /* Whether the peer has closed or reset the connection. Does not wait. */
 bool descriptor_peer_closed(int fd);
 
-/* Lingering close of the caller's connection from `address` and `port` to `own_port`: half-closes
- * it, then discards up to about 4 MiB of input, until the client closes or is silent for 2 s. */
-void descriptors_linger(const char *address, int port, int own_port);
+/* Lingering close: half-closes the connection, then discards up to about 4 MiB of input, until the
+ * client closes or is silent for 2 s. Ignores a negative `fd`. */
+void descriptors_linger(int fd);
 
 /* Shuts the sockets down that listen at this "HOST:PORT" with any port, "[HOST]:PORT" or "PORT",
  * and have this port: whoever waits for their next connection wakes up. */

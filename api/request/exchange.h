@@ -37,7 +37,6 @@ struct api {
     struct limiter *limiter;
     struct pace *pace; /* of answers with 503 */
     struct streams *streams;
-    struct delays *delays;
     struct passwords *passwords;
     struct turns *bodies;   /* at taking large bodies apart */
     struct turns *sign_ons; /* at waiting for the identity provider */
@@ -132,6 +131,8 @@ struct exchange {
     struct problem problem;
     const char *cache_control; /* NULL: no-store */
     struct bytes added_headers;
+    /* Holds an error back. A node without room for that responds at once, with problem.status. */
+    struct delay delay;
 
     /* Set by a handler whose answer has no end of its own: called once the head is sent, writes
      * until the client is gone or the node stops, and the connection is closed after it. */

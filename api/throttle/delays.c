@@ -1,31 +1,144 @@
+#define _GNU_SOURCE 1 /* dup3 */
 #include "api/throttle/delays.h"
 
+#include <fcntl.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "api/codec/time.h"
 
-static bool enter(struct delays *delays, unsigned max)
-{
-    unsigned n = atomic_load(&delays->n);
+struct entry {
+    struct entry *next;
+    uint64_t end_us;
+    int fd;
+    size_t len;
+    char response[];
+};
 
-    while (n < max && !atomic_compare_exchange_weak(&delays->n, &n, n + 1)) {
+struct delays {
+    unsigned max;
+    int stand_in; /* an unconnected socket */
+    pthread_t thread;
+
+    pthread_mutex_t lock; /* guards all changes of what follows */
+    pthread_cond_t changed;
+    struct entry *first, **end;
+    atomic_uint n;
+    bool stopping;
+};
+
+/* The response is small, and a client without room for it has long stopped reading. */
+static void respond(const struct entry *e)
+{
+    for (uint64_t now_us = time_steady_us(); now_us < e->end_us; now_us = time_steady_us()) {
+        usleep((useconds_t)(e->end_us - now_us));
     }
-    return n < max;
+    (void)send(e->fd, e->response, e->len, MSG_DONTWAIT | MSG_NOSIGNAL);
+    close(e->fd);
 }
 
-bool delays_sleep(struct delays *delays, bool trusted, uint64_t end_us)
+static void *run(void *context)
 {
-    uint64_t now_us = time_steady_us();
+    struct delays *d = context;
 
-    if (now_us >= end_us) {
-        return true;
+    pthread_mutex_lock(&d->lock);
+    while (d->first != NULL || !d->stopping) {
+        struct entry *e = d->first;
+
+        if (e == NULL) {
+            pthread_cond_wait(&d->changed, &d->lock);
+            continue;
+        }
+        pthread_mutex_unlock(&d->lock);
+        respond(e);
+        pthread_mutex_lock(&d->lock);
+        d->first = e->next;
+        d->end = d->first == NULL ? &d->first : d->end;
+        d->n--;
+        free(e);
     }
-    if (!enter(delays, trusted ? delays->max : (delays->max + 1) / 2)) {
+    pthread_mutex_unlock(&d->lock);
+    return NULL;
+}
+
+struct delays *delays_new(unsigned max)
+{
+    struct delays *d = calloc(1, sizeof *d);
+
+    if (d == NULL) {
+        abort();
+    }
+    d->max = max;
+    d->end = &d->first;
+    d->stand_in = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    pthread_mutex_init(&d->lock, NULL);
+    pthread_cond_init(&d->changed, NULL);
+    if (d->stand_in < 0 || pthread_create(&d->thread, NULL, run, d) != 0) {
+        abort();
+    }
+    return d;
+}
+
+void delays_stop(struct delays *d)
+{
+    pthread_mutex_lock(&d->lock);
+    d->stopping = true;
+    pthread_cond_signal(&d->changed);
+    pthread_mutex_unlock(&d->lock);
+    pthread_join(d->thread, NULL);
+}
+
+void delays_free(struct delays *d)
+{
+    close(d->stand_in);
+    pthread_cond_destroy(&d->changed);
+    pthread_mutex_destroy(&d->lock);
+    free(d);
+}
+
+/* A duplicate would not do: the owner's shutdown before its close would end the connection. */
+static int take_connection(const struct delays *d, int fd)
+{
+    int taken = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+
+    if (taken >= 0 && dup3(d->stand_in, fd, O_CLOEXEC) < 0) {
+        close(taken);
+        return -1;
+    }
+    return taken;
+}
+
+bool delays_add(struct delays *d, struct delay delay, int fd, struct slice response)
+{
+    struct entry *e = malloc(sizeof *e + response.len);
+
+    if (e == NULL) {
         return false;
     }
-    for (; now_us < end_us; now_us = time_steady_us()) {
-        usleep((useconds_t)(end_us - now_us));
+    *e = (struct entry){.end_us = delay.end_us, .len = response.len};
+    memcpy(e->response, response.base, response.len);
+
+    pthread_mutex_lock(&d->lock);
+    e->fd = d->n < (delay.trusted ? d->max : d->max / 2) ? take_connection(d, fd) : -1;
+    bool added = e->fd >= 0;
+
+    if (added) {
+        *d->end = e;
+        d->end = &e->next;
+        d->n++;
+        pthread_cond_signal(&d->changed);
+    } else {
+        free(e);
     }
-    atomic_fetch_sub(&delays->n, 1);
-    return true;
+    pthread_mutex_unlock(&d->lock);
+    return added;
+}
+
+unsigned delays_count(const struct delays *d)
+{
+    return d->n;
 }

@@ -76,6 +76,13 @@ void https_link_ended(struct https *h, struct link *l)
     }
 }
 
+static bool is_full(const struct https *h)
+{
+    unsigned delayed = h->options.delays == NULL ? 0 : delays_count(h->options.delays);
+
+    return h->n_links >= h->options.connections_max + delayed;
+}
+
 /* Makes room for one; false when nobody may be cut. */
 static bool make_room(struct https *h)
 {
@@ -93,7 +100,7 @@ static bool make_room(struct https *h)
     }
     metrics_count_cut(h->options.metrics);
     link_cut(longest);
-    return h->n_links < h->options.connections_max; /* it still counts while LINK_PARTING */
+    return !is_full(h); /* it still counts while LINK_PARTING */
 }
 
 /* ---- listening ---- */
@@ -130,7 +137,7 @@ static void on_listener(uv_poll_t *poll, int status, int events)
         socklen_t len = sizeof from;
         int fd;
 
-        if (h->n_links >= h->options.connections_max && !make_room(h)) {
+        if (is_full(h) && !make_room(h)) {
             listen_later(h);
             return;
         }

@@ -10,6 +10,7 @@
 
 #include "api/tls/https_clients.h"
 #include "api/metrics/metrics.h"
+#include "api/throttle/delays.h"
 #include "statemachine/base/report.h"
 
 struct https;
@@ -28,11 +29,12 @@ struct https_options {
     struct https_files files;
     bool plain;           /* no TLS: for an IPv6 http_listen, which Debian's CivetWeb cannot bind */
     uint16_t server_port; /* where the web server listens, at HTTPS_INNER_ADDRESS */
-    unsigned connections_max;
+    unsigned connections_max; /* not counting one for each delayed response */
     unsigned handshake_timeout_ms;
-    unsigned idle_timeout_ms;      /* after it, until the first byte */
-    unsigned answer_timeout_ms;    /* for the client to read pending output */
-    struct https_clients *clients; /* these three are borrowed until https_close */
+    unsigned idle_timeout_ms;    /* after it, until the first byte */
+    unsigned answer_timeout_ms;  /* for the client to read pending output */
+    const struct delays *delays; /* may be NULL; these four are borrowed until https_close */
+    struct https_clients *clients;
     struct metrics *metrics;
     struct reporter *reporter; /* or NULL */
 };

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-int descriptors_reserve(uint64_t need, struct fault *fault)
+int descriptors_reserve(uint64_t need, uint64_t *spare, struct fault *fault)
 {
     struct rlimit limit;
 
@@ -18,6 +18,7 @@ int descriptors_reserve(uint64_t need, struct fault *fault)
                          "http_threads",
                          (unsigned long long)limit.rlim_max, (unsigned long long)need);
     }
+    *spare = limit.rlim_max - need;
     limit.rlim_cur = limit.rlim_max;
     if (setrlimit(RLIMIT_NOFILE, &limit) != 0) {
         return fault_set(fault, "can't raise the limit of open files to %llu: %s",

@@ -10,7 +10,7 @@
 #include "statemachine/base/report.h"
 
 /* Raises the limit as far as this process may. 0, or -1 with the fault when that is less than
- * `need`. At start, before other threads. */
-int descriptors_reserve(uint64_t need, struct fault *fault);
+ * `need`. *spare gets the excess. At start, before other threads. */
+int descriptors_reserve(uint64_t need, uint64_t *spare, struct fault *fault);
 
 #endif

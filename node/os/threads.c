@@ -10,7 +10,7 @@
 enum {
     /* The log writer, the checkpointer, the cache loader and libuv's four. */
     EARLY_THREADS = 7,
-    /* Seven start with the HTTP server. Prefetching takes up to eight, and a backup, a snapshot and
+    /* Eight start with the HTTP server. Prefetching takes up to eight, and a backup, a snapshot and
      * the cache loader up to seven together. */
     LATE_THREADS = 24,
     HTTP_THREADS_MIN = 2,

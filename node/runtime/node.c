@@ -230,7 +230,7 @@ static void start_reports(struct node *n)
     n->reports = n->config.reports ? read_model_start(&options) : NULL;
 }
 
-static int open_api(struct node *n, struct fault *fault)
+static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fault)
 {
     const char *proxies[CONFIG_PROXIES_MAX];
     struct vault vault;
@@ -240,6 +240,7 @@ static int open_api(struct node *n, struct fault *fault)
         .https_files = node_https_files(&n->config),
         .advertise_url = n->config.advertise_url,
         .num_threads = n->config.http_threads,
+        .spare_descriptors = spare_descriptors,
         .request_timeout_ms = n->config.http_request_timeout_ms,
         .keep_alive_timeout_ms = n->config.http_keep_alive_timeout_ms,
         .deadline_ms = n->config.request_timeout_ms,
@@ -291,6 +292,7 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
 
     struct vault_options vault = {.node_id = config->node_id, .wake = node_wake, .context = n};
     unsigned descriptors;
+    uint64_t spare_descriptors;
 
     *node = NULL;
     if (n == NULL) {
@@ -313,13 +315,13 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
     descriptors = api_server_descriptors_max(
         config->http_threads == 0 ? HTTP_THREADS_AUTO_MAX : config->http_threads,
         (unsigned)(config->https_listen[0] != '\0') + (config->http_listen[0] == '['));
-    if (descriptors_reserve(descriptors + OWN_DESCRIPTORS, fault) != 0 ||
+    if (descriptors_reserve(descriptors + OWN_DESCRIPTORS, &spare_descriptors, fault) != 0 ||
         threads_prepare(&n->loop, &n->pool_start, fault) != 0 ||
         genesis_init(&n->genesis, config->operator_key_file, n->gate, reporter, fault) != 0 ||
         open_log(n, fault) != 0 || open_machine(n, fault) != 0 || open_links(n, fault) != 0 ||
         open_replica(n, fault) != 0 ||
         threads_fit_http(&n->config.http_threads, reporter, fault) != 0 ||
-        open_api(n, fault) != 0) {
+        open_api(n, spare_descriptors, fault) != 0) {
         return -1;
     }
     report(reporter, LEVEL_INFO, "node", "florind is up",

@@ -35,7 +35,6 @@ struct rig {
     struct fixture ledger;
     struct api api;
     struct turns bodies;
-    struct delays delays;
     struct origins origins;
     unsigned commands;
 };
@@ -195,7 +194,6 @@ static struct rig *rig_new(void)
     r->api.passwords = passwords_new();
     turns_init(&r->bodies, 1);
     r->api.bodies = &r->bodies;
-    r->api.delays = &r->delays;
     r->api.keyring = &keyring;
     r->api.deadline_ms = 1000;
     furnish(r);

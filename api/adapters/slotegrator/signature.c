@@ -66,17 +66,12 @@ static int build_signed_text(struct exchange *x, const struct value *form, struc
     return 0;
 }
 
-bool slotegrator_names_merchant(const struct call *call)
-{
-    return slice_is(call->settings->merchant_id, exchange_header(call->x, "X-Merchant-Id"));
-}
-
 static int check_headers(const struct call *call)
 {
     struct exchange *x = call->x;
     uint64_t now_s = time_now_ms() / 1000, sent_s;
 
-    if (!slotegrator_names_merchant(call)) {
+    if (!slice_is(call->settings->merchant_id, exchange_header(x, "X-Merchant-Id"))) {
         return problem_set(&x->problem, PROBLEM_BAD_SIGNATURE,
                            "X-Merchant-Id is not the merchant_id of this provider.");
     }
@@ -91,7 +86,7 @@ static int check_headers(const struct call *call)
 
 bool slotegrator_authenticate(struct call *call, const struct dialect_key *key)
 {
-    const struct value *form = call_body(call);
+    const struct value *form = check_headers(call) == 0 ? call_body(call) : NULL;
     char hex[HMAC_HEX_MAX];
     struct slice expected;
     struct bytes text;
@@ -102,8 +97,5 @@ bool slotegrator_authenticate(struct call *call, const struct dialect_key *key)
     }
     expected = dialect_key_hmac(key, &(struct slice){(const char *)text.base, text.len}, 1, hex);
     bytes_release(&text);
-    bool valid = signatures_equal(expected, slice_of(exchange_header(call->x, "X-Sign")));
-
-    call->is_signed |= valid; /* a wrong header may be this side's mistake */
-    return check_headers(call) == 0 && valid;
+    return signatures_equal(expected, slice_of(exchange_header(call->x, "X-Sign")));
 }

@@ -6,7 +6,5 @@
 
 /* Checks the merchant id, the timestamp and the signature: see struct dialect. */
 bool slotegrator_authenticate(struct call *call, const struct dialect_key *key);
-/* Whether the request has the provider's merchant id, whatever its signature. */
-bool slotegrator_names_merchant(const struct call *call);
 
 #endif

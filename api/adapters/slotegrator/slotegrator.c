@@ -7,7 +7,6 @@
 #include "statemachine/base/split.h"
 
 enum { OPTION_DEBIT_FREE_BETS, OPTION_EXACT_REFUNDS, OPTION_HTTP_ERRORS };
-enum { DELAY_MS = 3500 };
 
 /* One element of a rollback's list. */
 struct listed {
@@ -188,15 +187,15 @@ static void render_callback(struct call *call, struct writer *w)
 }
 
 /* Slotegrator is known to resend a win, refund or rollback, and to refund a bet, only after three
- * seconds without a response. A bet needs that only if it may have been applied. The merchant id
- * stands in for a signature that cannot be verified, because this side's secret may be wrong. */
+ * seconds without a response. A bet needs that only if it may have been applied. The sender need
+ * not be known, because this side's settings may be wrong, and a node that stops reads no action.
+ */
 static bool needs_time_out(struct call *call, const struct problem *problem)
 {
-    const struct value *form =
-        call->is_signed || slotegrator_names_merchant(call) ? call_body(call) : NULL;
+    struct slice action = value_text(value_get(call_body(call), "action"));
 
-    return is_win_or_reversal(form) || (slice_is(value_text(value_get(form, "action")), "bet") &&
-                                        problem->status >= 500 && problem->status != 503);
+    return slice_is(action, "bet") ? problem->status >= 500 && problem->status != 503
+                                   : !slice_is(action, "balance");
 }
 
 /* The protocol has one code for every error, retryable or final. */
@@ -213,9 +212,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
     if (retryable && call_option(call, OPTION_HTTP_ERRORS)) {
         return problem->status;
     }
-    if (retryable && needs_time_out(call, problem)) {
-        call->delay_ms = DELAY_MS;
-    }
+    call->is_delayed = retryable && needs_time_out(call, problem);
     return call_has_no_route(call) ? problem->status : 200;
 }
 
@@ -239,6 +236,7 @@ const struct dialect slotegrator_dialect = {
     .has_merchant_id = true,
     .options = options,
     .deadline_ms = 2500,
+    .delay_ms = 3500,
     .body_max = 262144,
     .shortfall = SHORTFALL_DEBT,
     .routes = routes,

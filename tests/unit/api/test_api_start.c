@@ -50,7 +50,7 @@ static void expect_failure_with(int threads)
 static void test_missing_workers_fail_the_start(void **state)
 {
     (void)state;
-    expect_failure_with(1); /* the watcher of idle connections takes it */
+    expect_failure_with(2); /* the watcher of idle connections and the queue of delays take them */
     expect_failure_with(WORKERS / 2);
 }
 

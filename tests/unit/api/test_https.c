@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 
+#include "api/codec/time.h"
 #include "tests/unit/support/https_scene.h"
 
 /* ---- bytes ---- */
@@ -224,6 +225,32 @@ static void the_silent_make_room(void **state)
     client_close(&busy);
 }
 
+static void a_delayed_response_takes_no_room(void **state)
+{
+    struct scene *s = calloc(1, sizeof *s);
+    struct delays *delays = delays_new(1); /* never stopped: its response outlasts the program */
+    const struct delay delay = {time_steady_us() + UINT64_C(3600000000), .trusted = true};
+    struct tls_client busy[CONNECTIONS + 1];
+    int fd = socket(AF_UNIX, SOCK_STREAM, 0);
+    char data[5];
+
+    (void)state;
+    assert_true(delays_add(delays, delay, fd, slice_of("late")));
+    close(fd);
+    s->delays = delays;
+    open_scene_with(s, 60000, 60000);
+    for (int i = 0; i <= CONNECTIONS; i++) {
+        busy[i] = enter(s);
+        client_say(&busy[i], "hello", 5);
+        client_hear_all(&busy[i], data, 5);
+    }
+    assert_int_equal(figure(s, "florin_http_connections_cut_total"), 0);
+    for (int i = 0; i <= CONNECTIONS; i++) {
+        client_close(&busy[i]);
+    }
+    close_scene(s);
+}
+
 /* ---- who the client is ---- */
 
 static void a_client_is_known_by_its_port_and_once(void **state)
@@ -325,6 +352,7 @@ int main(void)
         IN_A_SCENE(a_server_that_hangs_up_ends_it),
         cmocka_unit_test(a_client_that_stops_reading_times_out),
         IN_A_SCENE(the_silent_make_room),
+        cmocka_unit_test(a_delayed_response_takes_no_room),
         cmocka_unit_test(a_client_is_known_by_its_port_and_once),
         IN_A_SCENE(who_has_gone_is_still_known),
         cmocka_unit_test(it_stops_under_connections),

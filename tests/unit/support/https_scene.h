@@ -26,7 +26,8 @@ struct scene {
     struct https_clients *clients;
     struct metrics *metrics;
     struct https *https;
-    unsigned answer_ms; /* set before open_scene_with; 0: a minute */
+    const struct delays *delays; /* set before open_scene_with, or NULL */
+    unsigned answer_ms;          /* set before open_scene_with; 0: a minute */
 
     int listen_fd;
     pthread_t thread;
@@ -158,6 +159,7 @@ static inline void open_scene_with(struct scene *s, unsigned handshake_ms, unsig
     s->metrics = metrics_new(0);
     options.files = papers_files(&s->papers);
     options.server_port = ntohs(at.sin_port);
+    options.delays = s->delays;
     options.clients = s->clients;
     options.metrics = s->metrics;
     if (https_open(&s->https, &options, &fault) != 0) {
