@@ -2212,7 +2212,7 @@ components:
           unknown_grant, unknown_shard
         - 405: method_not_allowed
         - 409: idempotency_conflict (with `fields`), already_exists, rolled_back, round_closed,
-          hold_closed, self_excluded, ids_scope_fixed, last_operator, transfer_refused,
+          hold_closed, self_excluded, segment_fixed, ids_scope_fixed, last_operator, transfer_refused,
           membership_busy, address_taken, not_caught_up, last_voter, no_quorum, too_many_members,
           id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
@@ -2429,6 +2429,16 @@ components:
       required: [token]
       properties:
         token: {type: string}
+    Segment:
+      type: string
+      pattern: "^[A-Za-z0-9._:-]{1,64}$"
+      example: test
+      description: A licence, a brand or `test`, by which reports filter and group. It is fixed when the player is created. Feature level 3.
+    Category:
+      type: string
+      pattern: "^[A-Za-z0-9._:-]{1,64}$"
+      example: goodwill
+      description: Gives a correction its own account in the journal. Feature level 3.
     PlayerCreate:
       type: object
       additionalProperties: false
@@ -2437,6 +2447,7 @@ components:
         id: {$ref: "#/components/schemas/LongId"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
+        segment: {$ref: "#/components/schemas/Segment"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         shard: {$ref: "#/components/schemas/ShardId"}
     LimitChange:
@@ -2572,6 +2583,7 @@ components:
         amount: {$ref: "#/components/schemas/SignedAmount"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
+        category: {$ref: "#/components/schemas/Category"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     WinRelease:
       type: object
@@ -2776,6 +2788,7 @@ components:
         balance: {$ref: "#/components/schemas/Amount"}
         status: {type: string, enum: [active, blocked, self_excluded]}
         until: {type: string, format: date-time, description: "Without it, the status is permanent."}
+        segment: {$ref: "#/components/schemas/Segment"}
         limits: {type: array, items: {$ref: "#/components/schemas/LimitChange"}, maxItems: 32}
     PlayerImportResults:
       type: object
@@ -2909,6 +2922,7 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
+        category: {$ref: "#/components/schemas/Category"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
@@ -2946,6 +2960,7 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
+        category: {$ref: "#/components/schemas/Category"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
@@ -3023,6 +3038,7 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
+        category: {$ref: "#/components/schemas/Category"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
@@ -3232,6 +3248,7 @@ components:
         reminder_s: {type: integer}
         has_password: {type: boolean}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
+        segment: {$ref: "#/components/schemas/Segment"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
@@ -3302,6 +3319,7 @@ components:
         id: {$ref: "#/components/schemas/LongId"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
+        segment: {$ref: "#/components/schemas/Segment"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         shard: {$ref: "#/components/schemas/ShardId"}
     PlayerName:
@@ -3341,6 +3359,7 @@ components:
         has_password: {type: boolean}
         limits: {type: array, items: {$ref: "#/components/schemas/Limit"}}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
+        segment: {$ref: "#/components/schemas/Segment"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}

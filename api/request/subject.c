@@ -39,6 +39,7 @@ void subject_of_command(struct problem *p, const struct command *c)
     case VERDICT_LIMIT_REACHED:
     case VERDICT_BALANCE_NOT_ZERO:
     case VERDICT_FORBIDDEN_CHANGE:
+    case VERDICT_OTHER_SEGMENT:
         quote(p, "player", c->player);
         break;
     case VERDICT_UNKNOWN_CURRENCY:

@@ -49,8 +49,8 @@ static const struct body bodies[] = {
     [COMMAND_CHARGEBACK] = BODY(TAKES_BACK),
     [COMMAND_REFUND] = BODY(TAKES_BACK),
     [COMMAND_REVERSAL] = BODY(ENDS_PAYMENT),
-    [COMMAND_CORRECTION] =
-        BODY(MONEY, NEEDS(amount, CORRECTION), NEEDS(reason, REASON), MAY(dry_run, BOOL)),
+    [COMMAND_CORRECTION] = BODY(MONEY, NEEDS(amount, CORRECTION), NEEDS(reason, REASON),
+                                MAY(category, ID), MAY(dry_run, BOOL)),
     [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON)),
     [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), NEEDS(reason, REASON)),
     [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON)),

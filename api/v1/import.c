@@ -15,7 +15,7 @@ enum step { STEP_CREATE = 1, STEP_RESTRICT = 2, STEP_CREDIT = 4 };
 
 struct row {
     struct command update; /* first, as FIELD_LIMITS requires */
-    struct slice currency;
+    struct slice currency, segment;
     struct decimal balance;
 };
 
@@ -27,12 +27,13 @@ static int read_row(const struct value *value, struct row *row, struct problem *
         {"balance", FIELD_AMOUNT_OR_ZERO, offsetof(struct row, balance), false},
         {"status", FIELD_STATUS, offsetof(struct row, update.status), false},
         {"until", FIELD_TIME, offsetof(struct row, update.until_ms), false},
+        {"segment", FIELD_ID, offsetof(struct row, segment), false},
         {"limits", FIELD_LIMITS, 0, false},
     };
     struct command *c = &row->update;
 
     command_init(c);
-    row->currency = slice_of(NULL);
+    row->currency = row->segment = slice_of(NULL);
     row->balance = (struct decimal){0, 0};
     if (!value_is(value, VALUE_MAP)) {
         return problem_set(problem, PROBLEM_MALFORMED, "players: expected a list of objects");
@@ -105,6 +106,7 @@ static int append_row(struct exchange *x, struct ticket *t, const struct value *
     command_init(&create);
     create.type = COMMAND_PLAYER_CREATE;
     create.player = row.update.player;
+    create.segment = row.segment;
     if (append(x, t, &create) != 0 || (restricts && append(x, t, &row.update) != 0)) {
         return -1;
     }
@@ -134,6 +136,9 @@ static int write_result(struct exchange *x, struct cursor *frames, unsigned step
         bool applied = verdict_is_success(o.verdict);
         if (step == STEP_CREATE) {
             writer_put_bool(&x->w, "created", applied);
+            if (!applied && o.verdict != VERDICT_ALREADY_EXISTS) {
+                problem_of_outcome(&rejection, &o);
+            }
         } else if (step == STEP_CREDIT && applied) {
             writer_put_bool(&x->w, "replayed", o.replayed);
         } else if (!applied && rejection.code == NULL) {

@@ -112,6 +112,7 @@ int handle_player_create(struct exchange *x)
         {"currencies", FIELD_CURRENCIES, 0, false},
         {"time_zone", FIELD_SKIP, 0, false},
         {"metadata", FIELD_METADATA, 0, false},
+        {"segment", FIELD_ID, offsetof(struct command, segment), false},
         {"shard", FIELD_SKIP, 0, false},
     };
     struct compiled_zone zone;
@@ -137,6 +138,7 @@ int handle_player_create(struct exchange *x)
     }
     writer_close_list(&x->w);
     writer_put_given(&x->w, "time_zone", c.time_zone);
+    writer_put_given(&x->w, "segment", c.segment);
     render_put_metadata(&x->w, c.metadata);
     routing_put_shard(x);
     writer_close_map(&x->w);

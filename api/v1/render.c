@@ -96,6 +96,7 @@ static void put_given(struct writer *w, const struct record *r)
     writer_put_given(w, "actor", r->actor);
     writer_put_given(w, "key", r->key);
     writer_put_given(w, "reason", r->reason);
+    writer_put_given(w, "category", r->category);
     render_put_metadata(w, r->metadata);
     if (r->seq != 0) { /* a dry run has no place in the chain */
         render_put_hash(w, "hash", r->hash);

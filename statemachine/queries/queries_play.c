@@ -174,6 +174,9 @@ int query_player_summary(struct state *s, struct slice name, const struct player
         .time_zone = p->time_zone,
         .currencies = {(const char *)s->spare.base, s->spare.len},
     };
+    if (state_player_segment(s, name, &a->profile.segment, fault) < 0) {
+        return -1;
+    }
     return state_player_metadata(s, name, &a->profile.metadata, fault) < 0 ? -1 : 0;
 }
 

@@ -150,6 +150,7 @@ static void begin_record(struct money *m)
     r->gateway = c->gateway;
     r->key = c->key;
     r->reason = c->reason;
+    r->category = c->category;
     r->metadata = c->metadata;
     name_accounts(m);
 }

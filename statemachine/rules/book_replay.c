@@ -50,6 +50,7 @@ static unsigned differences(const struct command *c, const struct record *r)
     bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;
     bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
     bits |= c->win_kind != r->win_kind ? CONFLICT_KIND : 0;
+    bits |= slice_equal(c->category, r->category) ? 0 : CONFLICT_CATEGORY;
     return bits;
 }
 

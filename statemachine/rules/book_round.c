@@ -2,6 +2,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
+#include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 
 struct round round_begin(const struct state *s, struct slice currency)
@@ -38,8 +39,11 @@ static void remove_stake(struct round *round, const struct record *bet)
     }
 }
 
-static void reopen(struct round *round, const struct state *s)
+static void reopen(struct round *round, struct state *s, struct slice player)
 {
+    if (round->leg.since != 0) {
+        state_put_past_close(s, player, round->closed_by);
+    }
     round->closed_by = round->closed_at_ms = 0;
     round->reopened_by = s->level >= FEATURE_LEVEL_3 ? s->seq : 0;
 }
@@ -59,7 +63,7 @@ static void add_bet(struct money *m)
         *leg = (struct leg){.since = seq};
     }
     if (!overtaken && round->closed_by != 0 && m->command->of_dialect) {
-        reopen(round, m->state);
+        reopen(round, m->state, m->record.player);
     }
     if (leg->first_bet == 0) {
         leg->first_bet = seq;
@@ -91,7 +95,7 @@ static int count_rollback_in(struct money *m, const struct record *member, struc
         /* The refund of a round's last bet closes it. */
         if (round.closed_by != 0 && round.bets == 0 && round.leg.wins == 0 &&
             in_leg(&round, original->seq)) {
-            reopen(&round, m->state);
+            reopen(&round, m->state, member->player);
         }
         add_stake(&round, original);
     } else {

@@ -55,6 +55,17 @@ static int set_time_zone(struct state *s, const struct command *c, struct player
     return 0;
 }
 
+/* An import takes `already_exists` for success, so it must learn that its segment was not set. */
+static int reject_existing(const struct state *s, const struct command *c, enum verdict *verdict,
+                           struct fault *fault)
+{
+    struct slice segment = c->segment;
+    int rc = segment.len == 0 ? 0 : state_player_segment(s, c->player, &segment, fault);
+
+    *verdict = slice_equal(segment, c->segment) ? VERDICT_ALREADY_EXISTS : VERDICT_OTHER_SEGMENT;
+    return rc < 0 ? -1 : 0;
+}
+
 int rules_player_create(struct state *s, const struct command *c, struct decision *d,
                         struct fault *fault)
 {
@@ -65,8 +76,8 @@ int rules_player_create(struct state *s, const struct command *c, struct decisio
         return -1;
     }
     if (rc == 1) {
-        d->verdict = p.origin == c->origin ? VERDICT_APPLIED : VERDICT_ALREADY_EXISTS;
-        return 0;
+        d->verdict = VERDICT_APPLIED;
+        return p.origin == c->origin ? 0 : reject_existing(s, c, &d->verdict, fault);
     }
     p = (struct player){.created_at_ms = s->clock_ms, .origin = c->origin};
     rc = set_currencies(s, c, &p, &d->verdict, fault);
@@ -78,6 +89,9 @@ int rules_player_create(struct state *s, const struct command *c, struct decisio
     }
     if (c->metadata.len > 0) {
         state_put_player_metadata(s, c->player, c->metadata);
+    }
+    if (c->segment.len > 0) {
+        state_put_player_segment(s, c->player, c->segment);
     }
     state_put_player(s, c->player, &p);
     return 0;

@@ -3,7 +3,14 @@
 #include "statemachine/state/state_private.h"
 #include "statemachine/state/index.h"
 
-enum row { ROW_METADATA = 'm', ROW_ZONE = 'z', ROW_EPOCH = 'e', ROW_VISITS = 'v' };
+enum row {
+    ROW_METADATA = 'm',
+    ROW_ZONE = 'z',
+    ROW_EPOCH = 'e',
+    ROW_VISITS = 'v',
+    ROW_SEGMENT = 's',
+    ROW_PAST_CLOSE = 'c'
+};
 
 /* Live sessions remembered per player and provider. A bet in an older one must name it. */
 enum { VISITS_MAX = 32 };
@@ -47,6 +54,36 @@ int state_player_metadata(const struct state *s, struct slice player, struct sli
 void state_put_player_metadata(struct state *s, struct slice player, struct slice metadata)
 {
     put(s, ROW_METADATA, player, slice_of(NULL), metadata);
+}
+
+int state_player_segment(const struct state *s, struct slice player, struct slice *segment,
+                         struct fault *fault)
+{
+    *segment = slice_of("");
+    return s->level < FEATURE_LEVEL_3 ? 0
+                                      : get(s, ROW_SEGMENT, player, slice_of(NULL), segment, fault);
+}
+
+void state_put_player_segment(struct state *s, struct slice player, struct slice segment)
+{
+    put(s, ROW_SEGMENT, player, slice_of(NULL), segment);
+}
+
+void state_put_past_close(struct state *s, struct slice player, uint64_t closed_by)
+{
+    uint64_t suffix = htole64(closed_by);
+
+    put(s, ROW_PAST_CLOSE, player, (struct slice){(const char *)&suffix, sizeof suffix},
+        slice_of(""));
+}
+
+int state_past_close(const struct state *s, struct slice player, uint64_t seq, struct fault *fault)
+{
+    uint64_t suffix = htole64(seq);
+    struct slice empty;
+
+    return get(s, ROW_PAST_CLOSE, player, (struct slice){(const char *)&suffix, sizeof suffix},
+               &empty, fault);
 }
 
 int state_zone_rules(const struct state *s, struct slice zone, struct slice *rules,

@@ -2,6 +2,8 @@
  * it is part of a hash chain. A key is a letter, a length-prefixed name and a suffix:
  *
  *   'm' player            metadata (metadata.h); empty once erased
+ *   's' player            segment (level 3)
+ *   'c' player, u64 seq   empty: that entry closed a round, which was reopened later (level 3)
  *   'z' zone name         its rules (zone_rules.h), shared by all players in the zone
  *   'e' player, u32 epoch u64 time at which the sessions of that epoch were ended
  *   'v' player, provider  ids of the sessions that may be live, newest first
@@ -16,6 +18,16 @@
 int state_player_metadata(const struct state *s, struct slice player, struct slice *metadata,
                           struct fault *fault);
 void state_put_player_metadata(struct state *s, struct slice player, struct slice metadata);
+
+/* *segment is empty if the player has none. */
+int state_player_segment(const struct state *s, struct slice player, struct slice *segment,
+                         struct fault *fault);
+void state_put_player_segment(struct state *s, struct slice player, struct slice segment);
+
+/* A close may have no entry of its own, and a round forgets it when it reopens. These keep it, so
+ * that a report gets the same history whenever it is indexed. The lookup returns 1, 0 or -1. */
+void state_put_past_close(struct state *s, struct slice player, uint64_t closed_by);
+int state_past_close(const struct state *s, struct slice player, uint64_t seq, struct fault *fault);
 
 /* 0 or -1: a zone that a player names always exists. */
 int state_zone_rules(const struct state *s, struct slice zone, struct slice *rules,

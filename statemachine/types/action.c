@@ -82,6 +82,9 @@ static void put_limits(struct bytes *out, const struct command *c)
 /* Metadata can be erased, so its content stays out of the hash chain. */
 static void describe_profile(const struct command *c, struct bytes *out)
 {
+    if (c->segment.len > 0) {
+        put(out, "segment", c->segment);
+    }
     if (c->time_zone.len > 0 && utf8_printable(c->time_zone)) {
         put(out, "time_zone", c->time_zone);
     }

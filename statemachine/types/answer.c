@@ -90,6 +90,9 @@ static void append_player(const struct answer *a, struct bytes *out)
         append_blob(a->profile.metadata, out);
         append_blob(a->profile.currencies, out);
         append_blob(a->profile.unlimited, out);
+        if (a->profile.segment.len > 0) {
+            text_append(out, a->profile.segment);
+        }
     }
 }
 
@@ -315,6 +318,10 @@ static void take_player(struct cursor *in, struct answer *a)
         a->profile.metadata = take_blob(in);
         a->profile.currencies = take_blob(in);
         a->profile.unlimited = take_blob(in);
+        if (in->left > 0) {
+            a->profile.segment = text_take(in);
+            in->failed |= !id_valid(a->profile.segment);
+        }
         in->failed = in->failed || !metadata_valid(a->profile.metadata);
     }
 }

@@ -326,6 +326,8 @@ struct command {
     struct slice rights; /* of a key that is created or updated: see staff/rights.h */
     bool staff;  /* a payment of a key with scopes or an allowance: it uses the gateway's ids */
     bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
+    struct slice segment;  /* player creation: fixed for good; reports filter and group by it */
+    struct slice category; /* correction: its account in the journal */
 
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */

@@ -101,6 +101,8 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_MAX_WINS] = LIST(command, max_wins, FORM_LIMITS, MAX_WINS_MAX),
     [KEY_CLAIM_EPOCH] = NUMBER(command, claim_epoch, "claim_epoch", UINT32_MAX),
     [KEY_RESENT] = FLAG(command, resent),
+    [KEY_SEGMENT] = TEXT(command, segment),
+    [KEY_CATEGORY] = TEXT(command, category),
     [KEY_RIGHTS] = CHECKED(command, rights, RIGHTS_BYTES_MAX, rights_valid),
     [KEY_STAFF] = FLAG(command, staff),
 };

@@ -76,6 +76,8 @@ enum field_key {
     KEY_RESENT = 79,
     KEY_RIGHTS = 80,
     KEY_STAFF = 81,
+    KEY_SEGMENT = 82,
+    KEY_CATEGORY = 83,
     KEY_COUNT,
 };
 

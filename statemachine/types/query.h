@@ -120,7 +120,7 @@ struct limit_info {
 };
 
 /* What feature level 2 adds to QUERY_PLAYER. It follows the limits: u8 frozen, text time zone, then
- * the other three, each with a u16 length. */
+ * the other three, each with a u16 length. A segment (level 3) comes last, as a text. */
 struct player_profile {
     bool present;
     bool frozen;
@@ -129,6 +129,7 @@ struct player_profile {
     /* Both are sequences of texts (texts.h). */
     struct slice currencies; /* that the player may use; none: all */
     struct slice unlimited;  /* usable currencies that lack a kind of limit that another one has */
+    struct slice segment;
 };
 
 /* `verdict` is VERDICT_APPLIED, or the VERDICT_UNKNOWN_... that says what does not exist.

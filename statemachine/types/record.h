@@ -102,6 +102,7 @@ struct record {
     struct slice key;   /* id of the key that asked */
     struct slice reason;
     struct slice metadata; /* packed (metadata.h) */
+    struct slice category; /* of a correction */
 
     uint8_t n_postings;
     uint64_t action;                 /* the newest one's number, when that is newer than the record

@@ -142,6 +142,8 @@ static const struct verdict_entry verdicts[] = {
      "a new one and confirm it."},
     {VERDICT_FORBIDDEN_CHANGE, 409, "self_excluded", "The self-exclusion is still in force.",
      "A self-exclusion cannot be ended or shortened. Extend it, or wait until it ends."},
+    {VERDICT_OTHER_SEGMENT, 409, "segment_fixed", "The player exists outside that segment.",
+     "A player's segment is fixed at creation. Leave it out, or create another player."},
     {VERDICT_IDS_SCOPE_FIXED, 409, "ids_scope_fixed", "ids_scope cannot be changed.",
      "The scope of ids is fixed at creation. Create another provider or gateway with the scope "
      "that you need."},
@@ -229,8 +231,8 @@ const char *verdict_advice(enum verdict v)
 const char *conflict_field_name(int i)
 {
     static const char *const names[CONFLICT_FIELDS] = {
-        "type", "player",   "currency", "amount", "round", "game",        "session",
-        "bet",  "original", "gateway",  "kind",   "items", "close_round", "expires_s"};
+        "type",     "player",  "currency", "amount", "round",       "game",      "session", "bet",
+        "original", "gateway", "kind",     "items",  "close_round", "expires_s", "category"};
 
     return i < 0 || i >= CONFLICT_FIELDS ? "unknown" : names[i];
 }

@@ -93,6 +93,7 @@ enum verdict {
     VERDICT_UNRESOLVED = 124,
     VERDICT_ALREADY_OPEN = 125,
     VERDICT_NOT_PLATFORM_KEY = 126,
+    VERDICT_OTHER_SEGMENT = 135, /* 409: the player exists, and a segment never changes */
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */
@@ -122,8 +123,9 @@ enum conflict_field {
     CONFLICT_CLOSE_ROUND =
         1 << 12, /* ... all are, but its round is open: it was not to be closed */
     CONFLICT_EXPIRES_S = 1 << 13,
+    CONFLICT_CATEGORY = 1 << 14,
 };
-enum { CONFLICT_FIELDS = 14 };
+enum { CONFLICT_FIELDS = 15 };
 
 /* The name of bit `1 << i` as the contract spells the field. */
 const char *conflict_field_name(int i);

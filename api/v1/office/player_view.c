@@ -54,6 +54,7 @@ void render_player_summary(struct writer *w, struct slice player, const struct a
         writer_put_text(w, "time_zone",
                         profile->time_zone.len > 0 ? profile->time_zone : slice_of("UTC"));
         put_currencies(w, "currencies", profile->currencies);
+        writer_put_given(w, "segment", profile->segment);
         render_put_metadata(w, profile->metadata);
     }
 }

@@ -250,6 +250,7 @@ static int create_at_owner(const struct shard_call *call, struct actor by,
             c.zone_rules = (struct slice){zone.rules, zone.rules_len};
         }
         c.metadata = a.profile.metadata;
+        c.segment = a.profile.segment;
         rc = shard_command(call, d->owner, &c, NULL);
     }
     ticket_release(held);

@@ -25,8 +25,9 @@ static int correction_add(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
     return ctl_post_transaction(ctl, "/v1/corrections",
-                                json_pack("{ss ss ss ss}", "id", args[0], "player", args[1],
-                                          "currency", args[2], "amount", args[3]));
+                                json_pack("{ss ss ss ss ss*}", "id", args[0], "player", args[1],
+                                          "currency", args[2], "amount", args[3], "category",
+                                          ctl_option(ctl, "category")));
 }
 
 static int chargeback_add(struct ctl *ctl, char **args, int n_args)
@@ -81,8 +82,11 @@ static int round_void(struct ctl *ctl, char **args, int n_args)
 #define END_ROUND "ID ROUND --provider ID --player PLAYER --reason TEXT"
 
 const struct ctl_command ctl_back_office_commands[] = {
-    {"correction add", "ID PLAYER CURRENCY AMOUNT --reason TEXT [--dry-run] " METADATA_USAGE, 4, 4,
-     CTL_PLATFORM, correction_add, "Correct a balance. A negative AMOUNT takes from the player."},
+    {"correction add",
+     "ID PLAYER CURRENCY AMOUNT --reason TEXT [--category NAME] [--dry-run] " METADATA_USAGE, 4, 4,
+     CTL_PLATFORM, correction_add,
+     "Correct a balance. A negative AMOUNT takes from the player. --category gives it its own "
+     "account in the journal."},
     {"chargeback add", TAKE_BACK, 5, 6, CTL_PLATFORM, chargeback_add,
      "Take back a disputed deposit, or AMOUNT of it. What the player cannot pay becomes debt."},
     {"chargeback reverse", REVERSE, 1, 1, CTL_PLATFORM, chargeback_reverse,

@@ -41,9 +41,9 @@ static const char *const win_columns[] = {"at",       "id",    "player", "provid
 /* Appends the command's options, apart from those of paging. */
 static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
 {
-    static const char *const filters[] = {"player", "provider", "gateway", "prefix",
-                                          "status", "from",     "to",      "at",
-                                          "type",   "round",    "currency"};
+    static const char *const filters[] = {"player", "provider", "gateway",  "prefix",
+                                          "status", "from",     "to",       "at",
+                                          "type",   "round",    "currency", "tz"};
 
     for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
         ctl_path_add_option(ctl, path, filters[i]);
@@ -270,7 +270,8 @@ const struct ctl_command ctl_lookup_commands[] = {
     {"balance", "PLAYER [--at TIME] [--stale]", 1, 1, CTL_PLATFORM, balance,
      "Show the player's balance and debt in each currency, now or at a past time."},
     {"history",
-     "PLAYER [--from TIME] [--to TIME] [--type TYPE] [--provider ID] [--gateway ID] [--round ID] "
+     "PLAYER [--from TIME] [--to TIME] [--tz ZONE] [--type TYPE] [--provider ID] [--gateway ID] "
+     "[--round ID] "
      "[--currency CODE] [--limit N] [--before SEQ] [--stale]",
      1, 1, CTL_PLATFORM, history,
      "List the player's transactions, newest first. TIME is an RFC 3339 time or a UTC date."},

@@ -150,7 +150,7 @@ static int set_metadata(struct ctl *ctl, char **args, int n_args)
 static int ctl_player_add(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};
-    json_t *body = json_pack("{ss}", "id", args[0]);
+    json_t *body = json_pack("{ss ss*}", "id", args[0], "segment", ctl_option(ctl, "segment"));
     bool there;
     int rc;
 
@@ -188,8 +188,10 @@ static int ctl_session_close(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_player_commands[] = {
-    {"player add", "ID [CURRENCY...] [--if-missing]", 1, 17, CTL_PLATFORM, ctl_player_add,
-     "Create a player, optionally restricted to the given currencies."},
+    {"player add", "ID [CURRENCY...] [--segment NAME] [--if-missing]", 1, 17, CTL_PLATFORM,
+     ctl_player_add,
+     "Create a player, optionally restricted to the given currencies. Reports filter and group by "
+     "--segment, which cannot be changed later."},
     {"player show", "ID", 1, 1, CTL_PLATFORM, ctl_player_show,
      "Show a player's status, limits and limit usage."},
     {"player status", "ID STATUS [--until TIME|never] [--reason TEXT]", 2, 2, CTL_PLATFORM,

@@ -62,7 +62,7 @@ static void check_total_row(struct import *im, const struct player_row *row)
     report_error(im);
 }
 
-/* Adds the row to the control totals, and writes its sort key: player, currency, line. */
+/* Adds the row to the control totals, and writes its sort key: player, currency, line, segment. */
 static void count_row(struct import *im, const struct player_row *row, struct bytes *key)
 {
     im->rows++;
@@ -81,6 +81,7 @@ static void count_row(struct import *im, const struct player_row *row, struct by
     bytes_append_u16(key, row->currency != NULL ? (uint16_t)(row->currency - im->file.currencies)
                                                 : UINT16_MAX);
     sorter_append_number(key, im->file.table.row.line);
+    bytes_append(key, row->segment.base, row->segment.len);
 }
 
 static int check_rows(struct import *im, struct sorter *keys)
@@ -108,7 +109,7 @@ static int check_rows(struct import *im, struct sorter *keys)
 
 static int check_duplicates(struct import *im, struct sorter *keys)
 {
-    char previous[UINT8_MAX + 1] = "";
+    char previous[UINT8_MAX + 1] = "", segment[SHORT_ID_MAX + 1] = "";
     uint16_t previous_currency = 0;
     uint64_t first_line = 0;
     struct cursor key;
@@ -130,6 +131,14 @@ static int check_duplicates(struct import *im, struct sorter *keys)
             report_error(im);
             continue;
         }
+        if (same_player && !slice_is((struct slice){(const char *)key.at, key.left}, segment)) {
+            fault_set(&im->fault,
+                      "line %" PRIu64 ": player '%s' has another segment in line %" PRIu64
+                      "; give each row the same one",
+                      line, player, first_line);
+            report_error(im);
+        }
+        snprintf(segment, sizeof segment, "%.*s", (int)key.left, (const char *)key.at);
         im->players += !same_player;
         memcpy(previous, player, sizeof previous);
         previous_currency = currency;
@@ -224,6 +233,9 @@ static void batch_add(struct batch *b, const struct player_row *row, uint64_t li
     if (row->status != PLAYER_ACTIVE) {
         json_object_set_new(player, "status", json_string(player_status_name(row->status)));
     }
+    if (row->segment.len > 0) {
+        json_object_set_new(player, "segment", json_stringn(row->segment.base, row->segment.len));
+    }
     if (row->until_ms != 0) {
         json_object_set_new(player, "until", until_json(row->until_ms));
     }
@@ -240,7 +252,8 @@ static void batch_add(struct batch *b, const struct player_row *row, uint64_t li
                               limit_period_name(i % LIMIT_PERIODS), "currency", row->currency->code,
                               "amount", nanos_format(row->limits[i], 0, amount)));
     }
-    b->bytes += ROW_BYTES_MAX + 2 * row->player.len + LIMIT_BYTES_MAX * json_array_size(limits);
+    b->bytes += ROW_BYTES_MAX + 2 * (row->player.len + row->segment.len) +
+                LIMIT_BYTES_MAX * json_array_size(limits);
     b->rows[b->n].line = line;
     b->rows[b->n].currency = row->currency;
     b->rows[b->n++].balance = row->balance;
@@ -424,8 +437,8 @@ const struct ctl_command ctl_import_commands[] = {
      CTL_PLATFORM, import_players,
      "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
-     "The fields are player, currency, balance, status, until, self_excluded_until and limits such "
-     "as deposit_limit_day, stake_limit_week or loss_limit_month. See "
+     "The fields are player, currency, balance, status, until, self_excluded_until, segment and "
+     "limits such as deposit_limit_day, stake_limit_week or loss_limit_month. See "
      "docs/integrating/migration.md."},
     {0},
 };

@@ -16,6 +16,7 @@ static const char *const field_names[IMPORT_FIELDS] = {
     "status",
     "until|status_until",
     "self_excluded_until|excluded_until",
+    "segment",
     LIMITS("deposit"),
     LIMITS("stake"),
     LIMITS("loss"),
@@ -58,17 +59,26 @@ static int read_mappings(struct player_file *f, struct fault *fault)
     return 0;
 }
 
+static bool is_ignored(const struct player_file *f, struct slice name)
+{
+    const char *ignored;
+
+    for (size_t i = 0; (ignored = ctl_option_at(f->ctl, "ignore", i)) != NULL; i++) {
+        if (csv_name_in(name, ignored)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Dropping a misspelt column of exclusions, limits or money would harm players. */
 static int check_unused_column(const struct player_file *f, struct slice name, struct fault *fault)
 {
     static const char *const sensitive[] = {"limit",  "exclu", "block",  "frozen",
                                             "status", "until", "balance"};
-    const char *ignored;
 
-    for (size_t i = 0; (ignored = ctl_option_at(f->ctl, "ignore", i)) != NULL; i++) {
-        if (csv_name_in(name, ignored)) {
-            return 0;
-        }
+    if (is_ignored(f, name)) {
+        return 0;
     }
     for (size_t i = 0; i < sizeof sensitive / sizeof sensitive[0]; i++) {
         if (strcasestr(name.base, sensitive[i]) != NULL) {
@@ -92,6 +102,10 @@ static int find_columns(struct player_file *f, struct fault *fault)
 
         if (csv_table_find(t, names, &f->columns[field], fault) != 0) {
             return -1;
+        }
+        if (field == IMPORT_SEGMENT && is_ignored(f, slice_of(names))) {
+            f->columns[field] = CSV_NO_COLUMN; /* it may be a marketing segment */
+            continue;
         }
         int column = f->columns[field];
         if (column != CSV_NO_COLUMN) {
@@ -314,6 +328,11 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
     }
     if (!long_id_valid(row->player)) {
         return csv_cell_error(t, column, fault, "is not a player id; expected " LONG_ID_RULE);
+    }
+    row->segment = text(f, IMPORT_SEGMENT);
+    if (row->segment.len > 0 && !id_valid(row->segment)) {
+        return csv_cell_error(t, f->columns[IMPORT_SEGMENT], fault,
+                              "is not a segment; expected " SHORT_ID_RULE ", or --ignore segment");
     }
     if (!has_balance && f->columns[IMPORT_BALANCE] != CSV_NO_COLUMN &&
         text(f, IMPORT_CURRENCY).len > 0) {

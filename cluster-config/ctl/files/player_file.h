@@ -15,6 +15,7 @@ enum player_field {
     IMPORT_STATUS,
     IMPORT_UNTIL,
     IMPORT_EXCLUDED_UNTIL,
+    IMPORT_SEGMENT,
     IMPORT_FIRST_LIMIT, /* + kind * LIMIT_PERIODS + period */
     IMPORT_FIELDS = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
 };
@@ -29,7 +30,7 @@ struct import_currency {
 
 struct player_row {
     bool is_total;                    /* a total row, of which only currency and balance are set */
-    struct slice player;              /* valid until the next row */
+    struct slice player, segment;     /* valid until the next row */
     struct import_currency *currency; /* NULL if the row has none */
     nanos balance;
     enum player_status status;
