@@ -23,9 +23,10 @@ int handle_sso(struct exchange *x)
     return 0;
 }
 
+typedef int step_fn(struct exchange *x, const struct sso_settings *settings, void *request);
+
 /* The file is read for each request, so a change needs no restart. */
-static int with_settings(struct exchange *x,
-                         int (*step)(struct exchange *x, const struct sso_settings *settings))
+static int with_settings(struct exchange *x, step_fn *step, void *request)
 {
     struct sso_settings settings;
     struct fault fault;
@@ -36,7 +37,7 @@ static int with_settings(struct exchange *x,
                            "Single sign-on is off: this node has no sso_file.");
     }
     if (sso_settings_load(x->api->sso_file, &settings, &fault) == 0) {
-        rc = step(x, &settings);
+        rc = step(x, &settings, request);
     } else {
         report(x->api->reporter, LEVEL_ERROR, "sso", "invalid sso_file: nobody can sign on here",
                "why=\"%s\"", fault.text);
@@ -48,8 +49,7 @@ static int with_settings(struct exchange *x,
 }
 
 /* Anyone can cause an outbound call, so only a few workers may wait for one. */
-static int run_limited(struct exchange *x,
-                       int (*step)(struct exchange *x, const struct sso_settings *settings))
+static int run_limited(struct exchange *x, step_fn *step, void *request)
 {
     static const struct limiter_rule rule = {.burst = 200, .interval_ns = 200000000};
 
@@ -60,7 +60,7 @@ static int run_limited(struct exchange *x,
         return problem_set(&x->problem, PROBLEM_OVERLOADED,
                            "Too many sign-ons are waiting for the identity provider. Try again.");
     }
-    int rc = with_settings(x, step);
+    int rc = with_settings(x, step, request);
 
     turns_end(x->api->sign_ons);
     return rc;
@@ -95,15 +95,14 @@ static int read_callback(struct exchange *x, size_t n, struct oidc_callback *cal
     return 0;
 }
 
-static int start(struct exchange *x, const struct sso_settings *settings)
+static int start(struct exchange *x, const struct sso_settings *settings, void *request)
 {
     char verifier[OIDC_VERIFIER_SIZE];
-    struct oidc_callback callback;
+    const struct oidc_callback *callback = request;
     struct bytes url = {0};
 
-    if (read_callback(x, 1, &callback) != 0 ||
-        oidc_start(settings, callback.redirect_uri, deadline_us(x), verifier, &url, &x->problem) !=
-            0) {
+    if (oidc_start(settings, callback->redirect_uri, deadline_us(x), verifier, &url, &x->problem) !=
+        0) {
         return -1;
     }
     writer_open_map(&x->w);
@@ -116,7 +115,9 @@ static int start(struct exchange *x, const struct sso_settings *settings)
 
 int handle_sso_start(struct exchange *x)
 {
-    return run_limited(x, start);
+    struct oidc_callback callback;
+
+    return read_callback(x, 1, &callback) != 0 ? -1 : run_limited(x, start, &callback);
 }
 
 /* Only the issuer and the subject together identify a person for good. */
@@ -255,21 +256,20 @@ static int open_session(struct exchange *x, uint64_t started_ms)
     return rc;
 }
 
-static int finish(struct exchange *x, const struct sso_settings *settings)
+static int finish(struct exchange *x, const struct sso_settings *settings, void *request)
 {
-    struct oidc_callback callback;
+    struct oidc_callback *callback = request;
     struct id_token token = {0};
     int rc = -1;
 
-    if (read_callback(x, 4, &callback) == 0 &&
-        oidc_finish(settings, &callback, deadline_us(x), &token, &x->problem) == 0) {
+    if (oidc_finish(settings, callback, deadline_us(x), &token, &x->problem) == 0) {
         const struct value *groups = value_get(token.claims.root, settings->groups_claim);
 
         make_key_id(settings->issuer, token.subject, x->who.key);
         if (sso_settings_grant(settings, groups, &x->who.role, &x->who.rights, &x->problem) == 0 &&
             find_principal(x, settings, &token) == 0) {
             x->who.rights.expires_at_ms = time_now_ms() + settings->session_s * UINT64_C(1000);
-            rc = open_session(x, callback.started_ms);
+            rc = open_session(x, callback->started_ms);
         }
     }
     id_token_release(&token);
@@ -278,7 +278,8 @@ static int finish(struct exchange *x, const struct sso_settings *settings)
 
 int handle_sso_finish(struct exchange *x)
 {
-    int rc = run_limited(x, finish);
+    struct oidc_callback callback;
+    int rc = read_callback(x, 4, &callback) != 0 ? -1 : run_limited(x, finish, &callback);
 
     if (rc != 0 && x->problem.status == 403) {
         for (char *quote; (quote = strpbrk(x->problem.detail, "\"\\")) != NULL;) {
@@ -306,22 +307,11 @@ int handle_sso_sign_out(struct exchange *x)
     return 0;
 }
 
-static int link_by_operator(struct exchange *x, const struct sso_settings *settings)
+static int link_by_operator(struct exchange *x, const struct sso_settings *settings, void *request)
 {
-    static const struct field fields[] = {
-        {"principal", FIELD_ID, offsetof(struct command, principal), true},
-        {"role", FIELD_ROLE, offsetof(struct command, role), true},
-        {"subject", FIELD_LONG_ID, offsetof(struct command, id), true},
-    };
-    struct command c = {.type = COMMAND_SSO_LINK};
+    struct command c = *(const struct command *)request;
     char id[ID_MAX + 1];
 
-    if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0) {
-        return -1;
-    }
-    if (c.role == ROLE_PROVIDER || c.role == ROLE_GATEWAY) {
-        return field_wrong(&fields[1], "platform, operator or auditor", &x->problem);
-    }
     make_key_id(settings->issuer, c.id, id);
     c.name = slice_of(id);
     if (run(x, &c) != 0) {
@@ -343,5 +333,18 @@ static int link_by_operator(struct exchange *x, const struct sso_settings *setti
 
 int handle_sso_link(struct exchange *x)
 {
-    return with_settings(x, link_by_operator);
+    static const struct field fields[] = {
+        {"principal", FIELD_ID, offsetof(struct command, principal), true},
+        {"role", FIELD_ROLE, offsetof(struct command, role), true},
+        {"subject", FIELD_LONG_ID, offsetof(struct command, id), true},
+    };
+    struct command c = {.type = COMMAND_SSO_LINK};
+
+    if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0) {
+        return -1;
+    }
+    if (c.role == ROLE_PROVIDER || c.role == ROLE_GATEWAY) {
+        return field_wrong(&fields[1], "platform, operator or auditor", &x->problem);
+    }
+    return with_settings(x, link_by_operator, &c);
 }
