@@ -209,7 +209,7 @@ static int read_postings(const struct reader *in, int scale, struct record *r)
     size_t n = json_array_size(list);
 
     if (!json_is_array(list) || n > POSTINGS_MAX) {
-        return wrong(in, "postings", "is not a list of at most three");
+        return wrong(in, "postings", "is not a list of at most five");
     }
     for (size_t i = 0; i < n; i++) {
         struct posting *p = &r->postings[i];

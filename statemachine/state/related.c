@@ -64,6 +64,9 @@ int related_next(struct related *r, struct record *record, struct fault *fault)
     while ((rc = scan_next(&r->scan, &key, &value, fault)) == 1) {
         struct transaction row = {0};
 
+        if (index_position(key) <= r->after_seq) {
+            continue;
+        }
         if (r->only_old && state_is_level_3(r->state, index_position(key))) {
             return 0;
         }
@@ -77,4 +80,16 @@ int related_next(struct related *r, struct record *record, struct fault *fault)
         }
     }
     return rc;
+}
+
+int related_last_seq(struct related *r, uint64_t most, uint64_t *seq, struct fault *fault)
+{
+    struct slice key, value;
+    int rc;
+
+    *seq = 0;
+    while ((rc = scan_next(&r->scan, &key, &value, fault)) == 1 && index_position(key) <= most) {
+        *seq = index_position(key);
+    }
+    return rc < 0 ? -1 : 0;
 }

@@ -14,6 +14,7 @@ struct related {
     struct index_key start;
     struct scan scan;
     bool only_old;
+    uint64_t after_seq; /* the caller may set this to skip older records */
     uint64_t rolled_by;
 };
 
@@ -32,5 +33,9 @@ void related_open_old(struct related *r, const struct state *s, const struct rec
 /* The next one, oldest first, that was applied; r->rolled_by is its reversal or 0. Returns 1, 0 at
  * the end, or -1 if the replica is broken. */
 int related_next(struct related *r, struct record *record, struct fault *fault);
+
+/* Instead of related_next: the newest selected seq up to `most`, or 0. It reads only the index, so
+ * it also finds rejections, and the records of other principals under the same names. */
+int related_last_seq(struct related *r, uint64_t most, uint64_t *seq, struct fault *fault);
 
 #endif

@@ -214,6 +214,13 @@ struct leg {
     int64_t stake_minor; /* saturates */
 };
 
+/* The last settle of a round (provisional.h). */
+struct provisional {
+    uint64_t seq;         /* 0: there has been none */
+    int64_t amount_minor; /* 0 once it is voided */
+    wide_sum won_minor;   /* the provider's later wins, less those rolled back */
+};
+
 struct round {
     struct slice currency; /* of what opened it */
     uint64_t opened_at_ms;
@@ -226,6 +233,8 @@ struct round {
     uint64_t reopened_by; /* seq of the last record that reopened it, or 0 */
     uint32_t wins;        /* unreversed ones of level 3 that settle (settlement.h) */
     struct leg leg;
+    uint64_t changed_by; /* the last record of another round that paid or took a win of this one */
+    struct provisional provisional;
 };
 
 /* A limit of a player, with what is pending. */
@@ -267,6 +276,9 @@ struct transaction {
     uint64_t reinstated_by; /* seq of the record that last took its stake again, or 0 */
     /* Level 3, of a win or of a bet's rollback. */
     int64_t fee_minor; /* the fee that is bound to it (rules_fee.c) */
+    /* Level 3, of a win that followed a settle, and of the reversal of either (provisional.h). */
+    uint64_t settle_seq;
+    int64_t prepaid_minor; /* the part of a win that the settle had already made available */
 };
 
 /* The newest action. */

@@ -18,6 +18,7 @@ enum {
     ROW_REPEATS = 256,       /* u64 */
     ROW_REINSTATED_BY = 512, /* u64 */
     ROW_FEE = 1024,          /* i64 */
+    ROW_SETTLE = 2048,       /* u64 seq, i64 prepaid */
 };
 
 static uint16_t row_flags(const struct transaction *t)
@@ -29,7 +30,8 @@ static uint16_t row_flags(const struct transaction *t)
                       (t->deposit_seq != 0 ? ROW_DEPOSIT : 0) | (t->wins != 0 ? ROW_WINS : 0) |
                       (t->repeats != 0 ? ROW_MORE_FLAGS | ROW_REPEATS : 0) |
                       (t->reinstated_by != 0 ? ROW_MORE_FLAGS | ROW_REINSTATED_BY : 0) |
-                      (t->fee_minor != 0 ? ROW_MORE_FLAGS | ROW_FEE : 0));
+                      (t->fee_minor != 0 ? ROW_MORE_FLAGS | ROW_FEE : 0) |
+                      (t->settle_seq != 0 ? ROW_MORE_FLAGS | ROW_SETTLE : 0));
 }
 
 static void append_optional(const struct transaction *t, struct bytes *out)
@@ -71,6 +73,10 @@ static void append_optional(const struct transaction *t, struct bytes *out)
     if (flags & ROW_FEE) {
         bytes_append_u64(out, (uint64_t)t->fee_minor);
     }
+    if (flags & ROW_SETTLE) {
+        bytes_append_u64(out, t->settle_seq);
+        bytes_append_u64(out, (uint64_t)t->prepaid_minor);
+    }
 }
 
 static void take_optional(struct cursor *in, struct transaction *t)
@@ -91,6 +97,8 @@ static void take_optional(struct cursor *in, struct transaction *t)
     t->repeats = flags & ROW_REPEATS ? cursor_u64(in) : 0;
     t->reinstated_by = flags & ROW_REINSTATED_BY ? cursor_u64(in) : 0;
     t->fee_minor = flags & ROW_FEE ? (int64_t)cursor_u64(in) : 0;
+    t->settle_seq = flags & ROW_SETTLE ? cursor_u64(in) : 0;
+    t->prepaid_minor = flags & ROW_SETTLE ? (int64_t)cursor_u64(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(t));
 }
 

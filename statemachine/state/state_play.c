@@ -106,15 +106,19 @@ struct slice round_key(struct slice provider, struct slice player, struct slice 
 /* The optional fields of a round's row, in the order in which they are stored. */
 enum {
     ROW_VOIDED = 1,
-    ROW_REOPENED_BY = 2, /* u64 */
-    ROW_WINS = 4,        /* u32 */
-    ROW_LEG = 8,         /* u64 since, u64 first bet, u32 bets, u32 wins, i64 stake */
+    ROW_REOPENED_BY = 2,  /* u64 */
+    ROW_WINS = 4,         /* u32 */
+    ROW_LEG = 8,          /* u64 since, u64 first bet, u32 bets, u32 wins, i64 stake */
+    ROW_CHANGED_BY = 16,  /* u64 */
+    ROW_PROVISIONAL = 32, /* u64 seq, i64 amount, i128 won */
 };
 
 static uint8_t row_flags(const struct round *r)
 {
     return (uint8_t)((r->voided ? ROW_VOIDED : 0) | (r->reopened_by != 0 ? ROW_REOPENED_BY : 0) |
-                     (r->wins != 0 ? ROW_WINS : 0) | (r->leg.since != 0 ? ROW_LEG : 0));
+                     (r->wins != 0 ? ROW_WINS : 0) | (r->leg.since != 0 ? ROW_LEG : 0) |
+                     (r->changed_by != 0 ? ROW_CHANGED_BY : 0) |
+                     (r->provisional.seq != 0 ? ROW_PROVISIONAL : 0));
 }
 
 static void take_optional(struct cursor *in, struct round *r)
@@ -132,6 +136,13 @@ static void take_optional(struct cursor *in, struct round *r)
         r->leg.bets = cursor_u32(in);
         r->leg.wins = cursor_u32(in);
         r->leg.stake_minor = (int64_t)cursor_u64(in);
+    }
+    r->changed_by = flags & ROW_CHANGED_BY ? cursor_u64(in) : 0;
+    r->provisional = (struct provisional){0};
+    if (flags & ROW_PROVISIONAL) {
+        r->provisional.seq = cursor_u64(in);
+        r->provisional.amount_minor = (int64_t)cursor_u64(in);
+        r->provisional.won_minor = cursor_wide(in);
     }
     in->failed |= any && (flags == 0 || flags != row_flags(r));
 }
@@ -155,6 +166,17 @@ static void append_optional(const struct round *r, struct bytes *out)
         bytes_append_u32(out, r->leg.bets);
         bytes_append_u32(out, r->leg.wins);
         bytes_append_u64(out, (uint64_t)r->leg.stake_minor);
+    }
+    if (flags & ROW_CHANGED_BY) {
+        bytes_append_u64(out, r->changed_by);
+    }
+    if (flags & ROW_PROVISIONAL) {
+        uint8_t won[sizeof r->provisional.won_minor];
+
+        store_wide(won, r->provisional.won_minor);
+        bytes_append_u64(out, r->provisional.seq);
+        bytes_append_u64(out, (uint64_t)r->provisional.amount_minor);
+        bytes_append(out, won, sizeof won);
     }
 }
 

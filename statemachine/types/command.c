@@ -362,6 +362,9 @@ int command_check_shape(const struct command *c, field_set keys, struct fault *f
         return fault_set(fault, "command: a %s has no %s", command_type_name(c->type),
                          command_fields[first_key(wrong)].name);
     }
+    if (c->type == COMMAND_SETTLE && c->id.len > SETTLE_ID_MAX) {
+        return fault_set(fault, "command: a settle's id has over %d bytes", SETTLE_ID_MAX);
+    }
     return check_type(c, keys, fault);
 }
 

@@ -41,6 +41,10 @@ enum {
     COMMAND_BYTES_MAX = 128 << 10, /* one encoded command */
 };
 
+/* A settle is recorded among its provider's ids, with this after the id that staff gave. */
+#define SETTLE_ID_SUFFIX "settle"
+enum { SETTLE_ID_MAX = ID_MAX - sizeof SETTLE_ID_SUFFIX };
+
 /* Values are in the log: never renumber, only add. */
 enum command_type {
     COMMAND_BET = 1,
@@ -67,6 +71,7 @@ enum command_type {
     COMMAND_PLAY = 20,        /* a game dialect's request */
     COMMAND_PAYMENT = 21,     /* a payment dialect's event */
     COMMAND_GRANT = 22,       /* a grant of free spins */
+    COMMAND_SETTLE = 23,      /* level 3: staff pay a missing win (state/provisional.h) */
     COMMAND_CURRENCY_CREATE = 32,
     COMMAND_PRINCIPAL_CREATE = 33,
     COMMAND_KEY_CREATE = 34,
@@ -328,6 +333,7 @@ struct command {
     bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
     struct slice segment;  /* player creation: fixed for good; reports filter and group by it */
     struct slice category; /* correction: its account in the journal */
+    uint64_t if_seq;       /* the last seq of its round that the caller saw, or 0 (round_guard.h) */
 
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */

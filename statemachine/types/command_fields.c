@@ -105,6 +105,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_CATEGORY] = TEXT(command, category),
     [KEY_RIGHTS] = CHECKED(command, rights, RIGHTS_BYTES_MAX, rights_valid),
     [KEY_STAFF] = FLAG(command, staff),
+    [KEY_IF_SEQ] = NUMBER(command, if_seq, "if_seq", INT64_MAX),
 };
 
 const struct field item_fields[KEY_COUNT] = {

@@ -78,6 +78,7 @@ enum field_key {
     KEY_STAFF = 81,
     KEY_SEGMENT = 82,
     KEY_CATEGORY = 83,
+    KEY_IF_SEQ = 85,
     KEY_COUNT,
 };
 

@@ -38,6 +38,8 @@ bool feed_append(void *out, const struct feed_entry *entry)
     append_round(out, &context->in_bets_round);
     bytes_append_u8(out, context->early_win);
     bytes_append_u64(out, context->hold_expires_ms);
+    bytes_append_u64(out, context->settle_seq);
+    bytes_append_u8(out, context->settle_held);
     return true;
 }
 
@@ -60,6 +62,8 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     take_round(in, &context->in_bets_round);
     context->early_win = cursor_u8(in) != 0;
     context->hold_expires_ms = cursor_u64(in);
+    context->settle_seq = cursor_u64(in);
+    context->settle_held = cursor_u8(in) != 0;
     if (in->failed) {
         return fault_set(fault, "ledger feed: truncated entry");
     }

@@ -20,7 +20,8 @@ struct feed_round {
         STAKE_ADDED,    /* these two: of bet_seq, in a round that has no leg */
         STAKE_REMOVED,
     } change;
-    bool closed; /* at the time of the query, as is the change to a round that has a leg */
+    bool had_settle; /* not encoded */
+    bool closed;     /* at the time of the query, as is the change to a round that has a leg */
 };
 
 /* The subject is the transaction that an applied record reverses, ends or releases. Any other
@@ -35,6 +36,8 @@ struct feed_context {
     struct feed_round in_bets_round; /* if the subject is an early win of another round */
     bool early_win;                  /* the record names a bet that has not arrived */
     uint64_t hold_expires_ms;        /* of an applied withdrawal */
+    uint64_t settle_seq; /* of the settle that the record replaces, restores or voids; or 0 */
+    bool settle_held;    /* it was held at that time */
 };
 
 struct feed_entry {

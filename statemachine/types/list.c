@@ -2,7 +2,11 @@
 
 #include "statemachine/types/texts.h"
 
-enum { HAS_LIFECYCLE = 0x80 }; /* in an item's state byte: two more bytes follow */
+/* In an item's state byte: these follow it, in this order. */
+enum {
+    HAS_LIFECYCLE = 0x80, /* two bytes */
+    HAS_ROUND = 0x40,     /* u64 changed_by, u8 has_settle, i64 provisional */
+};
 
 const char *item_state_name(enum item_state state)
 {
@@ -88,12 +92,20 @@ void list_filter_take(struct cursor *in, struct list_filter *f)
 
 void list_item_append(const struct list_item *item, struct bytes *out)
 {
-    if (item->lifecycle == LIFECYCLE_NONE && item->round_lifecycle == LIFECYCLE_NONE) {
-        bytes_append_u8(out, (uint8_t)item->state);
-    } else {
-        bytes_append_u8(out, (uint8_t)(item->state | HAS_LIFECYCLE));
+    bool has_lifecycle =
+        item->lifecycle != LIFECYCLE_NONE || item->round_lifecycle != LIFECYCLE_NONE;
+    bool has_round = item->changed_by != 0 || item->has_settle;
+
+    bytes_append_u8(out, (uint8_t)(item->state | (has_lifecycle ? HAS_LIFECYCLE : 0) |
+                                   (has_round ? HAS_ROUND : 0)));
+    if (has_lifecycle) {
         bytes_append_u8(out, (uint8_t)item->lifecycle);
         bytes_append_u8(out, (uint8_t)item->round_lifecycle);
+    }
+    if (has_round) {
+        bytes_append_u64(out, item->changed_by);
+        bytes_append_u8(out, item->has_settle);
+        bytes_append_u64(out, (uint64_t)item->provisional_minor);
     }
     bytes_append_u64(out, item->ends_at_ms);
     text_append(out, item->name);
@@ -129,10 +141,13 @@ int list_step_next(struct list_step *step, struct list_item *item)
     }
     uint8_t state = cursor_u8(in);
 
-    item->state = state & (HAS_LIFECYCLE - 1);
+    item->state = state & (HAS_ROUND - 1);
     item->lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     item->round_lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     in->failed |= item->lifecycle >= LIFECYCLES || item->round_lifecycle >= LIFECYCLES;
+    item->changed_by = state & HAS_ROUND ? cursor_u64(in) : 0;
+    item->has_settle = state & HAS_ROUND && cursor_u8(in) != 0;
+    item->provisional_minor = state & HAS_ROUND ? (int64_t)cursor_u64(in) : 0;
     item->ends_at_ms = cursor_u64(in);
     item->name = text_take(in);
     item->body.len = cursor_u32(in);

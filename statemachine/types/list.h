@@ -101,6 +101,10 @@ struct list_item {
     /* Of the record and of its round. Set only from level 3 on, when every node of every shard can
      * decode them. */
     enum lifecycle lifecycle, round_lifecycle;
+    /* Of its round, likewise. */
+    uint64_t changed_by; /* the last change that the round's records may not show, or 0 */
+    bool has_settle;
+    int64_t provisional_minor; /* what no win has replaced of that settle */
 };
 
 /* The payload of the answer: u64 unindexed, text cursor, then the items. */

@@ -27,7 +27,8 @@
 
 enum {
     HASH_BYTES = 32,
-    POSTINGS_MAX = 4, /* a movement, debt, a shortfall, a repayment; version 3 could hold 255 */
+    /* A provisional win, a movement, debt, a shortfall, a repayment; version 3 could hold 255. */
+    POSTINGS_MAX = 5,
     RECORD_ID_MAX = ID_MAX + 8, /* "<id>:confirm", "<id>:cancel": a withdrawal's end */
     RECORD_BYTES_MAX = 6144,
 };
@@ -124,6 +125,20 @@ static inline struct slice record_provider(const struct record *r)
 {
     return r->credit.kind == ACCOUNT_PROVIDER ? r->credit.name : r->principal;
 }
+
+/* A win that replaces a provisional win returns it to the provider, and that win's rollback pays
+ * it again. Such a posting runs against its record, and is not part of the record's amount. */
+static inline bool posting_is_provisional(const struct record *r, const struct posting *p)
+{
+    if (r->type == COMMAND_WIN) {
+        return p->debit.kind == ACCOUNT_PLAYER && p->credit.kind == ACCOUNT_PROVIDER;
+    }
+    return r->type == COMMAND_ROLLBACK && r->debit.kind == ACCOUNT_PLAYER &&
+           p->debit.kind == ACCOUNT_PROVIDER && p->credit.kind == ACCOUNT_PLAYER;
+}
+
+/* The amount of that posting, or 0. */
+int64_t record_provisional_minor(const struct record *r);
 
 /* The word after the colon if the id is derived from the original's ("w1:confirm", "b1:void"), or
  * NULL if a client chose the id. */

@@ -60,6 +60,16 @@ bool record_valid(const struct record *r)
            r->debt_minor >= 0 && texts_valid(r);
 }
 
+int64_t record_provisional_minor(const struct record *r)
+{
+    for (uint8_t i = 0; i < r->n_postings; i++) {
+        if (posting_is_provisional(r, &r->postings[i])) {
+            return r->postings[i].amount_minor;
+        }
+    }
+    return 0;
+}
+
 static bool is_another_players(const struct record *r, struct account a)
 {
     return (a.kind == ACCOUNT_PLAYER || a.kind == ACCOUNT_DEBT) && !slice_equal(a.name, r->player);
@@ -77,7 +87,7 @@ const char *record_check_postings(const struct record *r)
         if (is_another_players(r, p->debit) || is_another_players(r, p->credit)) {
             return "its postings move another player's money";
         }
-        if (posting_is_in_amount(p)) {
+        if (posting_is_in_amount(p) && !posting_is_provisional(r, p)) {
             change += p->credit.kind == subject ? p->amount_minor : 0;
             change -= p->debit.kind == subject ? p->amount_minor : 0;
         }

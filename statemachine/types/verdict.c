@@ -168,6 +168,11 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_UNRESOLVED, 409, "unresolved_transactions", "Resent transactions are not booked yet.",
      "Balances may be wrong. See `florinctl cluster rejected`, remove the causes and have them "
      "sent again, or open with --force."},
+    {VERDICT_STALE, 409, "stale", "The round has changed.",
+     "Read the round again. If the request is still right, send its last_seq as if_seq. A settle "
+     "needs if_seq if the round already has a win."},
+    {VERDICT_SETTLE_STANDS, 409, "settle_stands", "Staff have already settled this round.",
+     "A round has one provisional win at a time. To pay another amount, void the first one."},
     {VERDICT_ALREADY_OPEN, 409, "already_open", "The cluster is open.",
      "Only a cluster that was restored closed has a resend phase. To get one, restore it again "
      "with --closed."},

@@ -94,6 +94,9 @@ enum verdict {
     VERDICT_ALREADY_OPEN = 125,
     VERDICT_NOT_PLATFORM_KEY = 126,
     VERDICT_OTHER_SEGMENT = 135, /* 409: the player exists, and a segment never changes */
+
+    VERDICT_STALE = 150,
+    VERDICT_SETTLE_STANDS = 151,
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

@@ -23,6 +23,7 @@ enum traffic command_traffic(const struct command *c)
     case COMMAND_WIN_RELEASE:
     case COMMAND_VOID:
     case COMMAND_ROUND_VOID:
+    case COMMAND_SETTLE:
         return TRAFFIC_STAFF;
     case COMMAND_WITHDRAW:
         return staff_if(c->resent);

@@ -1,0 +1,33 @@
+/* Provisional wins: what staff have paid with a settle, in place of a win that is missing (level
+ * 3).
+ *
+ * The provider's later wins of the round are paid in full, and return the provisional win up to
+ * their amount. The player therefore has the larger of the two, whatever the order of those wins
+ * and their rollbacks. A round has one settle at a time.
+ *
+ * Functions return -1 if the replica is broken. Loop thread. */
+#ifndef FLORIN_PROVISIONAL_H
+#define FLORIN_PROVISIONAL_H
+
+#include "statemachine/state/state.h"
+
+/* The part that no win has replaced. */
+static inline int64_t provisional_left(struct provisional p)
+{
+    return p.won_minor < p.amount_minor ? (int64_t)(p.amount_minor - p.won_minor) : 0;
+}
+
+/* An applied settle and its round. Borrows as the getters of state.h do. */
+struct settle {
+    struct entry_ref entry;
+    struct round round;
+    struct provisional provisional; /* zero once the settle is voided */
+};
+
+int state_settle(const struct state *s, uint64_t seq, struct settle *settle, struct fault *fault);
+
+/* What is under review of an applied entry that has not been reversed. */
+int state_held_minor(const struct state *s, const struct record *r, const struct transaction *row,
+                     int64_t *minor, struct fault *fault);
+
+#endif
