@@ -186,6 +186,8 @@ static rule_fn *rule_of(const struct command *c)
         return rules_win_release;
     case COMMAND_VOID:
         return rules_void;
+    case COMMAND_SETTLE:
+        return rules_settle;
     case COMMAND_ROUND_VOID:
         return rules_round_void;
     case COMMAND_WITHDRAW_CONFIRM:

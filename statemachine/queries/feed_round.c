@@ -53,7 +53,8 @@ static enum stakes_change change_without_leg(const struct record *r, const struc
     if (subject->type == COMMAND_BET && slice_equal(r->original, subject->id)) {
         return STAKE_REMOVED;
     }
-    bool settles = r->type == COMMAND_ROUND_CLOSE || (r->type == COMMAND_WIN && win_settles(r));
+    bool settles = r->type == COMMAND_ROUND_CLOSE || r->type == COMMAND_SETTLE ||
+                   (r->type == COMMAND_WIN && win_settles(r));
 
     return settles ? STAKES_SETTLED : STAKES_KEPT;
 }
@@ -72,6 +73,7 @@ int feed_describe_round(const struct state *s, const struct record *subject,
     }
     out->name = member->round;
     out->opened_ms = effective_opening_ms(s, member, round.opened_at_ms);
+    out->had_settle = round.provisional.seq != 0;
     out->closed = round.closed_by != 0;
     if (round.leg.since != 0) {
         bool waits =

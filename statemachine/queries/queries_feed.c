@@ -1,6 +1,7 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/feed_round.h"
+#include "statemachine/state/provisional.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/feed.h"
@@ -82,6 +83,26 @@ static const struct record *find_subject(const struct state *s, const struct rec
     return r;
 }
 
+static int describe_settle(const struct state *s, const struct record *r,
+                           struct feed_context *context, struct fault *fault)
+{
+    struct transaction row = {0};
+    struct settle settle;
+
+    if (state_transaction_of(s, r, &row, fault) < 0 ||
+        (row.settle_seq != 0 && state_settle(s, row.settle_seq, &settle, fault) != 0)) {
+        return -1;
+    }
+    if (row.settle_seq != 0) {
+        uint64_t released_by = settle.entry.transaction.released_by;
+
+        context->settle_seq = row.settle_seq;
+        context->settle_held =
+            settle.entry.record.held && (released_by == 0 || released_by > r->seq);
+    }
+    return 0;
+}
+
 /* A win has the round and game of its bet. If the bet came later, the win's rollback still changes
  * the bet's round, but counts under the same game as the win. */
 static int describe_play(const struct state *s, const struct record *subject,
@@ -108,7 +129,12 @@ static int describe_play(const struct state *s, const struct record *subject,
         feed_describe_round(s, subject, &bet, r, &context->in_bets_round, fault) != 0) {
         return -1;
     }
-    return feed_describe_round(s, subject, member, r, &context->in_round, fault);
+    if (feed_describe_round(s, subject, member, r, &context->in_round, fault) != 0) {
+        return -1;
+    }
+    return context->in_round.had_settle || (has_bet && !slice_equal(bet.round, member->round))
+               ? describe_settle(s, r, context, fault)
+               : 0;
 }
 
 static int describe_hold(const struct state *s, const struct record *r,

@@ -2,6 +2,7 @@
 #include "statemachine/rules/book.h"
 
 #include "statemachine/rules/netting.h"
+#include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/index.h"
 #include "statemachine/state/reopening/state_reopening.h"
 
@@ -134,7 +135,9 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
             state_put_waived(s, (struct waived){r->seq, m->waived});
         }
         money_count_use(m);
-        if (money_count_round(m, fault) != 0) {
+        if (money_count_round(m, fault) != 0 ||
+            ((m->transaction.settle_seq != 0 || m->bet_in_other_round) &&
+             settle_count(m, fault) != 0)) {
             return -1;
         }
     }

@@ -42,8 +42,9 @@ struct money {
     bool tombstoned; /* its id was reversed before it arrived */
     bool session_over;
     bool session_in_other_currency;
-    bool has_bet;    /* a win: `original` is the applied bet that it names */
-    bool bet_voided; /* ... whose round staff have voided */
+    bool has_bet;            /* a win: `original` is the applied bet that it names */
+    bool bet_voided;         /* ... whose round staff have voided */
+    bool bet_in_other_round; /* ... whose round is not the one that the win names */
     bool has_round;
     struct round round;
     struct entry_ref original; /* the transaction that it settles, reverses or ends */
@@ -56,6 +57,7 @@ struct money {
     bool holds_changed;     /* in the purse */
     bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
     int64_t borrowed_minor; /* new debt */
+    int64_t lost_minor;     /* with a settle_seq: the net that counts towards the loss limit */
 };
 
 /* The seq that the record will get. */
@@ -109,6 +111,20 @@ int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verd
 /* The same for a reversal, under the provider's shortfall policy. Record `seq` moved the money or
  * made it available. Debt that it repaid is owed again, and the house's part goes back. */
 int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct fault *fault);
+
+/* What the reversal of a credit needs of the player's available money. */
+struct claim_back {
+    uint64_t seq;         /* of the credit */
+    int64_t owed_minor;   /* the rest of the record's requested amount is covered otherwise */
+    int64_t repaid_minor; /* of that, what had repaid debt */
+    int64_t house_minor;  /* of the rest, what house:shortfall returns */
+};
+
+/* The steps of money_undo for a credit: the debt that it repaid of `paid_minor`, and the plan. */
+int money_repaid(const struct state *s, const struct record *credit, int64_t paid_minor,
+                 int64_t *repaid_minor, struct fault *fault);
+int money_take_back(struct money *m, const struct claim_back *claim, enum verdict *verdict,
+                    struct fault *fault);
 
 /* What house:shortfall paid or received in the player's place. */
 int64_t money_house_part(const struct record *r);

@@ -30,7 +30,7 @@ int money_begin(struct money *m, struct state *s, const struct command *c, struc
     m->tombstoned = false;
     m->session_in_other_currency = false;
     m->session_over = false;
-    m->has_bet = m->bet_voided = m->has_round = false;
+    m->has_bet = m->bet_voided = m->bet_in_other_round = m->has_round = false;
     record_init(&m->record);
     m->n_planned = 0;
     m->holds_changed = false;

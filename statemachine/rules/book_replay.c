@@ -44,7 +44,7 @@ static unsigned differences(const struct command *c, const struct record *r)
     bits |= slice_equal(c->round, r->round) ? 0 : CONFLICT_ROUND;
     bits |=
         c->provider.len == 0 || slice_equal(c->provider, record_provider(r)) ? 0 : CONFLICT_ROUND;
-    bits |= slice_equal(c->game, r->game) ? 0 : CONFLICT_GAME;
+    bits |= c->type == COMMAND_SETTLE || slice_equal(c->game, r->game) ? 0 : CONFLICT_GAME;
     bits |= slice_equal(c->session, r->session) ? 0 : CONFLICT_SESSION;
     bits |= slice_equal(c->bet, r->bet) ? 0 : CONFLICT_BET;
     bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;

@@ -88,8 +88,8 @@ static int count_rollback_in(struct money *m, const struct record *member, struc
     if (rc < 1) {
         return rc;
     }
-    if (original->type == COMMAND_WIN) {
-        round.wins -= member == original;
+    if (original->type != COMMAND_BET) {
+        round.wins -= original->type == COMMAND_WIN && member == original;
         round.leg.wins -= in_leg(&round, member->seq);
     } else if (m->record.reinstates) {
         /* The refund of a round's last bet closes it. */
@@ -111,7 +111,8 @@ static int count_rollback(struct money *m, struct fault *fault)
     struct entry_ref bet;
     int rc;
 
-    if (original->type != COMMAND_BET && !counts_as_win(m->state, original)) {
+    if (original->type != COMMAND_BET && original->type != COMMAND_SETTLE &&
+        !counts_as_win(m->state, original)) {
         return 0;
     }
     rc = settlement_find_bet(m->state, m->ids, original, &bet, fault);
@@ -128,7 +129,8 @@ int money_count_round(struct money *m, struct fault *fault)
     if (m->reverses) {
         return count_rollback(m, fault);
     }
-    if (r->round.len == 0 || (r->type != COMMAND_BET && r->type != COMMAND_WIN)) {
+    if (r->round.len == 0 ||
+        (r->type != COMMAND_BET && r->type != COMMAND_WIN && r->type != COMMAND_SETTLE)) {
         return 0;
     }
     if (!m->has_round) {
@@ -138,6 +140,9 @@ int money_count_round(struct money *m, struct fault *fault)
         add_bet(m);
     } else if (counts_as_win(m->state, r)) {
         m->round.wins++;
+        m->round.leg.wins++;
+    } else if (r->type == COMMAND_SETTLE) { /* not in `wins`, which would bar the provider's */
+        m->round.provisional = (struct provisional){.seq = r->seq, .amount_minor = r->amount_minor};
         m->round.leg.wins++;
     } else if (m->has_round) {
         return 0;

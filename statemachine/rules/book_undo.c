@@ -33,24 +33,29 @@ static int64_t uncovered_part(const struct money *m, int64_t missing_minor, int6
     return MAX(missing_minor - repaid_minor, 0);
 }
 
-static int take(struct money *m, const struct record *credit, enum verdict *verdict,
-                struct fault *fault)
+/* What the credit did not make available repaid debt. Its repayment posting can be larger: that
+ * also takes the money of expired holds. */
+int money_repaid(const struct state *s, const struct record *credit, int64_t paid_minor,
+                 int64_t *repaid_minor, struct fault *fault)
+{
+    struct transaction row = {0};
+    int rc = state_transaction_of(s, credit, &row, fault);
+
+    *repaid_minor = MUTANT(s, MUTANT_FORGIVE_DEBT)
+                        ? 0
+                        : MAX(paid_minor - (credit->balance_minor - row.unavailable_minor), 0);
+    return rc < 0 ? -1 : 0;
+}
+
+int money_take_back(struct money *m, const struct claim_back *claim, enum verdict *verdict,
+                    struct fault *fault)
 {
     struct netting *netting = m->command->netting;
     struct record *r = &m->record;
-    int64_t owed = r->requested_minor - money_house_part(credit);
-    int64_t missing = MAX(owed - purse_available(&m->purse), 0);
-    struct transaction row = {0};
-    int64_t repaid, uncovered;
+    int64_t missing = MAX(MAX(claim->owed_minor, 0) - purse_available(&m->purse), 0);
+    int64_t repaid = claim->repaid_minor, uncovered;
 
-    if (state_transaction_of(m->state, credit, &row, fault) < 0) {
-        return -1;
-    }
-    /* What the credit did not make available repaid debt. Its repayment posting can be larger: that
-     * also takes the money of expired holds. */
-    repaid = MAX(owed - (credit->balance_minor - row.unavailable_minor), 0);
-    repaid = MUTANT(m->state, MUTANT_FORGIVE_DEBT) ? 0 : repaid;
-    if (netting != NULL && credit->seq < netting->first_seq) {
+    if (netting != NULL && claim->seq < netting->first_seq) {
         netting_measure(netting, r->currency, -repaid);
     }
     if (missing > 0 && m->state->has_waiver) {
@@ -63,14 +68,25 @@ static int take(struct money *m, const struct record *credit, enum verdict *verd
         *verdict = VERDICT_INSUFFICIENT_FUNDS;
         return 0;
     }
-    r->amount_minor = owed - missing;
+    r->amount_minor = r->requested_minor - claim->house_minor - missing;
     m->borrowed_minor = missing - uncovered;
     if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0 ||
         money_plan(m, (struct account){ACCOUNT_DEBT, r->player}, r->credit, m->borrowed_minor,
                    verdict, fault) != 0) {
         return -1;
     }
-    return money_plan(m, house(), r->credit, money_house_part(credit) + uncovered, verdict, fault);
+    return money_plan(m, house(), r->credit, claim->house_minor + uncovered, verdict, fault);
+}
+
+static int take(struct money *m, const struct record *credit, enum verdict *verdict,
+                struct fault *fault)
+{
+    struct claim_back claim = {credit->seq, .house_minor = money_house_part(credit)};
+
+    claim.owed_minor = m->record.requested_minor - claim.house_minor;
+    return money_repaid(m->state, credit, claim.owed_minor, &claim.repaid_minor, fault) != 0
+               ? -1
+               : money_take_back(m, &claim, verdict, fault);
 }
 
 static int give(struct money *m, const struct record *debit, enum verdict *verdict,

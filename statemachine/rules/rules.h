@@ -53,6 +53,7 @@ int rules_win_release(struct state *s, const struct command *c, struct decision 
 int rules_void(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
 int rules_round_void(struct state *s, const struct command *c, struct decision *d,
                      struct fault *fault);
+int rules_settle(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
 int rules_currency_create(struct state *s, const struct command *c, struct decision *d,
                           struct fault *fault);
 int rules_principal_create(struct state *s, const struct command *c, struct decision *d,

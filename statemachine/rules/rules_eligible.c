@@ -41,7 +41,8 @@ static bool policy_allows(const struct money *m)
     uint8_t i;
 
     /* What was begun under an older policy is brought to its end. */
-    if (p->n_currencies == 0 || m->command->type == COMMAND_WIN || m->command->original.len > 0) {
+    if (p->n_currencies == 0 || m->command->type == COMMAND_WIN ||
+        m->command->type == COMMAND_SETTLE || m->command->original.len > 0) {
         return true;
     }
     for (i = 0; i < p->n_currencies; i++) {

@@ -25,6 +25,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/settlement.h"
 
@@ -77,8 +78,10 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
     struct record *r = &m->record;
     int rc;
 
-    /* A held win is all still there, whatever the player has spent or owes. */
-    if (entry_is_held(&m->original)) {
+    if (original->type == COMMAND_SETTLE || m->original.transaction.settle_seq != 0) {
+        rc = settle_undo(m, verdict, fault);
+    } else if (entry_is_held(&m->original)) {
+        /* A held win is all still there, whatever the player has spent or owes. */
         m->purse.review_minor -= r->requested_minor;
         r->amount_minor = r->requested_minor;
         rc = money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault);

@@ -3,6 +3,7 @@
  * A round is keyed by provider, player and name, whatever the session or game. Closed, it takes no
  * more bets; wins and rollbacks come when they come. */
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/staff/round_guard.h"
 
 static struct slice provider_of(const struct command *c)
 {
@@ -41,6 +42,7 @@ int rules_find_round(struct money *m, struct fault *fault)
         m->bet_voided = rc == 1 && m->round.voided;
     }
     if (rc >= 0 && c->round.len > 0 && !slice_equal(c->round, of_bet)) {
+        m->bet_in_other_round = of_bet.len > 0;
         rc = state_round(m->state, c->principal, c->player, c->round, &m->round, fault);
     }
     m->has_round = rc == 1;
@@ -89,7 +91,8 @@ static int named(struct money *m, enum verdict *verdict, struct fault *fault)
         return rc;
     }
     m->record.currency = m->round.currency;
-    if (money_currency(m, m->round.currency, verdict, fault) != 0) {
+    if (money_currency(m, m->round.currency, verdict, fault) != 0 ||
+        round_guard_check(m->state, c, verdict, fault) != 0) {
         return -1;
     }
     return money_player(m, verdict, fault);

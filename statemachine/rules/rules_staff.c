@@ -6,6 +6,8 @@
 
 #include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/staff/round_guard.h"
+#include "statemachine/state/provisional.h"
 #include "statemachine/state/related.h"
 
 enum { ROUND_RECORDS_MAX = 1000 }; /* bounds the time of one apply */
@@ -42,7 +44,10 @@ int rules_win_release(struct state *s, const struct command *c, struct decision 
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    if (!m.original.record.held || win->rolled_by != 0) {
+    if (state_held_minor(s, &m.original.record, win, &m.record.requested_minor, fault) != 0) {
+        return -1;
+    }
+    if (m.record.requested_minor == 0 || win->rolled_by != 0) {
         d->verdict = VERDICT_WIN_NOT_HELD;
         return 0;
     }
@@ -64,9 +69,15 @@ int rules_void(struct state *s, const struct command *c, struct decision *d, str
         return rc < 0 ? -1 : 0;
     }
     if ((original->type != COMMAND_BET && original->type != COMMAND_WIN &&
-         !entry_is_held(&m.original)) ||
+         original->type != COMMAND_SETTLE && !entry_is_held(&m.original)) ||
         original->verdict != VERDICT_APPLIED || m.original.transaction.rolled_by != 0) {
         d->verdict = VERDICT_INVALID_STATE;
+        return 0;
+    }
+    if (round_guard_check(s, c, &d->verdict, fault) != 0) {
+        return -1;
+    }
+    if (d->verdict != VERDICT_APPLIED) {
         return 0;
     }
     m.record.type = COMMAND_ROLLBACK;
@@ -168,21 +179,27 @@ struct round_void {
     struct command step;
     struct fault *fault;
     enum verdict verdict;
+    bool had_settle;
     struct round_records list;
 };
 
-/* Voids the round's standing transactions of one type, until one is rejected. */
+/* Voids the round's standing transactions of one type, until one is rejected. Wins that followed
+ * a settle go newest first, so that each takes back what it added. */
 static int void_all(struct round_void *v, enum command_type type)
 {
+    bool newest_first = type == COMMAND_WIN && v->had_settle;
+
     for (size_t i = 0; i < v->list.n && v->verdict == VERDICT_APPLIED; i++) {
         struct decision d = {.verdict = VERDICT_APPLIED};
         struct record r;
 
-        if (state_record(v->state, v->list.seqs[i], &r, v->fault) != 0) {
+        if (state_record(v->state, v->list.seqs[newest_first ? v->list.n - 1 - i : i], &r,
+                         v->fault) != 0) {
             return -1;
         }
         v->step.original = r.id;
-        if (r.type == type && rules_void(v->state, &v->step, &d, v->fault) != 0) {
+        if ((r.type == COMMAND_SETTLE ? COMMAND_WIN : r.type) == type &&
+            rules_void(v->state, &v->step, &d, v->fault) != 0) {
             return -1;
         }
         if (d.verdict != VERDICT_INVALID_STATE) {
@@ -205,10 +222,11 @@ static int void_steps(void *context, struct netting *netting)
     return v->verdict == VERDICT_APPLIED;
 }
 
-static int void_transactions(struct state *s, const struct command *c, enum verdict *verdict,
-                             struct fault *fault)
+static int void_transactions(struct state *s, const struct command *c, const struct round *round,
+                             enum verdict *verdict, struct fault *fault)
 {
-    struct round_void v = {s, *c, fault, .verdict = VERDICT_APPLIED};
+    struct round_void v = {s, *c, fault, .verdict = VERDICT_APPLIED,
+                           .had_settle = round->provisional.seq != 0};
     struct draft draft;
     int rc;
 
@@ -235,7 +253,11 @@ int rules_round_void(struct state *s, const struct command *c, struct decision *
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    if (void_transactions(s, c, &verdict, fault) != 0) {
+    /* Its own steps change the round. */
+    struct command unguarded = *c;
+
+    unguarded.if_seq = 0;
+    if (void_transactions(s, &unguarded, &m.round, &verdict, fault) != 0) {
         return -1;
     }
     if (!verdict_is_recorded(verdict)) {
@@ -243,7 +265,8 @@ int rules_round_void(struct state *s, const struct command *c, struct decision *
         return 0;
     }
     /* Begin again: the voids have changed the player. */
-    if (rules_round_begin(&m, s, c, d, fault) != 0 || money_book(&m, verdict, d, fault) != 0) {
+    if (rules_round_begin(&m, s, &unguarded, d, fault) != 0 ||
+        money_book(&m, verdict, d, fault) != 0) {
         return -1;
     }
     return verdict == VERDICT_APPLIED ? rules_round_end(s, c, fault) : 0;

@@ -1,5 +1,6 @@
 /* Bets, wins and the adjustments that act as them: the settlement and max_win policies. */
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/related.h"
 #include "statemachine/state/settlement.h"
 
@@ -77,6 +78,19 @@ static int link_to_bet(struct money *m, struct fault *fault)
     return 0;
 }
 
+/* What a settle has already made available cannot be held: it may be spent. */
+static void hold_for_review(struct money *m)
+{
+    struct record *r = &m->record;
+    int64_t added_minor = r->amount_minor - m->transaction.prepaid_minor;
+
+    r->held = added_minor > 0 &&
+              (m->command->needs_review ||
+               rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor));
+    m->purse.review_minor += r->held ? added_minor : 0;
+    m->lost_minor = r->held ? 0 : -added_minor;
+}
+
 int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     struct record *r = &m->record;
@@ -95,10 +109,9 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    if (m->command->needs_review ||
-        rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor)) {
-        r->held = true;
-        m->purse.review_minor += r->amount_minor;
+    if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
+        return -1;
     }
+    hold_for_review(m);
     return link_to_bet(m, fault);
 }

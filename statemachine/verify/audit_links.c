@@ -1,6 +1,7 @@
 /* Verifies the links between transactions: reversals, held wins and chargebacks. */
 #include "statemachine/verify/audit_private.h"
 
+#include "statemachine/state/provisional.h"
 #include "statemachine/types/dialect/payment.h"
 
 static void add(struct audit *a, enum store_table table, struct slice key, int64_t change)
@@ -50,12 +51,60 @@ static struct slice counted_by(const struct record *r)
                : slice_of("");
 }
 
+/* Books, under a settle's seq, what the ledger leaves of its provisional win. */
+static int add_provisional(struct audit *a, const struct record *r, struct fault *fault)
+{
+    int64_t moved = record_provisional_minor(r);
+    struct transaction t = {0};
+    struct record settle;
+
+    if (r->type == COMMAND_SETTLE) {
+        add(a, TABLE_TRANSACTION, seq_key(&r->seq), r->amount_minor);
+    }
+    if (moved == 0 && (r->type != COMMAND_ROLLBACK || r->actor.len == 0)) {
+        return 0;
+    }
+    if (state_transaction_of(a->state, r, &t, fault) < 0) {
+        return -1;
+    }
+    if (t.settle_seq == 0) {
+        return moved == 0
+                   ? 0
+                   : audit_wrong(fault, r->seq, "it moves a provisional win without a settle");
+    }
+    if (state_record(a->state, t.settle_seq, &settle, fault) != 0) {
+        return -1;
+    }
+    add(a, TABLE_TRANSACTION, seq_key(&t.settle_seq),
+        slice_equal(r->original, settle.id) ? -r->requested_minor
+        : r->type == COMMAND_WIN            ? -moved
+                                            : moved);
+    return 0;
+}
+
+static int check_settle(const struct audit *a, const struct record *r, struct fault *fault)
+{
+    struct settle settle;
+
+    if (state_settle(a->state, r->seq, &settle, fault) != 0) {
+        return -1;
+    }
+    return provisional_left(settle.provisional) ==
+                   audit_book(a, TABLE_TRANSACTION, seq_key(&r->seq))
+               ? 0
+               : audit_wrong(fault, r->seq,
+                             "its round has another provisional win than the ledger");
+}
+
 int audit_links_of_record(struct audit *a, const struct record *r, struct fault *fault)
 {
     bool takes_back = r->type == COMMAND_CHARGEBACK || r->type == COMMAND_REFUND;
     char buffer[STORE_KEY_MAX];
     struct transaction t = {0};
 
+    if (add_provisional(a, r, fault) != 0) {
+        return -1;
+    }
     if (counted_by(r).len > 0) {
         int rc = state_transaction(a->state, (struct id_space){.principal = r->principal},
                                    counted_by(r), &t, fault);
@@ -78,9 +127,11 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
         return 0;
     }
     if (r->held) {
-        add(a, TABLE_HOLD, balance_key(r->credit, r->currency, buffer),
-            t.released_by == 0 ? r->amount_minor : 0);
-        return 0;
+        int64_t held_minor = 0;
+        int rc = state_held_minor(a->state, r, &t, &held_minor, fault);
+
+        add(a, TABLE_HOLD, balance_key(r->credit, r->currency, buffer), held_minor);
+        return rc;
     }
     return check_original(a, r, fault);
 }
@@ -93,6 +144,9 @@ int audit_links_of_row(const struct audit *a, const struct record *r, const stru
     if (t->taken_minor !=
         (r->gateway.len > 0 ? audit_book(a, TABLE_TRANSACTION, seq_key(&r->seq)) : 0)) {
         return audit_wrong(fault, r->seq, "its chargebacks and refunds add up to another amount");
+    }
+    if (r->type == COMMAND_SETTLE && check_settle(a, r, fault) != 0) {
+        return -1;
     }
     if (t->deposit_seq != 0) {
         if (state_record(a->state, t->deposit_seq, &other, fault) != 0) {

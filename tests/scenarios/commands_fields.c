@@ -19,6 +19,10 @@ static bool set_field(struct run *r, const struct field *f, const char *value, s
         *at = 1;
         return true;
     }
+    if (f->form == FORM_NUMBER && f->size == sizeof(uint64_t) &&
+        slice_number(text, (uint64_t *)(void *)at) == 0) {
+        return true;
+    }
     return run_fail(r, "cannot set %s to '%s'", f->name, value);
 }
 

@@ -1,6 +1,9 @@
 /* Lists of ledger records that are found by id, by round or by what they hold. */
+#include <sys/param.h>
+
 #include "statemachine/queries/lists/step.h"
 #include "statemachine/state/lifecycle.h"
+#include "statemachine/state/provisional.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/texts.h"
 
@@ -53,10 +56,13 @@ static int record_state(const struct step *step, const struct record *r, struct 
         return rc;
     }
     if (t.rolled_by == 0) {
+        int64_t held_minor = 0;
+
+        rc = state_held_minor(step->state, r, &t, &held_minor, step->fault);
         if (r->held) {
-            item->state = t.released_by == 0 ? ITEM_HELD : ITEM_RELEASED;
+            item->state = held_minor > 0 ? ITEM_HELD : ITEM_RELEASED;
         }
-        return 0;
+        return rc;
     }
     if (state_record(step->state, t.rolled_by, &reversal, step->fault) != 0) {
         return -1;
@@ -241,6 +247,9 @@ static int load_round(const struct step *step, struct slice key, struct record *
         item->name = round->currency;
         if (step->state->level >= FEATURE_LEVEL_3) {
             item->round_lifecycle = lifecycle_of_round(round);
+            item->changed_by = MAX(round->closed_by, round->changed_by);
+            item->has_settle = round->provisional.amount_minor != 0;
+            item->provisional_minor = provisional_left(round->provisional);
         }
     }
     return rc < 0 ? -1 : 1;

@@ -78,7 +78,8 @@ static bool has_outcome(const struct command *c, const struct decision *d)
 static bool passes_through(enum verdict verdict)
 {
     return verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
-           verdict == VERDICT_BAD_AMOUNT ||
+           verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_STALE ||
+           verdict == VERDICT_SETTLE_STANDS ||
            (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
 }
 

@@ -1,0 +1,25 @@
+/* A missing win that staff pay, and what the provider's later wins do to it (state/provisional.h).
+ *
+ * Each step is netted within one record, so a player who has spent the provisional win gets neither
+ * debt nor a shortfall from its replacement. Functions return -1 if the replica is broken. */
+#ifndef FLORIN_SETTLE_H
+#define FLORIN_SETTLE_H
+
+#include "statemachine/rules/book.h"
+
+/* Whether a win that is being decided needs settle_replace. */
+static inline bool settle_may_concern(const struct money *m)
+{
+    return m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0);
+}
+
+/* After a win has been planned: plans the return of what it replaces. */
+int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
+
+/* Plans the reversal of m->original, a settle or a win that followed one. */
+int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault);
+
+/* Part of money_book, for an applied record with a settle_seq or a bet in another round. */
+int settle_count(struct money *m, struct fault *fault);
+
+#endif
