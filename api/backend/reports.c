@@ -23,10 +23,14 @@ int reports_check_space(const struct reports *reports, uint64_t bytes, struct fa
 const char *exception_kind_name(enum exception_kind kind)
 {
     static const char *const names[EXCEPTION_KINDS] = {
-        [EXCEPTION_CORRECTION] = "correction",     [EXCEPTION_DEBT] = "debt",
-        [EXCEPTION_EXPIRED_HOLD] = "expired_hold", [EXCEPTION_HELD_WIN] = "held_win",
-        [EXCEPTION_SHORTFALL] = "shortfall",       [EXCEPTION_STUCK_ROUND] = "stuck_round",
+        [EXCEPTION_CORRECTION] = "correction",
+        [EXCEPTION_DEBT] = "debt",
+        [EXCEPTION_EXPIRED_HOLD] = "expired_hold",
+        [EXCEPTION_HELD_WIN] = "held_win",
+        [EXCEPTION_SHORTFALL] = "shortfall",
+        [EXCEPTION_STUCK_ROUND] = "stuck_round",
         [EXCEPTION_TOMBSTONE] = "tombstone",
+        [EXCEPTION_UNMATCHED_SETTLE] = "unmatched_settle",
     };
 
     return kind < EXCEPTION_KINDS ? names[kind] : "";

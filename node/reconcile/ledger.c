@@ -80,18 +80,33 @@ static nanos net_of(const struct record *r)
     nanos minor = 0;
 
     for (unsigned i = 0; i < r->n_postings; i++) {
-        minor += posting_is_in_amount(&r->postings[i]) ? r->postings[i].amount_minor : 0;
+        const struct posting *p = &r->postings[i];
+
+        minor += posting_is_in_amount(p) && !posting_is_provisional(r, p) ? p->amount_minor : 0;
     }
     return (outgoing ? -minor : minor) * nanos_unit(r->scale);
 }
 
+/* A settle or its void. */
+static bool is_provisional(const struct record *r)
+{
+    struct slice original = r->original;
+
+    return r->type == COMMAND_SETTLE ||
+           (r->actor.len > 0 && strip_suffix(&original, slice_of(SETTLE_ID_SUFFIX)));
+}
+
+/* No statement lists a provisional win by id, but a round's total includes what is left of it. */
 static int provider_item(struct run *run, const struct record *r, struct item *item,
                          struct slice *id)
 {
     if (!run->statement.by_round) {
         *id = provider_id(run, r, item);
-        return 1;
+        return !is_provisional(r);
     }
+    nanos provisional = record_provisional_minor(r) * nanos_unit(r->scale);
+
+    item->amounts.net += r->type == COMMAND_WIN ? -provisional : provisional;
     if (r->type == COMMAND_BET ||
         (r->type == COMMAND_ROLLBACK && (item->amounts.net > 0 || r->reinstates))) {
         item->amounts.bet = -item->amounts.net;

@@ -84,10 +84,10 @@ static enum measure measure_of(const struct feed_context *context)
 
 /* One side of a posting. Every side but the player's own counts as exactly one movement, so the
  * movements of an entry add up to the change of the player's balance. */
-static void post(struct effect *e, struct account account, int64_t credit_minor)
+static void post(struct effect *e, enum measure movement, struct account account,
+                 int64_t credit_minor)
 {
     bool house = account.kind == ACCOUNT_HOUSE;
-    enum measure movement = measure_of(e->context);
 
     add_to_trial_balance(e, account, credit_minor);
     if (account.kind == ACCOUNT_PLAYER) {
@@ -125,11 +125,14 @@ static void track_holds(struct effect *e)
 
     if (r->type == COMMAND_WITHDRAW || r->held) {
         int64_t at_ms = withdrawal ? (int64_t)MIN(context->hold_expires_ms, INT64_MAX) : e->at_ms;
+        int64_t held_minor =
+            r->requested_minor - (context->settle_held ? 0 : record_provisional_minor(r));
 
-        exception_add(e->db, kind, r, at_ms, r->requested_minor);
-        add(e, SUM_HELD, r->requested_minor);
+        exception_add(e->db, kind, r, at_ms, held_minor);
+        add(e, SUM_HELD, held_minor);
     } else if (context->subject_seq != r->seq &&
                (withdrawal || context->subject_type == COMMAND_WIN ||
+                context->subject_type == COMMAND_SETTLE ||
                 context->subject_type == COMMAND_ADJUST)) {
         add(e, SUM_HELD, -exception_remove(e->db, kind, context->subject_seq));
     }
@@ -170,17 +173,41 @@ static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_min
     exception_add(e->db, kind, e->record, e->at_ms, (int64_t)amount_minor);
 }
 
+/* A settle is listed with its amount less the provider's later wins. */
+static void track_settle(struct effect *e)
+{
+    const struct record *r = e->record;
+    uint64_t seq = e->context->settle_seq;
+    int sign = r->type == COMMAND_WIN ? -1 : 1;
+
+    if (r->type == COMMAND_SETTLE) {
+        flag(e, EXCEPTION_UNMATCHED_SETTLE, r->amount_minor);
+    } else if (seq != 0 && seq == e->context->subject_seq) {
+        exception_remove(e->db, EXCEPTION_UNMATCHED_SETTLE, seq);
+    } else if (seq != 0) {
+        int64_t held_minor = e->context->settle_held ? sign * record_provisional_minor(r) : 0;
+
+        exception_adjust(e->db, EXCEPTION_UNMATCHED_SETTLE, seq, sign * r->requested_minor);
+        exception_adjust(e->db, EXCEPTION_HELD_WIN, seq, held_minor);
+        add(e, SUM_HELD, held_minor);
+    }
+}
+
 static void add_applied(struct effect *e)
 {
     const struct record *r = e->record;
     const struct slice none = slice_of("");
 
     for (int i = 0; i < r->n_postings; i++) {
-        post(e, r->postings[i].debit, -r->postings[i].amount_minor);
-        post(e, r->postings[i].credit, r->postings[i].amount_minor);
+        const struct posting *p = &r->postings[i];
+        enum measure movement = posting_is_provisional(r, p) ? SUM_WINS : measure_of(e->context);
+
+        post(e, movement, p->debit, -p->amount_minor);
+        post(e, movement, p->credit, p->amount_minor);
     }
     count(e);
     track_holds(e);
+    track_settle(e);
     if (e->change.of[SUM_SHORTFALLS] > 0) {
         flag(e, EXCEPTION_SHORTFALL, e->change.of[SUM_SHORTFALLS]);
     }

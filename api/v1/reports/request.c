@@ -156,9 +156,9 @@ static int read_filters(struct exchange *x, struct report_request *request,
         request->query.filters[key] = slice_of(request->filters[key]);
     }
     if (kind[0] != '\0' && exception_kind_parse(slice_of(kind)) == EXCEPTION_KINDS) {
-        return reject(
-            x, "kind", kind,
-            "correction, debt, expired_hold, held_win, shortfall, stuck_round or tombstone");
+        return reject(x, "kind", kind,
+                      "correction, debt, expired_hold, held_win, shortfall, stuck_round, tombstone "
+                      "or unmatched_settle");
     }
     if (read_number(x, "stuck_after_s", texts->stuck_after_s, 0, STUCK_AFTER_S_MAX,
                     &stuck_after_s) != 0) {

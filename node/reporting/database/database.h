@@ -100,6 +100,10 @@ struct exception {
 void exception_add(struct database *db, enum exception_kind kind, const struct record *r,
                    int64_t at_ms, int64_t amount_minor);
 
+/* Does nothing if there is no such exception. One whose amount reaches zero is not listed. */
+void exception_adjust(struct database *db, enum exception_kind kind, uint64_t seq,
+                      int64_t change_minor);
+
 /* Returns the amount of the removed exception, or 0. */
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq);
 

@@ -25,6 +25,13 @@ int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t
     return amount_minor;
 }
 
+void exception_adjust(struct database *db, enum exception_kind kind, uint64_t seq,
+                      int64_t change_minor)
+{
+    SQL_RUN(db, "UPDATE exception SET amount = amount + ? WHERE seq = ? AND kind = ?", "iii",
+            change_minor, seq, (int64_t)kind);
+}
+
 void early_win_add(struct database *db, int64_t bet_hash, struct slice currency)
 {
     SQL_RUN(db, "INSERT OR IGNORE INTO early_win VALUES (?, ?)", "ib", bet_hash, currency);
@@ -180,11 +187,13 @@ void exception_scan(struct database *db, struct exception_range range, unsigned 
 {
     static const char sql[] = "SELECT kind, at_ms, seq, amount FROM exception "
                               "WHERE (at_ms, seq) >= (?, ?) AND at_ms < ? AND (1 << kind) & ? "
+                              "AND (amount != 0 OR kind = ?) "
                               "ORDER BY at_ms, seq, kind";
 
-    visit_rows(
-        db, sql_bind(db, sql, "iiii", range.from_ms, range.from_seq, range.end_ms, (int64_t)kinds),
-        visit, context);
+    visit_rows(db,
+               sql_bind(db, sql, "iiiii", range.from_ms, range.from_seq, range.end_ms,
+                        (int64_t)kinds, (int64_t)EXCEPTION_TOMBSTONE),
+               visit, context);
 }
 
 void expired_hold_scan(struct database *db, struct slice currency, struct slice player,

@@ -37,7 +37,7 @@ const REPORTS = [
   { name: 'exceptions', bars: ['amount'], limit: 50 },
 ];
 
-const EXCEPTIONS = ['stuck_round', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
+const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
   'expired_hold'];
 
 /** @typedef {typeof REPORTS[number]} Definition */

@@ -9,7 +9,7 @@ import { badge, clipped, copyable, facts, money, time, toneOf } from './widgets.
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'refund', 'chargeback', 'reversal', 'correction',
-  'opening_balance', 'win_release', 'round_close', 'round_void'];
+  'opening_balance', 'win_release', 'round_close', 'round_void', 'settle'];
 
 /** @param {Entry} entry */
 export function stateOf(entry) {
