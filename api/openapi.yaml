@@ -823,6 +823,34 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds/{round}/settle:
+    parameters:
+      - name: round
+        in: path
+        required: true
+        description: The round id.
+        schema: {$ref: "#/components/schemas/LongId"}
+    post:
+      operationId: settleRound
+      summary: Pay a missing win
+      description: |
+        Pays a provisional win from the provider's account, and records it as the provider's entry
+        with the id plus `:settle`. The provider's later wins for the round or its bets succeed, and
+        replace it up to their amount. Returns 409 `stale` without `if_seq` if the round has paid a
+        win, and 409 `settle_stands` until an earlier settle of the round is voided. A rejection is
+        not recorded. Needs feature level 3.
+      x-florin-roles: [platform]
+      x-florin-scopes: [disputes]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/RoundSettle"}}
+      responses:
+        "200":
+          description: The transaction. A retry returns the original result.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/withdrawals:
     post:
       operationId: reserveWithdrawal
@@ -2217,7 +2245,7 @@ components:
           id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
           balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed,
-          secret_box_mismatch, unresolved_transactions, already_open
+          secret_box_mismatch, unresolved_transactions, already_open, stale, settle_stands
         - 410: log_compacted
         - 413: too_large
         - 422: insufficient_funds, currency_mismatch, currency_not_allowed, player_mismatch,
@@ -2422,6 +2450,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         provider: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Authenticate:
       type: object
@@ -2602,6 +2631,7 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         player: {$ref: "#/components/schemas/LongId"}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     RoundVoid:
       type: object
@@ -2612,7 +2642,28 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         provider: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
+        if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/Metadata"}
+    RoundSettle:
+      type: object
+      additionalProperties: false
+      required: [id, provider, player, currency, amount, reason]
+      properties:
+        id: {type: string, minLength: 1, maxLength: 121, description: "At most 121 bytes. All staff share these ids for one provider."}
+        provider: {$ref: "#/components/schemas/Id"}
+        player: {$ref: "#/components/schemas/LongId"}
+        currency: {$ref: "#/components/schemas/Id"}
+        amount: {$ref: "#/components/schemas/Amount"}
+        reason: {$ref: "#/components/schemas/Reason"}
+        if_seq: {$ref: "#/components/schemas/IfSeq"}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+    IfSeq:
+      type: integer
+      minimum: 1
+      description: "The round's `last_seq` as the caller saw it. If the round has changed since, nothing happens and the response is 409 `stale`. Needs feature level 3."
+    Provisional:
+      description: "An amount of a provisional win. On a round with a standing settle, `provisional` is what no win has replaced. On a win, `replaces` is the part of `amount` that staff had already paid. On its rollback, `restores` is the part that the player keeps."
+      allOf: [{$ref: "#/components/schemas/Amount"}]
     MaxWin:
       type: object
       additionalProperties: false
@@ -2898,7 +2949,7 @@ components:
       required: [id, type, player, currency, amount, balance, seq, at, replayed]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, unallocated]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -2923,6 +2974,8 @@ components:
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
         category: {$ref: "#/components/schemas/Category"}
+        replaces: {$ref: "#/components/schemas/Provisional"}
+        restores: {$ref: "#/components/schemas/Provisional"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
@@ -2938,7 +2991,7 @@ components:
       required: [id, type, outcome]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, unallocated, transaction]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, transaction]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -2961,6 +3014,8 @@ components:
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
         category: {$ref: "#/components/schemas/Category"}
+        replaces: {$ref: "#/components/schemas/Provisional"}
+        restores: {$ref: "#/components/schemas/Provisional"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
@@ -3009,7 +3064,7 @@ components:
       type: object
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, unallocated]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -3039,6 +3094,8 @@ components:
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
         category: {$ref: "#/components/schemas/Category"}
+        replaces: {$ref: "#/components/schemas/Provisional"}
+        restores: {$ref: "#/components/schemas/Provisional"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
@@ -3186,6 +3243,8 @@ components:
         closed_at: {$ref: "#/components/schemas/Time"}
         bet: {$ref: "#/components/schemas/SignedAmount"}
         won: {$ref: "#/components/schemas/SignedAmount"}
+        provisional: {$ref: "#/components/schemas/Provisional"}
+        last_seq: {type: integer, description: "Send it as `if_seq` to act only on the round as shown."}
         transactions: {type: array, items: {$ref: "#/components/schemas/Entry"}}
         next: {type: integer, nullable: true}
     RoundMatch:

@@ -289,6 +289,7 @@ static int read_plain(const struct field *f, const struct value *value, void *ou
         *(uint8_t *)out = (uint8_t)number;
         return 0;
     case FIELD_NODE:
+    case FIELD_SEQ:
         if (read_number(f, value, 1, INT64_MAX, &number, problem) != 0) {
             return -1;
         }
@@ -351,6 +352,7 @@ static int read_field(const struct field *f, const struct value *value, void *ta
         return field_read_time(f, value, out, problem);
     case FIELD_SCALE:
     case FIELD_NODE:
+    case FIELD_SEQ:
     case FIELD_BOOL:
     case FIELD_LIST:
     case FIELD_SKIP:

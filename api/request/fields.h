@@ -33,6 +33,7 @@ enum field_kind {
     FIELD_REMINDER,       /* uint32_t: seconds, 0: none */
     FIELD_RATE,           /* uint32_t: calls a second, 0: any */
     FIELD_NODE,           /* uint64_t above zero */
+    FIELD_SEQ,            /* uint64_t above zero */
     FIELD_TIME,           /* uint64_t: Unix ms, of a time as RFC 3339 has it */
     FIELD_BOOL,           /* bool */
     FIELD_LIST,           /* const struct value *: a list, borrowed */

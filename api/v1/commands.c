@@ -17,6 +17,7 @@
 #define WHO          NEEDS(id, LONG_ID), NEEDS(player, LONG_ID)
 #define MONEY        WHO, NEEDS(currency, ID)
 #define PLAY         MAY(round, LONG_ID), MAY(game, LONG_ID), MAY(session, ID), MAY(dry_run, BOOL)
+#define IF_SEQ       MAY(if_seq, SEQ)
 #define KIND         FIELD("kind", FIELD_WIN_KIND, win_kind, false)
 #define PAYMENT      MONEY, NEEDS(gateway, ID)
 #define ENDS_PAYMENT MAY(player, LONG_ID), MAY(gateway, ID), MAY(reason, REASON)
@@ -40,7 +41,7 @@ static const struct body bodies[] = {
     [COMMAND_WIN] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), MAY(bet, LONG_ID), KIND),
     [COMMAND_ROLLBACK] = BODY(MONEY, NEEDS(original, LONG_ID), MAY(dry_run, BOOL)),
     [COMMAND_ATOMIC] = BODY(MONEY, PLAY, NEEDS(items, ITEMS), MAY(close_round, BOOL)),
-    [COMMAND_ROUND_CLOSE] = BODY(WHO, MAY(provider, ID), MAY(reason, REASON)),
+    [COMMAND_ROUND_CLOSE] = BODY(WHO, MAY(provider, ID), MAY(reason, REASON), IF_SEQ),
     [COMMAND_DEPOSIT] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL)),
     [COMMAND_WITHDRAW] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES),
                               MAY(no_expiry, BOOL), MAY(resent, BOOL)),
@@ -52,8 +53,10 @@ static const struct body bodies[] = {
     [COMMAND_CORRECTION] = BODY(MONEY, NEEDS(amount, CORRECTION), NEEDS(reason, REASON),
                                 MAY(category, ID), MAY(dry_run, BOOL)),
     [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON)),
-    [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), NEEDS(reason, REASON)),
-    [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON)),
+    [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), NEEDS(reason, REASON), IF_SEQ),
+    [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON), IF_SEQ),
+    [COMMAND_SETTLE] =
+        BODY(MONEY, NEEDS(provider, ID), NEEDS(amount, AMOUNT), NEEDS(reason, REASON), IF_SEQ),
 };
 
 static const struct body batched_round_close = BODY(WHO, NEEDS(round, LONG_ID));
@@ -77,6 +80,10 @@ static int check_money(const struct command *c, const struct caller *who, struct
     if (who->role == ROLE_PROVIDER && (c->provider.len > 0 || c->reason.len > 0)) {
         return problem_set(problem, PROBLEM_MALFORMED,
                            "provider, reason: only a platform gives these");
+    }
+    if (c->type == COMMAND_SETTLE && c->id.len > SETTLE_ID_MAX) {
+        return problem_set(problem, PROBLEM_BAD_ID, "id: a settle's id has at most %d bytes",
+                           SETTLE_ID_MAX);
     }
     if (c->no_expiry && c->expires_s != 0) {
         return problem_set(problem, PROBLEM_MALFORMED, "give expires_s or no_expiry, not both");

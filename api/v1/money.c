@@ -32,10 +32,12 @@ int handle_money(struct exchange *x)
     }
     if (command_spec(type)->id_suffix != NULL) {
         c.original = slice_of(x->ids[0]);
-    } else if (type == COMMAND_ROUND_CLOSE || type == COMMAND_ROUND_VOID) {
+    } else if (type == COMMAND_ROUND_CLOSE || type == COMMAND_ROUND_VOID ||
+               type == COMMAND_SETTLE) {
         c.round = slice_of(x->ids[0]);
     }
-    if (type == COMMAND_ROUND_VOID && listing_await_backfill(x, c.player) != 0) {
+    if ((type == COMMAND_ROUND_VOID || type == COMMAND_SETTLE) &&
+        listing_await_backfill(x, c.player) != 0) {
         return -1;
     }
     return run_money(x, &c);

@@ -93,6 +93,10 @@ static void put_given(struct writer *w, const struct record *r)
     if (r->reinstates) {
         writer_put_bool(w, "reinstates", true);
     }
+    if (r->n_postings > 1 && record_provisional_minor(r) != 0) {
+        render_put_money(w, r->type == COMMAND_WIN ? "replaces" : "restores",
+                         record_provisional_minor(r), r->scale);
+    }
     writer_put_given(w, "actor", r->actor);
     writer_put_given(w, "key", r->key);
     writer_put_given(w, "reason", r->reason);

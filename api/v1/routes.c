@@ -86,6 +86,8 @@ static const struct route routes[] = {
      .needs = SCOPE_DISPUTES},
     {"POST", "/v1/rounds/{round}/void", PLATFORM, BODY_REQUIRED, ON_OWNER, MONEY(ROUND_VOID),
      .needs = SCOPE_DISPUTES},
+    {"POST", "/v1/rounds/{round}/settle", PLATFORM, BODY_REQUIRED, ON_OWNER, MONEY(SETTLE),
+     .needs = SCOPE_DISPUTES},
 
     {"GET", "/v1/rounds/{round}", PROVIDER | READERS, BODY_NONE, ON_ALL, .handle = handle_round,
      .foreign_ids = true, .long_ids = true},

@@ -54,6 +54,7 @@ const ACCESS = {
     PATCH /v1/players/{player}
     POST /v1/players/{player}/password
     POST /v1/rounds/{round}/void
+    POST /v1/rounds/{round}/settle
     POST /v1/sessions
     DELETE /v1/sessions/{session}
     POST /v1/sessions/{session}/rotate

@@ -1,5 +1,6 @@
 /* GET /v1/rounds/{round}: one player's round at one provider, with its totals. */
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
@@ -21,6 +22,9 @@ struct round_view {
     char currency[ID_MAX + 1];
     uint8_t scale;
     wide_sum bet_minor, won_minor;
+    uint64_t last_seq;
+    bool has_settle;
+    int64_t provisional_minor;
 };
 
 static void note_candidate(struct listing *l, const struct listed *listed)
@@ -67,7 +71,9 @@ static void add_to_totals(struct round_view *v, const struct record *r)
     for (unsigned i = 0; i < r->n_postings; i++) {
         const struct posting *p = &r->postings[i];
 
-        if (p->credit.kind == ACCOUNT_PROVIDER && (!rollback || r->reinstates)) {
+        if (posting_is_provisional(r, p)) {
+            v->won_minor += rollback ? p->amount_minor : -p->amount_minor;
+        } else if (p->credit.kind == ACCOUNT_PROVIDER && (!rollback || r->reinstates)) {
             v->bet_minor += p->amount_minor;
         } else if (p->credit.kind == ACCOUNT_PROVIDER) {
             v->won_minor -= p->amount_minor;
@@ -88,6 +94,9 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     v->state = listed->item.state;
     v->lifecycle = listed->item.round_lifecycle;
     v->closed_at_ms = listed->item.ends_at_ms;
+    v->last_seq = MAX(listed->item.changed_by, r->seq);
+    v->has_settle = listed->item.has_settle;
+    v->provisional_minor = listed->item.provisional_minor;
     if (v->opened_at_ms == 0 && r->verdict == VERDICT_APPLIED) {
         v->opened_at_ms = r->at_ms;
     }
@@ -118,6 +127,10 @@ static void put_summary(struct writer *w, const struct round_view *v)
     writer_put_string(w, "currency", v->currency);
     render_put_money(w, "bet", v->bet_minor, v->scale);
     render_put_money(w, "won", v->won_minor, v->scale);
+    if (v->has_settle) {
+        render_put_money(w, "provisional", v->provisional_minor, v->scale);
+    }
+    writer_put_u64(w, "last_seq", v->last_seq);
     if (v->opened_at_ms != 0) {
         render_put_time(w, "opened_at", v->opened_at_ms);
     }

@@ -76,10 +76,19 @@ static int round_void(struct ctl *ctl, char **args, int n_args)
     return post_about(ctl, "/v1/rounds/", args[1], "/void", json_pack("{ss}", "id", args[0]));
 }
 
+static int round_settle(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return post_about(
+        ctl, "/v1/rounds/", args[1], "/settle",
+        json_pack("{ss ss ss}", "id", args[0], "currency", args[2], "amount", args[3]));
+}
+
 #define TAKE_BACK "ID PLAYER CURRENCY GATEWAY DEPOSIT_ID [AMOUNT] [--reason TEXT] " METADATA_USAGE
 #define REVERSE   "ID [--gateway ID] [--player PLAYER] [--reason TEXT]"
-#define VOID      "ID --provider ID --reason TEXT [--player PLAYER]"
-#define END_ROUND "ID ROUND --provider ID --player PLAYER --reason TEXT"
+#define VOID      "ID --provider ID --reason TEXT [--player PLAYER] [--if-seq N]"
+#define OF_ROUND  "--provider ID --player PLAYER --reason TEXT [--if-seq N]"
+#define END_ROUND "ID ROUND " OF_ROUND
 
 const struct ctl_command ctl_back_office_commands[] = {
     {"correction add",
@@ -105,5 +114,8 @@ const struct ctl_command ctl_back_office_commands[] = {
     {"round void", END_ROUND, 2, 2, CTL_PLATFORM, round_void,
      "Reverse all bets and wins of a round and close it. ID is a new transaction id, such as a "
      "ticket number."},
+    {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND, 4, 4, CTL_PLATFORM, round_settle,
+     "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
+     "show`."},
     {0},
 };

@@ -45,10 +45,11 @@ static int put_metadata(const struct ctl *ctl, json_t *body)
 int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body)
 {
     struct ctl_reply reply = {0};
-    uint64_t expires_s = 0;
+    uint64_t expires_s = 0, if_seq = 0;
 
     if (put_metadata(ctl, body) != CTL_OK ||
-        ctl_option_number(ctl, "expires-s", &expires_s) != CTL_OK) {
+        ctl_option_number(ctl, "expires-s", &expires_s) != CTL_OK ||
+        ctl_option_number(ctl, "if-seq", &if_seq) != CTL_OK) {
         json_decref(body);
         return CTL_USAGE;
     }
@@ -59,6 +60,9 @@ int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body)
     put(body, "reason", ctl_option(ctl, "reason"));
     if (expires_s != 0) {
         json_object_set_new(body, "expires_s", json_integer((json_int_t)expires_s));
+    }
+    if (ctl_option(ctl, "if-seq") != NULL) {
+        json_object_set_new(body, "if_seq", json_integer((json_int_t)if_seq));
     }
     if (ctl_flag(ctl, "no-expiry")) {
         json_object_set_new(body, "no_expiry", json_true());

@@ -1,0 +1,158 @@
+// Staff pay a missing win, and the provider's late win does not pay it again.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { after, test } from 'node:test';
+
+import { brief, reconcile } from './files/support.js';
+import { allRows } from './reports/support.js';
+import { GAMES } from './support/providers/games.js';
+import { staffOf } from './support/providers/staff.js';
+import { startShards } from './support/shards.js';
+
+const site = await startShards(2, { nodes: 1 });
+after(() => site.stop());
+const { home } = site.shards;
+
+/** A player of the second shard with 100 EUR, who has staked 10. All requests enter at home. */
+async function newRound() {
+  const [player, round] = [randomUUID(), randomUUID()];
+  const who = { provider: 'demo', player };
+  const id = (name) => `${round}.${name}`;
+  const play = (path, name, body) =>
+    home.ok('provider', 'POST', `/v1/${path}`, { id: id(name), player, currency: 'EUR', ...body });
+  const staff = (path, body) =>
+    home.request('platform', 'POST', `/v1/${path}`, { ...who, reason: 'ticket', ...body });
+  await site.addPlayer(player, 's2', '100');
+  await play('bets', 'bet', { amount: '10', round, game: round });
+  return {
+    player, round, id, play, staff,
+    settle: (amount, more) =>
+      staff(`rounds/${round}/settle`, { id: id('s'), currency: 'EUR', amount, ...more }),
+    read: () => home.ok('platform', 'GET', `/v1/rounds/${round}`),
+    exceptions: async () =>
+      (await allRows(home, 'exceptions', { stuck_after_s: 0 }))
+        .filter((row) => row.player === player)
+        .map((row) => [row.kind, +row.amount]),
+  };
+}
+
+const code = ({ status, body }) => [status, body.code];
+
+test('the round, the exceptions and GGR follow a settle and its replacement', async () => {
+  const r = await newRound();
+  async function assertState(won, provisional, exceptions) {
+    const round = await r.read();
+    const [ggr] = await allRows(home, 'ggr', { game: r.round });
+    assert.deepEqual([+round.bet, +round.won, +round.provisional], [10, won, provisional]);
+    assert.equal(+ggr.wins + +ggr.promo_wins, won);
+    assert.deepEqual(await r.exceptions(), exceptions);
+  }
+  await assertState(0, NaN, [['stuck_round', 10]]);
+  const { body } = await r.settle('100');
+  assert.deepEqual([body.type, body.id, +body.balance], ['settle', `${r.id('s')}:settle`, 190]);
+  assert.equal((await r.settle('100')).body.replayed, true);
+  assert.deepEqual(code(await r.settle('100', { id: 'second' })), [409, 'settle_stands']);
+  await assertState(100, 100, [['unmatched_settle', 100]]);
+
+  const first = await r.play('wins', 'w1', { amount: '60', bet: r.id('bet'), kind: 'freespin' });
+  assert.deepEqual([+first.amount, +first.replaces, +first.balance], [60, 60, 190]);
+  await assertState(100, 40, [['unmatched_settle', 40]]);
+  await r.play('wins', 'w2', { amount: '40', bet: r.id('bet') });
+  await assertState(100, 0, []);
+  await r.play('wins', 'w3', { amount: '5', bet: r.id('bet') });
+  await assertState(105, 0, [['unmatched_settle', -5]]);
+
+  const undone = await r.play('rollbacks', 'u1', { original: r.id('w1') });
+  assert.deepEqual([+undone.amount, +undone.restores, +undone.balance], [60, 55, 190]);
+  await assertState(100, 55, [['unmatched_settle', 55]]);
+  assert.equal(+(await r.staff(`transactions/${body.id}/void`)).body.balance, 135);
+  await assertState(45, NaN, []);
+});
+
+test('if_seq stops staff who have not seen the latest win', async () => {
+  const r = await newRound();
+  const seen = { if_seq: (await r.read()).last_seq };
+  await r.play('wins', 'w', { amount: '50', round: r.round });
+  const stale = [
+    await r.settle('50'),
+    await r.settle('50', seen),
+    await r.staff(`rounds/${r.round}/void`, { id: r.id('v'), ...seen }),
+    await r.staff(`rounds/${r.round}/close`, { id: r.id('c'), ...seen }),
+    await r.staff(`transactions/${r.id('bet')}/void`, seen),
+  ];
+  assert.deepEqual(stale.map(code), stale.map(() => [409, 'stale']));
+
+  // The round does not list this win, but its last_seq covers it.
+  const elsewhere = await r.play('wins', 'w2', { amount: '1', bet: r.id('bet'), round: 'other' });
+  const { last_seq } = await r.read();
+  assert.equal(last_seq, elsewhere.seq);
+  const options = ['--provider', 'demo', '--player', r.player, '--reason', 'lost', '--if-seq'];
+  const ctl = (...args) => home.ctl('round', ...args);
+  assert.match((await ctl('void', r.id('v'), r.round, ...options, seen.if_seq)).stderr, /stale/);
+  assert.match((await ctl('void', r.id('v'), r.round, ...options, 'x')).stderr, /--if-seq/);
+  await home.ctlOk('round', 'settle', r.id('s'), r.round, 'EUR', '7', ...options, last_seq);
+  assert.equal(+(await r.read()).provisional, 7);
+});
+
+test('bad input is rejected and leaves the id free', async () => {
+  const r = await newRound();
+  for (const more of [{ id: 'x'.repeat(122) }, { amount: '0' }, { if_seq: 0 }, { reason: ' ' }]) {
+    assert.equal((await r.settle('5', more)).status, 400, JSON.stringify(more));
+  }
+  const { body } = await r.settle('5', { id: 'x'.repeat(121) });
+  assert.equal((await r.staff(`transactions/${body.id}/void`)).status, 200);
+});
+
+test('reconciliation counts a settle by round, and only the real win by id', async () => {
+  const r = await newRound();
+  const differences = async (...lines) =>
+    brief(await reconcile(home, { provider: 'demo', currency: 'EUR' }, lines))
+      .filter((difference) => difference.includes(r.round));
+  const byRound = (won) => differences('round,player,bet,win', `${r.round},${r.player},10,${won}`);
+  const byId = () =>
+    differences('id,type,amount', `${r.id('bet')},bet,10`, `${r.id('w')},win,30`);
+  const { body } = await r.settle('50');
+  assert.deepEqual([await byRound(50), await byId()], [[], [`missing_in_ledger ${r.id('w')}`]]);
+  await r.play('wins', 'w', { amount: '30', round: r.round });
+  assert.deepEqual([await byRound(50), await byId()], [[], []]);
+  await r.staff(`transactions/${body.id}/void`);
+  assert.deepEqual([await byRound(30), await byId()], [[], []]);
+});
+
+test('reports show what is still held of a settle and its wins', async () => {
+  const r = await newRound();
+  const max_win = [{ currency: 'EUR', amount: '200' }];
+  await home.ok('operator', 'PATCH', '/v1/providers/demo', { max_win });
+  const { body } = await r.settle('1000');
+  await r.play('wins', 'w1', { amount: '100', round: r.round });
+  assert.deepEqual(await r.exceptions(), [['held_win', 900], ['unmatched_settle', 900]]);
+  assert.equal(+(await r.staff(`wins/${body.id}/release`)).body.requested, 900);
+  await r.play('wins', 'w2', { amount: '950', round: r.round });
+  assert.deepEqual(await r.exceptions(), [['unmatched_settle', -50], ['held_win', 50]]);
+  const [row] = await allRows(home, 'liability');
+  assert.equal(+row.held, 50);
+});
+
+for (const [name, game] of Object.entries(GAMES)) {
+  test(`${name}: the late win succeeds after the player has spent the settle`, async () => {
+    const client = await new game.Client(home).create();
+    const staff = staffOf(client);
+    const wallet = await client.newWallet();
+    const [lost, next] = [randomUUID(), randomUUID()];
+    await game.bet(client, wallet, lost, 1000);
+    const [round] = await staff.openRounds(wallet);
+    await home.ok('platform', 'POST', `/v1/rounds/${encodeURIComponent(round)}/settle`, {
+      id: lost, provider: client.id, player: wallet.player, currency: 'EUR', amount: '30', reason: 'lost',
+    });
+    await game.bet(client, wallet, next, 100 * (await staff.net(wallet)));
+    for (const attempt of ['first', 'retry']) {
+      assert.ok(game.accepted(await game.win(client, wallet, lost, 3500)), attempt);
+      assert.equal(await staff.net(wallet), 5);
+    }
+  });
+}
+
+test('both verifiers accept the ledgers', async () => {
+  await home.ctlOk('verify');
+  await home.ctlOk('ledger', '--verify');
+});
