@@ -28,6 +28,10 @@ struct law {
 /* shards.c, resend.c: properties of law_delivery. */
 void events_across_shards(struct trial *t);
 void lost_tail(struct trial *t);
+/* settle.c: properties of law_undo, law_owed and law_delivery. */
+void undo_settle(struct trial *t);
+void wins_after_settle(struct trial *t);
+void events_after_settle(struct trial *t);
 
 extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection;
 

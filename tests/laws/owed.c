@@ -178,5 +178,6 @@ const struct law law_owed = {
     MUTANT_RECORD_REJECTION,
     {PROPERTY(rejected_win), PROPERTY(rejected_rollback), PROPERTY(rejected_payment_event),
      PROPERTY(rejected_platform_report), PROPERTY(accepted_bet_can_end),
-     PROPERTY(received_payment_is_booked), PROPERTY(other_rejections_are_final)},
+     PROPERTY(received_payment_is_booked), PROPERTY(other_rejections_are_final),
+     PROPERTY(wins_after_settle)},
 };

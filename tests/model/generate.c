@@ -182,6 +182,7 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_WIN_RELEASE, g->staff, generator_review},
         {COMMAND_VOID, g->staff, generator_review},
         {COMMAND_ROUND_VOID, g->staff / (g->tight ? 6 : 3), generator_round_close},
+        {COMMAND_SETTLE, g->level_3 ? g->staff : 0, generator_settle},
         {COMMAND_PLAY, g->plays, generator_play},
         {COMMAND_GRANT, g->plays / 25, generator_grant},
         {COMMAND_PAYMENT, g->payments, generator_payment},
@@ -216,6 +217,7 @@ void generator_command(struct generator *g, struct command *c)
     c->type = kinds[i].type;
     kinds[i].make(g, c);
     generator_extend(g, c);
+    generator_aim_at_settle(g, c);
     name_own_gateway(c);
     generator_actor(g, c);
     if (c->type <= COMMAND_ROLLBACK || c->type == COMMAND_ATOMIC) {

@@ -122,6 +122,7 @@ void generator_action(struct generator *g, struct command *c);
 bool generator_upgrade(struct generator *g, size_t step, struct command *c);
 void generator_chargeback(struct generator *g, struct command *c); /* or refund */
 void generator_reversal(struct generator *g, struct command *c);
+void generator_by_staff(struct generator *g, struct command *c);   /* principal, key and reason */
 void generator_correction(struct generator *g, struct command *c); /* or opening balance */
 void generator_review(struct generator *g, struct command *c);     /* void or release */
 /* Changes a provider's shortfall, settlement and max_win, or a player's limits and time zone. */
@@ -130,6 +131,11 @@ void generator_pressure(struct generator *g, struct command *c);
 void generator_extend(struct generator *g, struct command *c);
 /* The gateway or one of the platforms. */
 struct slice generator_reporter(struct generator *g, struct slice gateway);
+
+/* level3/generate_settle.c */
+void generator_settle(struct generator *g, struct command *c);
+/* Now and then directs a new command at a recent settle, or gives it an if_seq. */
+void generator_aim_at_settle(struct generator *g, struct command *c);
 
 /* level3/generate.c: in a tight episode, these aim a new command at the model's state. */
 void generator_steer_balance(struct generator *g, struct command *correction);

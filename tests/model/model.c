@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
+#include "tests/model/level3/rules.h"
 #include "tests/model/reopening/rules.h"
 
 /* The bytes that an object had before it was changed. */
@@ -308,6 +309,9 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_CORRECTION:
     case COMMAND_OPENING_BALANCE:
         model_money(m, c, o);
+        break;
+    case COMMAND_SETTLE:
+        model_settle(m, c, o);
         break;
     case COMMAND_REVERSAL:
         model_reversal(m, c, o);

@@ -90,8 +90,11 @@ struct m_note {
     bool inherited;          /* a record whose round or game is not the command's */
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     bool is_fee;
-    int64_t fee_minor; /* of a credit: what it paid of fees that protection would have stopped */
-    bool is_transfer;  /* between shards */
+    int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
+    uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
+    int64_t prepaid_minor; /* of such a win: what the settle had made available */
+    int64_t lost_minor;    /* how much such a record lowered the player's unheld money */
+    bool is_transfer;      /* between shards */
     uint32_t day;
     struct reached_limit limit;
     uint32_t periods[LIMIT_PERIODS]; /* the first local day of each limit period that counts it */
@@ -328,6 +331,9 @@ struct deed {
     bool reinstates;
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */
+    uint64_t settle_seq;  /* these two as in m_note */
+    int64_t prepaid_minor;
+    bool is_held; /* with settle_seq, where review_minor does not tell */
     struct reached_limit limit;
 };
 

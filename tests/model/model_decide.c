@@ -299,7 +299,8 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
             return VERDICT_LIMIT_REACHED;
         }
     }
-    return model_pay(m, d);
+    verdict = model_pay(m, d);
+    return verdict == VERDICT_APPLIED && c->type == COMMAND_WIN ? model_replace(m, d) : verdict;
 }
 
 enum verdict model_pay(struct model *m, struct deed *d)

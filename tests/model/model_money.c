@@ -182,6 +182,7 @@ enum verdict model_named(struct model *m, struct deed *d)
         }
         d->currency = r->currency;
         d->scale = model_currency(m, r->currency)->scale;
+        return model_guard(m, c, c->player, c->round);
     }
     return VERDICT_APPLIED;
 }
@@ -204,6 +205,10 @@ static void move_money(struct model *m, const struct deed *d, struct record *r)
         from->used = to->used = true;
         r->postings[r->n_postings++] =
             (struct posting){v->debit, v->credit, v->amount, from->minor, to->minor};
+        if (d->settle_seq != 0 && v->debit.kind == d->credit.kind &&
+            v->credit.kind == d->debit.kind) {
+            continue; /* the provisional win */
+        }
         if ((v->debit.kind == ACCOUNT_PLAYER && v->credit.kind != ACCOUNT_DEBT) ||
             (v->credit.kind == ACCOUNT_PLAYER && v->debit.kind != ACCOUNT_DEBT) ||
             r->type == COMMAND_UNALLOCATED) {
@@ -275,8 +280,25 @@ static void hold(struct model *m, const struct deed *d)
     };
 }
 
+static wide_sum unheld(struct model *m, const struct deed *d)
+{
+    const struct m_account *account = model_account(m, player_account(d->c->player), d->currency);
+
+    return account->minor - account->review_minor - model_debt(m, d->c->player, d->currency);
+}
+
+static void note_settle(struct model *m, const struct deed *d, wide_sum unheld_before)
+{
+    struct m_note *note = &m->notes[m->seq - 1];
+
+    note->settle_seq = d->settle_seq;
+    note->prepaid_minor = d->prepaid_minor;
+    note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
+}
+
 void model_write_down(struct model *m, struct deed *d, enum verdict verdict, struct outcome *o)
 {
+    wide_sum unheld_before = unheld(m, d);
     const struct command *c = d->c;
     struct record r = {
         .type = c->type,
@@ -296,7 +318,8 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .gateway = c->gateway,
         .debit = d->debit,
         .credit = d->credit,
-        .held = verdict == VERDICT_APPLIED && d->review_minor > 0,
+        .held =
+            verdict == VERDICT_APPLIED && (d->settle_seq != 0 ? d->is_held : d->review_minor > 0),
         .reinstates = d->reinstates,
         .actor = d->actor,
         .key = c->key,
@@ -321,6 +344,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
     m->notes[r.seq - 1].deposit_seq = d->deposit_seq;
     m->notes[r.seq - 1].subject_seq = d->subject_seq;
     if (verdict == VERDICT_APPLIED) {
+        note_settle(m, d, unheld_before);
         model_note_usage(m);
     }
     m->notes[r.seq - 1].inherited =

@@ -79,6 +79,7 @@ static bool shares_period(struct model *m, const struct record *original, enum l
     uint32_t by_date = model_period(zone_rules_day(zone, original->at_ms), period);
     uint64_t seq = counted_with(m, original);
 
+    seq = seq == 0 && m->notes[m->seq - 1].settle_seq != 0 ? original->seq : seq;
     if (!m->level_3) {
         return by_date == now;
     }
@@ -119,6 +120,7 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     const struct record *subject = note->subject_seq == 0 ? r : &m->records[note->subject_seq - 1];
     bool is_stake = subject->debit.kind == ACCOUNT_PLAYER;
     bool is_play = subject->type == COMMAND_BET || subject->type == COMMAND_WIN ||
+                   subject->type == COMMAND_SETTLE ||
                    (subject->type == COMMAND_ADJUST && !is_old(m, subject->seq));
 
     if (kind == LIMIT_DEPOSIT) {
@@ -128,8 +130,11 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
         (kind == LIMIT_STAKE && (!is_stake || note->is_fee))) {
         return 0;
     }
+    if (note->settle_seq != 0) {
+        return r == subject || (note->undoes_in & 1U << period) != 0 ? note->lost_minor : 0;
+    }
     if (counted_with(m, subject) == r->seq) {
-        return is_stake ? subject->amount_minor : -subject->amount_minor;
+        return is_stake ? subject->amount_minor : -r->requested_minor;
     }
     if ((note->undoes_in & 1U << period) == 0) {
         return 0;

@@ -89,6 +89,9 @@ static void say_money(FILE *out, const struct command *c)
     if (c->win_kind != WIN_PLAIN) {
         fprintf(out, " kind %s", win_kind_name(c->win_kind));
     }
+    if (c->if_seq != 0) {
+        fprintf(out, " if_seq %llu", (unsigned long long)c->if_seq);
+    }
     if (c->expires_s != 0) {
         fprintf(out, " expires %u s", c->expires_s);
     }
@@ -192,7 +195,7 @@ static void say_level_2(FILE *out, const struct command *c)
 
 void say_command(FILE *out, const struct command *c)
 {
-    if (c->type <= COMMAND_ROUND_VOID) {
+    if (c->type <= COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) {
         say_money(out, c);
     } else if (c->type <= COMMAND_GRANT) {
         say_dialect(out, c);

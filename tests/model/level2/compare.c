@@ -4,7 +4,7 @@
 #include <inttypes.h>
 
 #include "cluster-config/verify/ledger_verify.h"
-#include "tests/model/level2/rules.h"
+#include "tests/model/level3/rules.h"
 
 static bool has_ended(struct model *m, const struct record *r, const char *how)
 {
@@ -17,7 +17,7 @@ static bool has_ended(struct model *m, const struct record *r, const char *how)
 static enum item_state state_in(struct model *m, enum list_kind kind, const struct record *r)
 {
     if (kind == LIST_HELD_WINS && r->held) {
-        if (model_win_is_held(m, r)) {
+        if (model_under_review(m, r) > 0) {
             return ITEM_HELD;
         }
         return transaction_of(m, r)->rolled_by != 0 ? ITEM_VOIDED : ITEM_RELEASED;

@@ -28,7 +28,7 @@ static struct slice metadata(struct generator *g)
                           sizeof "table\0one"};
 }
 
-static void by_staff(struct generator *g, struct command *c)
+void generator_by_staff(struct generator *g, struct command *c)
 {
     c->principal = platform(g);
     c->key = slice_of("key");
@@ -80,7 +80,7 @@ void generator_reversal(struct generator *g, struct command *c)
 
 void generator_correction(struct generator *g, struct command *c)
 {
-    by_staff(g, c);
+    generator_by_staff(g, c);
     c->id = generator_id(g);
     c->player = generator_player(g);
     c->currency = generator_currency(g);
@@ -99,7 +99,7 @@ void generator_review(struct generator *g, struct command *c)
     const struct command *original = generator_earlier(g, of_bet ? COMMAND_BET : credit);
     bool known = original != NULL && generator_percent(g, 90);
 
-    by_staff(g, c);
+    generator_by_staff(g, c);
     c->provider = known ? original->principal : generator_provider(g);
     c->original = known ? original->id : generator_id(g);
     if (generator_percent(g, 70)) {
@@ -252,7 +252,7 @@ static void extend_money(struct generator *g, struct command *c)
     } else if (c->type == COMMAND_ROUND_VOID ||
                (c->type == COMMAND_ROUND_CLOSE && generator_percent(g, 30))) {
         c->provider = c->principal;
-        by_staff(g, c);
+        generator_by_staff(g, c);
     }
 }
 

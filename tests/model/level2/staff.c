@@ -11,7 +11,8 @@ bool model_staff_known(struct model *m, const struct command *c)
 
 bool model_stands(struct model *m, const struct record *r)
 {
-    return (r->type == COMMAND_BET || r->type == COMMAND_WIN || r->held) &&
+    return (r->type == COMMAND_BET || r->type == COMMAND_WIN || r->type == COMMAND_SETTLE ||
+            r->held) &&
            r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0;
 }
 
@@ -28,11 +29,12 @@ static void release(struct model *m, const struct command *c, const struct recor
 
     if (d.own->seq != 0) {
         model_first_answer(m, d.own, c->origin, o);
-    } else if (!model_win_is_held(m, win)) {
+    } else if (model_under_review(m, win) == 0) {
         o->verdict = VERDICT_WIN_NOT_HELD;
     } else {
         d.subject_seq = win->seq;
-        d.review_minor = -win->amount_minor;
+        d.asked = model_under_review(m, win);
+        d.review_minor = -d.asked;
         model_write_down(m, &d, VERDICT_APPLIED, o);
     }
 }
@@ -48,6 +50,17 @@ static void void_one(struct model *m, const struct command *c, const struct reco
     if (d.own->seq != 0) {
         model_first_answer(m, d.own, c->origin, o);
         return;
+    }
+    if (can_void && c->type == COMMAND_VOID && c->if_seq != 0) {
+        bool in_round =
+            model_round(m, original->principal, original->player, original->round)->exists;
+
+        o->verdict = in_round || m->indexing ? model_guard(m, c, original->player, original->round)
+                     : c->if_seq == original->seq ? VERDICT_APPLIED
+                                                  : VERDICT_STALE;
+        if (o->verdict != VERDICT_APPLIED) {
+            return;
+        }
     }
     full.type = COMMAND_ROLLBACK;
     d.debit = original->credit;
@@ -82,6 +95,7 @@ struct round_void {
     const struct command *c;
     uint64_t seqs[VOID_ENTRIES_MAX];
     size_t n;
+    bool had_settle; /* its wins then go newest first */
     struct outcome last;
 };
 
@@ -98,9 +112,11 @@ static bool void_each(struct model *m, void *context)
 
     v->last.verdict = VERDICT_APPLIED;
     for (size_t i = 0; i < 2 * v->n && v->last.verdict == VERDICT_APPLIED; i++) {
-        const struct record *r = &m->records[v->seqs[i < v->n ? i : i - v->n] - 1];
+        size_t of_wins = v->had_settle ? 2 * v->n - 1 - i : i - v->n;
+        const struct record *r = &m->records[v->seqs[i < v->n ? i : of_wins] - 1];
+        bool is_win = r->type == COMMAND_WIN || r->type == COMMAND_SETTLE;
 
-        if (r->type == (i < v->n ? COMMAND_BET : COMMAND_WIN) && model_stands(m, r)) {
+        if ((i < v->n ? r->type == COMMAND_BET : is_win) && model_stands(m, r)) {
             void_one(m, v->c, r, &v->last);
         }
     }
@@ -123,6 +139,7 @@ enum verdict model_void_round(struct model *m, const struct command *c)
                 return VERDICT_ROUND_TOO_LARGE;
             }
             v.seqs[v.n++] = r->seq;
+            v.had_settle |= r->type == COMMAND_SETTLE;
         }
     }
     mark = model_try(m);

@@ -68,7 +68,7 @@ void generator_aim_review(struct generator *g, struct command *c)
 
         if (r->held && model_stands(m, r) && generator_percent(g, 30)) {
             c->provider = r->principal;
-            c->original = r->id;
+            c->original = generator_bytes(g, r->id.base, r->id.len);
             c->player = r->player;
             return;
         }

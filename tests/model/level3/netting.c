@@ -4,17 +4,24 @@
 enum verdict model_take_credit(struct model *m, struct deed *d, const struct record *credit,
                                int64_t minor)
 {
+    int64_t repaid = minor - smaller(minor, m->notes[credit->seq - 1].available_minor);
+
+    return model_take(m, d, (struct m_claim){credit->seq, minor, repaid, 0});
+}
+
+enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim)
+{
     const struct command *c = d->c;
     enum shortfall policy =
         m->call.has_waiver ? SHORTFALL_DEBT : model_principal(m, c->principal)->policy.shortfall;
     wide_sum *uncovered = &model_currency(m, d->currency)->uncovered_minor;
-    int64_t repaid = minor - smaller(minor, m->notes[credit->seq - 1].available_minor);
+    int64_t minor = claim.owed_minor, repaid = claim.repaid_minor;
     int64_t paid = smaller(minor, model_available(m, c->player, d->currency));
     int64_t lost = policy == SHORTFALL_DEBT ? 0 : minor - paid - smaller(minor - paid, repaid);
     enum verdict verdict;
 
     if (m->call.netting == NETTING_TRIAL) {
-        *uncovered -= credit->seq <= m->call.seq_before ? repaid : 0;
+        *uncovered -= claim.credit_seq <= m->call.seq_before ? repaid : 0;
         lost = 0;
     } else if (m->call.netting == NETTING_KNOWN && policy != SHORTFALL_DEBT) {
         lost = *uncovered < minor - paid ? (int64_t)*uncovered : minor - paid;
@@ -23,10 +30,10 @@ enum verdict model_take_credit(struct model *m, struct deed *d, const struct rec
     if (lost > 0 && (policy == SHORTFALL_REJECT || m->phase != CLUSTER_OPEN)) {
         return VERDICT_INSUFFICIENT_FUNDS;
     }
-    model_move(m, d, d->debit, d->credit, paid);
+    model_move(m, d, d->debit, d->credit, paid + claim.covered_minor);
     verdict =
         model_move(m, d, (struct account){ACCOUNT_DEBT, c->player}, d->credit, minor - paid - lost);
-    model_move(m, d, shortfall_account(), d->credit, d->asked - minor + lost);
+    model_move(m, d, shortfall_account(), d->credit, d->asked - claim.covered_minor - minor + lost);
     return verdict;
 }
 

@@ -63,6 +63,21 @@ static bool has_early_win(struct model *m, const struct record *bet)
     return false;
 }
 
+bool model_had_early_win(struct model *m, const struct record *bet)
+{
+    for (const struct record *r = older_than(m, bet); r != NULL && !is_old(m, r->seq);
+         r = older_than(m, r)) {
+        if (r->verdict == VERDICT_APPLIED && model_bet_of(m, r) == bet) {
+            uint64_t rolled_by = transaction_of(m, r)->rolled_by;
+
+            if (rolled_by == 0 || rolled_by > bet->seq) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static bool settles(struct slice bet, enum win_kind kind)
 {
     return bet.len > 0 || kind == WIN_PLAIN || kind == WIN_FREESPIN;
@@ -113,7 +128,7 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
             leg.stake_minor += model_stands(m, r) ? r->amount_minor : 0;
             leg.gross_minor += r->amount_minor;
             leg.settled |= has_early_win(m, r);
-        } else if (r->type == COMMAND_WIN) {
+        } else if (r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) {
             leg.settled |= settles(r->bet, r->win_kind) && model_stands(m, r);
         }
     }

@@ -54,12 +54,34 @@ enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct r
 /* Plans to take back what `credit` gave the player, under the provider's shortfall policy. */
 enum verdict model_take_credit(struct model *m, struct deed *d, const struct record *credit,
                                int64_t minor);
+struct m_claim {
+    uint64_t credit_seq;
+    int64_t owed_minor, repaid_minor;
+    int64_t covered_minor; /* paid without available money */
+};
+enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim);
 /* Runs the steps of one operation, which return false at a rejection and undo nothing. From level 3
  * on, they first run as a trial that finds the net shortage. */
 bool model_net(struct model *m, struct slice player, bool (*steps)(struct model *m, void *context),
                void *context);
 
+/* settle.c */
+void model_settle(struct model *m, const struct command *c, struct outcome *o);
+/* Applied, or why c may not act on this round of its provider. */
+enum verdict model_guard(struct model *m, const struct command *c, struct slice player,
+                         struct slice round);
+/* What the wins other than `without` leave of a settle. Both may be NULL. */
+int64_t model_unreplaced(struct model *m, const struct record *settle,
+                         const struct record *without);
+int64_t model_under_review(struct model *m, const struct record *r);
+/* After a win's own move. */
+enum verdict model_replace(struct model *m, struct deed *d);
+/* Plans the reversal of a settle, or of a win that followed one. */
+enum verdict model_undo_settled(struct model *m, struct deed *d, const struct record *original);
+
 /* rounds.c */
+/* Whether a win that overtook the bet stood when the bet arrived. */
+bool model_had_early_win(struct model *m, const struct record *bet);
 /* The applied bet of the same player and currency that a win names, or NULL. */
 const struct record *model_named_bet(struct model *m, const struct command *win);
 const struct record *model_bet_of(struct model *m, const struct record *win);

@@ -33,6 +33,9 @@ enum verdict model_undo_win(struct model *m, struct deed *d, const struct record
 {
     uint64_t seq = win->held ? model_end(m, win, "release")->transaction.seq : win->seq;
 
+    if (win->type == COMMAND_SETTLE || m->notes[win->seq - 1].settle_seq != 0) {
+        return model_undo_settled(m, d, win);
+    }
     if (seq == 0) {
         d->review_minor = -d->asked;
         return model_move(m, d, d->debit, d->credit, d->asked);

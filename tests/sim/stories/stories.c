@@ -125,8 +125,8 @@ static void begin_story(struct world *w, unsigned number)
     struct tracked t = {.kind = kinds[random_below(&w->random, sizeof kinds / sizeof kinds[0])]};
     struct story *s = &t.story;
 
-    if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 200)) {
-        t.kind = &story_handover;
+    if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 350)) {
+        t.kind = random_chance(&w->random, 500) ? &story_handover : &story_settle;
     }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     s->variant = random_chance(&w->random, 500);
@@ -136,6 +136,7 @@ static void begin_story(struct world *w, unsigned number)
         snprintf(s->ids[i], sizeof s->ids[i], "story%u.%u", number, i);
         s->slots[i].amount_minor = (int64_t)random_between(&w->random, 1, STORY_AMOUNT_MAX);
     }
+    snprintf(s->settle_id, sizeof s->settle_id, "%s:settle", s->ids[1]);
     bytes_append(&w->stories->tracked, &t, sizeof t);
 }
 
@@ -281,8 +282,9 @@ static void check_command(struct world *w, struct node *n, const struct request 
     struct turn t = {s, machine_feature_level(n->machine),
                      ledger_position(w->check->rules, s->player, o->at_ms),
                      w->stories->map_origin != 0, w->stories->map_origin == c->origin};
-    /* A round void waits for the index of what was recorded at level 1. */
-    bool waits = c->type == COMMAND_ROUND_VOID && o->verdict == VERDICT_INDEXING;
+    /* These wait for the index of what was recorded at level 1. */
+    bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
+                 o->verdict == VERDICT_INDEXING;
     enum verdict expected = waits                ? VERDICT_INDEXING
                             : lacks_claim(&t, c) ? VERDICT_UNCLAIMED
                                                  : tracked->kind->decide(&t, r->message);
@@ -316,6 +318,7 @@ static void check_command(struct world *w, struct node *n, const struct request 
     w->counts[COUNT_PLAY] += booked && c->type == COMMAND_PLAY;
     w->counts[COUNT_PAYMENT_EVENT] += booked && c->type == COMMAND_PAYMENT;
     w->counts[COUNT_ROUND_VOID] += booked && c->type == COMMAND_ROUND_VOID;
+    w->counts[COUNT_SETTLE] += booked && c->type == COMMAND_SETTLE;
     w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
 }
 

@@ -21,10 +21,12 @@ struct slot {
     bool from_house;            /* a refund or dispute of an unallocated payment */
     bool has_outcome, ended;    /* a dispute: the gateway has said; it is reversed for good */
     int64_t returned_minor;     /* of a refund or dispute */
+    int64_t prepaid_minor;      /* of a win: what a settle had made available */
 };
 
 struct story {
     char name[STORY_NAME_MAX], ids[STORY_SLOTS][STORY_NAME_MAX], player_name[STORY_NAME_MAX];
+    char settle_id[STORY_NAME_MAX + 8]; /* what a settle in slot 1 is recorded as */
     uint32_t player;
     bool variant; /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
@@ -54,7 +56,7 @@ struct story_kind {
 };
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
-    story_handover;
+    story_handover, story_settle;
 
 /* Sets the id, player, currency and amount of the slot's transaction. */
 void story_write_money(const struct story *s, unsigned slot, struct command *c);

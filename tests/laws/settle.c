@@ -1,0 +1,142 @@
+/* The laws for a missing win that staff have paid. Its round r may be from level 2. */
+#include <sys/param.h>
+
+#include "tests/laws/laws.h"
+
+enum { WINS_MAX = 3 };
+
+/* Bets and settles. *before is from between the two. Returns the amount in minor units, or 0. */
+static int64_t settle(struct trial *t, struct books *before)
+{
+    unsigned stake = any_amount(t), amount = any_amount(t);
+
+    if (!deliver(t, bet(t, any_route(t), "b", stake, "round r"))) {
+        return 0;
+    }
+    optional(t, "{close c game ann r||}");
+    history(t, 3);
+    upgrade(t);
+    *before = books_now(t);
+    bool paid = submit(
+        t, "do office settle id=m provider=game player=ann currency=@ amount=%u round=r reason=x",
+        amount);
+
+    expect(t, paid, "a missing win can be paid, whatever the player's status");
+    return paid ? amount * minor_per_unit(t) : 0;
+}
+
+static struct text late_win(struct trial *t, const char *id, unsigned amount)
+{
+    /* Exception: under `once`, a bet takes one win. */
+    bool names_bet = policy_of(t, "game").settlement != SETTLEMENT_ONCE || id[1] == '0';
+
+    return names_bet && one_in(t, 2)
+               ? win(t, any_route(t), id, amount, "{round r|round q|}", "bet b")
+               : win(t, any_route(t), id, amount, "round r", "");
+}
+
+static void release_and_spend(struct trial *t)
+{
+    sometimes(t, one_in(t, 2) && deliver(t, release(t, "m:settle")), "a settle is released");
+    if (one_in(t, 2)) {
+        spend(t);
+    }
+}
+
+/* Law 1, and law 2 for the round void. */
+void undo_settle(struct trial *t)
+{
+    struct books before;
+    bool whole_round = one_in(t, 2);
+
+    if (settle(t, &before) == 0) {
+        return;
+    }
+    optional(t, "{%s|}", release(t, "m:settle").chars);
+    unsigned n = chance_below(&t->chance, WINS_MAX + 1), start = t->n_lines;
+
+    if (whole_round) { /* the same as without the settle */
+        for (unsigned i = 0; i < n; i++) {
+            deliver(t, late_win(t, expand(t, "w%u", i).chars, any_amount(t)));
+        }
+        expect(t, deliver(t, round_void(t)), "the round can be voided");
+        struct books after = books_now(t);
+
+        forget(t, start, t->n_lines);
+        deliver(t, staff_void(t, "m:settle"));
+        deliver(t, round_void(t));
+        expect_books(t, &after, EVERYTHING);
+        return;
+    }
+    expect(t, deliver(t, staff_void(t, "m:settle")), "the settle can be voided");
+    expect_books(t, &before, EVERYTHING);
+}
+
+/* Laws 1, 2, 4 and 5: each later win succeeds, adds only its excess, and can be undone. */
+void wins_after_settle(struct trial *t)
+{
+    struct books before;
+    int64_t left = settle(t, &before);
+
+    for (unsigned i = 0, n = left == 0 ? 0 : WINS_MAX; i < n; i++) {
+        struct text id = expand(t, "w%u", i);
+        unsigned amount = one_in(t, 8) ? 0 : any_amount(t);
+        int64_t minor = amount * minor_per_unit(t), excess = MAX(minor - left, 0);
+
+        release_and_spend(t);
+        history(t, 2);
+        before = books_now(t);
+        expect(t, deliver(t, late_win(t, id.chars, amount)), "the provider's win succeeds");
+        expect(t, rise(t, &before, NET) == excess, "a win adds what it does not replace");
+        expect(t, rise(t, &before, DEBT) <= 0 && rise(t, &before, SHORTFALL) == 0,
+               "a replacement leaves neither debt nor a shortfall");
+        expect(t, rise(t, &before, LOST) == rise(t, &before, HELD_WINS) - excess,
+               "only what becomes available lowers the loss");
+        sometimes(t, minor > excess && before.of[AVAILABLE] == 0, "a spent settle is replaced");
+        sometimes(t, rise(t, &before, HELD_WINS) < 0, "a held settle is replaced");
+        if (one_in(t, 2)) {
+            left -= minor - excess;
+            continue;
+        }
+        optional(t, "{%s|}", release(t, id.chars).chars);
+        expect(t, deliver(t, rollback(t, any_route(t), expand(t, "u%u", i).chars, id.chars)),
+               "the rollback succeeds");
+        expect_books(t, &before, EVERYTHING);
+    }
+}
+
+/* Law 3. Under `debt`, so that no order leaves the house with a share. */
+void events_after_settle(struct trial *t)
+{
+    struct text events[2 * WINS_MAX + 2];
+    struct books before;
+    int64_t settled = settle(t, &before), won = 0;
+    unsigned n = 0;
+
+    if (settled == 0) {
+        return;
+    }
+    submit(t, "policy provider game shortfall debt");
+    for (unsigned i = 0; i < WINS_MAX; i++) {
+        struct text id = expand(t, "w%u", i);
+        unsigned amount = any_amount(t);
+
+        events[n++] = late_win(t, id.chars, amount);
+        if (one_in(t, 2)) {
+            events[n++] = rollback(t, any_route(t), expand(t, "u%u", i).chars, id.chars);
+        } else {
+            won += amount * minor_per_unit(t);
+        }
+    }
+    events[n++] = release(t, "m:settle");
+    if (one_in(t, 3)) {
+        events[n++] = staff_void(t, "m:settle");
+        settled = 0;
+    }
+    shuffle(t, events, n);
+    for (unsigned i = 0; i < 2 * n; i++) {
+        deliver(t, events[i % n]);
+    }
+    expect(t, rise(t, &before, NET) == MAX(settled, won),
+           "the player has the larger of the settle and the wins");
+}

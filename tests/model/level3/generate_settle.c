@@ -1,0 +1,65 @@
+/* Settles, and the commands that meet them. Only a tight episode knows the seqs. */
+#include "tests/model/generate.h"
+
+#include "tests/model/level3/rules.h"
+
+void generator_settle(struct generator *g, struct command *c)
+{
+    const struct command *bet = generator_earlier(g, COMMAND_BET);
+
+    generator_round_close(g, c);
+    c->currency = bet != NULL ? bet->currency : generator_currency(g);
+    c->amount = generator_amount(g);
+    c->id.len = c->id.len < SETTLE_ID_MAX ? c->id.len : SETTLE_ID_MAX;
+    c->provider = c->principal;
+    generator_by_staff(g, c);
+}
+
+static const struct record *recent_settle(struct generator *g)
+{
+    struct model *m = &g->model;
+
+    for (uint64_t seq = m->seq; seq > 0 && seq + 200 > m->seq; seq--) {
+        const struct record *r = &m->records[seq - 1];
+
+        if (r->type == COMMAND_SETTLE && model_stands(m, r) && generator_percent(g, 60)) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+/* Mostly the newest record under the round's name. */
+static uint64_t seen_seq(struct generator *g, struct slice player, struct slice round)
+{
+    const struct record *r = newest_of(&g->model, player);
+
+    while (r != NULL && generator_percent(g, 98) &&
+           (!slice_equal(r->round, round) || generator_percent(g, 20))) {
+        r = older_than(&g->model, r);
+    }
+    return r == NULL ? 0 : r->seq;
+}
+
+void generator_aim_at_settle(struct generator *g, struct command *c)
+{
+    if (!g->tight || !g->level_3) {
+        return;
+    }
+    const struct record *settle = generator_percent(g, 20) ? recent_settle(g) : NULL;
+
+    if (settle != NULL && c->type == COMMAND_WIN) {
+        c->principal = settle->principal;
+        c->player = settle->player;
+        c->currency = settle->currency;
+        c->round = settle->round;
+    } else if (settle != NULL && (c->type == COMMAND_VOID || c->type == COMMAND_WIN_RELEASE)) {
+        c->provider = settle->principal;
+        c->player = settle->player;
+        c->original = generator_bytes(g, settle->id.base, settle->id.len);
+        c->if_seq = c->type == COMMAND_VOID ? seen_seq(g, c->player, settle->round) : 0;
+    }
+    if ((c->type == COMMAND_SETTLE || ends_round(c->type)) && generator_percent(g, 60)) {
+        c->if_seq = seen_seq(g, c->player, c->round);
+    }
+}

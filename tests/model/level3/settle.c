@@ -1,0 +1,252 @@
+/* A missing win that staff pay, the wins that replace it, and if_seq. */
+#include "tests/model/level3/rules.h"
+
+static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
+{
+    return r != NULL && slice_equal(r->round, round) && slice_equal(record_provider(r), provider);
+}
+
+static const struct record *standing_settle(struct model *m, const struct command *c,
+                                            struct slice round)
+{
+    for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
+         r = older_than(m, r)) {
+        if (r->type == COMMAND_SETTLE && is_of_round(r, provider_of(c), round) &&
+            slice_equal(r->currency, c->currency) && model_stands(m, r)) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+int64_t model_unreplaced(struct model *m, const struct record *settle, const struct record *without)
+{
+    int64_t left = settle != NULL && model_stands(m, settle) ? settle->amount_minor : 0;
+
+    for (const struct record *r = left == 0 ? NULL : newest_of(m, settle->player);
+         left > 0 && r->seq > settle->seq; r = older_than(m, r)) {
+        if (r != without && r->type == COMMAND_WIN && model_stands(m, r) &&
+            m->notes[r->seq - 1].settle_seq == settle->seq) {
+            left -= smaller(left, r->amount_minor);
+        }
+    }
+    return left;
+}
+
+int64_t model_under_review(struct model *m, const struct record *r)
+{
+    if (!model_win_is_held(m, r)) {
+        return 0;
+    }
+    return r->type == COMMAND_SETTLE ? model_unreplaced(m, r, NULL)
+                                     : r->amount_minor - m->notes[r->seq - 1].prepaid_minor;
+}
+
+/* --- if_seq --- */
+
+/* Whether an applied record of another round pays a bet of this one, or touches its settle. */
+static bool reaches_round(struct model *m, const struct record *r, struct slice provider,
+                          struct slice round)
+{
+    uint64_t seq = m->notes[r->seq - 1].settle_seq;
+    const struct record *settle = seq == 0 ? NULL : &m->records[seq - 1];
+    const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
+
+    if (r->verdict != VERDICT_APPLIED || is_old(m, r->seq) || is_of_round(r, provider, round)) {
+        return false;
+    }
+    if (is_of_round(settle, provider, round)) {
+        uint64_t voided_by = transaction_of(m, settle)->rolled_by;
+
+        return voided_by == 0 || voided_by > r->seq;
+    }
+    return is_of_round(bet, provider, round) && bet->seq < r->seq;
+}
+
+static bool shows_in_round(struct model *m, const struct record *r, struct slice round)
+{
+    uint64_t subject = m->notes[r->seq - 1].subject_seq;
+
+    return slice_equal(r->round, round) ||
+           (r->round.len == 0 && subject != 0 && slice_equal(m->records[subject - 1].round, round));
+}
+
+static bool is_stale(struct model *m, uint64_t seen, struct slice provider, struct slice player,
+                     struct slice name)
+{
+    const struct m_round *round = model_round(m, provider, player, name);
+    uint64_t closed_by = round->closed ? round->closed_by : 0;
+    bool known = seen == closed_by;
+
+    for (const struct record *r = newest_of(m, player); r != NULL && r->seq >= seen;
+         r = older_than(m, r)) {
+        bool reaches = reaches_round(m, r, provider, name);
+
+        if (r->seq == seen) {
+            known |= reaches || shows_in_round(m, r, name);
+        } else if (reaches || (r->verdict == VERDICT_APPLIED && slice_equal(r->round, name) &&
+                               slice_equal(r->principal, provider))) {
+            return true;
+        }
+    }
+    return !known || closed_by > seen;
+}
+
+static bool has_paid_win(struct model *m, const struct command *c)
+{
+    for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
+        bool paid = r->type == COMMAND_WIN && r->amount_minor > 0 && model_stands(m, r);
+
+        if (reaches_round(m, r, c->provider, c->round) ||
+            (is_of_round(r, c->provider, c->round) &&
+             (paid || (r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED &&
+                       model_had_early_win(m, r))))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum verdict model_guard(struct model *m, const struct command *c, struct slice player,
+                         struct slice round)
+{
+    if (c->if_seq == 0 && c->type != COMMAND_SETTLE) {
+        return VERDICT_APPLIED;
+    }
+    if (m->indexing) {
+        return VERDICT_INDEXING;
+    }
+    return (c->if_seq == 0 ? has_paid_win(m, c)
+                           : is_stale(m, c->if_seq, provider_of(c), player, round))
+               ? VERDICT_STALE
+               : VERDICT_APPLIED;
+}
+
+/* --- settling --- */
+
+static enum verdict decide(struct model *m, struct deed *d, const struct command *c)
+{
+    const struct m_round *round = model_round(m, c->provider, c->player, c->round);
+    bool may_hold = model_allows_currency(model_player(m, c->player), c->currency) ||
+                    model_account(m, player_account(c->player), c->currency)->used;
+    enum verdict verdict;
+
+    if (!round->exists) {
+        return VERDICT_UNKNOWN_ROUND;
+    }
+    if (!slice_equal(round->currency, c->currency) || !may_hold) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    if (round->voided) {
+        return VERDICT_ROUND_CLOSED;
+    }
+    if (standing_settle(m, c, c->round) != NULL) {
+        return VERDICT_SETTLE_STANDS;
+    }
+    for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
+        if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, c->provider) &&
+            slice_equal(r->round, c->round)) {
+            d->game = r->game;
+        }
+    }
+    d->review_minor = model_above_max_win(m, d->c, d->asked) ? d->asked : 0;
+    verdict = model_guard(m, c, c->player, c->round);
+    return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
+}
+
+void model_settle(struct model *m, const struct command *c, struct outcome *o)
+{
+    const struct record named = {.principal = c->provider, .player = c->player, .id = c->id};
+    struct command full;
+    struct deed d = {.c = c,
+                     .debit = {ACCOUNT_PROVIDER, c->provider},
+                     .credit = player_account(c->player),
+                     .actor = c->principal};
+
+    if (!model_staff_known(m, c)) {
+        o->verdict = VERDICT_UNKNOWN_PROVIDER;
+        return;
+    }
+    memcpy(&full, c, offsetof(struct command, currencies)); /* a script keeps no unused lists */
+    full.principal = c->provider;
+    full.id = slice_of(model_end(m, &named, "settle")->id);
+    d.own = model_transaction(m, c->provider, c->player, full.id);
+    if (d.own->seq != 0) {
+        full.game = m->records[d.own->seq - 1].game;
+        model_again(m, d.own, &full, o);
+        return;
+    }
+    o->verdict = model_named(m, &d);
+    d.c = &full;
+    if (o->verdict == VERDICT_APPLIED) {
+        o->verdict = decide(m, &d, c);
+    }
+    if (o->verdict == VERDICT_APPLIED) {
+        model_write_down(m, &d, VERDICT_APPLIED, o);
+    }
+}
+
+/* --- replacing and undoing --- */
+
+enum verdict model_replace(struct model *m, struct deed *d)
+{
+    const struct command *c = d->c;
+    const struct record *bet = model_named_bet(m, c);
+    const struct record *settle = bet == NULL ? NULL : standing_settle(m, c, bet->round);
+    const struct record *of_own_round = standing_settle(m, c, c->round);
+
+    if (of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
+        settle = of_own_round;
+    }
+    if (settle == NULL) {
+        return VERDICT_APPLIED;
+    }
+    int64_t replaced = smaller(d->asked, model_unreplaced(m, settle, NULL));
+
+    d->settle_seq = settle->seq;
+    d->prepaid_minor = model_win_is_held(m, settle) ? 0 : replaced;
+    d->is_held = d->review_minor > d->prepaid_minor;
+    d->review_minor = (d->is_held ? d->asked : d->prepaid_minor) - replaced;
+    return model_move(m, d, d->credit, d->debit, replaced);
+}
+
+/* The debt that a win or settle repaid when it became available. */
+static int64_t repaid_by(struct model *m, const struct record *r)
+{
+    uint64_t seq = r->held ? model_end(m, r, "release")->transaction.seq : r->seq;
+
+    if (seq == 0) {
+        return 0;
+    }
+    int64_t paid = m->records[seq - 1].requested_minor - m->notes[seq - 1].prepaid_minor;
+
+    return paid - smaller(paid, m->notes[seq - 1].available_minor);
+}
+
+enum verdict model_undo_settled(struct model *m, struct deed *d, const struct record *original)
+{
+    const struct m_note *note = &m->notes[original->seq - 1];
+    bool voids = original->type == COMMAND_SETTLE;
+    const struct record *settle = voids ? original : &m->records[note->settle_seq - 1];
+    int64_t left = model_unreplaced(m, settle, NULL);
+    int64_t restored = voids ? 0 : model_unreplaced(m, settle, original) - left;
+
+    d->asked = voids ? left : d->asked;
+    d->settle_seq = settle->seq;
+    d->review_minor =
+        (model_win_is_held(m, settle) ? restored : 0) - model_under_review(m, original);
+
+    int64_t owed = d->asked - restored + d->review_minor;
+
+    owed = owed > 0 ? owed : 0;
+    int64_t own = voids || model_win_is_held(m, original)
+                      ? 0
+                      : smaller(owed, original->amount_minor - note->prepaid_minor);
+    int64_t repaid =
+        smaller(own, repaid_by(m, original)) + smaller(owed - own, repaid_by(m, settle));
+    enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
+
+    return verdict != VERDICT_APPLIED
+               ? verdict
+               : model_take(m, d, (struct m_claim){original->seq, owed, repaid, d->asked - owed});
+}

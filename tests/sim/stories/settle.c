@@ -1,0 +1,135 @@
+/* A round whose win staff pay, before or after the provider's two partial wins arrive. */
+#include "tests/sim/stories/story.h"
+
+enum { BET, SETTLE, WIN, LAST_WIN, UNDO_WIN };
+
+static const struct message {
+    enum command_type type;
+    unsigned slot;
+} messages[] = {
+    {COMMAND_BET, BET},       {COMMAND_SETTLE, SETTLE},     {COMMAND_WIN, WIN},
+    {COMMAND_PLAY, LAST_WIN}, {COMMAND_ROLLBACK, UNDO_WIN}, {COMMAND_WIN_RELEASE, SETTLE},
+    {COMMAND_VOID, SETTLE},
+};
+
+static void write_message(const struct story *s, unsigned number, struct command *c,
+                          struct bytes *payload)
+{
+    struct message m = messages[number];
+
+    c->type = m.type;
+    c->principal = slice_of(SIM_DIALECT_PROVIDER);
+    c->player = slice_of(s->player_name);
+    if (m.slot == SETTLE) {
+        c->provider = c->principal;
+        c->principal = slice_of(SIM_PLATFORM);
+        c->reason = slice_of("missing");
+    }
+    if (m.type == COMMAND_VOID || m.type == COMMAND_WIN_RELEASE) {
+        c->original = slice_of(s->settle_id);
+    } else if (m.type == COMMAND_ROLLBACK) {
+        story_write_money(s, m.slot, c);
+        c->amount = (struct decimal){0};
+        c->original = slice_of(s->ids[WIN]);
+    } else if (m.type == COMMAND_PLAY) {
+        c->currency = slice_of("EUR");
+        c->round = slice_of(s->name);
+        bytes_append_u8(payload, 0);
+        story_write_step(s, m.slot, (struct play_step){.type = COMMAND_WIN}, payload);
+    } else {
+        story_write_money(s, m.slot, c);
+        c->round = slice_of(s->name);
+    }
+}
+
+static int64_t standing_minor(const struct slot *s)
+{
+    return s->decided && s->verdict == VERDICT_APPLIED && !s->reversed ? s->amount_minor : 0;
+}
+
+/* A win that came before the settle makes it stale, so all that stand beside it came later. */
+static int64_t won_minor(const struct story *s)
+{
+    return standing_minor(&s->slots[WIN]) + standing_minor(&s->slots[LAST_WIN]);
+}
+
+static int64_t unreplaced_minor(const struct story *s)
+{
+    int64_t left = standing_minor(&s->slots[SETTLE]) - won_minor(s);
+
+    return left > 0 ? left : 0;
+}
+
+/* Adds or removes all that the settle and the wins are worth now. */
+static void count(struct turn *t, int sign)
+{
+    const struct story *s = t->story;
+
+    t->position.net_minor += sign * (won_minor(s) + unreplaced_minor(s));
+    t->position.review_minor += s->slots[SETTLE].held ? sign * unreplaced_minor(s) : 0;
+    for (unsigned slot = WIN; slot <= LAST_WIN; slot++) {
+        const struct slot *win = &s->slots[slot];
+
+        if (win->held && !win->reversed) {
+            t->position.review_minor += sign * (win->amount_minor - win->prepaid_minor);
+        }
+    }
+}
+
+static enum verdict pay(struct story *story, unsigned slot)
+{
+    struct slot *s = &story->slots[slot];
+    int64_t left = story->slots[SETTLE].held ? 0 : unreplaced_minor(story);
+
+    if (s->decided) {
+        return s->verdict;
+    }
+    if (slot == SETTLE && (!story->opened || won_minor(story) > 0)) {
+        return story->opened ? VERDICT_STALE : VERDICT_UNKNOWN_ROUND;
+    }
+    s->decided = true;
+    s->verdict = s->barred ? VERDICT_ROLLED_BACK : VERDICT_APPLIED;
+    s->held = !s->barred && s->amount_minor > SIM_MAX_WIN_MINOR;
+    s->prepaid_minor = left < s->amount_minor ? left : s->amount_minor;
+    story->opened |= !s->barred;
+    return s->verdict;
+}
+
+static enum verdict act(struct story *s, struct message m)
+{
+    struct slot *settle = &s->slots[SETTLE], *win = &s->slots[WIN];
+
+    if (m.type == COMMAND_ROLLBACK) {
+        win->barred |= !win->decided;
+        win->reversed = true;
+        return VERDICT_APPLIED;
+    }
+    if (m.type != COMMAND_VOID && m.type != COMMAND_WIN_RELEASE) {
+        return pay(s, m.slot);
+    }
+    if (!settle->decided) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
+    if (m.type == COMMAND_VOID) {
+        settle->reversed = true;
+        return VERDICT_APPLIED;
+    }
+    settle->released |= settle->held && unreplaced_minor(s) > 0;
+    settle->held &= !settle->released;
+    return settle->released ? VERDICT_APPLIED : VERDICT_WIN_NOT_HELD;
+}
+
+static enum verdict decide(struct turn *t, unsigned number)
+{
+    if (messages[number].slot == BET) {
+        t->story->opened |= story_transfer(t, BET, -1) == VERDICT_APPLIED;
+        return t->story->slots[BET].verdict;
+    }
+    count(t, -1);
+    enum verdict verdict = act(t->story, messages[number]);
+
+    count(t, 1);
+    return verdict;
+}
+
+const struct story_kind story_settle = {sizeof messages / sizeof *messages, write_message, decide};
