@@ -181,7 +181,6 @@ static void restart(struct call *call, unsigned part)
     call_init(call, call->x, call->dialect, call->settings);
     call->route = route;
     call->part = part;
-    call->is_signed = true;
 }
 
 bool call_fall_back(struct call *call)

@@ -28,7 +28,6 @@ struct call {
     const struct dialect_route *route; /* NULL if the path is unknown */
     struct tree body;
     bool wrong_type; /* the problem is a field of the wrong JSON type */
-    bool is_signed;  /* with a current or former key of the provider, even if it is denied */
     bool is_delayed; /* set by `reject`: the response waits for the dialect's delay_ms */
 
     /* What parsing has prepared. command.player and `token` identify the wallet of both kinds. */

@@ -54,7 +54,7 @@ struct dialect {
     /* body_parse_foreign or urlencoded_parse. */
     int (*decode)(struct slice body, struct tree *tree, struct problem *problem);
     /* True if the request was made with this key. It may set a more precise problem than
-     * bad_signature. Called again with the provider's former keys. */
+     * bad_signature. Called again with the previous key during a rotation. */
     bool (*authenticate)(struct call *call, const struct dialect_key *key);
     /* Writes the members of the JSON object that reports the problem, and returns the HTTP status.
      * If call_is_retryable, the response must make the provider retry. */

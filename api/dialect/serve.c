@@ -19,6 +19,7 @@ struct request {
     struct endpoint *endpoint;
     struct ticket *ticket; /* the call's result borrows from it */
     uint64_t began_us, deadline_us;
+    bool is_signed;
     char bucket[sizeof "/dialect/" + SHORT_ID_MAX]; /* in the limiter; no key id has a slash */
     struct call call;
 };
@@ -93,6 +94,7 @@ static int begin(struct exchange *x)
     }
     r->endpoint = e;
     r->ticket = NULL;
+    r->is_signed = false;
     r->began_us = began_us;
     r->deadline_us = began_us + UINT64_C(1000) * e->settings.deadline_ms;
     snprintf(r->bucket, sizeof r->bucket, "/dialect/%s", e->name);
@@ -114,14 +116,6 @@ static void limit_wait(struct exchange *x, const struct request *r)
     x->timeout_ms = left_ms < x->api->deadline_ms ? (unsigned)left_ms : x->api->deadline_ms;
 }
 
-static bool is_signed_with(struct call *call, const struct dialect_key *key)
-{
-    bool valid = key != NULL && call->dialect->authenticate(call, key);
-
-    call->is_signed |= valid;
-    return valid;
-}
-
 static int check_keys(struct exchange *x, struct request *r)
 {
     const struct endpoint *e = r->endpoint;
@@ -132,11 +126,11 @@ static int check_keys(struct exchange *x, struct request *r)
                            "This node's secret_box_file does not decrypt the secret of %s.",
                            e->name);
     }
-    if (is_signed_with(&r->call, e->key) || (is_signed_with(&r->call, e->previous_key) &&
-                                             time_now_ms() < e->settings.previous_until_ms)) {
+    if (e->dialect->authenticate(&r->call, e->key) ||
+        (e->previous_key != NULL && time_now_ms() < e->settings.previous_until_ms &&
+         e->dialect->authenticate(&r->call, e->previous_key))) {
         return 0;
     }
-    is_signed_with(&r->call, e->retired_key); /* it only affects the form of the error */
     return call_failed(&r->call) ? -1 : problem_set(&x->problem, PROBLEM_BAD_SIGNATURE, "%s", "");
 }
 
@@ -174,6 +168,7 @@ static int authenticate(struct exchange *x, struct request *r)
         }
         return -1;
     }
+    r->is_signed = true;
     return access_check(&r->endpoint->access, r->endpoint->name, x->remote, x->api->limiter,
                         r->bucket, &x->problem);
 }
@@ -316,7 +311,7 @@ static void fail(struct exchange *x)
         x->status = r->call.dialect->reject(&r->call, &x->problem, &x->w);
         if (r->call.is_delayed) {
             x->delay = (struct delay){r->began_us + UINT64_C(1000) * r->call.dialect->delay_ms,
-                                      .trusted = r->call.is_signed && !call_is_denied(&r->call)};
+                                      .trusted = r->is_signed && !call_is_denied(&r->call)};
         }
     } else {
         x->delay.end_us = time_steady_us() + UINT64_C(1000) * delay_by_path(x);

@@ -180,10 +180,10 @@ static void render_list(struct call *call, struct writer *w)
 }
 
 /* A denied provider may be repeating a list that was applied, and Beexar does not roll back after a
- * final error. A list under an unknown secret was never applied, and gets the contract's 403. */
+ * final error. Either side may have changed the secret since, so the signature cannot rule that out. */
 static bool may_repeat_bet(const struct call *call)
 {
-    return call->is_signed && call_is_denied(call) && call->route->parse == parse_betwin;
+    return call_is_denied(call) && call->route != NULL && call->route->parse == parse_betwin;
 }
 
 static int reject(struct call *call, const struct problem *problem, struct writer *w)

@@ -5,6 +5,7 @@ static const struct checklist checklists[] = {
         .dialect = "beexar",
         .checks = game_checks,
         .bad_signature = "403",
+        .retries_denied_bet = true,
         .insufficient_funds = "100",
         .bet_after_rollback = "409",
         .repeat_balance = REPEAT_FIRST,

@@ -56,16 +56,17 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
 
   test(`${name}: a wrong credential, a barred address and a disabled provider`, async () => {
     const client = await create();
+    const rotation = () => ({ dialect: { ...new game.Client(cluster).dialect, overlap_s: 0 } });
     const obstacles = [
-      { dialect: { ...new game.Client(cluster).dialect, overlap_s: 0 } },
-      { ip_allow: ['192.0.2.0/24'] },
-      { disabled: true },
+      [rotation(), rotation(), rotation()],
+      [{ ip_allow: ['192.0.2.0/24'] }],
+      [{ disabled: true }],
     ];
     for (const [n, obstacle] of obstacles.entries()) {
       const w = await client.newWallet();
       await game.bet(client, w, `won${n}`, 100);
       await game.bet(client, w, `undone${n}`, 200);
-      await client.update(obstacle);
+      for (const change of obstacle) await client.update(change);
       await expectRetry(client, (c) => c.balance(w), false);
       // The first attempt of this bet was applied. Hub88 and Slotegrator reverse a failed bet.
       const retried = name === 'evolution' || name === 'beexar';
@@ -107,18 +108,21 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
   });
 }
 
-test('beexar: a bet under a replaced secret is retried, and under an unknown one is not', async () => {
-  const client = await new Beexar(cluster).create();
+test('beexar: a repeated bet is retried under any secret, and the error reveals nothing', async () => {
+  const client = await new Beexar(cluster).create({ deadline_ms: 30_000 });
   const w = await client.newWallet();
-  const codeWith = async (secret) => {
-    const sender = Object.assign(new Beexar(cluster, client.id), { secret });
-    return (await sender.firstResponse((c) => c.betwin(w, [['bet', 'b', '1']]))).body.meta.api_code;
-  };
-  await client.update({ dialect: { secret: 'the-second-secret' } });
-  await client.update({ dialect: { secret: 'the-third-secret', overlap_s: 0 } });
+  const bet = (id) => (c) => c.betwin(w, [['bet', id, '1']]);
+  await bet('applied')(client);
+  for (const n of [2, 3, 4]) await client.update({ dialect: { secret: `the-secret-${n}`, overlap_s: 0 } });
   await client.update({ dialect: { overlap_s: 3600 } }); // revives nothing
-  assert.equal(await codeWith(client.secret), '503');
-  assert.equal(await codeWith('the-second-secret'), '503');
-  assert.equal(await codeWith('an-unknown-secret'), '403');
-  assert.equal(await staffOf(client).net(w), 100);
+  const answers = new Set();
+  for (const secret of [client.secret, 'the-secret-3', 'an-unknown-secret']) {
+    for (const id of ['applied', 'new']) {
+      const response = await Object.assign(new Beexar(cluster, client.id), { secret }).firstResponse(bet(id));
+      assert.ok(PROTOCOLS.beexar.retries(response), response.text);
+      answers.add(response.text);
+    }
+  }
+  assert.equal(answers.size, 1);
+  assert.equal(await staffOf(client).net(w), 99);
 });
