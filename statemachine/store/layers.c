@@ -12,7 +12,9 @@ int layers_open(struct layers *l, struct store store,
     *l = (struct layers){.store = store};
     l->active = changes_new();
     l->other = changes_new();
-    l->draft = changes_new();
+    for (unsigned i = 0; i < DRAFTS_MAX; i++) {
+        l->drafts[i] = changes_new();
+    }
     l->memos = calloc((size_t)2 * TABLE_COUNT, sizeof *l->memos);
     if (l->memos == NULL) {
         abort(); /* as everywhere: no state can be vouched for without memory */
@@ -29,7 +31,9 @@ void layers_close(struct layers *l)
 {
     changes_free(l->active);
     changes_free(l->other);
-    changes_free(l->draft);
+    for (unsigned i = 0; i < DRAFTS_MAX; i++) {
+        changes_free(l->drafts[i]);
+    }
     free(l->memos);
     seen_release(&l->seen);
     seen_list_close(&l->seen_list);
@@ -75,11 +79,22 @@ static void forget_memos(struct layers *l)
     }
 }
 
+static const struct change *drafted(const struct layers *l, enum store_table table,
+                                    struct slice key, uint64_t hash)
+{
+    const struct change *c = NULL;
+
+    for (unsigned i = l->drafting; i > 0 && c == NULL; i--) {
+        c = changes_get(l->drafts[i - 1], table, key, hash);
+    }
+    return c;
+}
+
 /* The ledger's records are found by their place. */
 static int get_record(const struct layers *l, struct slice key, struct slice *value,
                       struct fault *fault)
 {
-    const struct change *c = l->drafting ? changes_get(l->draft, TABLE_LEDGER, key, 0) : NULL;
+    const struct change *c = drafted(l, TABLE_LEDGER, key, 0);
 
     if (c == NULL) {
         c = changes_get(l->active, TABLE_LEDGER, key, 0);
@@ -105,7 +120,7 @@ static const struct change *newest(const struct layers *l, struct layers_key *ke
     const struct change *c = NULL;
 
     if (l->drafting) {
-        c = changes_get(l->draft, key->table, text_of(key), key->hash);
+        c = drafted(l, key->table, text_of(key), key->hash);
     }
     if (c == NULL && key->active == NULL) {
         key->active = changes_get(l->active, key->table, text_of(key), key->hash);
@@ -212,7 +227,7 @@ void layers_put_at(struct layers *l, struct layers_key *key, struct slice value)
         seen_add(&l->seen, table, key->hash);
     }
     if (l->drafting) {
-        changes_put(l->draft, table, text_of(key), key->hash, value);
+        changes_put(l->drafts[l->drafting - 1], table, text_of(key), key->hash, value);
     } else if (key->active != NULL) {
         changes_replace(l->active, key->active, value);
     } else {
@@ -223,7 +238,7 @@ void layers_put_at(struct layers *l, struct layers_key *key, struct slice value)
 void layers_put(struct layers *l, enum store_table table, struct slice key, struct slice value)
 {
     if (table == TABLE_LEDGER) {
-        changes_put(l->drafting ? l->draft : l->active, table, key, 0, value);
+        changes_put(l->drafting ? l->drafts[l->drafting - 1] : l->active, table, key, 0, value);
         return;
     }
     layers_put_at(l, &memo_of(l, table, key)->key, value);
@@ -231,8 +246,8 @@ void layers_put(struct layers *l, enum store_table table, struct slice key, stru
 
 void layers_draft(struct layers *l)
 {
-    assert(!l->drafting && changes_count(l->draft) == 0);
-    l->drafting = true;
+    assert(l->drafting < DRAFTS_MAX && changes_count(l->drafts[l->drafting]) == 0);
+    l->drafting++;
 }
 
 void layers_keep(struct layers *l)
@@ -241,22 +256,22 @@ void layers_keep(struct layers *l)
     size_t n, i;
 
     assert(l->drafting);
-    l->drafting = false;
+    struct changes *draft = l->drafts[--l->drafting];
+
     for (t = 0; t < TABLE_COUNT; t++) {
-        struct change *const *list = changes_of(l->draft, t, &n);
+        struct change *const *list = changes_of(draft, t, &n);
 
         for (i = 0; i < n; i++) {
             layers_put(l, t, change_key(list[i]), change_value(list[i]));
         }
     }
-    changes_clear(l->draft);
+    changes_clear(draft);
 }
 
 void layers_drop(struct layers *l)
 {
     assert(l->drafting);
-    l->drafting = false;
-    changes_clear(l->draft);
+    changes_clear(l->drafts[--l->drafting]);
 }
 
 /* ... until so many of the other set's records were carried over. All that are newer in the active

@@ -7,7 +7,7 @@
  * carried over there, some with each entry.
  *
  * A draft is a fourth layer on top, for one command that is decided in several steps: what is put
- * goes there, and is then kept whole or dropped whole.
+ * goes there, and is then kept whole or dropped whole. Drafts nest. Scans do not see them.
  *
  * Loop thread, but for layers_write and layers_fold. */
 #ifndef FLORIN_LAYERS_H
@@ -38,13 +38,15 @@ struct layers_memo {
     uint64_t added;     /* how many keys the table's active part had then */
 };
 
+enum { DRAFTS_MAX = 2 }; /* a rule's own, inside a rehearsal of that rule */
+
 struct layers {
     struct store store;
     struct changes *active;
     struct changes *other; /* frozen, or written and kept until the next one freezes */
     bool frozen;
-    struct changes *draft; /* above all, while drafting */
-    bool drafting;
+    unsigned drafting;                  /* how many drafts are open */
+    struct changes *drafts[DRAFTS_MAX]; /* above all, the innermost last */
     struct layers_memo *memos;
     struct seen seen;          /* what need not be looked for in any layer */
     struct resident *resident; /* NULL: none */
@@ -99,9 +101,9 @@ void layers_carry(struct layers *l);
  * something newer is known (resident_offer). False: no more is wanted. */
 bool layers_recall(struct layers *l, enum store_table table, struct slice key, struct slice value);
 
-/* Begins a draft; one at a time, and nothing else may begin or end meanwhile. */
+/* Begins a draft. No checkpoint may begin or end while one is open. */
 void layers_draft(struct layers *l);
-/* Its puts become changes like any other. Values that were borrowed from it are gone. */
+/* The innermost draft's puts go to the layer below. Values that were borrowed from it are gone. */
 void layers_keep(struct layers *l);
 /* ... or never happened. */
 void layers_drop(struct layers *l);
