@@ -638,6 +638,7 @@ paths:
           description: The transaction. A retry with the same id returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/chargebacks:
     post:
@@ -658,6 +659,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/chargebacks/{id}/reverse:
     parameters:
@@ -683,6 +685,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/refunds:
     post:
@@ -703,6 +706,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/refunds/{id}/reverse:
     parameters:
@@ -728,6 +732,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/corrections:
     post:
@@ -747,6 +752,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/wins/{id}/release:
     parameters:
@@ -771,6 +777,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/transactions/{id}/void:
     parameters:
@@ -797,6 +804,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/rounds/{round}/void:
     parameters:
@@ -822,6 +830,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/rounds/{round}/settle:
     parameters:
@@ -850,6 +859,7 @@ paths:
           description: The transaction. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/withdrawals:
     post:
@@ -866,6 +876,7 @@ paths:
           description: The hold. `amount` is zero, and `requested` is held until confirmation, cancellation or expiry.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listWithdrawals
@@ -914,6 +925,7 @@ paths:
           description: The debit. Any remainder of the hold is released.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/withdrawals/{id}/cancel:
     parameters:
@@ -936,6 +948,79 @@ paths:
           description: The hold was released.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/approvals:
+    get:
+      operationId: listApprovals
+      summary: List operations above an allowance
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: status, in: query, schema: {type: string, enum: [pending, approved, rejected, expired, failed, superseded, all], default: pending}}
+        - {name: principal, in: query, description: Filter by requester., schema: {$ref: "#/components/schemas/Id"}}
+        - {$ref: "#/components/parameters/Player"}
+        - {name: after, in: query, description: The `next` value of the previous page., schema: {type: string}}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: A page, by shard and newest first. It may be empty and still have a `next`.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/ApprovalPage"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/approvals/{approval}:
+    parameters:
+      - {name: approval, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+    get:
+      operationId: getApproval
+      summary: Get an approval
+      x-florin-roles: [platform, operator, auditor]
+      responses:
+        "200":
+          description: The approval.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Approval"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/approvals/{approval}/approve:
+    parameters:
+      - {name: approval, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+    post:
+      operationId: approveOperation
+      summary: Approve and apply a colleague's operation
+      description: |
+        Checks and applies the operation once. If it would now move another amount, or its round has
+        changed, the response is 409 `stale`. That or any other rejection of the operation makes the
+        approval `failed`. After a 503 it is still pending.
+      x-florin-roles: [platform]
+      x-florin-scopes: [approve]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/ApprovalDecision"}}
+      responses:
+        "200":
+          description: The approval. A retry by the same person returns the same result.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Approval"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/approvals/{approval}/reject:
+    parameters:
+      - {name: approval, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+    post:
+      operationId: rejectOperation
+      summary: Reject a colleague's operation
+      description: |
+        Nothing moves. The requester's retry gets 409 `approval_rejected`.
+      x-florin-roles: [platform]
+      x-florin-scopes: [approve]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/ApprovalDecision"}}
+      responses:
+        "200":
+          description: The approval. A retry by the same person returns the same result.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Approval"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/ledger:
     get:
@@ -1353,6 +1438,7 @@ paths:
           description: The grant. A repeat with the same content also succeeds.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Grant"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/grants/{id}:
     parameters:
@@ -1437,6 +1523,7 @@ paths:
           description: The payment.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Unallocated"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/unallocated/{id}/refund:
     parameters:
@@ -1458,6 +1545,7 @@ paths:
           description: The payment.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Unallocated"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/keys:
     post:
@@ -1964,6 +2052,7 @@ paths:
           description: The player, with the corrections that this request booked.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Duplicate"}}
+        "202": {$ref: "#/components/responses/Pending"}
         default: {$ref: "#/components/responses/Problem"}
   /v1/shards/{id}:
     parameters:
@@ -2227,6 +2316,12 @@ components:
     LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {oneOf: [{type: integer}, {type: string}]}}
     PrevHash: {name: prev_hash, in: query, description: "The `hash` of the record before `from`. If that record is missing or has another hash, as after a restore, the request fails with 409 `history_changed`.", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
   responses:
+    Pending:
+      description: |
+        The operation is above the key's allowance. Nothing has moved, and a colleague must approve it.
+        A retry returns the same approval, or the outcome once there is one.
+      content:
+        application/json: {schema: {$ref: "#/components/schemas/PendingApproval"}}
     Problem:
       description: |
         An RFC 9457 problem. Branch on `code`, which is stable. `title` and `detail` may change.
@@ -2234,10 +2329,10 @@ components:
 
         - 400: malformed, unknown_field, bad_amount, bad_id, shard_required
         - 401: bad_credentials, bad_signature, stale_signature
-        - 403: forbidden, sign_on_refused
+        - 403: forbidden, sign_on_refused, allowance_exceeded, own_request
         - 404: not_found, unknown_player, unknown_currency, unknown_provider, unknown_gateway,
           unknown_transaction, unknown_key, unknown_session, unknown_round, unknown_member,
-          unknown_grant, unknown_shard
+          unknown_grant, unknown_shard, unknown_approval
         - 405: method_not_allowed
         - 409: idempotency_conflict (with `fields`), already_exists, rolled_back, round_closed,
           hold_closed, self_excluded, segment_fixed, ids_scope_fixed, last_operator, transfer_refused,
@@ -2245,7 +2340,9 @@ components:
           id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
           balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed,
-          secret_box_mismatch, unresolved_transactions, already_open, stale, settle_stands
+          secret_box_mismatch, unresolved_transactions, already_open, stale, settle_stands,
+          approval_rejected, approval_expired, approval_closed, too_many_approvals,
+          requester_disabled
         - 410: log_compacted
         - 413: too_large
         - 422: insufficient_funds, currency_mismatch, currency_not_allowed, player_mismatch,
@@ -2978,6 +3075,8 @@ components:
         restores: {$ref: "#/components/schemas/Provisional"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
+        approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
+        approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Transactions:
@@ -3018,6 +3117,8 @@ components:
         restores: {$ref: "#/components/schemas/Provisional"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
+        approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
+        approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
@@ -3098,6 +3199,8 @@ components:
         restores: {$ref: "#/components/schemas/Provisional"}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
+        approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
+        approval: {$ref: "#/components/schemas/Id"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
@@ -3568,6 +3671,67 @@ components:
         seq: {type: integer}
         at: {type: string, format: date-time}
         shard: {$ref: "#/components/schemas/ShardId"}
+    PendingApproval:
+      type: object
+      required: [approval, status]
+      properties:
+        approval: {$ref: "#/components/schemas/Id"}
+        status: {type: string, enum: [pending]}
+    ApprovalDecision:
+      type: object
+      required: [reason]
+      additionalProperties: false
+      properties:
+        reason: {$ref: "#/components/schemas/Reason"}
+    Approval:
+      type: object
+      required: [approval, status, requested_by, requested_key, requested_at, expires_at, operation, amounts]
+      properties:
+        approval: {$ref: "#/components/schemas/Id"}
+        status: {type: string, enum: [pending, approved, rejected, expired, failed, superseded], description: "`failed`: it was approved, but the operation was rejected. `superseded`: another request used the operation's id first."}
+        requested_by: {$ref: "#/components/schemas/Id"}
+        requested_key: {$ref: "#/components/schemas/Id"}
+        requested_at: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+        operation:
+          type: object
+          required: [type]
+          properties:
+            type: {type: string, description: "A transaction type, or `void`, `grant`, `unallocated_assign` or `unallocated_refund`."}
+            id: {type: string}
+            player: {type: string}
+            original: {type: string}
+            round: {type: string}
+            game: {type: string}
+            provider: {type: string}
+            gateway: {type: string}
+            debit: {type: string, description: "The account that pays, if all of its entries agree."}
+            credit: {type: string}
+            category: {type: string}
+            reason: {$ref: "#/components/schemas/Reason"}
+            metadata: {$ref: "#/components/schemas/Metadata"}
+        amounts:
+          type: array
+          description: What the operation moves, holds or releases, in either direction.
+          items:
+            type: object
+            required: [currency, amount]
+            properties:
+              currency: {type: string}
+              amount: {$ref: "#/components/schemas/Amount"}
+        unbounded: {type: boolean, description: "It commits to an amount that is not known yet, as free spins do."}
+        decided_by: {$ref: "#/components/schemas/Id"}
+        decided_at: {type: string, format: date-time}
+        decision_reason: {$ref: "#/components/schemas/Reason"}
+        seq: {type: integer, description: The last ledger entry that it booked.}
+        code: {type: string, description: Why it failed.}
+        shard: {$ref: "#/components/schemas/Id"}
+    ApprovalPage:
+      type: object
+      required: [approvals, next]
+      properties:
+        approvals: {type: array, items: {$ref: "#/components/schemas/Approval"}}
+        next: {type: string, nullable: true}
     UnallocatedPage:
       type: object
       required: [payments, next]
@@ -4143,6 +4307,7 @@ components:
         dry_run: {type: boolean}
         seq: {type: integer}
         replayed: {type: boolean}
+        approval: {$ref: "#/components/schemas/Id"}
         rolled_back_by: {type: string}
         balance: {$ref: "#/components/schemas/Amount"}
         available: {$ref: "#/components/schemas/Amount"}

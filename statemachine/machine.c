@@ -9,6 +9,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/rules/rules_cluster.h"
+#include "statemachine/rules/staff/allowance.h"
 #include "statemachine/types/level.h"
 #include "statemachine/state/backfill.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
@@ -119,6 +120,15 @@ static int check_index(struct machine *m, uint64_t index, struct fault *fault)
     return 0;
 }
 
+static int execute(struct state *s, const struct command *c, struct decision *d,
+                   struct fault *fault);
+
+static int decide_approval(struct state *s, const struct command *c, struct decision *d,
+                           struct fault *fault)
+{
+    return rules_decide_approval(execute, s, c, d, fault);
+}
+
 static rule_fn *cluster_rule_of(enum command_type type)
 {
     switch (type) {
@@ -154,6 +164,9 @@ static rule_fn *cluster_rule_of(enum command_type type)
         return rules_restore;
     case COMMAND_OPEN:
         return rules_open;
+    case COMMAND_APPROVE:
+    case COMMAND_REJECT:
+        return decide_approval;
     case COMMAND_CLOCK_RESET:
         return rules_clock_reset;
     default: /* only an item or a record has this type: the decoder lets none through */
@@ -233,17 +246,14 @@ static int run_rule(rule_fn *rule, struct state *s, const struct command *c, str
                                  : rules_on_shard(rule, s, c, d, fault);
 }
 
-static int decide(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+static int execute(struct state *s, const struct command *c, struct decision *d,
+                   struct fault *fault)
 {
     rule_fn *decides = rule_of(c);
     int rc;
 
     if (decides == NULL) {
         return fault_set(fault, "state machine: command type %u has no rule", (unsigned)c->type);
-    }
-    if (s->level < FEATURE_LEVEL_MAX && c->type != COMMAND_UPGRADE && command_level(c) > s->level) {
-        d->verdict = VERDICT_UPGRADE_REQUIRED;
-        return 0;
     }
     if (c->n_by == 0) {
         return run_rule(decides, s, c, d, fault);
@@ -252,12 +262,25 @@ static int decide(struct state *s, const struct command *c, struct decision *d, 
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    rc = rules_may_act(s, c, d, fault);
+    rc = s->approved != NULL ? 1 : rules_may_act(s, c, d, fault);
     if (rc < 0 || (rc == 1 && run_rule(decides, s, c, d, fault) != 0)) {
         return -1;
     }
-    rules_write_action(s, c, d);
+    if (d->verdict != VERDICT_UNCLAIMED) { /* the API sends it again, with the same origin */
+        rules_write_action(s, c, d);
+    }
     return 0;
+}
+
+static int decide(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+{
+    if (s->level < FEATURE_LEVEL_MAX && c->type != COMMAND_UPGRADE && command_level(c) > s->level) {
+        d->verdict = VERDICT_UPGRADE_REQUIRED;
+        return 0;
+    }
+    return (c->key.len > 0 || c->n_by > 0) && s->level >= FEATURE_LEVEL_3
+               ? rules_within_allowance(execute, s, c, d, fault)
+               : execute(s, c, d, fault);
 }
 
 /* The leader lets only what it can read itself into the log: what can't be read here comes from a

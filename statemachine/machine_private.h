@@ -30,6 +30,10 @@ struct machine {
     struct bytes records; /* of the answer that is being made; or its rounds */
 };
 
+/* queries_approval.c */
+int query_approvals(struct machine *m, const struct query *q, struct answer *a,
+                    struct fault *fault);
+
 /* queries_feed.c */
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);
 

@@ -180,6 +180,10 @@ void problem_of_outcome(struct problem *p, const struct outcome *o)
     if (o->verdict == VERDICT_IDEMPOTENCY_CONFLICT) {
         p->conflicts = o->conflicts;
     }
+    if (o->verdict >= VERDICT_PENDING && o->verdict <= VERDICT_APPROVAL_EXPIRED &&
+        id_valid(o->payload)) {
+        memcpy(p->approval, o->payload.base, o->payload.len);
+    }
     if (o->has_record) {
         p->seq = o->record.seq;
         p->replayed = o->replayed;
@@ -238,6 +242,11 @@ void problem_write(const struct problem *p, struct writer *w)
 {
     int i;
 
+    writer_put_given(w, "approval", slice_of(p->approval));
+    if (p->verdict == VERDICT_PENDING) { /* it ends a handler as a problem does, but is none */
+        writer_put_string(w, "status", p->code);
+        return;
+    }
     writer_put_u64(w, "status", (uint64_t)p->status);
     writer_put_string(w, "code", p->code);
     writer_put_string(w, "title", p->title);

@@ -66,6 +66,7 @@ struct problem {
     uint64_t seq;              /* a recorded refusal's; or 0 */
     bool replayed;             /* a recorded refusal that was decided before */
     char rolled_back_by[RECORD_ID_MAX + 1]; /* a tombstone's rollback; or empty */
+    char approval[SHORT_ID_MAX + 1];        /* that the request waits or waited for; or empty */
     unsigned retry_after_s;                 /* 0: no header */
     bool has_item; /* of a list in the request, one is what this is about */
     unsigned item; /* ... this one, from 0 */

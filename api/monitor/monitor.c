@@ -35,6 +35,7 @@ struct monitor {
     unsigned follow_failures;
     bool was_ready;
     atomic_uint undecryptable;
+    atomic_uint pending_approvals;
 };
 
 static bool is_due(uint64_t *logged_us)
@@ -125,6 +126,21 @@ static void check_fence(struct monitor *m, struct shard_call *call, const struct
     }
 }
 
+static void count_approvals(struct monitor *m, struct shard_call *call,
+                            const struct gate_view *view)
+{
+    const struct query q = {.type = QUERY_APPROVALS};
+    struct bytes reply = {0};
+
+    if (view->feature_level >= FEATURE_LEVEL_3 &&
+        shard_query(call, SHARD_LOCAL, TICKET_STALE_QUERY, &q, &reply) == 0) {
+        struct cursor in = cursor_of(reply.base, reply.len);
+
+        atomic_store(&m->pending_approvals, cursor_u32(&in));
+    }
+    bytes_release(&reply);
+}
+
 typedef void job_fn(struct monitor *m, struct shard_call *call, const struct gate_view *view);
 
 static void run_job(struct monitor *m, job_fn *job)
@@ -149,6 +165,7 @@ static void *run_monitor(void *context)
                 m->was_ready ? TICK_MS : STARTING_TICK_MS) != 1) {
         run_job(m, report_self);
         run_job(m, check_secrets);
+        run_job(m, count_approvals);
         run_job(m, follow);
         run_job(m, probe);
         run_job(m, check_fence);
@@ -188,5 +205,8 @@ void monitor_write_metrics(struct monitor *m, struct bytes *out)
     metrics_one(out, "florin_secrets_undecryptable", "gauge",
                 "HMAC and dialect secrets in use that no key of this node decrypts.",
                 atomic_load(&m->undecryptable));
+    metrics_one(out, "florin_approvals_pending", "gauge",
+                "Operations on this shard that wait for a second person.",
+                atomic_load(&m->pending_approvals));
     links_write_metrics(m->links, out);
 }

@@ -249,7 +249,9 @@ void exchange_fail(struct exchange *x)
         x->mount->fail(x);
         return;
     }
-    x->content_type = x->form == FORM_JSON ? "application/problem+json" : NULL;
+    x->content_type = x->form == FORM_JSON && x->problem.verdict != VERDICT_PENDING
+                          ? "application/problem+json"
+                          : NULL;
     writer_open_map(&x->w);
     problem_write(&x->problem, &x->w);
     writer_close_map(&x->w);

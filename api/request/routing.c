@@ -238,8 +238,11 @@ int routing_make_token(struct exchange *x, struct slice player, struct token *to
 
 int routing_follow_token(struct exchange *x, struct slice text)
 {
-    unsigned shard = token_shard(text);
+    return routing_follow_shard(x, token_shard(text));
+}
 
+int routing_follow_shard(struct exchange *x, unsigned shard)
+{
     if (x->api->shards == NULL || shard == SHARD_HOME) {
         x->shard = SHARD_HOME;
         return 0;

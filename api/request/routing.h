@@ -33,6 +33,8 @@ int routing_follow_player(struct exchange *x, struct slice player);
 int routing_make_token(struct exchange *x, struct slice player, struct token *token);
 /* Sets x->shard to the one that a token or a session id names. */
 int routing_follow_token(struct exchange *x, struct slice text);
+/* The same for a shard's number. An unknown shard gives the home shard. */
+int routing_follow_shard(struct exchange *x, unsigned shard);
 
 /* Prepares a read of every shard: fetches the current shard map, and fails if a shard is down. */
 int routing_cover_all(struct exchange *x, enum ticket_kind kind);

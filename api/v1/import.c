@@ -133,6 +133,10 @@ static int write_result(struct exchange *x, struct cursor *frames, unsigned step
             return problem_set(&x->problem, PROBLEM_OUTCOME_UNKNOWN, "%s",
                                verdict_title(o.verdict));
         }
+        if (o.verdict == VERDICT_ALLOWANCE_EXCEEDED) {
+            problem_of_outcome(&x->problem, &o);
+            return -1;
+        }
         bool applied = verdict_is_success(o.verdict);
         if (step == STEP_CREATE) {
             writer_put_bool(&x->w, "created", applied);
@@ -179,6 +183,8 @@ static int import(struct exchange *x, struct ticket *t, const struct value *list
     writer_open_list(&x->w);
     for (unsigned i = 0; i < n; i++) {
         if (write_result(x, &frames, steps[i]) != 0) {
+            x->problem.has_item = x->problem.verdict == VERDICT_ALLOWANCE_EXCEEDED;
+            x->problem.item = i;
             return -1;
         }
     }

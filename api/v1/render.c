@@ -99,6 +99,8 @@ static void put_given(struct writer *w, const struct record *r)
     }
     writer_put_given(w, "actor", r->actor);
     writer_put_given(w, "key", r->key);
+    writer_put_given(w, "approver", r->approver);
+    writer_put_given(w, "approval", r->approval);
     writer_put_given(w, "reason", r->reason);
     writer_put_given(w, "category", r->category);
     render_put_metadata(w, r->metadata);

@@ -9,6 +9,7 @@
 #include "api/v1/shards/handlers.h"
 #include "api/v1/sso/handlers.h"
 #include "api/v1/staff/handlers.h"
+#include "api/v1/staff/approvals.h"
 
 #define PROVIDER (1U << ROLE_PROVIDER)
 #define GATEWAY  (1U << ROLE_GATEWAY)
@@ -88,6 +89,13 @@ static const struct route routes[] = {
      .needs = SCOPE_DISPUTES},
     {"POST", "/v1/rounds/{round}/settle", PLATFORM, BODY_REQUIRED, ON_OWNER, MONEY(SETTLE),
      .needs = SCOPE_DISPUTES},
+
+    {"GET", "/v1/approvals", READERS, BODY_NONE, ON_ALL, .handle = handle_approval_list},
+    {"GET", "/v1/approvals/{approval}", READERS, BODY_NONE, ON_OWNER, .handle = handle_approval},
+    {"POST", "/v1/approvals/{approval}/approve", PLATFORM, BODY_REQUIRED, ON_OWNER,
+     .handle = handle_approve, .needs = SCOPE_APPROVE},
+    {"POST", "/v1/approvals/{approval}/reject", PLATFORM, BODY_REQUIRED, ON_OWNER,
+     .handle = handle_reject, .needs = SCOPE_APPROVE},
 
     {"GET", "/v1/rounds/{round}", PROVIDER | READERS, BODY_NONE, ON_ALL, .handle = handle_round,
      .foreign_ids = true, .long_ids = true},

@@ -265,6 +265,8 @@ static int read_tagged(const struct reader *in, struct record *r)
     r->reinstates = json_is_true(json_object_get(in->entry, "reinstates"));
     if (read_id(in, "actor", false, &r->actor) != 0 || read_id(in, "key", false, &r->key) != 0 ||
         read_id(in, "category", false, &r->category) != 0 ||
+        read_id(in, "approver", false, &r->approver) != 0 ||
+        read_id(in, "approval", false, &r->approval) != 0 ||
         read_text(in, "reason", &r->reason) != 0) {
         return -1;
     }

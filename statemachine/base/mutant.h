@@ -56,6 +56,7 @@ enum mutant {
     MUTANT_FIRST_ROLLBACK,   /* undoing one of a bet's rollbacks takes the stake again */
     MUTANT_RECORD_REJECTION, /* a rejection uses up an id that its caller cannot change */
     MUTANT_COUNT_HELD,       /* a held win lowers the loss at once */
+    MUTANT_FORGET_USAGE,     /* each operation has the whole allowance */
 };
 
 #ifdef FLORIN_MUTANTS

@@ -328,6 +328,8 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
     case QUERY_REOPENING:
     case QUERY_WAIVED:
         return query_reopening(m, q, a, fault);
+    case QUERY_APPROVALS:
+        return query_approvals(m, q, a, fault);
     case QUERY_SECRETS:
         return query_secrets(m, q, a, fault);
     case QUERY_LIST:

@@ -22,13 +22,15 @@ struct decision {
     struct funds funds;         /* with a record */
     struct reached_limit limit; /* with limit_reached */
     struct slice payload;       /* borrows until the next command */
+    struct slice detail;        /* replaces action_describe's text; not in s->spare */
 };
 
 /* Appends the decision as an outcome. */
 void decision_append(const struct state *s, const struct decision *d, struct bytes *out);
 
 /* A draft is a tentative write set: the steps of one command see each other's changes, which are
- * then all kept or all dropped. Drafts do not nest. Ending one invalidates what was read in it. */
+ * then all kept or all dropped. A rule has one at a time. Ending it invalidates what was read
+ * in it. */
 struct draft {
     uint64_t seq; /* the ledger's head when it began */
     uint8_t hash[HASH_BYTES];

@@ -24,6 +24,7 @@ int rules_acted_before(const struct state *s, const struct command *c, struct de
         return -1;
     }
     d->verdict = before.verdict;
+    d->repeats = true;
     return 1;
 }
 
@@ -61,6 +62,6 @@ void rules_write_action(struct state *s, const struct command *c, const struct d
 
     bytes_clear(&s->spare);
     action_describe(c, &s->spare);
-    a.detail = (struct slice){(const char *)s->spare.base, s->spare.len};
+    a.detail = d->detail.len > 0 ? d->detail : slice_of_bytes(&s->spare);
     state_append_action(s, &a, c->origin);
 }

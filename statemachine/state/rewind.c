@@ -1,5 +1,6 @@
 #include "statemachine/state/rewind.h"
 
+#include "statemachine/state/staff/state_approval.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
 
@@ -173,7 +174,8 @@ int state_rewind(struct state *s, uint64_t to_ms, struct fault *fault)
     s->clock_ms = to_ms;
     if (rewind_table(s, from_ms, TABLE_SESSION, rewind_session, fault) != 0 ||
         rewind_table(s, from_ms, TABLE_HOLD, rewind_hold, fault) != 0 ||
-        rewind_table(s, from_ms, TABLE_BALANCE, rewind_purse, fault) != 0) {
+        rewind_table(s, from_ms, TABLE_BALANCE, rewind_purse, fault) != 0 ||
+        state_rewind_approvals(s, fault) != 0) {
         return -1;
     }
     return rewind_table(s, from_ms, TABLE_LIMIT, rewind_limits, fault);

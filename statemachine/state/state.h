@@ -302,6 +302,10 @@ struct clock_reset {
 };
 enum { CLOCK_RESETS_MAX = 32 };
 
+struct approved_by {
+    struct slice approver, approval;
+};
+
 struct state {
     struct layers layers;
 
@@ -315,6 +319,9 @@ struct state {
 
     struct reopening reopening; /* the phase after a restore; see state_reopening.h */
     bool has_waiver;            /* of the command that is being decided; see resend.h */
+
+    /* While an approved operation is decided: what its records say of that. Else NULL. */
+    const struct approved_by *approved;
 
     struct clock_reset resets[CLOCK_RESETS_MAX]; /* the most recent ones, oldest first */
     unsigned n_resets;

@@ -313,6 +313,10 @@ void state_append(struct state *s, struct record *r)
 
     r->seq = s->seq + 1;
     r->at_ms = s->clock_ms;
+    if (s->approved != NULL) {
+        r->approver = s->approved->approver;
+        r->approval = s->approved->approval;
+    }
     memcpy(r->prev_hash, s->hash, HASH_BYTES);
     r->action = s->actions.seq == s->seq ? s->actions.number : 0;
     if (r->action != 0) {

@@ -54,6 +54,7 @@ enum { STORE_TABLE_NAME_MAX = 20 };
     X(TABLE_DIRECTORY,   "directory",   STORE_FOLDED)                  /* player */ \
     /* Feature level 3. */ \
     X(TABLE_REOPENING,   "reopening",   STORE_TREE)                    /* state_reopening.h */ \
+    X(TABLE_APPROVAL,    "approval",    STORE_TREE)                    /* state_approval.h */ \
     /* New rows go above this line. */
 
 enum store_table {

@@ -155,24 +155,7 @@ void answer_encode(const struct answer *a, enum query_type type, struct bytes *o
         bytes_append_u32(out, a->n_keys);
         bytes_append(out, a->keys.at, a->keys.left);
         break;
-    case QUERY_FEED:
-    case QUERY_DIALECT:
-    case QUERY_WALLET:
-    case QUERY_UNALLOCATED:
-    case QUERY_GRANT:
-    case QUERY_SHARD:
-    case QUERY_CATALOGUE:
-    case QUERY_DIRECTORY:
-    case QUERY_OWNER:
-    case QUERY_CLAIM:
-    case QUERY_SWEEP:
-    case QUERY_HANDOVER:
-    case QUERY_HOLDINGS:
-    case QUERY_REOPENING:
-    case QUERY_WAIVED:
-    case QUERY_ROSTER:
-    case QUERY_SECRETS:
-    case QUERY_LIST:
+    default:
         bytes_append(out, a->payload.base, a->payload.len);
         break;
     }
@@ -399,29 +382,10 @@ static void take_body(struct cursor *in, uint8_t type, struct answer *a)
     case QUERY_KEYS:
         take_keys(in, a);
         break;
-    case QUERY_FEED:
-    case QUERY_DIALECT:
-    case QUERY_WALLET:
-    case QUERY_UNALLOCATED:
-    case QUERY_GRANT:
-    case QUERY_SHARD:
-    case QUERY_CATALOGUE:
-    case QUERY_DIRECTORY:
-    case QUERY_OWNER:
-    case QUERY_CLAIM:
-    case QUERY_SWEEP:
-    case QUERY_HANDOVER:
-    case QUERY_HOLDINGS:
-    case QUERY_REOPENING:
-    case QUERY_WAIVED:
-    case QUERY_ROSTER:
-    case QUERY_SECRETS:
-    case QUERY_LIST:
+    default:
+        in->failed |= !query_type_known(type);
         a->payload = (struct slice){(const char *)in->at, in->left};
         cursor_take(in, in->left);
-        break;
-    default:
-        in->failed = true;
     }
 }
 

@@ -90,6 +90,8 @@ enum command_type {
     COMMAND_REINDEX = 48,     /* indexes a part of the data written at level 1 */
     COMMAND_RESTORE = 49,     /* level 3, these two: see reopening/phase.h */
     COMMAND_OPEN = 50,
+    COMMAND_APPROVE = 53, /* these two: see staff/approval.h */
+    COMMAND_REJECT = 54,
     COMMAND_SHARD_UPDATE = 56, /* these four: see types/shard/shard.h */
     COMMAND_SHARD_JOIN = 57,
     COMMAND_CATALOGUE = 58,

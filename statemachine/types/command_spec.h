@@ -18,6 +18,16 @@ enum flow {
     FLOW_EITHER,
 };
 
+/* What a money command counts against its sender's allowance. */
+enum charge_kind {
+    CHARGE_UNSTATED = 0,
+    CHARGE_NOT_STAFF, /* no platform key can send it */
+    CHARGE_NOTHING,
+    CHARGE_RECORDS,   /* the sum of what its applied records move, hold or release */
+    CHARGE_LARGEST,   /* the largest of those: its records are the legs of one movement */
+    CHARGE_UNBOUNDED, /* it commits to an unknown amount, which no allowance covers */
+};
+
 struct command_spec {
     field_set needs; /* empty: only a record has this type */
     field_set may_have;
@@ -30,6 +40,8 @@ struct command_spec {
     unsigned limits;  /* bit `1 << kind` for each kind of limit that may reject it */
     bool records_key; /* the record names the API key even if no reason is given */
     enum flow flow;
+    enum charge_kind charge;
+    bool bulk; /* above the allowance it is rejected, and does not wait for an approval */
     enum account_kind counterparty;
     const char *house_account; /* with ACCOUNT_HOUSE */
     /* The command has no id and happens once for its original. Its record's id is the original's, a

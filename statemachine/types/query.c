@@ -60,6 +60,7 @@ static const struct query_spec specs[] = {
     [QUERY_WAIVED] = {.level = 3, .paging = PAGED},
     [QUERY_HOLDINGS] = {.level = 3, .tail = TAIL_PAYLOAD},
     [QUERY_ROSTER] = {.level = 3},
+    [QUERY_APPROVALS] = {.level = 3, .paging = PAGED_OR_ZERO},
     [QUERY_SECRETS] = {.level = 3, .local = true},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},
 };
@@ -68,6 +69,11 @@ static const struct query_spec specs[] = {
 static const struct query_spec *spec_of(const struct query *q)
 {
     return &specs[(unsigned)q->type < sizeof specs / sizeof *specs ? q->type : 0];
+}
+
+bool query_type_known(unsigned type)
+{
+    return type < sizeof specs / sizeof *specs && specs[type].level != 0;
 }
 
 unsigned query_level(const struct query *q)

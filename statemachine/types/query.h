@@ -60,6 +60,8 @@ enum query_type {
     QUERY_WAIVED = 39,    /* seq (from), limit: likewise */
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
+
+    QUERY_APPROVALS = 46, /* level 3: see types/staff/approval.h */
 };
 
 /* Asks for the status beneath a closed account. Release 0.2.0 ignores it. */
@@ -198,6 +200,8 @@ static inline bool query_serves_game(const struct query *q)
 {
     return q->type == QUERY_WALLET || (q->type == QUERY_BALANCES && q->principal.len > 0);
 }
+
+bool query_type_known(unsigned type);
 
 /* A query: u8 type, u64 seq, u32 limit, then principal, id, player, name, each u8 length and bytes.
  * The decoder borrows, and refuses a missing or invalid name and a limit out of bounds. */

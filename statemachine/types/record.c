@@ -18,6 +18,8 @@ enum record_tag {
     TAG_KEY = 6,
     TAG_REASON = 7,
     TAG_METADATA = 8,
+    TAG_APPROVER = 14,
+    TAG_APPROVAL = 15,
     TAG_CATEGORY = 16,
 };
 
@@ -112,10 +114,11 @@ static bool has_long_id(const struct record *r)
 
 static uint8_t version_of(const struct record *r)
 {
-    bool tagged =
-        r->type > COMMAND_ROUND_CLOSE || r->verdict > VERDICT_SELF_EXCLUDED ||
-        r->n_postings > UNTAGGED_POSTINGS_MAX || r->debt_minor != 0 || r->held || r->reinstates ||
-        (r->actor.len | r->key.len | r->reason.len | r->metadata.len | r->category.len) != 0;
+    bool tagged = r->type > COMMAND_ROUND_CLOSE || r->verdict > VERDICT_SELF_EXCLUDED ||
+                  r->n_postings > UNTAGGED_POSTINGS_MAX || r->debt_minor != 0 || r->held ||
+                  r->reinstates ||
+                  (r->actor.len | r->key.len | r->reason.len | r->metadata.len | r->category.len |
+                   r->approval.len) != 0;
 
     for (uint8_t i = 0; i < r->n_postings && !tagged; i++) {
         const struct posting *p = &r->postings[i];
@@ -176,6 +179,8 @@ static uint8_t *put_tagged(uint8_t *at, const struct record *r)
     at = put_tagged_text(at, TAG_KEY, r->key);
     at = put_tagged_text(at, TAG_REASON, r->reason);
     at = put_tagged_text(at, TAG_METADATA, r->metadata);
+    at = put_tagged_text(at, TAG_APPROVER, r->approver);
+    at = put_tagged_text(at, TAG_APPROVAL, r->approval);
     return put_tagged_text(at, TAG_CATEGORY, r->category);
 }
 
@@ -325,6 +330,12 @@ static void take_field(struct cursor *value, enum record_tag tag, struct record 
         break;
     case TAG_REASON:
         r->reason = take_rest(value);
+        break;
+    case TAG_APPROVER:
+        r->approver = take_rest(value);
+        break;
+    case TAG_APPROVAL:
+        r->approval = take_rest(value);
         break;
     case TAG_METADATA:
         r->metadata = take_rest(value);

@@ -104,6 +104,8 @@ struct record {
     struct slice reason;
     struct slice metadata; /* packed (metadata.h) */
     struct slice category; /* of a correction */
+    /* Level 3: the second person, and the id of the approval (staff/approval.h). */
+    struct slice approver, approval;
 
     uint8_t n_postings;
     uint64_t action;                 /* the newest one's number, when that is newer than the record

@@ -154,6 +154,36 @@ static const struct verdict_entry verdicts[] = {
      "Only a platform key has scopes or an allowance. Any key may have expires_at."},
     {VERDICT_KEY_DISABLED, 403, "forbidden", "The key is disabled.",
      "The key was disabled or expired while the request was in flight. Use another key."},
+    {VERDICT_PENDING, 202, "pending", "The operation waits for approval.",
+     "It is above your allowance, so nothing has moved. A colleague must approve it. Repeat the "
+     "request to get its outcome."},
+    {VERDICT_APPROVAL_REJECTED, 409, "approval_rejected", "A colleague rejected the operation.",
+     "Nothing moved. To ask again, use a new id. For a payment, or a call without an id, give a "
+     "new reason instead."},
+    {VERDICT_APPROVAL_EXPIRED, 409, "approval_expired", "The approval has expired.",
+     "Nobody decided it within seven days. To ask again, use a new id. For a payment, or a call "
+     "without an id, give a new reason instead."},
+    {VERDICT_ALLOWANCE_EXCEEDED, 403, "allowance_exceeded", "The amount is above the allowance.",
+     "A bulk call cannot wait for approval. Ask an operator for a larger allowance, then repeat "
+     "the call."},
+    {VERDICT_TOO_MANY_APPROVALS, 409, "too_many_approvals", "Too many approvals are pending.",
+     "A shard keeps 100 for each principal, and 1,000 in all. Have some approved or rejected, then "
+     "repeat the request."},
+    {VERDICT_UNKNOWN_APPROVAL, 404, "unknown_approval", "There is no such approval.",
+     "No approval has this id. `florinctl approval list` shows the ids."},
+    {VERDICT_NOT_APPROVER, 403, "forbidden", "The key may not decide approvals.",
+     "Use a platform key with the scope approve."},
+    {VERDICT_OWN_REQUEST, 403, "own_request", "You cannot decide your own request.",
+     "The approver must be another principal. Ask a colleague who has the scope approve."},
+    {VERDICT_APPROVAL_CLOSED, 409, "approval_closed", "The approval is no longer pending.",
+     "It has been decided, or another request has used the operation's id. GET "
+     "/v1/approvals/{approval} shows its status."},
+    {VERDICT_APPROVAL_STALE, 409, "stale", "The operation's amount has changed.",
+     "It would no longer move the amount that the approval shows, so nothing moved. The requester "
+     "must ask again."},
+    {VERDICT_REQUESTER_DISABLED, 409, "requester_disabled", "The requester's key is disabled.",
+     "A disabled key's requests cannot be approved, so nothing moved. If the operation is still "
+     "needed, someone else must request it."},
     {VERDICT_UPGRADE_REQUIRED, 409, "upgrade_required", "The request needs a higher feature level.",
      "Upgrade florind on every node, then run `florinctl cluster upgrade --yes`."},
     {VERDICT_UNTIL_IN_PAST, 422, "until_in_past", "The end of the exclusion is in the past.",

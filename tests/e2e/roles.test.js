@@ -44,6 +44,8 @@ const ACCESS = {
   'platform anonymous': `
     POST /v1/login`,
   platform: `
+    POST /v1/approvals/{approval}/approve
+    POST /v1/approvals/{approval}/reject
     POST /v1/grants
     DELETE /v1/grants/{id}
     POST /v1/unallocated/{id}/assign
@@ -62,6 +64,8 @@ const ACCESS = {
     POST /v1/transactions/{id}/void
     POST /v1/wins/{id}/release`,
   'platform operator auditor': `
+    GET /v1/approvals
+    GET /v1/approvals/{approval}
     GET /v1/grants/{id}
     GET /v1/unallocated
     GET /v1/unallocated/{id}

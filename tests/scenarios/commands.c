@@ -154,6 +154,10 @@ bool run_command_of(struct run *r, struct words *w, struct command *c, bool *kno
         {"asks", 0, run_asks},
         {"restore", 0, run_phase},
         {"open", 0, run_phase},
+        {"allow", 0, run_allow},
+        {"approve", 0, run_decide_approval},
+        {"reject", 0, run_decide_approval},
+        {"rewind", 0, run_rewind},
     };
     struct actor by;
     size_t i;

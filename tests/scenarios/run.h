@@ -2,6 +2,7 @@
 #ifndef FLORIN_SCENARIO_RUN_H
 #define FLORIN_SCENARIO_RUN_H
 
+#include "statemachine/types/staff/approval.h"
 #include "statemachine/types/zone_rules.h"
 #include "tests/scenarios/words.h"
 #include "tests/unit/support/ledger_fixture.h"
@@ -64,6 +65,13 @@ bool run_ask_grant(struct run *r, struct fixture *f, struct words *w);
 /* reopening.c */
 bool run_phase(struct run *r, struct words *w, struct command *c);
 bool run_ask_rejected(struct run *r, struct fixture *f, struct words *w);
+
+/* approvals.c */
+bool run_allow(struct run *r, struct words *w, struct command *c);
+bool run_decide_approval(struct run *r, struct words *w, struct command *c);
+bool run_rewind(struct run *r, struct words *w, struct command *c);
+bool run_ask_approval(struct run *r, struct fixture *f, struct words *w);
+bool run_find_approval(struct fixture *f, const char *number, struct approval *a);
 
 /* commands_fields.c: `do PRINCIPAL TYPE FIELD=VALUE ...` */
 bool run_do(struct run *r, struct words *w, struct command *c);

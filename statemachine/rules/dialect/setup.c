@@ -77,6 +77,7 @@ int rules_grant(struct state *s, const struct command *c, struct decision *d, st
         d->conflicts |= slice_equal(c->currency, grant.currency) ? 0 : CONFLICT_CURRENCY;
         d->conflicts |= slice_equal(c->game, grant.game) ? 0 : CONFLICT_GAME;
         d->verdict = d->conflicts == 0 ? VERDICT_APPLIED : VERDICT_IDEMPOTENCY_CONFLICT;
+        d->repeats = true;
     } else if (grant.status == GRANT_PAID) {
         d->verdict = VERDICT_ALREADY_SETTLED;
     } else {

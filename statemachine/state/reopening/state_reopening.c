@@ -23,7 +23,6 @@ int state_load_reopening(struct state *s, struct fault *fault)
 
 void state_put_reopening(struct state *s)
 {
-    assert(!s->layers.drafting);
     bytes_clear(&s->value);
     reopening_append(&s->value, &s->reopening);
     state_put(s, TABLE_REOPENING, slice_of(phase_key));

@@ -3,13 +3,27 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
 
-bool claim_of_command(const struct command *c, struct claimed_id *claim)
+static bool claim_of_operation(const struct command *c, struct claimed_id *claim)
 {
     *claim = (struct claimed_id){c->type == COMMAND_GRANT ? CLAIM_GRANT : CLAIM_PAYMENT,
                                  c->type == COMMAND_DEPOSIT ? c->gateway : c->principal, c->id};
     return (c->type == COMMAND_DEPOSIT && !c->dry_run) ||
            (c->type == COMMAND_GRANT && !c->disabled) ||
            (c->type == COMMAND_PAYMENT && c->payload.base[0] == PAYMENT_RECEIVED);
+}
+
+static bool claim_of_approval(const struct command *c, struct claimed_id *claim)
+{
+    struct command operation;
+    struct fault fault;
+
+    return command_decode(c->payload.base, c->payload.len, &operation, &fault) == 0 &&
+           claim_of_operation(&operation, claim);
+}
+
+bool claim_of_command(const struct command *c, struct claimed_id *claim)
+{
+    return c->type == COMMAND_APPROVE ? claim_of_approval(c, claim) : claim_of_operation(c, claim);
 }
 
 void claim_append(struct bytes *out, const struct claimed_id *claim)

@@ -289,7 +289,9 @@ static void check_fields(struct book *b, const struct route *r, yaml_node_t *sch
     size_t i;
 
     call(b, r, "", "{\"no_such_field\":1}");
-    assert_true(is_refused_as_unknown(b));
+    if (!is_refused_as_unknown(b)) {
+        fail_msg("%s %s accepts an unknown field", r->method, r->path);
+    }
     for (i = 0; i < pairs_of(properties); i++) {
         snprintf(body, sizeof body, "{\"%s\":null}", key_of(b, properties, i));
         call(b, r, "", body);
@@ -369,7 +371,7 @@ static void every_refusal_of_the_ledger_is_described(void **state)
     unsigned v;
 
     for (v = 0; v < 256; v++) {
-        if (verdict_known(v) && !verdict_is_success((enum verdict)v) &&
+        if (verdict_known(v) && verdict_status((enum verdict)v) >= 400 &&
             strstr(text, verdict_code((enum verdict)v)) == NULL) {
             fail_msg("%s is not described", verdict_code((enum verdict)v));
         }

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "statemachine/types/command_spec.h"
+#include "statemachine/types/command_fields.h"
 #include "statemachine/types/level.h"
 
 /* The enums have gaps, so the members are read from the header. Returns how many there are. */
@@ -82,11 +82,33 @@ static void a_field_has_one_level_above_its_command(void **state)
     }
 }
 
+static void every_money_command_states_its_charge(void **state)
+{
+    (void)state;
+    for (unsigned type = 0; type <= UINT8_MAX; type++) {
+        const struct command_spec *spec = command_spec(type);
+
+        if (spec == NULL || (type >= COMMAND_CURRENCY_CREATE && spec->roles == 0 &&
+                             spec->flow == FLOW_UNRECORDED)) {
+            continue;
+        }
+        if (spec->charge == CHARGE_UNSTATED ||
+            (spec->charge == CHARGE_NOT_STAFF && (spec->roles & 1U << ROLE_PLATFORM) != 0)) {
+            fail_msg("%s has no charge", spec->name);
+        }
+        if (spec->charge > CHARGE_NOTHING &&
+            (command_spec_fields(spec) & (BIT(KEY_KEY) | BIT(KEY_BY))) == 0) {
+            fail_msg("%s cannot name the key whose allowance it uses", spec->name);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_command_has_a_row),
         cmocka_unit_test(every_query_has_a_row),
+        cmocka_unit_test(every_money_command_states_its_charge),
         cmocka_unit_test(a_field_has_one_level_above_its_command),
     };
 

@@ -1,0 +1,284 @@
+#include "api/v1/staff/approvals.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "api/request/closed.h"
+#include "api/request/fields.h"
+#include "api/request/parameters.h"
+#include "api/request/submit.h"
+#include "api/v1/render.h"
+#include "statemachine/base/split.h"
+#include "statemachine/types/shard/claim.h"
+#include "statemachine/types/staff/approval.h"
+
+enum { PAGE_DEFAULT = 100 };
+
+/* An approval with its parts decoded. It borrows from the answer. */
+struct decoded {
+    struct approval approval;
+    struct charge charge;
+    struct command operation;
+};
+
+static int decode(struct exchange *x, struct cursor *in, struct decoded *d)
+{
+    const struct approval *a = &d->approval;
+    struct fault fault;
+
+    d->approval = approval_take(in);
+    struct cursor charge = cursor_of(a->charge.base, a->charge.len);
+
+    charge_take(&charge, &d->charge);
+    return in->failed || charge.failed ||
+                   command_decode(a->operation.base, a->operation.len, &d->operation, &fault) != 0
+               ? problem_set(&x->problem, PROBLEM_INTERNAL, "An approval is malformed.")
+               : 0;
+}
+
+static void write_operation(struct writer *w, const struct command *c, const struct charge *charge)
+{
+    writer_key(w, "operation");
+    writer_open_map(w);
+    writer_put_string(w, "type", operation_name(c));
+    writer_put_given(w, "id", c->id);
+    writer_put_given(w, "player", slice_of(charge->player));
+    writer_put_given(w, "original", c->original);
+    writer_put_given(w, "round", c->round);
+    writer_put_given(w, "game", c->game);
+    writer_put_given(w, "provider", c->type == COMMAND_GRANT ? c->principal : c->provider);
+    writer_put_given(w, "gateway", c->type == COMMAND_PAYMENT ? c->principal : c->gateway);
+    writer_put_given(w, "debit", slice_of(charge->debit));
+    writer_put_given(w, "credit", slice_of(charge->credit));
+    writer_put_given(w, "category", c->category);
+    writer_put_given(w, "reason", c->reason);
+    render_put_metadata(w, c->metadata);
+    writer_close_map(w);
+}
+
+static void write_charge(struct writer *w, const struct charge *charge)
+{
+    writer_key(w, "amounts");
+    writer_open_list(w);
+    for (unsigned i = 0; i < charge->n_amounts; i++) {
+        writer_open_map(w);
+        writer_put_string(w, "currency", charge->amounts[i].currency);
+        render_put_money(w, "amount", charge->amounts[i].amount_minor, charge->amounts[i].scale);
+        writer_close_map(w);
+    }
+    writer_close_list(w);
+    if (charge->unbounded) {
+        writer_put_bool(w, "unbounded", true);
+    }
+}
+
+static int write_approval(struct exchange *x, struct cursor *in)
+{
+    struct writer *w = &x->w;
+    struct decoded d;
+    const struct approval *a = &d.approval;
+
+    if (decode(x, in, &d) != 0) {
+        return -1;
+    }
+    writer_open_map(w);
+    writer_put_text(w, "approval", a->id);
+    writer_put_string(w, "status", approval_status_name(a->status));
+    writer_put_text(w, "requested_by", a->requester);
+    writer_put_text(w, "requested_key", a->key);
+    render_put_time(w, "requested_at", a->requested_at_ms);
+    render_put_time(w, "expires_at", a->expires_at_ms);
+    write_operation(w, &d.operation, &d.charge);
+    write_charge(w, &d.charge);
+    if (a->decider.len > 0) {
+        writer_put_text(w, "decided_by", a->decider);
+        render_put_time(w, "decided_at", a->decided_at_ms);
+        writer_put_text(w, "decision_reason", a->reason);
+    }
+    if (a->seq != 0) {
+        writer_put_u64(w, "seq", a->seq);
+    }
+    if (a->status == APPROVAL_FAILED) {
+        writer_put_string(w, "code", verdict_code(a->verdict));
+    }
+    routing_put_shard(x);
+    writer_close_map(w);
+    return 0;
+}
+
+/* Writes the approvals of x->shard and deducts them from the limit. q->seq is then where the shard
+ * continues, or 0. */
+static int write_shard(struct exchange *x, struct query *q)
+{
+    struct ticket *held;
+    struct answer answer;
+    int rc = reads_ask(x, TICKET_QUERY, q, &held, &answer);
+
+    if (rc != 0) { /* a shard below level 3 has none */
+        q->seq = 0;
+        return x->problem.verdict == VERDICT_UPGRADE_REQUIRED ? 0 : -1;
+    }
+    struct cursor in = cursor_of(answer.payload.base, answer.payload.len);
+
+    cursor_u32(&in);
+    q->seq = cursor_u64(&in);
+    for (; rc == 0 && in.left > 0; q->limit--) {
+        rc = write_approval(x, &in);
+    }
+    ticket_release(held);
+    return rc;
+}
+
+/* A cursor is "SHARD-NUMBER". A query for one player goes to that player's shard alone. */
+static int write_page(struct exchange *x, struct query *q, unsigned shard)
+{
+    unsigned last = q->player.len > 0 ? shard : routing_shard_count(x);
+    char next[SHORT_ID_MAX + 1];
+
+    writer_open_map(&x->w);
+    writer_key(&x->w, "approvals");
+    writer_open_list(&x->w);
+    do {
+        x->shard = shard;
+        if (write_shard(x, q) != 0) {
+            return -1;
+        }
+    } while (q->seq == 0 && ++shard <= last && q->limit > 0);
+    writer_close_list(&x->w);
+    writer_key(&x->w, "next");
+    if (shard > last) {
+        writer_null(&x->w);
+    } else {
+        snprintf(next, sizeof next, "%u-%" PRIu64, shard, q->seq);
+        writer_text(&x->w, slice_of(next));
+    }
+    writer_close_map(&x->w);
+    return 0;
+}
+
+int handle_approval_list(struct exchange *x)
+{
+    char status[ID_MAX + 1] = "pending", principal[ID_MAX + 1] = "", player[ID_MAX + 1] = "";
+    char after[ID_MAX + 1] = "1-0";
+    struct query q = {.type = QUERY_APPROVALS, .limit = PAGE_DEFAULT};
+    const struct parameter parameters[] = {
+        {"status", PARAMETER_ID, status},      {"principal", PARAMETER_ID, principal},
+        {"player", PARAMETER_LONG_ID, player}, {"after", PARAMETER_ID, after},
+        {"limit", PARAMETER_LIMIT, &q.limit},
+    };
+    unsigned shard;
+
+    if (parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0) {
+        return -1;
+    }
+    q.id = slice_of(strcmp(status, "all") == 0 ? "" : status);
+    q.principal = slice_of(principal);
+    q.player = slice_of(player);
+    if (q.id.len > 0 && approval_status_parse(q.id, &(enum approval_status){0}) != 0) {
+        return problem_set(
+            &x->problem, PROBLEM_MALFORMED,
+            "status: expected pending, approved, rejected, expired, failed, superseded or all");
+    }
+    if (q.player.len == 0 && routing_cover_all(x, TICKET_QUERY) != 0) {
+        return -1;
+    }
+    if (!approval_id_parse(slice_of(after), &shard, &q.seq) || shard > routing_shard_count(x)) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "after: expected the `next` of the previous page");
+    }
+    return write_page(x, &q, shard);
+}
+
+/* Reads the approval in the path, and sets x->shard to its shard. */
+static int read_approval(struct exchange *x, struct ticket **held, struct cursor *in)
+{
+    const struct query q = {QUERY_APPROVALS, .name = slice_of(x->ids[0])};
+    struct answer answer;
+    unsigned shard = SHARD_HOME;
+
+    approval_id_parse(q.name, &shard, &(uint64_t){0});
+    if (routing_follow_shard(x, shard) != 0 || reads_ask(x, TICKET_QUERY, &q, held, &answer) != 0) {
+        return -1;
+    }
+    *in = cursor_of(answer.payload.base, answer.payload.len);
+    return 0;
+}
+
+static int respond_with_approval(struct exchange *x)
+{
+    struct ticket *held;
+    struct cursor in;
+
+    if (read_approval(x, &held, &in) != 0) {
+        return -1;
+    }
+    int rc = write_approval(x, &in);
+
+    ticket_release(held);
+    return rc;
+}
+
+int handle_approval(struct exchange *x)
+{
+    return parameters_read(x, NULL, 0) != 0 ? -1 : respond_with_approval(x);
+}
+
+/* Routing the operation again brings back a payment that has been handed to another shard since the
+ * request. */
+static int prepare_operation(struct exchange *x, struct decoded *d, struct command *approve)
+{
+    unsigned shard = x->shard;
+
+    if (d->approval.status != APPROVAL_PENDING || slice_is(d->approval.requester, x->who.name)) {
+        return 0;
+    }
+    if (closed_check_command(x, &d->operation) != 0 || routing_command(x, &d->operation) != 0) {
+        return -1;
+    }
+    if (x->shard != shard && d->operation.type == COMMAND_PAYMENT) {
+        return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
+                           "The payment has moved to another shard. Reject this approval, and "
+                           "request the operation again.");
+    }
+    x->shard = shard;
+    if (claim_of_command(&d->operation, &(struct claimed_id){0})) {
+        approve->payload = d->approval.operation;
+    }
+    return 0;
+}
+
+static int decide(struct exchange *x, enum command_type type)
+{
+    static const struct field fields[] = {
+        {"reason", FIELD_REASON, offsetof(struct command, reason), true}};
+    struct command c = {.type = type, .name = slice_of(x->ids[0])};
+    struct ticket *read, *held;
+    struct outcome outcome;
+    struct decoded d;
+    struct cursor in;
+
+    if (fields_read(x->tree.root, fields, 1, &c, &x->problem) != 0 ||
+        read_approval(x, &read, &in) != 0) {
+        return -1;
+    }
+    bool done = decode(x, &in, &d) == 0 &&
+                (type == COMMAND_REJECT || prepare_operation(x, &d, &c) == 0) &&
+                commands_run(x, &c, &held, &outcome) == 0;
+
+    ticket_release(read);
+    if (!done) {
+        return -1;
+    }
+    ticket_release(held);
+    return respond_with_approval(x);
+}
+
+int handle_approve(struct exchange *x)
+{
+    return decide(x, COMMAND_APPROVE);
+}
+
+int handle_reject(struct exchange *x)
+{
+    return decide(x, COMMAND_REJECT);
+}

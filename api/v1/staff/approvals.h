@@ -1,0 +1,12 @@
+/* The routes under /v1/approvals. See route.h for threads and return values. */
+#ifndef FLORIN_V1_APPROVALS_H
+#define FLORIN_V1_APPROVALS_H
+
+#include "api/request/exchange.h"
+
+int handle_approval_list(struct exchange *x);
+int handle_approval(struct exchange *x);
+int handle_approve(struct exchange *x);
+int handle_reject(struct exchange *x);
+
+#endif

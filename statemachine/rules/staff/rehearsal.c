@@ -1,0 +1,96 @@
+#include "statemachine/rules/staff/rehearsal.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+#include "statemachine/types/command_spec.h"
+
+static void add_player(struct charge *charge, struct slice player)
+{
+    if (charge->player[0] == '\0' && player.len > 0) {
+        snprintf(charge->player, sizeof charge->player, "%.*s", (int)player.len, player.base);
+    }
+}
+
+static void add_amount(struct charge *charge, enum charge_kind kind, const struct record *r)
+{
+    int64_t minor = MAX(r->requested_minor, r->amount_minor);
+    struct charged *at = charge->amounts, *end = at + charge->n_amounts;
+
+    while (at < end && !slice_is(r->currency, at->currency)) {
+        at++;
+    }
+    if (at == charge->amounts + BALANCES_MAX) {
+        charge->unbounded = true;
+        return;
+    }
+    if (at == end) {
+        *at = (struct charged){.scale = r->scale};
+        snprintf(at->currency, sizeof at->currency, "%.*s", (int)r->currency.len, r->currency.base);
+        charge->n_amounts++;
+    }
+    at->amount_minor =
+        kind == CHARGE_LARGEST ? MAX(at->amount_minor, minor) : at->amount_minor + minor;
+}
+
+static void add_accounts(struct charge *charge, const struct record *r)
+{
+    char debit[ACCOUNT_TEXT_MAX], credit[ACCOUNT_TEXT_MAX];
+
+    account_format(r->debit, debit);
+    account_format(r->credit, credit);
+    if (charge->n_amounts == 0) {
+        memcpy(charge->debit, debit, sizeof debit);
+        memcpy(charge->credit, credit, sizeof credit);
+    } else if (strcmp(debit, charge->debit) != 0 || strcmp(credit, charge->credit) != 0) {
+        charge->debit[0] = charge->credit[0] = '\0';
+    }
+}
+
+static int measure_records(const struct state *s, enum charge_kind kind, uint64_t from_seq,
+                           struct charge *charge, struct fault *fault)
+{
+    struct record r;
+
+    for (uint64_t seq = from_seq; seq <= s->seq; seq++) {
+        if (state_record(s, seq, &r, fault) != 0) {
+            return -1;
+        }
+        add_player(charge, r.player);
+        /* A tombstone bars a later transaction of any amount. */
+        charge->unbounded |= r.verdict == VERDICT_TOMBSTONE;
+        if (r.verdict == VERDICT_APPLIED && (r.requested_minor > 0 || r.amount_minor > 0)) {
+            add_accounts(charge, &r);
+            add_amount(charge, kind, &r);
+        }
+    }
+    return 0;
+}
+
+int rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r,
+             struct fault *fault)
+{
+    const enum charge_kind kind = command_spec(c->type)->charge;
+    const struct reopening reopening = s->reopening;
+    const struct action_head actions = s->actions;
+    struct decision d = {.verdict = VERDICT_APPLIED};
+    struct draft draft;
+
+    *r = (struct rehearsal){0};
+    add_player(&r->charge, c->player);
+    s->expected = NULL; /* a rule uses up the keys that were made ahead */
+    draft_begin(s, &draft);
+    int rc = execute(s, c, &d, fault) != 0
+                 ? -1
+                 : measure_records(s, kind, draft.seq + 1, &r->charge, fault);
+    bool succeeds = verdict_is_success(d.verdict);
+
+    r->verdict = d.verdict;
+    r->charge.unbounded |= kind == CHARGE_UNBOUNDED && succeeds && !d.repeats;
+    r->has_outcome = d.verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
+                     (s->seq == draft.seq && !r->charge.unbounded && (succeeds || d.repeats));
+    draft_drop(s, &draft);
+    s->reopening = reopening;
+    s->actions = actions;
+    return rc;
+}

@@ -1,0 +1,46 @@
+/* TABLE_APPROVAL: approvals, and what each principal has used of its allowance.
+ *
+ *   'a', u64 big-endian number          the approval
+ *   'n', 32-byte operation name         u64 number of the newest approval for that operation
+ *   'q'                                 the queue: u64 last number, then u64 numbers, ascending
+ *   'u', u32 day, text principal, currency    i64 minor units
+ *
+ * The queue has every pending approval, and some that have ended since the last request.
+ * Return values, borrowing and threads are as in state.h. */
+#ifndef FLORIN_STATE_APPROVAL_H
+#define FLORIN_STATE_APPROVAL_H
+
+#include "statemachine/state/state.h"
+#include "statemachine/types/staff/approval.h"
+
+struct approval_queue {
+    uint64_t last; /* the highest number in use */
+    unsigned n;
+    uint64_t numbers[PENDING_MAX];
+};
+
+/* 0 or -1. Every number up to the queue's `last` exists. */
+int state_approval(const struct state *s, uint64_t number, struct approval *a, struct fault *fault);
+int state_approval_by_id(const struct state *s, struct slice id, struct approval *a,
+                         struct fault *fault);
+int state_approval_by_name(const struct state *s, const uint8_t name[HASH_BYTES],
+                           struct approval *a, struct fault *fault);
+/* *a may borrow from its own row, and is then invalid afterwards. */
+void state_put_approval(struct state *s, const struct approval *a);
+void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64_t number);
+
+/* 0 or -1. */
+int state_approval_queue(const struct state *s, struct approval_queue *queue, struct fault *fault);
+void state_put_approval_queue(struct state *s, const struct approval_queue *queue);
+
+/* After a clock reset: no approval stays pending for longer than a new one. 0 or -1. */
+int state_rewind_approvals(struct state *s, struct fault *fault);
+
+/* Usage on the UTC day of ledger time. Each day has its own row, so a day that a clock reset
+ * returns to keeps its usage. 0 or -1. */
+int state_allowance_used(const struct state *s, struct slice principal, struct slice currency,
+                         int64_t *used_minor, struct fault *fault);
+void state_put_allowance_used(struct state *s, struct slice principal, struct slice currency,
+                              int64_t used_minor);
+
+#endif
