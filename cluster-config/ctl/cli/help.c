@@ -34,6 +34,7 @@ static const char general_help[] =
     "  3  No node was available. Nothing was applied.\n"
     "  4  Outcome unknown. The request may have been applied; repeat it with the same id.\n"
     "  5  The key is missing, invalid or not allowed to do this.\n"
+    "  6  The operation is above the key's allowance and waits for approval. Nothing has moved.\n"
     "  70  `restore` or `recover` failed and changed nothing.";
 
 /* The second word of the command's name ("" if it has none), or NULL if the first differs. */

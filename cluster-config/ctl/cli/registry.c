@@ -10,6 +10,7 @@
     X(ctl_shard_commands)                                                                          \
     X(ctl_money_commands)                                                                          \
     X(ctl_back_office_commands)                                                                    \
+    X(ctl_approval_commands)                                                                       \
     X(ctl_lookup_commands)                                                                         \
     X(ctl_player_commands)                                                                         \
     X(ctl_catalogue_commands)                                                                      \

@@ -77,6 +77,23 @@ static int refused(struct ctl *ctl, const char *method, const struct ctl_reply *
     return rc;
 }
 
+/* A 2xx response is no success yet if the operation waits for a second person. */
+static int accepted(const struct ctl *ctl, const struct ctl_reply *reply)
+{
+    const char *approval = ctl_text(reply->body, "approval");
+
+    if (reply->status != 202 || approval[0] == '\0') {
+        return CTL_OK;
+    }
+    if (ctl->options.json) {
+        ctl_show_json(reply->body);
+    }
+    return ctl_fail(CTL_PENDING,
+                    "pending: this is above your allowance, and has not been applied. A colleague "
+                    "must run: florinctl approval approve %s --reason TEXT",
+                    approval);
+}
+
 bool ctl_is_problem(const struct ctl_reply *reply, const char *code)
 {
     return strcmp(ctl_text(reply->body, "code"), code) == 0;
@@ -127,7 +144,7 @@ int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body
     request.body = text;
     if (attempts(ctl, &request, reply, &r)) {
         rc = reply->status >= 200 && reply->status < 300
-                 ? CTL_OK
+                 ? accepted(ctl, reply)
                  : refused(ctl, method, reply, r.maybe_applied);
     } else {
         rc = no_answer(ctl, &r.fault, r.maybe_applied && changes);

@@ -1,0 +1,133 @@
+/* Operations above an allowance, and the second person's decision. */
+#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/client/pager.h"
+
+/* "500.00 EUR", or a list of such. */
+static json_t *describe_amounts(const json_t *approval)
+{
+    struct bytes text = {0};
+    const json_t *each;
+    size_t i;
+
+    json_array_foreach(json_object_get(approval, "amounts"), i, each)
+    {
+        const char *const parts[] = {i > 0 ? ", " : "", ctl_text(each, "amount"), " ",
+                                     ctl_text(each, "currency")};
+
+        for (size_t k = 0; k < sizeof parts / sizeof *parts; k++) {
+            bytes_append(&text, parts[k], strlen(parts[k]));
+        }
+    }
+    bytes_append_u8(&text, 0);
+    json_t *described = json_sprintf("%s%s", (const char *)text.base,
+                                     !json_is_true(json_object_get(approval, "unbounded")) ? ""
+                                     : text.len > 1 ? " and an unknown amount"
+                                                    : "unknown");
+
+    bytes_release(&text);
+    return described;
+}
+
+/* Lifts the operation's members into the approval, for a table. */
+static void flatten(json_t *approval)
+{
+    json_object_update(approval, json_object_get(approval, "operation"));
+    json_object_set_new(approval, "amount", describe_amounts(approval));
+    json_object_del(approval, "operation");
+    json_object_del(approval, "amounts");
+    json_object_del(approval, "unbounded");
+}
+
+static int list(struct ctl *ctl, char **args, int n_args)
+{
+    static const char *const columns[] = {"approval", "status", "requested_by", "requested_at",
+                                          "type",     "player", "amount",       "credit",
+                                          "reason",   NULL};
+    char path[CTL_PATH_MAX] = "/v1/approvals?limit=1000";
+    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "approvals"};
+    struct ctl_reply reply = {0};
+
+    (void)args;
+    (void)n_args;
+    ctl_path_add_option(ctl, path, "status");
+    ctl_path_add_option(ctl, path, "principal");
+    ctl_path_add_option(ctl, path, "player");
+    int rc = ctl_pager_all(ctl, &pager, &reply);
+    const json_t *rows = json_object_get(reply.body, "approvals");
+
+    for (size_t i = 0; !ctl->options.json && i < json_array_size(rows); i++) {
+        flatten(json_array_get(rows, i));
+    }
+    if (rc == CTL_OK) {
+        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_rows(rows, columns);
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+/* Without a reason, it only reads the approval. */
+static int call(struct ctl *ctl, const char *id, const char *action, const char *reason)
+{
+    json_t *body = reason == NULL ? NULL : json_pack("{s:s}", "reason", reason);
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+
+    if (reason != NULL && body == NULL) {
+        return ctl_fail(CTL_USAGE, "--reason is not valid UTF-8");
+    }
+    if (!ctl_id_ok("approval", id)) {
+        json_decref(body);
+        return CTL_USAGE;
+    }
+    snprintf(path, sizeof path, "/v1/approvals/%s%s", id, action);
+    int rc = ctl_call(ctl, path, body, &reply);
+
+    if (rc == CTL_OK && !ctl->options.json) {
+        flatten(reply.body);
+    }
+    if (rc == CTL_OK) {
+        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+static int decide(struct ctl *ctl, const char *id, const char *action)
+{
+    const char *reason = ctl_option(ctl, "reason");
+
+    return reason != NULL ? call(ctl, id, action, reason)
+                          : ctl_fail(CTL_USAGE, "give --reason TEXT, which the audit log keeps");
+}
+
+static int show(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return call(ctl, args[0], "", NULL);
+}
+
+static int approve(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return decide(ctl, args[0], "/approve");
+}
+
+static int reject(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return decide(ctl, args[0], "/reject");
+}
+
+const struct ctl_command ctl_approval_commands[] = {
+    {"approval list", "[--status STATUS] [--principal NAME] [--player ID]", 0, 0, CTL_PLATFORM,
+     list,
+     "List the operations that were above their sender's allowance. STATUS is pending (the "
+     "default), approved, rejected, expired, failed, superseded or all."},
+    {"approval show", "APPROVAL", 1, 1, CTL_PLATFORM, show,
+     "Show an approval: its operation, amount and people."},
+    {"approval approve", "APPROVAL --reason TEXT", 1, 1, CTL_PLATFORM, approve,
+     "Apply a colleague's pending operation. The key needs the scope approve."},
+    {"approval reject", "APPROVAL --reason TEXT", 1, 1, CTL_PLATFORM, reject,
+     "Reject a colleague's pending operation."},
+    {0},
+};
