@@ -33,6 +33,7 @@ void undo_settle(struct trial *t);
 void wins_after_settle(struct trial *t);
 void events_after_settle(struct trial *t);
 
-extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection;
+extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection,
+    law_allowance;
 
 #endif

@@ -6,8 +6,8 @@
 
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
 
-static const struct law *const laws[] = {&law_undo, &law_netting,    &law_delivery,
-                                         &law_owed, &law_protection, NULL};
+static const struct law *const laws[] = {&law_undo,       &law_netting,   &law_delivery, &law_owed,
+                                         &law_protection, &law_allowance, NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
                                struct tally *tally)
