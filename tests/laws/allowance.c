@@ -17,6 +17,7 @@ static const char *const calls[] = {
     "do clerk opening_balance key=K id=o player=ann currency=@ amount=$",
     "do clerk void key=K provider=game player=ann original={b|x} reason={x|y}",
     "do clerk round_void key=K id=v provider=game player=ann round=r reason=x",
+    "do clerk settle key=K id=s{1|2} provider=game player=ann currency=@ amount=$ round=s reason=x",
     "do clerk win_release key=K provider=other player=ann original=held",
     "payment psp staff_assign pi player ann key K",
     "payment psp staff_refund pi key K",
@@ -42,6 +43,7 @@ static void prepare(struct trial *t)
                 "do bank refund id=t0 player=ann currency=@ amount=$ gateway=bank original=d0\n"
                 "bet b game ann @ $ round r\n"
                 "win x game ann @ $ round r\n"
+                "bet b2 game ann @ 1 round s\n"
                 "policy provider other max_win @:5\n"
                 "win held other ann @ $\n"
                 "payment psp received pi @ $");
