@@ -57,7 +57,6 @@ void endpoint_release(struct endpoint *endpoint)
     if (endpoint != NULL && atomic_fetch_sub(&endpoint->references, 1) == 1) {
         dialect_key_free(endpoint->key);
         dialect_key_free(endpoint->previous_key);
-        dialect_key_free(endpoint->retired_key);
         free(endpoint);
     }
 }
@@ -94,7 +93,6 @@ static struct endpoint *endpoint_new(struct exchange *x, struct slice name, stru
     e->settings = dialect_settings_take(&in);
     disabled = cursor_u8(&in) != 0;
     if (policy_take(&in, &policy) == 0 && !in.failed) {
-        e->settings.retired_key = dialect_retired_key_take(&in);
         e->dialect = endpoints_dialect(x->api->endpoints, e->settings.name);
     }
     if (e->dialect == NULL) {
@@ -108,7 +106,6 @@ static struct endpoint *endpoint_new(struct exchange *x, struct slice name, stru
     access_init(&e->access, disabled, &policy);
     e->key = open_key(x->api, e->dialect->algorithm, e->settings.key);
     e->previous_key = open_key(x->api, e->dialect->algorithm, e->settings.previous_key);
-    e->retired_key = open_key(x->api, e->dialect->algorithm, e->settings.retired_key);
     atomic_init(&e->references, 1);
     return e;
 }

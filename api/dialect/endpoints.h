@@ -17,7 +17,7 @@ struct endpoint {
     struct dialect_settings settings;
     struct access access;
     struct dialect_key *key;                        /* NULL: this node cannot decrypt the secret */
-    struct dialect_key *previous_key, *retired_key; /* may be NULL */
+    struct dialect_key *previous_key; /* may be NULL */
 
     /* Private to endpoints.c. */
     atomic_uint references;

@@ -40,7 +40,6 @@ static int read_settings(struct reading *r)
     dialect_settings_append(r->out, &settings);
     bytes_append_u8(r->out, principal.disabled);
     policy_append(&principal.policy, r->out);
-    dialect_retired_key_append(r->out, &settings);
     return 0;
 }
 

@@ -28,12 +28,10 @@ static int add_dialect(struct machine *m, struct slice principal, struct fault *
     struct stored_secret secret = {principal, settings.name, settings.key, .required = true};
 
     stored_secret_append(&m->records, &secret);
-    secret.required = false;
-    for (unsigned i = 0; i < 2; i++) {
-        secret.value = i == 0 ? settings.previous_key : settings.retired_key;
-        if (secret.value.len > 0) {
-            stored_secret_append(&m->records, &secret);
-        }
+    if (settings.previous_key.len > 0) {
+        secret.value = settings.previous_key;
+        secret.required = false;
+        stored_secret_append(&m->records, &secret);
     }
     return 0;
 }

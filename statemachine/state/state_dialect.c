@@ -48,7 +48,6 @@ int state_dialect(const struct state *s, struct slice principal, struct dialect_
     }
     in = cursor_over(value);
     *settings = dialect_settings_take(&in);
-    settings->retired_key = dialect_retired_key_take(&in);
     return decoded(&in, "dialect of", principal, fault);
 }
 
@@ -57,7 +56,6 @@ void state_put_dialect(struct state *s, struct slice principal,
 {
     bytes_clear(&s->value);
     dialect_settings_append(&s->value, settings);
-    dialect_retired_key_append(&s->value, settings);
     put(s, 's', principal, slice_of(""));
 }
 

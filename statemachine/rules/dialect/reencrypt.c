@@ -32,8 +32,7 @@ static int reencrypt_dialect(struct state *s, struct slice principal,
     struct dialect_settings settings;
     int rc = state_dialect(s, principal, &settings, fault);
 
-    if (rc < 1 || !(replace(&settings.key, change) || replace(&settings.previous_key, change) ||
-                    replace(&settings.retired_key, change))) {
+    if (rc < 1 || !(replace(&settings.key, change) || replace(&settings.previous_key, change))) {
         return rc < 0 ? -1 : 0;
     }
     state_put_dialect(s, principal, &settings);

@@ -28,7 +28,7 @@ int rules_dialect_change(struct state *s, const struct command *c, const struct 
         *verdict = VERDICT_IDS_SCOPE_FIXED;
         return 0;
     }
-    dialect_settings_apply(&settings, &change, s->clock_ms, s->level >= FEATURE_LEVEL_3);
+    dialect_settings_apply(&settings, &change, s->clock_ms);
     state_put_dialect(s, c->name, &settings);
     return 0;
 }

@@ -43,18 +43,6 @@ struct dialect_settings dialect_settings_take(struct cursor *in)
     return settings;
 }
 
-void dialect_retired_key_append(struct bytes *out, const struct dialect_settings *settings)
-{
-    if (settings->retired_key.len > 0) {
-        key_append(out, settings->retired_key);
-    }
-}
-
-struct slice dialect_retired_key_take(struct cursor *in)
-{
-    return in->left > 0 ? key_take(in) : slice_of("");
-}
-
 void dialect_change_encode(const struct dialect_change *change, struct bytes *out)
 {
     dialect_settings_append(out, &change->to);
@@ -77,7 +65,7 @@ int dialect_change_decode(struct slice payload, struct dialect_change *change)
 }
 
 void dialect_settings_apply(struct dialect_settings *settings, const struct dialect_change *change,
-                            uint64_t now_ms, bool keeps_old_keys)
+                            uint64_t now_ms)
 {
     const struct dialect_settings *to = &change->to;
 
@@ -91,16 +79,16 @@ void dialect_settings_apply(struct dialect_settings *settings, const struct dial
         settings->deadline_ms = to->deadline_ms;
     }
     if (to->key.len > 0) {
-        settings->retired_key = keeps_old_keys ? settings->previous_key : slice_of("");
         settings->previous_key = settings->key;
         settings->key = to->key;
+    } else if (settings->previous_until_ms <= now_ms) {
+        settings->previous_key.len = 0; /* a new overlap must not revive an expired key */
     }
-    /* A new overlap must not revive an expired key. */
-    if (change->sets_overlap && (to->key.len > 0 || settings->previous_until_ms > now_ms)) {
+    if (change->sets_overlap) {
         settings->previous_until_ms = now_ms + UINT64_C(1000) * change->overlap_s;
     }
     if (settings->previous_key.len == 0 || settings->previous_until_ms <= now_ms) {
-        settings->previous_key.len = keeps_old_keys ? settings->previous_key.len : 0;
+        settings->previous_key.len = 0;
         settings->previous_until_ms = 0;
     }
 }

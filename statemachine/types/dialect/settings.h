@@ -19,8 +19,6 @@ struct dialect_settings {
     struct slice key;          /* an encrypted secret, or a public key in PEM */
     struct slice previous_key; /* also accepted before previous_until_ms */
     uint64_t previous_until_ms;
-    /* Level 3 keeps an expired previous_key, and the key before it, to recognize their sender. */
-    struct slice retired_key;
 };
 
 struct dialect_change {
@@ -34,9 +32,6 @@ struct dialect_change {
 void dialect_settings_append(struct bytes *out, const struct dialect_settings *settings);
 /* Sets in->failed on malformed input. */
 struct dialect_settings dialect_settings_take(struct cursor *in);
-/* The retired key is optional, so it ends a row or an answer. */
-void dialect_retired_key_append(struct bytes *out, const struct dialect_settings *settings);
-struct slice dialect_retired_key_take(struct cursor *in);
 
 void dialect_change_encode(const struct dialect_change *change, struct bytes *out);
 /* 0, or -1 if the payload is malformed. */
@@ -44,6 +39,6 @@ int dialect_change_decode(struct slice payload, struct dialect_change *change);
 
 /* Merges a change. A new key makes the current key the previous one. */
 void dialect_settings_apply(struct dialect_settings *settings, const struct dialect_change *change,
-                            uint64_t now_ms, bool keeps_old_keys);
+                            uint64_t now_ms);
 
 #endif

@@ -21,12 +21,11 @@ for (const shard of ['home', 's2']) await site.addPlayer(`of-${shard}`, shard, '
 const newKey = newBoxKey();
 for (const cluster of [home, s2]) cluster.write('new.key', newKey);
 
-// Six secrets: two keys, a disabled key, and a dialect's present, previous and retired secret.
+// Five secrets: two keys, a disabled key, and a dialect's present and previous secret.
 const signers = [await addHmacKey(home, 'first'), await addHmacKey(home, 'second')];
 const disabled = await addHmacKey(home, 'disabled');
 await home.ctlOk('key', 'disable', 'disabled');
-const previous = await new Stripe(home).create({ secret: 'the-retired-secret' });
-await previous.update({ dialect: { secret: previous.secret } });
+const previous = await new Stripe(home).create();
 const stripe = new Stripe(home, previous.id);
 await stripe.update({ dialect: { secret: stripe.secret } });
 await new Hub88(home).create(); // its public key is stored in the clear
@@ -88,7 +87,7 @@ test('nothing is re-encrypted while a node of any shard encrypts with the old ke
 
 test('after re-encryption the old key can go', async () => {
   const { keys } = await status(({ keys }) => keys[0].encrypting_nodes === 3);
-  assert.deepEqual(keys.map((key) => [key.secrets, key.needed]), [[1, true], [6, true]]);
+  assert.deepEqual(keys.map((key) => [key.secrets, key.needed]), [[1, true], [5, true]]);
   const output = await s2.ctlOk('secret-box', 'reencrypt', '--timeout', '90s');
   assert.match(output, new RegExp(`Key ${keys[1].id} can be removed`));
   assert.match(await home.ctlOk('secret-box', 'reencrypt'), /re-encrypted: 0/);
@@ -96,7 +95,7 @@ test('after re-encryption the old key can go', async () => {
   signers.push(disabled);
   await roll(site.nodes, 'new.key', undefined);
   const final = await status(({ keys }) => keys.length === 1);
-  assert.deepEqual([final.keys[0].secrets, final.consistent], [7, true]);
+  assert.deepEqual([final.keys[0].secrets, final.consistent], [6, true]);
   const { actions } = await home.ok('auditor', 'GET', '/v1/audit?shard=home');
   const subjects = actions.filter(({ call }) => call === 'secret_reencrypt').map((a) => a.subject);
   assert.deepEqual(new Set(subjects), new Set(['first', 'second', 'disabled', stripe.id]));
