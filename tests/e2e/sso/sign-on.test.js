@@ -8,13 +8,13 @@ import { createServer } from 'node:https';
 import { after, afterEach, test } from 'node:test';
 
 import { restoreInto } from '../shards/restoring.js';
+import { correction, euros, hire, outcome } from '../staff/desk.js';
 import { BUILD } from '../support/cluster.js';
 import { send } from '../support/http.js';
 import { newSigningKey, startIdentityProvider } from '../support/identity.js';
 import { startShards } from '../support/shards.js';
 import { run, waitFor } from '../support/util.js';
 
-const euros = (amount) => [{ currency: 'EUR', amount }];
 const idp = await startIdentityProvider({
   groups: {
     support: { role: 'platform', scopes: ['read', 'players'] },
@@ -116,6 +116,24 @@ test('an operator links a person to the principal of their keys', async () => {
   assert.equal((await idp.signOn(otherUrl, 'kim')).principal, 'audit');
   const lifted = await home.request('operator', 'PATCH', `/v1/keys/${key}`, { expires_at: null });
   assert.equal(lifted.status, 409);
+});
+
+test('a key and a sign-on share one allowance, and cannot approve each other', async () => {
+  const keyed = await hire(home, '100', { principal: 'lee' });
+  idp.people.lee = ['finance', 'leads'];
+  await link('lee', 'lee', 'platform');
+  const post = async (path, body) =>
+    home.request((await idp.signOn(url, 'lee')).credential, 'POST', `/v1/${path}`, body);
+  assert.equal(outcome(await keyed.post('corrections', correction('bob', '60'))), 200);
+  assert.equal(outcome(await post('corrections', correction('bob', '40'))), 200);
+  const { status, body: { approval } } = await post('corrections', correction('bob', '1'));
+  assert.equal(status, 202);
+  assert.equal(outcome(await keyed.approve(approval)), 'own_request');
+  const byKey = await keyed.ask('corrections', correction('bob', '1'));
+  assert.equal(outcome(await post(`approvals/${byKey}/approve`, { reason: 'mine' })), 'own_request');
+
+  await post('sso/sign-out');
+  assert.equal((await (await hire(home, '0')).approve(approval)).body.status, 'approved');
 });
 
 test('a session ends by sign-out, the next sign-on, expiry or a cut-off', async () => {
