@@ -765,7 +765,7 @@ paths:
       operationId: releaseWin
       summary: Release a held win
       description: |
-        Makes a win above `max_win` available. Any other transaction returns 409 `win_not_held`.
+        Makes a held win or adjustment available. Any other transaction returns 409 `win_not_held`.
       x-florin-roles: [platform]
       x-florin-scopes: [disputes]
       requestBody:

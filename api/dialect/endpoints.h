@@ -16,7 +16,7 @@ struct endpoint {
     const struct dialect *dialect;
     struct dialect_settings settings;
     struct access access;
-    struct dialect_key *key;                        /* NULL: this node cannot decrypt the secret */
+    struct dialect_key *key;          /* NULL: this node cannot decrypt the secret */
     struct dialect_key *previous_key; /* may be NULL */
 
     /* Private to endpoints.c. */

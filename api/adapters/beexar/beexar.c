@@ -180,7 +180,8 @@ static void render_list(struct call *call, struct writer *w)
 }
 
 /* A denied provider may be repeating a list that was applied, and Beexar does not roll back after a
- * final error. Either side may have changed the secret since, so the signature cannot rule that out. */
+ * final error. Either side may have changed the secret since, so the signature cannot rule that
+ * out. */
 static bool may_repeat_bet(const struct call *call)
 {
     return call_is_denied(call) && call->route != NULL && call->route->parse == parse_betwin;
