@@ -1124,6 +1124,9 @@ paths:
         - {$ref: "#/components/parameters/StatementRoundColumn"}
         - {$ref: "#/components/parameters/StatementBetColumn"}
         - {$ref: "#/components/parameters/StatementWinColumn"}
+        - {$ref: "#/components/parameters/StatementDebitColumn"}
+        - {$ref: "#/components/parameters/StatementCreditColumn"}
+        - {$ref: "#/components/parameters/StatementZoneColumn"}
         - {$ref: "#/components/parameters/StatementTypes"}
         - {$ref: "#/components/parameters/StatementCurrency"}
         - {$ref: "#/components/parameters/StatementAmountScale"}
@@ -1176,6 +1179,9 @@ paths:
         - {$ref: "#/components/parameters/StatementRoundColumn"}
         - {$ref: "#/components/parameters/StatementBetColumn"}
         - {$ref: "#/components/parameters/StatementWinColumn"}
+        - {$ref: "#/components/parameters/StatementDebitColumn"}
+        - {$ref: "#/components/parameters/StatementCreditColumn"}
+        - {$ref: "#/components/parameters/StatementZoneColumn"}
         - {$ref: "#/components/parameters/StatementTypes"}
         - {$ref: "#/components/parameters/StatementCurrency"}
         - {$ref: "#/components/parameters/StatementAmountScale"}
@@ -2286,7 +2292,7 @@ components:
     StatementTz: {name: tz, in: query, description: "The IANA zone of the period. Default: UTC.", schema: {type: string}}
     StatementFormat: {name: format, in: query, description: "CSV lists all differences and no summary.", schema: {type: string, enum: [json, csv]}}
     StatementLimit: {name: limit, in: query, description: "The number of differences listed in JSON. Default: 10000.", schema: {type: integer, minimum: 0, maximum: 50000}}
-    StatementProfile: {name: profile, in: query, description: "A built-in set of these parameters.", schema: {type: string, enum: [stripe, pragmatic]}}
+    StatementProfile: {name: profile, in: query, description: "A built-in set of these parameters.", schema: {type: string, enum: [stripe, adyen, pragmatic]}}
     StatementBy: {name: by, in: query, description: "Detected from the columns by default.", schema: {type: string, enum: [transaction, round]}}
     StatementIdColumn: {name: id_column, in: query, description: "The header of the id column, or `-` for none.", schema: {type: string}}
     StatementTypeColumn: {name: type_column, in: query, description: "The header of the type column, or `-` for none.", schema: {type: string}}
@@ -2297,6 +2303,9 @@ components:
     StatementRoundColumn: {name: round_column, in: query, description: "The header of the round column, or `-` for none.", schema: {type: string}}
     StatementBetColumn: {name: bet_column, in: query, description: "The header of the bet column, or `-` for none.", schema: {type: string}}
     StatementWinColumn: {name: win_column, in: query, description: "The header of the win column, or `-` for none.", schema: {type: string}}
+    StatementDebitColumn: {name: debit_column, in: query, description: "The header of the debit column, or `-` for none.", schema: {type: string}}
+    StatementCreditColumn: {name: credit_column, in: query, description: "The header of the credit column, or `-` for none.", schema: {type: string}}
+    StatementZoneColumn: {name: zone_column, in: query, description: "The header of the zone column, or `-` for none.", schema: {type: string}}
     StatementTypes: {name: types, in: query, description: "Values of the type column, such as `B:bet,W:win,*:skip`.", schema: {type: string}}
     StatementCurrency: {name: currency, in: query, description: "The currency of rows that have none.", schema: {type: string}}
     StatementAmountScale: {name: amount_scale, in: query, description: "Implied decimal places: 2 for amounts in cents.", schema: {type: integer, minimum: 0, maximum: 9}}
@@ -2965,6 +2974,17 @@ components:
         period_end: {$ref: "#/components/schemas/Time"}
         rows: {type: integer}
         skipped: {type: integer, description: "Total rows and rows of ignored types."}
+        skipped_categories:
+          type: array
+          description: The skipped rows by type and currency, at most 100 groups. Florin's own categories are in parentheses.
+          items:
+            type: object
+            required: [category, rows]
+            properties:
+              category: {type: string}
+              rows: {type: integer}
+              currency: {type: string}
+              amount: {type: string, description: "The sum, signed as in the file."}
         outside_period: {type: integer}
         summary:
           type: object
@@ -2978,6 +2998,7 @@ components:
             cut_off: {type: integer, description: "Absent if there are none."}
         agrees: {type: boolean}
         note: {type: string, description: "Present if `agrees` is false only because the statement covers another period."}
+        warning: {type: string, description: "An assumption that was made about the file, and the parameter that replaces it."}
         currencies:
           type: array
           description: Net movement to players. `net_effect` is `file` less `ledger`, and includes `cut_off`.

@@ -45,6 +45,9 @@ struct ledger_source {
     X(player_column)                                                                               \
     X(currency_column)                                                                             \
     X(amount_column)                                                                               \
+    X(debit_column)                                                                                \
+    X(credit_column)                                                                               \
+    X(zone_column)                                                                                 \
     X(time_column)                                                                                 \
     X(round_column)                                                                                \
     X(bet_column)                                                                                  \

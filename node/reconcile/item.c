@@ -21,7 +21,8 @@ static const struct {
     [ITEM_CHARGEBACK] = {"chargeback", -1, "", "chargeback|dispute"},
     [ITEM_REVERSAL] = {"reversal", 1, "",
                        "reversal|chargeback reversal|dispute reversal|refund failure"},
-    [ITEM_UNCAPTURED] = {"uncaptured", -1, "", "uncaptured|partial capture reversal"},
+    [ITEM_UNCAPTURED] = {"uncaptured", -1, "",
+                         "uncaptured|partial capture reversal|charge failure"},
     [ITEM_ROUND] = {"round", 0, "", ""},
     [ITEM_SKIP] = {"skip", 0, "skip|round close", "skip"},
 };

@@ -119,8 +119,9 @@ static const struct side *repeated(const struct run *run, const struct side *sid
         const struct item *b = &sides[k].item;
         bool identical =
             a->in_file && a->time_ms == b->time_ms && amounts_equal(a->amounts, b->amounts);
+        bool cancelled = sides[k].netted && is_zero(b->amounts);
 
-        if ((sides[k].paired || (k < i && a->in_file)) && a->type == b->type &&
+        if (!cancelled && (sides[k].paired || (k < i && a->in_file)) && a->type == b->type &&
             (a->type != ITEM_ROUND || strcmp(a->currency, b->currency) == 0) &&
             (identical || !(shared_ids || can_recur(run, a->type)))) {
             return &sides[k];
@@ -189,6 +190,10 @@ static int report_lone_row(struct group *g, size_t i)
         g->run->outside_period++;
         return 0;
     }
+    if (file->netted && is_zero(file->item.amounts)) {
+        skipped_add(g->run, slice_of("(failed or cancelled)"), &file->item);
+        return 0;
+    }
     if (first != NULL) {
         file->inside = file->item.amounts = amounts_against(g->run, &file->item, &first->item);
         c = (struct comparison){DUPLICATED, file, .first_line = first->item.position,
@@ -205,7 +210,7 @@ static int report_lone_row(struct group *g, size_t i)
             return pair(g->run, file, &ledger);
         }
         if (ledger_may_omit(g->run, &file->item)) {
-            g->run->skipped++;
+            skipped_add(g->run, slice_of("(not recorded)"), &file->item);
             return 0;
         }
     }
@@ -238,20 +243,42 @@ static struct side *find_unpaired(struct side *sides, size_t n, enum item_type t
     return NULL;
 }
 
+/* The row of the charge that `rest` lowers. A payment has several charges if some have failed, and
+ * a failure takes back a whole one. */
+static struct side *charge_of(struct group *g, const struct item *rest)
+{
+    struct side *found = NULL;
+
+    for (struct side *s = g->file; s < g->file + g->n_file; s++) {
+        if (s->paired || s->netted || s->item.type != ITEM_DEPOSIT ||
+            strcmp(s->item.currency, rest->currency) != 0) {
+            continue;
+        }
+        if (s->item.amounts.net == -rest->amounts.net) {
+            return s;
+        }
+        found = s;
+    }
+    return found;
+}
+
 /* The ledger has only the captured part of a payment. Returns the amount of the rest, or zero. */
 static nanos deduct_uncaptured(struct group *g)
 {
-    struct side *deposit = find_unpaired(g->file, g->n_file, ITEM_DEPOSIT, NULL);
-    struct side *rest = find_unpaired(g->file, g->n_file, ITEM_UNCAPTURED, NULL);
+    nanos uncaptured = 0;
 
-    if (deposit == NULL || rest == NULL ||
-        strcmp(deposit->item.currency, rest->item.currency) != 0) {
-        return 0;
+    for (struct side *rest = g->file; rest < g->file + g->n_file; rest++) {
+        struct side *charge =
+            rest->item.type == ITEM_UNCAPTURED && !rest->paired ? charge_of(g, &rest->item) : NULL;
+
+        if (charge != NULL) {
+            charge->item.amounts.net += rest->item.amounts.net;
+            *charge = side_of(g->run, &charge->item);
+            charge->netted = rest->paired = true;
+            uncaptured = is_zero(charge->item.amounts) ? uncaptured : -rest->item.amounts.net;
+        }
     }
-    deposit->item.amounts.net += rest->item.amounts.net;
-    *deposit = side_of(g->run, &deposit->item);
-    rest->paired = true;
-    return -rest->item.amounts.net;
+    return uncaptured;
 }
 
 /* The release of the uncaptured part may have been booked as a refund, and then reversed. */

@@ -41,7 +41,9 @@ static int load_statement(struct run *run)
         bool skip = item.type == ITEM_SKIP;
 
         run->rows += !skip;
-        run->skipped += skip;
+        if (skip) {
+            skipped_add(run, s->skipped_as, &item);
+        }
         if (request->ledger->poll(request->ledger) != 0 || (!skip && add_item(run, &item) != 0)) {
             return -1;
         }

@@ -169,7 +169,15 @@ int result_write(struct run *run)
     if (wrong_period) {
         writer_put_string(w, "note", note);
     }
+    if (statement_guesses_zone(&run->statement)) {
+        writer_put_string(w, "warning",
+                          "The column 'created' names no time zone and was read as UTC. If the "
+                          "report was made for another zone, set file_tz (--file-tz).");
+    }
     write_totals(run, w);
+    if (skipped_write(run, w) != 0) {
+        return -1;
+    }
     writer_put_bool(w, "truncated", n_differences > limit);
     writer_key(w, "differences");
     writer_open_list(w);

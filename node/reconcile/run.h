@@ -26,7 +26,7 @@ enum mismatch {
     DIFFERS_WIN = 1 << 6,
 };
 
-enum { RUN_CURRENCIES_MAX = 512 };
+enum { RUN_CURRENCIES_MAX = 512, RUN_SKIPPED_MAX = 100 };
 
 /* One side of a comparison: a transaction, or the sum of a round's transactions. */
 struct side {
@@ -34,6 +34,7 @@ struct side {
     struct amounts inside; /* the part that falls in the period */
     bool in_period;        /* at least in part */
     bool near_edge;
+    bool netted; /* a deposit from which an uncaptured part has been deducted */
     bool paired;
     uint64_t partner; /* the position of the other side, if paired */
 };
@@ -51,6 +52,14 @@ struct currency_total {
     nanos file, ledger, cut_off;
 };
 
+/* The skipped rows of one category and currency. */
+struct skipped {
+    char category[TYPE_ALIAS_MAX + 1];
+    char currency[SHORT_ID_MAX + 1]; /* empty for rows that are not summed */
+    uint64_t rows;
+    nanos amount;
+};
+
 struct run {
     const struct reconcile_request *request;
     struct statement statement;
@@ -66,7 +75,8 @@ struct run {
     uint64_t counts[FINDINGS];
     uint64_t rows, skipped, outside_period;
     struct currency_total totals[RUN_CURRENCIES_MAX]; /* sorted by code */
-    size_t n_totals;
+    struct skipped skipped_groups[RUN_SKIPPED_MAX]; /* the last one takes all further categories */
+    size_t n_totals, n_skipped_groups;
 };
 
 /* Reports run->fault as a failure of the node's temporary storage. */
@@ -84,6 +94,10 @@ bool ledger_may_omit(const struct run *run, const struct item *row);
 
 /* match.c. Consumes run->items. */
 int match_items(struct run *run);
+
+/* skipped.c */
+void skipped_add(struct run *run, struct slice category, const struct item *row);
+int skipped_write(struct run *run, struct writer *w);
 
 /* result.c */
 int result_add(struct run *run, const struct comparison *c);

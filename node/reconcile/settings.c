@@ -18,7 +18,11 @@ static const struct reconcile_options defaults = {
     .player_column = "player|player id|user|user id",
     .currency_column = "currency|currency code",
     .amount_column = "amount",
-    .time_column = "time|timestamp|date time|at|created at|date",
+    .time_column = "time|timestamp|date time|at|created at|date|created utc|created date utc|date "
+                   "utc|time utc|created|creation date",
+    .zone_column = "time zone|tz",
+    .debit_column = "debit|debit amount|gross debit gc",
+    .credit_column = "credit|credit amount|gross credit gc",
     .round_column = "round|round id",
     .bet_column = "bet|bets|bet amount|stake",
     .win_column = "win|wins|won|win amount|payout",
@@ -30,12 +34,19 @@ static const struct reconcile_options profiles[] = {
         .id_column = "payment_intent_id",
         .type_column = "reporting_category",
         .amount_column = "gross",
-        .time_column = "created_utc",
-        .file_tz = "UTC",
+        .time_column = "created_utc|created",
         .types = "payout:skip,*:skip", /* a Stripe payout goes to the operator's bank */
         .signed_amounts = "true",
         .reversal_ids = "original",
         .margin_h = "72", /* Stripe retries a webhook for three days */
+    },
+    {
+        .profile = "adyen",
+        .id_column = "Psp Reference",
+        .currency_column = "Gross Currency",
+        .types = "Settled:deposit,Refunded:refund,RefundedReversed:reversal,SecondChargeback:"
+                 "chargeback,ChargebackReversed:reversal,*:skip",
+        .reversal_ids = "original",
     },
     {
         .profile = "pragmatic",
@@ -85,7 +96,8 @@ const char *settings_detect_profile(const struct settings *s, const struct csv_t
         return NULL;
     }
     for (size_t i = 0; i < sizeof profiles / sizeof profiles[0]; i++) {
-        if (has_column(table, either(profiles[i].id_column, profiles[i].round_column))) {
+        if (has_column(table, either(profiles[i].id_column, profiles[i].round_column)) ||
+            has_column(table, profiles[i].type_column)) {
             return profiles[i].profile;
         }
     }
@@ -120,6 +132,7 @@ static int read_period(struct settings *s, const struct reconcile_options *o, st
                     fault) != 0) {
         return -1;
     }
+    s->file_tz_given = o->file_tz != NULL;
     s->zone = interval.zone;
     s->from_ms = interval.from_ms;
     s->to_ms = interval.end_ms;
@@ -195,6 +208,23 @@ static void set_column(struct settings *s, enum column c, const char *field, con
     s->columns[c].requested = given != NULL && strcmp(given, "-") != 0;
 }
 
+static void set_columns(struct settings *s, const struct reconcile_options *o,
+                        const struct reconcile_options *given)
+{
+    set_column(s, COLUMN_ID, "id", o->id_column, given->id_column);
+    set_column(s, COLUMN_TYPE, "type", o->type_column, given->type_column);
+    set_column(s, COLUMN_PLAYER, "player", o->player_column, given->player_column);
+    set_column(s, COLUMN_CURRENCY, "currency", o->currency_column, given->currency_column);
+    set_column(s, COLUMN_AMOUNT, "amount", o->amount_column, given->amount_column);
+    set_column(s, COLUMN_DEBIT, "debit", o->debit_column, given->debit_column);
+    set_column(s, COLUMN_CREDIT, "credit", o->credit_column, given->credit_column);
+    set_column(s, COLUMN_TIME, "time", o->time_column, given->time_column);
+    set_column(s, COLUMN_ZONE, "zone", o->zone_column, given->zone_column);
+    set_column(s, COLUMN_ROUND, "round", o->round_column, given->round_column);
+    set_column(s, COLUMN_BET, "bet", o->bet_column, given->bet_column);
+    set_column(s, COLUMN_WIN, "win", o->win_column, given->win_column);
+}
+
 int settings_read(struct settings *s, const struct reconcile_request *request, struct fault *fault)
 {
     const struct reconcile_options *given = &request->options,
@@ -203,21 +233,15 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
 
     *s = (struct settings){.counterparty = request->counterparty.kind, .to_ms = INT64_MAX};
     if (profile == NULL) {
-        return fault_set(fault,
-                         "unknown profile '%s'; the built-in profiles are stripe and pragmatic",
-                         o.profile);
+        return fault_set(
+            fault, "unknown profile '%s'; the built-in profiles are stripe, adyen and pragmatic",
+            o.profile);
     }
     fill_absent(&o, profile);
     fill_absent(&o, &defaults);
-    set_column(s, COLUMN_ID, "id", o.id_column, given->id_column);
-    set_column(s, COLUMN_TYPE, "type", o.type_column, given->type_column);
-    set_column(s, COLUMN_PLAYER, "player", o.player_column, given->player_column);
-    set_column(s, COLUMN_CURRENCY, "currency", o.currency_column, given->currency_column);
-    set_column(s, COLUMN_AMOUNT, "amount", o.amount_column, given->amount_column);
-    set_column(s, COLUMN_TIME, "time", o.time_column, given->time_column);
-    set_column(s, COLUMN_ROUND, "round", o.round_column, given->round_column);
-    set_column(s, COLUMN_BET, "bet", o.bet_column, given->bet_column);
-    set_column(s, COLUMN_WIN, "win", o.win_column, given->win_column);
+    set_columns(s, &o, given);
+    s->profile = profile->profile;
+    s->tz_given = given->tz != NULL;
     s->csv = (struct csv_options){o.encoding,   o.separator,   o.decimal,
                                   o.date_order, o.header_line, .is_column = is_column,
                                   .context = s};

@@ -12,7 +12,10 @@ enum column {
     COLUMN_PLAYER,
     COLUMN_CURRENCY,
     COLUMN_AMOUNT,
+    COLUMN_DEBIT, /* these two take the place of the amount */
+    COLUMN_CREDIT,
     COLUMN_TIME,
+    COLUMN_ZONE,
     COLUMN_ROUND,
     COLUMN_BET,
     COLUMN_WIN,
@@ -33,6 +36,7 @@ struct settings {
     } aliases[TYPE_ALIASES_MAX];
     size_t n_aliases;
     struct csv_options csv;
+    const char *profile;            /* or NULL */
     enum account_kind counterparty; /* 0 in a preview without one */
     const char *currency;           /* for rows without one, or NULL */
     uint64_t amount_scale;          /* amounts are in units of 10^-amount_scale */
@@ -41,6 +45,7 @@ struct settings {
     bool original_ids;   /* a row that reverses a transaction carries that transaction's id */
 
     struct zone *zone, *file_zone;
+    bool tz_given, file_tz_given;
     int64_t from_ms, to_ms; /* from_ms <= time < to_ms; 0 and INT64_MAX if open */
     uint64_t cutoff_s, margin_h, limit;
 };
@@ -49,8 +54,8 @@ struct settings {
 int settings_read(struct settings *s, const struct reconcile_request *request, struct fault *fault);
 void settings_release(struct settings *s);
 
-/* The built-in profile whose id or round column the table has in place of the expected one, or
- * NULL. */
+/* The built-in profile whose id, round or type column the table has in place of the expected id,
+ * or NULL. */
 const char *settings_detect_profile(const struct settings *s, const struct csv_table *table);
 
 /* What a value of the type column means, or ITEM_UNTYPED. */

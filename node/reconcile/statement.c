@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* strcasestr */
 #include "node/reconcile/statement.h"
 
 #include <inttypes.h>
@@ -34,6 +35,9 @@ void statement_close(struct statement *s)
 {
     csv_table_close(&s->table);
     settings_release(&s->settings);
+    for (size_t i = 0; i < s->n_zones; i++) {
+        zone_close(s->zones[i].zone);
+    }
 }
 
 static bool has(const struct statement *s, enum column c)
@@ -44,25 +48,41 @@ static bool has(const struct statement *s, enum column c)
 static int missing_column(const struct statement *s, enum column c, struct fault *fault)
 {
     const char *field = s->settings.columns[c].field, *names = s->settings.columns[c].names;
+    const char *remedy = c == COLUMN_CURRENCY
+                             ? " or currency (--currency)"
+                             : " or profile (--profile stripe, adyen, pragmatic or FILE)";
 
+    if (s->settings.columns[c].requested) {
+        remedy = " to a column that it has";
+    } else if (s->settings.profile != NULL && c != COLUMN_CURRENCY) {
+        remedy = ", or export the report again with that column selected";
+    }
     return fault_set(fault,
                      "the header in line %" PRIu64
-                     " has no column '%.*s'; set %s_column (--map %s=COLUMN) or %s",
-                     s->table.header.line, (int)strcspn(names, "|"), names, field, field,
-                     c == COLUMN_CURRENCY ? "currency (--currency)"
-                                          : "profile (--profile stripe, pragmatic or FILE)");
+                     " has no column '%.*s'; set %s_column (--map %s=COLUMN)%s",
+                     s->table.header.line, (int)strcspn(names, "|"), names, field, field, remedy);
+}
+
+/* Whether debit and credit columns take the place of the amount. */
+static bool has_sides(const struct statement *s)
+{
+    return s->settings.columns[COLUMN_DEBIT].requested ||
+           s->settings.columns[COLUMN_CREDIT].requested ||
+           (!has(s, COLUMN_AMOUNT) && (has(s, COLUMN_DEBIT) || has(s, COLUMN_CREDIT)));
 }
 
 /* Checks that the columns for this kind of statement exist, and drops those of the other kinds. */
 static int select_columns(struct statement *s, struct fault *fault)
 {
-    bool totals = s->has_round_totals;
-    const bool unused[COLUMNS] = {
-        [COLUMN_ID] = s->by_round, [COLUMN_ROUND] = !s->by_round, [COLUMN_TYPE] = totals,
-        [COLUMN_AMOUNT] = totals,  [COLUMN_BET] = !totals,        [COLUMN_WIN] = !totals};
+    bool totals = s->has_round_totals, sides = !totals && has_sides(s);
+    const bool unused[COLUMNS] = {[COLUMN_ID] = s->by_round, [COLUMN_ROUND] = !s->by_round,
+                                  [COLUMN_TYPE] = totals,    [COLUMN_AMOUNT] = totals || sides,
+                                  [COLUMN_DEBIT] = !sides,   [COLUMN_CREDIT] = !sides,
+                                  [COLUMN_BET] = !totals,    [COLUMN_WIN] = !totals};
     const bool optional[COLUMNS] = {[COLUMN_TYPE] = !s->by_round,
                                     [COLUMN_PLAYER] = true,
                                     [COLUMN_TIME] = true,
+                                    [COLUMN_ZONE] = true,
                                     [COLUMN_CURRENCY] = s->settings.currency != NULL};
 
     for (enum column c = 0; c < COLUMNS; c++) {
@@ -71,7 +91,8 @@ static int select_columns(struct statement *s, struct fault *fault)
         }
         if (unused[c]) {
             s->columns[c] = CSV_NO_COLUMN;
-        } else if (c == COLUMN_AMOUNT || c == COLUMN_BET || c == COLUMN_WIN) {
+        } else if (c == COLUMN_AMOUNT || c == COLUMN_DEBIT || c == COLUMN_CREDIT ||
+                   c == COLUMN_BET || c == COLUMN_WIN) {
             s->table.amounts.columns[s->columns[c]] = true;
         }
     }
@@ -86,9 +107,10 @@ int statement_map(struct statement *s, struct fault *fault)
         rc |= csv_table_find(&s->table, s->settings.columns[c].names, &s->columns[c], fault);
     }
     bool totals = has(s, COLUMN_BET) && has(s, COLUMN_WIN);
-    bool transactions = has(s, COLUMN_ID) && has(s, COLUMN_AMOUNT);
+    bool amounts = has(s, COLUMN_AMOUNT) || has_sides(s);
+    bool transactions = has(s, COLUMN_ID) && amounts;
     s->by_round = s->settings.by_given ? s->settings.by_round : totals && !transactions;
-    s->has_round_totals = s->by_round && (totals || !has(s, COLUMN_AMOUNT));
+    s->has_round_totals = s->by_round && (totals || !amounts);
     if (s->has_round_totals) {
         rc |= csv_table_find(&s->table, "status", &s->status_column, fault);
     }
@@ -126,6 +148,32 @@ static bool is_total_row(const struct statement *s)
     bool lacks_currency = has(s, COLUMN_CURRENCY) && text(s, COLUMN_CURRENCY).len == 0;
     bool may_be_name = label == s->columns[COLUMN_PLAYER];
     return filled == 0 || lacks_currency || (filled < mapped - 1 && !may_be_name);
+}
+
+/* A trailer that counts the rows, such as "SF,1" or "(12 rows)", and cannot be a transaction. */
+static bool is_count_row(const struct statement *s)
+{
+    static const char digits[] = "0123456789";
+    const struct csv_row *row = &s->table.row;
+    const char *first = row->cells[0].base;
+    int needed = 0;
+
+    for (enum column c = 0; c < COLUMNS; c++) {
+        bool essential = c != COLUMN_PLAYER && c != COLUMN_TIME && c != COLUMN_ZONE;
+
+        needed = essential && s->columns[c] >= needed ? s->columns[c] + 1 : needed;
+    }
+    if (row->n_cells == 1) {
+        return strpbrk(first, digits) != NULL &&
+               (strcasestr(first, "row") != NULL || strcasestr(first, "record") != NULL) &&
+               strchr(first, ' ') != NULL;
+    }
+    /* PayPal tags each row, and its footers have sums as well. */
+    if (slice_is(s->table.header.cells[0], "CH")) {
+        return csv_name_in(row->cells[0], "RH|FH|SH|SF|SC|RF|RC|FF");
+    }
+    return row->n_cells == 2 && needed > 2 && strpbrk(first, digits) == NULL &&
+           strspn(row->cells[1].base, digits) == row->cells[1].len;
 }
 
 static int read_names(struct statement *s, struct item *item, struct fault *fault)
@@ -174,49 +222,54 @@ static void vote(struct statement *s, enum item_type type, nanos amount)
     s->sign_votes[type] += (amount > 0) - (amount < 0);
 }
 
+/* An empty cell is zero. */
+static int read_part(struct statement *s, enum column c, const char *currency, nanos *out,
+                     struct fault *fault)
+{
+    *out = 0;
+    return text(s, c).len > 0 ? read_amount(s, c, currency, out, fault) : 0;
+}
+
 static int read_amounts(struct statement *s, struct item *item, struct fault *fault)
 {
+    bool sides = has(s, COLUMN_DEBIT);
+    bool empty =
+        text(s, COLUMN_AMOUNT).len + text(s, COLUMN_DEBIT).len + text(s, COLUMN_CREDIT).len == 0;
     struct amounts *a = &item->amounts;
+    nanos debit;
 
-    if (!s->has_round_totals) {
-        item->no_amount =
-            item->type == ITEM_ROLLBACK && !s->by_round && text(s, COLUMN_AMOUNT).len == 0;
-        int rc =
-            item->no_amount ? 0 : read_amount(s, COLUMN_AMOUNT, item->currency, &a->net, fault);
-        vote(s, item->type, a->net);
-        return rc;
+    if (s->has_round_totals) {
+        if (read_part(s, COLUMN_BET, item->currency, &a->bet, fault) != 0 ||
+            read_part(s, COLUMN_WIN, item->currency, &a->net, fault) != 0) {
+            return -1;
+        }
+        vote(s, ITEM_BET, a->bet);
+        vote(s, ITEM_WIN, a->net);
+        return 0;
     }
-    if ((text(s, COLUMN_BET).len > 0 &&
-         read_amount(s, COLUMN_BET, item->currency, &a->bet, fault) != 0) ||
-        (text(s, COLUMN_WIN).len > 0 &&
-         read_amount(s, COLUMN_WIN, item->currency, &a->net, fault) != 0)) {
+    item->no_amount = empty && item->type == ITEM_ROLLBACK && !s->by_round;
+    if (empty && !item->no_amount) {
+        return read_amount(s, sides ? COLUMN_DEBIT : COLUMN_AMOUNT, item->currency, &a->net, fault);
+    }
+    if (read_part(s, sides ? COLUMN_CREDIT : COLUMN_AMOUNT, item->currency, &a->net, fault) != 0 ||
+        read_part(s, COLUMN_DEBIT, item->currency, &debit, fault) != 0) {
         return -1;
     }
-    vote(s, ITEM_BET, a->bet);
-    vote(s, ITEM_WIN, a->net);
+    a->net -= debit;
+    vote(s, item->type, a->net);
     return 0;
 }
 
-static int read_time(struct statement *s, struct item *item, struct fault *fault)
+/* A row of a type that is not compared is summed if it can be, and is never an error. */
+static void read_skipped(struct statement *s, struct item *item)
 {
-    struct slice value = text(s, COLUMN_TIME);
-    bool split = s->date_column != CSV_NO_COLUMN && strcspn(value.base, ":") <= 2;
-    struct csv_date date;
+    struct slice currency = text(s, COLUMN_CURRENCY), none = slice_of("");
+    struct fault ignored;
 
-    if (value.len == 0) {
-        return 0;
-    }
-    if (csv_date(&s->table, split ? s->date_column : s->columns[COLUMN_TIME], &date, fault) != 0) {
-        return -1;
-    }
-    if (split && csv_date_set_time(&date, value.base) != 0) {
-        return csv_cell_error(&s->table, s->columns[COLUMN_TIME], fault,
-                              "is not a time such as 14:30:00");
-    }
-    item->time_ms = csv_date_start_ms(date, s->settings.file_zone);
-    s->first_ms = item->time_ms < s->first_ms ? item->time_ms : s->first_ms;
-    s->last_ms = item->time_ms > s->last_ms ? item->time_ms : s->last_ms;
-    return 0;
+    currency = currency.len > 0 ? currency : slice_of(s->settings.currency);
+    item_set_names(item, none, none, id_valid(currency) ? currency : none);
+    item->no_amount = read_amounts(s, item, &ignored) != 0;
+    s->skipped_as = text(s, COLUMN_TYPE);
 }
 
 int statement_next(struct statement *s, struct item *item, struct fault *fault)
@@ -230,9 +283,13 @@ int statement_next(struct statement *s, struct item *item, struct fault *fault)
                           .position = s->table.row.line,
                           .time_ms = ITEM_NO_TIME,
                           .verdict = VERDICT_APPLIED};
-    if (is_total_row(s)) {
+    bool counts = is_count_row(s);
+    if (counts || is_total_row(s)) {
         item->type = ITEM_SKIP;
-    } else if (s->has_round_totals) {
+        s->skipped_as = slice_of(counts ? "(count)" : "(total)");
+        return 1;
+    }
+    if (s->has_round_totals) {
         item->type = ITEM_ROUND;
         item->in_progress = csv_name_in(csv_text(&s->table, s->status_column), "i|in progress");
     } else if (has(s, COLUMN_TYPE)) {
@@ -247,10 +304,11 @@ int statement_next(struct statement *s, struct item *item, struct fault *fault)
         }
     }
     if (item->type == ITEM_SKIP) {
+        read_skipped(s, item);
         return 1;
     }
     return read_names(s, item, fault) == 0 && read_amounts(s, item, fault) == 0 &&
-                   read_time(s, item, fault) == 0
+                   statement_read_time(s, item, fault) == 0
                ? 1
                : -1;
 }

@@ -126,6 +126,7 @@ static int show_tables(const struct ctl *ctl, const json_t *result)
                                             "file_win", "ledger_win", "detail",   NULL};
     static const char *const totals[] = {"currency",   "file",    "ledger",
                                          "net_effect", "cut_off", NULL};
+    static const char *const skipped[] = {"category", "rows", "currency", "amount", NULL};
     const json_t *differences = json_object_get(result, "differences");
     bool by_round = strcmp(ctl_text_or(result, "by", ""), "round") == 0;
 
@@ -140,9 +141,16 @@ static int show_tables(const struct ctl *ctl, const json_t *result)
             ctl_text_or(result, "period_end", "now"));
     printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
            count(result, "rows"), count(result, "outside_period"), count(result, "skipped"));
+    if (json_array_size(json_object_get(result, "skipped_categories")) > 0) {
+        ctl_show_rows(json_object_get(result, "skipped_categories"), skipped);
+        putchar('\n');
+    }
     ctl_show_fields(json_object_get(result, "summary"));
     puts("\nNet movement to players:");
     int rc = ctl_show_rows(json_object_get(result, "currencies"), totals);
+    if (json_object_get(result, "warning") != NULL) {
+        ctl_fail(CTL_OK, "warning: %s", ctl_text(result, "warning"));
+    }
     if (json_object_get(result, "note") != NULL) {
         putchar('\n');
         ctl_say(ctl, "%s", ctl_text_or(result, "note", ""));
@@ -277,8 +285,10 @@ const struct ctl_command ctl_reconcile_commands[] = {
      1, 1, CTL_PLATFORM, reconcile,
      "Compare a CSV or xlsx statement with the ledger. No money moves. Exits with 0 if they agree "
      "and 1 if they differ. The period defaults to the days that the statement covers.\n"
-     "FIELD is id, type, player, currency, amount, time, round, bet or win; columns with these "
-     "names need no --map. The built-in profiles are stripe and pragmatic. --preview shows how the "
+     "FIELD is id, type, player, currency, amount, debit, credit, time, zone, round, bet or win; "
+     "columns with these "
+     "names need no --map. The built-in profiles are stripe, adyen and pragmatic. --preview shows "
+     "how the "
      "file is read. See docs/integrating/reconciliation.md."},
     {0},
 };

@@ -141,7 +141,9 @@ static bool read_offset(const char **at, struct csv_date *out)
     static const struct {
         const char *name;
         int64_t hours;
-    } zones[] = {{"cet", 1}, {"cest", 2}, {"eet", 2}, {"eest", 3}};
+    } zones[] = {{"cet", 1},   {"cest", 2}, {"eet", 2},  {"eest", 3}, {"west", 1},
+                 {"pst", -8},  {"pdt", -7}, {"mdt", -6}, {"edt", -4}, {"aest", 10},
+                 {"aedt", 11}, {"jst", 9},  {"kst", 9},  {"sgt", 8},  {"hkt", 8}};
 
     skip(at, " ");
     for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
@@ -202,6 +204,17 @@ int csv_date_set_time(struct csv_date *date, const char *text)
     date->has_time = true;
     date->ms += ms - date->ms % ZONE_DAY_MS;
     return ms >= 0 && read_offset(&text, date) && *text == '\0' ? 0 : -1;
+}
+
+int csv_date_set_offset(struct csv_date *date, const char *text)
+{
+    struct csv_date shifted = *date;
+
+    if (!read_offset(&text, &shifted) || !shifted.absolute || *text != '\0') {
+        return -1;
+    }
+    *date = shifted;
+    return 0;
 }
 
 int64_t csv_date_start_ms(struct csv_date date, const struct zone *zone)

@@ -18,6 +18,9 @@ int csv_date_parse(const char *text, bool month_first, struct csv_date *out);
 /* Replaces the time of day with one such as 14:30 or 2:30:00 PM +02:00. Returns 0 or -1. */
 int csv_date_set_time(struct csv_date *date, const char *text);
 
+/* Makes a local time absolute by an offset such as +02:00, GMT+2 or CEST. Returns 0 or -1. */
+int csv_date_set_offset(struct csv_date *date, const char *text);
+
 /* The first Unix millisecond of the date, with local times read in `zone`. */
 int64_t csv_date_start_ms(struct csv_date date, const struct zone *zone);
 /* The exclusive end: a date without a time includes its whole day. */

@@ -72,8 +72,8 @@ int csv_table_find(const struct csv_table *t, const char *names, int *column, st
     return 0;
 }
 
-/* Expected names count most, but a single one may be a data value such as "bet". Failing that, the
- * header is the row with the most words. */
+/* Expected names count most, but data can have them too, as in "25.00,payout,Payout", so a number
+ * outweighs two of them. Failing that, the header is the row with the most words. */
 static int header_score(const struct csv_options *o, const struct csv_row *row)
 {
     int known = 0, words = 0;
@@ -82,6 +82,7 @@ static int header_score(const struct csv_options *o, const struct csv_row *row)
         unsigned char first = (unsigned char)row->cells[i].base[0];
 
         known += o->is_column(o->context, row->cells[i]);
+        known -= 2 * (row->n_cells > 1 && isdigit((unsigned char)row->cells[i].base[first == '-']));
         words += first >= 0x80 || isalpha(first);
     }
     if (row->n_cells == 1) {

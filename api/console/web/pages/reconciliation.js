@@ -89,7 +89,7 @@ function formatOptions(settings) {
   const typed = (text, name, placeholder = 'Automatic') =>
     field(text, input(name, { value: settings[name], placeholder }), name);
   return h('details', {}, h('summary', {}, 'Format options'), div('fields',
-    choice('Known layout', 'profile', ...labelled(['stripe', 'pragmatic'])),
+    choice('Known layout', 'profile', ...labelled(['stripe', 'adyen', 'pragmatic'])),
     choice('Decimal mark', 'decimal', ['point', '1,234.50'], ['comma', '1.234,50']),
     choice('Date order', 'date_order', ['dmy', 'Day first'], ['mdy', 'Month first']),
     choice('Signs', 'signed_amounts', ['true', 'Negative charges the player']),

@@ -1,0 +1,83 @@
+/* The time of a statement's row, and the zone in which it is written. */
+#include "node/reconcile/statement.h"
+
+#include <strings.h>
+
+/* As in created_utc or "Date (UTC)". */
+static bool names_utc(struct slice name)
+{
+    name.len -= name.len > 0 && name.base[name.len - 1] == ')';
+    return name.len >= 3 && strncasecmp(name.base + name.len - 3, "utc", 3) == 0;
+}
+
+bool statement_guesses_zone(const struct statement *s)
+{
+    return s->guessed_zone && !s->settings.tz_given &&
+           csv_name_in(s->table.header.cells[s->columns[COLUMN_TIME]], "created");
+}
+
+/* tzdata's zone of this name, or NULL. Opening one reads directories, so the results are kept. */
+static const struct zone *zone_named(struct statement *s, struct slice name)
+{
+    size_t i = 0;
+
+    if (name.len > ZONE_NAME_MAX) {
+        return NULL;
+    }
+    while (i < s->n_zones && !slice_is(name, s->zones[i].name)) {
+        i++;
+    }
+    if (i == s->n_zones) {
+        i = s->n_zones < STATEMENT_ZONES_MAX ? s->n_zones++ : i - 1;
+        zone_close(s->zones[i].zone);
+        snprintf(s->zones[i].name, sizeof s->zones[i].name, "%.*s", (int)name.len, name.base);
+        s->zones[i].zone = zone_open(name);
+    }
+    return s->zones[i].zone;
+}
+
+/* A time's own offset comes first, then the row's zone, file_tz, the column's name and tz. */
+static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, struct fault *fault)
+{
+    struct slice name = csv_text(&s->table, s->columns[COLUMN_ZONE]);
+    const struct zone *zone = NULL;
+
+    if (!date.absolute && name.len > 0 && (zone = zone_named(s, name)) == NULL &&
+        csv_date_set_offset(&date, name.base) != 0 && !s->settings.file_tz_given) {
+        return csv_cell_error(&s->table, s->columns[COLUMN_ZONE], fault,
+                              "is unknown or names several time zones; set file_tz (--file-tz), "
+                              "for example to Europe/London");
+    }
+    if (!date.absolute && zone == NULL) {
+        date.absolute =
+            !s->settings.file_tz_given && names_utc(s->table.header.cells[s->columns[COLUMN_TIME]]);
+        s->guessed_zone |= !date.absolute && !s->settings.file_tz_given;
+        zone = s->settings.file_zone;
+    }
+    *out = csv_date_start_ms(date, zone);
+    return 0;
+}
+
+int statement_read_time(struct statement *s, struct item *item, struct fault *fault)
+{
+    struct slice value = csv_text(&s->table, s->columns[COLUMN_TIME]);
+    bool split = s->date_column != CSV_NO_COLUMN && strcspn(value.base, ":") <= 2;
+    struct csv_date date;
+
+    if (value.len == 0) {
+        return 0;
+    }
+    if (csv_date(&s->table, split ? s->date_column : s->columns[COLUMN_TIME], &date, fault) != 0) {
+        return -1;
+    }
+    if (split && csv_date_set_time(&date, value.base) != 0) {
+        return csv_cell_error(&s->table, s->columns[COLUMN_TIME], fault,
+                              "is not a time such as 14:30:00");
+    }
+    if (to_unix_ms(s, date, &item->time_ms, fault) != 0) {
+        return -1;
+    }
+    s->first_ms = item->time_ms < s->first_ms ? item->time_ms : s->first_ms;
+    s->last_ms = item->time_ms > s->last_ms ? item->time_ms : s->last_ms;
+    return 0;
+}

@@ -1,0 +1,117 @@
+// The layouts of payment gateways' own reports.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../support/cluster.js';
+import { brief, reconcile, upload } from './support.js';
+
+const cluster = await startCluster({ nodes: 1 });
+after(() => cluster.stop());
+await cluster.ctlOk('gateway', 'add', 'psp');
+await cluster.addPlayer('al');
+await cluster.ctlOk('deposit', 'pi_1', 'al', 'EUR', '60', 'psp');
+
+const psp = { gateway: 'psp' };
+const STRIPE = 'payment_intent_id,currency,gross,reporting_category,description';
+const PAID = 'pi_1,eur,60,charge,';
+const compare = (rows, parameters) => reconcile(cluster, { ...psp, ...parameters }, rows);
+const refusal = async (rows, parameters) =>
+  (await upload(cluster, { ...psp, ...parameters }, rows)).body.detail;
+
+async function agrees(rows, parameters) {
+  const result = await compare(rows, parameters);
+  assert.deepEqual([result.differences, result.summary.matched], [[], 1], rows.join('\n'));
+  return result;
+}
+
+test('failed and partly captured charges are netted, in any order', async () => {
+  const rows = [
+    'pi_1,eur,100,charge,', 'pi_1,eur,-100,charge_failure,',
+    'pi_1,eur,100,charge,', 'pi_1,eur,-40,partial_capture_reversal,',
+    'pi_2,eur,50,charge,', 'pi_2,eur,-50,charge_failure,',
+  ];
+  await agrees([STRIPE, ...rows]);
+  await agrees([STRIPE, ...[...rows].reverse()]);
+  assert.deepEqual(brief(await compare([STRIPE, PAID, ...rows.slice(4), rows[4]])), [
+    'missing_in_ledger pi_2',
+  ]);
+});
+
+test('a booked deposit whose charge failed is a difference', async () => {
+  const result = await compare([STRIPE, PAID, 'pi_1,eur,-60,charge_failure,']);
+  assert.deepEqual([brief(result), result.currencies[0].net_effect], [['mismatched pi_1'], '-60.00000']);
+});
+
+test('skipped rows are counted and summed by category, and none is taken for the header', async () => {
+  const rows = [STRIPE, PAID, ',eur,-25,payout,Payout', ',eur,-5.50,payout,Payout', ',eur,n/a,fee,', 'Total,,1'];
+  const result = await agrees(rows);
+  assert.deepEqual(result.skipped_categories, [
+    { category: 'payout', rows: 2, currency: 'EUR', amount: '-30.50000' },
+    { category: 'fee', rows: 1 },
+    { category: '(total)', rows: 1 },
+  ]);
+  const file = cluster.write('s.csv', rows.join('\n'));
+  assert.match(await cluster.ctlOk('reconcile', file, '--gateway', 'psp'), /payout +2 +EUR +-30.50/);
+  const many = await agrees([STRIPE, PAID, ...Array.from({ length: 150 }, (_, i) => `,eur,1,kind${i},`)]);
+  assert.deepEqual(many.skipped_categories.at(-1), { category: '(other)', rows: 51 });
+});
+
+test("Stripe's default columns get the advice to export payment_intent_id", async () => {
+  const rows = ['balance_transaction_id,created,currency,gross,reporting_category', 'txn_1,2026-03-01,eur,60,charge'];
+  for (const parameters of [{}, { profile: 'stripe' }]) {
+    const detail = await refusal(rows, parameters);
+    assert.match(detail, /'payment_intent_id'.*export the report again/);
+    assert.doesNotMatch(detail, /--profile/);
+  }
+});
+
+test('a time is read in the zone that the file or the options name', async () => {
+  const cases = [
+    ['created', '', { file_tz: 'Asia/Tokyo' }, '03:00'],
+    ['created', '', { tz: 'Europe/Malta' }, '10:00'],
+    ['created_utc', '', { tz: 'Europe/Malta' }, '12:00'],
+    ['created', 'CEST', {}, '10:00'],
+    ['created', 'CET', {}, '10:00'],
+    ['created', 'PDT', { file_tz: 'UTC' }, '19:00'],
+    ['created', 'America/New_York', {}, '16:00'],
+    ['created', 'GMT+05:30', {}, '06:30'],
+    ['created', 'BST', { file_tz: 'Europe/London' }, '11:00'],
+  ];
+  const rows = (column, zone) => [`${STRIPE},${column},TimeZone`, `pi_9,eur,1,charge,,2025-07-01 12:00:00,${zone}`];
+  for (const [column, zone, parameters, utc] of cases) {
+    const period = { from: `2025-07-01T${utc}:00Z`, to: `2025-07-01T${utc}:01Z` };
+    const result = await compare(rows(column, zone), { ...parameters, ...period });
+    assert.deepEqual([brief(result), result.warning], [['missing_in_ledger pi_9'], undefined], `${column} ${zone}`);
+  }
+  const guessed = await compare(rows('created', ''));
+  assert.equal(guessed.period_start, '2025-07-01T00:00:00.000Z');
+  assert.match(guessed.warning, /'created'.*--file-tz/);
+  assert.match(await refusal(rows('created', 'CST')), /line 2, column TimeZone: 'CST'.*--file-tz/);
+});
+
+test('debit and credit columns replace the amount', async () => {
+  const adyen = [
+    'Psp Reference,Type,Gross Currency,Gross Debit (GC),Gross Credit (GC)',
+    'pi_1,Settled,EUR,,60.00',
+    ',MerchantPayout,,,',
+  ];
+  await agrees(adyen);
+  const refunded = await compare([...adyen, 'pi_1,Refunded,EUR,10.00,']);
+  assert.equal(refunded.currencies[0].net_effect, '-10.00000');
+
+  const mapped = { debit_column: 'Out', credit_column: 'In', signed_amounts: true };
+  await agrees(['id,currency,amount,Out,In', 'pi_1,EUR,1,0.00,60'], mapped);
+  assert.match(await refusal(['id,currency,Out,In', 'pi_1,EUR,,'], mapped), /line 2, column Out/);
+  assert.match(await refusal(['id,currency,credit', 'pi_1,EUR,60']), /no column 'debit'/);
+});
+
+test('count rows under the table are skipped, but a cut row is not', async () => {
+  const table = ['CH,id,currency,amount', 'SB,pi_1,EUR,60'];
+  const result = await agrees([...table, 'SF,EUR,60,0', 'SC,1', 'RF,1', '(1 row)']);
+  assert.deepEqual(result.skipped_categories, [{ category: '(count)', rows: 4 }]);
+  await agrees(['id,currency,amount', 'pi_1,EUR,60', 'SF,1']);
+  assert.match(await refusal([...table, 'SB,pi_2']), /line 3/);
+  assert.deepEqual(brief(await compare(['id,amount', 'pi_1,60', 'SF,1'], { currency: 'EUR' })), [
+    'missing_in_ledger SF',
+  ]);
+});
