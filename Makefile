@@ -259,6 +259,7 @@ install: $(BINARIES) $(MAN) ## install under DESTDIR= PREFIX= (/usr/local)
 	install -D -m 644 cluster-config/deploy/systemd/florin.sysusers $(DESTDIR)$(PREFIX)/lib/sysusers.d/florin.conf
 	install -D -m 644 cluster-config/florin.conf.example $(DESTDIR)$(SYSCONFDIR)/florin/florin.conf.example
 	install -D -m 644 cluster-config/deploy/haproxy.cfg $(DESTDIR)$(SYSCONFDIR)/florin/haproxy.cfg.example
+	install -D -m 644 cluster-config/deploy/journal.rules $(DESTDIR)$(PREFIX)/share/florin/journal.rules
 	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system
 	set -e; for unit in florind.service florin-archive.service; do \
 	    sed -e 's|/usr/\(s\?bin\)/|$(PREFIX)/\1/|' -e 's|/etc/florin/|$(SYSCONFDIR)/florin/|' \

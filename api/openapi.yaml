@@ -1047,14 +1047,15 @@ paths:
       - name: name
         in: path
         required: true
-        schema: {type: string, enum: [ggr, payments, liability, players, trial-balance, exceptions]}
+        schema: {type: string, enum: [ggr, payments, liability, players, statement, journal, trial-balance, exceptions]}
     get:
       operationId: getReport
       summary: Get a financial report
       description: |
         Includes everything acknowledged before the request, or answers 503 `report_not_ready` with
         its progress. JSON is paged. CSV and xlsx hold every row, and give `as_of_seq` in the
-        `Florin-As-Of-Seq` header. The columns are described in docs/integrating/reporting.md.
+        `Florin-As-Of-Seq` header. A download starts within 10 minutes, or gets 413. A CSV body
+        that lacks its last chunk is incomplete. The columns are described in docs/integrating/reporting.md.
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - $ref: "#/components/parameters/Consistency"
@@ -1067,7 +1068,9 @@ paths:
         - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
-        - {name: player, in: query, schema: {type: string}, description: "A filter for players."}
+        - {name: player, in: query, schema: {type: string}, description: "A filter for players. A statement requires it."}
+        - {name: segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: only the players of these segments. Not for a statement."}
+        - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
         - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions, such as `stuck_round`."}
         - {name: stuck_after_s, in: query, schema: {type: integer, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: "Rows in a JSON page."}

@@ -24,6 +24,7 @@ enum report_key {
     BY_CURRENCY,
     BY_ACCOUNT,
     BY_NAME,
+    BY_SEGMENT, /* the cursors of 0.2.0 end before it */
     /* These describe a row and take no part in ordering or merging. */
     DETAIL_ID,
     DETAIL_ORIGINAL,
@@ -57,10 +58,15 @@ enum measure {
     SUM_ROLLBACK_COUNT,
     SUM_DEPOSIT_COUNT,
     SUM_WITHDRAWAL_COUNT,
+    SUM_PENDING_WITHDRAWALS,
+    SUM_OPEN_STAKES,
+    SUM_OLD_ROUND_BETS, /* bets that SUM_OPEN_STAKES leaves out */
+    SUM_DEBITS,
     /* Computed for a report, never stored. */
     SUM_OPENING,
     SUM_DEBT,
     SUM_AMOUNT,
+    SUM_ROWS_OF_0_2, /* from a shard of that release, which lacks the later measures */
     MEASURES,
 };
 

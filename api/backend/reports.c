@@ -4,6 +4,25 @@
 #include <inttypes.h>
 #include <sys/statvfs.h>
 
+#include "statemachine/base/split.h"
+
+static bool is_listed(struct slice list, struct slice name)
+{
+    while (name.len > 0 && list.len > 0) {
+        if (slice_equal(slice_cut(&list, ','), name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool report_query_has_segment(const struct report_query *query, struct slice segment)
+{
+    return (query->filters[BY_SEGMENT].len == 0 ||
+            is_listed(query->filters[BY_SEGMENT], segment)) &&
+           !is_listed(query->excluded_segments, segment);
+}
+
 int reports_check_space(const struct reports *reports, uint64_t bytes, struct fault *fault)
 {
     struct statvfs disk;

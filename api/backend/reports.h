@@ -16,6 +16,8 @@ enum report_type {
     REPORT_PLAYERS,
     REPORT_TRIAL_BALANCE,
     REPORT_EXCEPTIONS,
+    REPORT_STATEMENT,
+    REPORT_JOURNAL,
 };
 
 /* In alphabetical order, so that numbers sort as names do. Stored in the read model. */
@@ -40,10 +42,14 @@ struct report_query {
     const struct zone *zone;
     int64_t from_day, to_day;          /* local days, both inclusive */
     unsigned group_by;                 /* REPORT_BIT of each key that rows keep */
-    struct slice filters[REPORT_KEYS]; /* empty: any value */
+    struct slice filters[REPORT_KEYS]; /* empty: any value. BY_SEGMENT is a list. */
+    struct slice excluded_segments;    /* lists are comma-separated */
     int64_t now_ms; /* decides which holds have expired and which rounds are stuck */
     int64_t stuck_after_ms;
 };
+
+/* `segment` is empty for a player without one, and for an entry without a player. */
+bool report_query_has_segment(const struct report_query *query, struct slice segment);
 
 enum reports_result {
     REPORTS_OK,

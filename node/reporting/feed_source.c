@@ -128,6 +128,60 @@ int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buff
     return rc == 1 ? feed_next(&encoded, entry, fault) : rc;
 }
 
+static int read_history(struct list_step step, struct feed_history *history, struct bytes *seqs,
+                        struct fault *fault)
+{
+    struct cursor next = cursor_of(step.cursor.base, step.cursor.len);
+    struct list_item item;
+    struct record r;
+    int rc;
+
+    if (step.unindexed != 0) {
+        return fault_set(fault, "a statement needs the history index, which is built after "
+                                "`florinctl cluster upgrade`");
+    }
+    while ((rc = list_step_next(&step, &item)) == 1) {
+        if (record_unseal_stored(item.body.base, item.body.len, &r, fault) != 0) {
+            return -1;
+        }
+        bytes_append_u64(seqs, r.seq);
+    }
+    history->before = next.left > 0 ? cursor_u64(&next) : 0;
+    return rc == 0 ? 0 : fault_set(fault, "the player's history is malformed");
+}
+
+int feed_source_history(struct feed_source *source, struct feed_history *history, uint32_t limit,
+                        struct bytes *seqs, struct fault *fault)
+{
+    uint8_t before[sizeof history->before];
+    const struct query query = {
+        .type = QUERY_LIST,
+        .player = history->player,
+        .name = history->currency,
+        .limit = limit,
+        .list = {LIST_HISTORY, .from_ms = history->from_ms, .to_ms = history->to_ms,
+                 .cursor = {(const char *)before, sizeof before}, .local = true},
+    };
+    struct problem problem;
+    struct answer answer;
+    struct ticket *held;
+    int rc = 0;
+
+    store_le64(before, history->before);
+    if (ask_query(source->gate, TICKET_STALE_QUERY, &query, &asker, &held, &answer, &problem) !=
+        0) {
+        return fault_set(fault, "cannot read the player's history: %s", problem.code);
+    }
+    history->before = 0;
+    if (answer.verdict == VERDICT_APPLIED) {
+        rc = read_history(list_step_of(answer.payload), history, seqs, fault);
+    } else if (answer.verdict != VERDICT_UNKNOWN_PLAYER && answer.verdict != VERDICT_WRONG_SHARD) {
+        rc = fault_set(fault, "cannot read the player's history: %s", verdict_code(answer.verdict));
+    }
+    ticket_release(held);
+    return rc;
+}
+
 bool feed_source_head(struct feed_source *source, uint64_t *seq)
 {
     struct problem problem;

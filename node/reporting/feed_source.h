@@ -42,6 +42,18 @@ int feed_source_scan_current(struct feed_source *source, const struct feed_scan 
 int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buffer,
                     struct feed_entry *entry, struct fault *fault);
 
+/* A walk through a player's entries, newest first. */
+struct feed_history {
+    struct slice player, currency; /* any currency if it is empty */
+    uint64_t from_ms, to_ms;       /* both inclusive */
+    uint64_t before;               /* the seq to continue before; 0 at the end */
+};
+
+/* Appends up to `limit` seqs as u64 values, possibly none, and advances the walk. A player of
+ * another shard has no entries. 0 or -1. */
+int feed_source_history(struct feed_source *source, struct feed_history *history, uint32_t limit,
+                        struct bytes *seqs, struct fault *fault);
+
 /* The last seq of the whole cluster, by a linearizable read. False if there is no answer now. */
 bool feed_source_head(struct feed_source *source, uint64_t *seq);
 

@@ -14,6 +14,7 @@ enum {
     GATEWAY_MEASURES = PAYMENTS | SUM(UNALLOCATED) | SUM(DEPOSIT_COUNT) | SUM(WITHDRAWAL_COUNT),
     PLAYER_MEASURES = GAMING | PAYMENTS | SUM(CORRECTIONS) | SUM(MIGRATIONS) | SUM(DEBT_CHANGE) |
                       SUM(BALANCE) | SUM(HELD),
+    ALL_PLAYERS_MEASURES = PLAYER_MEASURES | SUM(PENDING_WITHDRAWALS) | SUM(OLD_ROUND_BETS),
     /* Reported as positive amounts, although they lower a player's balance. */
     OUTFLOWS = SUM(BETS) | SUM(WITHDRAWALS) | SUM(REFUNDS) | SUM(CHARGEBACKS),
 };
@@ -22,6 +23,7 @@ enum {
 struct effect {
     struct database *db;
     struct rollup *rollup;
+    const struct feed_entry *entry;
     const struct record *record;
     const struct feed_context *context;
     int64_t at_ms;
@@ -35,10 +37,17 @@ static void add(struct effect *e, enum measure measure, int64_t value)
     e->changed |= value != 0 ? REPORT_BIT(measure) : 0;
 }
 
+static struct series_key series_of(const struct effect *e, enum series_kind kind, struct slice name,
+                                   struct slice detail)
+{
+    return (struct series_key){
+        kind, name, detail, e->record->currency, e->record->scale, e->context->segment};
+}
+
 static void add_to_series(struct effect *e, enum series_kind kind, struct slice name,
                           struct slice detail, unsigned measures)
 {
-    const struct series_key key = {kind, name, detail, e->record->currency, e->record->scale};
+    const struct series_key key = series_of(e, kind, name, detail);
 
     if ((measures & e->changed) != 0) {
         rollup_add(e->rollup, &key, &e->change, measures & e->changed);
@@ -55,19 +64,20 @@ static void add_to_trial_balance(struct effect *e, struct account account, int64
     };
     bool named = account.kind == ACCOUNT_PROVIDER || account.kind == ACCOUNT_GATEWAY;
     const char *class = classes[account.kind];
+    struct slice detail = named ? account.name : slice_of("");
     char house[ACCOUNT_TEXT_MAX];
 
     if (account.kind == ACCOUNT_HOUSE) {
         account_format(account, house);
         class = house;
+        detail = e->record->category;
     }
-    const struct series_key key = {SERIES_ACCOUNT, slice_of(class),
-                                   named ? account.name : slice_of(""), e->record->currency,
-                                   e->record->scale};
+    const struct series_key key = series_of(e, SERIES_ACCOUNT, slice_of(class), detail);
     struct sums change;
 
     change.of[SUM_BALANCE] = credit_minor;
-    rollup_add(e->rollup, &key, &change, SUM(BALANCE));
+    change.of[SUM_DEBITS] = MAX(-credit_minor, 0);
+    rollup_add(e->rollup, &key, &change, SUM(BALANCE) | SUM(DEBITS));
 }
 
 /* A reversal counts under the movement that it reverses. */
@@ -108,6 +118,8 @@ static void count(struct effect *e)
     enum command_type type = e->record->type;
 
     add(e, SUM_BET_COUNT, type == COMMAND_BET);
+    add(e, SUM_OLD_ROUND_BETS,
+        type == COMMAND_BET && (e->changed & GAMING) != 0 && e->context->in_old_round);
     add(e, SUM_WIN_COUNT, type == COMMAND_WIN);
     add(e, SUM_ROLLBACK_COUNT, type == COMMAND_ROLLBACK && (e->changed & GAMING) != 0);
     add(e, SUM_DEPOSIT_COUNT, type == COMMAND_DEPOSIT);
@@ -122,20 +134,22 @@ static void track_holds(struct effect *e)
     const struct feed_context *context = e->context;
     bool withdrawal = context->subject_type == COMMAND_WITHDRAW;
     enum exception_kind kind = withdrawal ? EXCEPTION_EXPIRED_HOLD : EXCEPTION_HELD_WIN;
+    int64_t change_minor = 0;
 
     if (r->type == COMMAND_WITHDRAW || r->held) {
         int64_t at_ms = withdrawal ? (int64_t)MIN(context->hold_expires_ms, INT64_MAX) : e->at_ms;
-        int64_t held_minor =
-            r->requested_minor - (context->settle_held ? 0 : record_provisional_minor(r));
 
-        exception_add(e->db, kind, r, at_ms, held_minor);
-        add(e, SUM_HELD, held_minor);
+        change_minor =
+            r->requested_minor - (context->settle_held ? 0 : record_provisional_minor(r));
+        exception_add(e->db, kind, e->entry, at_ms, change_minor);
     } else if (context->subject_seq != r->seq &&
                (withdrawal || context->subject_type == COMMAND_WIN ||
                 context->subject_type == COMMAND_SETTLE ||
                 context->subject_type == COMMAND_ADJUST)) {
-        add(e, SUM_HELD, -exception_remove(e->db, kind, context->subject_seq));
+        change_minor = -exception_remove(e->db, kind, context->subject_seq);
     }
+    add(e, SUM_HELD, change_minor);
+    add(e, SUM_PENDING_WITHDRAWALS, withdrawal ? change_minor : 0);
 }
 
 /* Of a round or bet. A collision could only hide a stuck round, so 64 bits are enough. */
@@ -168,9 +182,28 @@ static void track_round(struct effect *e, struct feed_round effect)
     rollup_add_round_event(e->rollup, &(struct round_event){round, r->seq, effect});
 }
 
+static void track_stake(struct effect *e, struct feed_stake effect)
+{
+    const struct record *r = e->record;
+    const struct slice none = slice_of("");
+
+    if (effect.opened_ms == 0) {
+        return;
+    }
+    const struct round_id round = {(int64_t)effect.opened_ms, hash_name(r, effect.round)};
+
+    if (r->type == COMMAND_BET && early_win_exists(e->db, hash_name(r, r->id), r->currency)) {
+        effect.change = STAKES_SETTLED;
+    }
+    effect.round = none;
+    rollup_add_stake_event(e->rollup,
+                           (struct stake_event){round, .effect = effect,
+                                                .series = series_of(e, SERIES_STAKES, none, none)});
+}
+
 static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_minor)
 {
-    exception_add(e->db, kind, e->record, e->at_ms, (int64_t)amount_minor);
+    exception_add(e->db, kind, e->entry, e->at_ms, (int64_t)amount_minor);
 }
 
 /* A settle is listed with its amount less the provider's later wins. */
@@ -218,7 +251,7 @@ static void add_applied(struct effect *e)
         flag(e, EXCEPTION_CORRECTION, e->change.of[SUM_CORRECTIONS]);
     }
     if (r->player.len > 0) {
-        add_to_series(e, SERIES_ALL_PLAYERS, none, none, PLAYER_MEASURES);
+        add_to_series(e, SERIES_ALL_PLAYERS, none, none, ALL_PLAYERS_MEASURES);
         add_to_series(e, SERIES_PLAYER, r->player, none, PLAYER_MEASURES);
     }
     add_to_series(e, SERIES_PROVIDER, r->principal, none, PROVIDER_MEASURES);
@@ -231,7 +264,7 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     const struct record *r = &entry->record;
     struct database_position *position = database_position(db);
     int64_t at_ms = MAX((int64_t)entry->context.effective_ms, position->last_ms);
-    struct effect effect = {db, rollup, r, &entry->context, .at_ms = at_ms};
+    struct effect effect = {db, rollup, entry, r, &entry->context, .at_ms = at_ms};
 
     if (r->seq != position->seq + 1 || memcmp(r->prev_hash, position->hash, HASH_BYTES) != 0) {
         database_invalidate(db, "built from a different ledger");
@@ -250,6 +283,8 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     }
     track_round(&effect, entry->context.in_round);
     track_round(&effect, entry->context.in_bets_round);
+    track_stake(&effect, entry->context.stake);
+    track_stake(&effect, entry->context.closes);
     position->first_ms = position->seq == 0 ? at_ms : position->first_ms;
     position->last_ms = at_ms;
     position->seq = r->seq;

@@ -100,19 +100,23 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
                          struct report_table *table, struct fault *fault)
 {
     struct report_query query = *asked;
+    struct feed_source *source = &snapshot->model->source;
+    int rc = 0;
 
     if (snapshot->model->stopping) {
         return fault_set(fault, "the node is stopping");
     }
     /* The leader's clock may be ahead of this node's. */
     query.now_ms = MAX(query.now_ms, database_position(snapshot->db)->last_ms);
-    if (query.type != REPORT_EXCEPTIONS) {
+    if (query.type == REPORT_EXCEPTIONS) {
+        rc = rows_of_exceptions(snapshot->db, source, &query, table, fault);
+    } else {
         rows_of_totals(snapshot->db, &query, table);
-    } else if (rows_of_exceptions(snapshot->db, &snapshot->model->source, &query, table, fault) !=
-               0) {
-        return -1;
     }
-    return database_check(snapshot->db, fault);
+    if (query.type == REPORT_STATEMENT) {
+        rc = rows_of_statement(snapshot->db, source, &query, table, fault);
+    }
+    return rc != 0 ? -1 : database_check(snapshot->db, fault);
 }
 
 static struct reports_status read_status(void *impl)

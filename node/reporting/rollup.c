@@ -13,8 +13,8 @@ struct pending {
     int64_t change[STORED_MEASURES];
     uint32_t slot;
     uint16_t key_len;
-    uint8_t name_len, detail_len, currency_len, scale;
-    char key[]; /* the kind, then name, detail and currency, each NUL-terminated */
+    uint8_t name_len, detail_len, currency_len, segment_len, scale;
+    char key[]; /* the kind, then name, detail, currency and segment, each NUL-terminated */
 };
 
 struct rollup {
@@ -29,6 +29,8 @@ struct rollup {
     struct pending *recent[SERIES_KINDS][2];
     size_t n_round_events;
     struct round_event round_events[ROUND_EVENTS_MAX];
+    size_t n_stake_events;
+    struct stake_event stake_events[ROUND_EVENTS_MAX];
 };
 
 struct rollup *rollup_new(struct database *db)
@@ -73,9 +75,10 @@ static struct series_key key_of(const struct pending *pending)
     struct slice name = {pending->key + 1, pending->name_len};
     struct slice detail = {name.base + name.len + 1, pending->detail_len};
     struct slice currency = {detail.base + detail.len + 1, pending->currency_len};
+    struct slice segment = {currency.base + currency.len + 1, pending->segment_len};
 
-    return (struct series_key){(enum series_kind)pending->key[0], name, detail, currency,
-                               pending->scale};
+    return (struct series_key){
+        (enum series_kind)pending->key[0], name, detail, currency, pending->scale, segment};
 }
 
 bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
@@ -84,7 +87,8 @@ bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
         rollup->bucket = bucket;
     }
     return rollup->bucket == bucket && rollup->n_pending + n_series <= PENDING_MAX &&
-           rollup->n_round_events + 2 <= ROUND_EVENTS_MAX;
+           rollup->n_round_events + 2 <= ROUND_EVENTS_MAX &&
+           rollup->n_stake_events + 2 <= ROUND_EVENTS_MAX;
 }
 
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event)
@@ -93,9 +97,23 @@ void rollup_add_round_event(struct rollup *rollup, const struct round_event *eve
     rollup->round_events[rollup->n_round_events++] = *event;
 }
 
+static void change_stakes(void *context, const struct series_key *series, int64_t change_minor)
+{
+    struct rollup *rollup = context;
+    const struct sums change = {.of[SUM_OPEN_STAKES] = change_minor};
+
+    if (rollup->n_pending < PENDING_MAX) {
+        rollup_add(rollup, series, &change, REPORT_BIT(SUM_OPEN_STAKES));
+    } else {
+        series_add(rollup->db, series, rollup->bucket, &change);
+    }
+}
+
 /* Key order visits each page of the table once. */
 void rollup_flush(struct rollup *rollup)
 {
+    stakes_update(rollup->db, rollup->stake_events, rollup->n_stake_events, change_stakes, rollup);
+    rollup->n_stake_events = 0;
     qsort(rollup->pending, rollup->n_pending, sizeof(struct pending *), compare_keys);
     for (size_t i = 0; i < rollup->n_pending; i++) {
         const struct pending *pending = rollup->pending[i];
@@ -114,7 +132,7 @@ void rollup_flush(struct rollup *rollup)
 
 static void encode_key(const struct series_key *key, struct bytes *out)
 {
-    const struct slice parts[] = {key->name, key->detail, key->currency};
+    const struct slice parts[] = {key->name, key->detail, key->currency, key->segment};
 
     bytes_clear(out);
     bytes_append_u8(out, (uint8_t)key->kind);
@@ -129,7 +147,8 @@ static bool has_key(const struct pending *pending, const struct series_key *key)
     const struct series_key own = key_of(pending);
 
     return own.kind == key->kind && slice_equal(own.name, key->name) &&
-           slice_equal(own.detail, key->detail) && slice_equal(own.currency, key->currency);
+           slice_equal(own.detail, key->detail) && slice_equal(own.currency, key->currency) &&
+           slice_equal(own.segment, key->segment);
 }
 
 static struct pending *find_or_add(struct rollup *rollup, const struct series_key *key)
@@ -156,14 +175,14 @@ static struct pending *find_or_add(struct rollup *rollup, const struct series_ke
                                 .name_len = (uint8_t)key->name.len,
                                 .detail_len = (uint8_t)key->detail.len,
                                 .currency_len = (uint8_t)key->currency.len,
+                                .segment_len = (uint8_t)key->segment.len,
                                 .scale = key->scale};
     memcpy(pending->key, encoded->base, encoded->len);
     rollup->slots[slot] = rollup->pending[rollup->n_pending++] = pending;
     return pending;
 }
 
-void rollup_add(struct rollup *rollup, const struct series_key *key, const struct sums *change,
-                unsigned measures)
+static struct pending *pending_of(struct rollup *rollup, const struct series_key *key)
 {
     struct pending **recent = &rollup->recent[key->kind][key->detail.len > 0];
 
@@ -171,17 +190,33 @@ void rollup_add(struct rollup *rollup, const struct series_key *key, const struc
     if (*recent == NULL || !has_key(*recent, key)) {
         *recent = find_or_add(rollup, key);
     }
+    return *recent;
+}
+
+void rollup_add_stake_event(struct rollup *rollup, struct stake_event event)
+{
+    assert(rollup->n_stake_events < ROUND_EVENTS_MAX);
+    event.order = rollup->n_stake_events;
+    event.series = key_of(pending_of(rollup, &event.series));
+    rollup->stake_events[rollup->n_stake_events++] = event;
+}
+
+void rollup_add(struct rollup *rollup, const struct series_key *key, const struct sums *change,
+                unsigned measures)
+{
+    struct pending *pending = pending_of(rollup, key);
+
     for (; measures != 0; measures &= measures - 1) {
         int m = __builtin_ctz(measures);
         int64_t sum;
 
-        if (__builtin_add_overflow((*recent)->change[m], change->of[m], &sum)) {
+        if (__builtin_add_overflow(pending->change[m], change->of[m], &sum)) {
             struct sums direct = {0};
 
-            direct.of[m] = (*recent)->change[m] + change->of[m];
+            direct.of[m] = pending->change[m] + change->of[m];
             series_add(rollup->db, key, rollup->bucket, &direct);
             sum = 0;
         }
-        (*recent)->change[m] = sum;
+        pending->change[m] = sum;
     }
 }

@@ -12,8 +12,8 @@ struct rollup *rollup_new(struct database *db);
 /* Discards whatever was not flushed. */
 void rollup_free(struct rollup *rollup);
 
-/* Prepares for changes to `n_series` series in `bucket`, and for two round events. Returns false if
- * the rollup is full or holds another bucket; it succeeds after a flush. */
+/* Prepares for changes to `n_series` series in `bucket`, and for two events of each kind. Returns
+ * false if the rollup is full or holds another bucket; it succeeds after a flush. */
 bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series);
 
 /* Adds to a series. Only the `measures` (REPORT_BITs) of `change` are read. */
@@ -22,6 +22,9 @@ void rollup_add(struct rollup *rollup, const struct series_key *key, const struc
 
 /* Buffers an event for open_bets_update. */
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event);
+
+/* Buffers an event for stakes_update. It takes one series, whose key is copied. */
+void rollup_add_stake_event(struct rollup *rollup, struct stake_event event);
 
 void rollup_flush(struct rollup *rollup);
 

@@ -6,7 +6,16 @@
 #include "node/reporting/database/database.h"
 #include "node/reporting/feed_source.h"
 
-/* Every report except REPORT_EXCEPTIONS. */
+static inline struct slice rows_provider_of(const struct feed_entry *entry)
+{
+    const struct record *r = &entry->record;
+    bool of_provider = r->debit.kind == ACCOUNT_PROVIDER || r->credit.kind == ACCOUNT_PROVIDER ||
+                       entry->context.subject_type == COMMAND_ADJUST;
+
+    return of_provider ? r->principal : slice_of("");
+}
+
+/* Every report except REPORT_EXCEPTIONS. Of a statement, only the opening and closing rows. */
 void rows_of_totals(struct database *db, const struct report_query *query,
                     struct report_table *table);
 
@@ -14,5 +23,10 @@ void rows_of_totals(struct database *db, const struct report_query *query,
 int rows_of_exceptions(struct database *db, struct feed_source *source,
                        const struct report_query *query, struct report_table *table,
                        struct fault *fault);
+
+/* The entries of a statement. Returns as above. */
+int rows_of_statement(struct database *db, struct feed_source *source,
+                      const struct report_query *query, struct report_table *table,
+                      struct fault *fault);
 
 #endif

@@ -11,6 +11,7 @@ enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
 
 struct listing {
     struct feed_source *source;
+    const struct report_query *query;
     struct exception batch[BATCH_MAX];
     uint32_t n_batched, n_read;
     struct report_table *table;
@@ -23,8 +24,6 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
                     const struct feed_entry *entry)
 {
     const struct record *r = &entry->record;
-    bool of_provider = r->debit.kind == ACCOUNT_PROVIDER || r->credit.kind == ACCOUNT_PROVIDER ||
-                       entry->context.subject_type == COMMAND_ADJUST;
     char at[TIME_TEXT_MAX], seq[24];
 
     time_render((uint64_t)exception->at_ms, at);
@@ -34,7 +33,7 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
         [BY_SEQ] = slice_of(seq),
         [BY_KIND] = slice_of(exception_kind_name(exception->kind)),
         [BY_PLAYER] = r->player,
-        [BY_PROVIDER] = of_provider ? r->principal : slice_of(""),
+        [BY_PROVIDER] = rows_provider_of(entry),
         [BY_GATEWAY] = r->gateway,
         [BY_CURRENCY] = r->currency,
         [DETAIL_ID] = r->id,
@@ -55,6 +54,9 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
     const struct exception *exception = &listing->batch[listing->n_read++];
     const struct feed_round *round = &entry->context.in_round;
 
+    if (!report_query_has_segment(listing->query, entry->context.segment)) {
+        return true;
+    }
     if (exception->kind != EXCEPTION_STUCK_ROUND ||
         !(round->closed || round->change == STAKES_SETTLED)) {
         listing->n_rows += add_row(listing->table, exception, entry);
@@ -119,7 +121,7 @@ int rows_of_exceptions(struct database *db, struct feed_source *source,
                        const struct report_query *query, struct report_table *table,
                        struct fault *fault)
 {
-    struct listing listing = {.source = source, .table = table, .fault = fault};
+    struct listing listing = {.source = source, .query = query, .table = table, .fault = fault};
     struct exception_range range = range_of(query, table->after);
     struct slice kind = query->filters[BY_KIND];
     unsigned kinds = kind.len > 0 ? REPORT_BIT(exception_kind_parse(kind)) : ~0U;

@@ -1,5 +1,6 @@
 /* Reports over running totals. Each series is walked backwards through the report's periods; a
  * period's row is the difference between the totals at its end and at its start. */
+#include <stdio.h>
 #include <sys/param.h>
 
 #include "api/codec/time.h"
@@ -7,8 +8,10 @@
 
 enum { MONTH_LENGTH = 7, DATE_LENGTH = 10 };
 
+#define LAST_RENDERED_MS INT64_C(253402300799999) /* the end of the year 9999 */
+
 struct period {
-    int64_t start_ms, end_ms;
+    int64_t first_day, start_ms, end_ms;
     char date[TIME_TEXT_MAX]; /* starts with its first day */
 };
 
@@ -38,7 +41,7 @@ static void split_into_periods(const struct report_query *query,
         shared = DATE_LENGTH;
     }
     for (int64_t day = first; position->seq > 0 && day <= last; day++) {
-        struct period next = {.start_ms = zone_day_start_ms(query->zone, day)};
+        struct period next = {day, .start_ms = zone_day_start_ms(query->zone, day)};
 
         time_render((uint64_t)(day * ZONE_DAY_MS), next.date);
         if (current == NULL || memcmp(current->date, next.date, shared) != 0) {
@@ -62,11 +65,11 @@ static void choose_series(struct scan *scan)
     } else if (query->type == REPORT_PAYMENTS) {
         scan->kind = SERIES_GATEWAY;
         scan->name_key = BY_GATEWAY;
-    } else if (query->type == REPORT_TRIAL_BALANCE) {
+    } else if (query->type == REPORT_TRIAL_BALANCE || query->type == REPORT_JOURNAL) {
         scan->kind = SERIES_ACCOUNT;
         scan->name_key = BY_ACCOUNT;
     } else {
-        scan->kind = query->type == REPORT_PLAYERS ? SERIES_PLAYER : SERIES_ALL_PLAYERS;
+        scan->kind = query->type == REPORT_LIABILITY ? SERIES_ALL_PLAYERS : SERIES_PLAYER;
         scan->name_key = BY_PLAYER;
     }
 }
@@ -103,6 +106,7 @@ static void add_row(struct scan *scan, const struct series_key *series, const st
         [BY_MONTH] = {period->date, MONTH_LENGTH},
         [BY_DAY] = {period->date, DATE_LENGTH},
         [BY_CURRENCY] = series->currency,
+        [BY_SEGMENT] = series->segment,
     };
 
     keys[scan->name_key] = series->name;
@@ -115,17 +119,93 @@ static void add_row(struct scan *scan, const struct series_key *series, const st
     scan->n_rows += report_table_add(scan->table, keys, series->scale, sums);
 }
 
+/* The last day of the day, month or whole report that the period stands for. Other shards may have
+ * other periods, but this is the same on all. */
+static int64_t closing_day(const struct report_query *query, const struct period *period)
+{
+    int64_t day = period->first_day;
+    char next[TIME_TEXT_MAX];
+
+    if (!(query->group_by & (REPORT_BIT(BY_DAY) | REPORT_BIT(BY_MONTH)))) {
+        return query->to_day;
+    }
+    for (; !(query->group_by & REPORT_BIT(BY_DAY)) && day < query->to_day; day++) {
+        time_render((uint64_t)((day + 1) * ZONE_DAY_MS), next);
+        if (memcmp(next, period->date, MONTH_LENGTH) != 0) {
+            break;
+        }
+    }
+    return day;
+}
+
+static void add_journal_row(struct scan *scan, const struct series_key *series,
+                            const struct period *period, const struct sums *sums)
+{
+    char date[TIME_TEXT_MAX], account[2 * ID_MAX + 2];
+    struct slice keys[REPORT_KEYS] = {
+        [BY_DAY] = {date, DATE_LENGTH}, [BY_CURRENCY] = series->currency};
+
+    time_render((uint64_t)(closing_day(scan->query, period) * ZONE_DAY_MS), date);
+    snprintf(account, sizeof account, "%.*s%s%.*s", (int)series->name.len, series->name.base,
+             series->detail.len > 0 ? ":" : "", (int)series->detail.len,
+             series->detail.len > 0 ? series->detail.base : "");
+    keys[BY_ACCOUNT] = slice_of(account);
+    if (scan->query->group_by & REPORT_BIT(BY_SEGMENT)) {
+        keys[BY_SEGMENT] = series->segment;
+    }
+    report_table_add(scan->table, keys, series->scale, sums);
+}
+
+/* Without a seq, these sort before the entries of the same time. */
+static void add_statement_row(struct scan *scan, const struct series_key *series, bool closing,
+                              const struct sums *totals)
+{
+    const struct report_query *query = scan->query;
+    int64_t at_ms = zone_day_start_ms(query->zone, closing ? query->to_day + 1 : query->from_day);
+    char at[TIME_TEXT_MAX] = "";
+
+    if (at_ms > ZONE_DAY_MS) {
+        time_render((uint64_t)MIN(at_ms, LAST_RENDERED_MS), at);
+    }
+    const struct slice keys[REPORT_KEYS] = {
+        [BY_AT] = slice_of(at),
+        [BY_KIND] = slice_of(closing ? "closing" : "opening"),
+        [BY_PLAYER] = series->name,
+        [BY_CURRENCY] = series->currency,
+    };
+
+    report_table_add(scan->table, keys, series->scale,
+                     &(struct sums){.of[SUM_BALANCE] = totals->of[SUM_BALANCE],
+                                    .of[SUM_DEBT] = totals->of[SUM_DEBT_CHANGE]});
+}
+
+/* A balance, a debt or an open stake is carried through periods without activity. */
+static bool has_row(const struct scan *scan, const struct series *series,
+                    const struct period *period)
+{
+    const wide_sum *closing = series->totals.of;
+    bool active = series->bucket >= MAX(period->start_ms / BUCKET_MS, 0);
+
+    if (scan->kind == SERIES_STAKES) {
+        return closing[SUM_OPEN_STAKES] != 0;
+    }
+    if (scan->query->type == REPORT_STATEMENT) {
+        return series->bucket >= 0;
+    }
+    return active || (scan->query->type != REPORT_JOURNAL &&
+                      (closing[SUM_BALANCE] != 0 || closing[SUM_DEBT_CHANGE] != 0));
+}
+
 static void add_period(struct scan *scan, struct series *series, const struct period *period)
 {
     series_rewind(scan->db, series, period->end_ms / BUCKET_MS);
-    bool active = series->bucket >= MAX(period->start_ms / BUCKET_MS, 0);
-    const struct sums closing = series->totals;
-    struct sums row;
-
-    /* A balance or a debt is carried through periods without activity. */
-    if (!active && closing.of[SUM_BALANCE] == 0 && closing.of[SUM_DEBT_CHANGE] == 0) {
+    if (!has_row(scan, series, period)) {
         return;
     }
+    const struct sums closing = series->totals;
+    wide_sum expired_minor = expired_before(scan, period->end_ms);
+    struct sums row;
+
     series_rewind(scan->db, series, period->start_ms / BUCKET_MS);
     for (int m = 0; m < MEASURES; m++) {
         row.of[m] = closing.of[m] - series->totals.of[m];
@@ -133,8 +213,19 @@ static void add_period(struct scan *scan, struct series *series, const struct pe
     row.of[SUM_OPENING] = series->totals.of[SUM_BALANCE];
     row.of[SUM_BALANCE] = closing.of[SUM_BALANCE];
     row.of[SUM_DEBT] = closing.of[SUM_DEBT_CHANGE];
-    row.of[SUM_HELD] = closing.of[SUM_HELD] - expired_before(scan, period->end_ms);
-    add_row(scan, &series->key, period, &row);
+    row.of[SUM_HELD] = closing.of[SUM_HELD] - expired_minor;
+    row.of[SUM_OPEN_STAKES] = closing.of[SUM_OPEN_STAKES];
+    if (scan->kind == SERIES_ALL_PLAYERS) {
+        row.of[SUM_PENDING_WITHDRAWALS] = closing.of[SUM_PENDING_WITHDRAWALS] - expired_minor;
+    }
+    if (scan->query->type == REPORT_STATEMENT) {
+        add_statement_row(scan, &series->key, false, &series->totals);
+        add_statement_row(scan, &series->key, true, &closing);
+    } else if (scan->query->type == REPORT_JOURNAL) {
+        add_journal_row(scan, &series->key, period, &row);
+    } else {
+        add_row(scan, &series->key, period, &row);
+    }
 }
 
 static void add_series(struct scan *scan, struct series *series)
@@ -142,8 +233,7 @@ static void add_series(struct scan *scan, struct series *series)
     bytes_clear(&scan->expired);
     scan->expired_minor = 0;
     if (series->totals.of[SUM_HELD] != 0) {
-        expired_hold_scan(scan->db, series->key.currency, series->key.name, scan->query->now_ms,
-                          collect_expired, scan);
+        expired_hold_scan(scan->db, &series->key, scan->query->now_ms, collect_expired, scan);
     }
     for (size_t i = scan->n_periods; i > 0 && series->bucket >= 0; i--) {
         add_period(scan, series, &scan->periods[i - 1]);
@@ -175,7 +265,8 @@ static void scan_series(struct scan *scan)
             break;
         }
         if (matches(scan, scan->detail_key, series.key.detail) &&
-            matches(scan, BY_CURRENCY, series.key.currency)) {
+            matches(scan, BY_CURRENCY, series.key.currency) &&
+            report_query_has_segment(scan->query, series.key.segment)) {
             add_series(scan, &series);
         }
         bytes_clear(&previous);
@@ -195,6 +286,10 @@ void rows_of_totals(struct database *db, const struct report_query *query,
     scan.n_periods = periods.len / sizeof *scan.periods;
     if (scan.n_periods > 0) {
         choose_series(&scan);
+        scan_series(&scan);
+    }
+    if (scan.n_periods > 0 && query->type == REPORT_LIABILITY) {
+        scan.kind = SERIES_STAKES;
         scan_series(&scan);
     }
     bytes_release(&scan.expired);

@@ -1,6 +1,7 @@
 #include "statemachine/queries/feed_round.h"
 
 #include "statemachine/state/lifecycle.h"
+#include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 
 enum { LOOK_BACK_MAX = 64 }; /* records of the player */
@@ -59,14 +60,20 @@ static enum stakes_change change_without_leg(const struct record *r, const struc
     return settles ? STAKES_SETTLED : STAKES_KEPT;
 }
 
+static int round_of(const struct state *s, const struct record *member, struct round *round,
+                    struct fault *fault)
+{
+    return member->round.len == 0 ? 0
+                                  : state_round(s, record_provider(member), member->player,
+                                                member->round, round, fault);
+}
+
 int feed_describe_round(const struct state *s, const struct record *subject,
                         const struct record *member, const struct record *r, struct feed_round *out,
                         struct fault *fault)
 {
     struct round round;
-    int rc = member->round.len == 0
-                 ? 0
-                 : state_round(s, record_provider(member), r->player, member->round, &round, fault);
+    int rc = round_of(s, member, &round, fault);
 
     if (rc < 1) {
         return rc;
@@ -88,5 +95,110 @@ int feed_describe_round(const struct state *s, const struct record *subject,
     out->change = rc == 1 ? STAKES_KEPT : change_without_leg(r, subject);
     out->bet_seq = subject->seq;
     out->stake_minor = subject->requested_minor;
+    return rc < 0 ? -1 : 0;
+}
+
+/* Whether a win of the bet's round came between the bet and `later`: 1, 0 or -1. */
+static int was_settled(const struct state *s, const struct record *bet, const struct record *later,
+                       struct fault *fault)
+{
+    uint64_t seq = later->previous;
+    struct record r;
+
+    for (int n = 0; seq > bet->seq && n < LOOK_BACK_MAX; n++, seq = r.previous) {
+        if (state_record(s, seq, &r, fault) != 0) {
+            return -1;
+        }
+        if (r.verdict == VERDICT_APPLIED && r.type == COMMAND_WIN && win_settles(&r) &&
+            slice_equal(r.principal, bet->principal) &&
+            (slice_equal(r.round, bet->round) || slice_equal(r.bet, bet->id))) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
+/* Sets *out if `r` was the last entry when the round closed. Returns 1 then, else 0 or -1. */
+static int find_close(const struct state *s, const struct record *member, const struct round *round,
+                      const struct record *r, struct feed_stake *out, struct fault *fault)
+{
+    int rc = round->closed_by == r->seq;
+
+    if (rc == 0 && round->reopened_by > r->seq) {
+        rc = state_past_close(s, r->player, r->seq, fault);
+    }
+    if (rc == 1 && round->leg.since != 0) {
+        *out =
+            (struct feed_stake){member->round, effective_opening_ms(s, member, round->opened_at_ms),
+                                .change = STAKES_SETTLED};
+    }
+    return rc;
+}
+
+/* A call that closes one round may end with the rollback of a transaction of another. */
+static int find_other_close(const struct state *s, const struct record *rollback,
+                            struct feed_stake *out, struct fault *fault)
+{
+    uint64_t seq = rollback->previous;
+    struct round round;
+    struct record r;
+    int rc = 0;
+
+    for (int n = 0; rc == 0 && seq != 0 && n < LOOK_BACK_MAX; n++, seq = r.previous) {
+        if (state_record(s, seq, &r, fault) != 0) {
+            return -1;
+        }
+        if (r.type == COMMAND_BET && r.verdict == VERDICT_APPLIED &&
+            slice_equal(r.principal, rollback->principal) &&
+            (rc = round_of(s, &r, &round, fault)) == 1) {
+            rc = find_close(s, &r, &round, rollback, out, fault);
+        }
+    }
+    return rc;
+}
+
+static int describe_stake(const struct state *s, const struct record *subject,
+                          const struct round *round, const struct record *r, struct feed_stake *out,
+                          struct fault *fault)
+{
+    int settled = 0;
+
+    out->change = r->verdict == VERDICT_APPLIED ? change_without_leg(r, subject) : STAKES_KEPT;
+    out->bet_seq = subject->seq;
+    out->amount_minor = subject->requested_minor;
+    if (out->change == STAKE_ADDED && round->closed_by != 0 && round->closed_by < r->seq) {
+        settled = 1;
+    } else if (out->change == STAKE_ADDED) {
+        settled =
+            r->reinstates ? was_settled(s, subject, r, fault) : was_overtaken(s, r, round, fault);
+    }
+    if (settled == 1 || out->change == STAKES_KEPT) {
+        out->opened_ms = 0;
+    }
+    return settled < 0 ? -1 : 0;
+}
+
+int feed_describe_stakes(const struct state *s, const struct record *subject,
+                         const struct record *member, struct feed_entry *entry, struct fault *fault)
+{
+    struct feed_context *context = &entry->context;
+    const struct record *r = &entry->record;
+    struct round round;
+    int rc = round_of(s, member, &round, fault);
+
+    context->in_old_round = rc == 1 && round.leg.since == 0;
+    if (rc == 1 && !context->in_old_round) {
+        context->stake.round = member->round;
+        context->stake.opened_ms = effective_opening_ms(s, member, round.opened_at_ms);
+        if (describe_stake(s, subject, &round, r, &context->stake, fault) != 0) {
+            return -1;
+        }
+    }
+    if (rc == 1) {
+        rc = find_close(s, member, &round, r, &context->closes, fault);
+    }
+    if (rc == 0 && r->type == COMMAND_ROLLBACK && state_is_level_3(s, r->seq)) {
+        rc = find_other_close(s, r, &context->closes, fault);
+    }
     return rc < 0 ? -1 : 0;
 }

@@ -1,4 +1,4 @@
-/* The part of a feed entry that finds stuck rounds.
+/* The part of a feed entry that finds stuck rounds and open stakes.
  *
  * Nodes read an entry at different times, and must still agree once they have read all. A round
  * with a leg reports its current state, so its last entry decides. An older round reports changes
@@ -13,5 +13,10 @@
 int feed_describe_round(const struct state *s, const struct record *subject,
                         const struct record *member, const struct record *r, struct feed_round *out,
                         struct fault *fault);
+
+/* Sets the context's `stake`, `closes` and `in_old_round`, for the same arguments. 0 or -1. */
+int feed_describe_stakes(const struct state *s, const struct record *subject,
+                         const struct record *member, struct feed_entry *entry,
+                         struct fault *fault);
 
 #endif

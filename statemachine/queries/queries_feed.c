@@ -1,6 +1,7 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/feed_round.h"
+#include "statemachine/state/profile.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
@@ -129,7 +130,8 @@ static int describe_play(const struct state *s, const struct record *subject,
         feed_describe_round(s, subject, &bet, r, &context->in_bets_round, fault) != 0) {
         return -1;
     }
-    if (feed_describe_round(s, subject, member, r, &context->in_round, fault) != 0) {
+    if (feed_describe_stakes(s, subject, member, entry, fault) != 0 ||
+        feed_describe_round(s, subject, member, r, &context->in_round, fault) != 0) {
         return -1;
     }
     return context->in_round.had_settle || (has_bet && !slice_equal(bet.round, member->round))
@@ -179,7 +181,9 @@ static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *en
         .subject_kind = subject->win_kind,
         .game = subject->game,
     };
-    if (describe_play(s, subject, entry, fault) != 0) {
+    if (describe_play(s, subject, entry, fault) != 0 ||
+        (entry->record.player.len > 0 &&
+         state_player_segment(s, entry->record.player, &entry->context.segment, fault) < 0)) {
         return -1;
     }
     return describe_hold(s, subject, &entry->context, fault);

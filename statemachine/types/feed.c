@@ -22,6 +22,24 @@ static void take_round(struct cursor *in, struct feed_round *round)
     round->closed = cursor_u8(in) != 0;
 }
 
+static void append_stake(struct bytes *out, const struct feed_stake *stake)
+{
+    text_append(out, stake->round);
+    bytes_append_u64(out, stake->opened_ms);
+    bytes_append_u64(out, stake->bet_seq);
+    bytes_append_u64(out, (uint64_t)stake->amount_minor);
+    bytes_append_u8(out, (uint8_t)stake->change);
+}
+
+static void take_stake(struct cursor *in, struct feed_stake *stake)
+{
+    stake->round = text_take(in);
+    stake->opened_ms = cursor_u64(in);
+    stake->bet_seq = cursor_u64(in);
+    stake->amount_minor = (int64_t)cursor_u64(in);
+    stake->change = cursor_u8(in);
+}
+
 bool feed_append(void *out, const struct feed_entry *entry)
 {
     const struct feed_context *context = &entry->context;
@@ -36,6 +54,10 @@ bool feed_append(void *out, const struct feed_entry *entry)
     text_append(out, context->round);
     append_round(out, &context->in_round);
     append_round(out, &context->in_bets_round);
+    append_stake(out, &context->stake);
+    append_stake(out, &context->closes);
+    bytes_append_u8(out, context->in_old_round);
+    text_append(out, context->segment);
     bytes_append_u8(out, context->early_win);
     bytes_append_u64(out, context->hold_expires_ms);
     bytes_append_u64(out, context->settle_seq);
@@ -60,6 +82,10 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     context->round = text_take(in);
     take_round(in, &context->in_round);
     take_round(in, &context->in_bets_round);
+    take_stake(in, &context->stake);
+    take_stake(in, &context->closes);
+    context->in_old_round = cursor_u8(in) != 0;
+    context->segment = text_take(in);
     context->early_win = cursor_u8(in) != 0;
     context->hold_expires_ms = cursor_u64(in);
     context->settle_seq = cursor_u64(in);

@@ -24,6 +24,16 @@ struct feed_round {
     bool closed;     /* at the time of the query, as is the change to a round that has a leg */
 };
 
+/* What an entry does to the open stakes of a round of level 3. Unlike feed_round, it does not
+ * depend on when the entry is read, so it can be summed over time. */
+struct feed_stake {
+    struct slice round;
+    uint64_t opened_ms; /* 0: no effect */
+    uint64_t bet_seq;
+    int64_t amount_minor;
+    enum stakes_change change; /* STAKE_ADDED, STAKE_REMOVED or STAKES_SETTLED */
+};
+
 /* The subject is the transaction that an applied record reverses, ends or releases. Any other
  * record is its own subject. */
 struct feed_context {
@@ -34,10 +44,14 @@ struct feed_context {
     struct slice game, round; /* of the subject, or of the bet that a win names */
     struct feed_round in_round;
     struct feed_round in_bets_round; /* if the subject is an early win of another round */
-    bool early_win;                  /* the record names a bet that has not arrived */
-    uint64_t hold_expires_ms;        /* of an applied withdrawal */
-    uint64_t settle_seq; /* of the settle that the record replaces, restores or voids; or 0 */
-    bool settle_held;    /* it was held at that time */
+    struct feed_stake stake;
+    struct feed_stake closes; /* a round that ends with this entry; applies after `stake` */
+    bool in_old_round;        /* the subject's round was opened below level 3 */
+    struct slice segment;     /* of the player */
+    bool early_win;           /* the record names a bet that has not arrived */
+    uint64_t hold_expires_ms; /* of an applied withdrawal */
+    uint64_t settle_seq;      /* of the settle that the record replaces, restores or voids; or 0 */
+    bool settle_held;         /* it was held at that time */
 };
 
 struct feed_entry {

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { compare, secondsUntil } from '../e2e/reports/compare.js';
-import { allRows } from '../e2e/reports/support.js';
+import { allRows, getReport } from '../e2e/reports/support.js';
 import { Traffic } from '../e2e/reports/traffic.js';
 import { fakeClock } from '../e2e/support/clock.js';
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { Stripe, dispute, payment } from '../e2e/support/providers/stripe.js';
+import { startShards } from '../e2e/support/shards.js';
 import { seededRandom } from '../e2e/support/util.js';
 import { NEW, V1, V2, lead, restartAs } from './support.js';
 
@@ -56,4 +57,22 @@ test('a node rebuilds the reports of 0.2.0, and both releases serve lookups', as
   }
   await restartAs(upgraded, V2);
   assert.equal(await chargebacks(), 0);
+});
+
+test('a report spans a shard of 0.2.0 and one of this build, whichever is asked', async (t) => {
+  const site = await startShards(2, { nodes: 1, binary: V2 });
+  t.after(() => site.stop());
+  for (const [i, id] of [...'abcd'].entries()) await site.addPlayer(id, i % 2 ? 's2' : 'home', `${i + 1}`);
+  const [upgraded, old] = site.nodes;
+  const read = async (node) => [
+    await allRows(node, 'players', { limit: 1 }),
+    (await getReport(node, 'players', { format: 'csv' })).text,
+    (await getReport(node, 'trial-balance', { format: 'csv' })).text,
+  ];
+  const before = await read(old);
+  assert.equal(before[0].length, 4);
+  await restartAs(upgraded, NEW);
+  for (const node of [upgraded, old]) assert.deepEqual(await read(node), before);
+  const [row] = await allRows(upgraded, 'liability', { group_by: 'currency' });
+  assert.deepEqual([Number(row.closing), row.open_stakes, row.pending_withdrawals], [10, null, null]);
 });

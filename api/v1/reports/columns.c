@@ -37,6 +37,24 @@ static bool derive_credit(const wide_sum *sums, wide_sum *value)
     return true;
 }
 
+static bool derive_credits(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_DEBITS] + sums[SUM_BALANCE] - sums[SUM_OPENING];
+    return true;
+}
+
+static bool derive_open_stakes(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_OPEN_STAKES];
+    return sums[SUM_OLD_ROUND_BETS] == 0 && sums[SUM_ROWS_OF_0_2] == 0;
+}
+
+static bool derive_pending_withdrawals(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_PENDING_WITHDRAWALS];
+    return sums[SUM_ROWS_OF_0_2] == 0;
+}
+
 static const struct report_column ggr_figures[] = {
     {"bets", REPORT_COLUMN_AMOUNT, .index = SUM_BETS},
     {"wins", REPORT_COLUMN_AMOUNT, .index = SUM_WINS},
@@ -83,6 +101,34 @@ static const struct report_column liability_figures[] = {
     {0},
 };
 
+static const struct report_column open_figures[] = {
+    {"open_stakes", REPORT_COLUMN_AMOUNT, .derive = derive_open_stakes},
+    {"pending_withdrawals", REPORT_COLUMN_AMOUNT, .derive = derive_pending_withdrawals},
+    {0},
+};
+
+static const struct report_column statement_figures[] = {
+    {"amount", REPORT_COLUMN_AMOUNT, .index = SUM_AMOUNT},
+    {"debt_change", REPORT_COLUMN_AMOUNT, .index = SUM_DEBT_CHANGE},
+    {"balance", REPORT_COLUMN_AMOUNT, .index = SUM_BALANCE},
+    {"debt", REPORT_COLUMN_AMOUNT, .index = SUM_DEBT},
+    {0},
+};
+
+/* cluster-config/deploy/journal.rules depends on the order of these two tables. */
+static const struct report_column journal_keys[] = {
+    {"date", REPORT_COLUMN_TEXT, .index = BY_DAY},
+    {"currency", REPORT_COLUMN_TEXT, .index = BY_CURRENCY},
+    {"account", REPORT_COLUMN_TEXT, .index = BY_ACCOUNT},
+    {0},
+};
+
+static const struct report_column journal_figures[] = {
+    {"debit", REPORT_COLUMN_AMOUNT, .index = SUM_DEBITS},
+    {"credit", REPORT_COLUMN_AMOUNT, .derive = derive_credits},
+    {0},
+};
+
 static const struct report_column balance_figures[] = {
     {"debit", REPORT_COLUMN_AMOUNT, .derive = derive_debit},
     {"credit", REPORT_COLUMN_AMOUNT, .derive = derive_credit},
@@ -108,6 +154,7 @@ static const char *const key_names[REPORT_KEYS] = {
     [BY_CURRENCY] = "currency",
     [BY_ACCOUNT] = "account",
     [BY_NAME] = "name",
+    [BY_SEGMENT] = "segment",
     [DETAIL_ID] = "id",
     [DETAIL_ORIGINAL] = "original",
     [DETAIL_ROUND] = "round",
@@ -117,24 +164,35 @@ static const char *const key_names[REPORT_KEYS] = {
 
 #define BY(key)  REPORT_BIT(BY_##key)
 #define CALENDAR (BY(DAY) | BY(MONTH))
+#define ENTRY    (BY(AT) | BY(SEQ) | BY(KIND) | BY(PLAYER) | BY(PROVIDER) | BY(GATEWAY))
 #define DETAILS  (REPORT_BIT(REPORT_KEYS) - REPORT_BIT(DETAIL_ID))
 
 static const struct report_definition definitions[] = {
-    {"ggr", REPORT_GGR, .groups = CALENDAR | BY(PROVIDER) | BY(GAME),
-     .filters = BY(CURRENCY) | BY(PROVIDER) | BY(GAME), .default_limit = 10000,
+    {"ggr", REPORT_GGR, .groups = CALENDAR | BY(PROVIDER) | BY(GAME) | BY(SEGMENT),
+     .filters = BY(CURRENCY) | BY(PROVIDER) | BY(GAME) | BY(SEGMENT), .default_limit = 10000,
      .figures = ggr_figures},
-    {"payments", REPORT_PAYMENTS, .groups = CALENDAR | BY(GATEWAY),
-     .default_groups = BY(DAY) | BY(GATEWAY), .filters = BY(CURRENCY) | BY(GATEWAY),
+    {"payments", REPORT_PAYMENTS, .groups = CALENDAR | BY(GATEWAY) | BY(SEGMENT),
+     .default_groups = BY(DAY) | BY(GATEWAY), .filters = BY(CURRENCY) | BY(GATEWAY) | BY(SEGMENT),
      .default_limit = 10000, .figures = payment_figures},
-    {"liability", REPORT_LIABILITY, .groups = CALENDAR, .default_groups = BY(DAY),
-     .filters = BY(CURRENCY), .default_limit = 10000, .figures = liability_figures},
-    {"players", REPORT_PLAYERS, .keys = BY(PLAYER), .groups = CALENDAR | BY(PLAYER),
-     .filters = BY(CURRENCY) | BY(PLAYER), .default_limit = 1000, .figures = liability_figures},
-    {"trial-balance", REPORT_TRIAL_BALANCE, .keys = BY(ACCOUNT), .groups = BY(ACCOUNT) | BY(NAME),
-     .filters = BY(CURRENCY), .default_limit = 10000, .figures = balance_figures},
-    {"exceptions", REPORT_EXCEPTIONS,
-     .keys = BY(AT) | BY(SEQ) | BY(KIND) | BY(PLAYER) | BY(PROVIDER) | BY(GATEWAY) | DETAILS,
-     .filters = BY(KIND), .default_limit = 1000, .figures = exception_figures},
+    {"liability", REPORT_LIABILITY, .groups = CALENDAR | BY(SEGMENT), .default_groups = BY(DAY),
+     .filters = BY(CURRENCY) | BY(SEGMENT), .default_limit = 10000, .figures = liability_figures,
+     .more_figures = open_figures},
+    {"players", REPORT_PLAYERS, .keys = BY(PLAYER), .groups = CALENDAR | BY(PLAYER) | BY(SEGMENT),
+     .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT), .default_limit = 1000,
+     .figures = liability_figures},
+    {"statement", REPORT_STATEMENT,
+     .keys = ENTRY | BY(GAME) | REPORT_BIT(DETAIL_ID) | REPORT_BIT(DETAIL_ORIGINAL) |
+             REPORT_BIT(DETAIL_ROUND),
+     .filters = BY(CURRENCY) | BY(PLAYER), .required_filters = BY(PLAYER), .default_limit = 1000,
+     .figures = statement_figures},
+    {"journal", REPORT_JOURNAL, .groups = CALENDAR | BY(SEGMENT), .default_groups = BY(MONTH),
+     .filters = BY(CURRENCY) | BY(SEGMENT), .default_limit = 10000, .fixed_keys = journal_keys,
+     .figures = journal_figures},
+    {"trial-balance", REPORT_TRIAL_BALANCE, .keys = BY(ACCOUNT),
+     .groups = BY(ACCOUNT) | BY(NAME) | BY(SEGMENT), .filters = BY(CURRENCY) | BY(SEGMENT),
+     .default_limit = 10000, .figures = balance_figures},
+    {"exceptions", REPORT_EXCEPTIONS, .keys = ENTRY | DETAILS, .filters = BY(KIND) | BY(SEGMENT),
+     .default_limit = 1000, .figures = exception_figures},
 };
 
 const struct report_definition *report_definition(const char *name)
@@ -174,15 +232,24 @@ static void add_keys(struct report_layout *layout, unsigned keys)
     }
 }
 
+static void add_columns(struct report_layout *layout, const struct report_column *column)
+{
+    for (; column != NULL && column->name != NULL; column++) {
+        layout->columns[layout->n_columns++] = *column;
+    }
+}
+
 void report_layout_init(struct report_layout *layout, const struct report_definition *definition,
                         unsigned keys)
 {
+    bool fixed = definition->fixed_keys != NULL;
+
     layout->n_columns = 0;
-    add_keys(layout, keys & ~DETAILS);
-    for (const struct report_column *column = definition->figures; column->name != NULL; column++) {
-        layout->columns[layout->n_columns++] = *column;
-    }
-    add_keys(layout, keys & DETAILS);
+    add_columns(layout, definition->fixed_keys);
+    add_keys(layout, fixed ? 0 : keys & ~DETAILS);
+    add_columns(layout, definition->figures);
+    add_columns(layout, definition->more_figures);
+    add_keys(layout, keys & (fixed ? BY(SEGMENT) : DETAILS));
 }
 
 struct slice report_cell(const struct report_column *column, const struct report_row *row,

@@ -4,7 +4,8 @@
 
 #include "api/backend/reports.h"
 
-#define REPORT_NAMES "ggr, payments, liability, players, trial-balance or exceptions"
+#define REPORT_NAMES                                                                               \
+    "ggr, payments, liability, players, statement, journal, trial-balance or exceptions"
 
 enum { REPORT_COLUMNS_MAX = 32 };
 
@@ -33,7 +34,11 @@ struct report_definition {
     unsigned default_groups;
     unsigned filters;
     unsigned default_limit;
-    const struct report_column *figures; /* terminated by a column without a name */
+    const struct report_column *figures;      /* terminated by a column without a name */
+    const struct report_column *more_figures; /* likewise, or NULL */
+    unsigned required_filters;
+    /* If set, the first columns, whatever the grouping. Programs can then read them by position. */
+    const struct report_column *fixed_keys;
 };
 
 struct report_layout {

@@ -13,11 +13,13 @@ enum { ROW_BYTES_MAX = 16 << 10, MEASURES_OF_0_2 = 23, KEYS_OF_0_2 = 17 };
 
 /* Shards may run different releases: only append. */
 static const enum measure sent_measures[] = {
-    SUM_BETS,       SUM_WINS,        SUM_PROMO_WINS,     SUM_ADJUSTMENTS,   SUM_SHORTFALLS,
-    SUM_DEPOSITS,   SUM_WITHDRAWALS, SUM_REFUNDS,        SUM_CHARGEBACKS,   SUM_CORRECTIONS,
-    SUM_MIGRATIONS, SUM_DEBT_CHANGE, SUM_BALANCE,        SUM_HELD,          SUM_UNALLOCATED,
-    SUM_BET_COUNT,  SUM_WIN_COUNT,   SUM_ROLLBACK_COUNT, SUM_DEPOSIT_COUNT, SUM_WITHDRAWAL_COUNT,
-    SUM_OPENING,    SUM_DEBT,        SUM_AMOUNT,
+    SUM_BETS,        SUM_WINS,           SUM_PROMO_WINS,    SUM_ADJUSTMENTS,
+    SUM_SHORTFALLS,  SUM_DEPOSITS,       SUM_WITHDRAWALS,   SUM_REFUNDS,
+    SUM_CHARGEBACKS, SUM_CORRECTIONS,    SUM_MIGRATIONS,    SUM_DEBT_CHANGE,
+    SUM_BALANCE,     SUM_HELD,           SUM_UNALLOCATED,   SUM_BET_COUNT,
+    SUM_WIN_COUNT,   SUM_ROLLBACK_COUNT, SUM_DEPOSIT_COUNT, SUM_WITHDRAWAL_COUNT,
+    SUM_OPENING,     SUM_DEBT,           SUM_AMOUNT,        SUM_PENDING_WITHDRAWALS,
+    SUM_OPEN_STAKES, SUM_OLD_ROUND_BETS, SUM_DEBITS,        SUM_ROWS_OF_0_2,
 };
 static_assert(COUNT(sent_measures) == MEASURES, "a part carries every measure");
 
@@ -86,6 +88,7 @@ static void decode(struct cursor *in, struct decoded_row *row)
 static void decode_as_0_2(struct cursor *in, struct decoded_row *row)
 {
     row->scale = cursor_u8(in);
+    row->sums.of[SUM_ROWS_OF_0_2] = 1;
     for (int i = 0; i < MEASURES_OF_0_2; i++) {
         row->sums.of[sent_measures[i]] = cursor_wide(in);
     }

@@ -5,6 +5,7 @@
 #include <strings.h>
 #include <sys/param.h>
 
+#include "statemachine/base/split.h"
 #include "statemachine/files/period.h"
 
 enum {
@@ -51,6 +52,8 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"gateway", PARAMETER_LONG_ID, request->filters[BY_GATEWAY]},
         {"player", PARAMETER_LONG_ID, request->filters[BY_PLAYER]},
         {"kind", PARAMETER_LONG_ID, request->filters[BY_KIND]},
+        {"segment", PARAMETER_LONG_ID, request->filters[BY_SEGMENT]},
+        {"exclude_segment", PARAMETER_LONG_ID, request->excluded_segments},
     };
 
     return parameters_read(x, parameters, sizeof parameters / sizeof *parameters);
@@ -143,6 +146,30 @@ static int read_groups(struct exchange *x, struct report_request *request, char 
     return 0;
 }
 
+/* Removes the spaces from a list such as "test, staff". */
+static int read_segments(struct exchange *x, const struct report_request *request, const char *name,
+                         char *list, struct slice *out)
+{
+    size_t len = 0;
+
+    if (list[0] != '\0' && !(request->definition->filters & REPORT_BIT(BY_SEGMENT))) {
+        return reject_key(x, "the filter", name, request->definition->filters);
+    }
+    for (const char *c = list; *c != '\0'; c++) {
+        if (*c != ' ' || (len > 0 && list[len - 1] != ',')) {
+            list[len++] = *c;
+        }
+    }
+    list[len] = '\0';
+    *out = slice_of(list);
+    for (struct slice rest = *out; rest.len > 0;) {
+        if (!id_valid(slice_cut(&rest, ','))) {
+            return reject(x, name, list, "comma-separated segments, each " SHORT_ID_RULE);
+        }
+    }
+    return 0;
+}
+
 static int read_filters(struct exchange *x, struct report_request *request,
                         const struct texts *texts)
 {
@@ -153,7 +180,19 @@ static int read_filters(struct exchange *x, struct report_request *request,
         if (request->filters[key][0] != '\0' && !(request->definition->filters & REPORT_BIT(key))) {
             return reject_key(x, "the filter", report_key_name(key), request->definition->filters);
         }
+        if (request->filters[key][0] == '\0' &&
+            (request->definition->required_filters & REPORT_BIT(key))) {
+            return problem_set(&x->problem, PROBLEM_MALFORMED,
+                               "The %s report needs the parameter `%s`.", request->definition->name,
+                               report_key_name(key));
+        }
         request->query.filters[key] = slice_of(request->filters[key]);
+    }
+    if (read_segments(x, request, "segment", request->filters[BY_SEGMENT],
+                      &request->query.filters[BY_SEGMENT]) != 0 ||
+        read_segments(x, request, "exclude_segment", request->excluded_segments,
+                      &request->query.excluded_segments) != 0) {
+        return -1;
     }
     if (kind[0] != '\0' && exception_kind_parse(slice_of(kind)) == EXCEPTION_KINDS) {
         return reject(x, "kind", kind,
@@ -168,10 +207,11 @@ static int read_filters(struct exchange *x, struct report_request *request,
     return 0;
 }
 
+/* A cursor without a segment leaves that key out, so that a shard of 0.2.0 accepts it. */
 void report_cursor_encode(const struct report_row *row, char text[static PARAMETER_TEXT_MAX + 1])
 {
     sodium_bin2base64(text, PARAMETER_TEXT_MAX + 1, (const unsigned char *)row->keys,
-                      row->cursor_len, BASE64);
+                      row->cursor_len - (report_row_key(row, BY_SEGMENT).len == 0), BASE64);
 }
 
 static bool decode_cursor(struct report_request *request, const char *text)
@@ -184,6 +224,10 @@ static bool decode_cursor(struct report_request *request, const char *text)
     }
     for (size_t i = 0; i < len; i++) {
         keys += request->cursor[i] == '\0';
+    }
+    if (keys == BY_SEGMENT) { /* base64 is longer than its bytes, so there is space */
+        request->cursor[len++] = '\0';
+        keys++;
     }
     request->after = (struct slice){request->cursor, len};
     return keys == DETAIL_ID;

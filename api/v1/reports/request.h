@@ -22,6 +22,7 @@ struct report_request {
 
     struct zone *zone;
     char filters[REPORT_KEYS][ID_MAX + 1];
+    char excluded_segments[ID_MAX + 1];
     char cursor[PARAMETER_TEXT_MAX];
 };
 

@@ -184,6 +184,7 @@ static int write_parameters(struct xlsx_output *out)
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         write_fact(out, report_key_name(key), request->filters[key]);
     }
+    write_fact(out, "exclude_segment", request->excluded_segments);
     return check(out, worksheet_set_column(out->sheet, 0, 1, 24, NULL));
 }
 

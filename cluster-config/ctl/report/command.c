@@ -53,8 +53,8 @@ static void add_parameter(char path[static CTL_PATH_MAX], const char *name, cons
 static int build_path(const struct ctl *ctl, const char *name, enum format format,
                       char path[static CTL_PATH_MAX])
 {
-    static const char *const passed_on[] = {"tz",     "currency", "provider", "game", "gateway",
-                                            "player", "kind",     "limit",    "after"};
+    static const char *const passed_on[] = {"tz",     "currency", "provider", "game",  "gateway",
+                                            "player", "kind",     "limit",    "after", "segment"};
     struct ctl_period period;
     const char *group;
     char groups[256] = "";
@@ -67,6 +67,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
         snprintf(groups + strlen(groups), sizeof groups - strlen(groups), "%s,", group);
     }
     add_parameter(path, "group_by", groups);
+    add_parameter(path, "exclude_segment", ctl_option(ctl, "exclude-segment"));
     add_parameter(path, "stuck_after_s", ctl_option(ctl, "stuck-after"));
     add_parameter(path, "consistency", ctl->options.stale ? "stale" : NULL);
     if (format >= FORMAT_CSV) {
@@ -179,15 +180,17 @@ static int run_report(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_report_commands[] = {
     {"report",
-     "ggr|payments|liability|players|trial-balance|exceptions "
+     "ggr|payments|liability|players|statement|journal|trial-balance|exceptions "
      "[--month YYYY-MM] [--from DATE] [--to DATE] [--tz ZONE] [--group-by LIST] "
      "[--format table|json|csv|xlsx] [--output FILE] [--force] [--currency CODE] [--provider ID] "
-     "[--game ID] [--gateway ID] [--player ID] [--kind KIND] [--stuck-after SECONDS] "
+     "[--game ID] [--gateway ID] [--player ID] [--kind KIND] [--segment LIST] [--exclude-segment "
+     "LIST] [--stuck-after SECONDS] "
      "[--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
      "Show or save a report. Dates are YYYY-MM-DD in the IANA time zone --tz (default UTC), both "
      "inclusive; without them the report covers the whole ledger. --group-by takes keys such as "
-     "day,provider. --output takes the format from the file's extension. A table or JSON holds up "
+     "day,provider. A statement needs --player. --output takes the format from the file's "
+     "extension. A table or JSON holds up "
      "to 10,000 rows; csv and xlsx hold all."},
     {0},
 };

@@ -12,23 +12,25 @@
 enum {
     /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
      * another version is rebuilt. */
-    SCHEMA_VERSION = 3,
-    STATEMENTS_MAX = 32,
+    SCHEMA_VERSION = 4,
+    STATEMENTS_MAX = 40,
     BUSY_TIMEOUT_MS = 1000,
 };
 
 static const char schema[] =
     "CREATE TABLE position (version, seq, hash, first_ms, last_ms, n_series, clock_epoch);"
-    "CREATE TABLE series (kind, name, detail, currency, scale, id, bucket, totals,"
-    "  PRIMARY KEY (kind, name, detail, currency)) WITHOUT ROWID;"
+    "CREATE TABLE series (kind, name, detail, currency, segment, scale, id, bucket, totals,"
+    "  PRIMARY KEY (kind, name, detail, currency, segment)) WITHOUT ROWID;"
     "CREATE TABLE history (id, bucket, totals, PRIMARY KEY (id, bucket)) WITHOUT ROWID;"
-    "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player,"
+    "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player, segment,"
     "  PRIMARY KEY (seq, kind)) WITHOUT ROWID;"
     "CREATE INDEX exception_by_time ON exception (at_ms);"
     "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"
     "CREATE TABLE early_win (bet, currency, PRIMARY KEY (bet, currency)) WITHOUT ROWID;"
     "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount,"
-    "  PRIMARY KEY (closed, opened_ms, round, seq)) WITHOUT ROWID;";
+    "  PRIMARY KEY (closed, opened_ms, round, seq)) WITHOUT ROWID;"
+    "CREATE TABLE stake (opened_ms, round, seq, amount, currency, scale,"
+    "  PRIMARY KEY (opened_ms, round, seq)) WITHOUT ROWID;";
 
 /* A power loss may undo the last commits, which are then indexed again. */
 static const char writer_settings[] = "PRAGMA journal_mode = WAL;"

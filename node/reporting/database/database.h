@@ -1,8 +1,9 @@
 /* The read model's SQLite database.
  *
  * A series is one set of running totals: of a provider, a game, a player and so on, in one
- * currency. Its totals are kept as of the end of every 15-minute bucket in which they changed. The
- * figures of any period are thus the difference of two rows, however long the period is.
+ * currency and segment. Its totals are kept as of the end of every 15-minute bucket in which they
+ * changed. The figures of any period are thus the difference of two rows, however long the period
+ * is.
  *
  * A connection is used by one thread at a time and is always inside a transaction. Errors are
  * sticky: after the first one, writes do nothing and reads find nothing. Call database_check before
@@ -59,7 +60,8 @@ enum series_kind {
     SERIES_PROVIDER, /* name: provider */
     SERIES_GAME,     /* name: provider; detail: game */
     SERIES_GATEWAY,  /* name: gateway */
-    SERIES_ACCOUNT,  /* name: account class; detail: provider or gateway */
+    SERIES_ACCOUNT,  /* name: account class; detail: provider, gateway or category */
+    SERIES_STAKES,   /* of all players: SUM_OPEN_STAKES */
     SERIES_KINDS,
 };
 
@@ -67,6 +69,7 @@ struct series_key {
     enum series_kind kind;
     struct slice name, detail, currency;
     uint8_t scale;
+    struct slice segment;
 };
 
 struct series {
@@ -97,7 +100,7 @@ struct exception {
     wide_sum amount_minor;
 };
 
-void exception_add(struct database *db, enum exception_kind kind, const struct record *r,
+void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
                    int64_t at_ms, int64_t amount_minor);
 
 /* Does nothing if there is no such exception. One whose amount reaches zero is not listed. */
@@ -116,6 +119,12 @@ struct round_id {
     int64_t opened_ms;
     int64_t hash;
 };
+
+static inline int round_id_compare(struct round_id a, struct round_id b)
+{
+    return a.opened_ms != b.opened_ms ? (a.opened_ms > b.opened_ms) - (a.opened_ms < b.opened_ms)
+                                      : (a.hash > b.hash) - (a.hash < b.hash);
+}
 
 struct round_event {
     struct round_id round;
@@ -146,8 +155,23 @@ void exception_scan(struct database *db, struct exception_range range, unsigned 
 void open_round_scan(struct database *db, struct exception_range range, exception_visitor *visit,
                      void *context);
 
-/* The holds that have expired by now_ms; of all players if `player` is empty. */
-void expired_hold_scan(struct database *db, struct slice currency, struct slice player,
-                       int64_t now_ms, exception_visitor *visit, void *context);
+/* The holds that have expired by now_ms, of a SERIES_PLAYER or SERIES_ALL_PLAYERS. */
+void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
+                       exception_visitor *visit, void *context);
+
+/* --- stakes.c --- */
+
+struct stake_event {
+    struct round_id round;
+    uint64_t order;           /* within the batch */
+    struct feed_stake effect; /* without its round's name */
+    struct series_key series; /* SERIES_STAKES of the entry */
+};
+
+typedef void stake_visitor(void *context, const struct series_key *series, int64_t change_minor);
+
+/* Updates the open stakes, and visits the changes to their totals. Overwrites `events`. */
+void stakes_update(struct database *db, struct stake_event *events, size_t n, stake_visitor *visit,
+                   void *context);
 
 #endif

@@ -3,11 +3,13 @@
 
 #include "node/reporting/database/sql.h"
 
-void exception_add(struct database *db, enum exception_kind kind, const struct record *r,
+void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
                    int64_t at_ms, int64_t amount_minor)
 {
-    SQL_RUN(db, "INSERT INTO exception VALUES (?, ?, ?, ?, ?, ?)", "iiiibb", r->seq, (int64_t)kind,
-            at_ms, amount_minor, r->currency, r->player);
+    const struct record *r = &entry->record;
+
+    SQL_RUN(db, "INSERT INTO exception VALUES (?, ?, ?, ?, ?, ?, ?)", "iiiibbb", r->seq,
+            (int64_t)kind, at_ms, amount_minor, r->currency, r->player, entry->context.segment);
 }
 
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq)
@@ -49,15 +51,10 @@ bool early_win_exists(struct database *db, int64_t bet_hash, struct slice curren
 
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
-static int compare_rounds(struct round_id a, struct round_id b)
-{
-    return a.opened_ms != b.opened_ms ? COMPARE(a.opened_ms, b.opened_ms) : COMPARE(a.hash, b.hash);
-}
-
 static int compare_events(const void *left, const void *right)
 {
     const struct round_event *a = left, *b = right;
-    int order = compare_rounds(a->round, b->round);
+    int order = round_id_compare(a->round, b->round);
 
     return order != 0 ? order : COMPARE(a->seq, b->seq);
 }
@@ -154,7 +151,7 @@ void open_bets_update(struct database *db, struct round_event *events, size_t n)
         const struct round_id round = events[i].round;
         size_t n_of_round = 0;
 
-        for (; i < n && compare_rounds(events[i].round, round) == 0; i++) {
+        for (; i < n && round_id_compare(events[i].round, round) == 0; i++) {
             if (round.opened_ms <= newest_open_ms || round.opened_ms <= newest_closed_ms) {
                 update_stored(db, &events[i]);
             }
@@ -196,18 +193,20 @@ void exception_scan(struct database *db, struct exception_range range, unsigned 
                visit, context);
 }
 
-void expired_hold_scan(struct database *db, struct slice currency, struct slice player,
-                       int64_t now_ms, exception_visitor *visit, void *context)
+void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
+                       exception_visitor *visit, void *context)
 {
     static const char of_one[] =
         "SELECT kind, at_ms, seq, amount FROM exception "
         "WHERE kind = ?1 AND currency = ?2 AND player = ?3 AND at_ms <= ?4 ORDER BY at_ms";
-    static const char of_all[] = "SELECT kind, at_ms, seq, amount FROM exception "
-                                 "WHERE kind = ?1 AND currency = ?2 AND at_ms <= ?4 ORDER BY at_ms";
+    static const char of_all[] =
+        "SELECT kind, at_ms, seq, amount FROM exception "
+        "WHERE kind = ?1 AND currency = ?2 AND segment = ?3 AND at_ms <= ?4 ORDER BY at_ms";
 
     visit_rows(db,
-               sql_bind(db, player.len > 0 ? of_one : of_all, "ibbi",
-                        (int64_t)EXCEPTION_EXPIRED_HOLD, currency, player, now_ms),
+               sql_bind(db, series->name.len > 0 ? of_one : of_all, "ibbi",
+                        (int64_t)EXCEPTION_EXPIRED_HOLD, series->currency,
+                        series->name.len > 0 ? series->name : series->segment, now_ms),
                visit, context);
 }
 

@@ -9,8 +9,8 @@ typedef unsigned __int128 wide_bits;
 enum { VARINT_BYTES_MAX = 19, TOTALS_BYTES_MAX = (MEASURES + 1) * VARINT_BYTES_MAX };
 
 static const char scan_sql[] =
-    "SELECT id, bucket, totals, kind, name, detail, currency, scale FROM series "
-    "WHERE kind = ? AND name >= ? ORDER BY name, detail, currency";
+    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment FROM series "
+    "WHERE kind = ? AND name >= ? ORDER BY name, detail, currency, segment";
 
 static uint8_t *put_varint(uint8_t *at, wide_bits value)
 {
@@ -74,10 +74,11 @@ static void read_totals(struct database *db, sqlite3_stmt *row, struct series *s
 void series_add(struct database *db, const struct series_key *key, int64_t bucket,
                 const struct sums *change)
 {
-    sqlite3_stmt *row = sql_bind(db,
-                                 "SELECT id, bucket, totals FROM series "
-                                 "WHERE kind = ? AND name = ? AND detail = ? AND currency = ?",
-                                 "ibbb", (int64_t)key->kind, key->name, key->detail, key->currency);
+    sqlite3_stmt *row =
+        sql_bind(db,
+                 "SELECT id, bucket, totals FROM series "
+                 "WHERE kind = ? AND name = ? AND detail = ? AND currency = ? AND segment = ?",
+                 "ibbbb", (int64_t)key->kind, key->name, key->detail, key->currency, key->segment);
     struct series series = {.bucket = bucket};
     uint8_t blob[TOTALS_BYTES_MAX];
 
@@ -94,9 +95,9 @@ void series_add(struct database *db, const struct series_key *key, int64_t bucke
     for (int m = 0; m < MEASURES; m++) {
         series.totals.of[m] += change->of[m];
     }
-    SQL_RUN(db, "REPLACE INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?)", "ibbbiiib",
-            (int64_t)key->kind, key->name, key->detail, key->currency, (int64_t)key->scale,
-            series.id, bucket, encode_totals(&series.totals, blob));
+    SQL_RUN(db, "REPLACE INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "ibbbbiiib",
+            (int64_t)key->kind, key->name, key->detail, key->currency, key->segment,
+            (int64_t)key->scale, series.id, bucket, encode_totals(&series.totals, blob));
 }
 
 void series_scan(struct database *db, enum series_kind kind, struct slice first_name)
@@ -118,9 +119,11 @@ bool series_next(struct database *db, struct series *series)
         .detail = sql_slice(row, 5),
         .currency = sql_slice(row, 6),
         .scale = (uint8_t)sqlite3_column_int(row, 7),
+        .segment = sql_slice(row, 8),
     };
     if (series->key.scale > SCALE_MAX || series->key.name.len > ID_MAX ||
-        series->key.detail.len > ID_MAX || series->key.currency.len > ID_MAX) {
+        series->key.detail.len > ID_MAX || series->key.currency.len > ID_MAX ||
+        series->key.segment.len > ID_MAX) {
         database_invalidate(db, "malformed series");
         return false;
     }

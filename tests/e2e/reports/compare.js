@@ -6,11 +6,12 @@ import { MOVEMENTS, NaiveReports } from './naive.js';
 import { allRows, getReport } from './support.js';
 
 const OPTIONS = {
-  ggr: { groups: ['day', 'month', 'provider', 'game'], filters: ['provider', 'game', 'currency'] },
-  payments: { groups: ['day', 'month', 'gateway'], filters: ['gateway', 'currency'] },
-  liability: { groups: ['day', 'month'], filters: ['currency'] },
-  players: { groups: ['day', 'month'], filters: ['player', 'currency'] },
-  'trial-balance': { groups: ['name'], filters: ['currency'] },
+  ggr: { groups: ['day', 'month', 'provider', 'game', 'segment'], filters: ['provider', 'game', 'currency'] },
+  payments: { groups: ['day', 'month', 'gateway', 'segment'], filters: ['gateway', 'currency'] },
+  liability: { groups: ['day', 'month', 'segment'], filters: ['currency'] },
+  players: { groups: ['day', 'month', 'segment'], filters: ['player', 'currency'] },
+  journal: { groups: ['day', 'month', 'segment'], filters: ['currency'] },
+  'trial-balance': { groups: ['name', 'segment'], filters: ['currency'] },
   exceptions: { groups: [], filters: ['kind'] },
 };
 
@@ -19,7 +20,7 @@ export const secondsUntil = (time, now) =>
 const canonical = (rows) => rows.map((row) => Object.entries(row).sort().join(' ')).sort();
 
 async function exactRows(node, name, parameters) {
-  const { columns } = (await getReport(node, name, { limit: 1 })).body;
+  const { columns } = (await getReport(node, name, { ...parameters, limit: 1 })).body;
   const rows = await allRows(node, name, parameters);
   for (const column of columns.filter(({ type }) => type === 'amount' || type === 'percent')) {
     for (const row of rows) row[column.name] &&= minor(row[column.name]);
@@ -31,6 +32,7 @@ function assertBalanced(name, rows) {
   const sums = {};
   for (const row of rows) {
     if (name === 'trial-balance') sums[row.currency] = (sums[row.currency] ?? 0n) + row.balance;
+    if (name === 'journal') sums[row.currency] = (sums[row.currency] ?? 0n) + row.credit - row.debit;
     if (!('opening' in row)) continue;
     const moved = Object.entries(MOVEMENTS).reduce((net, [key, sign]) => net + sign * row[key], 0n);
     assert.equal(row.opening + moved, row.closing);
@@ -52,9 +54,34 @@ function* questions(naive, name, random) {
   const parameters = { from, to, group_by: keys, limit: 1 + (rows.length >> 2) };
   yield [parameters, rows];
 
+  if (keys.includes('segment')) {
+    const inTest = (row) => row.segment === 'test';
+    yield random.int(2)
+      ? [{ from, to, group_by: keys, segment: 'other, test' }, rows.filter(inTest)]
+      : [{ from, to, group_by: keys, exclude_segment: 'test' }, rows.filter((row) => !inTest(row))];
+  }
   const filter = random.pick(filters);
   const value = rows.length && random.pick(rows)[filter];
   if (value) yield [{ ...parameters, [filter]: value }, rows.filter((r) => r[filter] === value)];
+}
+
+/** A statement runs from the opening to the closing balance of `players`, entry by entry. */
+async function compareStatements(node, naive, tz) {
+  const period = { from: '2024-03-31', to: '2024-04-06' };
+  const totals = naive.players(period, ['currency']);
+  for (const player of new Set(totals.map((row) => row.player))) {
+    const rows = await exactRows(node, 'statement', { ...period, tz, player, limit: 40 });
+    assert.deepEqual(rows.filter((row) => row.seq), naive.statement(period, player));
+    for (const { currency, opening, closing, debt } of totals.filter((row) => row.player === player)) {
+      const [first, ...entries] = rows.filter((row) => row.currency === currency);
+      const last = entries.pop();
+      const moved = entries.reduce((net, row) => net + row.amount + row.debt_change, 0n);
+      assert.deepEqual(
+        [first.kind, first.balance, moved, last.kind, last.balance, last.debt],
+        ['opening', opening, closing - opening, 'closing', closing, debt],
+      );
+    }
+  }
 }
 
 /** Returns the names of the columns and exception kinds that had a value. */
@@ -63,6 +90,7 @@ export async function compare(cluster, traffic, now, zones) {
   const seen = new Set();
   for (const tz of zones) {
     const naive = new NaiveReports(ledger, { tz, now, ...traffic.facts });
+    if (traffic.facts.level3Seq && tz === zones.at(-1)) await compareStatements(cluster.nodes.at(-1), naive, tz);
     for (const name of Object.keys(OPTIONS)) {
       for (const [parameters, expected] of questions(naive, name, traffic.random)) {
         const ask = (node) => exactRows(node, name, { ...parameters, tz });

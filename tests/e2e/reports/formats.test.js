@@ -7,7 +7,7 @@ import { startCluster } from '../support/cluster.js';
 import { run } from '../support/util.js';
 import { allRows, getReport } from './support.js';
 
-const NAMES = ['ggr', 'payments', 'liability', 'players', 'trial-balance', 'exceptions'];
+const NAMES = ['ggr', 'payments', 'liability', 'players', 'journal', 'trial-balance', 'exceptions'];
 const GAMES = ['007', '1e5', '=1+1', 'a,"b" <é>'];
 const LONG_AMOUNT = '12345678901234.56789';
 
@@ -106,6 +106,9 @@ test('bad input names the value and the rule', async () => {
     ['ggr --month 2026-13', /expected YYYY-MM/],
     ['payments --group-by game', /'game'; expected any of month, day, gateway/],
     ['ggr --player alice', /filter is 'player'; expected any of provider/],
+    ['statement', /needs the parameter `player`/],
+    ['statement --player alice --exclude-segment test', /filter is 'exclude_segment'/],
+    ['ggr --segment a/b', /'a\/b'; expected comma-separated segments/],
     ['players --after alice', /the `next` of the previous page/],
     ['players --limit 10001', /1 to 10000/],
     ['players --limit 5 --format csv', /holds every row/],

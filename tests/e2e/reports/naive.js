@@ -71,14 +71,18 @@ function movements(entry, subject) {
 
 export class NaiveReports {
   /**
-   * The ledger lacks three facts: `expiresS` by withdrawal id, `closing`, ids that close a round, and
-   * `level3Seq`, the first entry of that level.
+   * The ledger lacks four facts: `expiresS` by withdrawal id, `closing`, ids that close a round,
+   * `segments` by player, and `level3Seq`, the first entry of that level.
    */
-  constructor(ledger, { tz, now, expiresS = new Map(), closing = new Set(), level3Seq }) {
+  constructor(ledger, { tz, now, expiresS = new Map(), closing = new Set(), segments, level3Seq }) {
     const calendar = new Intl.DateTimeFormat('sv-SE', { timeZone: tz });
     const dayOf = (time) => calendar.format(new Date(time));
     Object.assign(this, { now, closing, level3Seq, dayOf });
-    this.entries = ledger.map((entry) => ({ ...entry, day: this.dayOf(entry.at) }));
+    this.entries = ledger.map((entry) => ({
+      ...entry,
+      day: this.dayOf(entry.at),
+      segment: segments?.get(entry.player),
+    }));
     this.applied = this.entries.filter((e) => e.outcome === 'applied');
     const byId = new Map(this.entries.map((e) => [`${e.provider}/${e.id}`, e]));
     for (const e of this.applied) {
@@ -139,7 +143,7 @@ export class NaiveReports {
   }
 
   /** Opening and closing are the balances that the ledger itself states. */
-  #statement(entries, period) {
+  #balances(entries, period, withOpen) {
     const balance = (list) =>
       sum([...new Map(list.map((e) => [e.player, e.balance])).values()], minor);
     const upToEnd = entries.filter((e) => e.day <= period.to);
@@ -151,16 +155,54 @@ export class NaiveReports {
       held: sum(upToEnd, (e) => this.#heldAt(e, period.to)),
       debt: sum(upToEnd, (e) => e.moved.debt_change),
     };
-    return row.closing || row.debt || inside.some((e) => e.postings.length) ? [row] : [];
+    const stakes = withOpen ? sum(upToEnd.filter((e) => this.#openBets(period.to).has(e)), requested) : 0n;
+    if (withOpen) {
+      const uncounted = (e) => e.type === 'bet' && e.postings.length && e.round && this.#isOld(e);
+      const withdrawals = upToEnd.filter((e) => e.type === 'withdrawal');
+      row.open_stakes = inside.some(uncounted) ? null : stakes;
+      row.pending_withdrawals = sum(withdrawals, (e) => this.#heldAt(e, period.to));
+    }
+    return row.closing || row.debt || stakes || inside.some((e) => e.postings.length) ? [row] : [];
   }
 
-  liability({ from, to }, keys) {
+  /** Whether the entry's round was opened below level 3. */
+  #isOld(entry) {
+    const same = (e) => e.player === entry.player && e.owner === entry.owner && e.round === entry.inRound;
+    entry.old ??= !(this.applied.find((e) => /^(bet|win)$/.test(e.type) && same(e))?.seq >= this.level3Seq);
+    return entry.old;
+  }
+
+  #openBetsByDay = new Map();
+
+  #openBets(day) {
+    if (this.#openBetsByDay.has(day)) return this.#openBetsByDay.get(day);
+    const inRounds = this.applied.filter((e) => e.day <= day && e.inRound && !this.#isOld(e));
+    const bets = groups(inRounds, ['owner', 'player', 'inRound']).flatMap(([, entries]) => {
+      const open = new Set();
+      const first = entries.findIndex((e) => e.type === 'bet');
+      for (const [i, e] of entries.entries()) {
+        const overtaken = i === first && entries.slice(0, i).some(settles);
+        if ((e.type === 'bet' && !overtaken) || e.reinstates) open.add(e.subject);
+        else if (e.type === 'rollback') open.delete(e.subject);
+        if (settles(e) || this.#closes(e) || this.#earlyWins(e).length) open.clear();
+      }
+      return [...open];
+    });
+    return this.#openBetsByDay.set(day, new Set(bets)).get(day);
+  }
+
+  #days({ from, to }) {
     const days = [];
     for (let time = Date.parse(from); ; time += 86_400_000) {
       const day = new Date(time).toISOString().slice(0, 10);
       if (day > to || day > this.dayOf(this.now)) break;
       days.push({ day, month: day.slice(0, 7) });
     }
+    return days;
+  }
+
+  liability(range, keys) {
+    const days = this.#days(range);
     const calendar = keys.filter((key) => key === 'day' || key === 'month');
     const owners = groups(
       this.applied.filter((e) => e.player),
@@ -169,7 +211,7 @@ export class NaiveReports {
     return groups(days, calendar).flatMap(([label, span]) => {
       const period = { from: span[0].day, to: span.at(-1).day };
       return owners.flatMap(([owner, entries]) =>
-        this.#statement(entries, period).map((row) => ({ ...label, ...owner, ...row })),
+        this.#balances(entries, period, !keys.includes('player')).map((row) => ({ ...label, ...owner, ...row })),
       );
     });
   }
@@ -178,21 +220,60 @@ export class NaiveReports {
     return this.liability(period, [...keys, 'player']);
   }
 
-  'trial-balance'({ to }, keys) {
-    const sides = this.#between({ from: '', to }).flatMap(({ postings, currency }) =>
+  /** The entries' rows; compare.js checks the opening and closing ones against `players`. */
+  statement(period, player) {
+    const copied = ['at', 'seq', 'player', 'gateway', 'game', 'currency', 'id', 'original'];
+    return this.#between(period)
+      .filter((e) => e.player === player && !e.type.startsWith('round_'))
+      .map((e) => ({
+        ...pick(e, copied),
+        kind: e.type,
+        provider: /^(bet|win|adjust)$/.test(e.subject.type) ? e.provider : null,
+        round: e.inRound ?? null,
+        amount: credited(e, 'player:') - e.moved.debt_change,
+        debt_change: e.moved.debt_change,
+        balance: minor(e.balance),
+        debt: minor(e.debt ?? '0'),
+      }));
+  }
+
+  journal(period, keys) {
+    const dateOf = ({ day, month }) => {
+      const monthEnd = new Date(Date.UTC(...month.split('-').map(Number), 0)).toISOString().slice(0, 10);
+      if (keys.includes('day')) return day;
+      return keys.includes('month') && monthEnd < period.to ? monthEnd : period.to;
+    };
+    const sides = this.#sides(period).map((side) => ({
+      ...side,
+      date: dateOf(side),
+      account: side.name ? `${side.account}:${side.name}` : side.account,
+    }));
+    const shown = ['date', 'currency', 'account', ...keys.filter((key) => key === 'segment')];
+    return groups(sides, shown).map(([key, members]) => ({
+      ...key,
+      debit: sum(members, ({ amount }) => (amount < 0n ? -amount : 0n)),
+      credit: sum(members, ({ amount }) => (amount > 0n ? amount : 0n)),
+    }));
+  }
+
+  #sides(period) {
+    return this.#between(period).flatMap(({ postings, category, ...entry }) =>
       postings.flatMap((posting) =>
         ['debit', 'credit'].map((side) => {
           const [kind, name] = posting[side].split(':');
           return {
-            currency,
+            ...pick(entry, ['currency', 'segment', 'day', 'month']),
             account: kind === 'house' ? posting[side] : `${kind}s`,
-            name: kind === 'provider' || kind === 'gateway' ? name : null,
+            name: kind === 'provider' || kind === 'gateway' ? name : kind === 'house' && category ? category : null,
             amount: minor(posting.amount) * (side === 'debit' ? -1n : 1n),
           };
         }),
       ),
     );
-    return groups(sides, [...keys, 'account']).map(([key, members]) => {
+  }
+
+  'trial-balance'({ to }, keys) {
+    return groups(this.#sides({ from: '', to }), [...keys, 'account']).map(([key, members]) => {
       const balance = sum(members, (side) => side.amount);
       const credit = balance > 0n ? balance : 0n;
       return { ...key, debit: credit - balance, credit, balance };

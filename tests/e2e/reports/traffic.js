@@ -13,7 +13,7 @@ const offsetS = (now) => Math.round((now() - Date.now()) / 1000);
 
 export class Traffic {
   /** What the naive reports cannot learn from the ledger. */
-  facts = { expiresS: new Map(), closing: new Set() };
+  facts = { expiresS: new Map(), closing: new Set(), segments: new Map() };
   #players = ['al', 'al.b', 'bo'];
   #sent = { play: [], deposits: [], withdrawals: [], chargebacks: [], refunds: [], held: [] };
   #actions = [];
@@ -68,6 +68,16 @@ export class Traffic {
   }
 
   async useLevel3() {
+    for (const [id, segment] of [['qa', 'test'], ['mt', 'malta']]) {
+      const players = [{ id, segment, currency: 'EUR', balance: '100' }];
+      await this.cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+      this.facts.segments.set(id, segment);
+      this.#players.unshift(id);
+    }
+    const spent = this.#money({ player: 'mt', currency: 'JPY', gateway: 'bank' });
+    await this.#post('platform', 'deposits', spent);
+    await this.#post('demo', 'bets', { ...spent, gateway: undefined });
+    await this.#post('platform', 'chargebacks', { ...spent, id: this.#id(), original: spent.id });
     this.#actions.push(this.#heldAdjustment);
     for (const end of ['release', 'void', 'none']) await this.#heldAdjustment(end);
   }
@@ -243,7 +253,9 @@ export class Traffic {
 
   #correct() {
     const amount = this.random.pick(['25', '-7']);
-    return this.#post('platform', 'corrections', this.#money({ amount, reason: '=ticket, "7"' }));
+    const category = this.facts.level3Seq && this.random.pick(['goodwill', 'fraud', undefined]);
+    const body = this.#money({ amount, category, reason: '=ticket, "7"' });
+    return this.#post('platform', 'corrections', body);
   }
 
   #takeBack() {
