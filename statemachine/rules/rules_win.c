@@ -79,13 +79,13 @@ static int link_to_bet(struct money *m, struct fault *fault)
 }
 
 /* What a settle has already made available cannot be held: it may be spent. */
-static void hold_for_review(struct money *m)
+static void hold_for_review(struct money *m, bool in_doubt)
 {
     struct record *r = &m->record;
     int64_t added_minor = r->amount_minor - m->transaction.prepaid_minor;
 
     r->held = added_minor > 0 &&
-              (m->command->needs_review ||
+              (in_doubt || m->command->needs_review ||
                rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor));
     m->purse.review_minor += r->held ? added_minor : 0;
     m->lost_minor = r->held ? 0 : -added_minor;
@@ -112,6 +112,10 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
         return -1;
     }
-    hold_for_review(m);
-    return link_to_bet(m, fault);
+    bool unplaced =
+        r->bet.len > 0 && !m->has_bet && r->round.len == 0 && m->state->level >= FEATURE_LEVEL_3;
+    int in_doubt = unplaced ? settle_casts_doubt(m, fault) : 0;
+
+    hold_for_review(m, in_doubt == 1);
+    return in_doubt < 0 ? -1 : link_to_bet(m, fault);
 }

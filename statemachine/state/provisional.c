@@ -44,3 +44,40 @@ int state_held_minor(const struct state *s, const struct record *r, const struct
     *minor = provisional_left(settle.provisional);
     return 0;
 }
+
+/* A key of early wins (settlement.c) for a bet that cannot exist: no id is a space. */
+static struct slice open_key(const struct record *r, char out[static STORE_KEY_MAX])
+{
+    size_t len = round_key(r->principal, r->player, slice_of(" "), out).len;
+
+    return (struct slice){out, put_key_text(out, len, r->currency)};
+}
+
+int state_open_settles(const struct state *s, const struct record *r, uint64_t *n,
+                       struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_REFERENCE, open_key(r, key), &value, fault);
+
+    if (rc == 1 && value.len != sizeof *n) {
+        return state_damaged(fault, "settles of", r->player);
+    }
+    *n = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
+    return rc < 0 ? -1 : 0;
+}
+
+int state_count_open_settle(struct state *s, const struct record *r, int change,
+                            struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    uint64_t n = 0;
+
+    if (state_open_settles(s, r, &n, fault) != 0) {
+        return -1;
+    }
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, n + (uint64_t)change);
+    state_put(s, TABLE_REFERENCE, open_key(r, key));
+    return 0;
+}

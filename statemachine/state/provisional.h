@@ -30,4 +30,11 @@ int state_settle(const struct state *s, uint64_t seq, struct settle *settle, str
 int state_held_minor(const struct state *s, const struct record *r, const struct transaction *row,
                      int64_t *minor, struct fault *fault);
 
+/* The number of settles that are not yet replaced or voided, of r's provider, player and currency.
+ */
+int state_open_settles(const struct state *s, const struct record *r, uint64_t *n,
+                       struct fault *fault);
+int state_count_open_settle(struct state *s, const struct record *r, int change,
+                            struct fault *fault);
+
 #endif

@@ -92,7 +92,9 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
         return -1;
     }
     if (verdict == VERDICT_APPLIED) {
-        return money_book(&m, verdict, d, fault);
+        return state_count_open_settle(s, &m.record, 1, fault) != 0
+                   ? -1
+                   : money_book(&m, verdict, d, fault);
     }
     d->verdict = verdict;
     return 0;
@@ -144,6 +146,13 @@ int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
         m->transaction.prepaid_minor = replaced;
     }
     return 0;
+}
+
+int settle_casts_doubt(const struct money *m, struct fault *fault)
+{
+    uint64_t n = 0;
+
+    return state_open_settles(m->state, &m->record, &n, fault) != 0 ? -1 : n > 0;
 }
 
 /* ---- Undoing ---- */
@@ -274,5 +283,7 @@ int settle_count(struct money *m, struct fault *fault)
         settle.round.changed_by = r->seq;
     }
     state_put_round(m->state, r->principal, r->player, settle.entry.record.round, &settle.round);
-    return 0;
+    int change = (provisional_left(*p) > 0) - (provisional_left(settle.provisional) > 0);
+
+    return change == 0 ? 0 : state_count_open_settle(m->state, r, change, fault);
 }

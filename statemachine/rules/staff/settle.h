@@ -16,6 +16,9 @@ static inline bool settle_may_concern(const struct money *m)
 /* After a win has been planned: plans the return of what it replaces. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
+/* For a win that names an unknown bet and no round: 1 if it may be one that staff have paid. */
+int settle_casts_doubt(const struct money *m, struct fault *fault);
+
 /* Plans the reversal of m->original, a settle or a win that followed one. */
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault);
 

@@ -3,7 +3,7 @@
 
 static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
 {
-    return r != NULL && slice_equal(r->round, round) && slice_equal(record_provider(r), provider);
+    return slice_equal(r->round, round) && slice_equal(record_provider(r), provider);
 }
 
 static const struct record *standing_settle(struct model *m, const struct command *c,
@@ -55,12 +55,12 @@ static bool reaches_round(struct model *m, const struct record *r, struct slice 
     if (r->verdict != VERDICT_APPLIED || is_old(m, r->seq) || is_of_round(r, provider, round)) {
         return false;
     }
-    if (is_of_round(settle, provider, round)) {
+    if (settle != NULL && is_of_round(settle, provider, round)) {
         uint64_t voided_by = transaction_of(m, settle)->rolled_by;
 
         return voided_by == 0 || voided_by > r->seq;
     }
-    return is_of_round(bet, provider, round) && bet->seq < r->seq;
+    return bet != NULL && bet->seq < r->seq && is_of_round(bet, provider, round);
 }
 
 static bool shows_in_round(struct model *m, const struct record *r, struct slice round)
@@ -188,6 +188,18 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
 
 /* --- replacing and undoing --- */
 
+static bool has_unreplaced_settle(struct model *m, const struct command *c)
+{
+    for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
+         r = older_than(m, r)) {
+        if (r->type == COMMAND_SETTLE && slice_equal(r->principal, c->principal) &&
+            slice_equal(r->currency, c->currency) && model_unreplaced(m, r, NULL) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum verdict model_replace(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -197,6 +209,9 @@ enum verdict model_replace(struct model *m, struct deed *d)
 
     if (of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
         settle = of_own_round;
+    }
+    if (c->bet.len > 0 && bet == NULL && c->round.len == 0 && has_unreplaced_settle(m, c)) {
+        d->review_minor = d->asked;
     }
     if (settle == NULL) {
         return VERDICT_APPLIED;
