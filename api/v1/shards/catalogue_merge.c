@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "api/shard/catalogue.h"
+#include "statemachine/types/staff/key_row.h"
 
 static int read_log(struct shard_call *call, unsigned shard, void *context)
 {
@@ -90,9 +91,21 @@ static bool is_disabled(const struct catalogue_entry *entry)
 
 /* What one shard knows of a row. */
 struct view {
-    const struct sighting *changed; /* since which the row has been as it is; NULL: no row */
-    uint64_t last_disabled;         /* the last version that shows it disabled, or 0 */
+    const struct sighting *changed;      /* since which the row has been as it is; NULL: no row */
+    uint64_t last_disabled;              /* the last version that shows it disabled, or 0 */
+    const struct sighting *first, *last; /* of the row in this log */
 };
+
+/* Whether the log of `v` has, or once had, that form of the row. */
+static bool has_seen(const struct view *v, const struct catalogue_entry *entry)
+{
+    for (const struct sighting *s = v->first; s <= v->last; s++) {
+        if (s->entry.version >= entry->version && slice_equal(s->entry.row, entry->row)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static bool is_later(const struct sighting *a, const struct sighting *b)
 {
@@ -148,6 +161,9 @@ static int merge_views(const struct shard_call *call, const struct view *views, 
             }
             row->base[offset] = 1;
         }
+        if (entry->kind == CATALOGUE_KEY && !has_seen(best, entry)) {
+            key_row_narrow(row, entry->row);
+        }
     }
     return 0;
 }
@@ -185,6 +201,8 @@ static int merge_rows(const struct shard_call *call, const struct sighting *s,
             if (v->changed == NULL || !slice_equal(v->changed->entry.row, s->entry.row)) {
                 v->changed = s;
             }
+            v->first = v->first != NULL ? v->first : s;
+            v->last = s;
             v->last_disabled = is_disabled(&s->entry) ? s->entry.version : v->last_disabled;
         }
         if (merge_views(call, views, &a->row) != 0) {

@@ -1,5 +1,7 @@
 #include "statemachine/types/staff/rights.h"
 
+#include <sys/param.h>
+
 #include "statemachine/types/texts.h"
 
 enum { FLAG_SCOPED = 1, FLAG_LIMITED = 2 };
@@ -82,6 +84,26 @@ void rights_update(struct rights *r, const struct rights *from, uint32_t sets)
     }
     if (sets & SET_EXPIRY) {
         r->expires_at_ms = from->expires_at_ms;
+    }
+}
+
+void rights_intersect(struct rights *r, const struct rights *other)
+{
+    if (other->scoped) {
+        r->scopes = r->scoped ? r->scopes & other->scopes : other->scopes;
+        r->scoped = true;
+    }
+    if (!r->limited) {
+        rights_update(r, other, SET_ALLOWANCE);
+    }
+    for (unsigned i = 0; other->limited && i < r->n_allowances; i++) {
+        struct allowance *a = &r->allowances[i];
+
+        a->amount.digits =
+            MIN(a->amount.digits, rights_allowance(other, slice_of(a->currency)).digits);
+    }
+    if (r->expires_at_ms == 0 || rights_expired(other, r->expires_at_ms)) {
+        r->expires_at_ms = other->expires_at_ms;
     }
 }
 

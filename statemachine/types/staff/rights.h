@@ -72,6 +72,9 @@ int rights_allow(struct rights *r, struct slice currency, struct decimal amount)
 /* Copies the parts that `sets` names: SET_SCOPES, SET_ALLOWANCE, SET_EXPIRY. */
 void rights_update(struct rights *r, const struct rights *from, uint32_t sets);
 
+/* Leaves in *r only what `other` grants too. Both have amounts at their currencies' scales. */
+void rights_intersect(struct rights *r, const struct rights *other);
+
 /* u8 flags, u16 scopes, u64 expiry, u8 count, then each: text currency, u64 digits, u8 scale. */
 void rights_append(const struct rights *r, struct bytes *out);
 /* Sets in->failed if they are malformed. */
