@@ -11,6 +11,7 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/commands/lookup.h"
 
 enum { PAGE = 1000, PATH_BYTES = 256 };
 
@@ -42,11 +43,21 @@ static struct ctl_pager actions_at(const struct ctl *ctl, const char *cursor, ui
                               .next = number != 0 ? json_integer((json_int_t)number) : NULL};
 }
 
+static bool is_search(const struct ctl *ctl)
+{
+    return ctl_flag(ctl, "principal") || ctl_flag(ctl, "subject") || ctl_flag(ctl, "call") ||
+           ctl_flag(ctl, "since") || ctl_flag(ctl, "until") || ctl_flag(ctl, "format");
+}
+
 static int list(struct ctl *ctl)
 {
     static const char *const columns[] = {"number",  "at",     "principal", "role",    "key",
                                           "from",    "node",   "call",      "subject", "outcome",
                                           "request", "detail", NULL};
+
+    if (is_search(ctl)) {
+        return ctl_search_list(ctl, "/v1/audit", "actions", columns);
+    }
     bool ascending = ctl->options.from != 0;
     char path[PATH_BYTES];
     struct ctl_pager p =
@@ -292,8 +303,9 @@ static int ctl_audit(struct ctl *ctl, char **args, int n_args)
 
     (void)args;
     (void)n_args;
-    if (o->verify && (o->from != 0 || o->before != 0 || o->limit != 0)) {
-        return ctl_fail(CTL_USAGE, "--verify reads all of them: no --from, --before, --limit");
+    if (o->verify && (o->from != 0 || o->before != 0 || o->limit != 0 || is_search(ctl))) {
+        return ctl_fail(CTL_USAGE,
+                        "--verify reads all of them: no --from, --before, --limit or filter");
     }
     if (o->from != 0 && o->before != 0) {
         return ctl_fail(CTL_USAGE, "either --from or --before");
@@ -302,9 +314,12 @@ static int ctl_audit(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_audit_commands[] = {
-    {"audit", "[--before NUMBER | --from NUMBER] [--limit N] [--stale] | --verify", 0, 0,
-     CTL_OPERATOR, ctl_audit,
-     "List the audit log, newest first, or oldest first with --from. --verify recomputes its hash "
+    {"audit",
+     "[--before NUMBER | --from NUMBER] [--principal NAME] [--subject ID] [--call PREFIX] [--since "
+     "TIME] [--until TIME] [--format table|json|csv] [--limit N] [--stale] | --verify",
+     0, 0, CTL_OPERATOR, ctl_audit,
+     "List the audit log, newest first, or oldest first with --from, which takes no filter. csv "
+     "holds all matches. --verify recomputes its hash "
      "chain and checks it against the ledger."},
     {0},
 };

@@ -2,6 +2,7 @@
 #include "cluster-config/config/secret.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/ctl_named.h"
+#include "cluster-config/ctl/commands/key_rights.h"
 
 enum { PATH_BYTES = 512 };
 
@@ -25,7 +26,7 @@ static int try_credential(struct ctl *ctl, const struct credential_text *credent
 }
 
 /* What was in the way is the key, or the principal, who has another role then. */
-static int check_key(struct ctl *ctl, const char *principal, const char *role,
+static int check_key(struct ctl *ctl, const char *principal, const char *role, const json_t *asked,
                      const struct credential_text *credential)
 {
     struct ctl_reply reply = {0};
@@ -45,6 +46,11 @@ static int check_key(struct ctl *ctl, const char *principal, const char *role,
                       ctl_text_or(reply.body, "principal", "unknown"));
     } else if (rc == CTL_OK && json_is_true(json_object_get(reply.body, "disabled"))) {
         rc = ctl_fail(CTL_REFUSED, "the key %s is there, but is disabled", credential->key);
+    } else if (rc == CTL_OK && !ctl_rights_match(asked, reply.body)) {
+        rc = ctl_fail(CTL_REFUSED,
+                      "the key %s exists with other scopes, allowance or expiry; change it with "
+                      "`florinctl key set`",
+                      credential->key);
     } else if (rc == CTL_OK) {
         rc = try_credential(ctl, credential);
     }
@@ -64,6 +70,13 @@ static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
     (void)n_args;
     body = json_pack("{ss}", "principal", args[0]);
     json_object_set_new(body, "role", json_string(args[1]));
+    if (ctl_put_rights(ctl, body) != CTL_OK) {
+        json_decref(body);
+        return CTL_USAGE;
+    }
+    if (json_is_array(json_object_get(body, "scopes")) && !ctl_flag(ctl, "allowance")) {
+        json_object_set_new(body, "allowance", json_array());
+    }
     if (ctl->options.credential_file != NULL) {
         if (config_read_credential_file(ctl->options.credential_file, &credential, &fault) != 0) {
             json_decref(body);
@@ -72,23 +85,75 @@ static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
         json_object_set_new(body, "key", json_string(credential.key));
         json_object_set_new(body, "secret", json_string(credential.secret));
     }
-    rc = ctl_create(ctl, "/v1/keys", body, &there);
-    return rc == CTL_OK && there ? check_key(ctl, args[0], args[1], &credential) : rc;
+    rc = ctl_create(ctl, "/v1/keys", json_incref(body), &there);
+    rc = rc == CTL_OK && there ? check_key(ctl, args[0], args[1], body, &credential) : rc;
+    json_decref(body);
+    return rc;
+}
+
+static int ctl_key_set(struct ctl *ctl, char **args, int n_args)
+{
+    json_t *body = json_object();
+
+    (void)n_args;
+    if (ctl_put_rights(ctl, body) != CTL_OK) {
+        json_decref(body);
+        return CTL_USAGE;
+    }
+    return ctl_named_call(ctl, "PATCH", "/v1/keys", args[0], body);
+}
+
+/* The keys of one principal, or all if it is NULL, as the member `keys` of the reply. */
+static int read_keys(struct ctl *ctl, const char *principal, struct ctl_reply *reply)
+{
+    struct ctl_pager pager = {.path = "/v1/keys?limit=1000", .cursor = "after", .member = "keys"};
+    int rc = ctl_pager_all(ctl, &pager, reply);
+    json_t *keys = json_object_get(reply->body, "keys");
+
+    for (size_t i = json_array_size(keys); principal != NULL && i-- > 0;) {
+        if (strcmp(ctl_text(json_array_get(keys, i), "principal"), principal) != 0) {
+            json_array_remove(keys, i);
+        }
+    }
+    return rc == CTL_OK && principal != NULL && json_array_size(keys) == 0
+               ? ctl_fail(CTL_REFUSED, "%s has no key; see `florinctl key list`", principal)
+               : rc;
 }
 
 static int ctl_key_list(struct ctl *ctl, char **args, int n_args)
 {
-    static const char *const columns[] = {"key",      "principal",  "role", "kind",
-                                          "disabled", "created_at", NULL};
-    struct ctl_pager pager = {.path = "/v1/keys?limit=1000", .cursor = "after", .member = "keys"};
+    static const char *const columns[] = {"key",      "principal",  "role",       "kind",
+                                          "disabled", "created_at", "expires_at", "allowance",
+                                          "scopes",   NULL};
     struct ctl_reply reply = {0};
-    int rc = ctl_pager_all(ctl, &pager, &reply);
+    int rc = read_keys(ctl, ctl_option(ctl, "principal"), &reply);
+    json_t *keys = json_object_get(reply.body, "keys");
 
     (void)args;
     (void)n_args;
+    for (size_t i = 0; !ctl->options.json && i < json_array_size(keys); i++) {
+        ctl_rights_to_text(json_array_get(keys, i));
+    }
     if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body)
-                               : ctl_show_rows(json_object_get(reply.body, "keys"), columns);
+        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_rows(keys, columns);
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+/* Goes on after a failure, so that one lagging shard leaves no key enabled on the others. */
+static int ctl_key_disable_all(struct ctl *ctl, char **args, int n_args)
+{
+    struct ctl_reply reply = {0};
+    int rc = read_keys(ctl, args[0], &reply);
+    const json_t *keys = json_object_get(reply.body, "keys");
+
+    (void)n_args;
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        int result =
+            ctl_set_disabled(ctl, "/v1/keys", ctl_text(json_array_get(keys, i), "key"), true);
+
+        rc = rc == CTL_OK ? result : rc;
     }
     ctl_reply_release(&reply);
     return rc;
@@ -107,13 +172,22 @@ static int ctl_key_enable(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_key_commands[] = {
-    {"key add", "PRINCIPAL ROLE [--credential-file FILE] [--if-missing]", 2, 2, CTL_OPERATOR,
-     ctl_key_add,
+    {"key add", "PRINCIPAL ROLE " KEY_RIGHTS_USAGE " [--credential-file FILE] [--if-missing]", 2, 2,
+     CTL_OPERATOR, ctl_key_add,
      "Create an API key. ROLE is provider, gateway, platform, operator or auditor. The new secret "
-     "is shown once, unless KEYID.SECRET is read from FILE."},
-    {"key list", "", 0, 0, CTL_OPERATOR, ctl_key_list, "List all keys, without their secrets."},
+     "is shown once, unless KEYID.SECRET is read from FILE. A platform key takes scopes, and an "
+     "allowance "
+     "such as EUR:500,USD:600: what its principal may move in a day without approval. With scopes, "
+     "the default allowance is none. A date expires at its start, UTC."},
+    {"key set", "KEY_ID " KEY_RIGHTS_USAGE, 1, 1, CTL_OPERATOR, ctl_key_set,
+     "Change a key's scopes, allowance or expiry. What is left out stays as it is."},
+    {"key presets", "", 0, 0, CTL_NOBODY, ctl_key_presets, "List the presets and their scopes."},
+    {"key list", "[--principal NAME]", 0, 0, CTL_OPERATOR, ctl_key_list,
+     "List all keys, without their secrets."},
     {"key disable", "KEY_ID", 1, 1, CTL_OPERATOR, ctl_key_disable,
      "Reject requests that use this key."},
+    {"key disable-all", "PRINCIPAL", 1, 1, CTL_OPERATOR, ctl_key_disable_all,
+     "Disable every key of a principal, including its sign-on."},
     {"key enable", "KEY_ID", 1, 1, CTL_OPERATOR, ctl_key_enable, "Accept a disabled key again."},
     {0},
 };

@@ -1,6 +1,7 @@
 /* The back office's reads: balances, history, lookups, lists and search. Each is one GET whose
  * parameters are the command's options. */
-#include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/commands/lookup.h"
+
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -41,9 +42,9 @@ static const char *const win_columns[] = {"at",       "id",    "player", "provid
 /* Appends the command's options, apart from those of paging. */
 static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
 {
-    static const char *const filters[] = {"player", "provider", "gateway",  "prefix",
-                                          "status", "from",     "to",       "at",
-                                          "type",   "round",    "currency", "tz"};
+    static const char *const filters[] = {
+        "player", "provider", "gateway",   "prefix",  "status", "from",  "to",    "at", "type",
+        "round",  "currency", "principal", "subject", "call",   "since", "until", "tz"};
 
     for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
         ctl_path_add_option(ctl, path, filters[i]);
@@ -128,6 +129,30 @@ static int show_list(struct ctl *ctl, const char *path, const char *member,
     return rc;
 }
 
+int ctl_search_list(struct ctl *ctl, const char *path, const char *member,
+                    const char *const *columns)
+{
+    const char *format = ctl_option(ctl, "format");
+    char download[CTL_PATH_MAX];
+    struct ctl_reply reply = {0};
+
+    if (format == NULL || strcmp(format, "table") == 0 || strcmp(format, "json") == 0) {
+        ctl->options.json |= format != NULL && strcmp(format, "json") == 0;
+        return show_list(ctl, path, member, columns);
+    }
+    snprintf(download, sizeof download, "%s", path);
+    ctl_path_add(download, sizeof download, "format", format);
+    ctl->patient = true;
+    int rc = fetch(ctl, download, &reply);
+    struct slice csv = ctl_http_answer(ctl);
+
+    if (rc == CTL_OK && (fwrite(csv.base, 1, csv.len, stdout) != csv.len || fflush(stdout) != 0)) {
+        rc = ctl_fail(CTL_UNAVAILABLE, "cannot write the output");
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
 /* The plain members, then each table that has rows. */
 static int print_object(json_t *body, const struct table tables[static TABLES_MAX])
 {
@@ -187,6 +212,29 @@ static int history(struct ctl *ctl, char **args, int n_args)
     return ctl_path_of(path, "/v1/players/", args[0], "/transactions")
                ? show_list(ctl, path, "transactions", entry_columns)
                : CTL_USAGE;
+}
+
+static int timeline(struct ctl *ctl, char **args, int n_args)
+{
+    static const char *const columns[] = {"at",     "principal", "type",   "status", "until",
+                                          "frozen", "limits",    "reason", NULL};
+    char path[CTL_PATH_MAX];
+
+    (void)n_args;
+    return ctl_path_of(path, "/v1/players/", args[0], "/timeline")
+               ? show_list(ctl, path, "events", columns)
+               : CTL_USAGE;
+}
+
+static int activity(struct ctl *ctl, char **args, int n_args)
+{
+    static const char *const columns[] = {"at",      "source", "type",     "subject",
+                                          "id",      "amount", "currency", "credit",
+                                          "outcome", "detail", NULL};
+
+    (void)args;
+    (void)n_args;
+    return ctl_search_list(ctl, "/v1/reports/activity", "rows", columns);
 }
 
 /* With --provider or --gateway, the id may be any that a dialect has mapped to a ledger id. */
@@ -289,6 +337,14 @@ const struct ctl_command ctl_lookup_commands[] = {
      "List a provider's open rounds."},
     {"player list", "[--prefix TEXT] [--status STATUS] " PAGED, 0, 0, CTL_PLATFORM, list_players,
      "List players. STATUS is active, blocked, self_excluded, closed or frozen."},
+    {"player timeline", "ID " PAGED, 1, 1, CTL_PLATFORM, timeline,
+     "List the changes of a player's status, freeze and limits, with who made them and why."},
+    {"report activity",
+     "--principal NAME [--from TIME] [--to TIME] [--format table|json|csv] " PAGED, 0, 0,
+     CTL_OPERATOR, activity,
+     "List all that a principal did, from the ledger and the audit log, newest first on each "
+     "shard. "
+     "csv holds all rows."},
     {"session list", "[--player PLAYER] [--provider ID] [--status STATUS] " PAGED, 0, 0,
      CTL_PLATFORM, list_sessions,
      "List sessions, newest first. STATUS is active, closed or expired."},
@@ -305,6 +361,6 @@ const struct ctl_command ctl_lookup_commands[] = {
      "List gateways. STATUS is active or disabled."},
     {"currency list", "[--prefix TEXT] " PAGED, 0, 0, CTL_OPERATOR, list_currencies,
      "List currencies."},
-    {"whoami", "", 0, 0, CTL_PLATFORM, whoami, "Show the key's id, principal and role."},
+    {"whoami", "", 0, 0, CTL_PLATFORM, whoami, "Show the key's id, principal, role and rights."},
     {0},
 };

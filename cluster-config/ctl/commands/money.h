@@ -19,4 +19,7 @@ int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body);
 /* Adds the policy options that were given. CTL_OK, or CTL_USAGE after printing the error. */
 int ctl_put_policy(const struct ctl *ctl, json_t *body);
 
+/* "EUR:5,USD:6" as a new list of objects with a currency and an amount; NULL if it is malformed. */
+json_t *ctl_parse_amounts(const char *text);
+
 #endif

@@ -38,7 +38,7 @@ static json_t *parse_list(const char *text)
     return list;
 }
 
-static json_t *parse_amounts(const char *text)
+json_t *ctl_parse_amounts(const char *text)
 {
     json_t *list = parse_list(text);
 
@@ -73,7 +73,7 @@ int ctl_put_policy(const struct ctl *ctl, json_t *body)
         {"currencies", "currencies", parse_list, "a list"},
         {"ip-allow", "ip_allow", parse_list, "a list"},
         {"rate-per-s", "rate_per_s", parse_number, "a whole number"},
-        {"max-win", "max_win", parse_amounts, "a list such as EUR:50000,USD:60000, or any"},
+        {"max-win", "max_win", ctl_parse_amounts, "a list such as EUR:50000,USD:60000, or any"},
     };
 
     for (size_t i = 0; i < sizeof policies / sizeof *policies; i++) {

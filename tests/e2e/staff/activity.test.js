@@ -111,6 +111,15 @@ test('the timeline says what changed, why, and who changed it', async () => {
   assert.equal((await home.request(sam, 'GET', '/v1/players/nobody/timeline')).body.code, 'unknown_player');
 });
 
+test('florinctl shows all three', async () => {
+  assert.match(await home.ctlOk('player', 'timeline', 'ann'), /sam +updated .* Check of funds/);
+  assert.match(await home.ctlOk('report', 'activity', '--principal', 'kim'), /correction +ann +c2[^]*player_update +bob/);
+  const csv = await home.ok('auditor', 'GET', '/v1/reports/activity?principal=sam&format=csv');
+  assert.equal(await home.ctlOk('report', 'activity', '--principal', 'sam', '--format', 'csv'), csv);
+  const { actions } = JSON.parse(await home.ctlOk('--json', 'audit', '--shard', 's2', '--principal', 'sam', '--call', 'player_'));
+  assert.deepEqual(actions.map(({ subject }) => subject), ['bob']);
+});
+
 test('a closed account still shows its self-exclusion', async () => {
   await site.addPlayer('cy', 's2');
   assert.equal((await update(sam, 'cy', { status: 'closed' })).restriction, undefined);

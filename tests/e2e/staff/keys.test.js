@@ -88,3 +88,25 @@ test('an expired key gets 401 although it is cached, and its streams end', { tim
   assert.ok(Date.now() >= expiry);
   assert.deepEqual(await statuses(), [401, 401]);
 });
+
+test('florinctl creates, changes and disables the keys of staff', async () => {
+  const ctl = async (...args) => JSON.parse(await home.ctlOk('--json', ...args));
+  const file = home.write('dee.key', `dee-1.${'s'.repeat(32)}`);
+  const add = ['key', 'add', 'dee', 'platform', '--credential-file', file, '--if-missing', '--preset', 'payments'];
+  const limits = ['--allowance', 'EUR:500', '--expires', '2999-01-01'];
+  const allowance = [{ currency: 'EUR', amount: '500.00000' }];
+  assert.deepEqual(rightsOf(await ctl(...add, ...limits)), { scopes: ['read', 'payments'], allowance, expires_at: FAR });
+  await ctl(...add, ...limits);
+  assert.match((await home.ctl(...add)).stderr, /exists with other scopes, allowance or expiry/);
+  assert.deepEqual((await ctl('key', 'add', 'dee', 'platform', '--scopes', 'corrections')).allowance, []);
+
+  const changed = await ctl('key', 'set', 'dee-1', '--scopes', 'read, players', '--expires', 'never');
+  assert.deepEqual(rightsOf(changed), { scopes: ['read', 'players'], allowance, expires_at: undefined });
+  assert.match(await home.ctlOk('key', 'list', '--principal', 'dee'), /dee-1 .* EUR:500.00000 +read,players/);
+  assert.equal((await home.ctl('key', 'set', 'dee-1', '--preset', 'boss')).code, 2);
+  assert.deepEqual(await ctl('key', 'presets'), await home.ok('operator', 'GET', '/v1/staff-presets'));
+
+  await home.ctlOk('key', 'disable-all', 'dee');
+  assert.deepEqual((await ctl('key', 'list', '--principal', 'dee')).keys.map(({ disabled }) => disabled), [true, true]);
+  assert.equal((await home.ctl('key', 'disable-all', 'nobody')).code, 1);
+});
