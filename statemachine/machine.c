@@ -10,6 +10,7 @@
 #include "statemachine/machine_private.h"
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/rules/staff/allowance.h"
+#include "statemachine/rules/staff/person.h"
 #include "statemachine/types/level.h"
 #include "statemachine/state/backfill.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
@@ -242,8 +243,11 @@ static rule_fn *rule_of(const struct command *c)
 static int run_rule(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
                     struct fault *fault)
 {
-    return state_is_reopening(s) ? rules_while_reopening(rule, s, c, d, fault)
-                                 : rules_on_shard(rule, s, c, d, fault);
+    rule_runner *run = state_is_reopening(s) ? rules_while_reopening : rules_on_shard;
+
+    return c->key.len > 0 && s->level >= FEATURE_LEVEL_3
+               ? rules_for_person(run, rule, s, c, d, fault)
+               : run(rule, s, c, d, fault);
 }
 
 static int execute(struct state *s, const struct command *c, struct decision *d,

@@ -70,7 +70,8 @@ static int sweep_ledger(const struct state *s, bool all_unallocated, struct swee
         if (rc == 0 && (r.type == COMMAND_DEPOSIT || r.type == COMMAND_UNALLOCATED)) {
             rc = all_unallocated && r.type == COMMAND_UNALLOCATED
                      ? 1
-                     : state_claims_payments(s, r.gateway, fault);
+                     : state_claims_payment(s, r.gateway,
+                                            r.type == COMMAND_DEPOSIT && r.actor.len > 0, fault);
         }
         if (rc < 0) {
             return -1;

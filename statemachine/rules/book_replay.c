@@ -99,17 +99,23 @@ static int compare(const struct money *m, const struct entry_ref *first, unsigne
     return 0;
 }
 
-/* Under shared_ids, the other side may have reported the payment first. */
+/* Under shared_ids, the other side may have reported the payment first. Staff share every
+ * gateway's ids. */
 static int find_shared(struct money *m, struct entry_ref *first, struct fault *fault)
 {
     const struct command *c = m->command;
-    struct payment_name name = {
-        .principal = c->principal, .id = c->id, .gateway = c->gateway, .player = c->player};
+    struct payment_name name = {.principal = c->principal,
+                                .id = c->id,
+                                .gateway = c->gateway,
+                                .player = c->player,
+                                .any_reporter = c->staff};
     struct principal gateway;
     int rc = state_principal(m->state, c->gateway, &gateway, fault);
 
     if (rc == 1) {
-        rc = gateway.policy.shared_ids ? state_payment(m->state, &name, first, fault) : 0;
+        rc = gateway.policy.shared_ids || c->staff
+                 ? state_payment(m->state, &name, first, fault)
+                 : state_staff_payment(m->state, &name, first, fault);
     }
     m->tombstoned = rc == 1 && first->transaction.seq == 0;
     return m->tombstoned ? 0 : rc;

@@ -111,12 +111,16 @@ static int end_hold(struct money *m, struct hold *h, struct decision *d, struct 
     return money_book(m, verdict, d, fault);
 }
 
-/* The caller's own withdrawal or, under shared_ids, the other side's. 1, 0 or -1. */
+/* The caller's own withdrawal or, under shared_ids or for staff, another reporter's. 1, 0 or -1. */
 static int find_withdrawal(struct money *m, struct hold *h, struct fault *fault)
 {
     const struct command *c = m->command;
-    struct payment_name name = {
-        .principal = c->principal, .id = c->original, .gateway = c->gateway, .player = c->player};
+    struct payment_name name = {.principal = c->principal,
+                                .id = c->original,
+                                .gateway = c->gateway,
+                                .player = c->player,
+                                .any_reporter = c->staff,
+                                .same_player = c->staff};
     int rc = m->state->level >= FEATURE_LEVEL_2
                  ? state_payment(m->state, &name, &m->original, fault)
                  : state_entry(m->state, m->ids, c->original, &m->original, fault);

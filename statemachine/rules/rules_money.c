@@ -126,7 +126,7 @@ static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
 }
 
 /* Whether a rejection must leave the id free: the money may be owed, and the caller cannot choose
- * another id. Under shared_ids, a payment event's id is the gateway's. */
+ * another id. Under shared_ids and for staff, a payment event's id is the gateway's. */
 static bool stays_payable(const struct money *m)
 {
     const struct command *c = m->command;
@@ -135,7 +135,8 @@ static bool stays_payable(const struct money *m)
         MUTANT(m->state, MUTANT_RECORD_REJECTION)) {
         return false;
     }
-    return c->of_dialect ? c->type != COMMAND_BET : takes_back(c) && m->principal.policy.shared_ids;
+    return c->of_dialect ? c->type != COMMAND_BET
+                         : takes_back(c) && (m->principal.policy.shared_ids || c->staff);
 }
 
 int rules_money(struct state *s, const struct command *c, struct decision *d, struct fault *fault)

@@ -319,6 +319,7 @@ struct state {
 
     struct reopening reopening; /* the phase after a restore; see state_reopening.h */
     bool has_waiver;            /* of the command that is being decided; see resend.h */
+    struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
 
     /* While an approved operation is decided: what its records say of that. Else NULL. */
     const struct approved_by *approved;
@@ -533,6 +534,10 @@ struct payment_name {
     bool any_reporter;    /* look among the other side's ids even without shared_ids */
     bool same_player;     /* ... but only for a payment of `player` */
 };
+
+/* Finds a payment that staff have booked under the ids of `name->gateway`. */
+int state_staff_payment(const struct state *s, const struct payment_name *name,
+                        struct entry_ref *found, struct fault *fault);
 
 /* Finds a payment among the principal's own ids, then among those of the other principals that
  * report for its gateway. 0 also if several gateways match. For a tombstone, transaction.seq is 0

@@ -312,6 +312,7 @@ void state_append(struct state *s, struct record *r)
     char key[8];
 
     r->seq = s->seq + 1;
+    r->actor = s->actor.len > 0 ? s->actor : r->actor;
     r->at_ms = s->clock_ms;
     if (s->approved != NULL) {
         r->approver = s->approved->approver;

@@ -1,7 +1,8 @@
 /* Finds a payment whoever reported it.
  *
  * A payment's row is always among its reporter's ids. `shared_ids` only widens the search, so it
- * also covers the payments made before it was turned on. */
+ * also covers the payments made before it was turned on. What staff report is among
+ * the gateway's ids, and every reporter finds it there. */
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
@@ -63,7 +64,16 @@ static int reported_by(const struct state *s, struct slice reporter,
         return 0;
     }
     return name->any_reporter || gateway.policy.shared_ids ||
-           slice_equal(reporter, name->principal);
+           slice_equal(reporter, name->principal) ||
+           (r->actor.len > 0 && state_is_level_3(s, r->seq));
+}
+
+int state_staff_payment(const struct state *s, const struct payment_name *name,
+                        struct entry_ref *found, struct fault *fault)
+{
+    return s->level < FEATURE_LEVEL_3 || slice_equal(name->principal, name->gateway)
+               ? 0
+               : reported_by(s, name->gateway, name, found, fault);
 }
 
 static int reported_by_others(const struct state *s, const struct payment_name *name,

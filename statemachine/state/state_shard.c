@@ -136,14 +136,20 @@ int state_shard_identity(const struct state *s, struct shard_identity *identity,
     return 0;
 }
 
-int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault)
+int state_claims_payment(const struct state *s, struct slice principal, bool by_staff,
+                         struct fault *fault)
 {
     struct principal gateway;
     int rc = state_principal(s, principal, &gateway, fault);
 
     return rc < 1 ? rc
-                  : gateway.role == ROLE_GATEWAY && gateway.policy.shared_ids &&
+                  : gateway.role == ROLE_GATEWAY && (gateway.policy.shared_ids || by_staff) &&
                         gateway.policy.ids_scope != IDS_PER_PLAYER;
+}
+
+int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault)
+{
+    return state_claims_payment(s, principal, false, fault);
 }
 
 static struct slice claim_key(const struct claimed_id *claim, char out[static STORE_KEY_MAX])

@@ -46,6 +46,9 @@ int state_shard_identity(const struct state *s, struct shard_identity *identity,
 
 /* 1 if the principal is a gateway whose payment ids are claimed. */
 int state_claims_payments(const struct state *s, struct slice principal, struct fault *fault);
+/* The same for one payment. A deposit by staff needs a claim even without shared_ids. */
+int state_claims_payment(const struct state *s, struct slice principal, bool by_staff,
+                         struct fault *fault);
 /* *shard is the directory's entry, else `self` if this shard has the id, else SHARD_NONE. The home
  * shard's own ids therefore need no sweep. Returns 0 or -1. */
 int state_claim(struct state *s, const struct claimed_id *claim, unsigned self, unsigned *shard,

@@ -88,7 +88,7 @@ static int check_id(rule_fn *rule, struct state *s, const struct command *c, str
         return 0;
     }
     if (claim.kind == CLAIM_PAYMENT) {
-        rc = state_claims_payments(s, claim.principal, fault);
+        rc = state_claims_payment(s, claim.principal, c->staff, fault);
     } else if ((rc = state_grant(s, c->principal, c->id, &(struct grant){0}, fault)) >= 0) {
         rc = !rc;
     }

@@ -1,5 +1,6 @@
 /* Claims (feature level 3): the home shard's directory gives one owning shard to each grant id, and
- * to each payment id of a gateway with shared_ids. See docs/internals/sharding.md.
+ * to each payment id of a gateway with shared_ids or of a deposit by staff. See
+ * docs/internals/sharding.md.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_TYPES_CLAIM_H
