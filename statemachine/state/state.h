@@ -53,6 +53,7 @@
  * From level 3 on, where they are not zero:
  *   balance      after a player's debt and review, u64 counted_from for each period
  *   player       bit 64: early wins
+ *   key          after `sealed`, which may then be empty, its rights (types/staff/rights.h)
  *
  * A change of this needs a new STATE_FORMAT.
  *

@@ -181,6 +181,14 @@ static int ctl_session_show(struct ctl *ctl, char **args, int n_args)
     return ctl_named_call(ctl, "GET", "/v1/sessions", args[0], NULL);
 }
 
+static int ctl_session_open(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return ctl_named_call(
+        ctl, "POST", "/v1", "sessions",
+        json_pack("{ssssss}", "player", args[0], "provider", args[1], "game", args[2]));
+}
+
 static int ctl_session_close(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
@@ -212,6 +220,8 @@ const struct ctl_command ctl_player_commands[] = {
      "Reset the player's limits at midnight in an IANA time zone, such as Asia/Seoul."},
     {"player metadata", "ID [KEY=VALUE...] [--erase] [--reason TEXT]", 1, 17, CTL_PLATFORM,
      set_metadata, "Replace or erase the player's metadata."},
+    {"session open", "PLAYER PROVIDER GAME", 3, 3, CTL_PLATFORM, ctl_session_open,
+     "Open a session, and show its token once."},
     {"session show", "ID", 1, 1, CTL_PLATFORM, ctl_session_show,
      "Show a session's player, start and expiry."},
     {"session close", "ID", 1, 1, CTL_PLATFORM, ctl_session_close,

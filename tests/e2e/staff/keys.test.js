@@ -89,6 +89,16 @@ test('an expired key gets 401 although it is cached, and its streams end', { tim
   assert.deepEqual(await statuses(), [401, 401]);
 });
 
+test("the install guide's strict provider takes a bet once florinctl has opened a session", async () => {
+  await home.ctlOk('provider', 'add', 'studio', '--profile', 'strict');
+  await site.addPlayer('alice', 's2', '100');
+  const key = await home.addKey('studio', 'provider');
+  const bet = (id) => home.ctl('--key', key, 'bet', id, 'alice', 'EUR', '2.50', '--round', 'r-1', '--game', 'roulette');
+  assert.equal((await bet('early')).code, 1);
+  await home.ctlOk('session', 'open', 'alice', 'studio', 'roulette');
+  assert.equal((await bet('bet-1')).code, 0);
+});
+
 test('florinctl creates, changes and disables the keys of staff', async () => {
   const ctl = async (...args) => JSON.parse(await home.ctlOk('--json', ...args));
   const file = home.write('dee.key', `dee-1.${'s'.repeat(32)}`);
