@@ -12,6 +12,7 @@ const { home, s2 } = site.shards;
 const create = (body) => home.request('operator', 'POST', '/v1/keys', { principal: 'ann', role: 'platform', ...body });
 const patch = (key, body) => home.request('operator', 'PATCH', `/v1/keys/${key}`, body);
 const rightsOf = ({ scopes, allowance, expires_at }) => ({ scopes, allowance, expires_at });
+const SHARDS = ['s2', 'home'];
 const FAR = '2999-01-01T00:00:00.000Z';
 
 test('rights are stored, shown and carried to every shard', async () => {
@@ -77,15 +78,17 @@ async function useExpiringKeys(lifetimeMs = 1000) {
   const follow = (shard) =>
     fetch(`${node.url}/v1/ledger/stream?shard=${shard}`, { headers: { authorization: `Bearer ${credential}` } });
   const before = credential && (await statuses());
-  const streams = await Promise.all(['s2', 'home'].map(follow));
-  return Date.now() < expiry ? { expiry, before, statuses, streams } : useExpiringKeys(2 * lifetimeMs);
+  const streams = await Promise.all(SHARDS.map(follow));
+  return Date.now() < expiry ? { before, statuses, streams, follow } : useExpiringKeys(2 * lifetimeMs);
 }
 
 test('an expired key gets 401 although it is cached, and its streams end', { timeout: 120_000 }, async () => {
-  const { expiry, before, statuses, streams } = await useExpiringKeys();
+  const { before, statuses, streams, follow } = await useExpiringKeys();
   assert.deepEqual([...before, ...streams.map(({ status }) => status)], [200, 400, 200, 200]);
-  await Promise.all(streams.map((stream) => stream.text()));
-  assert.ok(Date.now() >= expiry);
+  for (let [i, stream] of streams.entries()) {
+    for (; stream.ok; stream = await follow(SHARDS[i])) await stream.text(); // other changes end it too
+    assert.equal(stream.status, 401);
+  }
   assert.deepEqual(await statuses(), [401, 401]);
 });
 
