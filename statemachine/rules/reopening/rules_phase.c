@@ -72,7 +72,7 @@ static int must_wait(const struct state *s, const struct command *c, struct faul
     /* A gateway has the same commands for withdrawals as staff have. */
     int rc = state_principal(s, c->principal, &caller, fault);
 
-    return rc == 1 ? caller.role != ROLE_PLATFORM : rc;
+    return rc == 1 ? caller.role != ROLE_PLATFORM && !c->staff : rc;
 }
 
 int rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { backUp, restore } from '../reopening/support.js';
 import { openCashier } from '../shards/cashier.js';
 import { balance } from '../shards/support.js';
+import { startCluster } from '../support/cluster.js';
 import { payment as stripePayment } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { addStaff } from './support.js';
@@ -100,4 +102,16 @@ test('a key without scopes keeps its own ids, and a gateway must be one', async 
 test('the books verify', async () => {
   await home.ctlOk('verify');
   for (const shard of ['home', 's2']) await home.ctlOk('ledger', '--verify', '--shard', shard);
+});
+
+test('staff book a paid withdrawal while a restored cluster is closed to its gateway', async (t) => {
+  const cluster = await startCluster({ nodes: 1 });
+  t.after(() => cluster.stop());
+  await cluster.addPlayer('ann', '100');
+  const key = await addStaff(cluster, 'pat', { scopes });
+  await backUp(cluster);
+  await restore(cluster);
+  const book = (who) => cluster.nodes[0].request(who, 'POST', '/v1/withdrawals', { ...payment('paid', 'ann'), resent: true });
+  assert.equal((await book('gateway')).body.code, 'cluster_closed');
+  assert.equal((await book(key)).body.actor, 'pat');
 });
