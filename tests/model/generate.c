@@ -219,6 +219,7 @@ void generator_command(struct generator *g, struct command *c)
     generator_extend(g, c);
     generator_aim_at_settle(g, c);
     name_own_gateway(c);
+    generator_staff(g, c);
     generator_actor(g, c);
     if (c->type <= COMMAND_ROLLBACK || c->type == COMMAND_ATOMIC) {
         c->dry_run = generator_percent(g, 2);

@@ -156,6 +156,8 @@ void generator_shard(struct generator *g, struct command *c);
 
 /* Most changes of the configuration say by whom they came. */
 void generator_actor(struct generator *g, struct command *c);
+/* At level 3, makes some payments of a platform those of a key with scopes. */
+void generator_staff(struct generator *g, struct command *c);
 
 /* Changes one thing or two of an earlier command: an id that is used for something else. */
 void generator_alter(struct generator *g, struct command *c);

@@ -235,6 +235,7 @@ void model_append(struct model *m, struct record *r)
 {
     struct m_player *player = r->player.len > 0 ? model_player(m, r->player) : NULL;
 
+    r->actor = m->call.actor.len > 0 ? m->call.actor : r->actor;
     if (m->seq == m->room) {
         m->room = m->room == 0 ? 1024 : 2 * m->room;
         m->records = realloc(m->records, m->room * sizeof *m->records);
@@ -372,9 +373,30 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     }
 }
 
+/* A person's new payment counts as the gateway's. Returns c or `copy`. */
+static const struct command *name_person(struct model *m, const struct command *c,
+                                         struct command *copy)
+{
+    m->call.staff = c->staff;
+    if (m->level_3 && c->type == COMMAND_PAYMENT && c->key.len > 0) {
+        struct table_key name = table_key1(c->key);
+        const struct m_key *key = table_at(&m->keys, &name);
+
+        m->call.actor = key->exists && key->role == ROLE_PLATFORM ? key->principal : slice_of("");
+    }
+    if (!c->staff || c->id.len == 0 || model_principal(m, c->gateway)->role != ROLE_GATEWAY) {
+        return c;
+    }
+    m->call.actor = c->principal;
+    *copy = *c;
+    copy->principal = c->gateway;
+    return copy;
+}
+
 void model_apply(struct model *m, uint64_t time_ms, const struct command *c, struct m_outcome *out)
 {
     struct outcome *o = &out->outcome;
+    struct command as_gateway;
 
     if (time_ms > m->clock_ms) {
         m->clock_ms = time_ms;
@@ -385,6 +407,7 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         o->verdict = VERDICT_UPGRADE_REQUIRED;
         return;
     }
+    c = name_person(m, c, &as_gateway);
     if (model_must_wait(m, c)) {
         o->verdict = VERDICT_CLUSTER_CLOSED;
         return;

@@ -218,6 +218,8 @@ struct model {
         bool in_doubt;          /* ... or has a rollback that undoes nothing */
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_waiver;
+        bool staff;         /* a person's payment, which shares its gateway's ids */
+        struct slice actor; /* whom its records name, or empty */
         uint64_t seq_before;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;

@@ -379,7 +379,8 @@ static bool stays_payable(struct model *m, const struct deed *d, enum verdict ve
         return false;
     }
     if (takes_back_deposit(c->type)) {
-        return m->call.type == COMMAND_PAYMENT || model_principal(m, c->gateway)->policy.shared_ids;
+        return m->call.type == COMMAND_PAYMENT || m->call.staff ||
+               model_principal(m, c->gateway)->policy.shared_ids;
     }
     return m->call.type == COMMAND_PLAY && c->type != COMMAND_BET;
 }

@@ -28,8 +28,10 @@ static bool is_visible(struct model *m, const struct command *c, const struct re
                        bool any_reporter)
 {
     const struct policy *policy = &model_principal(m, r->gateway)->policy;
+    bool by_staff = r->actor.len > 0 && m->level_3 && r->seq > m->level_2_seq;
 
-    return (any_reporter || policy->shared_ids) && reports_for(m, c->principal, r->gateway);
+    return (any_reporter || by_staff || policy->shared_ids) &&
+           reports_for(m, c->principal, r->gateway);
 }
 
 static bool is_players(const struct command *c, const struct record *r)
@@ -80,7 +82,9 @@ static struct m_transaction *find_payment(struct model *m, const struct command 
 struct m_transaction *model_payment(struct model *m, const struct command *c, struct slice id,
                                     bool any_reporter)
 {
-    return find_payment(m, c, id, any_reporter, false);
+    bool ends_hold = c->type == COMMAND_WITHDRAW_CONFIRM || c->type == COMMAND_WITHDRAW_CANCEL;
+
+    return find_payment(m, c, id, any_reporter || c->staff, c->staff && ends_hold);
 }
 
 const struct m_transaction *model_rebooked(struct model *m, const struct command *c,

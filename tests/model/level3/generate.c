@@ -2,6 +2,7 @@
  * zero and most commands name a transaction that was rejected. */
 #include "tests/model/generate.h"
 
+#include "statemachine/types/command_fields.h"
 #include "tests/model/level3/rules.h"
 
 bool generator_is_promising(struct generator *g, size_t i)
@@ -14,6 +15,16 @@ bool generator_is_promising(struct generator *g, size_t i)
     }
     r = model_record(&g->model, c, c->id);
     return r != NULL && r->verdict == VERDICT_APPLIED;
+}
+
+void generator_staff(struct generator *g, struct command *c)
+{
+    if (g->model.level_3 && (command_spec_fields(command_spec(c->type)) & BIT(KEY_STAFF)) &&
+        model_principal(&g->model, c->principal)->role == ROLE_PLATFORM &&
+        generator_percent(g, 40)) {
+        c->staff = true;
+        c->key = slice_of("key");
+    }
 }
 
 /* Turns a correction into a dispute, which can leave debt, if the player has a deposit. */

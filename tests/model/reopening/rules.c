@@ -73,7 +73,7 @@ bool model_must_wait(struct model *m, const struct command *c)
     }
     enum role role = model_principal(m, c->principal)->role;
 
-    return !is_resending(m) && c->type != COMMAND_PAYMENT && role != ROLE_NONE &&
+    return !is_resending(m) && c->type != COMMAND_PAYMENT && !c->staff && role != ROLE_NONE &&
            role != ROLE_PLATFORM;
 }
 

@@ -151,12 +151,20 @@ static bool shares_ids(struct model *m, struct slice gateway)
            p->policy.ids_scope == IDS_PER_PRINCIPAL;
 }
 
+static bool needs_claim(struct model *m, const struct command *c, struct slice gateway)
+{
+    const struct m_principal *p = model_principal(m, gateway);
+
+    return shares_ids(m, gateway) ||
+           (c->staff && p->role == ROLE_GATEWAY && p->policy.ids_scope == IDS_PER_PRINCIPAL);
+}
+
 static bool lacks_claim(m_rule *rule, struct model *m, const struct command *c)
 {
     struct claimed_id id;
 
     if (c->claim_epoch >= m->epoch || !claim_of_command(c, &id) ||
-        (id.kind == CLAIM_GRANT ? has_id(m, id) : !shares_ids(m, id.principal))) {
+        (id.kind == CLAIM_GRANT ? has_id(m, id) : !needs_claim(m, c, id.principal))) {
         return false;
     }
     struct m_mark mark = model_try(m);
