@@ -165,6 +165,7 @@ void money_decline(struct money *m, enum verdict verdict, struct decision *d)
 {
     set_verdict(m, verdict);
     m->record.at_ms = m->state->clock_ms;
+    state_name_actor(m->state, &m->record);
     m->record.balance_minor = m->purse.balance_minor;
     bytes_clear(&m->state->sealed);
     record_seal(&m->record, &m->state->sealed);

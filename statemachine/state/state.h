@@ -354,6 +354,11 @@ struct state {
 #endif
 };
 
+static inline void state_name_actor(const struct state *s, struct record *r)
+{
+    r->actor = s->actor.len > 0 ? s->actor : r->actor;
+}
+
 /* Whether record `seq` is decided by the rules of level 3. */
 static inline bool state_is_level_3(const struct state *s, uint64_t seq)
 {

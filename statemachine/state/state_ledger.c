@@ -312,7 +312,7 @@ void state_append(struct state *s, struct record *r)
     char key[8];
 
     r->seq = s->seq + 1;
-    r->actor = s->actor.len > 0 ? s->actor : r->actor;
+    state_name_actor(s, r);
     r->at_ms = s->clock_ms;
     if (s->approved != NULL) {
         r->approver = s->approved->approver;
