@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startSite } from '../shards/restoring.js';
-import { without } from '../shards/support.js';
+import { idsIndexed, without } from '../shards/support.js';
 import { addStaff } from './support.js';
 
 const site = await startSite({});
@@ -40,4 +40,17 @@ test('a narrowing wins over a change that did not know it, and a later widening 
     assert.deepEqual(await rightsOf(open), [['read'], [], SOON]);
     assert.deepEqual(await rightsOf(widened), [['read', 'approve'], undefined, undefined]);
   }
+});
+
+test('a repair rebuilds the claim on a deposit by staff', async () => {
+  const key = await addStaff(home, 'pat', { scopes: ['payments'] });
+  for (const shard of ['s2', 's3']) await site.addPlayer(`of-${shard}`, shard);
+  const deposit = (player) =>
+    home.request(key, 'POST', '/v1/deposits', { id: 'd', player, currency: 'EUR', amount: '1', gateway: 'bank' });
+  const file = await site.backUp('home');
+  assert.equal((await deposit('of-s2')).status, 200);
+  await site.restore('home', file);
+  await site.repair();
+  await idsIndexed(home);
+  assert.equal((await deposit('of-s3')).body.code, 'idempotency_conflict');
 });
