@@ -132,14 +132,16 @@ static int record_request(struct exchange *x, const struct command *c)
     const char *call = c->disabled ? "grant_cancel" : command_type_name(c->type);
     struct slice what = c->type == COMMAND_GRANT ? c->id : c->name;
     char note[NOTE_MAX + 1];
-    struct outcome outcome;
+    struct outcome outcome = {0};
     struct ticket *held;
 
     snprintf(note, sizeof note, "id=%.*s%s%.*s%s%.*s", (int)what.len, what.base,
              c->player.len > 0 ? " player=" : "", (int)c->player.len, c->player.base,
              c->principal.len > 0 ? " provider=" : "", (int)c->principal.len, c->principal.base);
     for (char *at = note; *at != '\0'; at++) {
-        *at = note_valid((struct slice){at, 1}) ? *at : (char)'?';
+        if (!note_valid((struct slice){at, 1})) {
+            *at = '?';
+        }
     }
     struct command action = {COMMAND_ACTION, .id = slice_of(call), .note = slice_of(note),
                              .name = id_valid(c->player) ? c->player : slice_of("")};

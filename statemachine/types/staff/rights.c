@@ -59,7 +59,7 @@ struct decimal rights_allowance(const struct rights *r, struct slice currency)
 
 int rights_allow(struct rights *r, struct slice currency, struct decimal amount)
 {
-    if (r->n_allowances == ALLOWANCES_MAX || !id_valid(currency) ||
+    if (r->n_allowances == ALLOWANCES_MAX || currency.len == 0 || !id_valid(currency) ||
         currency.len > CURRENCY_CODE_MAX || find(r, currency) != NULL) {
         return -1;
     }
