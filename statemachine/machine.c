@@ -147,6 +147,8 @@ static rule_fn *cluster_rule_of(enum command_type type)
         return rules_claim;
     case COMMAND_HANDOVER:
         return rules_handover;
+    case COMMAND_MERGE:
+        return rules_merge;
     case COMMAND_ROSTER:
         return rules_roster;
     case COMMAND_REENCRYPT:

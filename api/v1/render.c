@@ -90,6 +90,9 @@ static void put_given(struct writer *w, const struct record *r)
     if (r->held) {
         writer_put_bool(w, "held", true);
     }
+    if (r->adopted) {
+        writer_put_bool(w, "adopted", true);
+    }
     if (r->reinstates) {
         writer_put_bool(w, "reinstates", true);
     }

@@ -186,7 +186,8 @@ int ledger_item(struct run *run, const struct record *r, struct item *item)
     bool gateway = counterparty.kind == ACCOUNT_GATEWAY;
     struct slice id = r->id;
 
-    if (!slice_equal(gateway ? r->gateway : r->principal, counterparty.name) || type == ITEM_SKIP) {
+    if (!slice_equal(gateway ? r->gateway : r->principal, counterparty.name) || type == ITEM_SKIP ||
+        r->adopted) {
         return 0;
     }
     *item = (struct item){.amounts.net = net_of(r),

@@ -100,6 +100,9 @@ static void post(struct effect *e, enum measure movement, struct account account
     bool house = account.kind == ACCOUNT_HOUSE;
 
     add_to_trial_balance(e, account, credit_minor);
+    if (e->record->adopted && e->record->player.len == 0) {
+        return; /* another shard counts the payment */
+    }
     if (account.kind == ACCOUNT_PLAYER) {
         add(e, SUM_BALANCE, credit_minor);
     } else if (account.kind == ACCOUNT_DEBT) {
@@ -235,10 +238,13 @@ static void add_applied(struct effect *e)
         const struct posting *p = &r->postings[i];
         enum measure movement = posting_is_provisional(r, p) ? SUM_WINS : measure_of(e->context);
 
+        movement = r->adopted ? SUM_CORRECTIONS : movement; /* its first shard counts it */
         post(e, movement, p->debit, -p->amount_minor);
         post(e, movement, p->credit, p->amount_minor);
     }
-    count(e);
+    if (!r->adopted) {
+        count(e);
+    }
     track_holds(e);
     track_settle(e);
     if (e->change.of[SUM_SHORTFALLS] > 0) {
@@ -247,7 +253,7 @@ static void add_applied(struct effect *e)
     if (e->change.of[SUM_DEBT_CHANGE] > 0) {
         flag(e, EXCEPTION_DEBT, e->change.of[SUM_DEBT_CHANGE]);
     }
-    if (e->change.of[SUM_CORRECTIONS] != 0) {
+    if (e->change.of[SUM_CORRECTIONS] != 0 && !r->adopted) {
         flag(e, EXCEPTION_CORRECTION, e->change.of[SUM_CORRECTIONS]);
     }
     if (r->player.len > 0) {
@@ -275,7 +281,7 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     }
     if (r->verdict == VERDICT_APPLIED) {
         add_applied(&effect);
-    } else if (r->verdict == VERDICT_TOMBSTONE) {
+    } else if (r->verdict == VERDICT_TOMBSTONE && !r->adopted) {
         flag(&effect, EXCEPTION_TOMBSTONE, 0);
     }
     if (entry->context.early_win) {

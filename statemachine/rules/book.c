@@ -96,6 +96,8 @@ static void set_verdict(struct money *m, enum verdict verdict)
         drop_plan(m);
     }
     m->record.verdict = verdict;
+    m->record.adopted = money_is_counted_elsewhere(m) ||
+                        (m->state->adoption != NULL && verdict == VERDICT_TOMBSTONE);
     m->record.scale = m->currency->scale;
     m->record.debt_minor = m->purse.debt_minor + m->borrowed_minor;
 }
@@ -118,7 +120,8 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     struct record *r = &m->record;
     unsigned n_held_before = m->player.n_held;
 
-    if (state_is_reopening(s) && !verdict_is_success(verdict)) {
+    if (!verdict_is_success(verdict) &&
+        (s->adoption != NULL ? verdict != s->adoption->verdict : state_is_reopening(s))) {
         money_decline(m, verdict, d);
         return 0;
     }
@@ -131,7 +134,7 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     r->balance_minor = player_balance(m);
     state_append(s, r);
     if (verdict == VERDICT_APPLIED) {
-        if (m->waived != VERDICT_APPLIED) {
+        if (m->waived != VERDICT_APPLIED && s->adoption == NULL) {
             state_put_waived(s, (struct waived){r->seq, m->waived});
         }
         money_count_use(m);

@@ -66,6 +66,12 @@ static inline uint64_t money_seq(const struct money *m)
     return m->state->seq + 1;
 }
 
+/* Whether the record will be `adopted`. */
+static inline bool money_is_counted_elsewhere(const struct money *m)
+{
+    return m->state->adoption != NULL && m->state->adoption->counted;
+}
+
 /* Looks up the caller and nothing else. */
 int money_begin(struct money *m, struct state *s, const struct command *c, struct fault *fault);
 

@@ -75,6 +75,9 @@ int money_player(struct money *m, enum verdict *verdict, struct fault *fault)
     if (rc < 1) {
         return rc;
     }
+    if (m->player.suspended && m->state->adoption == NULL) {
+        *verdict = VERDICT_MERGING;
+    }
     if (state_purse_at(m->state, &keys->purse, &m->player, &m->purse, fault) < 0) {
         return -1;
     }

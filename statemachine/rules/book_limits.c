@@ -55,7 +55,21 @@ static unsigned periods_of_original(const struct money *m)
             periods |= 1U << period;
         }
     }
-    return periods;
+    return periods & ~(unsigned)m->original.transaction.past_periods;
+}
+
+/* An adopted record counts in the periods in which its first shard booked it. */
+static unsigned periods_of_record(const struct money *m, struct transaction *row)
+{
+    const struct adoption *adoption = m->state->adoption;
+
+    for (enum limit_period period = 0; adoption != NULL && period < LIMIT_PERIODS; period++) {
+        if (period_of_day(period, player_day(&m->player, adoption->at_ms)) <
+            period_of_day(period, player_day(&m->player, m->state->clock_ms))) {
+            row->past_periods |= (uint8_t)(1U << period);
+        }
+    }
+    return ALL_PERIODS & ~(unsigned)row->past_periods;
 }
 
 void money_count_use(struct money *m)
@@ -64,12 +78,15 @@ void money_count_use(struct money *m)
     int64_t spent_minor = r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor : -r->amount_minor;
 
     if (m->transaction.settle_seq != 0) {
-        use(m, COMMAND_WIN, m->reverses ? periods_of_original(m) : ALL_PERIODS, m->lost_minor);
+        use(m, COMMAND_WIN,
+            m->reverses ? periods_of_original(m) : periods_of_record(m, &m->transaction),
+            m->lost_minor);
     } else if (m->reverses) {
         use(m, m->original.record.type, periods_of_original(m), spent_minor + m->borrowed_minor);
     } else if (r->type == COMMAND_WIN_RELEASE && counts_on_release(m->state, &m->original.record)) {
-        use(m, COMMAND_WIN, ALL_PERIODS, -r->requested_minor);
+        use(m, COMMAND_WIN, periods_of_record(m, &m->original.transaction), -r->requested_minor);
+        money_put_original(m);
     } else if (!counts_on_release(m->state, r)) {
-        use(m, m->effect, ALL_PERIODS, spent_minor);
+        use(m, m->effect, periods_of_record(m, &m->transaction), spent_minor);
     }
 }

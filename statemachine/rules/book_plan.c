@@ -36,6 +36,11 @@ static bool fits(const struct money *m, const struct planned *p)
            (p->account.kind != ACCOUNT_PLAYER && m->state->level >= FEATURE_LEVEL_2);
 }
 
+static bool is_players(struct account a)
+{
+    return a.kind == ACCOUNT_PLAYER || a.kind == ACCOUNT_DEBT;
+}
+
 int money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
                enum verdict *verdict, struct fault *fault)
 {
@@ -44,6 +49,15 @@ int money_plan(struct money *m, struct account debit, struct account credit, int
 
     if (amount_minor == 0 || *verdict != VERDICT_APPLIED) {
         return 0;
+    }
+    if (money_is_counted_elsewhere(m) && m->record.player.len > 0) {
+        const struct account house = {ACCOUNT_HOUSE, slice_of("adjustment")};
+
+        if (!is_players(debit) && !is_players(credit)) {
+            return 0;
+        }
+        debit = is_players(debit) ? debit : house;
+        credit = is_players(credit) ? credit : house;
     }
     if (plan_account(m, debit, &from, fault) != 0 || plan_account(m, credit, &to, fault) != 0) {
         return -1;

@@ -89,7 +89,7 @@ static int compare(const struct money *m, const struct entry_ref *first, unsigne
     bool rebooked =
         state_precedes_opening(m->state, r->seq) && !slice_equal(c->principal, r->principal);
 
-    if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW && !rebooked &&
+    if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW && !rebooked && !r->adopted &&
         r->verdict == VERDICT_APPLIED && !state_rewound_since(m->state, r->seq)) {
         if (state_hold(m->state, first->ids, r->id, &hold, fault) != 1) {
             return -1;

@@ -9,8 +9,22 @@ static struct account house(void)
     return (struct account){ACCOUNT_HOUSE, slice_of("shortfall")};
 }
 
+/* An adopted record has no posting for it. */
+static int64_t forgiven_elsewhere(const struct record *r)
+{
+    int64_t minor = r->requested_minor - r->amount_minor;
+
+    for (uint8_t i = 0; i < r->n_postings; i++) {
+        minor -= r->postings[i].debit.kind == ACCOUNT_DEBT ? r->postings[i].amount_minor : 0;
+    }
+    return r->type == COMMAND_ROLLBACK ? minor : 0;
+}
+
 int64_t money_house_part(const struct record *r)
 {
+    if (r->adopted) {
+        return forgiven_elsewhere(r);
+    }
     for (uint8_t i = 0; i < r->n_postings; i++) {
         const struct posting *p = &r->postings[i];
 
@@ -52,7 +66,13 @@ int money_take_back(struct money *m, const struct claim_back *claim, enum verdic
 {
     struct netting *netting = m->command->netting;
     struct record *r = &m->record;
-    int64_t missing = MAX(MAX(claim->owed_minor, 0) - purse_available(&m->purse), 0);
+    const struct adoption *adoption = m->state->adoption;
+    /* What the house has forgiven on another shard stays forgiven. */
+    int64_t forgiven =
+        adoption == NULL
+            ? 0
+            : MAX(MIN(adoption->forgiven_minor - claim->house_minor, claim->owed_minor), 0);
+    int64_t missing = MAX(MAX(claim->owed_minor, 0) - forgiven - purse_available(&m->purse), 0);
     int64_t repaid = claim->repaid_minor, uncovered;
 
     if (netting != NULL && claim->seq < netting->first_seq) {
@@ -68,7 +88,7 @@ int money_take_back(struct money *m, const struct claim_back *claim, enum verdic
         *verdict = VERDICT_INSUFFICIENT_FUNDS;
         return 0;
     }
-    r->amount_minor = r->requested_minor - claim->house_minor - missing;
+    r->amount_minor = r->requested_minor - claim->house_minor - forgiven - missing;
     m->borrowed_minor = missing - uncovered;
     if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0 ||
         money_plan(m, (struct account){ACCOUNT_DEBT, r->player}, r->credit, m->borrowed_minor,

@@ -150,8 +150,27 @@ static int check_restrictions(struct money *m, enum verdict *verdict, struct fau
     return rc < 0 ? -1 : 0;
 }
 
+/* Another shard has accepted the command. Only what cancels it here still applies. */
+static enum verdict check_adopted(const struct money *m)
+{
+    if (!player_holds(&m->player, m->record.currency) && m->player.n_held == BALANCES_MAX) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    bool in_voided_round = m->has_round && m->round.voided;
+
+    if (m->state->adoption->old ? in_voided_round && m->command->round.len > 0
+                                : in_voided_round || m->bet_voided) {
+        return VERDICT_ROUND_CLOSED;
+    }
+    return VERDICT_APPLIED;
+}
+
 int rules_eligible(struct money *m, enum verdict *verdict, struct fault *fault)
 {
+    if (m->state->adoption != NULL) {
+        *verdict = m->tombstoned ? VERDICT_ROLLED_BACK : check_adopted(m);
+        return 0;
+    }
     if (m->tombstoned) {
         *verdict = VERDICT_ROLLED_BACK;
     } else if (!policy_allows(m)) {

@@ -16,6 +16,13 @@ int rules_withdraw(struct money *m, enum verdict *verdict, struct fault *fault)
                      .currency = r->currency,
                      .gateway = r->gateway};
 
+    if (m->state->adoption != NULL) {
+        h.expires_at_ms = m->state->adoption->hold_expires_ms;
+    }
+    if (h.expires_at_ms <= m->state->clock_ms) { /* it has expired before its adoption */
+        state_put_hold(m->state, m->ids, r->id, &h);
+        return 0;
+    }
     /* A new one would be paid out of a balance that may lack an earlier payout. */
     if (state_is_reopening(m->state) && !m->command->resent) {
         *verdict = VERDICT_CLUSTER_CLOSED;
@@ -83,11 +90,12 @@ static int end_hold(struct money *m, struct hold *h, struct decision *d, struct 
 {
     struct record *r = &m->record;
     enum verdict verdict = part(m, &r->requested_minor);
+    bool is_adopted = m->state->adoption != NULL;
     bool expired = h->expires_at_ms <= m->state->clock_ms;
 
     /* A hold may have expired only because its end was lost in a restore. */
     if (verdict == VERDICT_APPLIED &&
-        (h->closed_by != 0 || (expired && !state_is_reopening(m->state)))) {
+        (h->closed_by != 0 || (expired && !state_is_reopening(m->state) && !is_adopted))) {
         verdict = VERDICT_HOLD_CLOSED;
     }
     if (verdict != VERDICT_APPLIED) {
@@ -95,7 +103,7 @@ static int end_hold(struct money *m, struct hold *h, struct decision *d, struct 
         return 0;
     }
     if (r->type == COMMAND_WITHDRAW_CONFIRM) {
-        if (m->player.frozen) {
+        if (m->player.frozen && !is_adopted) {
             money_decline(m, VERDICT_PLAYER_FROZEN, d);
             return 0;
         }

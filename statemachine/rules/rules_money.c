@@ -66,13 +66,14 @@ static int named(struct money *m, enum verdict *verdict, struct fault *fault)
         return -1;
     }
     if (*verdict == VERDICT_APPLIED && c->type == COMMAND_ADJUST &&
-        m->principal.policy.deny_adjust) {
+        m->principal.policy.deny_adjust && m->state->adoption == NULL) {
         *verdict = VERDICT_ADJUST_FORBIDDEN;
     }
     if (*verdict == VERDICT_APPLIED && money_player(m, verdict, fault) != 0) {
         return -1;
     }
-    if (*verdict == VERDICT_APPLIED && c->type == COMMAND_BET && c->session.len > 0) {
+    if (*verdict == VERDICT_APPLIED && c->type == COMMAND_BET && c->session.len > 0 &&
+        m->state->adoption == NULL) {
         return named_session(m, verdict, fault);
     }
     if (*verdict == VERDICT_APPLIED && c->type == COMMAND_OPENING_BALANCE && m->purse.migrated) {

@@ -120,7 +120,8 @@ static bool has_ended(const struct money *m)
 {
     const struct transaction *bet = &m->original.transaction;
 
-    if (m->principal.policy.settlement != SETTLEMENT_ONCE) {
+    if (m->principal.policy.settlement != SETTLEMENT_ONCE ||
+        (m->state->adoption != NULL && m->state->adoption->verdict == VERDICT_APPLIED)) {
         return false;
     }
     if (bet->rolled_by != 0) {
@@ -184,7 +185,8 @@ static int awaits_original(const struct money *m, struct fault *fault)
     struct rejection_name name = {m->ids, .id = m->command->original};
     uint64_t number;
 
-    if (!state_is_reopening(m->state) || m->original.transaction.rolled_by != 0) {
+    if (!state_is_reopening(m->state) || m->original.transaction.rolled_by != 0 ||
+        m->state->adoption != NULL) {
         return 0;
     }
     int rc = m->state->has_waiver ? state_find_rejection(m->state, &name, &number, fault) : 1;

@@ -137,6 +137,13 @@ static int list_wins_of_bets(const struct state *s, const struct command *c,
     return rc < 0 ? -1 : 0;
 }
 
+/* An adopted round void of level 2 leaves what it left on its own shard. Staff may have corrected
+ * that. */
+static bool is_old_void(const struct state *s)
+{
+    return s->adoption != NULL && s->adoption->old;
+}
+
 static int list_round(const struct state *s, const struct command *c, struct round_records *list,
                       enum verdict *verdict, struct fault *fault)
 {
@@ -161,14 +168,14 @@ static int list_round(const struct state *s, const struct command *c, struct rou
     while ((rc = scan_next(&scan, &key, &value, fault)) == 1 && n_read++ < ROUND_RECORDS_MAX &&
            (rc = state_record(s, index_position(key), &r, fault)) == 0) {
         if (slice_equal(r.principal, c->provider) && slice_equal(r.player, c->player) &&
-            slice_equal(r.round, c->round)) {
+            slice_equal(r.round, c->round) && !(r.adopted && is_old_void(s))) {
             list->seqs[list->n++] = r.seq;
         }
     }
     scan_close(&scan);
     if (rc == 1) {
         *verdict = VERDICT_ROUND_TOO_LARGE;
-    } else if (rc == 0 && s->level >= FEATURE_LEVEL_3) {
+    } else if (rc == 0 && s->level >= FEATURE_LEVEL_3 && !is_old_void(s)) {
         return list_wins_of_bets(s, c, list, verdict, fault);
     }
     return rc < 0 ? -1 : 0;

@@ -85,8 +85,11 @@ static void hold_for_review(struct money *m, bool in_doubt)
     int64_t added_minor = r->amount_minor - m->transaction.prepaid_minor;
 
     r->held = added_minor > 0 &&
-              (in_doubt || m->command->needs_review ||
-               rules_exceeds_max_win(&m->principal.policy, r->currency, r->amount_minor));
+              (in_doubt || (m->state->adoption != NULL
+                                ? m->state->adoption->held
+                                : m->command->needs_review ||
+                                      rules_exceeds_max_win(&m->principal.policy, r->currency,
+                                                            r->amount_minor)));
     m->purse.review_minor += r->held ? added_minor : 0;
     m->lost_minor = r->held ? 0 : -added_minor;
 }
@@ -94,12 +97,13 @@ static void hold_for_review(struct money *m, bool in_doubt)
 int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     struct record *r = &m->record;
+    const struct adoption *adoption = m->state->adoption;
     bool only_one = m->command->settles_round && m->has_round && win_settles(r);
     int settled = only_one ? round_is_settled(m, fault) : 0;
 
     *verdict = settled == 1 ? VERDICT_ALREADY_SETTLED : check_settlement(m);
     /* The bet's rollback, or a win that replaced this one, may have overtaken it. */
-    if (m->state->has_waiver && (m->has_bet || r->bet.len == 0)) {
+    if (m->state->has_waiver && (m->has_bet || r->bet.len == 0 || adoption != NULL)) {
         m->waived = *verdict;
         *verdict = VERDICT_APPLIED;
     }

@@ -52,7 +52,7 @@
  *                voided
  * From level 3 on, where they are not zero:
  *   balance      after a player's debt and review, u64 counted_from for each period
- *   player       bit 64: early wins
+ *   player       bit 64: early wins; bit 128: suspended
  *   key          after `sealed`, which may then be empty, its rights (types/staff/rights.h)
  *
  * A change of this needs a new STATE_FORMAT.
@@ -158,6 +158,7 @@ struct player {
     bool has_limits; /* there is something in TABLE_LIMIT, so that most players need no look-up */
     bool has_password;
     bool has_early_wins; /* a win has named a bet that had not arrived (settlement.h) */
+    bool suspended;      /* by a merge: its money commands get VERDICT_MERGING */
     bool frozen;
     bool closed;             /* overrides `status`, which applies again after a reopening */
     uint32_t session_epoch;  /* sessions of earlier epochs have ended (profile.h) */
@@ -280,6 +281,8 @@ struct transaction {
     /* Level 3, of a win that followed a settle, and of the reversal of either (provisional.h). */
     uint64_t settle_seq;
     int64_t prepaid_minor; /* the part of a win that the settle had already made available */
+    /* Level 3, of an adopted one: bit `1 << period` for each limit period that began after it. */
+    uint8_t past_periods;
 };
 
 /* The newest action. */
@@ -307,6 +310,19 @@ struct approved_by {
     struct slice approver, approval;
 };
 
+/* What another shard has decided about the command that a merge is booking. Nothing but a tombstone
+ * or a voided round stops that command, and it may overdraw. */
+struct adoption {
+    enum verdict verdict;
+    bool counted; /* that shard's books have its effect, so the records here are `adopted` */
+    bool held;
+    bool old; /* decided below level 3, where a win did not belong to the round of its bet */
+    uint64_t at_ms;
+    uint64_t hold_expires_ms;
+    int64_t forgiven_minor; /* by house:shortfall */
+    struct slice deposit;   /* the id of an assignment, or empty */
+};
+
 struct state {
     struct layers layers;
 
@@ -318,9 +334,10 @@ struct state {
     unsigned level;       /* the feature level: selects rules and formats */
     uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
 
-    struct reopening reopening; /* the phase after a restore; see state_reopening.h */
-    bool has_waiver;            /* of the command that is being decided; see resend.h */
-    struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
+    struct reopening reopening;      /* the phase after a restore; see state_reopening.h */
+    bool has_waiver;                 /* of the command that is being decided; see resend.h */
+    const struct adoption *adoption; /* likewise, or NULL */
+    struct slice actor;              /* for its records, or empty; see rules/staff/person.h */
 
     /* While an approved operation is decided: what its records say of that. Else NULL. */
     const struct approved_by *approved;

@@ -11,6 +11,7 @@ enum {
     PLAYER_IS_CLOSED = 16,
     PLAYER_EXTENDED = 32,
     PLAYER_EARLY_WINS = 64,
+    PLAYER_SUSPENDED = 128,
 };
 
 int player_decode(struct slice value, struct player *p, struct fault *fault)
@@ -42,6 +43,7 @@ int player_decode(struct slice value, struct player *p, struct fault *fault)
     p->has_limits = (bits & PLAYER_LIMITS) != 0;
     p->has_password = (bits & PLAYER_PASSWORD) != 0;
     p->has_early_wins = (bits & PLAYER_EARLY_WINS) != 0;
+    p->suspended = (bits & PLAYER_SUSPENDED) != 0;
     p->blocked = (bits & PLAYER_BLOCK) != 0;
     p->blocked_until_ms = p->blocked ? cursor_u64(&in) : 0;
     p->frozen = (bits & PLAYER_IS_FROZEN) != 0;
@@ -102,6 +104,7 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
         (uint8_t)((p->has_limits ? PLAYER_LIMITS : 0) | (p->has_password ? PLAYER_PASSWORD : 0) |
                   (p->blocked ? PLAYER_BLOCK : 0) | (p->frozen ? PLAYER_IS_FROZEN : 0) |
                   (p->closed ? PLAYER_IS_CLOSED : 0) | (p->has_early_wins ? PLAYER_EARLY_WINS : 0) |
+                  (p->suspended ? PLAYER_SUSPENDED : 0) |
                   (p->session_epoch != 0 || p->time_zone.len > 0 ? PLAYER_EXTENDED : 0));
     uint8_t i;
 

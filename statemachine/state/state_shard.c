@@ -111,6 +111,39 @@ int state_is_stray(const struct state *s, struct slice player, struct fault *fau
     return state_shard(s, &shard, fault) < 0 ? -1 : !slice_is(shard.name, SHARD_HOME_NAME);
 }
 
+static struct slice stray_key(struct slice player, char out[static STORE_KEY_MAX])
+{
+    out[0] = 'x';
+    memcpy(out + 1, player.base, player.len);
+    return (struct slice){out, 1 + player.len};
+}
+
+int state_sealed_stray(const struct state *s, struct slice player, struct stray *stray,
+                       struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_SHARD, stray_key(player, key), &value, fault);
+
+    if (rc == 1) {
+        struct cursor in = cursor_over(value);
+
+        stray->last_seq = cursor_u64(&in);
+        stray->retired = cursor_u8(&in) != 0;
+    }
+    return rc;
+}
+
+void state_put_sealed_stray(struct state *s, struct slice player, struct stray stray)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, stray.last_seq);
+    bytes_append_u8(&s->value, stray.retired);
+    state_put(s, TABLE_SHARD, stray_key(player, key));
+}
+
 void state_put_placement(struct state *s, struct placement placement)
 {
     const char shard = (char)placement.shard;

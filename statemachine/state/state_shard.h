@@ -6,6 +6,7 @@
  *                    "version"                 u64: the length of the catalogue log
  *                    'c', u64 big-endian       a catalogue entry
  *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
+ *                    'x', player               u64 last_seq, u8 retired: a struct stray
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
  *                    an encoded claim          likewise; no player id begins with such a byte
  *                    a duplicate_mark          likewise, on any shard
@@ -31,6 +32,16 @@ int state_is_empty(const struct state *s, struct fault *fault);
 int state_locate(const struct state *s, struct slice player, unsigned *shard, struct fault *fault);
 /* 1 if a repair has marked this copy of the player as a stray. */
 int state_is_stray(const struct state *s, struct slice player, struct fault *fault);
+
+/* A copy of a player that a merge has sealed. */
+struct stray {
+    uint64_t last_seq; /* of its history, which ends before the retirement */
+    bool retired;
+};
+
+int state_sealed_stray(const struct state *s, struct slice player, struct stray *stray,
+                       struct fault *fault);
+void state_put_sealed_stray(struct state *s, struct slice player, struct stray stray);
 void state_put_placement(struct state *s, struct placement placement);
 
 /* What the shard map says about this cluster. All zero without shards. */

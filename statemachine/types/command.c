@@ -303,6 +303,7 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
     case COMMAND_PLACE:
     case COMMAND_CLAIM:
     case COMMAND_HANDOVER:
+    case COMMAND_MERGE:
     case COMMAND_ROSTER:
         return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
     case COMMAND_RESTORE:

@@ -100,6 +100,7 @@ enum command_type {
     COMMAND_HANDOVER = 61,  /* see types/shard/handover.h */
     COMMAND_ROSTER = 62,    /* see types/shard/roster.h */
     COMMAND_REENCRYPT = 63, /* see types/dialect/secret.h */
+    COMMAND_MERGE = 64,     /* see types/shard/merge.h */
     COMMAND_SSO_LINK = 70,  /* level 3, these three: see rules/staff/rules_sign_on.h */
     COMMAND_SIGN_ON = 71,
     COMMAND_SIGN_OUT = 72,

@@ -346,6 +346,11 @@ static const struct command_spec specs[] = {
                           .level = 3,
                           .needs = ALL | BIT(KEY_PAYLOAD),
                           .may_have = BIT(KEY_PRINCIPAL) | BIT(KEY_ID)},
+    [COMMAND_MERGE] = {.name = "merge",
+                       .charge = CHARGE_NOTHING, /* the caller chooses no amount */
+                       .level = 3,
+                       .needs = ALL | BIT(KEY_PLAYER) | BIT(KEY_PAYLOAD),
+                       .may_have = BIT(KEY_PRINCIPAL) | BIT(KEY_KEY) | BIT(KEY_REASON)},
     [COMMAND_ROSTER] = {.name = "roster", .level = 3, .needs = ALL | BIT(KEY_PAYLOAD)},
     [COMMAND_REENCRYPT] = {.name = "secret_reencrypt",
                            .level = 3,

@@ -18,6 +18,7 @@ enum record_tag {
     TAG_KEY = 6,
     TAG_REASON = 7,
     TAG_METADATA = 8,
+    TAG_ADOPTED = 9, /* empty */
     TAG_APPROVER = 14,
     TAG_APPROVAL = 15,
     TAG_CATEGORY = 16,
@@ -116,7 +117,7 @@ static uint8_t version_of(const struct record *r)
 {
     bool tagged = r->type > COMMAND_ROUND_CLOSE || r->verdict > VERDICT_SELF_EXCLUDED ||
                   r->n_postings > UNTAGGED_POSTINGS_MAX || r->debt_minor != 0 || r->held ||
-                  r->reinstates ||
+                  r->reinstates || r->adopted ||
                   (r->actor.len | r->key.len | r->reason.len | r->metadata.len | r->category.len |
                    r->approval.len) != 0;
 
@@ -179,6 +180,7 @@ static uint8_t *put_tagged(uint8_t *at, const struct record *r)
     at = put_tagged_text(at, TAG_KEY, r->key);
     at = put_tagged_text(at, TAG_REASON, r->reason);
     at = put_tagged_text(at, TAG_METADATA, r->metadata);
+    at = r->adopted ? put_tag(at, TAG_ADOPTED, 0) : at;
     at = put_tagged_text(at, TAG_APPROVER, r->approver);
     at = put_tagged_text(at, TAG_APPROVAL, r->approval);
     return put_tagged_text(at, TAG_CATEGORY, r->category);
@@ -321,6 +323,9 @@ static void take_field(struct cursor *value, enum record_tag tag, struct record 
         break;
     case TAG_REINSTATES:
         r->reinstates = true;
+        break;
+    case TAG_ADOPTED:
+        r->adopted = true;
         break;
     case TAG_ACTOR:
         r->actor = take_rest(value);

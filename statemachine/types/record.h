@@ -99,6 +99,9 @@ struct record {
     int64_t debt_minor; /* what the player owes right after */
     bool held;          /* a win above max_win: credited, but not available until released */
     bool reinstates;    /* a rollback of a bet's rollback: it takes the stake again */
+    /* A merge took it from another shard, whose books have its effect on providers and gateways.
+     * Its postings here have house:adjustment in their place. */
+    bool adopted;
     struct slice actor; /* the principal that acted on `principal`'s transaction, if another */
     struct slice key;   /* id of the key that asked */
     struct slice reason;
@@ -132,11 +135,13 @@ static inline struct slice record_provider(const struct record *r)
  * it again. Such a posting runs against its record, and is not part of the record's amount. */
 static inline bool posting_is_provisional(const struct record *r, const struct posting *p)
 {
+    enum account_kind provider = r->adopted ? ACCOUNT_HOUSE : ACCOUNT_PROVIDER;
+
     if (r->type == COMMAND_WIN) {
-        return p->debit.kind == ACCOUNT_PLAYER && p->credit.kind == ACCOUNT_PROVIDER;
+        return p->debit.kind == ACCOUNT_PLAYER && p->credit.kind == provider;
     }
     return r->type == COMMAND_ROLLBACK && r->debit.kind == ACCOUNT_PLAYER &&
-           p->debit.kind == ACCOUNT_PROVIDER && p->credit.kind == ACCOUNT_PLAYER;
+           p->debit.kind == provider && p->credit.kind == ACCOUNT_PLAYER;
 }
 
 /* The amount of that posting, or 0. */

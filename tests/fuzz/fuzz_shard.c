@@ -113,6 +113,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     shard_command_valid(&(struct command){COMMAND_CATALOGUE, .payload = input});
     shard_command_valid(&(struct command){COMMAND_PLACE, .payload = input});
     shard_command_valid(&(struct command){COMMAND_CLAIM, .payload = input});
+    shard_command_valid(
+        &(struct command){COMMAND_MERGE, .player = slice_of("a"), .payload = input});
     in = cursor_of(data, size);
     claim_status_take(&in);
     if (shard_command_valid(&(struct command){COMMAND_HANDOVER, .payload = input}) &&

@@ -8,6 +8,7 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/rules_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 /* ---- Payments ---- */
@@ -420,7 +421,12 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
         return -1;
     }
     e.is_unallocated = rc == 1;
-    if (e.is_unallocated && c->payload.base[0] != PAYMENT_RECEIVED) {
+    if (e.is_unallocated && e.payment.player.len > 0) {
+        rc = rules_check_suspension(s, e.payment.player, &d->verdict, fault);
+        if (rc != 0 || d->verdict == VERDICT_MERGING) {
+            return rc;
+        }
+    } else if (e.is_unallocated && c->payload.base[0] != PAYMENT_RECEIVED) {
         rc = state_handover(s, c->principal, e.payment.id, &(struct handover){0}, fault);
         if (rc != HANDOVER_NONE && rc != HANDOVER_RECEIVED) {
             return event_conclude(&e, rc, VERDICT_HANDED_OVER);

@@ -101,4 +101,11 @@ int unallocated_refund(struct event *e);
  * that share to the same player. A rejected deposit leaves the payment open for staff. */
 int unallocated_pass_on(const struct event *e, int64_t before_minor);
 
+/* Appends the entries of e->payment, as a handover has them. Returns 1, or 0 if a later command has
+ * to continue indexing those of level 2, or -1. */
+int handover_list_entries(struct event *e, struct bytes *out);
+/* Gives e->payment, which is unassigned, to the player. If it has left this shard, it returns as
+ * it was then. */
+int handover_recall(struct event *e, struct slice player);
+
 #endif

@@ -55,22 +55,36 @@ static int append_entry(struct event *e, struct slice id, struct bytes *out)
     return 0;
 }
 
+static int append_entries(struct event *e, struct bytes *out)
+{
+    struct cursor ids;
+    int rc = state_entry_ids(e->state, e->payment.gateway, e->payment.id, &ids, e->fault);
+
+    while (rc == 0 && ids.left > 0) {
+        rc = append_entry(e, text_take(&ids), out);
+    }
+    return rc;
+}
+
+int handover_list_entries(struct event *e, struct bytes *out)
+{
+    int rc = index_back_to(e->state, e->payment.seq, e->fault);
+
+    return rc < 1 ? rc : append_entries(e, out) != 0 ? -1 : 1;
+}
+
 /* Completes the handover with the payment's capture and entries, stores it and returns it. */
 static int freeze(struct event *e, struct handover *head)
 {
     struct bytes *out = &e->state->spare;
-    struct cursor ids;
 
-    if (state_entry_ids(e->state, e->payment.gateway, e->payment.id, &ids, e->fault) != 0 ||
-        state_capture(e->state, e->payment.gateway, e->payment.id, &head->capture, e->fault) < 0) {
+    if (state_capture(e->state, e->payment.gateway, e->payment.id, &head->capture, e->fault) < 0) {
         return -1;
     }
     bytes_clear(out);
     handover_append(out, head);
-    while (ids.left > 0) {
-        if (append_entry(e, text_take(&ids), out) != 0) {
-            return -1;
-        }
+    if (append_entries(e, out) != 0) {
+        return -1;
     }
     struct cursor in = cursor_of(out->base, out->len);
     struct handover whole = handover_take(&in);
@@ -143,6 +157,34 @@ static int carry_history(struct event *e, const struct handover *h)
         }
     }
     return 0;
+}
+
+int handover_recall(struct event *e, struct slice player)
+{
+    const struct command *c = e->command;
+    const struct command as_handover = {COMMAND_HANDOVER, .origin = c->origin};
+    struct bytes copy = {0}; /* it must outlive the writes */
+    struct handover h;
+    int rc = state_handover(e->state, c->principal, c->id, &h, e->fault);
+
+    if (rc == HANDOVER_RESERVED) {
+        return event_conclude(e, 0, VERDICT_HANDED_OVER);
+    }
+    if (rc == HANDOVER_SENT) {
+        handover_append(&copy, &h);
+        struct cursor in = cursor_of(copy.base, copy.len);
+
+        h = handover_take(&in);
+        e->command = &as_handover;
+        rc = transfer(e, &h, h.payment.remaining_minor) != 0 ? -1 : carry_history(e, &h);
+        e->command = c;
+    }
+    if (rc >= 0 && !event_rejected(e)) {
+        e->payment.player = player;
+        state_put_unallocated(e->state, &e->payment);
+    }
+    bytes_release(&copy);
+    return rc < 0 ? -1 : 0;
 }
 
 /* Reads what this shard has of the payment, or rejects the handover. The catalogue may lag. */

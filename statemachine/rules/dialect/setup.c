@@ -1,5 +1,6 @@
 /* Dialect settings and grants of free spins. */
 #include "statemachine/rules/dialect/rules_dialect.h"
+#include "statemachine/rules/shard/rules_shard.h"
 
 int rules_dialect_change(struct state *s, const struct command *c, const struct policy *policy,
                          enum verdict *verdict, struct fault *fault)
@@ -64,8 +65,12 @@ int rules_grant(struct state *s, const struct command *c, struct decision *d, st
     struct grant grant;
     int rc = state_grant(s, c->principal, c->id, &grant, fault);
 
-    if (rc < 0) {
+    if (rc < 0 ||
+        rules_check_suspension(s, rc == 1 ? grant.player : c->player, &d->verdict, fault) != 0) {
         return -1;
+    }
+    if (d->verdict == VERDICT_MERGING) {
+        return 0;
     }
     if (rc == 0 && !c->disabled) {
         return create_grant(s, c, d, fault);

@@ -94,6 +94,12 @@ int unallocated_assign(struct event *e)
         return event_conclude(e, 0,
                               payment->player.len > 0 ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
     }
+    const struct adoption *adoption = e->state->adoption;
+
+    if (adoption != NULL && adoption->deposit.len > 0 &&
+        event_id_taken(e, adoption->deposit) == 0) {
+        deposit->id = adoption->deposit;
+    }
     rc = event_id_taken(e, deposit->id);
     if (rc != 0) {
         return event_conclude(e, rc, VERDICT_IDEMPOTENCY_CONFLICT);

@@ -17,13 +17,19 @@ struct slice id_copy(struct slice id, char out[static ID_MAX])
     return (struct slice){out, id.len};
 }
 
-struct slice id_for_next_record(const struct state *s, struct slice id, const char *word,
-                                char out[static ID_MAX + 1])
+struct slice id_for_record(uint64_t seq, struct slice id, const char *word,
+                           char out[static ID_MAX + 1])
 {
     char suffix[SHORT_ID_MAX];
 
-    snprintf(suffix, sizeof suffix, "%s:%" PRIu64, word, s->seq + 1);
+    snprintf(suffix, sizeof suffix, "%s:%" PRIu64, word, seq);
     return foreign_id_derive(id, slice_of(suffix), out);
+}
+
+struct slice id_for_next_record(const struct state *s, struct slice id, const char *word,
+                                char out[static ID_MAX + 1])
+{
+    return id_for_record(s->seq + 1, id, word, out);
 }
 
 int wallet_session(const struct state *s, struct slice provider, struct slice player,

@@ -8,7 +8,9 @@
 /* Copies an id out of the state, so that it survives later puts and the end of a draft. */
 struct slice id_copy(struct slice id, char out[static ID_MAX]);
 
-/* The id "ID:WORD:SEQ" for the next record, where SEQ is its seq. */
+/* The id "ID:WORD:SEQ" of record `seq`, or of the next record. */
+struct slice id_for_record(uint64_t seq, struct slice id, const char *word,
+                           char out[static ID_MAX + 1]);
 struct slice id_for_next_record(const struct state *s, struct slice id, const char *word,
                                 char out[static ID_MAX + 1]);
 

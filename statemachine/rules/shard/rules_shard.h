@@ -18,6 +18,12 @@ rule_fn rules_catalogue;
 rule_fn rules_place;
 /* Likewise for the ids of payments and grants. */
 rule_fn rules_claim;
+/* See types/shard/merge.h. */
+rule_fn rules_merge;
+
+/* Sets *verdict to VERDICT_MERGING if a merge has suspended the player, which may be empty. */
+int rules_check_suspension(const struct state *s, struct slice player, enum verdict *verdict,
+                           struct fault *fault);
 
 /* Runs the rule of a payment or grant, unless it would take an id that may be another shard's. */
 int rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
@@ -45,9 +51,17 @@ static inline int rules_on_shard(rule_fn *rule, struct state *s, const struct co
                  ? rules_check_claim(rule, s, c, d, fault)
                  : rule(s, c, d, fault);
 
-    return rc == 0 && d->verdict != VERDICT_APPLIED && verdict_status(d->verdict) == 404
+    if (rc != 0 || d->verdict == VERDICT_APPLIED || d->has_record) {
+        return rc;
+    }
+    /* Another copy of the player may have what the command refers to. */
+    if (c->type < COMMAND_CURRENCY_CREATE && !d->repeats &&
+        rules_check_suspension(s, c->player, &d->verdict, fault) != 0) {
+        return -1;
+    }
+    return verdict_status(d->verdict) == 404
                ? rules_check_placement(s, c->player, &d->verdict, fault)
-               : rc;
+               : 0;
 }
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
+#include "statemachine/types/shard/merge.h"
 #include "statemachine/types/shard/roster.h"
 #include "statemachine/types/texts.h"
 
@@ -154,6 +155,9 @@ bool shard_command_valid(const struct command *c)
     }
     if (c->type == COMMAND_HANDOVER) {
         return handover_command_valid(c);
+    }
+    if (c->type == COMMAND_MERGE) {
+        return merge_command_valid(c);
     }
     if (c->type == COMMAND_ROSTER) {
         return roster_decode(c->payload, &(struct roster){0}) == 0;

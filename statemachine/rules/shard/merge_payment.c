@@ -1,0 +1,246 @@
+/* Adopts the records of a payment that the house has held on either copy.
+ *
+ * One copy's house may have borne a refund that the other copy's player has paid, so the records of
+ * the two do not correspond. The gateway's events do. They are decided again at the owner, where
+ * each counts once, and what is left of the payment is assigned. */
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+#define REVERSE_SUFFIX ":reverse"
+
+static struct command event_of(const struct adoptee *a, struct slice id)
+{
+    const struct record *r = a->record;
+
+    return (struct command){COMMAND_PAYMENT,         a->step.origin, r->gateway,         id,
+                            .currency = r->currency, .key = r->key,  .reason = r->reason};
+}
+
+/* Does nothing after a rejection. */
+static int send_event(struct adoptee *a, enum payment_event kind, struct slice id, int64_t minor)
+{
+    const char payload = (char)kind;
+    struct command c = event_of(a, id);
+
+    if (!verdict_is_success(a->decision.verdict)) {
+        return 0;
+    }
+    c.payload = (struct slice){&payload, 1};
+    c.amount = (struct decimal){minor, a->record->scale};
+    if (kind == PAYMENT_STAFF_ASSIGN) {
+        c.player = a->record->player;
+    } else if (kind != PAYMENT_RECEIVED) {
+        c.original = a->context->payment;
+    }
+    a->decision = (struct decision){.verdict = VERDICT_APPLIED};
+    return rules_gateway_event(a->state, &c, &a->decision, a->fault);
+}
+
+/* Sends the events that a house entry stands for. Those of staff and of handovers have none. */
+static int send_entry(struct adoptee *a, struct handover_entry entry)
+{
+    struct slice refund = metadata_get(entry.metadata, command_type_name(COMMAND_REFUND));
+    struct slice chargeback = metadata_get(entry.metadata, command_type_name(COMMAND_CHARGEBACK));
+    struct slice amount = refund.len > 0 ? refund : chargeback;
+    struct slice stem = {entry.id.base, entry.id.len - strlen(REVERSE_SUFFIX)};
+    int64_t minor;
+    bool exact;
+
+    if (!play_amount_valid(amount) ||
+        play_amount_to_minor(amount, a->record->scale, &minor, &exact) != 0) {
+        bool reverses = entry.id.len > strlen(REVERSE_SUFFIX) &&
+                        memcmp(stem.base + stem.len, REVERSE_SUFFIX, strlen(REVERSE_SUFFIX)) == 0;
+
+        return reverses ? send_event(a, PAYMENT_REINSTATED, stem, 0) : 0;
+    }
+    if (send_event(a, refund.len > 0 ? PAYMENT_REFUNDED : PAYMENT_DISPUTED, entry.id, minor) != 0) {
+        return -1;
+    }
+    if (entry.returned_minor >= minor) {
+        return send_event(a, PAYMENT_REINSTATED, entry.id, 0);
+    }
+    return entry.returned_minor == 0
+               ? 0
+               : send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, minor - entry.returned_minor);
+}
+
+/* Makes the owner's payment the player's, or rejects it. e->payment is valid if is_unallocated. */
+static int claim_payment(struct adoptee *a, struct event *e)
+{
+    const struct record *r = a->record;
+    int64_t amount_minor =
+        a->context->payment_minor > 0 ? a->context->payment_minor : r->requested_minor;
+    struct entry_ref deposit;
+    int rc = e->is_unallocated ? 0 : event_find(e, e->command->id, &deposit);
+
+    if (rc == 1 && verdict_is_success(deposit.record.verdict)) {
+        bool same = deposit.record.type == COMMAND_DEPOSIT &&
+                    slice_equal(deposit.record.player, r->player) &&
+                    slice_equal(deposit.record.currency, r->currency) &&
+                    deposit.record.requested_minor == amount_minor;
+
+        return event_conclude(e, 0, same ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+    }
+    if (rc < 0 || (!e->is_unallocated &&
+                   send_event(a, PAYMENT_RECEIVED, e->command->id, amount_minor) != 0)) {
+        return -1;
+    }
+    rc = state_unallocated(a->state, r->gateway, e->command->id, &e->payment, a->fault);
+    e->is_unallocated = rc == 1;
+    if (rc < 1 || e->payment.amount_minor != amount_minor ||
+        !slice_equal(e->payment.currency, r->currency) ||
+        (e->payment.player.len > 0 ? !slice_equal(e->payment.player, r->player)
+                                   : e->payment.unconfirmed_minor > 0)) {
+        return event_conclude(e, rc, VERDICT_PAYMENT_RESOLVED);
+    }
+    return e->payment.player.len > 0 ? 0 : handover_recall(e, r->player);
+}
+
+static int adopt_deposit(struct adoptee *a, struct event *e)
+{
+    const struct merge_record *context = a->context;
+
+    if (context->payment_minor > 0) {
+        a->adoption.deposit = a->record->id;
+    }
+    int rc = claim_payment(a, e);
+
+    for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
+         rc == 0 && in.left > 0;) {
+        rc = send_entry(a, handover_entry_take(&in));
+    }
+    return rc != 0 || !e->is_unallocated ? rc
+                                         : send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
+}
+
+/* A refund or chargeback names a deposit, which may have another id here. 1, 0 or -1. */
+static int adopt_take_back(struct adoptee *a, struct event *e)
+{
+    const struct record *r = a->record;
+    const struct payment_name name = {r->principal, r->original, r->gateway, r->player,
+                                      .any_reporter = true};
+    struct entry_ref found;
+    int rc = e->is_unallocated ? event_find(e, r->id, &found) : 0;
+
+    if (rc != 0) { /* the house may have borne it */
+        return rc < 0 ? -1 : found.record.type == COMMAND_UNALLOCATED;
+    }
+    if (e->is_unallocated && slice_equal(r->principal, r->gateway) && r->metadata.len == 0) {
+        enum payment_event kind = r->type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED;
+
+        return send_event(a, kind, r->id, r->requested_minor) != 0 ? -1 : 1;
+    }
+    rc = state_payment(a->state, &name, &found, a->fault);
+    if (rc == 0 || (rc == 1 && found.record.type != COMMAND_DEPOSIT)) {
+        a->step.original =
+            e->is_unallocated ? id_copy(e->payment.deposit, a->deposit) : a->context->payment;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+/* A partial reversal has an id of its shard's making, but its event says what stays lost. */
+static int adopt_reversal(struct adoptee *a, struct event *e)
+{
+    const struct record *r = a->record;
+    struct entry_ref taken;
+    int64_t lost_minor = a->context->lost_minor;
+    int rc = e->is_unallocated ? event_find(e, r->original, &taken) : 0;
+
+    if (rc < 0 || (lost_minor == 0 && e->is_unallocated == (rc == 1) &&
+                   (rc == 0 || taken.record.type != COMMAND_UNALLOCATED))) {
+        return rc < 0 ? -1 : 0;
+    }
+    return send_event(a, lost_minor > 0 ? PAYMENT_PARTLY_REINSTATED : PAYMENT_REINSTATED,
+                      r->original, lost_minor) != 0
+               ? -1
+               : 1;
+}
+
+/* Whether the record's id is one of its gateway's. 1, 0 or -1. */
+static int has_gateways_id(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct principal gateway;
+    int rc = state_principal(a->state, r->gateway, &gateway, a->fault);
+
+    return rc < 1 ? rc : gateway.policy.shared_ids || slice_equal(r->principal, r->gateway);
+}
+
+/* A reversal that preceded its refund or chargeback names no payment. The owner's house may have
+ * borne that refund. */
+static int adopt_tombstone(struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const struct payment_name name = {r->gateway, r->original, .gateway = r->gateway};
+    struct merge_record context = *a->context;
+    const struct merge_record *given = a->context;
+    struct carried_entry carried;
+    struct entry_ref taken;
+    int rc = state_carried(a->state, r->gateway, r->original, &carried, a->fault);
+
+    if (rc == 0 && (rc = state_payment(a->state, &name, &taken, a->fault)) == 1) {
+        rc = taken.record.type == COMMAND_UNALLOCATED;
+        carried.payment = taken.record.original;
+    }
+    if (rc < 1) {
+        return rc;
+    }
+    context.payment = id_copy(carried.payment, a->deposit);
+    a->context = &context;
+    rc = send_event(a, PAYMENT_REINSTATED, r->original, 0);
+    a->context = given;
+    return rc != 0 ? -1 : 1;
+}
+
+int merge_adopt_payment(struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const struct command c = event_of(a, a->context->payment);
+    struct event e = {a->state, &c, &a->decision, a->fault, .is_unallocated = false};
+
+    if (r->type == COMMAND_REVERSAL && r->verdict == VERDICT_TOMBSTONE) {
+        return adopt_tombstone(a);
+    }
+    if (c.id.len == 0) {
+        return 0;
+    }
+    int rc = r->type == COMMAND_DEPOSIT ? has_gateways_id(a) : 1;
+
+    if (rc < 1 || (rc = state_unallocated(a->state, r->gateway, c.id, &e.payment, a->fault)) < 0) {
+        return rc;
+    }
+    e.is_unallocated = rc == 1;
+    if (r->type == COMMAND_DEPOSIT) {
+        return !e.is_unallocated && a->context->payment_minor == 0 ? 0
+               : adopt_deposit(a, &e) != 0                         ? -1
+                                                                   : 1;
+    }
+    e.is_unallocated = e.is_unallocated && slice_equal(e.payment.player, r->player);
+    return r->type == COMMAND_REVERSAL ? adopt_reversal(a, &e) : adopt_take_back(a, &e);
+}
+
+int merge_adopt_payment_notes(struct adoptee *a)
+{
+    const struct merge_record *context = a->context;
+    struct slice gateway = a->record->gateway, own;
+    struct capture capture;
+
+    for (unsigned part = 0; part < MERGE_DISPUTE_PARTS && context->payment.len > 0; part++) {
+        char id[ID_MAX + 1];
+
+        if ((context->outcomes >> part & 1) != 0) {
+            state_put_outcome(a->state, gateway, merge_dispute_part(a->record->id, part, id));
+        }
+    }
+    if (context->capture.len == 0 || context->payment.len == 0) {
+        return 0;
+    }
+    int rc = state_capture(a->state, gateway, context->payment, &own, a->fault);
+
+    if (rc == 0 && capture_decode(context->capture, &capture)) {
+        state_put_capture(a->state, gateway, context->payment, &capture);
+    }
+    return rc < 0 ? -1 : 0;
+}

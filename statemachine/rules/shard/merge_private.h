@@ -1,0 +1,34 @@
+/* The steps of COMMAND_MERGE. Return values and threads are as in rules.h. */
+#ifndef FLORIN_RULES_MERGE_PRIVATE_H
+#define FLORIN_RULES_MERGE_PRIVATE_H
+
+#include "statemachine/rules/shard/rules_shard.h"
+#include "statemachine/types/shard/merge.h"
+
+/* Appends the next position and a page of the player's items. The history ends at `last_seq`. */
+int merge_export(struct state *s, struct slice player, uint64_t last_seq, struct merge_position at,
+                 struct bytes *out, struct fault *fault);
+
+/* A record of the stray while the owner adopts it. */
+struct adoptee {
+    struct state *state;
+    const struct record *record;
+    const struct merge_record *context;
+    struct adoption adoption;
+    struct command step;  /* the command that made the record */
+    char deposit[ID_MAX]; /* storage for an id that differs at the owner */
+    struct decision decision;
+    struct fault *fault;
+};
+
+/* Adopts a page of items, and appends their results. */
+int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,
+                struct fault *fault);
+
+/* Adopts an applied record of a payment that the house has held on either copy, or a partial
+ * reversal. Returns 1 with the decision made, or 0 if a->step is to be booked as usual. */
+int merge_adopt_payment(struct adoptee *a);
+/* Stores the capture and the outcomes that come with a payment's record. */
+int merge_adopt_payment_notes(struct adoptee *a);
+
+#endif

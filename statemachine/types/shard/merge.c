@@ -1,0 +1,176 @@
+#include "statemachine/types/shard/merge.h"
+
+#include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/texts.h"
+
+enum { INHERITED = 1, CLOSES_ROUND = 2, UNSETTLED = 4, HAS_LIMIT = 8, OLD = 16 };
+
+struct slice merge_dispute_part(struct slice id, unsigned part, char out[static ID_MAX + 1])
+{
+    return part == 0 ? id : foreign_id_derive(id, slice_of(part == 1 ? "rest" : "lost"), out);
+}
+
+static void blob_append(struct bytes *out, struct slice blob)
+{
+    bytes_append_u32(out, (uint32_t)blob.len);
+    bytes_append(out, blob.base, blob.len);
+}
+
+static struct slice blob_take(struct cursor *in)
+{
+    size_t len = cursor_u32(in);
+    const char *at = (const char *)cursor_take(in, len);
+
+    return at == NULL ? slice_of("") : (struct slice){at, len};
+}
+
+static int64_t amount_take(struct cursor *in)
+{
+    int64_t minor = (int64_t)cursor_u64(in);
+
+    in->failed |= minor < 0;
+    return minor;
+}
+
+void merge_position_append(struct bytes *out, const struct merge_position *position)
+{
+    bytes_append_u8(out, (uint8_t)position->kind);
+    bytes_append_u64(out, position->seq);
+    blob_append(out, position->key);
+}
+
+struct merge_position merge_position_take(struct cursor *in)
+{
+    struct merge_position position;
+
+    position.kind = cursor_u8(in);
+    position.seq = cursor_u64(in);
+    position.key = blob_take(in);
+    in->failed |= position.kind > MERGE_END || position.key.len > MERGE_KEY_MAX;
+    return position;
+}
+
+static void record_append(struct bytes *out, const struct merge_record *m)
+{
+    blob_append(out, m->sealed);
+    bytes_append_u8(out,
+                    (uint8_t)((m->inherited ? INHERITED : 0) |
+                              (m->closes_round ? CLOSES_ROUND : 0) | (m->old ? OLD : 0) |
+                              (m->unsettled ? UNSETTLED : 0) | (m->limit.known ? HAS_LIMIT : 0)));
+    bytes_append_u8(out, (uint8_t)m->limit.kind);
+    bytes_append_u8(out, (uint8_t)m->limit.period);
+    bytes_append_u8(out, m->outcomes);
+    bytes_append_u64(out, m->hold_expires_ms);
+    bytes_append_u64(out, (uint64_t)m->fee_minor);
+    bytes_append_u64(out, (uint64_t)m->lost_minor);
+    bytes_append_u64(out, (uint64_t)m->payment_minor);
+    text_append(out, m->payment);
+    blob_append(out, m->capture);
+    blob_append(out, m->entries);
+}
+
+static bool entries_valid(struct slice entries)
+{
+    struct cursor in = cursor_of(entries.base, entries.len);
+
+    while (in.left > 0 && !in.failed) {
+        handover_entry_take(&in);
+    }
+    return !in.failed;
+}
+
+static struct merge_record record_take(struct cursor *in, struct record *r)
+{
+    struct merge_record m = {.sealed = blob_take(in)};
+    uint8_t flags = cursor_u8(in);
+    struct capture capture;
+    struct fault ignored;
+
+    m.inherited = (flags & INHERITED) != 0;
+    m.closes_round = (flags & CLOSES_ROUND) != 0;
+    m.old = (flags & OLD) != 0;
+    m.unsettled = (flags & UNSETTLED) != 0;
+    m.limit.known = (flags & HAS_LIMIT) != 0;
+    m.limit.kind = cursor_u8(in);
+    m.limit.period = cursor_u8(in);
+    m.outcomes = cursor_u8(in);
+    m.hold_expires_ms = cursor_u64(in);
+    m.fee_minor = amount_take(in);
+    m.lost_minor = amount_take(in);
+    m.payment_minor = amount_take(in);
+    m.payment = text_take_long_id(in);
+    m.capture = blob_take(in);
+    m.entries = blob_take(in);
+    in->failed = in->failed || m.limit.kind >= LIMIT_KINDS || m.limit.period >= LIMIT_PERIODS ||
+                 m.hold_expires_ms > INT64_MAX || !capture_decode(m.capture, &capture) ||
+                 !entries_valid(m.entries) ||
+                 record_unseal(m.sealed.base, m.sealed.len, r, &ignored) != 0 ||
+                 (m.payment.len > 0 ? r->gateway.len == 0 : m.payment_minor > 0);
+    return m;
+}
+
+void merge_item_append(struct bytes *out, const struct merge_item *item)
+{
+    bytes_append_u8(out, (uint8_t)item->kind);
+    if (item->kind == MERGE_RECORD) {
+        record_append(out, &item->record);
+        return;
+    }
+    text_append(out, item->provider);
+    text_append(out, item->id);
+    if (item->kind == MERGE_REFERENCE) {
+        text_append(out, item->bet);
+    } else {
+        grant_append(out, &item->grant);
+    }
+}
+
+struct merge_item merge_item_take(struct cursor *in, struct record *r)
+{
+    struct merge_item item = {.kind = cursor_u8(in)};
+
+    if (item.kind == MERGE_RECORD) {
+        item.record = record_take(in, r);
+        return item;
+    }
+    item.provider = text_take_id(in);
+    item.id = text_take_long_id(in);
+    if (item.kind == MERGE_REFERENCE) {
+        item.bet = text_take_long_id(in);
+    } else {
+        item.grant = grant_take(in);
+    }
+    in->failed |= item.kind > MERGE_GRANT || item.provider.len == 0 || item.id.len == 0;
+    return item;
+}
+
+static void check_items(struct cursor *in, struct slice player)
+{
+    while (in->left > 0 && !in->failed) {
+        struct record r;
+        const struct merge_item item = merge_item_take(in, &r);
+
+        if (!in->failed && item.kind != MERGE_REFERENCE) {
+            in->failed =
+                !slice_equal(item.kind == MERGE_RECORD ? r.player : item.grant.player, player);
+        }
+    }
+}
+
+bool merge_command_valid(const struct command *c)
+{
+    struct cursor in = cursor_of(c->payload.base, c->payload.len);
+    uint8_t step = cursor_u8(&in);
+
+    if (step == MERGE_EXPORT) {
+        merge_position_take(&in);
+    } else if (step == MERGE_ADOPT) {
+        check_items(&in, c->player);
+    } else if (step == MERGE_REDIRECT) {
+        unsigned shard = cursor_u8(&in);
+
+        in.failed |= shard == SHARD_NONE || shard > SHARDS_MAX;
+    }
+    return !in.failed && in.left == 0 && step >= MERGE_SUSPEND && step <= MERGE_REDIRECT &&
+           (step == MERGE_RETIRE) == (c->principal.len > 0 && c->reason.len > 0);
+}

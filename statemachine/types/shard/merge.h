@@ -1,0 +1,90 @@
+/* COMMAND_MERGE (feature level 3) moves a duplicate player's transactions from a stray copy to the
+ * owner. Every step can be repeated. See docs/internals/sharding.md.
+ *
+ * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
+#ifndef FLORIN_TYPES_MERGE_H
+#define FLORIN_TYPES_MERGE_H
+
+#include "statemachine/types/dialect/play.h"
+#include "statemachine/types/query.h"
+#include "statemachine/types/record.h"
+#include "statemachine/types/shard/handover.h"
+
+/* The first byte of the payload. Values are in the log. */
+enum merge_step {
+    /* At the owner. Between these two, the player's money requests get VERDICT_MERGING. */
+    MERGE_SUSPEND = 1,
+    MERGE_RESUME = 2,
+    /* At a stray. Suspends it for good, which fixes the history that it exports. */
+    MERGE_SEAL = 3,
+    /* At a sealed stray, with a position. Returns the next position and a page of items. */
+    MERGE_EXPORT = 4,
+    /* At the owner, with such a page. Returns an enum adoption_result byte for each item. */
+    MERGE_ADOPT = 5,
+    /* At a sealed stray. Ends its holds, and corrects its balances and debts to zero in the name of
+     * `principal`, a platform. */
+    MERGE_RETIRE = 6,
+    /* At the home shard, with a u8 shard. Replaces a directory entry that names a stray. */
+    MERGE_REDIRECT = 7,
+};
+
+enum adoption_result {
+    ADOPTION_KNOWN,   /* the owner has it already, or it has nothing left to do there */
+    ADOPTION_BOOKED,  /* by this command */
+    ADOPTION_DIFFERS, /* the owner has another outcome, which stands */
+    ADOPTION_RESULTS,
+};
+
+/* An export lists the kinds in this order. */
+enum merge_kind { MERGE_RECORD, MERGE_REFERENCE, MERGE_GRANT, MERGE_END };
+
+enum { MERGE_KEY_MAX = 3 * (1 + ID_MAX) };
+
+/* What an export has covered. Zero is the start. */
+struct merge_position {
+    enum merge_kind kind;
+    uint64_t seq;
+    struct slice key;
+};
+
+/* A record, and what its shard knows about it besides. */
+struct merge_record {
+    struct slice sealed;
+    bool inherited;    /* these three are from its row */
+    int64_t fee_minor; /* bound to it */
+    struct reached_limit limit;
+    bool old; /* from below level 3 */
+    bool closes_round;
+    uint64_t hold_expires_ms; /* of a withdrawal */
+
+    struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
+    struct slice capture; /* of a deposit: encoded, or empty */
+    uint8_t outcomes;     /* of a chargeback: bit i is set if merge_dispute_part i has an outcome */
+    int64_t lost_minor;   /* of a partial reversal: what all of them have left of the original */
+
+    /* Of a deposit that assigns an unallocated payment. */
+    int64_t payment_minor; /* the whole payment; zero in any other record */
+    bool unsettled;        /* the house still has a share, or expects a refund */
+    struct slice entries;  /* the house's, as in a handover */
+};
+
+struct merge_item {
+    enum merge_kind kind;
+    struct merge_record record;
+    struct slice provider, id; /* of a reference or grant */
+    struct slice bet;          /* of a reference */
+    struct grant grant;
+};
+
+/* The ids under which the rules book the parts of a dispute. */
+enum { MERGE_DISPUTE_PARTS = 3 };
+struct slice merge_dispute_part(struct slice id, unsigned part, char out[static ID_MAX + 1]);
+
+void merge_position_append(struct bytes *out, const struct merge_position *position);
+struct merge_position merge_position_take(struct cursor *in);
+void merge_item_append(struct bytes *out, const struct merge_item *item);
+/* *r is the record of a MERGE_RECORD. */
+struct merge_item merge_item_take(struct cursor *in, struct record *r);
+bool merge_command_valid(const struct command *c);
+
+#endif
