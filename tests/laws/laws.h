@@ -25,8 +25,10 @@ struct law {
     struct property properties[PROPERTIES_MAX + 1]; /* up to an empty one */
 };
 
-/* shards.c, resend.c: properties of law_delivery. */
+/* shards.c, merge.c, resend.c: properties of law_delivery. */
 void events_across_shards(struct trial *t);
+void merged_history(struct trial *t);
+void merged_payment(struct trial *t);
 void lost_tail(struct trial *t);
 /* settle.c: properties of law_undo, law_owed and law_delivery. */
 void undo_settle(struct trial *t);

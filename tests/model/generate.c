@@ -257,7 +257,7 @@ static const struct command *repeat(struct generator *g)
         c.principal = generator_reporter(g, c.gateway);
     }
     c.origin = ++g->origin;
-    if (generator_percent(g, 30)) {
+    if (c.type != COMMAND_MERGE && generator_percent(g, 30)) {
         generator_alter(g, &c);
     }
     if (c.type <= COMMAND_ROLLBACK || c.type == COMMAND_ATOMIC) {

@@ -218,6 +218,7 @@ struct model {
         bool in_doubt;          /* ... or has a rollback that undoes nothing */
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_waiver;
+        bool adopts;
         bool staff;         /* a person's payment, which shares its gateway's ids */
         struct slice actor; /* whom its records name, or empty */
         uint64_t seq_before;
@@ -301,6 +302,14 @@ static inline struct account player_account(struct slice name)
 static inline struct account shortfall_account(void)
 {
     return (struct account){ACCOUNT_HOUSE, slice_of("shortfall")};
+}
+
+/* A merge books against the house in the provider's place. */
+static inline struct account model_adopted_account(const struct model *m, struct account a)
+{
+    return m->call.adopts && a.kind == ACCOUNT_PROVIDER
+               ? (struct account){ACCOUNT_HOUSE, slice_of("adjustment")}
+               : a;
 }
 
 static inline int64_t model_balance(struct model *m, struct slice player, struct slice currency)

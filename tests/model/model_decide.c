@@ -33,6 +33,8 @@ static bool fits(const struct model *m, struct account a, wide_sum minor)
 enum verdict model_move(struct model *m, struct deed *d, struct account debit,
                         struct account credit, int64_t amount)
 {
+    debit = model_adopted_account(m, debit);
+    credit = model_adopted_account(m, credit);
     wide_sum from = model_account(m, debit, d->currency)->minor;
     wide_sum to = model_account(m, credit, d->currency)->minor;
     int i;

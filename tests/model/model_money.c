@@ -206,7 +206,7 @@ static void move_money(struct model *m, const struct deed *d, struct record *r)
         r->postings[r->n_postings++] =
             (struct posting){v->debit, v->credit, v->amount, from->minor, to->minor};
         if (d->settle_seq != 0 && v->debit.kind == d->credit.kind &&
-            v->credit.kind == d->debit.kind) {
+            v->credit.kind == (m->call.adopts ? ACCOUNT_HOUSE : d->debit.kind)) {
             continue; /* the provisional win */
         }
         if ((v->debit.kind == ACCOUNT_PLAYER && v->credit.kind != ACCOUNT_DEBT) ||
@@ -321,6 +321,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .held =
             verdict == VERDICT_APPLIED && (d->settle_seq != 0 ? d->is_held : d->review_minor > 0),
         .reinstates = d->reinstates,
+        .adopted = m->call.adopts,
         .actor = d->actor,
         .key = c->key,
         .reason = c->reason,

@@ -99,6 +99,7 @@ enum sim_count {
     COUNT_WIN_RELEASE,
     COUNT_CLAIM,
     COUNT_DEFERRAL,
+    COUNT_ADOPTION,
     COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */
     SIM_COUNTS,

@@ -52,6 +52,7 @@ const char *count_name(enum sim_count c)
         [COUNT_WIN_RELEASE] = "win-release",
         [COUNT_CLAIM] = "claim",
         [COUNT_DEFERRAL] = "deferral",
+        [COUNT_ADOPTION] = "adoption",
         [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",
     };

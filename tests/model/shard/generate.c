@@ -43,12 +43,36 @@ static void next_step(struct generator *g, struct command *c, const struct unall
     bytes_release(&entries);
 }
 
+/* Makes a bet or win one that a stray copy of its player has booked. */
+static void adopt(struct generator *g, struct command *c)
+{
+    const struct m_currency *currency = model_currency(&g->model, c->currency);
+    struct bytes payload = {0};
+    int64_t minor;
+
+    if (!currency->exists || decimal_to_minor(c->amount, currency->scale, &minor) != 0 ||
+        minor == 0) {
+        return;
+    }
+    const struct record r = stray_record(c, minor, currency->scale);
+
+    command_init(c);
+    write_adoption(c, &payload, &r, 1);
+    c->payload = generator_bytes(g, payload.base, payload.len);
+    bytes_release(&payload);
+}
+
 void generator_shard(struct generator *g, struct command *c)
 {
     struct model *m = &g->model;
     struct bytes payload = {0};
     struct claimed_id id;
 
+    if (m->level_3 && (c->type == COMMAND_BET || c->type == COMMAND_WIN) &&
+        generator_percent(g, 3)) {
+        adopt(g, c);
+        return;
+    }
     if (!m->level_3 || g->script->seed % 2 == 0 || g->payment == NULL) {
         return;
     }

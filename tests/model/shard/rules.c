@@ -187,6 +187,8 @@ void model_on_shard(m_rule *rule, struct model *m, const struct command *c, stru
     if (c->type == COMMAND_SHARD_UPDATE) {
         o->verdict = m->epoch == 0 ? VERDICT_APPLIED : VERDICT_SHARD_MAP_CHANGED;
         m->epoch += m->epoch == 0;
+    } else if (c->type == COMMAND_MERGE) {
+        o->verdict = model_merge(m, c, o);
     } else if (c->type == COMMAND_CLAIM) {
         o->verdict = claim(m, c, o);
     } else if (c->type == COMMAND_HANDOVER && m->epoch == 0) {

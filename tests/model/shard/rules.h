@@ -17,6 +17,8 @@ typedef void m_rule(struct model *m, const struct command *c, struct m_outcome *
 /* Decides the commands of sharding, and the others by `rule` unless they lack a claim. */
 void model_on_shard(m_rule *rule, struct model *m, const struct command *c, struct m_outcome *out);
 
+enum verdict model_merge(struct model *m, const struct command *c, struct outcome *o);
+
 struct m_handover *model_handover(struct model *m, const struct unallocated *payment);
 /* The payment as queries and handovers show it. */
 struct unallocated model_shown_payment(struct model *m, const struct unallocated *payment);

@@ -125,8 +125,11 @@ static void begin_story(struct world *w, unsigned number)
     struct tracked t = {.kind = kinds[random_below(&w->random, sizeof kinds / sizeof kinds[0])]};
     struct story *s = &t.story;
 
-    if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 350)) {
-        t.kind = random_chance(&w->random, 500) ? &story_handover : &story_settle;
+    if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 450)) {
+        static const struct story_kind *const newer[] = {&story_handover, &story_settle,
+                                                         &story_merge};
+
+        t.kind = newer[random_below(&w->random, sizeof newer / sizeof newer[0])];
     }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     s->variant = random_chance(&w->random, 500);
@@ -315,6 +318,7 @@ static void check_command(struct world *w, struct node *n, const struct request 
         }
     }
     w->counts[COUNT_HANDOVER] += booked && c->type == COMMAND_HANDOVER;
+    w->counts[COUNT_ADOPTION] += booked && c->type == COMMAND_MERGE;
     w->counts[COUNT_PLAY] += booked && c->type == COMMAND_PLAY;
     w->counts[COUNT_PAYMENT_EVENT] += booked && c->type == COMMAND_PAYMENT;
     w->counts[COUNT_ROUND_VOID] += booked && c->type == COMMAND_ROUND_VOID;

@@ -1,0 +1,424 @@
+/* Law 3 across a merge: a player whose history is split over two copies ends like one who had it
+ * all on one shard, also after later retries and undos. */
+#include <assert.h>
+
+#include "statemachine/machine.h"
+#include "tests/laws/laws.h"
+#include "tests/model/shard/commands.h"
+
+enum { STORIES = 10, SENT_MAX = 64, EVENTS = 8 };
+enum copy { OWNER, STRAY, COPIES };
+enum { BOTH = 1 << OWNER | 1 << STRAY };
+
+struct split {
+    struct trial *t; /* has everything */
+    struct trial *copies[COPIES];
+    struct text sent[SENT_MAX], undos[SENT_MAX];
+    unsigned n_sent, n_undos;
+    unsigned results[ADOPTION_RESULTS];
+    bool crossed; /* a rollback has reached the copy that lacks its original */
+    struct bytes payload;
+};
+
+/* `first` goes to one copy or both. `then` may follow it, and `undo` comes before or after the
+ * merge. Their ids are s&, with a letter for later steps. */
+static const struct story {
+    const char *first, *then, *undo;
+} stories[] = {
+    {"bet s& game ann @ $ round s&", "win s&w game ann @ $ {bet s&|round s&}",
+     "{rollback s&u game ann @ of s&{|w}|do office void provider=game player=ann original=s& "
+     "reason=x|"
+     "do office round_void id=s&v provider=game player=ann round=s& reason=x}"},
+    {"win s& game ann @ {$|2000}", "do office win_release provider=game player=ann original=s&",
+     "rollback s&u game ann @ of s&"},
+    {"play game ann @ round s& : bet s& $ ref s&r",
+     "play game ann @ round s& {close round|} : win s&w $ ref s&r",
+     "play game ann @ : rollback s&u of s&{|w}"},
+    {"play game ann @ : bet s& $", "play game ann @ reverses_rollbacks : rollback s&r of s&",
+     "play game ann @ reverses_rollbacks : rollback s&u of s&r"},
+    {"together game ann @ id s&c round s& {close round|} : bet s& $ ; win s&w $ bet s& ; adjust "
+     "s&a $",
+     "bet s&b game ann @ 1 round s&",
+     "together game ann @ : rollback s&u of s&w ; rollback s&v of s&"},
+    {"do office correction id=s& player=ann currency=@ amount=-150 reason=x",
+     "bet s&b other ann @ 50", "deposit s&d ann @ $ via bank"},
+    {"do bank chargeback id=s& player=ann currency=EUR gateway=bank original=h-eur amount=50",
+     "win s&w other ann EUR $", "do bank reversal original=s& player=ann gateway=bank"},
+    {"bet s& game ann @ $ round s&",
+     "do office settle id=s&m provider=game player=ann currency=@ amount=$ round=s& reason=x",
+     "{win s&w game ann @ $ round s&|do office void provider=game player=ann original=s&m:settle "
+     "reason=x}"},
+    {"rollback s&r game ann @ of s&", "bet s& game ann @ $", "win s&w other ann @ $"},
+    {"withdraw s& ann @ $ via bank {for 1800|}", "wait 1 hour",
+     "{confirm|cancel} s& bank player ann"},
+    {"deposit s& ann @ $ via bank",
+     "do bank {chargeback|refund} id=s&c player=ann currency=@ gateway=bank original=s& "
+     "{amount=1|}",
+     "do bank {reversal original=s&c|refund id=s&u currency=@ original=s&} player=ann "
+     "gateway=bank"},
+    {"payment psp received s& @ 100 player ann", "payment psp disputed s&c of s& @ 60",
+     "payment psp {partly_reinstated s&c of s& @ 20|reinstated s&c of s&|refunded s&f of s& @ 30}"},
+    {"do office correction id=s& player=ann currency=@ amount={-|}$ reason=x",
+     "wait {5|24|170} hour", "bet s&b other ann @ $"},
+};
+
+static void open_copies(struct split *s)
+{
+    for (enum copy copy = OWNER; copy < COPIES; copy++) {
+        s->copies[copy] = trial_open(s->t->plan, s->t->tally);
+        world_create(s->copies[copy]); /* the same seed gives the same world */
+    }
+}
+
+static void close_copies(struct split *s)
+{
+    trial_close(s->copies[OWNER]);
+    trial_close(s->copies[STRAY]);
+    bytes_release(&s->payload);
+}
+
+static void upgrade_all(struct split *s)
+{
+    upgrade(s->t);
+    upgrade(s->copies[OWNER]);
+    upgrade(s->copies[STRAY]);
+}
+
+static enum verdict send_to(struct split *s, enum copy copy, struct text line)
+{
+    deliver(s->copies[copy], line);
+    quote_last_line(s->t, s->copies[copy], 1 + copy);
+    return last_verdict(s->copies[copy]);
+}
+
+static const struct outcome *send_command(struct split *s, enum copy copy, struct command *c)
+{
+    deliver_command(s->copies[copy], c);
+    return &s->copies[copy]->run.memory.outcome;
+}
+
+static struct slice step(struct split *s, enum copy copy, enum merge_step kind, struct slice data)
+{
+    struct command c = {0};
+
+    write_merge(&c, &s->payload, slice_of("ann"), kind, data);
+    if (kind == MERGE_RETIRE) {
+        c.principal = slice_of("office");
+        c.reason = slice_of("x");
+    }
+    const struct outcome *o = send_command(s, copy, &c);
+
+    expect(s->t, o->verdict == VERDICT_APPLIED, "each step of a merge succeeds");
+    return o->payload;
+}
+
+/* Adopts all pages, or stops early as after a crash. */
+static void adopt(struct split *s, bool may_stop)
+{
+    struct bytes position = {0};
+
+    memset(s->results, 0, sizeof s->results);
+    merge_position_append(&position, &(struct merge_position){.kind = MERGE_RECORD});
+    for (bool more = true; more && !(may_stop && one_in(s->t, 2));) {
+        struct slice page = step(s, STRAY, MERGE_EXPORT, slice_of_bytes(&position));
+        struct cursor in = cursor_of(page.base, page.len);
+        const struct merge_position next = merge_position_take(&in);
+        struct slice results =
+            step(s, OWNER, MERGE_ADOPT, (struct slice){(const char *)in.at, in.left});
+
+        for (size_t i = 0; i < results.len; i++) {
+            s->results[(uint8_t)results.base[i]]++;
+        }
+        bytes_clear(&position);
+        merge_position_append(&position, &next);
+        more = !in.failed && next.kind != MERGE_END;
+    }
+    bytes_release(&position);
+}
+
+static void expect_suspended(struct split *s, enum copy copy)
+{
+    struct text line = expand(s->t, "{bet new game ann @ 1|rollback new game ann @ of old|"
+                                    "confirm new bank player ann|play game ann @ : win new 1}");
+
+    expect(s->t, send_to(s, copy, line) == VERDICT_MERGING, "a suspended copy decides nothing");
+}
+
+static void merge(struct split *s)
+{
+    const struct slice none = slice_of("");
+
+    upgrade_all(s);
+    step(s, OWNER, MERGE_SUSPEND, none);
+    step(s, STRAY, MERGE_SEAL, none);
+    expect_suspended(s, OWNER);
+    adopt(s, true);
+    adopt(s, false);
+    step(s, STRAY, MERGE_RETIRE, none);
+    step(s, OWNER, MERGE_RESUME, none);
+    expect_suspended(s, STRAY);
+    struct books stray = books_now(s->copies[STRAY]);
+
+    for (enum figure figure = NET; figure <= HELD_WINS; figure++) {
+        expect(s->t, stray.of[figure] == 0 && stray.other[figure] == 0, "the stray is empty");
+    }
+}
+
+static void expect_merged(struct split *s, unsigned figures)
+{
+    struct books merged = books_now(s->copies[OWNER]);
+
+    expect_books(s->t, &merged, figures);
+}
+
+static void expect_repeatable(struct split *s)
+{
+    struct trial *stray = s->copies[STRAY];
+    uint64_t stray_seq = machine_sequence(stray->run.memory.machine);
+
+    step(s, STRAY, MERGE_SEAL, slice_of(""));
+    adopt(s, false);
+    step(s, STRAY, MERGE_RETIRE, slice_of(""));
+    expect(s->t,
+           s->results[ADOPTION_BOOKED] == 0 &&
+               machine_sequence(stray->run.memory.machine) == stray_seq,
+           "a second merge books nothing");
+}
+
+/* Sends a line to a set of copies. Each has only a part of the money, so one may decide otherwise
+ * than the single shard. The line is then forgotten, as the histories could not be compared. */
+static bool send_split(struct split *s, unsigned copies, struct text line, bool crosses)
+{
+    struct trial *t = s->t;
+    unsigned start = t->n_lines;
+    struct books before = books_now(t);
+    bool waits = strncmp(line.chars, "wait", 4) == 0, same = true;
+
+    deliver(t, line);
+    enum verdict verdict = last_verdict(t);
+
+    copies = waits ? BOTH : copies;
+    for (enum copy copy = OWNER; copy < COPIES; copy++) {
+        if ((copies >> copy & 1) != 0) {
+            struct books own = books_now(s->copies[copy]);
+
+            same &= send_to(s, copy, line) == (crosses ? VERDICT_TOMBSTONE : verdict);
+            same &= rise(s->copies[copy], &own, SHORTFALL) == rise(t, &before, SHORTFALL);
+            same &= crosses ? verdict == VERDICT_APPLIED
+                            : rise(s->copies[copy], &own, NET) == rise(t, &before, NET);
+        }
+    }
+    if (!same) {
+        rewind_to(t, start);
+        for (enum copy copy = OWNER; copy < COPIES; copy++) {
+            rewind_to(s->copies[copy], s->copies[copy]->n_lines - (copies >> copy & 1));
+        }
+    } else if (!waits && !(crosses && copies == 1 << OWNER)) {
+        s->sent[s->n_sent++] = line;
+    }
+    return same;
+}
+
+static void tell_story(struct split *s)
+{
+    struct trial *t = s->t;
+    const struct story *story = &stories[chance_below(&t->chance, COUNT_OF(stories))];
+    unsigned copies = 1 + chance_below(&t->chance, BOTH);
+
+    t->n_events++;
+    struct text first = expand(t, "%s", story->first), undo = expand(t, "%s", story->undo);
+
+    if (!send_split(s, copies, first, false)) {
+        return;
+    }
+    if (story == stories && copies == 1 << OWNER && one_in(t, 2)) {
+        s->crossed |= send_split(s, 1 << STRAY, expand(t, "rollback s&x game ann @ of s&"), true);
+        return;
+    }
+    copies = copies == BOTH ? 1 + chance_below(&t->chance, BOTH) : copies;
+    struct text then = expand(t, "%s", story->then);
+
+    if (one_in(t, 4)) {
+        s->undos[s->n_undos++] = then;
+    } else if (!send_split(s, copies, then, false)) {
+        return;
+    } else if (one_in(t, 2)) {
+        send_split(s, copies, undo, false);
+        return;
+    }
+    s->undos[s->n_undos++] = undo;
+}
+
+static void send_both(struct split *s, struct text line, unsigned figures)
+{
+    deliver(s->t, line);
+    enum verdict verdict = last_verdict(s->t);
+    enum verdict merged = send_to(s, OWNER, line);
+
+    /* The house leaves no tombstone for an early reversal. */
+    expect(s->t,
+           merged == verdict ||
+               (figures == ONLY(NET) && verdict_is_success(merged) && verdict_is_success(verdict)),
+           "the verdict of one shard");
+    expect_merged(s, figures);
+}
+
+void merged_history(struct trial *t)
+{
+    struct split s = {.t = t};
+    unsigned figures = OF_PLAYER & ~ONLY(SHORTFALL);
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    open_copies(&s);
+    /* Exception: for a day after a move west, dates do not tell in which period a record counts. */
+    send_split(&s, BOTH, expand(t, "wait 48 hour"), false);
+    if (one_in(t, 3)) {
+        long long units = books_now(t).of[AVAILABLE] / minor_per_unit(t);
+
+        send_split(&s, BOTH, expand(t, "deposit lent ann @ 100 via bank"), false);
+        send_split(&s, BOTH, expand(t, "bet broke other ann @ %lld", units + 60), false);
+        send_split(
+            &s, 1 << STRAY,
+            expand(t,
+                   "do bank chargeback id=back player=ann currency=@ gateway=bank original=lent"),
+            false);
+    }
+    for (unsigned i = 0; i < STORIES; i++) {
+        if (one_in(t, i == 0 ? 2 : 8)) {
+            upgrade_all(&s);
+        }
+        if (t->run.level < FEATURE_LEVEL_3) { /* Exception: level 2 counted usage otherwise. */
+            figures &= ~(USAGE(STAKED) | USAGE(LOST));
+        }
+        tell_story(&s);
+    }
+    struct books before = books_now(s.copies[OWNER]);
+
+    merge(&s);
+    expect(t, s.results[ADOPTION_DIFFERS] == 0, "equal outcomes are no difference");
+    expect(t,
+           s.crossed || (rise(s.copies[OWNER], &before, PROVIDER) == 0 &&
+                         rise(s.copies[OWNER], &before, GATEWAY) == 0),
+           "providers and gateways are not booked again");
+    expect_merged(&s, figures);
+    sometimes(t, rise(s.copies[OWNER], &before, DEBT) > 0, "a merge brings debt");
+    sometimes(t, rise(s.copies[OWNER], &before, WITHDRAWING) > 0, "a merge brings a withdrawal");
+    sometimes(t, rise(s.copies[OWNER], &before, HELD_WINS) > 0, "a merge brings a held win");
+    sometimes(t, s.crossed, "a stray's tombstone reverses the owner's bet");
+
+    /* Exception: what `clamp` and `reject` do to a player who is short depends on the order. */
+    send_both(&s,
+              expand(t, "{policy provider game shortfall debt|"
+                        "do office correction id=rich player=ann currency=@ amount=9000 reason=x}"),
+              figures);
+    for (unsigned i = 0; i < s.n_sent + s.n_undos; i++) {
+        send_both(&s, i < s.n_sent ? s.sent[i] : s.undos[i - s.n_sent], figures);
+    }
+    expect_repeatable(&s);
+    close_copies(&s);
+}
+
+/* Gives the owner's open payment to a shard that is not part of the trial. */
+static bool hand_over(struct split *s)
+{
+    struct command c = {0};
+    struct bytes commit = {0};
+
+    upgrade(s->copies[OWNER]);
+    write_join(&c, &s->payload, SHARD_HOME);
+    send_command(s, OWNER, &c);
+    c = (struct command){0};
+    write_reserve(&c, &s->payload, slice_of("psp"), slice_of("p"), PEER);
+    const struct outcome *o = send_command(s, OWNER, &c);
+    bool reserved = o->verdict == VERDICT_APPLIED;
+
+    bytes_append_u8(&commit, HANDOVER_COMMIT);
+    bytes_append(&commit, o->payload.base, o->payload.len);
+    if (reserved) {
+        send_command(s, OWNER,
+                     &(struct command){COMMAND_HANDOVER, .payload = slice_of_bytes(&commit)});
+    }
+    bytes_release(&commit);
+    return reserved;
+}
+
+/* Sends some events of payment p to a copy, and returns whether its player got the payment. */
+static bool receive_payment(struct split *s, enum copy copy)
+{
+    struct trial *t = s->t, *own = s->copies[copy];
+    struct books before = books_now(own);
+    unsigned assign_at = chance_below(&t->chance, EVENTS / 2 + (copy == OWNER));
+
+    send_to(s, copy, expand(t, "payment psp received p @ 300 {player ann||}"));
+    bool credited = rise(own, &before, NET) > 0;
+
+    for (unsigned i = 0; i < EVENTS / 2; i++) {
+        struct text event =
+            expand(t,
+                   "payment psp {refunded {f1|f2} of p @ 30|disputed c of p @ 60|"
+                   "reinstated {c|f1} of p%s}",
+                   own->run.level < FEATURE_LEVEL_3
+                       ? ""
+                       : "|refund_failed f2 of p @ 30|partly_reinstated c of p @ {10|25}");
+
+        if (i == assign_at && !credited) {
+            credited = send_to(s, copy, expand(t, "payment psp staff_assign p player ann key k")) ==
+                       VERDICT_APPLIED;
+        }
+        if (verdict_is_success(send_to(s, copy, event))) {
+            s->sent[s->n_sent++] = event;
+        }
+    }
+    return credited;
+}
+
+/* Each copy's house or player has borne some of the refunds and disputes of one payment. */
+void merged_payment(struct trial *t)
+{
+    struct split s = {.t = t};
+    struct text open =
+        expand(t, "do office correction id=o player=ann currency=@ amount=1 reason=x");
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    open_copies(&s);
+    send_split(&s, BOTH, open, false);
+    s.n_sent = 0;
+    if (one_in(t, 2)) {
+        upgrade_all(&s);
+    }
+    bool level_2 = t->run.level < FEATURE_LEVEL_3, on_owner = !one_in(t, 4);
+    bool handed = on_owner && !receive_payment(&s, OWNER) && one_in(t, 2) && hand_over(&s);
+
+    if (!receive_payment(&s, STRAY)) {
+        close_copies(&s);
+        return;
+    }
+    struct books before = books_now(t);
+
+    upgrade(t);
+    submit(t, "payment psp received p @ 300 player ann");
+    bool credited = rise(t, &before, NET) > 0;
+
+    for (unsigned i = 0; i < 2 * s.n_sent; i++) { /* twice, as one may precede what it needs */
+        deliver(t, s.sent[i % s.n_sent]);
+    }
+    merge(&s);
+    if (credited) {
+        sometimes(t, handed, "a merge recalls a payment that was handed over");
+        sometimes(t, level_2 && on_owner, "both copies have a payment of level 2");
+        expect_merged(&s, ONLY(NET));
+        expect(t, books_now(s.copies[OWNER]).of[UNALLOCATED] == before.of[UNALLOCATED],
+               "the owner's house keeps nothing of the payment");
+        for (unsigned i = 0; i < s.n_sent; i++) {
+            send_both(&s, s.sent[i], ONLY(NET));
+        }
+        send_both(&s, expand(t, "payment psp {refunded late of p @ 20|reinstated {c|f1} of p}"),
+                  ONLY(NET));
+        expect_repeatable(&s);
+    }
+    close_copies(&s);
+}
