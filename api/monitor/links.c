@@ -92,23 +92,6 @@ static void log_pass(struct reporter *reporter, struct link *link)
            rpc_cause_name(pass->cause), pass->why.text, remedies[pass->cause]);
 }
 
-/* A stale read adds nothing to the shard's log. Being authoritative, it is still declined by a
- * node that has no leader or was restored. */
-static int probe(const struct shard_call *call, unsigned shard)
-{
-    const struct query q = {.type = QUERY_SHARD};
-    struct bytes reply = {0};
-    struct shard_map map;
-    int rc = shard_query(call, shard, TICKET_STALE_QUERY, &q, &reply);
-    struct cursor in = cursor_of(reply.base, reply.len);
-
-    if (rc == 0 && shard_map_decode(shard_state_take(&in).map, &map) == 0) {
-        (void)fence_consider(call, &map); /* the next probe repeats it */
-    }
-    bytes_release(&reply);
-    return rc;
-}
-
 static int probe_next(struct shard_call *call, unsigned shard, void *context)
 {
     struct links *links = context;
@@ -122,8 +105,8 @@ static int probe_next(struct shard_call *call, unsigned shard, void *context)
     }
     call->probed = slice_cut(&link->unprobed, ',');
     call->cause = &cause;
-    call->authoritative = true;
-    if (probe(call, shard) != 0 && cause == CAUSE_NONE) {
+    call->authoritative = true; /* so a node that has no leader or was restored declines it */
+    if (fence_probe(call, shard) != 0 && cause == CAUSE_NONE) {
         link->unprobed.len = 0; /* this node did not make the call, so the pass says nothing */
         return 0;
     }

@@ -205,6 +205,9 @@ void monitor_write_metrics(struct monitor *m, struct bytes *out)
     metrics_one(out, "florin_secrets_undecryptable", "gauge",
                 "HMAC and dialect secrets in use that no key of this node decrypts.",
                 atomic_load(&m->undecryptable));
+    metrics_one(out, "florin_shard_replaced", "gauge",
+                "1 if another cluster has replaced this node's shard.",
+                fence_is_up(m->api->shards));
     metrics_one(out, "florin_approvals_pending", "gauge",
                 "Operations on this shard that wait for a second person.",
                 atomic_load(&m->pending_approvals));

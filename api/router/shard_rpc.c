@@ -163,6 +163,9 @@ static const char *check_ticket(struct rpc *r, const struct shard_call *call,
     if (closed_check_ticket(r->x, t) != 0) {
         return "it is closed after a restore";
     }
+    if (fence_prepare(call, t) != 0) {
+        return "it has no leader";
+    }
     if (!fence_admits(call->shards, t)) {
         return "it " SHARD_REPLACED_TEXT;
     }

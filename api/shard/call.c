@@ -111,6 +111,10 @@ static bool above_level_2(const struct ticket *t)
     struct slice command;
 
     if (t->kind != TICKET_COMMANDS) {
+        /* These read only the state of level 2, but release 0.2.0 lacks them. */
+        if (t->in.base[0] == QUERY_SWEEP || t->in.base[0] == QUERY_HOLDINGS) {
+            return true;
+        }
         query_needs(slice_of_bytes(&t->in), &needs);
     }
     while (t->kind == TICKET_COMMANDS && frame_next(&frames, &command)) {
@@ -121,11 +125,16 @@ static bool above_level_2(const struct ticket *t)
 
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t)
 {
+    bool local = shard == SHARD_LOCAL || call->topology == NULL ||
+                 (shard == call->topology->self && call->probed.len == 0);
+
+    if (local && fence_prepare(call, t) != 0) {
+        return -1;
+    }
     if (!fence_admits(call->shards, t)) {
         return problem_set(call->problem, PROBLEM_UNAVAILABLE, "This shard " SHARD_REPLACED_TEXT);
     }
-    if (shard == SHARD_LOCAL || call->topology == NULL ||
-        (shard == call->topology->self && call->probed.len == 0)) {
+    if (local) {
         return call->authoritative && check_not_restored(call) != 0
                    ? -1
                    : ask_submit(call->shards->gate, t, shard_call_left_ms(call), call->problem);

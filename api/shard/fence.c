@@ -2,11 +2,15 @@
 
 #include <sodium.h>
 
+#include "api/codec/time.h"
+#include "api/shard/catalogue.h"
 #include "statemachine/types/reopening/phase.h"
 
 /* A repair's epoch is at least the Unix time. A lower one is from release 0.2.0, whose repair also
  * succeeded on a test copy, so it does not show that the original has been given up. */
 enum { REPAIR_EPOCH_MIN = 1000000000 };
+
+enum { FIRST_PROBE_US = 2000000 };
 
 static bool supersedes(const struct shard_map *map, uint32_t epoch)
 {
@@ -72,7 +76,7 @@ int fence_raise(const struct shard_call *call, uint32_t epoch)
     return rc < 0 ? -1 : 0;
 }
 
-int fence_consider(const struct shard_call *call, const struct shard_map *peer)
+static int consider(const struct shard_call *call, const struct shard_map *peer)
 {
     struct shard_call plain = *call;
     struct shard_status own;
@@ -98,6 +102,22 @@ int fence_consider(const struct shard_call *call, const struct shard_map *peer)
     return !own.restored && supersedes(peer, own.epoch) ? fence_raise(call, own.epoch) : 0;
 }
 
+/* A stale read adds nothing to the shard's log. */
+int fence_probe(const struct shard_call *call, unsigned shard)
+{
+    const struct query q = {.type = QUERY_SHARD};
+    struct bytes reply = {0};
+    struct shard_map map;
+    int rc = shard_query(call, shard, TICKET_STALE_QUERY, &q, &reply);
+    struct cursor in = cursor_of(reply.base, reply.len);
+
+    if (rc == 0 && shard_map_decode(shard_state_take(&in).map, &map) == 0) {
+        (void)consider(call, &map); /* the next probe repeats it */
+    }
+    bytes_release(&reply);
+    return rc;
+}
+
 int fence_load(const struct shard_call *call, uint32_t epoch)
 {
     advance(&call->shards->own_epoch, epoch);
@@ -117,11 +137,8 @@ bool fence_is_up(const struct shards *shards)
     return epoch != 0 && atomic_load(&shards->own_epoch) <= epoch;
 }
 
-bool fence_admits(const struct shards *shards, const struct ticket *t)
+static bool serves_players(const struct ticket *t)
 {
-    if (!fence_is_up(shards)) {
-        return true;
-    }
     struct cursor frames = cursor_of(t->in.base, t->in.len);
     struct command c;
     struct query q;
@@ -129,13 +146,60 @@ bool fence_admits(const struct shards *shards, const struct ticket *t)
     struct slice frame;
 
     if (t->kind != TICKET_COMMANDS) {
-        return query_decode(t->in.base, t->in.len, &q, &fault) != 0 || !query_serves_game(&q);
+        return query_decode(t->in.base, t->in.len, &q, &fault) == 0 && query_serves_game(&q);
     }
     while (frame_next(&frames, &frame)) {
         if (command_decode(frame.base, frame.len, &c, &fault) == 0 &&
             (c.player.len > 0 || c.type == COMMAND_GRANT || command_traffic(&c) != TRAFFIC_ADMIN)) {
-            return false;
+            return true;
         }
     }
-    return true;
+    return false;
+}
+
+/* Only the catalogue shows a replacement that was restored from the same backup as this cluster. */
+static int probe_shard(struct shard_call *call, unsigned shard, void *context)
+{
+    (void)context;
+    return fence_probe(call, shard) != 0 ? -1 : shard == SHARD_HOME ? catalogue_poll(call) : 0;
+}
+
+/* Every shard takes part in a repair, so any one can tell. Bets never need another shard, so this
+ * one serves its players if none answers. */
+static void probe_once(const struct shard_call *call)
+{
+    const struct topology *t = call->topology;
+    struct shards *shards = call->shards;
+    struct problem ignored = {0};
+
+    pthread_mutex_lock(&shards->probe_lock);
+    if (!atomic_load(&shards->probed)) {
+        const struct shard_call probe = {shards, t, call->request_id,
+                                         time_steady_us() + FIRST_PROBE_US, .problem = &ignored};
+
+        shards_fan_out(&probe, shards_all(t) & ~SHARD_BIT(t->self), probe_shard, NULL);
+        atomic_store(&shards->probed, true);
+    }
+    pthread_mutex_unlock(&shards->probe_lock);
+}
+
+int fence_prepare(const struct shard_call *call, const struct ticket *t)
+{
+    if (call->topology == NULL || atomic_load(&call->shards->probed) || !serves_players(t)) {
+        return 0;
+    }
+    struct shard_call own = *call;
+
+    /* A restarted node's state may predate its last repair, or its fence. */
+    own.authoritative = false;
+    if (shards_refresh(&own, SHARD_LOCAL) != 0 || fence_load(&own, own.topology->map.epoch) != 0) {
+        return -1;
+    }
+    probe_once(&own);
+    return 0;
+}
+
+bool fence_admits(const struct shards *shards, const struct ticket *t)
+{
+    return !fence_is_up(shards) || !serves_players(t);
 }

@@ -14,8 +14,9 @@ bool fence_is_due(const struct shard_map *later, const struct shard_status *stat
 /* Fences this node's shard, whose own map has this epoch. */
 int fence_raise(const struct shard_call *call, uint32_t epoch);
 
-/* Raises the fence if another shard's map shows that this cluster was replaced. */
-int fence_consider(const struct shard_call *call, const struct shard_map *peer);
+/* Reads another shard's map, and raises the fence if it shows that this cluster was replaced. Fails
+ * only if that shard does not answer. */
+int fence_probe(const struct shard_call *call, unsigned shard);
 
 /* By a stale read: 1 if the shard is fenced at this epoch of its map, else 0 or -1. */
 int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
@@ -24,6 +25,11 @@ int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
 int fence_load(const struct shard_call *call, uint32_t epoch);
 
 bool fence_is_up(const struct shards *shards);
+
+/* Precedes fence_admits for a ticket of this node's own shard. The first ones after the node's
+ * start that the fence would stop wait for up to two seconds, while the node asks the other shards.
+ */
+int fence_prepare(const struct shard_call *call, const struct ticket *t);
 
 /* False if the fence is up and the ticket moves money, changes a player or serves a game. */
 bool fence_admits(const struct shards *shards, const struct ticket *t);

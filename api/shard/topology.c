@@ -23,6 +23,7 @@ struct shards *shards_new(struct gate *gate, struct origins *origins, const char
     shards->client = rpc_client_new(&shards->keys, gate);
     shards->placements = placement_cache_new();
     pthread_mutex_init(&shards->lock, NULL);
+    pthread_mutex_init(&shards->probe_lock, NULL);
     return shards;
 }
 
@@ -43,6 +44,7 @@ void shards_free(struct shards *shards)
     rpc_client_free(shards->client);
     placement_cache_free(shards->placements);
     pthread_mutex_destroy(&shards->lock);
+    pthread_mutex_destroy(&shards->probe_lock);
     sodium_memzero(&shards->keys, sizeof shards->keys);
     free(shards);
 }

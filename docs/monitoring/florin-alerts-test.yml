@@ -577,7 +577,18 @@ tests:
       - {series: 'florin_shard_up{cluster="a",instance="n1",remote_shard="s5"}', values: '1x25'}
       - {series: 'florin_shard_endpoints_failing{cluster="a",instance="n1",remote_shard="s5",cause="unreachable"}', values: '0x4 1x20'}
       - {series: 'florin_secrets_undecryptable{cluster="a",instance="n1"}', values: '0x4 2x9 0x10'}
+      - {series: 'florin_shard_replaced{cluster="a",instance="n1"}', values: '0x4 1x20'}
     alert_rule_test:
+      - eval_time: 4m
+        alertname: FlorinShardReplaced
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: FlorinShardReplaced
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a"}
+            exp_annotations:
+              summary: "a still runs, although another cluster has replaced it."
+              runbook: "docs/monitoring/README.md#florinshardreplaced"
       - eval_time: 5m
         alertname: FlorinShardDown
         exp_alerts: []

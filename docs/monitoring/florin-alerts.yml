@@ -264,6 +264,13 @@ groups:
           summary: "An endpoint of shard {{ $labels.remote_shard }} fails for {{ $labels.cluster }}: {{ $labels.cause }}."
           runbook: "docs/monitoring/README.md#florinshardendpointfailing"
 
+      - alert: FlorinShardReplaced
+        expr: count by (cluster) (florin_shard_replaced == 1)
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.cluster }} still runs, although another cluster has replaced it."
+          runbook: "docs/monitoring/README.md#florinshardreplaced"
+
       - alert: FlorinSecretsUndecryptable
         expr: florin_secrets_undecryptable > 0
         for: 1m
