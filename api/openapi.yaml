@@ -2032,7 +2032,7 @@ paths:
       operationId: listDuplicates
       summary: List players who exist on another shard than the directory says
       description: |
-        Only a restore causes these. Merged players are left out until they need another correction.
+        Only a restore causes these. Merged players are left out.
         A page may be empty and still have a `next`. Needs every shard.
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -2048,8 +2048,10 @@ paths:
       - {name: id, in: path, required: true, description: The player id., schema: {$ref: "#/components/schemas/LongId"}}
     post:
       operationId: mergeDuplicate
-      summary: Move a duplicate player's money to one shard
-      description: Books the listed corrections. Safe to repeat. The player stays frozen.
+      summary: Move a duplicate player's transactions to one shard
+      description: |
+        The owner adopts what only the strays have, and the strays are emptied. Repeat the request with `after` until
+        `next` is null. Safe to start again. Needs feature level 3. The player stays frozen.
       x-florin-roles: [platform]
       x-florin-scopes: [corrections]
       requestBody:
@@ -2058,10 +2060,9 @@ paths:
           application/json: {schema: {$ref: "#/components/schemas/DuplicateMerge"}}
       responses:
         "200":
-          description: The player, with the corrections that this request booked.
+          description: What this request has done.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Duplicate"}}
-        "202": {$ref: "#/components/responses/Pending"}
+            application/json: {schema: {$ref: "#/components/schemas/MergeProgress"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/shards/{id}:
     parameters:
@@ -3094,6 +3095,7 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
+        adopted: {type: boolean, description: "A merge took this entry from another shard, where it also counts in reports."}
         category: {$ref: "#/components/schemas/Category"}
         replaces: {$ref: "#/components/schemas/Provisional"}
         restores: {$ref: "#/components/schemas/Provisional"}
@@ -3136,6 +3138,7 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
+        adopted: {type: boolean, description: "A merge took this entry from another shard, where it also counts in reports."}
         category: {$ref: "#/components/schemas/Category"}
         replaces: {$ref: "#/components/schemas/Provisional"}
         restores: {$ref: "#/components/schemas/Provisional"}
@@ -3218,6 +3221,7 @@ components:
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
         reinstates: {type: boolean, description: "This rollback undid the rollback of a bet."}
+        adopted: {type: boolean, description: "A merge took this entry from another shard, where it also counts in reports."}
         category: {$ref: "#/components/schemas/Category"}
         replaces: {$ref: "#/components/schemas/Provisional"}
         restores: {$ref: "#/components/schemas/Provisional"}
@@ -4151,22 +4155,38 @@ components:
         next: {type: string, nullable: true}
     Duplicate:
       type: object
-      required: [player, strays, contained, corrections]
+      required: [player, strays, contained]
       properties:
         player: {$ref: "#/components/schemas/LongId"}
         shard: {type: string, description: The shard in the directory. Absent if the directory lacks the player.}
         strays: {type: array, description: The other shards that have the player., items: {type: string}}
         contained: {type: boolean, description: A repair has frozen the strays and taken them out of routing.}
-        corrections:
+    MergeProgress:
+      type: object
+      required: [player, shard, strays, contained, differences, adopted, known, next]
+      properties:
+        player: {$ref: "#/components/schemas/LongId"}
+        shard: {type: string, description: The owner.}
+        strays: {type: array, items: {type: string}}
+        contained: {type: boolean}
+        differences:
           type: array
+          description: What a stray has, and the owner has with another outcome or cannot book. The owner's outcome stands.
           items:
             type: object
-            required: [shard, id, currency, amount]
+            required: [shard, type, principal, id]
             properties:
               shard: {type: string}
+              seq: {type: integer, description: In the stray's ledger.}
+              type: {type: string, description: "The type of the entry, or `grant`, or `reference` for a dialect's second name of a bet."}
+              principal: {type: string}
               id: {type: string}
+              outcome: {type: string}
               currency: {type: string}
-              amount: {type: string, description: A decimal. A negative one takes from the player.}
+              amount: {type: string}
+        adopted: {type: integer, description: Entries that this request booked at the owner.}
+        known: {type: integer, description: Entries that the owner had already.}
+        next: {type: string, nullable: true}
     Duplicates:
       type: object
       required: [duplicates, next]
@@ -4178,7 +4198,8 @@ components:
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, description: Recorded with each correction.}
+        reason: {type: string, description: Recorded with the entries that empty the strays.}
+        after: {type: string, description: The `next` of the previous response.}
     Upgrade:
       type: object
       additionalProperties: false

@@ -213,7 +213,6 @@ int directory_match(const struct shard_call *call, unsigned shard, enum ticket_k
         const struct holding holding = holding_take(&in);
 
         owner->standing = holding.standing;
-        owner->reversed = holding.reversed;
         snprintf(owner->player, sizeof owner->player, "%.*s", (int)holding.player.len,
                  holding.player.base);
     }
@@ -259,6 +258,25 @@ static int compare_owners(const struct owner *a, const struct owner *b)
     return 0;
 }
 
+/* A stray has no say about an id that another copy of its player has, and a retired one none about
+ * an id that any other shard has. */
+static void drop_strays(struct owner matches[static SHARDS_MAX + 1])
+{
+    for (struct owner *stray = matches; stray <= matches + SHARDS_MAX; stray++) {
+        for (unsigned i = 0; stray->match != MATCH_NONE && i <= SHARDS_MAX; i++) {
+            bool yields =
+                stray->standing == STANDING_STRAY
+                    ? strcmp(matches[i].player, stray->player) == 0
+                    : stray->standing == STANDING_RETIRED && matches[i].match != MATCH_NONE;
+
+            if (yields && &matches[i] != stray) {
+                stray->match = MATCH_NONE;
+                stray->player[0] = '\0';
+            }
+        }
+    }
+}
+
 /* "Not found" holds only if no shard was added without this node's knowledge. */
 static int check_asked_all(struct shard_call *call)
 {
@@ -288,7 +306,7 @@ int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const s
     if (!atomic_load(&search.found) || call->authoritative) {
         failed |= shards_fan_out(&part, last, match_shard, &search);
     }
-
+    drop_strays(search.matches);
     *owner = search.matches[SHARD_HOME];
     owner->shard = SHARD_HOME;
     for (unsigned other = SHARD_HOME + 1; other <= SHARDS_MAX; other++) {

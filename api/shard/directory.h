@@ -18,7 +18,6 @@ struct owner {
     unsigned shard; /* SHARD_HOME if none knows the id */
     enum owner_match match;
     enum standing standing;
-    bool reversed;
     char player[ID_MAX + 1]; /* whose it is, if the shard says so */
 };
 

@@ -5,7 +5,6 @@
 #include "api/shard/directory.h"
 #include "api/shard/handovers.h"
 #include "api/shard/placement_cache.h"
-#include "api/shard/strays.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 
@@ -42,15 +41,44 @@ static int place(struct shard_call *call, struct slice player, unsigned *shard)
     return 0;
 }
 
+static int check_open(struct shard_call *call, unsigned shard, void *reopening)
+{
+    int rc = shard_query(call, shard, TICKET_QUERY,
+                         &(struct query){QUERY_HEAD, .seq = HEAD_IF_OPEN}, NULL);
+
+    if (rc != 0 && call->problem->verdict == VERDICT_CLUSTER_CLOSED) {
+        atomic_store((atomic_uint *)reopening, shard);
+        return 0;
+    }
+    return rc;
+}
+
+/* A restored shard may have lost the id, and get it again. The request then goes to that shard,
+ * which has the caller retry. */
+static int owner_of_unknown(const struct shard_call *call, unsigned *shard)
+{
+    struct shard_call all = *call;
+    atomic_uint reopening = *shard;
+
+    all.authoritative = true;
+    uint64_t failed = shards_fan_out(&all, shards_all(call->topology), check_open, &reopening);
+
+    *shard = atomic_load(&reopening);
+    return failed != 0 ? -1 : 0;
+}
+
 static int owner_of_id(struct shard_call *call, enum owned_kind kind, const struct command *c,
                        struct slice id, unsigned *shard)
 {
     const struct query q = {QUERY_OWNER, c->provider.len > 0 ? c->provider : c->principal, id,
                             .name = c->gateway, .seq = kind};
-    struct owner owner;
+    struct owner owner = {0};
     int rc = directory_find_owner(call, TICKET_QUERY, &q, &owner);
 
-    return rc != 0 ? -1 : strays_follow_found(call, c, &owner, shard);
+    *shard = owner.shard;
+    return rc == 0 && owner.match == MATCH_NONE && kind != OWNED_PAYMENT
+               ? owner_of_unknown(call, shard)
+               : rc;
 }
 
 /* A payment for an unknown player is booked as unallocated. Placing the id makes a redelivery reach
@@ -127,15 +155,13 @@ static int owner_of_assignment(struct shard_call *call, const struct command *c,
 static int owner_of_payment(struct shard_call *call, const struct command *c, unsigned *shard)
 {
     enum payment_event event = (uint8_t)c->payload.base[0];
-    struct owner owner;
+    struct owner owner = {0};
 
     if (event == PAYMENT_RECEIVED && c->player.len == 0) {
         return owner_of_id(call, OWNED_PAYMENT, c, c->id, shard);
     }
     if (event == PAYMENT_RECEIVED) {
-        return owner_of_payee(call, c->player, shard) != 0
-                   ? -1
-                   : strays_follow(call, c, c->player, shard);
+        return owner_of_payee(call, c->player, shard);
     }
     if (event == PAYMENT_STAFF_ASSIGN) {
         return owner_of_assignment(call, c, shard);
@@ -143,7 +169,8 @@ static int owner_of_payment(struct shard_call *call, const struct command *c, un
     int rc = find_payment(call, event == PAYMENT_STAFF_REFUND ? OWNED_UNALLOCATED : OWNED_PAYMENT,
                           c, &owner);
 
-    return rc != 0 ? -1 : strays_follow_found(call, c, &owner, shard);
+    *shard = owner.shard;
+    return rc;
 }
 
 int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard)
@@ -161,9 +188,7 @@ int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard
         return 0; /* the shard that its token names */
     }
     if (c->player.len > 0) {
-        return owner_of_player(call, c->player, shard) != 0
-                   ? -1
-                   : strays_follow(call, c, c->player, shard);
+        return owner_of_player(call, c->player, shard);
     }
     if (c->type == COMMAND_PLAY) { /* PLAY_PAYS_GRANT */
         struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);

@@ -2,9 +2,7 @@
 
 #include <stdlib.h>
 
-#include "api/codec/time.h"
 #include "api/shard/directory.h"
-#include "api/shard/strays.h"
 
 struct part {
     struct ticket *ticket;
@@ -28,36 +26,6 @@ static int decode(struct split *s, struct slice frame, struct problem *problem)
                : problem_set(problem, PROBLEM_INTERNAL, "%s", fault.text);
 }
 
-/* A command whose copy cannot be determined becomes unresolved. */
-static int follow_strays(struct shard_call *call, struct split *s)
-{
-    struct cursor frames = cursor_of(s->whole->in.base, s->whole->in.len);
-    bool *has_strays = calloc(s->whole->n_commands, sizeof *has_strays);
-    struct shard_call part = shard_call_part(call, 2);
-    struct slice frame;
-
-    if (has_strays == NULL) {
-        return problem_set(call->problem, PROBLEM_OVERLOADED, "%s", "");
-    }
-    uint64_t failed = strays_survey(&part, s->players, s->whole->n_commands, has_strays);
-
-    for (size_t i = 0; frame_next(&frames, &frame); i++) {
-        struct placement *p = &s->players[i];
-
-        if (has_strays[i] && time_steady_us() >= part.deadline_us) {
-            shard_call_reject(call, VERDICT_SHARD_UNAVAILABLE);
-            p->shard = SHARD_NONE;
-        } else if ((failed & SHARD_BIT(p->shard)) != 0 ||
-                   (has_strays[i] &&
-                    (decode(s, frame, call->problem) != 0 ||
-                     strays_choose(&part, &s->command, p->player, &p->shard) != 0))) {
-            p->shard = SHARD_NONE;
-        }
-    }
-    free(has_strays);
-    return 0;
-}
-
 static int find_shards(struct shard_call *call, struct split *s, bool creates)
 {
     struct cursor frames = cursor_of(s->whole->in.base, s->whole->in.len);
@@ -73,7 +41,7 @@ static int find_shards(struct shard_call *call, struct split *s, bool creates)
         return directory_place(call, s->players, s->whole->n_commands);
     }
     (void)directory_locate(call, s->players, s->whole->n_commands);
-    return follow_strays(call, s);
+    return 0;
 }
 
 static int add_command(const struct shard_call *call, struct split *s, unsigned shard,

@@ -20,13 +20,16 @@ static int is_retracted(struct state *s, struct slice gateway, struct slice paym
                         refund.record.verdict == VERDICT_APPLIED;
 }
 
-static int check_stray(const struct state *s, struct holding *h, bool holds, struct fault *fault)
+static int check_stray(const struct state *s, struct holding *h, struct fault *fault)
 {
     int rc =
         h->standing == STANDING_OWN && h->player.len > 0 ? state_is_stray(s, h->player, fault) : 0;
 
     if (rc == 1) {
-        h->standing = holds ? STANDING_STRAY_HOLD : STANDING_STRAY;
+        struct stray stray = {0};
+
+        rc = state_sealed_stray(s, h->player, &stray, fault);
+        h->standing = stray.retired ? STANDING_RETIRED : STANDING_STRAY;
     }
     return rc < 0 ? -1 : 0;
 }
@@ -35,15 +38,10 @@ int holding_of_entry(const struct state *s, const struct entry_ref *entry, struc
                      struct fault *fault)
 {
     const struct record *r = &entry->record;
-    bool holds = entry_is_held(entry) && entry->transaction.rolled_by == 0;
-    struct hold hold;
-    int rc = r->type == COMMAND_WITHDRAW ? state_hold(s, entry->ids, r->id, &hold, fault) : 0;
 
-    holds |= rc == 1 && hold.closed_by == 0 && hold.expires_at_ms > s->clock_ms;
     *h = (struct holding){verdict_is_success(r->verdict) ? STANDING_OWN : STANDING_REJECTED,
-                          r->player, r->currency, r->id,
-                          .reversed = entry->transaction.rolled_by != 0};
-    return rc < 0 ? -1 : check_stray(s, h, holds, fault);
+                          r->player, r->currency, .record = r->id};
+    return check_stray(s, h, fault);
 }
 
 static int holding_of_payment(struct state *s, const struct claimed_id *claim, struct holding *h,
@@ -57,7 +55,7 @@ static int holding_of_payment(struct state *s, const struct claimed_id *claim, s
     if (rc == 1) {
         *h = (struct holding){STANDING_OWN, payment.player, payment.currency,
                               .record = payment.deposit};
-        rc = check_stray(s, h, false, fault);
+        rc = check_stray(s, h, fault);
     } else if (rc == 0 && (rc = state_payment(s, &name, &found, fault)) == 1 &&
                found.record.type == COMMAND_DEPOSIT) {
         rc = holding_of_entry(s, &found, h, fault);
@@ -89,7 +87,7 @@ static int holding_of_grant(const struct state *s, const struct claimed_id *clai
 
     *h = (struct holding){stands ? STANDING_OWN : STANDING_RETRACTED, grant.player, grant.currency,
                           .record = grant.transaction};
-    return check_stray(s, h, false, fault);
+    return check_stray(s, h, fault);
 }
 
 int holding_of_claim(struct state *s, const struct claimed_id *claim, struct holding *h,

@@ -78,6 +78,6 @@ int query_reopening(struct machine *m, const struct query *q, struct answer *a, 
 /* A dialect's balance call also checks a token, and so resumes a game. */
 bool query_must_wait(const struct state *s, const struct query *q)
 {
-    return state_is_resending(s) ? q->type == QUERY_WALLET
+    return state_is_resending(s) ? q->type == QUERY_WALLET || query_asks_if_open(q)
                                  : state_is_reopening(s) && query_serves_game(q);
 }

@@ -136,12 +136,6 @@ static int match_owner(struct state *s, const struct query *q, struct holding *h
                                      q->principal, q->id};
     int rc = 0;
 
-    if (q->seq == OWNED_REFERENCE) {
-        struct query bet = *q;
-
-        rc = state_reference(s, q->principal, q->player, q->id, &bet.id, fault);
-        return rc < 1 ? rc : match_transaction(s, &bet, h, fault);
-    }
     if (s->level >= FEATURE_LEVEL_3 && (q->seq == OWNED_UNALLOCATED || q->seq == OWNED_PAYMENT) &&
         (rc = match_payment(s, q, fault)) != MATCH_NONE) {
         if (rc < 0 || holding_of_claim(s, &claim, h, fault) != 0) {
@@ -153,8 +147,6 @@ static int match_owner(struct state *s, const struct query *q, struct holding *h
         rc = state_grant(s, q->principal, q->id, &(struct grant){0}, fault);
     } else if (q->seq == OWNED_UNALLOCATED) {
         rc = state_unallocated(s, q->principal, q->id, &(struct unallocated){0}, fault);
-    } else if (q->seq == OWNED_ENTRY && s->level >= FEATURE_LEVEL_3) {
-        rc = state_carried(s, q->principal, q->id, &(struct carried_entry){0}, fault);
     }
     if (rc != 0) {
         return rc < 0 || holding_of_claim(s, &claim, h, fault) != 0 ? -1 : MATCH_EXACT;

@@ -66,6 +66,8 @@ enum query_type {
 
 /* Asks for the status beneath a closed account. Release 0.2.0 ignores it. */
 enum { PLAYER_AS_IF_OPEN = 1 };
+/* As the seq of QUERY_HEAD: a cluster that has not reopened after a restore rejects it. */
+enum { HEAD_IF_OPEN = 1 };
 
 struct query {
     enum query_type type;
@@ -195,10 +197,16 @@ struct answer {
         payload; /* QUERY_DIALECT and later: the rest of the answer, in the query's format */
 };
 
+static inline bool query_asks_if_open(const struct query *q)
+{
+    return q->type == QUERY_HEAD && q->seq == HEAD_IF_OPEN;
+}
+
 /* Whether it reads a wallet for a provider. */
 static inline bool query_serves_game(const struct query *q)
 {
-    return q->type == QUERY_WALLET || (q->type == QUERY_BALANCES && q->principal.len > 0);
+    return q->type == QUERY_WALLET || (q->type == QUERY_BALANCES && q->principal.len > 0) ||
+           query_asks_if_open(q);
 }
 
 bool query_type_known(unsigned type);

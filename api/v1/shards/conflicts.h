@@ -19,7 +19,7 @@ struct conflict {
 typedef int conflict_fn(struct shard_call *call, const struct conflict *conflict, void *context);
 
 /* Reads the grants and ledgers from *at on, for up to half of the call's time. A conflict can be
- * visited several times. Below feature level 3 there are none. */
+ * visited several times. There are none while a node runs release 0.2.0. */
 int conflicts_walk(struct shard_call *call, struct position *at, conflict_fn *visit, void *context);
 
 #endif

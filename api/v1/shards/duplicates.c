@@ -39,18 +39,20 @@ static void walk_past(struct player_walk *walk, struct slice player)
 static int walk_page(struct shard_call *call, struct player_walk *walk, struct list_step step,
                      unsigned reserve_ms)
 {
-    struct placement players[DIRECTORY_PAGE_MAX];
+    struct placement players[DIRECTORY_PAGE_MAX], local[DIRECTORY_PAGE_MAX];
     struct list_item item;
     size_t n = 0;
 
     while (n < DIRECTORY_PAGE_MAX && list_step_next(&step, &item) == 1) {
         players[n++] = (struct placement){item.name, walk->at->shard};
     }
+    memcpy(local, players, n * sizeof *local);
     int rc = walk->enters ? directory_place(call, players, n)
                           : read_entries(call, SHARD_HOME, players, n);
 
+    rc = rc != 0 ? -1 : read_entries(call, walk->at->shard, local, n);
     for (size_t i = 0; rc == 0 && i < n; i++) {
-        if (players[i].shard != walk->at->shard &&
+        if ((players[i].shard != walk->at->shard || local[i].shard == SHARD_NONE) &&
             (rc = walk->visit(call, walk, players[i])) == 0) {
             rc = shard_call_left_ms(call) <= reserve_ms;
         }
@@ -83,8 +85,9 @@ int players_walk(struct shard_call *call, struct player_walk *walk)
     return rc < 0 ? -1 : 0;
 }
 
-int duplicate_ask(const struct shard_call *call, unsigned shard, const struct query *q,
-                  struct ticket **held, struct answer *a)
+/* A linearizable query. *a borrows from *held, which the caller releases even after a failure. */
+static int duplicate_ask(const struct shard_call *call, unsigned shard, const struct query *q,
+                         struct ticket **held, struct answer *a)
 {
     *held = ask_question(TICKET_QUERY, q, &(struct asker){call->request_id, .exempt = true});
     return shard_submit(call, shard, *held) != 0 ? -1 : ask_answer(*held, a, call->problem);
@@ -115,6 +118,27 @@ static int set_mark(const struct shard_call *call, unsigned shard, struct slice 
     return rc;
 }
 
+/* Names the stray as it is now, so that the mark does not cover another history of it. */
+static int name_history(const struct shard_call *call, unsigned shard, struct slice player,
+                        char out[static ID_MAX + HASH_BYTES], struct slice *name)
+{
+    const struct query q = {QUERY_HISTORY, .player = player, .limit = 1};
+    struct record last = {0};
+    struct ticket *held;
+    struct fault fault;
+    struct answer a;
+    int rc = duplicate_ask(call, shard, &q, &held, &a);
+
+    if (rc == 0 && answer_next_record(&a, &last, &fault) < 0) {
+        rc = problem_set(call->problem, PROBLEM_INTERNAL, "%s", fault.text);
+    }
+    memcpy(out, last.hash, HASH_BYTES);
+    memcpy(out + HASH_BYTES, player.base, player.len);
+    *name = (struct slice){out, HASH_BYTES + player.len};
+    ticket_release(held);
+    return rc;
+}
+
 static int read_copy(const struct shard_call *call, unsigned shard, struct duplicate *d)
 {
     uint64_t bit = SHARD_BIT(shard);
@@ -128,12 +152,19 @@ static int read_copy(const struct shard_call *call, unsigned shard, struct dupli
         d->frozen |= a.profile.frozen ? bit : 0;
     }
     ticket_release(held);
-    if (rc != 0 || (duplicate_strays(d) & bit) == 0 || d->owner == SHARD_NONE) {
+    if (rc != 0 || (d->copies & bit) == 0 || shard == SHARD_HOME) {
         return rc;
     }
-    return read_mark(call, shard, d->player, SHARD_NONE, bit, &d->marked) != 0
+    rc = read_mark(call, shard, d->player, SHARD_NONE, bit, &d->marked);
+    if (rc != 0 || shard == d->owner || d->owner == SHARD_NONE) {
+        return rc;
+    }
+    char storage[ID_MAX + HASH_BYTES];
+    struct slice history;
+
+    return name_history(call, shard, d->player, storage, &history) != 0
                ? -1
-               : read_mark(call, d->owner, d->player, shard, bit, &d->merged);
+               : read_mark(call, d->owner, history, shard, bit, &d->merged);
 }
 
 int duplicate_read(const struct shard_call *call, struct slice player, struct duplicate *d)
@@ -257,24 +288,72 @@ static int create_at_owner(const struct shard_call *call, struct actor by,
     return rc;
 }
 
-/* The marks come last, so an interrupted attempt is repeated in full. */
-int duplicate_contain(const struct shard_call *call, struct actor by, const struct duplicate *d)
+int duplicate_step(const struct shard_call *call, unsigned shard, struct command *c,
+                   enum merge_step step, struct slice data, struct bytes *reply)
 {
+    struct bytes payload = {0};
+
+    bytes_append_u8(&payload, (uint8_t)step);
+    bytes_append(&payload, data.base, data.len);
+    c->type = COMMAND_MERGE;
+    c->payload = slice_of_bytes(&payload);
+    int rc = shard_command(call, shard, c, reply);
+
+    bytes_release(&payload);
+    return rc;
+}
+
+int duplicate_suspend(const struct shard_call *call, const struct duplicate *d)
+{
+    struct command c = {.player = d->player};
+    int rc = duplicate_step(call, d->owner, &c, MERGE_SUSPEND, slice_of(""), NULL);
+
+    for (uint64_t set = duplicate_strays(d); rc == 0 && set != 0; set &= set - 1) {
+        rc = duplicate_step(call, (unsigned)__builtin_ctzll(set), &c, MERGE_SEAL, slice_of(""),
+                            NULL);
+    }
+    return rc;
+}
+
+/* At feature level 2, the freezes are all that contains a duplicate. */
+static int allow_level_2(const struct shard_call *call, int rc)
+{
+    if (rc == 0 || !shard_call_needs_upgrade(call)) {
+        return rc;
+    }
+    *call->problem = (struct problem){0};
+    return 0;
+}
+
+/* A restored directory may name a copy that has become a stray since, and may be retired. */
+static int redirect(const struct shard_call *call, struct duplicate *d)
+{
+    uint64_t live = d->copies & ~d->marked;
+    const char owner = (char)(live != 0 ? __builtin_ctzll(live) : SHARD_HOME);
+    int rc = duplicate_step(call, SHARD_HOME, &(struct command){.player = d->player},
+                            MERGE_REDIRECT, (struct slice){&owner, 1}, NULL);
+
+    return rc == 0 ? duplicate_read(call, d->player, d) : allow_level_2(call, rc);
+}
+
+/* The marks come last, so an interrupted attempt is repeated in full. */
+int duplicate_contain(const struct shard_call *call, struct actor by, struct duplicate *d)
+{
+    int rc = (d->marked & SHARD_BIT(d->owner)) != 0 ? redirect(call, d) : 0;
     uint64_t strays = duplicate_strays(d), owner = SHARD_BIT(d->owner);
     struct command freeze;
 
-    if (duplicate_is_contained(d) && (strays & ~d->merged) == 0) {
-        return 0;
+    if (rc != 0 || duplicate_is_merged(d)) {
+        return rc;
     }
-    int rc = (d->copies & owner) != 0 ? 0 : create_at_owner(call, by, d);
-
+    rc = (d->copies & owner) != 0 ? 0 : create_at_owner(call, by, d);
+    rc = rc != 0 ? -1 : allow_level_2(call, duplicate_suspend(call, d));
     begin_update(&freeze, by, d->player, SET_FROZEN);
     freeze.frozen = true;
     for (uint64_t set = (strays | owner) & ~d->frozen; rc == 0 && set != 0; set &= set - 1) {
         rc = shard_command(call, (unsigned)__builtin_ctzll(set), &freeze, NULL);
     }
     rc = rc != 0 ? -1 : duplicate_restrict(call, by, d);
-    rc = rc != 0 ? -1 : set_mark(call, d->owner, d->player, d->owner);
     for (uint64_t set = strays & ~d->marked; rc == 0 && set != 0; set &= set - 1) {
         rc = set_mark(call, (unsigned)__builtin_ctzll(set), d->player, SHARD_NONE);
     }
@@ -285,8 +364,37 @@ int duplicate_set_merged(const struct shard_call *call, const struct duplicate *
 {
     int rc = 0;
 
-    for (uint64_t set = duplicate_strays(d) & ~d->merged; rc == 0 && set != 0; set &= set - 1) {
-        rc = set_mark(call, d->owner, d->player, (unsigned)__builtin_ctzll(set));
+    for (uint64_t set = duplicate_strays(d); rc == 0 && set != 0; set &= set - 1) {
+        unsigned shard = (unsigned)__builtin_ctzll(set);
+        char storage[ID_MAX + HASH_BYTES];
+        struct slice history;
+
+        rc = name_history(call, shard, d->player, storage, &history) != 0
+                 ? -1
+                 : set_mark(call, d->owner, history, shard);
     }
     return rc;
+}
+
+int player_freeze(struct shard_call *call, struct actor by, struct slice player, const char *reason)
+{
+    struct placement p = {player, SHARD_NONE};
+    struct ticket *held;
+    struct command freeze;
+    struct answer a;
+
+    if (directory_locate(call, &p, 1) != 0) {
+        return -1;
+    }
+    int rc =
+        duplicate_ask(call, p.shard, &(struct query){QUERY_PLAYER, .player = player}, &held, &a);
+
+    ticket_release(held);
+    if (rc != 0 || a.profile.frozen) {
+        return rc;
+    }
+    begin_update(&freeze, by, player, SET_FROZEN);
+    freeze.frozen = true;
+    freeze.reason = slice_of(reason);
+    return shard_command(call, p.shard, &freeze, NULL);
 }

@@ -2,18 +2,20 @@
  *
  * The directory's shard is the player's **owner**, and any other copy is a **stray**. A repair
  * contains the strays: it freezes them and takes them out of routing. A merge then moves their
- * money. Conventions are those of shards.h. */
+ * transactions to the owner. Conventions are those of shards.h. */
 #ifndef FLORIN_V1_DUPLICATES_H
 #define FLORIN_V1_DUPLICATES_H
 
 #include "api/request/routing.h"
 #include "api/v1/shards/cursor.h"
+#include "statemachine/types/shard/merge.h"
 
 /* A walk over the players of every shard but the home shard, whose players are never strays. */
 struct player_walk {
     struct position *at;
     bool enters; /* it enters in the directory the players that are missing there */
-    /* Gets each player whose owner is another shard or SHARD_NONE. May return 1 to pause. */
+    /* Gets each player whose owner is another shard or SHARD_NONE, or whose copy is marked as a
+     * stray. May return 1 to pause. */
     int (*visit)(struct shard_call *call, const struct player_walk *walk, struct placement owner);
     void *context;
     uint64_t n_players;
@@ -28,8 +30,8 @@ struct duplicate {
     unsigned owner;  /* SHARD_NONE if the directory lacks the player */
     uint64_t copies; /* the owner's may be missing */
     uint64_t frozen;
-    uint64_t marked; /* strays that are out of routing */
-    uint64_t merged; /* strays that the owner has merged at least once */
+    uint64_t marked; /* copies that a repair has found to be strays */
+    uint64_t merged; /* strays that the owner has merged, as they are now */
 };
 
 static inline uint64_t duplicate_strays(const struct duplicate *d)
@@ -39,16 +41,30 @@ static inline uint64_t duplicate_strays(const struct duplicate *d)
 
 static inline bool duplicate_is_contained(const struct duplicate *d)
 {
-    return (d->copies & SHARD_BIT(d->owner)) != 0 &&
+    return (d->copies & ~d->marked & SHARD_BIT(d->owner)) != 0 &&
            (duplicate_strays(d) & ~(d->frozen & d->marked)) == 0;
+}
+
+static inline bool duplicate_is_merged(const struct duplicate *d)
+{
+    return duplicate_is_contained(d) && (duplicate_strays(d) & ~d->merged) == 0;
 }
 
 /* *d borrows the player. */
 int duplicate_read(const struct shard_call *call, struct slice player, struct duplicate *d);
 
-/* Contains the strays. The owner gets their restrictions and is frozen too, unless it has merged
- * them. An owner without a copy gets an empty one. */
-int duplicate_contain(const struct shard_call *call, struct actor by, const struct duplicate *d);
+/* Contains the strays. Unless it has merged them, the owner gets their restrictions and is frozen
+ * and suspended. An owner without a copy gets an empty one. If the directory names a stray, the
+ * player gets another owner, so the caller must then begin an epoch. */
+int duplicate_contain(const struct shard_call *call, struct actor by, struct duplicate *d);
+
+/* Makes all copies answer money requests with 503. Needs feature level 3. */
+int duplicate_suspend(const struct shard_call *call, const struct duplicate *d);
+
+/* Sends a step of COMMAND_MERGE, and appends its result to *reply, which may be NULL. *c has the
+ * player. */
+int duplicate_step(const struct shard_call *call, unsigned shard, struct command *c,
+                   enum merge_step step, struct slice data, struct bytes *reply);
 
 /* Gives the owner each stray's self-exclusion, block and limits, where they are stricter. */
 int duplicate_restrict(const struct shard_call *call, struct actor by, const struct duplicate *d);
@@ -56,8 +72,8 @@ int duplicate_restrict(const struct shard_call *call, struct actor by, const str
 /* Records at the owner that it has merged the strays. */
 int duplicate_set_merged(const struct shard_call *call, const struct duplicate *d);
 
-/* A linearizable query. *a borrows from *held, which the caller releases even after a failure. */
-int duplicate_ask(const struct shard_call *call, unsigned shard, const struct query *q,
-                  struct ticket **held, struct answer *a);
+/* Freezes the copy that the directory names. */
+int player_freeze(struct shard_call *call, struct actor by, struct slice player,
+                  const char *reason);
 
 #endif

@@ -1,13 +1,16 @@
 /* GET /v1/shards/duplicates and POST /v1/shards/duplicates/{id}/merge. */
+#include <sodium.h>
+#include <stdio.h>
+
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
-#include "api/shard/strays.h"
 #include "api/v1/render.h"
+#include "api/v1/shards/duplicates.h"
 #include "api/v1/shards/handlers.h"
-#include "api/v1/shards/transfers.h"
+#include "statemachine/types/texts.h"
 
-enum { PAGE_MAX = 100 };
+enum { PAGE_MAX = 100, MERGE_CURSOR_BYTES = MERGE_KEY_MAX + 32 };
 
 static int begin(struct exchange *x, struct shard_call *call)
 {
@@ -16,27 +19,9 @@ static int begin(struct exchange *x, struct shard_call *call)
     return x->topology == NULL ? 0 : shards_refresh(call, SHARD_HOME);
 }
 
-static void write_transfers(struct writer *w, const struct shard_map *map, const struct bytes *plan)
-{
-    writer_key(w, "corrections");
-    writer_open_list(w);
-    for (size_t i = 0; i < transfers_count(plan); i++) {
-        const struct transfer *t = transfers_at(plan, i);
-
-        writer_open_map(w);
-        writer_put_text(w, "shard", map->shards[t->shard].name);
-        writer_put_string(w, "id", t->id);
-        writer_put_string(w, "currency", t->currency);
-        render_put_money(w, "amount", t->amount_minor, t->scale);
-        writer_close_map(w);
-    }
-    writer_close_list(w);
-}
-
 static void write_duplicate(struct writer *w, const struct shard_map *map,
-                            const struct duplicate *d, const struct bytes *plan)
+                            const struct duplicate *d)
 {
-    writer_open_map(w);
     writer_put_text(w, "player", d->player);
     writer_put_given(w, "shard", map->shards[d->owner].name);
     writer_key(w, "strays");
@@ -46,8 +31,6 @@ static void write_duplicate(struct writer *w, const struct shard_map *map,
     }
     writer_close_list(w);
     writer_put_bool(w, "contained", duplicate_is_contained(d));
-    write_transfers(w, map, plan);
-    writer_close_map(w);
 }
 
 struct listing {
@@ -59,25 +42,21 @@ static int list_duplicate(struct shard_call *call, const struct player_walk *wal
                           struct placement owner)
 {
     struct listing *listing = walk->context;
-    struct bytes plan = {0};
     struct duplicate d;
 
     if (duplicate_read(call, owner.player, &d) != 0) {
         return -1;
     }
-    uint64_t strays = duplicate_strays(&d);
+    uint64_t strays = duplicate_strays(&d) | d.marked;
 
-    if ((strays & -strays) != SHARD_BIT(walk->at->shard)) {
-        return 0; /* listed with its first stray */
+    /* It is listed with its first stray. */
+    if ((strays & -strays) != SHARD_BIT(walk->at->shard) || duplicate_is_merged(&d)) {
+        return 0;
     }
-    int rc = d.owner == SHARD_NONE ? 0 : transfers_plan(call, &d, &plan);
-
-    if (rc == 0 && (!duplicate_is_contained(&d) || (strays & ~d.merged) != 0 || plan.len > 0)) {
-        write_duplicate(listing->w, &call->topology->map, &d, &plan);
-        rc = ++listing->n == PAGE_MAX;
-    }
-    bytes_release(&plan);
-    return rc;
+    writer_open_map(listing->w);
+    write_duplicate(listing->w, &call->topology->map, &d);
+    writer_close_map(listing->w);
+    return ++listing->n == PAGE_MAX;
 }
 
 int handle_duplicate_list(struct exchange *x)
@@ -127,114 +106,223 @@ int handle_duplicate_list(struct exchange *x)
     return 0;
 }
 
-/* Money that is held on a stray may yet be paid out or voided there. */
-static int check_no_holds(const struct shard_call *call, const struct duplicate *d)
+/* One request of a merge. It does what fits in half of its time. */
+struct merge {
+    struct exchange *x;
+    struct shard_call call;
+    struct duplicate d;
+    struct slice reason;
+    unsigned stray;        /* whose turn it is; SHARD_NONE before the first */
+    struct bytes position; /* of its export, encoded */
+    uint64_t counts[ADOPTION_RESULTS];
+};
+
+static void write_difference(const struct merge *m, const struct merge_item *item,
+                             const struct record *r)
 {
-    const struct query q = {QUERY_BALANCES, .player = d->player};
-    int rc = 0;
+    struct writer *w = &m->x->w;
 
-    for (uint64_t set = duplicate_strays(d); rc == 0 && set != 0; set &= set - 1) {
-        unsigned shard = (unsigned)__builtin_ctzll(set);
-        struct slice name = call->topology->map.shards[shard].name;
-        struct ticket *held;
-        struct answer a;
-
-        rc = duplicate_ask(call, shard, &q, &held, &a);
-        for (uint32_t i = 0; rc == 0 && i < a.n_balances; i++) {
-            if (a.balances[i].available_minor < a.balances[i].balance_minor) {
-                rc = problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
-                                 "The copy on shard %.*s has a pending withdrawal or a held win. "
-                                 "Cancel or release it by its id alone, then repeat the merge.",
-                                 (int)name.len, name.base);
-            }
-        }
-        ticket_release(held);
+    writer_open_map(w);
+    writer_put_text(w, "shard", m->call.topology->map.shards[m->stray].name);
+    if (item->kind == MERGE_RECORD) {
+        writer_put_u64(w, "seq", r->seq);
+        writer_put_string(w, "type", command_type_name(r->type));
+        writer_put_text(w, "principal", r->principal);
+        writer_put_text(w, "id", r->id);
+        writer_put_string(w, "outcome", verdict_code(r->verdict));
+        writer_put_text(w, "currency", r->currency);
+        render_put_money(w, "amount", r->requested_minor, r->scale);
+    } else {
+        writer_put_string(w, "type", item->kind == MERGE_GRANT ? "grant" : "reference");
+        writer_put_text(w, "principal", item->provider);
+        writer_put_text(w, "id", item->id);
     }
+    writer_close_map(w);
+}
+
+static int adopt(struct merge *m, struct cursor items)
+{
+    struct bytes results = {0};
+    int rc =
+        duplicate_step(&m->call, m->d.owner, &(struct command){.player = m->d.player}, MERGE_ADOPT,
+                       (struct slice){(const char *)items.at, items.left}, &results);
+
+    for (size_t i = 0; rc == 0 && i < results.len && results.base[i] < ADOPTION_RESULTS; i++) {
+        struct record r;
+        const struct merge_item item = merge_item_take(&items, &r);
+
+        if (results.base[i] == ADOPTION_DIFFERS && !items.failed) {
+            write_difference(m, &item, &r);
+        }
+        m->counts[results.base[i]] += item.kind == MERGE_RECORD;
+    }
+    bytes_release(&results);
     return rc;
 }
 
-static int book(struct exchange *x, const struct shard_call *call, struct slice reason,
-                const struct transfer *t)
+static void begin_next_stray(struct merge *m)
 {
-    wide_sum size = t->amount_minor < 0 ? -t->amount_minor : t->amount_minor;
-    struct command c = {COMMAND_CORRECTION,
-                        .principal = slice_of(x->who.name),
-                        .id = slice_of(t->id),
-                        .player = slice_of(x->ids[0]),
-                        .currency = slice_of(t->currency),
-                        .amount = {(int64_t)size, t->scale},
-                        .negative = t->amount_minor < 0,
-                        .reason = reason,
-                        .key = slice_of(x->who.key)};
-    char amount[AMOUNT_TEXT_MAX];
+    uint64_t later = duplicate_strays(&m->d) >> m->stray >> 1;
 
-    if (!wide_fits_64(size)) {
-        return shard_call_reject(call, VERDICT_BALANCE_OVERFLOW);
-    }
-    if (shard_command(call, t->shard, &c, NULL) == 0) {
-        x->changed = true;
-        return 0;
-    }
-    if (call->problem->verdict != VERDICT_INSUFFICIENT_FUNDS) {
-        return -1;
-    }
-    /* A correction cannot create debt, so the freeze stands in for it. */
-    struct shard_call freeze = *call;
-
-    *call->problem = (struct problem){0};
-    if (strays_freeze(&freeze, audit_actor(x), c.player, "The player owes money to a merge.") !=
-        0) {
-        return -1;
-    }
-    money_format(size, t->scale, amount);
-    return problem_set(call->problem, PROBLEM_SHARD_CONFLICT,
-                       "The player owes %s %s, has less, and is frozen. Collect or write off the "
-                       "shortfall, book it as a correction, then repeat the merge.",
-                       amount, t->currency);
+    m->stray += 1 + (later == 0 ? SHARDS_MAX : (unsigned)__builtin_ctzll(later));
+    bytes_clear(&m->position);
+    merge_position_append(&m->position, &(struct merge_position){.kind = MERGE_RECORD});
 }
 
-static int merge(struct exchange *x, const struct shard_call *call, const struct duplicate *d,
-                 struct slice reason, struct bytes *plan)
+/* Moves one page. After the stray's last one, retires it. */
+static int advance(struct merge *m)
 {
-    if (check_no_holds(call, d) != 0 || duplicate_restrict(call, audit_actor(x), d) != 0 ||
-        transfers_plan(call, d, plan) != 0) {
+    struct command c = {.player = m->d.player};
+    struct bytes page = {0};
+    int rc =
+        duplicate_step(&m->call, m->stray, &c, MERGE_EXPORT, slice_of_bytes(&m->position), &page);
+    struct cursor in = cursor_of(page.base, page.len);
+    const struct merge_position next = merge_position_take(&in);
+
+    if (rc == 0 && (in.left == 0 || (rc = adopt(m, in)) == 0)) {
+        bytes_clear(&m->position);
+        merge_position_append(&m->position, &next);
+    }
+    bytes_release(&page);
+    if (rc != 0 || next.kind != MERGE_END) {
+        return rc;
+    }
+    c.principal = slice_of(m->x->who.name);
+    c.key = slice_of(m->x->who.key);
+    c.reason = m->reason;
+    rc = duplicate_step(&m->call, m->stray, &c, MERGE_RETIRE, slice_of(""), NULL);
+    begin_next_stray(m);
+    return rc;
+}
+
+static int start(struct merge *m)
+{
+    begin_next_stray(m);
+    if (duplicate_is_merged(&m->d)) {
+        return 0; /* it only lists the differences again */
+    }
+    if (duplicate_suspend(&m->call, &m->d) == 0) {
+        return duplicate_restrict(&m->call, audit_actor(m->x), &m->d);
+    }
+    if (shard_call_needs_upgrade(&m->call)) {
+        snprintf(m->call.problem->detail, sizeof m->call.problem->detail,
+                 "A merge needs feature level 3. Keep the player frozen, and run: florinctl "
+                 "cluster upgrade --shard home");
+    }
+    return -1;
+}
+
+/* The mark comes last, so `verify` fails until a merge has ended. */
+static int finish(struct merge *m)
+{
+    return duplicate_step(&m->call, m->d.owner, &(struct command){.player = m->d.player},
+                          MERGE_RESUME, slice_of(""), NULL) != 0
+               ? -1
+               : duplicate_set_merged(&m->call, &m->d);
+}
+
+/* A cursor is the hex of a u8 stray, a position, and a keyed hash of these, the player and the
+ * epoch. With the cursor of another player or of a lost history, a merge would skip records. */
+static void sign_cursor(const struct merge *m, struct slice data,
+                        uint8_t out[static crypto_generichash_BYTES_MIN])
+{
+    const struct shard_map *map = &m->call.topology->map;
+    struct bytes text = {0};
+
+    bytes_append_u32(&text, map->epoch);
+    text_append(&text, m->d.player);
+    bytes_append(&text, data.base, data.len);
+    crypto_generichash(out, crypto_generichash_BYTES_MIN, text.base, text.len, map->secret,
+                       sizeof map->secret);
+    bytes_release(&text);
+}
+
+static void write_cursor(const struct merge *m)
+{
+    uint8_t raw[MERGE_CURSOR_BYTES] = {(uint8_t)m->stray};
+    size_t len = 1 + m->position.len;
+    char hex[2 * sizeof raw + 1];
+
+    memcpy(raw + 1, m->position.base, m->position.len);
+    sign_cursor(m, (struct slice){(const char *)raw, len}, raw + len);
+    sodium_bin2hex(hex, sizeof hex, raw, len + crypto_generichash_BYTES_MIN);
+    writer_text(&m->x->w, slice_of(hex));
+}
+
+static bool read_cursor(struct merge *m, struct slice hex)
+{
+    uint8_t raw[MERGE_CURSOR_BYTES], hash[crypto_generichash_BYTES_MIN];
+    size_t len;
+
+    if (sodium_hex2bin(raw, sizeof raw, hex.base, hex.len, NULL, &len, NULL) != 0 ||
+        len <= sizeof hash) {
+        return false;
+    }
+    len -= sizeof hash;
+    sign_cursor(m, (struct slice){(const char *)raw, len}, hash);
+    m->stray = raw[0];
+    bytes_append(&m->position, raw + 1, len - 1);
+    return sodium_memcmp(hash, raw + len, sizeof hash) == 0;
+}
+
+static int run(struct merge *m, struct slice after)
+{
+    unsigned reserve_ms = shard_call_left_ms(&m->call) / 2;
+    struct writer *w = &m->x->w;
+    int rc = after.len == 0 ? start(m) : 0;
+
+    if (after.len > 0 && !read_cursor(m, after)) {
+        return problem_set(&m->x->problem, PROBLEM_MALFORMED,
+                           "after: expected the `next` of the previous response. After a repair, "
+                           "start the merge again without it.");
+    }
+    m->x->changed = true;
+    writer_open_map(w);
+    write_duplicate(w, &m->call.topology->map, &m->d);
+    writer_key(w, "differences");
+    writer_open_list(w);
+    for (bool more = true; rc == 0 && more && m->stray <= SHARDS_MAX;) {
+        rc = advance(m);
+        more = shard_call_left_ms(&m->call) > reserve_ms && m->counts[ADOPTION_DIFFERS] < PAGE_MAX;
+    }
+    if (rc != 0 || (m->stray > SHARDS_MAX && finish(m) != 0)) {
         return -1;
     }
-    for (size_t i = 0; i < transfers_count(plan); i++) {
-        const struct transfer *t = transfers_at(plan, i);
-
-        if (book(x, call, reason, t) != 0) {
-            return -1;
-        }
+    writer_close_list(w);
+    writer_put_u64(w, "adopted", m->counts[ADOPTION_BOOKED]);
+    writer_put_u64(w, "known", m->counts[ADOPTION_KNOWN]);
+    writer_key(w, "next");
+    if (m->stray > SHARDS_MAX) {
+        writer_null(w);
+    } else {
+        write_cursor(m);
     }
-    return duplicate_set_merged(call, d);
+    writer_close_map(w);
+    return 0;
 }
 
 int handle_duplicate_merge(struct exchange *x)
 {
-    static const struct field field = {"reason", FIELD_REASON, 0, true};
-    struct duplicate d = {0};
-    struct bytes plan = {0};
-    struct shard_call call;
-    struct slice reason;
+    static const struct field fields[] = {
+        {"reason", FIELD_REASON, offsetof(struct merge, reason), true},
+        {"after", FIELD_SKIP, 0, false},
+    };
+    struct merge m = {.x = x};
 
-    if (fields_read(x->tree.root, &field, 1, &reason, &x->problem) != 0 || begin(x, &call) != 0 ||
-        (call.topology != NULL && duplicate_read(&call, slice_of(x->ids[0]), &d) != 0)) {
+    if (fields_read(x->tree.root, fields, 2, &m, &x->problem) != 0 || begin(x, &m.call) != 0 ||
+        (m.call.topology != NULL && duplicate_read(&m.call, slice_of(x->ids[0]), &m.d) != 0)) {
         return -1;
     }
-    if (call.topology == NULL || duplicate_strays(&d) == 0) {
+    if (m.call.topology == NULL || (duplicate_strays(&m.d) | m.d.marked) == 0) {
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
                            "The player is no duplicate. See: florinctl shard duplicates");
     }
-    if (!duplicate_is_contained(&d)) {
+    if (!duplicate_is_contained(&m.d)) {
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
-                           "The copies are not frozen yet. Run: florinctl shard repair");
+                           "The copies are not contained yet. Run: florinctl shard repair");
     }
-    int rc = merge(x, &call, &d, reason, &plan);
+    int rc = run(&m, value_text(value_get(x->tree.root, "after")));
 
-    if (rc == 0) {
-        write_duplicate(&x->w, &call.topology->map, &d, &plan);
-    }
-    bytes_release(&plan);
+    bytes_release(&m.position);
     return rc;
 }

@@ -11,7 +11,6 @@
 #include "api/request/submit.h"
 #include "api/shard/directory.h"
 #include "api/shard/handovers.h"
-#include "api/shard/strays.h"
 #include "api/v1/shards/conflicts.h"
 #include "api/v1/shards/handlers.h"
 #include "api/v1/shards/rivals.h"
@@ -137,7 +136,7 @@ static int freeze_holders(struct shard_call *call, const struct conflict *c, voi
 
     text_append(&r->conflicts, c->id.id);
     for (uint64_t set = c->shards; set != 0; set &= set - 1) {
-        if (strays_freeze(call, audit_actor(r->edit.x), c->of[__builtin_ctzll(set)].player,
+        if (player_freeze(call, audit_actor(r->edit.x), c->of[__builtin_ctzll(set)].player,
                           "Another player has the same payment or grant.") != 0) {
             return -1;
         }

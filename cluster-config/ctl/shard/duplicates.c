@@ -125,44 +125,46 @@ int ctl_shard_retract(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-/* A row for each correction, or one for a player who needs none. */
-static int show(json_t *list)
-{
-    static const char *const columns[] = {"player", "owner",    "strays", "contained",
-                                          "shard",  "currency", "amount", NULL};
-    json_t *rows = json_array(), *d;
-    size_t i;
-
-    json_array_foreach(list, i, d)
-    {
-        json_t *corrections = json_object_get(d, "corrections");
-
-        for (size_t k = 0; k == 0 || k < json_array_size(corrections); k++) {
-            json_t *row = json_copy(d), *correction = json_array_get(corrections, k);
-
-            json_object_del(row, "shard");
-            json_object_update(row, correction);
-            json_object_set(row, "owner", json_object_get(d, "shard"));
-            json_array_append_new(rows, row);
-        }
-    }
-    int rc = ctl_show_rows(rows, columns);
-
-    json_decref(rows);
-    return rc;
-}
-
 int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
 {
+    static const char *const columns[] = {"player", "shard", "strays", "contained", NULL};
     json_t *list = json_array(), *body = json_pack("{so}", "duplicates", list);
     int rc = fetch(ctl, "duplicates", list);
 
     (void)args, (void)n_args;
     if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(body) : show(list);
+        rc = ctl->options.json ? ctl_show_json(body) : ctl_show_rows(list, columns);
     }
     json_decref(body);
     return rc;
+}
+
+static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
+{
+    static const char *const columns[] = {"shard",   "seq",      "type",   "principal", "id",
+                                          "outcome", "currency", "amount", NULL};
+    json_t *differences = json_object_get(total, "differences");
+    bool differs = json_array_size(differences) > 0;
+    int rc = ctl->options.json ? ctl_show_json(total)
+             : differs         ? ctl_show_rows(differences, columns)
+                               : CTL_OK;
+
+    ctl_say(ctl, "Merged. Entries adopted: %lld. Entries that the owner had: %lld.",
+            json_integer_value(json_object_get(total, "adopted")),
+            json_integer_value(json_object_get(total, "known")));
+    ctl_say(ctl, "%s, then run: florinctl player unfreeze %s",
+            differs ? "The owner has other outcomes for the listed entries. Settle them as in "
+                      "docs/operating/restoring-shards.md"
+                    : "Review the account",
+            player);
+    return rc;
+}
+
+static void add_count(json_t *total, const json_t *part, const char *key)
+{
+    json_t *sum = json_object_get(total, key);
+
+    json_integer_set(sum, json_integer_value(sum) + json_integer_value(json_object_get(part, key)));
 }
 
 int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
@@ -170,6 +172,8 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
     const char *reason = ctl_option(ctl, "reason");
     struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
+    json_t *next = NULL;
+    int rc;
 
     (void)n_args;
     if (reason == NULL) {
@@ -178,16 +182,19 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
     if (!ctl_path_of(path, "/v1/shards/duplicates/", args[0], "/merge")) {
         return CTL_USAGE;
     }
+    json_t *total = json_pack("{si si s[]}", "adopted", 0, "known", 0, "differences");
+
     ctl->patient = true;
-    int rc = ctl_call(ctl, path, json_pack("{ss}", "reason", reason), &reply);
-
-    if (rc == CTL_OK) {
-        json_t *list = json_pack("[O]", reply.body);
-
-        rc = ctl->options.json ? ctl_show_json(reply.body) : show(list);
-        ctl_say(ctl, "Merged. Review the account, then run: florinctl player unfreeze %s", args[0]);
-        json_decref(list);
-    }
+    do {
+        rc = ctl_call(ctl, path, json_pack("{ss sO*}", "reason", reason, "after", next), &reply);
+        add_count(total, reply.body, "adopted");
+        add_count(total, reply.body, "known");
+        json_array_extend(json_object_get(total, "differences"),
+                          json_object_get(reply.body, "differences"));
+        next = json_object_get(reply.body, "next");
+    } while (rc == CTL_OK && json_is_string(next));
+    rc = rc == CTL_OK ? show_merge(ctl, total, args[0]) : rc;
+    json_decref(total);
     ctl_reply_release(&reply);
     return rc;
 }

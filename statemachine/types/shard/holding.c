@@ -8,7 +8,6 @@ void holding_append(struct bytes *out, const struct holding *holding)
     text_append(out, holding->player);
     text_append(out, holding->currency);
     text_append(out, holding->record);
-    bytes_append_u8(out, holding->reversed);
 }
 
 struct holding holding_take(struct cursor *in)
@@ -19,8 +18,7 @@ struct holding holding_take(struct cursor *in)
     holding.player = text_take_long_id(in);
     holding.currency = text_take_id(in);
     holding.record = text_take(in);
-    holding.reversed = cursor_u8(in) != 0;
-    in->failed |= holding.standing > STANDING_STRAY_HOLD;
+    in->failed |= holding.standing > STANDING_OWN;
     holding.player = in->failed ? slice_of("") : holding.player;
     return holding;
 }

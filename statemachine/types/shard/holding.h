@@ -11,11 +11,11 @@
 
 /* Of two copies of a player's transaction, the one with the higher standing is meant. */
 enum standing {
+    STANDING_RETIRED,   /* it is of a stray that has been merged */
     STANDING_RETRACTED, /* or a grant that was cancelled, or whose win was rolled back */
     STANDING_REJECTED,  /* or the shard lacks the id */
     STANDING_STRAY,     /* it is of a duplicate player's stray copy */
     STANDING_OWN,
-    STANDING_STRAY_HOLD, /* a stray's pending withdrawal or held win, which blocks its merge */
 };
 
 /* Follows the match in the answer to a QUERY_OWNER with this `limit`, which release 0.2.0 ignores.
@@ -27,7 +27,6 @@ struct holding {
     struct slice player; /* empty if the shard lacks the id, or no player has it */
     struct slice currency;
     struct slice record; /* the id of the deposit or other transaction; may be empty */
-    bool reversed;       /* a transaction that has been rolled back or reversed */
 };
 
 void holding_append(struct bytes *out, const struct holding *holding);

@@ -93,8 +93,7 @@ struct placement placement_take(struct cursor *in);
 
 /* A repair marks the copies of a duplicate player by placing a derived name on their shards. That
  * needs no new command, so it works at feature level 2. QUERY_DIRECTORY ignores a copy that is
- * marked with SHARD_NONE. The player's shard is marked with its own number, and with each shard
- * whose copy it has merged. */
+ * marked with SHARD_NONE. The owner is marked with each shard whose copy it has merged. */
 enum { DUPLICATE_MARK_BYTES = sizeof "duplicate:32:" + 32 };
 struct slice duplicate_mark(struct slice player, unsigned shard,
                             char out[static DUPLICATE_MARK_BYTES]);
@@ -104,9 +103,7 @@ enum owned_kind {
     OWNED_TRANSACTION = 0,
     OWNED_GRANT = 1,
     OWNED_UNALLOCATED = 2,
-    OWNED_PAYMENT = 3,   /* for a gateway's events; below level 3, the same as OWNED_TRANSACTION */
-    OWNED_ENTRY = 4,     /* a transaction, or an entry that a handover has carried here */
-    OWNED_REFERENCE = 5, /* the player's bet that has this second name; see play.h */
+    OWNED_PAYMENT = 3, /* for a gateway's events; below level 3, the same as OWNED_TRANSACTION */
 };
 /* Its answer, as a byte. The shard with the best match owns the id. */
 enum owner_match {

@@ -129,6 +129,7 @@ class History {
     await this.assertOneShardEach(excluded);
     for (const { player } of await this.site.duplicates()) {
       this.note('  merge', player);
+      await this.site.home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
       const { code, stderr } = await this.site.merge(player);
       assert.equal(code, 0, stderr);
       await this.site.home.ctlOk('player', 'unfreeze', player, '--timeout', '90s');

@@ -1,5 +1,5 @@
-// Repairs after repeated restores, beside copies, and of a whole deployment. At feature level 2,
-// except where handovers are involved.
+// Repairs after repeated restores, beside copies, and of a whole deployment. At feature level 2
+// until the first merge.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -7,7 +7,7 @@ import { dispute, payment, refund } from '../support/providers/stripe.js';
 import { waitFor } from '../support/util.js';
 import { openCashier } from './cashier.js';
 import { accepts, once, startSite } from './restoring.js';
-import { balance, bet, statuses, without } from './support.js';
+import { balance, bet, metric, statuses, without } from './support.js';
 
 const site = await startSite({ config: { initial_feature_level: 2 } });
 after(() => site.stop());
@@ -125,8 +125,8 @@ test('a shard that returns beside its replacement serves no player until a repai
       await home.ctlOk('shard', 'endpoints', 's2', copy.nodes[0].url, '--timeout', '90s');
       await site.repair();
       await node.start().ready();
-      await waitFor('the fence', async () => (await once(s2, 'provider', 'POST', '/v1/bets', bet('fenced'))).status === 503);
       await assertFenced(s2, 'fenced');
+      assert.equal(await metric(node, 'florin_shard_replaced'), 1);
       const excluded = await once(s2, 'platform', 'PATCH', '/v1/players/fenced', { status: 'self_excluded' });
       assert.equal(excluded.status, 503);
       assert.equal(await betCode(copy, 'fenced'), 'applied');
@@ -180,13 +180,16 @@ async function forget(create) {
   return file;
 }
 
-test('a repair freezes a duplicate, and a merge counts each transaction once', async () => {
+test('a repair at level 2 freezes duplicates and conflicts, and a merge follows the upgrade', async () => {
+  const c = await openCashier(home);
+  await site.addPlayer('other', 'home');
   const file = await forget(async () => {
     await site.addPlayer('twin', 's3');
     await deposit('both', 'twin', '100');
-    await deposit('only-s3', 'twin', '50');
+    assert.equal(await c.deposit('contested', 'twin'), 'ok');
     await play('bets', 'b1', 'twin', '30');
     await play('wins', 'w1', 'twin', '5');
+    await play('bets', 'b3', 'twin', '2');
     await home.ok('gateway', 'POST', '/v1/withdrawals', { ...bet('twin'), id: 'out', gateway: 'bank' });
     const limits = [{ kind: 'stake', period: 'day', currency: 'EUR', amount: '70' }];
     await home.ok('platform', 'PATCH', '/v1/players/twin', { limits });
@@ -195,32 +198,36 @@ test('a repair freezes a duplicate, and a merge counts each transaction once', a
   await site.addPlayer('twin', 's2');
   await deposit('both', 'twin', '100');
   await play('bets', 'b2', 'twin', '10');
+  assert.equal(await c.deposit('contested', 'other'), 'ok');
   await site.restore('s3', file);
 
   assert.match(await site.repair(), /frozen as duplicates: 1/);
-  assert.deepEqual(await everywhere((via) => betCode(via, 'twin')), Array(3).fill('player_frozen'));
+  for (const player of ['twin', 'other']) {
+    assert.deepEqual(await everywhere((via) => betCode(via, player)), Array(3).fill('player_frozen'));
+  }
   await assertFails(home.ctl('verify'), /first twin/);
-  const [{ shard, strays, corrections }] = await site.duplicates();
-  assert.deepEqual([shard, strays], ['s2', ['s3']]);
-  assert.deepEqual(corrections.map(({ amount }) => Number(amount)), [-125, 25]);
+  assert.deepEqual(await site.duplicates(), [{ player: 'twin', shard: 's2', strays: ['s3'], contained: true }]);
+  await assertFails(site.merge('twin'), /cluster upgrade/);
 
-  await assertFails(site.merge('twin'), /pending withdrawal/);
-  await home.ok('gateway', 'POST', '/v1/withdrawals/out/cancel', {});
-  for (let i = 0; i < 2; i++) assert.equal((await site.merge('twin')).code, 0);
-  assert.deepEqual(await everywhere((via) => balance(via, 'twin')), [115, 115, 115]);
+  // The frozen owner takes these: a resent win and the rollback of a bet, which only the stray has.
+  const rollback = (id, original) => ({ id, player: 'twin', currency: 'EUR', original });
+  await play('wins', 'w1', 'twin', '5');
+  await s3.ok('provider', 'POST', '/v1/rollbacks', rollback('r3', 'b3'));
+
+  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
+  for (let i = 0; i < 2; i++) assert.match((await site.merge('twin')).stdout, /bet +demo +b3 +applied/);
+  assert.deepEqual(await everywhere((via) => balance(via, 'twin')), [165, 165, 165]);
+  await assertFails(home.ctl('verify'), /contested to different players/);
+  await home.ctlOk('shard', 'retract', c.gateway, 'contested', 'twin', '--reason', 'restore');
   await home.ctlOk('verify');
   await home.ctlOk('player', 'unfreeze', 'twin');
   await site.repair();
   const twin = await s3.ok('platform', 'GET', '/v1/players/twin');
   assert.deepEqual([twin.status, twin.frozen, twin.limits.length], ['self_excluded', false, 1]);
 
-  // The provider resends a win that only the stray had, and rolls back its bet.
-  await play('wins', 'w1', 'twin', '5');
-  const rollback = { id: 'r1', player: 'twin', currency: 'EUR', original: 'b1' };
-  await s3.ok('provider', 'POST', '/v1/rollbacks', rollback);
-  await assertFails(home.ctl('verify'), /first twin/);
-  assert.equal((await site.merge('twin')).code, 0);
-  assert.equal(await balance(s3, 'twin'), 145);
+  await s3.ok('provider', 'POST', '/v1/rollbacks', rollback('r1', 'b1'));
+  await home.ok('gateway', 'POST', '/v1/withdrawals/out/confirm', {});
+  assert.equal(await balance(s3, 'twin'), 94);
 });
 
 test('a payment counts once, net of its refunds, if one copy was credited and the other assigned', async () => {
@@ -259,24 +266,48 @@ test('refunds and chargebacks find the deposits of either copy', async () => {
   await both();
   await site.restore('s3', file);
   await site.repair();
-  for (let copy = 0; copy < 2; copy++) await home.ok('platform', 'POST', '/v1/withdrawals/out/cancel', {});
-  const frozen = async () => (await home.ok('platform', 'GET', '/v1/players/split')).frozen;
-  const settle = async (expected) => {
-    assert.ok(await frozen());
-    assert.equal((await site.merge('split')).code, 0);
-    await home.ctlOk('player', 'unfreeze', 'split');
-    assert.equal(await c.net('split'), expected);
-  };
-  await settle(300);
+  assert.equal((await site.merge('split')).code, 0);
+  assert.equal(await c.net('split'), 300);
 
-  await c.deliver(refund('re', 'both', 10_00));
-  assert.deepEqual([await c.net('split'), await frozen()], [290, false]);
+  await home.ok('platform', 'POST', '/v1/withdrawals/out/cancel', {});
+  await c.deliver(refund('re', 'both', 10_00), dispute('dp', 'hook', 100_00));
   const refunded = { id: 'r', player: 'split', currency: 'EUR', original: 'native', amount: '20' };
-  assert.equal(await c.post('refunds', refunded), 'ok');
-  await settle(270);
-  assert.deepEqual([await c.post('refunds', refunded), await frozen()], ['ok', false]);
-  await c.deliver(dispute('dp', 'hook', 100_00));
-  await settle(170);
+  for (let i = 0; i < 2; i++) assert.equal(await c.post('refunds', refunded), 'ok');
+  assert.equal(await c.net('split'), 170);
+});
+
+test('a directory that is restored to name a retired copy gets the owner back', async () => {
+  let named;
+  const file = await forget(async () => {
+    await site.addPlayer('back', 's3', '40');
+    named = await site.backUp('home');
+  });
+  await site.addPlayer('back', 's2', '2');
+  await site.restore('s3', file);
+  await site.repair();
+  assert.equal((await site.merge('back')).code, 0);
+  await site.restore('home', named);
+  await site.repair();
+  assert.deepEqual(await site.duplicates(), []);
+  await play('wins', 'after', 'back', '1');
+  assert.deepEqual(await everywhere((via) => balance(via, 'back')), [43, 43, 43]);
+});
+
+test('the end of a withdrawal that a restored shard has lost can be retried', async () => {
+  await site.addPlayer('paid', 's3', '10');
+  const file = await site.backUp('s3');
+  const withdrawal = { ...bet('paid'), id: 'lost', gateway: 'bank' };
+  const confirm = async () => (await once(home, 'gateway', 'POST', '/v1/withdrawals/lost/confirm', {})).status;
+  await site.restore('s3', file, { flags: ['--closed'] });
+  assert.equal(await confirm(), 503);
+  await site.repair();
+  assert.equal(await confirm(), 503);
+  await home.ctlOk('cluster', 'open', '--resend', '--shard', 's3', '--timeout', '90s');
+  assert.equal(await confirm(), 503);
+  await home.ok('gateway', 'POST', '/v1/withdrawals', { ...withdrawal, resent: true });
+  await home.ok('gateway', 'POST', '/v1/withdrawals/lost/confirm', {});
+  await home.ctlOk('cluster', 'open', '--timeout', '90s');
+  assert.equal((await home.request('gateway', 'POST', '/v1/withdrawals/never/confirm', {})).status, 404);
 });
 
 test('a player whom the directory places elsewhere moves there', async () => {
@@ -297,7 +328,6 @@ test('a player whom the directory places elsewhere moves there', async () => {
 });
 
 test('all shards return at new addresses, each from another moment', async () => {
-  await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
   for (const order of [['home', 's2', 's3'], ['s3', 'home', 's2']]) {
     const files = {};
     const c = await openCashier(home);

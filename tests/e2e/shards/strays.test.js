@@ -1,11 +1,12 @@
-// What reaches a duplicate player after the merge, about transactions that only the stray has.
+// Merges of duplicate players, and what follows for the transactions that only the stray had.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { GAMES } from '../support/providers/games.js';
 import { payment, refund } from '../support/providers/stripe.js';
+import { hire } from '../staff/desk.js';
 import { openCashier } from './cashier.js';
-import { startSite } from './restoring.js';
+import { once, startSite } from './restoring.js';
 import { bet as newBet, without } from './support.js';
 
 const site = await startSite({});
@@ -14,15 +15,13 @@ const { home, s3 } = site;
 const c = await openCashier(home, { shared_ids: false });
 const clients = {};
 const wallets = {};
-const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', ...Object.keys(GAMES)];
+let calls;
+const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', ...Object.keys(GAMES)];
 
 const money = (id, player, amount) => ({ id, player, currency: 'EUR', amount });
 const play = (type, ...fields) => home.ok('provider', 'POST', `/v1/${type}`, money(...fields));
 const rollback = (id, player, original) => ({ id, player, currency: 'EUR', original });
-const state = async (player) => [
-  await c.net(player),
-  (await home.ok('platform', 'GET', `/v1/players/${player}`)).frozen,
-];
+const idsOf = (prefix, n) => Array.from({ length: n }, (_, i) => `${prefix}${i}`);
 
 async function merge(player) {
   const { code, stderr } = await site.merge(player);
@@ -58,6 +57,14 @@ before(async () => {
   }
   await home.ok('provider', 'POST', '/v1/rollbacks', rollback('early', 'resent', 'late'));
   await home.ok('provider', 'POST', '/v1/rollbacks', rollback('once', 'twice', 'bet-twice'));
+  await home.ok('provider', 'POST', '/v1/bets', { ...money('in-round', 'undone', '8'), round: 'r' });
+  await play('bets', 'same-id', 'differs', '3');
+  const transactions = idsOf('call', 150).map((id) => ({
+    type: 'transaction', id, player: 'long', currency: 'EUR',
+    items: [{ type: 'bet', id: `${id}b`, amount: '2' }, { type: 'win', id: `${id}w`, amount: '3' }],
+  }));
+  calls = { transactions };
+  await home.ok('provider', 'POST', '/v1/batches', calls);
   await play('bets', 'spent-1', 'spender', '80');
   for (const [name, game] of Object.entries(GAMES)) {
     wallets[name] = await clients[name].launch({ player: name, currency: 'EUR' });
@@ -71,10 +78,19 @@ before(async () => {
 
   await create('s2');
   await play('bets', 'bet-twice', 'twice', '30');
+  await play('bets', 'same-id', 'differs', '4');
   await play('bets', 'spent-2', 'spender', '70');
   await assignAfter(refund('shared', 'forked', 1_00), refund('on-owner', 'forked', 20_00));
   await site.restore('s3', strays);
   await site.repair();
+});
+
+test('money requests wait for the merge', async () => {
+  for (const [path, body] of [['wins', money('win-resent', 'resent', '5')], ['rollbacks', rollback('r0', 'resent', 'bet-resent')]]) {
+    const { status, text } = await once(home, 'provider', 'POST', `/v1/${path}`, body);
+    assert.equal(status, 503);
+    assert.match(text, /shard duplicates/);
+  }
 });
 
 test('a resent transaction keeps the outcome that it had on the stray', async () => {
@@ -93,29 +109,23 @@ test('a resent transaction keeps the outcome that it had on the stray', async ()
   ];
   const { results } = await home.ok('provider', 'POST', '/v1/batches', { transactions });
   assert.deepEqual(results.map(({ code }) => code), ['applied', 'applied', 'rolled_back', 'applied']);
-  assert.deepEqual(await state('resent'), [274, false]);
   assert.equal(await merge('resent'), 274);
 });
 
 test("a resent refund of both copies' deposit is not booked again", async () => {
   assert.equal(await merge('both'), 90);
   await c.deliver(refund('re', 'first-both', 10_00));
-  assert.deepEqual(await state('both'), [90, false]);
+  assert.equal(await c.net('both'), 90);
 });
 
-test('a rollback freezes the owner until a merge has settled it in full', async () => {
-  assert.equal(await merge('undone'), 75);
-  const undo = rollback('r1', 'undone', 'win-undone');
-  await home.ok('provider', 'POST', '/v1/rollbacks', undo);
-  assert.deepEqual(await state('undone'), [75, true]);
-  assert.equal(await merge('undone'), 70);
-  await home.ok('provider', 'POST', '/v1/rollbacks', undo);
-  assert.deepEqual(await state('undone'), [70, false]);
-
-  const transactions = [{ type: 'rollback', ...rollback('r2', 'undone', 'bet-undone') }];
-  await home.ok('provider', 'POST', '/v1/batches', { transactions });
-  assert.deepEqual(await state('undone'), [70, true]);
-  assert.equal(await merge('undone'), 100);
+test('rollbacks and a round void reach what the stray had', async () => {
+  assert.equal(await merge('undone'), 67);
+  const last = (await site.ledger('s3')).filter(({ player }) => player === 'undone').slice(-2);
+  assert.deepEqual(last.map(({ type, balance }) => [type, Number(balance)]), [['round_close', 67], ['correction', 0]]);
+  for (let i = 0; i < 2; i++) await home.ok('provider', 'POST', '/v1/rollbacks', rollback('r1', 'undone', 'win-undone'));
+  assert.equal(await c.net('undone'), 62);
+  await home.ctlOk('round', 'void', 'v1', 'r', '--provider', 'demo', '--player', 'undone', '--reason', 'fault');
+  assert.equal(await c.net('undone'), 70);
 });
 
 test('a bet of both copies that the stray has rolled back is not returned again', async () => {
@@ -125,13 +135,13 @@ test('a bet of both copies that the stray has rolled back is not returned again'
   assert.equal(await merge('twice'), 105);
 });
 
-test('a rollback that the empty stray rejects still freezes the owner', async (t) => {
+test("the owner's balance pays for the rollback of a stray's win", async (t) => {
   const setPolicy = (shortfall) => home.ok('operator', 'PATCH', '/v1/providers/demo', { shortfall });
   await setPolicy('reject');
   t.after(() => setPolicy('clamp'));
   assert.equal(await merge('strict'), 75);
-  const { body } = await home.request('provider', 'POST', '/v1/rollbacks', rollback('r3', 'strict', 'win-strict'));
-  assert.deepEqual([body.code, await state('strict')], ['insufficient_funds', [75, true]]);
+  await home.ok('provider', 'POST', '/v1/rollbacks', rollback('r3', 'strict', 'win-strict'));
+  assert.equal(await c.net('strict'), 70);
 });
 
 for (const [name, game] of Object.entries(GAMES)) {
@@ -143,22 +153,34 @@ for (const [name, game] of Object.entries(GAMES)) {
     assert.equal(await merge(name), 120);
     await send('bet', 'won', 10_00);
     await send('win', 'won', 50_00);
-    assert.deepEqual(await state(name), [120, false]);
+    assert.equal(await c.net(name), 120);
     await send('win', 'open', 3_00);
     await send('rollback', 'undone', 10_00);
-    assert.equal((await state(name))[1], true);
-    assert.equal(await merge(name), 133);
+    assert.equal(await c.net(name), 133);
   });
 }
 
-test('a player who cannot pay for a merge is frozen until staff book the shortfall', async () => {
-  await home.ctlOk('player', 'unfreeze', 'spender');
-  const { code, stderr } = await site.merge('spender');
-  assert.deepEqual([code, await state('spender')], [1, [30, true]]);
-  assert.match(stderr, /owes 80\.0+ EUR/);
-  assert.ok((await site.duplicates()).some(({ player }) => player === 'spender'));
-  await home.ok('platform', 'POST', '/v1/corrections', { ...money('paid', 'spender', '50'), reason: 'collected' });
-  assert.equal(await merge('spender'), 0);
+test('money that both copies have spent becomes debt', async () => {
+  const { post } = await hire(home, '0'); // a merge uses no allowance
+  const { status, body } = await post('shards/duplicates/spender/merge', { reason: 'restore' });
+  assert.deepEqual([status, body.differences], [200, []]);
+  assert.equal(await merge('spender'), -50);
+});
+
+test("the owner's outcome stands, and every merge reports the stray's", async () => {
+  for (let i = 0; i < 2; i++) {
+    const { differences } = JSON.parse(await home.ctlOk('--json', 'shard', 'merge', 'differs', '--reason', 'restore'));
+    assert.deepEqual(differences.map(({ shard, id, amount }) => [shard, id, Number(amount)]), [['s3', 'same-id', 3]]);
+  }
+  assert.equal(await c.net('differs'), 96);
+});
+
+test('a history of several pages keeps its atomic calls whole', async () => {
+  const path = '/v1/shards/duplicates/long/merge';
+  assert.equal((await home.request('platform', 'POST', path, { reason: 'restore', after: '00'.repeat(30) })).status, 400);
+  assert.equal(await merge('long'), 250);
+  const { results } = await home.ok('provider', 'POST', '/v1/batches', calls);
+  assert.deepEqual([...new Set(results.map(({ code }) => code)), await c.net('long')], ['applied', 250]);
 });
 
 test('a payment that both copies were assigned is net of the refunds of both', async () => {
@@ -167,7 +189,15 @@ test('a payment that both copies were assigned is net of the refunds of both', a
   assert.equal(await merge('refunded'), 149);
 });
 
-test('a player without a stray needs no other shard', async () => {
-  await site.addPlayer('single', 's2', '10');
-  await without(s3, () => site.s2.ok('provider', 'POST', '/v1/bets', newBet('single')));
+test('reports count an adopted transaction once', async () => {
+  const today = new Date().toISOString().slice(0, 10);
+  const range = `from=2020-01-01&to=${today}`;
+  const { rows } = await home.ok('auditor', 'GET', `/v1/reports/players?${range}&player=long`);
+  assert.deepEqual(rows.map(({ bets, wins, corrections }) => [bets, wins, corrections].map(Number)), [[300, 450, -100]]);
+  assert.deepEqual(await site.duplicates(), []);
+  await home.ctlOk('verify');
+});
+
+test('a merged player needs no other shard', async () => {
+  await without(s3, () => site.s2.ok('provider', 'POST', '/v1/bets', newBet('long')));
 });
