@@ -60,6 +60,10 @@ translate() { # PAGE
         file { print > file }' "docs/operating/$1.md"
     for block in "$work/$1".*.sh; do
         echo "echo '--- ${block##*/}'"
+        # Release 0.1.0 has no policy profiles, so its first bet needs no session either.
+        if [ "$1" = install ] && [ "$first" != "$new" ]; then
+            sed -i 's/ --profile strict//; /^florinctl session open/d' "$block"
+        fi
         read -r _ hosts <"$block"
         hosts=${hosts/each/1 2 3}
         [ -n "$hosts" ] || localize 0 <"$block"
