@@ -336,7 +336,8 @@ const struct ctl_command ctl_lookup_commands[] = {
     {"round list", "--provider ID [--player PLAYER] " PAGED, 0, 0, CTL_PLATFORM, list_rounds,
      "List a provider's open rounds."},
     {"player list", "[--prefix TEXT] [--status STATUS] " PAGED, 0, 0, CTL_PLATFORM, list_players,
-     "List players. STATUS is active, blocked, self_excluded, closed or frozen."},
+     "List players. STATUS is active, blocked, self_excluded, closed, frozen or "
+     "closed_with_funds."},
     {"player timeline", "ID " PAGED, 1, 1, CTL_PLATFORM, timeline,
      "List the changes of a player's status, freeze and limits, with who made them and why."},
     {"report activity",

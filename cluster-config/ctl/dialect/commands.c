@@ -132,8 +132,8 @@ const struct ctl_command ctl_dialect_commands[] = {
     {"grant cancel", "PROVIDER ID [--player PLAYER]", 2, 2, CTL_PLATFORM, grant_cancel,
      "Reject the payout of a grant that has not been paid."},
     {"unallocated list", "[--gateway ID] [--status STATUS]", 0, 0, CTL_PLATFORM, unallocated_list,
-     "List payments that could not be credited. STATUS is open (default), assigned, refunded or "
-     "all."},
+     "List payments that could not be credited. STATUS is open (default), unresolved (also "
+     "unconfirmed refunds), assigned, refunded or all."},
     {"unallocated assign", "GATEWAY ID PLAYER [--reason TEXT]", 3, 3, CTL_PLATFORM,
      unallocated_resolve,
      "Credit an unallocated payment to a player. Limits and exclusions apply."},
