@@ -14,7 +14,7 @@
 enum partner { HUB88, EVOLUTION, SLOTEGRATOR, BEEXAR, STRIPE, PARTNERS, PROVIDERS = STRIPE };
 
 /* The first REGULARS play all the time. The others each have one incident. */
-enum { REGULARS = 40, PLAYERS = REGULARS + 8 };
+enum { REGULARS = 40, PLAYERS = REGULARS + 10 };
 
 struct demo_player {
     char id[16], token[PROVIDER_TEXT_MAX];
@@ -31,6 +31,7 @@ struct demo {
         struct provider *client;
     } partners[PARTNERS];
     struct demo_player players[PLAYERS];
+    char support_key[CTL_KEY_MAX];
     FILE *statement; /* Hub88's own record of what it sent */
     unsigned n_accepted;
 };
@@ -42,10 +43,18 @@ struct demo_round {
 };
 
 /* setup.c */
+/* Exits unless the code is CTL_OK. */
+void demo_must(int exit_code);
 void demo_open(struct demo *d);
 void demo_close(struct demo *d);
 /* A request with the platform's key. Takes over `body`. */
 void demo_staff(struct demo *d, const char *method, const char *path, json_t *body);
+
+/* people.c */
+/* Creates a key for each preset, and prints it. */
+void demo_add_people(struct demo *d);
+/* demo_staff with the support key. The request may be left waiting for approval. */
+void demo_support(struct demo *d, const char *method, const char *path, json_t *body);
 
 /* play.c */
 struct provider_text demo_id(const char *prefix);

@@ -18,7 +18,7 @@ static void update_player(struct demo *d, const struct demo_player *p, json_t *c
     char path[64];
 
     snprintf(path, sizeof path, "/v1/players/%s", p->id);
-    demo_staff(d, "PATCH", path, changes);
+    demo_support(d, "PATCH", path, changes);
 }
 
 /* A duplicate, a wrong amount, a bet that is not listed, and a win that never arrived. */
@@ -107,12 +107,43 @@ static void high_roller(struct demo *d, const struct demo_player *p)
     demo_send(d, p->provider, demo_call(&round, PROVIDER_WIN, 0));
 }
 
+static void settle(struct demo *d, const struct demo_round *round, const char *amount)
+{
+    const struct demo_player *p = round->player;
+    char path[sizeof round->id.text + 32];
+
+    snprintf(path, sizeof path, "/v1/rounds/%s/settle", round->id.text);
+    demo_support(d, "POST", path,
+                 json_pack("{ss ss ss ss ss ss}", "id", demo_id("ticket-").text, "provider",
+                           d->partners[p->provider].name, "player", p->id, "currency", CURRENCY,
+                           "amount", amount, "reason", "The provider confirms this win"));
+}
+
+/* The second exceeds the allowance, so it waits for approval. */
+static void missing_wins(struct demo *d, const struct demo_player *p)
+{
+    struct demo_round small = open_round(d, p, EUROS(5)), large = open_round(d, p, EUROS(25));
+
+    settle(d, &small, "40");
+    settle(d, &large, "750");
+    printf("  %-18s a missing win that support has paid, and one that awaits approval\n", p->id);
+}
+
+static void late_win(struct demo *d, const struct demo_player *p)
+{
+    struct demo_round round = open_round(d, p, EUROS(100));
+
+    update_player(d, p, json_pack("{ss ss}", "status", "closed", "reason", "Player's request"));
+    demo_send(d, p->provider, demo_call(&round, PROVIDER_WIN, EUROS(180)));
+    printf("  %-18s a closed account that a late win has reached\n", p->id);
+}
+
 void demo_stage_incidents(struct demo *d)
 {
     static void (*const incidents[PLAYERS - REGULARS])(struct demo *,
                                                        const struct demo_player *) = {
-        statement_differences, held_win, chargeback,     deposit_limit,
-        withdrawals,           goodwill, bad_signatures, high_roller,
+        statement_differences, held_win,    chargeback,   deposit_limit, withdrawals, goodwill,
+        bad_signatures,        high_roller, missing_wins, late_win,
     };
     _Static_assert(REGULARS % PROVIDERS == HUB88, "the first incident is at Hub88");
 

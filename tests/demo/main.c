@@ -28,6 +28,7 @@ int main(int argc, char **argv)
     demo_open(&d);
     if (ftell(d.statement) == 0) {
         fputs("id,type,player,currency,amount,time,game\n", d.statement);
+        demo_add_people(&d);
         demo_stage_incidents(&d);
     }
     printf("\nPlaying for %s s. Watch at %s/console/ with the platform key.\n", argv[1],

@@ -7,7 +7,7 @@
 
 #define MERCHANT_ID "demo-casino"
 
-static void must(int exit_code)
+void demo_must(int exit_code)
 {
     if (exit_code != CTL_OK) {
         exit(exit_code);
@@ -19,7 +19,7 @@ void demo_staff(struct demo *d, const char *method, const char *path, json_t *bo
     struct ctl_reply reply = {0};
     int rc = ctl_send(&d->ctl, method, path, body, &reply);
 
-    must(ctl_is_problem(&reply, d->ctl.expected) ? CTL_OK : rc);
+    demo_must(ctl_is_problem(&reply, d->ctl.expected) ? CTL_OK : rc);
     ctl_reply_release(&reply);
 }
 
@@ -76,7 +76,7 @@ static void add_partner(struct demo *d, enum partner p)
     d->partners[p].name = names[p];
     demo_staff(d, "POST", collection, json_pack("{ss ss}", "id", names[p], "profile", "strict"));
     snprintf(path, sizeof path, "%s/%s", collection, names[p]);
-    must(ctl_send(&d->ctl, "PATCH", path, new_settings(d, p), &reply));
+    demo_must(ctl_send(&d->ctl, "PATCH", path, new_settings(d, p), &reply));
     json_unpack(reply.body, "{s{ss}}", "dialect", "path", &url);
     snprintf(d->partners[p].url, sizeof d->partners[p].url, "%s", url);
     ctl_reply_release(&reply);
@@ -114,7 +114,7 @@ static void add_player(struct demo *d, unsigned n)
                  &reply);
 
     /* A player who was blocked since the last run gets no token, and sits this one out. */
-    must(rc == CTL_REFUSED ? CTL_OK : rc);
+    demo_must(rc == CTL_REFUSED ? CTL_OK : rc);
     json_unpack(reply.body, "{ss}", "token", &token);
     snprintf(p->token, sizeof p->token, "%s", token);
     ctl_reply_release(&reply);
@@ -124,13 +124,13 @@ void demo_open(struct demo *d)
 {
     d->ctl.options.timeout_ms = 60000;
     d->ctl.expected = "already_exists";
-    must(ctl_endpoints_resolve(&d->ctl));
-    must(ctl_key_resolve(&d->ctl, CTL_OPERATOR));
-    must(ctl_http_open(&d->ctl));
+    demo_must(ctl_endpoints_resolve(&d->ctl));
+    demo_must(ctl_key_resolve(&d->ctl, CTL_OPERATOR));
+    demo_must(ctl_http_open(&d->ctl));
     for (enum partner p = 0; p < PARTNERS; p++) {
         add_partner(d, p);
     }
-    must(ctl_key_resolve(&d->ctl, CTL_PLATFORM));
+    demo_must(ctl_key_resolve(&d->ctl, CTL_PLATFORM));
     for (unsigned n = 0; n < PLAYERS; n++) {
         add_player(d, n);
     }
