@@ -3,6 +3,7 @@
 /** @import {Permission} from './lib/session.js' */
 /** @import {Params} from './lib/types.js' */
 /** @import {IconName} from './ui/icons.js' */
+import { approvalPage, approvalsPage } from './pages/approvals.js';
 import { attentionPage } from './pages/attention.js';
 import { auditPage } from './pages/audit.js';
 import { clusterPage } from './pages/cluster.js';
@@ -15,6 +16,7 @@ import { reconciliationPage } from './pages/reconciliation.js';
 import { reportsPage } from './pages/reports.js';
 import { roundPage } from './pages/round.js';
 import { searchPage } from './pages/search.js';
+import { personPage, staffPage } from './pages/staff.js';
 import { transactionPage } from './pages/transaction.js';
 import { unallocatedPage } from './pages/unallocated.js';
 
@@ -33,10 +35,12 @@ export const ROUTES = [
   { name: 'overview', render: overviewPage, icon: 'overview' },
   { name: 'players', render: playersPage, icon: 'player', group: 'Support' },
   { name: 'attention', render: attentionPage, icon: 'inbox' },
+  { name: 'approvals', render: approvalsPage, icon: 'check' },
   { name: 'reports', render: reportsPage, icon: 'report', group: 'Finance' },
   { name: 'reconciliation', render: reconciliationPage, icon: 'reconcile' },
   { name: 'providers', render: providersPage, icon: 'plug', group: 'Operations' },
   { name: 'cluster', render: clusterPage, icon: 'cluster' },
+  { name: 'staff', render: staffPage, icon: 'staff', needs: 'audit' },
   { name: 'keys', render: keysPage, icon: 'key', needs: 'audit' },
   { name: 'audit', render: auditPage, icon: 'audit', needs: 'audit' },
   { name: 'search', render: searchPage },
@@ -44,6 +48,8 @@ export const ROUTES = [
   { name: 'round', render: roundPage, parent: 'players' },
   { name: 'transaction', render: transactionPage, parent: 'players' },
   { name: 'unallocated', render: unallocatedPage, parent: 'attention' },
+  { name: 'approval', render: approvalPage, parent: 'approvals' },
+  { name: 'person', render: personPage, parent: 'staff', needs: 'audit' },
   { name: 'provider', render: providerPage, parent: 'providers' },
   { name: 'gateway', render: gatewayPage, parent: 'providers' },
 ];

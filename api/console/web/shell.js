@@ -8,6 +8,7 @@ import { label, messageOf } from './lib/text.js';
 import { sleep, zone } from './lib/time.js';
 import { editPreferences } from './preferences.js';
 import { ROUTES } from './routes.js';
+import { rereadCaller, showAccess } from './ui/access.js';
 import { resolveOutbox } from './ui/dialog.js';
 import { form, input } from './ui/form.js';
 import { icon } from './ui/icons.js';
@@ -104,11 +105,17 @@ function sidebar(nav) {
   const { principal, role = '' } = session() ?? {};
   const leave = button(icon('signOut'), signOut, 'quiet');
   leave.title = leave.ariaLabel = 'Sign out';
+  const access = button(icon('key'), showAccess, 'quiet');
+  access.title = access.ariaLabel = 'Your access';
   return h('aside', 'sidebar',
     h('a', { class: 'brand', href: href('overview') }, h('img', { src: 'logo.svg', alt: '' }),
       'Florin'),
     nav,
-    div('account', div({}, clipped(principal), muted(label(role))), leave));
+    div('account', div({}, clipped(principal), muted(label(role))), access, leave));
+}
+
+async function watchCaller() {
+  for (; ; await sleep(60_000)) await rereadCaller().catch(() => {}); // the status shows an outage
 }
 
 export function startShell() {
@@ -147,4 +154,5 @@ export function startShell() {
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', refresh); // redraws charts
   refresh();
   watchHealth(indicator, banner);
+  watchCaller();
 }

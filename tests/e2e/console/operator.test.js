@@ -99,7 +99,7 @@ test('a new staff key opens a colleague’s correction', async (t) => {
   await cluster.addPlayer('alice');
   await cluster.ctlOk('correction', 'add', 'ticket-1', 'alice', 'EUR', 5, '--reason', 'Goodwill');
   const tab = await testTab(t, browser, cluster.nodes[0], 'operator');
-  await tab.open('keys');
+  await tab.open('staff');
   await tab.perform('Create staff key', { Name: 'support-2', Role: 'platform' });
   const key = await tab.dialog.locator('code').innerText();
   await tab.button('Close').click();

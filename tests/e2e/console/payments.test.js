@@ -56,9 +56,18 @@ test('a withdrawal is created, confirmed in part, or cancelled', async () => {
   await assertFunds('ann', 800, 800, 0);
 });
 
+test('a key without scopes is told why it cannot end the gateway’s withdrawal', async () => {
+  const hold = { id: 'theirs', player: 'ann', currency: 'EUR', amount: '1', gateway: 'bank' };
+  await cluster.ok('gateway', 'POST', '/v1/withdrawals', hold);
+  await tab.open('transaction', { id: 'theirs', gateway: 'bank' });
+  await (await tab.prepare('Cancel withdrawal', { Reason })).click();
+  await tab.see('Ask an operator for a key with scopes', tab.dialog);
+  tab.assertNoErrors(/status of 404/);
+});
+
 test('a lost response holds nothing twice, though the person goes on in another tab', async () => {
   await cluster.addPlayer('lost', '100');
-  const other = await tab.another(cluster.keys.platform);
+  const other = await tab.another();
   const request = { Amount: '30', Gateway: 'bank' };
   for (const each of [tab, other]) await each.open('player', { id: 'lost' });
   const second = await tab.prepare('Create withdrawal', request);

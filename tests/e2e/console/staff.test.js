@@ -62,6 +62,9 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
   const reports = ['ggr', 'payments', 'liability', 'players', 'trial-balance', 'exceptions'];
   const pages = [
     ['overview'], ['players'], ['reconciliation'], ['providers'], ['cluster'], ['keys'],
+    ['staff'], ['person', { id: 'demo-support' }], ['approvals'],
+    ['approval', { id: (await read('/approvals')).approvals[0].approval }],
+    ['unallocated', (await read('/unallocated')).payments[0]],
     ['search', { q: 'player-' }],
     ['player', { id: 'player-1044' }],
     ['transaction', { id: win.id, ...scope }],
@@ -78,6 +81,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     await tab.open(name, params);
     assert.doesNotMatch(await tab.main.innerText(),
       /Could not|Not found|undefined|NaN|\[object/, name);
+    if (name !== 'reports' || params.name === 'ggr') await tab.look(`auditor-${params?.queue ?? name}`);
     for (const text of await tab.main.locator('button').allInnerTexts()) offered.add(text);
   }
   assert.deepEqual([...offered].filter(Boolean).sort(),
@@ -85,7 +89,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
 
   // Whatever the size of the ledger, a page reads single objects or lists with a limit.
   const single = /\/v1\/(whoami|sso|staff-presets|cluster|shards|request-counts|ledger\/position)$/;
-  const byId = /\/v1\/(players|providers|gateways|transactions)\/[^/]+(\/balances)?$/;
+  const byId = /\/v1\/(players|providers|gateways|transactions|approvals|unallocated)\/[^/]+(\/balances)?$/;
   for (const request of tab.requests.filter((each) => each.url().includes('/v1/'))) {
     const { pathname, searchParams } = new URL(request.url());
     assert.equal(request.method(), 'GET');

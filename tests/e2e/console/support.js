@@ -124,13 +124,10 @@ class Tab {
     return { name: file.suggestedFilename(), path: await file.path() };
   }
 
-  /** A second tab of the same browser profile, signed in with this key. */
-  async another(key) {
+  /** A second tab of the same browser profile, which takes over the session. */
+  async another() {
     const tab = new Tab(await this.page.context().newPage(), this.node);
     await tab.page.goto(`${tab.base}#/search`);
-    const form = tab.page.getByLabel('API key', { exact: true });
-    await form.or(tab.page.locator('.shell')).waitFor();
-    if (await form.count()) await tab.signIn(key);
     await tab.loaded();
     return tab;
   }

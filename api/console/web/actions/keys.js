@@ -1,11 +1,17 @@
-// Creating and disabling API keys. These actions need an operator key.
-/** @import {Key, Principal} from '../lib/types.js' */
+// Creating, changing and disabling API keys. These actions need an operator key.
+/** @import {Change} from '../lib/outbox.js' */
+/** @import {Key, Principal, Rights} from '../lib/types.js' */
+import { toUnits } from '../lib/amount.js';
 import { path } from '../lib/api.js';
+import { allKeys, currencyCodes, staffPresets } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { allowanceText, scopesText } from '../lib/rights.js';
 import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
+import { formatTime, zone } from '../lib/time.js';
 import { inform, perform } from '../ui/dialog.js';
 import { field, input, labelled, select } from '../ui/form.js';
+import { expiryField, expiryOf, platformFields, platformRights } from '../ui/rights.js';
 import { copyable, facts, notice } from '../ui/widgets.js';
 
 /** @param {{key: string, secret: string, credential?: string}} created */
@@ -15,33 +21,63 @@ const showSecret = ({ key, secret, credential }) =>
     facts([['Key ID', key],
       [credential ? 'Key' : 'Secret', copyable(credential ?? secret, 'key')]]));
 
-/** @param {Principal} [owner] Without one, the key is for staff. */
-export const createKey = (owner) => perform({
+/** @param {Principal} owner A provider or a gateway. */
+export const createKey = ({ id: principal, role }) => perform({
   title: 'Create key',
-  effect: owner
-    ? 'To rotate a key, hand over the new one, then disable the old one.'
-    : 'Give each person a key of their own, so that the audit log names them.',
+  effect: 'To rotate a key, hand over the new one, then disable the old one.',
   success: 'Key created.',
-  fields: owner
-    ? field('Kind', select('kind', labelled(['bearer', 'hmac'])))
-    : div('fields',
-      field('Name', input('principal', { required: true, maxlength: 64 }),
-        'Letters, digits and . _ : -'),
-      field('Role', select('role', labelled(['auditor', 'platform', 'operator'])),
-        'Auditors read, platform staff move money, and operators configure.')),
-  prepare(values) {
-    const { id: principal, role } = owner ?? { id: values.principal, role: values.role };
-    return {
-      call: { method: 'POST', path: '/keys', body: { principal, role, kind: values.kind } },
-      facts: [
-        ['Owner', principal],
-        ['Role', label(role)],
-        ['Kind', label(values.kind ?? 'bearer')],
-      ],
-    };
-  },
+  fields: field('Kind', select('kind', labelled(['bearer', 'hmac']))),
+  prepare: ({ kind }) => ({
+    call: { method: 'POST', path: '/keys', body: { principal, role, kind } },
+    facts: [['Owner', principal], ['Role', label(role)], ['Kind', label(kind)]],
+  }),
   done: showSecret,
 });
+
+/**
+ * @param {string} role
+ * @param {Rights} rights
+ * @returns {Change['facts']}
+ */
+const rightsFacts = (role, rights) => [
+  ['Scopes', role === 'platform' && scopesText(rights)],
+  ['Daily allowance', role === 'platform' && allowanceText(rights)],
+  ['Expires', rights.expires_at ? `${formatTime(rights.expires_at)} ${zone()}` : 'Never'],
+];
+
+/** @param {Key} [earlier] Another key of the same person, whose rights are the default. */
+export async function createStaffKey(earlier) {
+  const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
+  const usual = earlier ?? { scopes: presets[0].scopes, allowance: [] };
+  const platform = platformFields(usual, presets, currencies);
+  const roles = earlier ? [earlier.role] : ['platform', 'auditor', 'operator'];
+  const choice = select('role', labelled(roles));
+  const showFields = () => platform.toggleAttribute('hidden', choice.value !== 'platform');
+  choice.addEventListener('change', showFields);
+  showFields();
+  const name = { required: true, maxlength: 64, value: earlier?.principal, readonly: !!earlier };
+  return perform({
+    title: 'Create key',
+    effect: 'Give each person a name of their own, so that the ledger and the audit log show it.',
+    success: 'Key created.',
+    fields: [
+      div('fields',
+        field('Name', input('principal', name), 'Letters, digits and . _ : -'),
+        field('Role', choice, 'Auditors read, platform staff move money, and operators configure.')),
+      platform,
+      expiryField(),
+    ],
+    prepare(values) {
+      const { principal, role, day } = values;
+      const rights = { ...(role === 'platform' && platformRights(values)), expires_at: expiryOf(day) };
+      return {
+        call: { method: 'POST', path: '/keys', body: { principal, role, ...rights } },
+        facts: [['Owner', principal], ['Role', label(role)], ...rightsFacts(role, rights)],
+      };
+    },
+    done: showSecret,
+  });
+}
 
 /** @param {{shards?: {id: string, applied: boolean}[]}} result */
 function warnOfShards({ shards = [] }) {
@@ -52,6 +88,54 @@ function warnOfShards({ shards = [] }) {
       `The key keeps its old state until these shards catch up: ${behind.join(', ')}.`));
 }
 
+/**
+ * Only what differs, so that saving does not undo a colleague's change. Null lifts a restriction.
+ * @param {Rights} before
+ * @param {Rights} after
+ */
+function changedRights(before, after) {
+  const canonical = (/** @type {Rights} */ { scopes, allowance, expires_at }) => ({
+    scopes: scopes?.toSorted().join(),
+    allowance: allowance?.map(({ currency, amount }) => `${currency} ${toUnits(amount)}`).sort().join(),
+    expires_at,
+  });
+  const [old, wanted] = [canonical(before), canonical(after)];
+  const names = /** @type {(keyof Rights)[]} */ (Object.keys(old));
+  return Object.fromEntries(names.filter((name) => old[name] !== wanted[name])
+    .map((name) => [name, after[name] ?? null]));
+}
+
+/** @param {Key} key */
+export async function editRights(key) {
+  const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
+  const platform = key.role === 'platform';
+  const lastDay = key.expires_at ? formatTime(key.expires_at).slice(0, 10) : '';
+  return perform({
+    title: 'Change access',
+    effect: 'Applies at once. Above the allowance, a request waits for a colleague’s approval.',
+    success: 'Access changed.',
+    fields: [platform && platformFields(key, presets, currencies), expiryField(lastDay)],
+    prepare(values) {
+      const expiry = values.day === lastDay ? key.expires_at : expiryOf(values.day);
+      const rights = { ...(platform && platformRights(values)), expires_at: expiry };
+      const body = changedRights(key, rights);
+      if (Object.keys(body).length === 0) throw new Error('Nothing has been changed.');
+      return {
+        call: { method: 'PATCH', path: path`/keys/${key.key}`, body },
+        facts: [['Key ID', key.key], ['Owner', key.principal], ...rightsFacts(key.role, rights)],
+      };
+    },
+    done: warnOfShards,
+  });
+}
+
+/**
+ * @param {string} key
+ * @param {boolean} disabled
+ */
+const setDisabled = (key, disabled) =>
+  ({ method: 'PATCH', path: path`/keys/${key}`, body: { disabled } });
+
 /** @param {Key} key */
 export const toggleKey = ({ key, principal, disabled }) => perform({
   title: disabled ? 'Enable key' : 'Disable key',
@@ -59,12 +143,28 @@ export const toggleKey = ({ key, principal, disabled }) => perform({
   success: disabled ? 'Key enabled.' : 'Key disabled.',
   danger: !disabled,
   prepare: () => ({
-    call: { method: 'PATCH', path: path`/keys/${key}`, body: { disabled: !disabled } },
+    call: setDisabled(key, !disabled),
     facts: [
       ['Key ID', key],
       ['Owner', principal],
       ['Warning', key === session()?.key && 'This is your own key. You will be signed out.'],
     ],
   }),
+  done: warnOfShards,
+});
+
+/** @param {string} principal */
+export const cutOff = (principal) => perform({
+  title: 'Cut off',
+  effect: 'Disables every key of this person, and their single sign-on, at once.',
+  success: 'Access ended.',
+  danger: true,
+  async prepare() {
+    const keys = (await allKeys()).filter((key) => key.principal === principal && !key.disabled);
+    if (keys.length === 0) throw new Error('This person is already cut off.');
+    const [call, ...further] = keys.map(({ key }) => setDisabled(key, true));
+    const ids = keys.map(({ key }) => key).join(', ');
+    return { call, further, facts: [['Person', principal], ['Keys', ids]] };
+  },
   done: warnOfShards,
 });

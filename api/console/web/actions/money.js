@@ -1,14 +1,15 @@
-// Corrections, and the actions on rounds, bets and wins.
+// Corrections, and the actions on bets and wins.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Entry, Round} from '../lib/types.js' */
+/** @import {Entry} from '../lib/types.js' */
 import { formatMoney, isZero, negate, parseAmount } from '../lib/amount.js';
-import { path, request } from '../lib/api.js';
+import { ApiError, path, request } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import { amountField, currencyField, field, reasonField, select } from '../ui/form.js';
+import { readRound, unlessChanged } from './round.js';
 
 /**
  * @param {string} player
@@ -49,7 +50,8 @@ export const postCorrection = async (player, usedCurrencies) => perform({
 
 /**
  * An action whose only input is the reason.
- * @param {{title: string, effect: string, success: string, danger?: boolean}} texts
+ * @param {{title: string, effect: string, success: string, danger?: boolean,
+ *   errors?: Record<string, string>}} texts
  * @param {string} target
  * @param {() => object} body Called for each review, because a rejection uses up an id.
  * @param {Change['facts']} facts
@@ -64,33 +66,6 @@ export const withReason = (texts, target, body, facts) => perform({
   }),
 });
 
-const ROUND_ENDINGS = {
-  void: {
-    title: 'Void round',
-    effect: 'Returns the stakes, takes back the wins and closes the round. This cannot be undone.',
-    success: 'Round voided.',
-    danger: true,
-  },
-  close: {
-    title: 'Close round',
-    effect: 'Ends the round as it stands. No money moves, and a late win is still paid.',
-    success: 'Round closed.',
-  },
-};
-
-/**
- * @param {Round} round
- * @param {keyof typeof ROUND_ENDINGS} how
- */
-export const endRound = ({ round, player, provider, bet, won, currency }, how) =>
-  withReason(ROUND_ENDINGS[how], path`/rounds/${round}/${how}`,
-    () => ({ id: newId(how), player, provider }), [
-      ['Round', round],
-      ['Player', player],
-      ['Staked', formatMoney(bet, currency)],
-      ['Won', formatMoney(won, currency)],
-    ]);
-
 /**
  * @param {Entry} entry
  * @returns {Change['facts']}
@@ -102,19 +77,51 @@ const entryFacts = ({ id, player, amount, currency }) =>
 const owner = ({ provider, player }) => ({ provider, player });
 
 /** @param {Entry} entry */
-export const nounOf = ({ type }) => (type === 'adjust' ? 'adjustment' : type);
+export const nounOf = ({ type }) => ({ adjust: 'adjustment', settle: 'win' })[type] ?? type;
 
 /** @param {Entry} win A held win or adjustment. */
 export const releaseWin = (win) => withReason({
   title: `Release ${nounOf(win)}`,
   effect: 'The player can then stake or withdraw this amount.',
   success: `${label(nounOf(win))} released.`,
-}, path`/wins/${win.id}/release`, () => owner(win), entryFacts(win));
+}, path`/wins/${win.id}/release`, () => owner(win), [
+  ...entryFacts(win),
+  ['Note', (win.type === 'settle' || !!win.replaces) &&
+    'Staff paid a missing win in this round, so less than this amount may still be held.'],
+]);
 
-/** @param {Entry} entry A bet, a win or a held adjustment. */
-export const voidTransaction = (entry) => withReason({
+/**
+ * A round that is too large to read is voided one transaction at a time.
+ * @param {unknown} error
+ */
+function unlessTooLarge(error) {
+  if (!(error instanceof ApiError && error.status === 413)) throw error;
+  return undefined;
+}
+
+/**
+ * In a round, it applies only while the round is as the confirmation shows it.
+ * @param {Entry} entry A bet, a win or a held adjustment.
+ */
+export const voidTransaction = (entry) => perform({
   title: `Void ${nounOf(entry)}`,
   effect: `${entry.type === 'bet' ? 'Returns the stake' : 'Takes back the amount'} permanently.`,
   success: `${label(nounOf(entry))} voided.`,
   danger: true,
-}, path`/transactions/${entry.id}/void`, () => owner(entry), entryFacts(entry));
+  movesMoney: true,
+  fields: reasonField(),
+  async prepare({ reason }) {
+    const round = entry.round ? await readRound(entry).catch(unlessTooLarge) : undefined;
+    const body = { ...owner(entry), reason, ...(round && (await unlessChanged(round))) };
+    return {
+      call: { method: 'POST', path: path`/transactions/${entry.id}/void`, body },
+      facts: [
+        ...entryFacts(entry),
+        ['Taken back', entry.type === 'settle' && round?.provisional &&
+          formatMoney(round.provisional, round.currency)], // what no win has replaced
+        ['Won in its round', round && formatMoney(round.won, round.currency)],
+        ['Reason', reason],
+      ],
+    };
+  },
+});

@@ -89,11 +89,18 @@ const owner = ({ gateway, player }) => ({ gateway, player });
 /** @param {Entry} entry */
 const requestedOf = ({ requested, amount }) => requested ?? amount;
 
+/** The withdrawal is on the screen, so it exists, but under another principal's ids. */
+const NOT_SHARED = {
+  unknown_transaction: 'Someone else created this withdrawal, and your key cannot end it. ' +
+    'Ask an operator for a key with scopes, or to share the gateway’s payment IDs.',
+};
+
 /** @param {Entry} hold */
 export const confirmWithdrawal = (hold) => perform({
   title: 'Confirm withdrawal',
   effect: 'Books the payout. Florin sends no money: confirm only what the gateway has paid.',
   success: 'Withdrawal confirmed.',
+  errors: NOT_SHARED,
   movesMoney: true,
   fields: [
     amountField(editableAmount(requestedOf(hold)), 'If less was paid, the rest is released.'),
@@ -121,6 +128,7 @@ export const cancelWithdrawal = (hold) => withReason({
   title: 'Cancel withdrawal',
   effect: 'The player can use the amount again. Make sure that the gateway has not paid it.',
   success: 'Withdrawal cancelled.',
+  errors: NOT_SHARED,
   danger: true,
 }, path`/withdrawals/${hold.id}/cancel`, () => owner(hold), entryFacts(hold, requestedOf(hold)));
 
@@ -158,7 +166,7 @@ export async function takeBack(deposit, type) {
     movesMoney: true,
     danger: true,
     fields: [
-      !shared && !session()?.scopes && notice('warn',
+      !shared && !session()?.scopes && !session()?.allowance && notice('warn',
         `If the gateway or a colleague also reports this ${type}, it is booked twice. ` +
         'An operator can prevent that by sharing the gateway’s payment IDs.'),
       div('fields',

@@ -58,12 +58,14 @@ function statusChange(player, { status, day, permanent, reason }) {
     throw new Error(`That last day is over. For this player it is now ${today(zone)} (${zone}).`);
   }
   const until = day ? endOfDay(day, zone) : undefined;
-  if (status === player.status && until === player.until) {
+  const states = [player, player.restriction];
+  if (states.some((state) => state?.status === status && state.until === until)) {
     throw new Error('The player already has this status.');
   }
   return update(player, { status, until, reason },
     ['Status', label(status)],
-    ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent']);
+    ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent'],
+    ['Account', timed && player.status === 'closed' && 'Stays closed']);
 }
 
 /** @param {Player} player */

@@ -98,6 +98,22 @@ export const request = async (call) => (await send(call)).json().catch(noRespons
 export const get = (path, query) => request({ path, query, signal: pageSignal() });
 
 /**
+ * Reads a list. A request scans a bounded number of rows, so this reads on until it finds some.
+ * @param {string} path
+ * @param {string} member The name of the response's list.
+ * @param {Query} query
+ * @param {string} [cursor] The parameter that takes `next`.
+ */
+export async function getSome(path, member, query, cursor = 'after') {
+  const signal = pageSignal();
+  let page = await request({ path, query, signal });
+  while (page[member].length === 0 && page.next != null) {
+    page = await request({ path, query: { ...query, [cursor]: page.next }, signal });
+  }
+  return page;
+}
+
+/**
  * Saves a response as a file. A plain link could not carry the key.
  * @param {Call} call
  * @param {string} filename

@@ -1,5 +1,5 @@
 // The short lists that several pages offer as choices.
-/** @import {Kind, Params, Shard} from './types.js' */
+/** @import {Key, Kind, Params, Preset, Shard} from './types.js' */
 import { ApiError, get } from './api.js';
 import { readCluster } from './health.js';
 
@@ -20,6 +20,21 @@ export const currencyCodes = async () => (await list('currencies')).map(({ code 
 
 /** @param {Kind} kind */
 export const principalIds = async (kind) => (await list(`${kind}s`)).map(({ id }) => id);
+
+/** @returns {Promise<Preset[]>} */
+export const staffPresets = async () => (await get('/staff-presets')).presets;
+
+/** @returns {Promise<Key[]>} The API cannot list them by owner. */
+export async function allKeys() {
+  const keys = [];
+  for (let after; after !== null; ) {
+    /** @type {{keys: Key[], next: string | null}} */
+    const page = await get('/keys', { after, limit: 1000 });
+    keys.push(...page.keys);
+    after = page.next;
+  }
+  return keys;
+}
 
 /** @returns {Promise<Shard[]>} Empty unless there are several shards. */
 export async function listShards() {

@@ -15,6 +15,7 @@ const FINAL = [400, 404, 409, 422];
 /**
  * @typedef {object} Change A request, with the text of its confirmation.
  * @property {Call} call
+ * @property {Call[]} [further] Sent after it, in order. Not for requests that move money.
  * @property {[string, string | false | undefined][]} facts
  */
 

@@ -18,6 +18,14 @@ const ROLES = {
 /** @returns {(Caller & {credential: string, signedOn: boolean}) | null} */
 export const session = () => JSON.parse(sessionStorage.getItem(ITEM) ?? 'null');
 
+/** @param {Caller} caller The key's current rights. */
+export function updateCaller(caller) {
+  const own = session();
+  if (!own) return;
+  const lifted = { scopes: undefined, allowance: undefined, expires_at: undefined };
+  sessionStorage.setItem(ITEM, JSON.stringify({ ...own, ...lifted, ...caller }));
+}
+
 /**
  * @param {Permission} permission
  * @param {Caller | null} [caller]

@@ -11,6 +11,8 @@ const LABELS = new Map(Object.entries({
   rtp: 'RTP',
   self_excluded: 'Self-excluded',
   seq: 'Entry',
+  settle: 'Missing win',
+  sso: 'Single sign-on',
 }));
 
 /**

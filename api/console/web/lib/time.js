@@ -31,6 +31,14 @@ export const setZone = (name) => localStorage.setItem('florin.zone', name);
 export const formatTime = (time, timeZone = zone()) =>
   new Date(time).toLocaleString('sv-SE', { timeZone });
 
+/**
+ * An audit event's detail, with "until_ms=1798264540411" as a time. A reason stays as it was typed.
+ * @param {string} [detail]
+ */
+export const withTimes = (detail) =>
+  detail?.replace(/\breason=.*|\b(until|expires_at)_ms=([1-9]\d{11,14})\b/g,
+    (all, name, ms) => (name ? `${name}=${formatTime(Number(ms))}` : all));
+
 /** @param {string} date */
 export const formatDay = (date) =>
   new Date(date).toLocaleDateString('en-US', { timeZone: 'UTC', month: 'short', day: 'numeric' });
@@ -67,6 +75,13 @@ export function startOfDay(date, timeZone) {
  */
 export const endOfDay = (date, timeZone) =>
   new Date(Date.parse(startOfDay(addDays(date, 1), timeZone)) - 1).toISOString();
+
+/**
+ * The first and the last instant of a range of dates. Either may be empty.
+ * @param {{from?: string, to?: string}} dates
+ */
+export const periodOf = ({ from, to }) =>
+  ({ from: from && startOfDay(from, zone()), to: to && endOfDay(to, zone()) });
 
 /** @param {number} ms */
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -1,7 +1,9 @@
 // The parts of the /v1 responses that the console uses; api/openapi.yaml has the full schemas.
 // Every amount is a decimal string.
 
-/** @typedef {{principal: string, role: string, key: string, scopes?: string[]}} Caller */
+/** @typedef {{currency: string, amount: string}} Money */
+/** @typedef {{scopes?: string[], allowance?: Money[], expires_at?: string}} Rights */
+/** @typedef {{principal: string, role: string, key: string} & Rights} Caller */
 /** @typedef {'provider' | 'gateway'} Kind */
 /** @typedef {Record<string, string | number | boolean | null | undefined>} Query */
 /** @typedef {Record<string, string>} Params The parameters of a page, or the values of a form. */
@@ -16,10 +18,12 @@
  *   kind?: string, held?: boolean, state?: string, expires_at?: string, reversed_by?: string,
  *   settled_by?: string, actor?: string, key?: string, reason?: string, metadata?: Params,
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
- *   transactions?: Entry[], unallocated?: string}} Entry
+ *   transactions?: Entry[], unallocated?: string, approver?: string, approval?: string,
+ *   replaces?: string, restores?: string}} Entry
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
- *   transactions: Entry[], next: number | null, lifecycle?: string}} Round
+ *   transactions: Entry[], next: number | null, lifecycle?: string, last_seq: number,
+ *   provisional?: string}} Round
  * @typedef {{id: string, gateway: string, cause: string, currency: string, remaining: string,
  *   named_player?: string, at: string, status: string, amount: string, player?: string,
  *   unconfirmed_refund: string, deposit?: string, entries?: Entry[], shard?: string}} Unallocated
@@ -31,7 +35,12 @@
  *   pending?: {amount: string | null, effective_at: string}}} Limit
  * @typedef {{id: string, status: string, until?: string, frozen?: boolean, created_at?: string,
  *   time_zone?: string, currencies?: string[], metadata?: Params, limits: Limit[],
- *   unlimited_currencies?: string[], shard?: string}} Player
+ *   unlimited_currencies?: string[], shard?: string,
+ *   restriction?: {status: string, until?: string}}} Player
+ * @typedef {{at: string, type: string, principal: string, status?: string, until?: string,
+ *   frozen?: boolean, reminder_s?: number, currencies?: string[], time_zone?: string,
+ *   limits?: {kind: string, period: string, currency: string, amount: string | null}[],
+ *   reason?: string}} PlayerEvent
  * @typedef {{id: string, provider?: string, game?: string, state: string, opened_at: string,
  *   expires_at: string, closed_at?: string}} Session
  */
@@ -44,7 +53,17 @@
  *   max_win?: {currency: string, amount: string}[], currencies: string[], ip_allow: string[],
  *   rate_per_s: number}} Principal
  * @typedef {{key: string, principal: string, role: string, kind: string, disabled: boolean,
- *   created_at?: string}} Key
+ *   created_at?: string} & Rights} Key
+ * @typedef {{name: string, scopes: string[]}} Preset
+ * @typedef {{at: string, source: string, type: string, outcome: string, subject?: string,
+ *   id?: string, currency?: string, amount?: string, detail?: string}} Activity
+ * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
+ *   game?: string, provider?: string, gateway?: string, debit?: string, credit?: string,
+ *   reason?: string, metadata?: Params}} Operation
+ * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
+ *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,
+ *   decided_by?: string, decided_at?: string, decision_reason?: string, code?: string,
+ *   shard?: string}} Approval
  * @typedef {{id: string, ok: number, rejected: number, invalid: number, denied: number,
  *   throttled: number, failed: number}} Counts
  * @typedef {{node: number, since: string, principals: Counts[]}} RequestCounts

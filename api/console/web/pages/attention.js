@@ -26,7 +26,7 @@ const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0
  * @param {Query} [filter]
  * @returns {(limit: number, query?: Query) => Promise<{items: any[], next: Cursor | null}>}
  */
-const reader = (target, member, filter) => async (limit, query) => {
+export const reader = (target, member, filter) => async (limit, query) => {
   const page = await get(target, { ...filter, ...query, limit });
   return { items: page[member], next: page.next };
 };

@@ -1,12 +1,14 @@
 // The audit log and integrity verification.
 /** @import {AuditEvent, Params, Verification} from '../lib/types.js' */
-import { get, request } from '../lib/api.js';
+import { download, getSome, request } from '../lib/api.js';
 import { listShards } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { formatCount, label, messageOf } from '../lib/text.js';
+import { periodOf, withTimes } from '../lib/time.js';
 import { inform } from '../ui/dialog.js';
-import { shardOptions, switcher } from '../ui/form.js';
+import { dateInput, field, filtered, input, select, shardOptions, switcher } from '../ui/form.js';
+import { personLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
@@ -32,20 +34,51 @@ const showEvent = (event) =>
 const eventTable = ({ actions }) =>
   table(actions, [
     { title: 'Time', cell: ({ at }) => time(at) },
-    { title: 'By', cell: ({ principal }) => clipped(principal) },
+    { title: 'By', cell: ({ principal }) => personLink(principal) },
     {
       title: 'Action',
       cell: ({ call, outcome }) => [label(call), ' ', outcome !== 'applied' && badge(outcome)],
     },
     { title: 'Subject', cell: ({ subject }) => clipped(subject) },
-    { title: 'Change', cell: ({ detail }) => detail, class: 'wrap wide' },
+    { title: 'Change', cell: ({ detail }) => withTimes(detail), class: 'wrap wide' },
     {
       title: '',
       class: 'actions',
       cell: (event) => button('Details', () => showEvent(event), 'small'),
     },
-  ], empty('No events yet', 'Changes to players, providers, keys and members appear here.',
+  ], empty('No events', 'Changes to players, providers, keys and members appear here.',
     'audit'));
+
+/** Each is a prefix of the names of the calls. */
+const CALLS = [['', 'Any'], ['player', 'Players'], ['key', 'Keys'], ['approval', 'Approvals'],
+  ['principal', 'Providers and gateways'], ['member', 'Members'], ['cluster', 'Cluster']];
+
+/**
+ * @param {Params} params
+ * @param {string | undefined} shard
+ */
+function auditLog(params, shard) {
+  let query = {};
+  const list = filtered([
+    field('By', input('principal', { value: params.principal, placeholder: 'Anyone', size: 14 })),
+    field('Action', select('call', CALLS, params.call)),
+    field('Subject', input('subject', { value: params.subject, placeholder: 'Any', size: 14 })),
+    field('From', dateInput('from', params.from)),
+    field('To', dateInput('to', params.to)),
+  ], ({ from, to, ...filter }) => {
+    const period = periodOf({ from, to });
+    query = { ...filter, shard, since: period.from, until: period.to };
+    return paged(
+      (before) => getSome('/audit', 'actions', { ...query, before, limit: 25 }, 'before'),
+      eventTable);
+  });
+  const save = () => download({ path: '/audit', query: { ...query, format: 'csv' } },
+    shard ? `audit_${shard}.csv` : 'audit.csv');
+  return card('Audit log', list, [
+    h('a', { href: href('reports', { name: 'exceptions', kind: 'correction' }) }, 'Corrections'),
+    button('CSV', save, 'small'),
+  ]);
+}
 
 /** @param {Verification} result */
 function verification({ verified, outdated, breaks, node, seq, hash, currencies = [] }) {
@@ -86,8 +119,6 @@ export const auditPage = (params) =>
         ],
       }),
       outcome,
-      card('Audit log', paged((before) => get('/audit', { shard, before, limit: 25 }), eventTable),
-        h('a', { href: href('reports', { name: 'exceptions', kind: 'correction' }) },
-          'Corrections')),
+      auditLog(params, shard),
     ];
   });

@@ -13,7 +13,7 @@ import { entryTable } from '../ui/entries.js';
 import { shardOptions, switcher } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widgets.js';
-import { QUEUES } from './attention.js';
+import { QUEUES, reader } from './attention.js';
 
 const DAYS = 30;
 const LIVE_ENTRIES = 10;
@@ -88,13 +88,19 @@ const attentionItem = (address, title, text, count) =>
 
 /** @param {(string | undefined)[]} shards */
 function attention(shards) {
-  const counts = () => Promise.all(QUEUES.map((queue) => queue.read(COUNT_UP_TO).then(
-    ({ items, next }) => `${items.length}${next ? '+' : ''}`, () => 'Unknown')));
+  const approvals = reader('/approvals', 'approvals');
+  const queues = [
+    { address: href('approvals'), title: 'Approvals', summary: 'Above an allowance', read: approvals },
+    ...QUEUES.map((queue) => ({ ...queue, address: href('attention', { queue: queue.name }) })),
+  ];
+  const counts = () => Promise.all(queues.map((queue) => queue.read(COUNT_UP_TO).then(
+    ({ items, next }) => `${items.length}${next ? '+' : ''}`,
+    (error) => error.problem?.code !== 'upgrade_required' && 'Unknown')));
   const warnings = () => Promise.all(shards.map((shard) =>
     readCluster(shard).then(warningsOf, () => ['No node responded.'])));
   return [
-    load(counts, (found) => QUEUES.map(({ name, title, summary }, i) =>
-      attentionItem(href('attention', { queue: name }), title, summary, found[i])), 30_000),
+    load(counts, (found) => queues.map(({ address, title, summary }, i) =>
+      found[i] && attentionItem(address, title, summary, found[i])), 30_000),
     load(warnings, (byShard) => {
       const all = byShard.flat();
       const shard = shards[byShard.findIndex((found) => found.length > 0)];

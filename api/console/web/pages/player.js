@@ -11,7 +11,7 @@ import { principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
-import { endOfDay, formatTime, startOfDay, zone } from '../lib/time.js';
+import { formatTime, periodOf } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { ENTRY_TYPES, entryTable } from '../ui/entries.js';
 import { dateInput, field, filtered, input, labelled, select } from '../ui/form.js';
@@ -21,16 +21,12 @@ import { table } from '../ui/table.js';
 import {
   badge, card, clipped, empty, facts, metadata, notice, pageHeader, time,
 } from '../ui/widgets.js';
+import { pendingApprovals } from './approvals.js';
+import { changeList, statusText } from './player-changes.js';
 import { statusBadges } from './players.js';
 
 /** @param {Balance} funds */
 export const isUnsettled = ({ balance, debt = '0' }) => toUnits(balance) !== toUnits(debt);
-
-/**
- * @param {string} at
- * @param {Player} player
- */
-const inPlayersZone = (at, player) => `${formatTime(at, zoneOf(player))} ${zoneOf(player)}`;
 
 /** @param {Balance[]} balances */
 const balanceTable = (balances) =>
@@ -90,8 +86,7 @@ function historyList(params, providers, currencies) {
     field('From', dateInput('from', params.from)),
     field('To', dateInput('to', params.to)),
   ], ({ from, to, ...filter }) => {
-    const period = { from: from && startOfDay(from, zone()), to: to && endOfDay(to, zone()) };
-    const query = { ...filter, ...period, limit: 15 };
+    const query = { ...filter, ...periodOf({ from, to }), limit: 15 };
     return paged(
       (before) => get(path`/players/${params.id}/transactions`, { ...query, before }),
       (page) => entryTable(page.transactions, { onePlayer: true, ifEmpty }));
@@ -112,7 +107,7 @@ const sessionTable = ({ sessions }) =>
     },
     can('support') && { title: '', class: 'actions', cell: (session) =>
       session.state === 'active' &&
-        staffButton('sessions', 'End', () => endSession(session), 'small') },
+        staffButton(['players', 'sessions'], 'End', () => endSession(session), 'small') },
   ], h('p', 'note', 'No sessions.'));
 
 /**
@@ -144,18 +139,21 @@ export const playerPage = (params) =>
       }),
       player.status === 'closed' && balances.some(isUnsettled) && notice('warn',
         'This account is closed, but has a balance or a debt. A withdrawal can still pay it out.'),
+      pendingApprovals(player.id),
       div('columns',
         div('stack',
           card('Balances', balanceTable(balances)),
           card('Limits', limitTable(player),
             staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),
         card('Details', [facts([
-          ['Status until', player.until && inPlayersZone(player.until, player)],
+          ['Status', statusText(player, player)],
+          ['If reopened', player.restriction && statusText(player.restriction, player)],
           ['Created', time(player.created_at)],
           ['Currencies', player.currencies?.join(', ') || 'Any'],
           ['Time zone', zoneOf(player)],
           ['Shard', player.shard],
         ]), metadata(player.metadata)])),
+      card('Status and limit changes', changeList(player)),
       card('History', historyList(params, providers, currencies)),
       card('Sessions',
         paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable,

@@ -10,8 +10,11 @@ import { table } from '../ui/table.js';
 import { badge, empty, pageHeader, time } from '../ui/widgets.js';
 
 /** @param {Player} player */
-export const statusBadges = ({ status, frozen }) =>
-  [!(frozen && status === 'active') && badge(status), ' ', frozen && badge('frozen')];
+export const statusBadges = ({ status, frozen, restriction }) => [
+  !(frozen && status === 'active') && badge(status), ' ',
+  restriction && badge(restriction.status), ' ',
+  frozen && badge('frozen'),
+];
 
 /** @param {Player[]} players */
 export const playerTable = (players) =>

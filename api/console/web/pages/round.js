@@ -1,8 +1,8 @@
 // One round as a timeline.
 /** @import {Params, Round} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
-import { endRound } from '../actions/money.js';
-import { negate, sum } from '../lib/amount.js';
+import { endRound, settleRound } from '../actions/round.js';
+import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
 import { staffButton } from '../ui/access.js';
@@ -12,12 +12,16 @@ import { load, paged } from '../ui/load.js';
 import {
   badge, card, copyable, facts, money, pageHeader, stats, time,
 } from '../ui/widgets.js';
+import { pendingApprovals } from './approvals.js';
 
 /** @param {Round} round */
 const actions = (round) => [
-  round.state === 'open' && staffButton('disputes', 'Close round', () => endRound(round, 'close')),
+  round.state === 'open' &&
+    staffButton('disputes', 'Close round', () => endRound(round, 'close')),
   ['open', 'closed'].includes(round.state) &&
     staffButton('disputes', 'Void round', () => endRound(round, 'void'), 'danger'),
+  ['open', 'closed'].includes(round.state) && round.provisional === undefined &&
+    staffButton('disputes', 'Pay missing win', () => settleRound(round)),
 ];
 
 /** @param {Params} params */
@@ -30,9 +34,11 @@ export function roundPage({ id, provider, player }) {
       beside: badge(round.lifecycle ?? round.state),
       actions: actions(round),
     }),
+    pendingApprovals(round.player),
     div('card', stats([
       ['Staked', money(round.bet, round.currency)],
-      ['Won', money(round.won, round.currency)],
+      ['Won', money(round.won, round.currency), !isZero(round.provisional) &&
+        `${formatAmount(round.provisional ?? '')} paid by staff; the provider has not sent it`],
       ['Net for the player', money(sum([round.won, negate(round.bet)]), round.currency)],
     ])),
     div('columns',

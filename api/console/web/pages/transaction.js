@@ -10,12 +10,15 @@ import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { staffButton } from '../ui/access.js';
-import { roundOf, signedAmount, sourceOf, stateOf, timeline, typeName } from '../ui/entries.js';
-import { idLink, playerLink, scopeOf, transactionLink } from '../ui/links.js';
+import {
+  authorOf, roundOf, signedAmount, sourceOf, stateOf, timeline, typeName,
+} from '../ui/entries.js';
+import { idLink, personLink, playerLink, scopeOf, transactionLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import {
   badge, card, copyable, facts, metadata, money, notice, pageHeader, time,
 } from '../ui/widgets.js';
+import { pendingApprovals } from './approvals.js';
 
 /** @param {Entry} entry */
 function actions(entry) {
@@ -37,7 +40,7 @@ function actions(entry) {
     return staffButton('payments', `Reverse ${type}`, () => reverseTakeBack(entry));
   }
   return [
-    (['bet', 'win'].includes(type) || state === 'held') &&
+    (['bet', 'win', 'settle'].includes(type) || state === 'held') &&
       staffButton('disputes', `Void ${nounOf(entry)}`, () => voidTransaction(entry), 'danger'),
     state === 'held' &&
       staffButton('disputes', `Release ${nounOf(entry)}`, () => releaseWin(entry), 'primary'),
@@ -85,7 +88,10 @@ function details(entry) {
     ['Reversed by', transactionLink(entry.reversed_by, scope)],
     ['Expires', time(entry.expires_at)],
     ['Session', entry.session],
-    ['Staff', entry.actor],
+    ['By', authorOf(entry)],
+    ['Key ID', entry.key],
+    ['Approved by', personLink(entry.approver)],
+    ['Approval', idLink('approval', entry.approval)],
     ['Shard', entry.shard],
   ]);
 }
@@ -107,6 +113,7 @@ function render(entry) {
       actions: actions(entry),
     }),
     explanation(entry),
+    pendingApprovals(entry.player),
     div('columns',
       card('Timeline', timeline(story, entry)),
       card('Details', [details(entry), metadata(entry.metadata)])),

@@ -5,7 +5,7 @@
 import { ApiError, request } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
 import { discardUnresolved, sendOnce, unresolved } from '../lib/outbox.js';
-import { refresh } from '../lib/router.js';
+import { href, refresh } from '../lib/router.js';
 import { messageOf } from '../lib/text.js';
 import { form } from './form.js';
 import { button, facts, notice, toast } from './widgets.js';
@@ -20,6 +20,7 @@ import { button, facts, notice, toast } from './widgets.js';
  * @property {(result: any) => void} [done]
  * @property {boolean} [movesMoney] Sends the request through the outbox.
  * @property {boolean} [danger]
+ * @property {Params} [errors] Texts that replace the server's, by error code.
  */
 
 /** @typedef {{show: (...content: Child[]) => void, close: () => void}} Dialog */
@@ -60,10 +61,40 @@ export function inform(title, ...content) {
  * @param {any} result
  */
 function announce(action, result) {
+  if (result.approval && result.status === 'pending') {
+    refresh();
+    inform('Waiting for approval',
+      notice('info', 'No money has moved yet. This request is above your allowance for today.'),
+      h('p', {}, 'It is applied when a colleague approves it, within seven days. ' +
+        'Do not make it again.'),
+      h('a', { href: href('approval', { id: result.approval }) }, 'Open the request'));
+    return;
+  }
   if (result.replayed) toast('This was already booked. No money moved again.', 'info');
   else toast(action.success);
   refresh();
   action.done?.(result);
+}
+
+/**
+ * The form was built from an outdated page, so it must not be sent again.
+ * @param {unknown} error
+ * @param {Dialog} dialog
+ */
+function closeIfStale(error, dialog) {
+  if (!(error instanceof ApiError && error.problem.code === 'stale')) return false;
+  dialog.close();
+  refresh();
+  inform('Nothing was changed', notice('warn',
+    'The round or the amount has changed in the meantime. Check the page, then decide again.'));
+  return true;
+}
+
+/** @param {Change} change */
+async function sendAll({ call, further = [] }) {
+  let result;
+  for (const each of [call, ...further]) result = await request(each);
+  return result;
 }
 
 /** @param {Dialog} dialog */
@@ -115,19 +146,21 @@ function review(action, dialog, change, back) {
     fill(problem);
     try {
       const result =
-        await (action.movesMoney ? sendOnce(action.title, change) : request(change.call));
+        await (action.movesMoney ? sendOnce(action.title, change) : sendAll(change));
       dialog.close();
       announce(action, result);
     } catch (error) {
+      if (closeIfStale(error, dialog)) return;
       const uncertain = error instanceof ApiError && error.uncertain;
-      let text = messageOf(error);
+      const code = error instanceof ApiError && error.problem.code;
+      let text = action.errors?.[code || ''] ?? messageOf(error);
       if (uncertain) text = 'The outcome is unknown. Check the page before you repeat the change.';
       const hopeless = isUnresolved() && error instanceof ApiError && !error.transient;
       if (isUnresolved()) text = hopeless ? `${messageOf(error)} ${UNKNOWN}` : UNKNOWN;
       if (problem.isConnected) fill(problem, notice('bad', text));
       else toast(text, 'bad');
       offerButtons(hopeless);
-      if (uncertain || action.movesMoney) refresh();
+      if (uncertain || action.movesMoney || change.further) refresh();
     }
   }
 
@@ -155,7 +188,7 @@ export async function perform(action) {
     try {
       review(action, dialog, await action.prepare(values), edit);
     } catch (error) {
-      fill(problem, notice('bad', messageOf(error)));
+      if (!closeIfStale(error, dialog)) fill(problem, notice('bad', messageOf(error)));
     }
     next.ariaBusy = null;
   }

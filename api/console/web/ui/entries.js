@@ -3,13 +3,13 @@
 import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { div, h } from '../lib/dom.js';
 import { formatCount, label } from '../lib/text.js';
-import { idLink, playerLink, roundLink, transactionLink } from './links.js';
+import { idLink, personLink, playerLink, roundLink, transactionLink } from './links.js';
 import { table } from './table.js';
-import { badge, clipped, copyable, facts, money, time, toneOf } from './widgets.js';
+import { badge, clipped, copyable, facts, money, muted, time, toneOf } from './widgets.js';
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'refund', 'chargeback', 'reversal', 'correction',
-  'opening_balance', 'win_release', 'round_close', 'round_void', 'settle'];
+  'opening_balance', 'settle', 'win_release', 'round_close', 'round_void'];
 
 /** @param {Entry} entry */
 export function stateOf(entry) {
@@ -32,6 +32,16 @@ export function typeName({ type, credit }) {
  */
 export const providerOf = ({ type, provider, debit, credit }) => type === 'adjust' ? provider :
   [debit, credit].find((account) => account.startsWith('provider:'))?.slice('provider:'.length);
+
+/**
+ * The person who caused the entry, if any. A key's id stands in where the ledger has no name.
+ * @param {Entry} entry
+ */
+export function authorOf(entry) {
+  const own = entry.key && ![entry.gateway, providerOf(entry)].includes(entry.provider);
+  const person = entry.actor ?? (own ? entry.provider : undefined);
+  return person ? personLink(person) : entry.key && `key ${entry.key}`;
+}
 
 /** @param {Entry} entry */
 export const sourceOf = (entry) =>
@@ -83,6 +93,12 @@ function shortfall(entry) {
     div('muted', `${formatAmount(paid)} from the balance, ${formatAmount(owed)} as debt`);
 }
 
+/** @param {Entry} entry */
+const provisionalPart = ({ replaces, restores }) =>
+  (replaces || restores) && div('muted', replaces
+    ? `${formatAmount(replaces)} of it had been paid by staff, and was not paid again`
+    : `${formatAmount(restores ?? '')} of it had been paid by staff, and stays with the player`);
+
 /**
  * @param {Entry[]} entries
  * @param {{onePlayer?: boolean, ifEmpty?: HTMLElement}} [options]
@@ -92,11 +108,12 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
     { title: 'Time', cell: (e) => time(e.at) },
     {
       title: 'Type',
-      cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && badge(stateOf(e))],
+      cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && badge(stateOf(e)),
+        e.replaces && muted(`${formatAmount(e.replaces)} paid before`)],
     },
     { title: 'Transaction', cell: (e) => transactionLink(e.id, e) },
     !onePlayer && { title: 'Player', cell: (e) => playerLink(e.player) },
-    { title: 'Source', cell: sourceOf, class: 'wide secondary' },
+    { title: 'Source', cell: (e) => (e.key ? authorOf(e) : sourceOf(e)), class: 'wide secondary' },
     { title: 'Round', cell: roundOf, class: 'wide secondary' },
     { title: 'Amount', amount: signedAmount, currency: (e) => e.currency, tone: amountTone },
     onePlayer && { title: 'Balance', amount: (e) => e.balance },
@@ -135,8 +152,11 @@ export const timeline = (entries, current) =>
         div('row', time(entry.at), transactionLink(entry.id, entry)),
         entry.player && h('span', 'money', `Balance ${formatAmount(entry.balance)}`, debt)),
       shortfall(entry),
-      entry.reason && h('blockquote', {},
-        h('bdi', {}, entry.reason), entry.key && h('small', {}, `By key ${entry.key}`)),
+      provisionalPart(entry),
+      (entry.reason || entry.key) && h('blockquote', {},
+        entry.reason && h('bdi', {}, entry.reason),
+        entry.key && h('small', {}, 'By ', authorOf(entry),
+          entry.approver && [', approved by ', personLink(entry.approver)])),
       h('details', { open: entry === current },
         h('summary', {}, 'Postings and hashes'), proof(entry)));
   }));

@@ -54,7 +54,7 @@ export function select(name, options, chosen, attrs) {
 }
 
 /**
- * @param {string} text
+ * @param {Child} text
  * @param {string} name
  * @param {boolean} [checked]
  */

@@ -2,6 +2,8 @@
 /** @import {Query} from '../lib/types.js' */
 import { h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
+import { can } from '../lib/session.js';
+import { clipped } from './widgets.js';
 
 /** @typedef {{provider?: string, gateway?: string, player?: string}} Scope Makes an id unique. */
 
@@ -15,6 +17,9 @@ export const idLink = (page, id, params) =>
 
 /** @param {string | undefined} id */
 export const playerLink = (id) => idLink('player', id);
+
+/** @param {string | undefined} name Only operators and auditors can open a person's page. */
+export const personLink = (name) => (can('audit') ? idLink('person', name) : clipped(name));
 
 /** @param {Scope} scope */
 export const scopeOf = ({ provider, gateway, player }) =>

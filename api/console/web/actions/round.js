@@ -1,0 +1,90 @@
+// Settling, closing and voiding a round. Each applies only to the round as the person saw it.
+/** @import {Change} from '../lib/outbox.js' */
+/** @import {Round} from '../lib/types.js' */
+import { formatMoney, parseAmount } from '../lib/amount.js';
+import { ApiError, get, path } from '../lib/api.js';
+import { readCluster } from '../lib/health.js';
+import { newId } from '../lib/outbox.js';
+import { perform } from '../ui/dialog.js';
+import { amountField, reasonField } from '../ui/form.js';
+
+/**
+ * @param {{round?: string, provider?: string, player?: string}} name
+ * @returns {Promise<Round>}
+ */
+export const readRound = ({ round = '', provider, player }) =>
+  get(path`/rounds/${round}`, { provider, player, limit: 1 });
+
+/**
+ * The field with which the ledger rejects a request if the round changes. It needs feature level 3.
+ * @param {Round} round
+ */
+export const unlessChanged = async (round) =>
+  (await readCluster()).feature_level >= 3 ? { if_seq: round.last_seq } : {};
+
+/**
+ * @param {Round} seen
+ * @param {string} verb
+ * @param {{reason: string} & Record<string, string>} fields
+ * @param {Change['facts']} facts
+ * @returns {Promise<Change>}
+ */
+async function change(seen, verb, fields, ...facts) {
+  const { round, player, provider, bet, won, currency } = seen;
+  if ((await readRound(seen)).last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
+  const body = { id: newId(verb), player, provider, ...fields, ...(await unlessChanged(seen)) };
+  return {
+    call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body },
+    facts: [
+      ['Round', round],
+      ['Player', player],
+      ['Staked', formatMoney(bet, currency)],
+      ['Won', formatMoney(won, currency)],
+      ...facts,
+      ['Reason', fields.reason],
+    ],
+  };
+}
+
+const ENDINGS = {
+  void: {
+    title: 'Void round',
+    effect: 'Returns the stakes, takes back the wins and closes the round. This cannot be undone.',
+    success: 'Round voided.',
+    danger: true,
+  },
+  close: {
+    title: 'Close round',
+    effect: 'Ends the round as it stands. No money moves, and a late win is still paid.',
+    success: 'Round closed.',
+  },
+};
+
+/**
+ * @param {Round} round
+ * @param {keyof typeof ENDINGS} how
+ */
+export const endRound = (round, how) => perform({
+  ...ENDINGS[how],
+  movesMoney: true,
+  fields: reasonField(),
+  prepare: ({ reason }) => change(round, how, { reason }),
+});
+
+/** @param {Round} round */
+export const settleRound = (round) => perform({
+  title: 'Pay missing win',
+  effect: 'Pays a win that the provider has not sent. If it arrives later, it replaces this ' +
+    'payment instead of being paid again.',
+  success: 'Win paid.',
+  movesMoney: true,
+  fields: [
+    amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
+    reasonField(),
+  ],
+  prepare({ amount: typed, reason }) {
+    const [amount, { currency }] = [parseAmount(typed), round];
+    return change(round, 'settle', { amount, currency, reason },
+      ['To pay', formatMoney(amount, currency)]);
+  },
+});

@@ -1,0 +1,52 @@
+// Who changed a player's status and limits, when and why.
+/** @import {Player, PlayerEvent} from '../lib/types.js' */
+import { limitName, zoneOf } from '../actions/player.js';
+import { formatMoney } from '../lib/amount.js';
+import { getSome, path } from '../lib/api.js';
+import { div, h } from '../lib/dom.js';
+import { label } from '../lib/text.js';
+import { formatTime } from '../lib/time.js';
+import { personLink } from '../ui/links.js';
+import { paged } from '../ui/load.js';
+import { table } from '../ui/table.js';
+import { time } from '../ui/widgets.js';
+
+/**
+ * "Self-excluded until 2026-06-30 23:59:59 Europe/Malta".
+ * @param {{status: string, until?: string}} state
+ * @param {Player} player
+ */
+export function statusText({ status, until }, player) {
+  if (until) return `${label(status)} until ${formatTime(until, zoneOf(player))} ${zoneOf(player)}`;
+  return `${label(status)}${['blocked', 'self_excluded'].includes(status) ? ' with no end' : ''}`;
+}
+
+/**
+ * @param {PlayerEvent} event
+ * @param {Player} player
+ */
+function changes(event, player) {
+  const { type, status, until, frozen, limits = [], reminder_s: reminder, currencies } = event;
+  const lines = [
+    type !== 'updated' && label(type),
+    status && statusText({ status, until }, player),
+    frozen !== undefined && (frozen ? 'Frozen' : 'Unfrozen'),
+    ...limits.map((limit) => `${limitName(limit)}: ${limit.amount === null
+      ? `limit in ${limit.currency} removed` : formatMoney(limit.amount, limit.currency)}`),
+    reminder !== undefined && (reminder ? `Reminder every ${reminder} s` : 'No reminder'),
+    currencies && `Currencies: ${currencies.join(', ') || 'any'}`,
+    event.time_zone && `Time zone: ${event.time_zone}`,
+  ].filter(Boolean);
+  return lines.length > 0 ? lines.map((line) => div({}, line)) : 'Metadata';
+}
+
+/** @param {Player} player */
+export const changeList = (player) => paged(
+  (after) => getSome(path`/players/${player.id}/timeline`, 'events', { after, limit: 5 }),
+  (/** @type {{events: PlayerEvent[], next: string | null}} */ { events }) => table(events, [
+    { title: 'Time', cell: (event) => time(event.at) },
+    { title: 'Change', cell: (event) => changes(event, player), class: 'wrap' },
+    { title: 'By', cell: (event) => personLink(event.principal) },
+    { title: 'Reason', cell: ({ reason }) => reason && h('bdi', {}, reason), class: 'wrap' },
+  ], h('p', 'note', 'No changes are recorded.')),
+  'changes');
