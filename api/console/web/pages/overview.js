@@ -152,7 +152,7 @@ export const overviewPage = (params) =>
     return [
       pageHeader('Overview', { actions: switcher('currency', currencies, currency) }),
       todaysFigures(currency),
-      div('columns',
+      div('columns overview',
         card(`Last ${DAYS} days`, load(daily, (rows) => dailyChart(rows, currency), 30_000),
           h('a', { href: href('reports', { currency }) }, 'Open report')),
         card('Needs attention', attention(everyShard))),
