@@ -81,7 +81,8 @@ unsigned coverage_report_gaps(const struct coverage *seen)
     }
     printf("\n");
     for (unsigned i = 0; i <= UINT8_MAX; i++) {
-        if (is_money_command(i) && seen->types[i] == 0) {
+        if ((is_money_command(i) || i == COMMAND_APPROVE || i == COMMAND_REJECT) &&
+            seen->types[i] == 0) {
             printf("model: command %s was never applied\n", command_type_name(i));
             gaps++;
         }

@@ -285,6 +285,7 @@ static const struct command *next_command(struct generator *g)
     }
     generator_command(g, &c);
     generator_shard(g, &c);
+    generator_allowance(g, &c);
     c.resent = c.type == COMMAND_WITHDRAW && g->phase != CLUSTER_OPEN && generator_percent(g, 80);
     made = generator_remember(g, &c);
     if (g->n_late < LATE_MAX &&
@@ -427,7 +428,8 @@ void script_generate(struct script *s, uint64_t seed, size_t n)
         struct step *step = &s->steps[i];
 
         step->time_ms = i > 0 && !step[-1].ends_entry ? step[-1].time_ms : next_time(&g);
-        if (generator_upgrade(&g, i, &c) || generator_reopening(&g, &c)) {
+        if (generator_upgrade(&g, i, &c) || generator_reopening(&g, &c) ||
+            generator_approval(&g, &c)) {
             step->command = generator_remember(&g, &c);
         } else if ((i < 5 || generator_percent(&g, 60)) &&
                    generator_world(&g, (unsigned)world, &c)) {

@@ -50,7 +50,8 @@ struct generator {
     uint64_t time_ms;
     uint64_t instants[INSTANTS]; /* when something ends: a good time to look */
     unsigned n_instants;
-    unsigned tokens; /* made so far */
+    unsigned tokens;  /* made so far */
+    unsigned n_staff; /* keys with an allowance, likewise */
 };
 
 static inline bool generator_percent(struct generator *g, unsigned percent)
@@ -161,6 +162,12 @@ void generator_staff(struct generator *g, struct command *c);
 
 /* Changes one thing or two of an earlier command: an id that is used for something else. */
 void generator_alter(struct generator *g, struct command *c);
+
+/* staff/generate.c: true if it has made a key with an allowance, or a decision about an approval.
+ */
+bool generator_approval(struct generator *g, struct command *c);
+/* Sometimes sends a new command under such a key. */
+void generator_allowance(struct generator *g, struct command *c);
 
 /* reopening/generate.c: true if it has made a command that changes the phase. */
 bool generator_reopening(struct generator *g, struct command *c);

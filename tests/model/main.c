@@ -24,7 +24,7 @@ enum {
     COVERAGE_MIN = 200000,  /* commands; a shorter run may miss a rare one */
 };
 
-enum { VERDICTS_END = 128 }; /* above all that there are */
+enum { VERDICTS_END = 256 }; /* above all that there are */
 
 /* How a run of a script ended. */
 struct result {

@@ -7,6 +7,7 @@
 #include "statemachine/types/level.h"
 #include "tests/model/level3/rules.h"
 #include "tests/model/reopening/rules.h"
+#include "tests/model/staff/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {
@@ -16,7 +17,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 26 };
+enum { TABLES = 27 };
 
 struct sized {
     struct table *table;
@@ -51,6 +52,7 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->carriers, sizeof(struct m_carrier)},
         {&m->aliases, sizeof(uint64_t)},
         {&m->once_free, sizeof(bool)},
+        {&m->approvals, sizeof(struct m_approval)},
         {&m->texts, TABLE_KEY_MAX},
     };
 
@@ -86,6 +88,7 @@ void model_release(struct model *m)
     }
     bytes_release(&m->scratch);
     bytes_release(&m->payload);
+    bytes_release(&m->detail);
     free(m->records);
     free(m->notes);
     free(m->actions);
@@ -251,11 +254,14 @@ void model_append(struct model *m, struct record *r)
     }
     r->seq = ++m->seq;
     r->at_ms = m->clock_ms;
+    r->approver = m->call.approver;
+    r->approval = m->call.approval;
     r->previous = player != NULL ? player->last_seq : 0;
     chain(m, r);
     m->records[r->seq - 1] = *r;
     m->notes[r->seq - 1] =
-        (struct m_note){.available_minor = model_available(m, r->player, r->currency)};
+        (struct m_note){.available_minor = model_available(m, r->player, r->currency),
+                        .call_seq = m->call.seq_before};
     if (player == NULL) {
         return;
     }
@@ -393,6 +399,16 @@ static const struct command *name_person(struct model *m, const struct command *
     return copy;
 }
 
+static void execute(struct model *m, const struct command *c, struct m_outcome *out)
+{
+    struct command as_gateway;
+
+    c = name_person(m, c, &as_gateway);
+    model_before_rule(m, c);
+    model_on_shard(decide, m, c, out);
+    model_after_rule(m, c, &out->outcome);
+}
+
 void model_apply(struct model *m, uint64_t time_ms, const struct command *c, struct m_outcome *out)
 {
     struct outcome *o = &out->outcome;
@@ -407,24 +423,28 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         o->verdict = VERDICT_UPGRADE_REQUIRED;
         return;
     }
-    c = name_person(m, c, &as_gateway);
-    if (model_must_wait(m, c)) {
+    const struct command *named = name_person(m, c, &as_gateway);
+
+    if (model_must_wait(m, named)) {
         o->verdict = VERDICT_CLUSTER_CLOSED;
         return;
     }
     if (c->dry_run) {
-        apply_dry(m, c, out);
+        apply_dry(m, named, out);
         return;
     }
     if (c->n_by > 0 && model_acted_before(m, c, o)) {
         return;
     }
+    bytes_clear(&m->detail);
     if (c->n_by == 0 || model_may_act(m, c, o)) {
-        model_before_rule(m, c);
-        model_on_shard(decide, m, c, out);
-        model_after_rule(m, c, o);
+        if (c->type == COMMAND_APPROVE || c->type == COMMAND_REJECT) {
+            model_decide_approval(execute, m, c, o);
+        } else {
+            model_within_allowance(execute, m, c, out);
+        }
     }
-    if (c->n_by > 0) {
+    if (c->n_by > 0 && o->verdict != VERDICT_UNCLAIMED) {
         model_write_action(m, c, o);
     }
 }

@@ -39,6 +39,7 @@ struct m_key {
     struct slice principal;
     struct slice sealed;
     const uint8_t *secret_hash;
+    struct rights rights;
 };
 
 struct m_player {
@@ -84,6 +85,8 @@ struct m_carrier {
 /* What the model knows about a record besides its content. */
 struct m_note {
     int64_t available_minor; /* right after it */
+    uint64_t call_seq;       /* the last record before its command */
+    struct slice charged_to; /* the principal whose allowance it uses */
     uint64_t deposit_seq;    /* of a chargeback or refund */
     uint64_t subject_seq;    /* the record that it reverses, reinstates or releases */
     int64_t reported_minor;  /* the whole refund or dispute of an unallocated payment */
@@ -207,6 +210,7 @@ struct model {
     struct table carriers;  /* sender, "" or player, an item's id: struct m_carrier */
     struct table aliases;   /* principal, "" or player, id: the seq of another's payment */
     struct table once_free; /* player: whether unrestricted at an update since the restore */
+    struct table approvals; /* number */
     struct table texts;     /* each is its own key */
 
     /* The command that is being decided, for its steps to see. */
@@ -222,6 +226,7 @@ struct model {
         bool staff;         /* a person's payment, which shares its gateway's ids */
         struct slice actor; /* whom its records name, or empty */
         uint64_t seq_before;
+        struct slice approver, approval;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;
 
@@ -230,6 +235,7 @@ struct model {
 
     struct bytes scratch;
     struct bytes payload; /* of the last outcome */
+    struct bytes detail;  /* of the audit event of an approval */
 };
 
 /* What a command answered: an atomic one has an outcome for each item as well. */

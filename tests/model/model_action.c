@@ -57,6 +57,7 @@ void model_write_action(struct model *m, const struct command *c, const struct o
 
     bytes_init(&detail);
     action_describe(c, &detail);
+    bytes_append(&detail, m->detail.base, m->detail.len);
     m->actions = must(reallocarray(m->actions, m->n_actions + 1, sizeof *m->actions));
     a = &m->actions[m->n_actions];
     *a = (struct action){

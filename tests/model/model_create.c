@@ -35,9 +35,16 @@ static enum verdict create_key(struct model *m, const struct command *c)
     struct table_key name = table_key1(c->name);
     struct m_key *k = table_at(&m->keys, &name);
     struct m_principal *p = model_principal(m, c->principal);
+    struct rights rights;
 
     if (k->exists) {
         return taken(true, k->origin, c);
+    }
+    rights_decode(c->rights, &rights);
+    for (unsigned i = 0; i < rights.n_allowances; i++) {
+        if (!model_currency(m, slice_of(rights.allowances[i].currency))->exists) {
+            return VERDICT_UNKNOWN_CURRENCY;
+        }
     }
     if (p->role != c->role && (c->role == ROLE_PROVIDER || c->role == ROLE_GATEWAY)) {
         return c->role == ROLE_GATEWAY ? VERDICT_UNKNOWN_GATEWAY : VERDICT_UNKNOWN_PROVIDER;
@@ -56,6 +63,7 @@ static enum verdict create_key(struct model *m, const struct command *c)
         .principal = c->principal,
         .sealed = c->sealed,
         .secret_hash = c->secret_hash,
+        .rights = rights,
     };
     return VERDICT_APPLIED;
 }

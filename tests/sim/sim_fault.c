@@ -49,6 +49,7 @@ const char *count_name(enum sim_count c)
         [COUNT_PAYMENT_EVENT] = "payment-event",
         [COUNT_ROUND_VOID] = "round-void",
         [COUNT_SETTLE] = "settle",
+        [COUNT_APPROVAL] = "approval",
         [COUNT_WIN_RELEASE] = "win-release",
         [COUNT_CLAIM] = "claim",
         [COUNT_DEFERRAL] = "deferral",

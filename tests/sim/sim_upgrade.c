@@ -94,7 +94,7 @@ static void add_principals(struct world *w)
     static const uint8_t secret_hash[SECRET_HASH_BYTES] = {1};
 
     add(w, &(struct command){.type = COMMAND_KEY_CREATE,
-                             .name = slice_of("staff"),
+                             .name = slice_of(SIM_PLATFORM_KEY),
                              .principal = slice_of(SIM_PLATFORM),
                              .role = ROLE_PLATFORM,
                              .secret_hash = secret_hash});

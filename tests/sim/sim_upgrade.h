@@ -14,6 +14,7 @@
 #define SIM_DIALECT_PROVIDER "studio" /* shortfall "debt", and a max_win */
 #define SIM_DIALECT_GATEWAY  "psp"    /* shared_ids */
 #define SIM_PLATFORM         "office"
+#define SIM_PLATFORM_KEY     "staff"
 enum { SIM_MAX_WIN_MINOR = 3500 };
 bool upgrade_has_principals(const struct world *w);
 

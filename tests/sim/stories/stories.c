@@ -127,7 +127,7 @@ static void begin_story(struct world *w, unsigned number)
 
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 450)) {
         static const struct story_kind *const newer[] = {&story_handover, &story_settle,
-                                                         &story_merge};
+                                                         &story_merge, &story_approval};
 
         t.kind = newer[random_below(&w->random, sizeof newer / sizeof newer[0])];
     }
@@ -166,7 +166,7 @@ uint64_t stories_ask(struct world *w, struct bytes *frames)
         command_init(&c);
         bytes_clear(&payload);
         t->kind->write(&t->story, r.message, &c, &payload);
-        c.payload = (struct slice){(const char *)payload.base, payload.len};
+        c.payload = c.rights.len > 0 ? slice_of("") : slice_of_bytes(&payload);
     } while (command_level(&c) > upgrade_level(w));
     if (w->stories->map_origin != 0 && claim_of_command(&c, &(struct claimed_id){0}) &&
         random_chance(&w->random, 800)) {
@@ -282,9 +282,13 @@ static void check_command(struct world *w, struct node *n, const struct request 
 {
     struct tracked *tracked = tracked_at(w, r->story);
     struct story *s = &tracked->story;
-    struct turn t = {s, machine_feature_level(n->machine),
+    struct turn t = {s,
+                     machine_feature_level(n->machine),
                      ledger_position(w->check->rules, s->player, o->at_ms),
-                     w->stories->map_origin != 0, w->stories->map_origin == c->origin};
+                     w->stories->map_origin != 0,
+                     w->stories->map_origin == c->origin,
+                     c,
+                     o};
     /* These wait for the index of what was recorded at level 1. */
     bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
                  o->verdict == VERDICT_INDEXING;
@@ -323,6 +327,7 @@ static void check_command(struct world *w, struct node *n, const struct request 
     w->counts[COUNT_PAYMENT_EVENT] += booked && c->type == COMMAND_PAYMENT;
     w->counts[COUNT_ROUND_VOID] += booked && c->type == COMMAND_ROUND_VOID;
     w->counts[COUNT_SETTLE] += booked && c->type == COMMAND_SETTLE;
+    w->counts[COUNT_APPROVAL] += booked && c->type == COMMAND_APPROVE;
     w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
 }
 

@@ -20,6 +20,7 @@ struct slot {
     bool hinted, ignores_hints; /* of a partial capture */
     bool from_house;            /* a refund or dispute of an unallocated payment */
     bool has_outcome, ended;    /* a dispute: the gateway has said; it is reversed for good */
+    uint64_t origin;            /* of the request that created a key */
     int64_t returned_minor;     /* of a refund or dispute */
     int64_t prepaid_minor;      /* of a win: what a settle had made available */
 };
@@ -34,8 +35,11 @@ struct story {
         ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
     bool assigned;
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
-    uint32_t generation;                        /* of its last committed handover */
-    char owner;                                 /* the shard that has claimed it */
+    char approval[SHORT_ID_MAX + 1];
+    uint64_t day;        /* on which a clerk has used ... */
+    int64_t used_minor;  /* ... this much of the allowance */
+    uint32_t generation; /* of its last committed handover */
+    char owner;          /* the shard that has claimed it */
 };
 
 /* One command while its story decides it. */
@@ -44,6 +48,8 @@ struct turn {
     unsigned level;
     struct position position;   /* before the command; the story updates it */
     bool sharded, is_first_map; /* the cluster has a shard map; this request brought it */
+    const struct command *command;
+    const struct outcome *outcome; /* for its time and the ids that the ledger chooses */
 };
 
 struct story_kind {
@@ -56,7 +62,7 @@ struct story_kind {
 };
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
-    story_handover, story_settle, story_merge;
+    story_handover, story_settle, story_merge, story_approval;
 
 /* Sets the id, player, currency and amount of the slot's transaction. */
 void story_write_money(const struct story *s, unsigned slot, struct command *c);

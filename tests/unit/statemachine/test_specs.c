@@ -88,8 +88,9 @@ static void every_money_command_states_its_charge(void **state)
     for (unsigned type = 0; type <= UINT8_MAX; type++) {
         const struct command_spec *spec = command_spec(type);
 
-        if (spec == NULL || (type >= COMMAND_CURRENCY_CREATE && spec->roles == 0 &&
-                             spec->flow == FLOW_UNRECORDED)) {
+        if (spec == NULL ||
+            (type >= COMMAND_CURRENCY_CREATE && spec->roles == 0 && spec->flow == FLOW_UNRECORDED &&
+             (command_spec_fields(spec) & BIT(KEY_KEY)) == 0)) {
             continue;
         }
         if (spec->charge == CHARGE_UNSTATED ||
