@@ -232,6 +232,40 @@ static int copy_postings(struct sink *s, const json_t *entries)
     return copy(s, "COPY postings (shard, seq, ordinal, currency, ", export_posting_columns);
 }
 
+/* The released table `entries` keeps its columns. A row belongs to a hash, not to a seq, so a
+ * rewind need not remove it. The feed accepts only valid ids, which need no escaping. */
+static int insert_approvals(struct sink *s, const json_t *entries)
+{
+    struct bytes *sql = &s->text;
+
+    bytes_clear(sql);
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const json_t *entry = json_array_get(entries, i);
+        char row[SQL_MAX];
+
+        if (ctl_text(entry, "approval")[0] != '\0') {
+            snprintf(
+                row, sizeof row, "%s ('%s', '%s', '%s')",
+                sql->len == 0 ? "INSERT INTO approvals (hash, approval, approver) VALUES" : ",",
+                ctl_text(entry, "hash"), ctl_text(entry, "approval"), ctl_text(entry, "approver"));
+            append(sql, row);
+        }
+    }
+    if (sql->len == 0) {
+        return CTL_OK;
+    }
+    append(sql, " ON CONFLICT DO NOTHING");
+    bytes_append_u8(sql, 0);
+    int rc = execute(s, "SELECT pg_advisory_xact_lock(hashtext('florin export'));"
+                        "SELECT to_regclass('approvals')");
+
+    if (rc == CTL_OK && PQgetisnull(s->result, 0, 0)) {
+        rc = execute(
+            s, "CREATE TABLE approvals (hash text PRIMARY KEY, approval text, approver text)");
+    }
+    return rc == CTL_OK ? execute(s, (const char *)sql->base) : rc;
+}
+
 static int store_page(struct sink *s, const json_t *entries)
 {
     const struct export_position *p = &s->feed->current->position;
@@ -249,6 +283,7 @@ static int store_page(struct sink *s, const json_t *entries)
     }
     rc = rc == CTL_OK ? copy_entries(s, entries) : rc;
     rc = rc == CTL_OK ? copy_postings(s, entries) : rc;
+    rc = rc == CTL_OK ? insert_approvals(s, entries) : rc;
     rc = rc == CTL_OK ? execute(s, "COMMIT") : rc;
     if (rc == CTL_OK) {
         s->exported += json_array_size(entries);

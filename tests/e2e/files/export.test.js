@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, test } from 'node:test';
 
+import { correction, hire } from '../staff/desk.js';
 import { BUILD, startCluster } from '../support/cluster.js';
 import { startPostgres } from '../support/postgres.js';
 import { waitFor } from '../support/util.js';
@@ -184,4 +185,17 @@ test('an export shares a pooled connection with other clients', async () => {
   await exportedAll();
   assert.equal(exporter.exitCode, null);
   assert.equal(Number(await postgres.query('SELECT count(*) FROM pooled.entries')), bets + 3);
+});
+
+test('an approver is exported beside the entries, whose columns stay as they are', async () => {
+  const args = ['export', '--postgres', postgres.url, '--schema', 'staff', '--from', bets];
+  await cluster.ctlOk(...args);
+  const [agent, boss] = [await hire(cluster, '0'), await hire(cluster, '0')];
+  for (const amount of ['1', '2']) {
+    const id = await agent.ask('corrections', correction('alice', amount));
+    await boss.approve(id);
+    await cluster.ctlOk(...args);
+    const joined = `SELECT key, approver FROM staff.entries JOIN staff.approvals USING (hash) WHERE approval = '${id}'`;
+    assert.equal((await postgres.query(joined)).trim(), `${agent.key}|${boss.principal}`);
+  }
 });
