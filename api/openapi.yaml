@@ -2652,6 +2652,7 @@ components:
         amount: {$ref: "#/components/schemas/Amount"}
         gateway: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
+        reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Withdrawal:
       type: object
@@ -2666,6 +2667,7 @@ components:
         expires_s: {type: integer, minimum: 1, maximum: 31536000, description: "Default: 604800."}
         no_expiry: {type: boolean, description: "Hold the amount until it is confirmed or cancelled. Excludes `expires_s`."}
         resent: {type: boolean, description: "The withdrawal was accepted before a restore, so it need not wait until the cluster opens. Needs feature level 3."}
+        reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     WithdrawalConfirm:
       type: object

@@ -42,9 +42,10 @@ static const struct body bodies[] = {
     [COMMAND_ROLLBACK] = BODY(MONEY, NEEDS(original, LONG_ID), MAY(dry_run, BOOL)),
     [COMMAND_ATOMIC] = BODY(MONEY, PLAY, NEEDS(items, ITEMS), MAY(close_round, BOOL)),
     [COMMAND_ROUND_CLOSE] = BODY(WHO, MAY(provider, ID), MAY(reason, REASON), IF_SEQ),
-    [COMMAND_DEPOSIT] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL)),
+    [COMMAND_DEPOSIT] =
+        BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL), MAY(reason, REASON)),
     [COMMAND_WITHDRAW] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES),
-                              MAY(no_expiry, BOOL), MAY(resent, BOOL)),
+                              MAY(no_expiry, BOOL), MAY(resent, BOOL), MAY(reason, REASON)),
     [COMMAND_WITHDRAW_CONFIRM] = BODY(ENDS_PAYMENT, MAY(amount, AMOUNT)),
     [COMMAND_WITHDRAW_CANCEL] = BODY(ENDS_PAYMENT),
     [COMMAND_CHARGEBACK] = BODY(TAKES_BACK),

@@ -80,7 +80,8 @@ static const struct command_spec specs[] = {
                           .needs = MONEY | BIT(KEY_AMOUNT) | BIT(KEY_GATEWAY),
                           .may_have = BIT(KEY_EXPIRES_S),
                           .since[2] = BIT(KEY_METADATA) | BIT(KEY_NO_EXPIRY),
-                          .since[3] = BIT(KEY_STAFF) | BIT(KEY_KEY) | BIT(KEY_RESENT),
+                          .since[3] =
+                              BIT(KEY_STAFF) | BIT(KEY_KEY) | BIT(KEY_REASON) | BIT(KEY_RESENT),
                           .roles = PAYERS,
                           .counterparty = ACCOUNT_GATEWAY,
                           .flow = FLOW_NONE},

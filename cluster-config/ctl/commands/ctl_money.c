@@ -180,10 +180,11 @@ const struct ctl_command ctl_money_commands[] = {
      "Credit a win to the player. KIND is win, jackpot, promo or freespin."},
     {"rollback", "ID PLAYER CURRENCY ORIGINAL [--dry-run] " METADATA_USAGE, 4, 4, CTL_PROVIDER,
      ctl_rollback, "Reverse the bet or win with the id ORIGINAL."},
-    {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--dry-run] " METADATA_USAGE, 5, 5, CTL_PLATFORM,
-     ctl_deposit, "Credit a deposit received through GATEWAY."},
+    {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--reason TEXT] [--dry-run] " METADATA_USAGE, 5,
+     5, CTL_PLATFORM, ctl_deposit, "Credit a deposit received through GATEWAY."},
     {"withdrawal add",
-     "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] [--resent] " METADATA_USAGE,
+     "ID PLAYER CURRENCY AMOUNT GATEWAY [--expires-s N | --no-expiry] [--resent] [--reason "
+     "TEXT] " METADATA_USAGE,
      5, 5, CTL_PLATFORM, ctl_withdrawal_add,
      "Hold AMOUNT until the withdrawal is confirmed, is cancelled or expires (by default after 7 "
      "days). --resent books one that was accepted before a restore."},

@@ -148,6 +148,7 @@ test('one id has one outcome', async () => {
   const [agent, colleague, player] = [await hire(home, '0'), await hire(home, '0'), await newPlayer()];
   const [byGateway, byBoth, grown] = [1, 2, 3].map(() => payment(player, '10'));
 
+  // A change of policy makes the home shard register the id again.
   const unclaimed = await agent.ask('deposits', payment(player, '1'));
   await home.ok('operator', 'PATCH', '/v1/gateways/bank', { shared_ids: true });
   assert.equal(outcome(await boss.approve(unclaimed)), 200);
@@ -169,13 +170,18 @@ test('one id has one outcome', async () => {
   assert.equal(await balance(home, player), 21);
 });
 
-test('a rejected payout can be requested again with a new reason', async () => {
+test('a rejected payment or payout can be requested again with a new reason', async () => {
   const [agent, player] = [await hire(home, '10'), await newPlayer('10')];
+  for (const path of ['deposits', 'withdrawals']) {
+    const call = payment(player, '20');
+    await boss.reject(await agent.ask(path, call));
+    assert.equal(outcome(await boss.approve(await agent.ask(path, { ...call, reason: 'see statement' }))), 200);
+  }
   const { id } = (await agent.post('withdrawals', payment(player, '10'))).body;
   await boss.reject(await agent.ask(`withdrawals/${id}/confirm`, {}));
   assert.equal(outcome(await agent.post(`withdrawals/${id}/confirm`, {})), 'approval_rejected');
   await boss.approve(await agent.ask(`withdrawals/${id}/confirm`, { reason: 'identity checked' }));
-  assert.equal(await balance(home, player), 0);
+  assert.equal(await balance(home, player), 20);
 });
 
 test('an approval fails if its amount, round, funds or key have changed', async () => {
