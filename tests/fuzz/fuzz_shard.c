@@ -12,6 +12,7 @@
 #include "statemachine/types/shard/handover.h"
 #include "statemachine/types/shard/holding.h"
 #include "statemachine/types/shard/roster.h"
+#include "statemachine/types/staff/approval.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -86,6 +87,25 @@ static void check_cursors(struct slice input)
     }
 }
 
+static void check_approval(struct slice input)
+{
+    struct cursor in = cursor_of(input.base, input.len);
+    const struct approval approval = approval_take(&in);
+    struct bytes again = {0};
+    struct charge charge;
+    unsigned shard;
+
+    if (!in.failed && in.left == 0) {
+        approval_append(&again, &approval);
+        assert(slice_equal(slice_of_bytes(&again), input));
+    }
+    in = cursor_of(input.base, input.len);
+    charge_take(&in, &charge);
+    assert(charge.n_amounts <= BALANCES_MAX);
+    assert(!approval_id_parse(input, &shard, &(uint64_t){0}) || shard <= SHARDS_MAX);
+    bytes_release(&again);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     const struct slice input = {(const char *)data, size};
@@ -132,6 +152,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     phase_command_valid(&(struct command){COMMAND_RESTORE, .payload = input});
     in = cursor_of(data, size);
     assert(holding_take(&in).player.len <= ID_MAX);
+    check_approval(input);
     check_cursors(input);
     check_envelope(input);
     check_roster_and_secrets(input);

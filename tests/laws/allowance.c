@@ -11,8 +11,8 @@ static const char *const calls[] = {
     "do clerk deposit key=K id=d{1|2|3} player=ann currency=@ amount=$ gateway=bank",
     "do clerk withdrawal key=K id=w{1|2} player=ann currency=@ amount=$ gateway=bank",
     "do clerk withdrawal_{confirm|cancel} key=K original=w{0|1|2} player=ann reason={x|y}",
-    "do clerk {chargeback|refund} key=K id=t{1|2} player=ann currency=@ gateway=bank "
-    "original=d{0|1} {amount=$|}",
+    ("do clerk {chargeback|refund} key=K id=t{1|2} player=ann currency=@ gateway=bank "
+     "original=d{0|1} {amount=$|}"),
     "do clerk reversal key=K original=t{0|1|2} player=ann reason={x|y}",
     "do clerk opening_balance key=K id=o player=ann currency=@ amount=$",
     "do clerk void key=K provider=game player=ann original={b|x} reason={x|y}",
