@@ -310,6 +310,6 @@ const struct law law_delivery = {
     {PROPERTY(events_after_a_bet), PROPERTY(events_before_a_bet), PROPERTY(events_of_a_payment),
      PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
      PROPERTY(events_of_a_partial_capture), PROPERTY(events_of_a_withdrawal),
-     PROPERTY(events_across_shards), PROPERTY(merged_history), PROPERTY(merged_payment),
-     PROPERTY(lost_tail), PROPERTY(events_after_settle)},
+     PROPERTY(events_across_shards), PROPERTY(merged_history), PROPERTY(merged_disagreement),
+     PROPERTY(merged_payment), PROPERTY(lost_tail), PROPERTY(events_after_settle)},
 };

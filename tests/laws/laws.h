@@ -6,7 +6,7 @@
 #include "statemachine/base/mutant.h"
 #include "tests/laws/world.h"
 
-enum { PROPERTIES_MAX = 12 };
+enum { PROPERTIES_MAX = 16 };
 
 struct property {
     const char *name;
@@ -28,6 +28,7 @@ struct law {
 /* shards.c, merge.c, resend.c: properties of law_delivery. */
 void events_across_shards(struct trial *t);
 void merged_history(struct trial *t);
+void merged_disagreement(struct trial *t);
 void merged_payment(struct trial *t);
 void lost_tail(struct trial *t);
 /* settle.c: properties of law_undo, law_owed and law_delivery. */

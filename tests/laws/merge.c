@@ -147,15 +147,23 @@ static void expect_suspended(struct split *s, enum copy copy)
 static void merge(struct split *s)
 {
     const struct slice none = slice_of("");
+    bool closed = one_in(s->t, 3);
 
     upgrade_all(s);
     step(s, OWNER, MERGE_SUSPEND, none);
     step(s, STRAY, MERGE_SEAL, none);
     expect_suspended(s, OWNER);
+    for (enum copy copy = OWNER; closed && copy < COPIES; copy++) {
+        send_to(s, copy, expand(s->t, "restore closed"));
+        send_to(s, copy, expand(s->t, "{restore closed|open resend}"));
+    }
     adopt(s, true);
     adopt(s, false);
     step(s, STRAY, MERGE_RETIRE, none);
     step(s, OWNER, MERGE_RESUME, none);
+    for (enum copy copy = OWNER; closed && copy < COPIES; copy++) {
+        expect(s->t, send_to(s, copy, expand(s->t, "open")) == VERDICT_APPLIED, "the shard opens");
+    }
     expect_suspended(s, STRAY);
     struct books stray = books_now(s->copies[STRAY]);
 
@@ -317,6 +325,62 @@ void merged_history(struct trial *t)
         send_both(&s, i < s.n_sent ? s.sent[i] : s.undos[i - s.n_sent], figures);
     }
     expect_repeatable(&s);
+    close_copies(&s);
+}
+
+/* Both copies have 1,000, a bet b of 10 in round r, and a pending withdrawal w of 20. */
+static const struct disagreement {
+    const char *owner, *stray;
+    int gain; /* of the owner, in whole units */
+    unsigned differences;
+} disagreements[] = {
+    {"bet x third ann @ 5", "bet x third ann @ 7", 0, 1},
+    {"bet x third ann @ 900", "bet y third ann @ 900", -900, 0},
+    {"rollback u third ann @ of x", "bet x third ann @ 7", 0, 1},
+    {"rollback u third ann @ of b", "rollback v third ann @ of b", 0, 0},
+    {"cancel w bank player ann", "confirm w bank player ann", 0, 1},
+    {"wait 170 hour", "confirm w bank player ann", -20, 0},
+    {"do office round_void id=v provider=third player=ann round=r reason=x",
+     "win x third ann @ 7 bet b", 0, 1},
+    {"win x third ann @ 7 bet b",
+     "do office round_void id=v provider=third player=ann round=r reason=x", 3, 0},
+    {"win x third ann @ 7 bet b",
+     "do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x", 0, 1},
+    {"do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x",
+     "win x third ann @ 9 bet b", 2, 0},
+};
+
+void merged_disagreement(struct trial *t)
+{
+    const struct disagreement *d =
+        &disagreements[chance_below(&t->chance, COUNT_OF(disagreements))];
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    open_copies(&s);
+    upgrade_all(&s);
+    bool ready = send_split(&s, BOTH, expand(t, "provider third"), false) &&
+                 send_split(&s, BOTH, expand(t, "deposit d ann @ 1000 via bank"), false) &&
+                 send_split(&s, BOTH, expand(t, "bet b third ann @ 10 round r"), false) &&
+                 send_split(&s, BOTH, expand(t, "withdraw w ann @ 20 via bank"), false) &&
+                 last_verdict(t) == VERDICT_APPLIED;
+
+    for (unsigned i = 0; i < s.n_sent; i++) { /* a restriction may have rejected one */
+        ready &= deliver(t, s.sent[i]) || last_verdict(t) == VERDICT_ALREADY_EXISTS;
+    }
+    if (ready && verdict_is_success(send_to(&s, OWNER, expand(t, "%s", d->owner))) &&
+        verdict_is_success(send_to(&s, STRAY, expand(t, "%s", d->stray)))) {
+        struct books before = books_now(s.copies[OWNER]);
+
+        merge(&s);
+        expect(t, rise(s.copies[OWNER], &before, NET) == d->gain * minor_per_unit(t),
+               "each transaction counts once, and the owner's outcome stands");
+        expect(t, s.results[ADOPTION_DIFFERS] == d->differences, "a difference is reported");
+        expect_repeatable(&s);
+        expect(t, s.results[ADOPTION_DIFFERS] == d->differences, "a difference is reported again");
+    }
     close_copies(&s);
 }
 
