@@ -126,8 +126,11 @@ class History {
     for (const key of revoked) {
       assert.deepEqual(await this.everywhere((via) => accepts(via, key)), [false, false, false]);
     }
-    await this.assertOneShardEach(excluded);
-    for (const { player } of await this.site.duplicates()) {
+    const duplicates = (await this.site.duplicates()).map(({ player }) => player);
+    await this.assertOneShardEach(excluded, PLAYERS.filter((player) => !duplicates.includes(player)));
+    for (const player of duplicates) {
+      const stakes = await this.everywhere((via) => once(via, 'provider', 'POST', '/v1/bets', bet(player)));
+      assert.ok(stakes.every(({ status }) => status >= 400), `${player} bets before the merge`);
       this.note('  merge', player);
       await this.site.home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
       const { code, stderr } = await this.site.merge(player);
