@@ -126,6 +126,17 @@ test('a rejection reaches the requester, and a missing scope is explained', asyn
   assert.equal(await balanceOf('max'), 5050);
 });
 
+test('a person with scopes books and reverses a chargeback on another’s deposit', async () => {
+  await anna.open('player', { id: 'max' });
+  await anna.follow(/^seed-/);
+  await anna.perform('Book chargeback', { Reference: 'cb-1', Reason });
+  await anna.follow('cb-1');
+  await anna.see(/Sourcebank.*Byanna/, anna.card('Details'));
+  assert.equal(await balanceOf('max'), 5040);
+  await anna.perform('Reverse chargeback', { Reason });
+  assert.equal(await balanceOf('max'), 5050);
+});
+
 test('an operator gives a person a preset, an allowance and an expiry, and changes them', async () => {
   await operator.open('staff');
   await operator.button('Create staff key').click();
