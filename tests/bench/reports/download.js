@@ -20,8 +20,8 @@ const cpuMs = (node) =>
   readdirSync(`/proc/${node.process.pid}/task`).reduce(
     (sum, task) => sum + parseInt(proc(node, `task/${task}/schedstat`)) / 1e6, 0);
 
-/** Each download gets a new process, so that the peak is its own. */
-async function measure(cluster, name, days) {
+/** Each size gets a new process, so that the peak is its own. Returns the mean CPU time. */
+async function measure(cluster, name, days, repeats) {
   const [node] = cluster.nodes;
   await node.stop();
   await node.start().ready();
@@ -30,11 +30,13 @@ async function measure(cluster, name, days) {
   const headers = { authorization: `Bearer ${cluster.keys.auditor}` };
   const before = cpuMs(node);
   let lines = 0;
-  for await (const piece of (await fetch(`${node.url}/v1/reports/${name}?${query}`, { headers })).body) {
-    for (let at = piece.indexOf(10); at >= 0; at = piece.indexOf(10, at + 1)) lines++;
+  for (let i = 0; i < repeats; i++) {
+    for await (const piece of (await fetch(`${node.url}/v1/reports/${name}?${query}`, { headers })).body) {
+      for (let at = piece.indexOf(10); at >= 0; at = piece.indexOf(10, at + 1)) lines++;
+    }
   }
-  assert.equal(lines, PLAYERS * days + 1);
-  return { ms: cpuMs(node) - before, mib: proc(node, 'status').match(/VmHWM:\s*(\d+)/)[1] / 1024 };
+  assert.equal(lines, repeats * (PLAYERS * days + 1));
+  return { ms: (cpuMs(node) - before) / repeats, mib: proc(node, 'status').match(/VmHWM:\s*(\d+)/)[1] / 1024 };
 }
 
 const cluster = await createCluster({ nodes: 1 });
@@ -49,8 +51,9 @@ try {
   for (const name of ['players', 'liability']) {
     const [small, large] = [[], []];
     for (let run = 0; run < RUNS; run++) {
-      small.push(await measure(cluster, name, DAYS));
-      large.push(await measure(cluster, name, 10 * DAYS));
+      // Equal work, so that other load on the machine affects both alike.
+      small.push(await measure(cluster, name, DAYS, 10));
+      large.push(await measure(cluster, name, 10 * DAYS, 1));
     }
     const cpu = (runs) => runs.map(({ ms }) => ms);
     for (const [runs, rows] of [[small, PLAYERS * DAYS], [large, 10 * PLAYERS * DAYS]]) {
