@@ -53,6 +53,7 @@ static unsigned differences(const struct model *m, const struct command *c, cons
     bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;
     bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
     bits |= c->win_kind == r->win_kind ? 0 : CONFLICT_KIND;
+    bits |= slice_equal(c->category, r->category) ? 0 : CONFLICT_CATEGORY;
     if (c->provider.len > 0 && !slice_equal(c->provider, record_provider(r))) {
         bits |= CONFLICT_ROUND;
     }
@@ -325,6 +326,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .actor = d->actor,
         .key = c->key,
         .reason = c->reason,
+        .category = c->category,
         .metadata = c->metadata,
     };
 

@@ -258,6 +258,7 @@ void say_record(FILE *out, const struct record *r)
     say(out, " actor ", r->actor);
     say(out, " key ", r->key);
     say(out, " reason ", r->reason);
+    say(out, " category ", r->category);
     fprintf(out, " debt %" PRId64 "%s%s", r->debt_minor, r->held ? " held" : "",
             r->metadata.len > 0 ? " metadata" : "");
     say_account(out, " debit ", r->debit);

@@ -20,7 +20,7 @@ const cpuMs = (node) =>
   readdirSync(`/proc/${node.process.pid}/task`).reduce(
     (sum, task) => sum + parseInt(proc(node, `task/${task}/schedstat`)) / 1e6, 0);
 
-/** Each size gets a new process, so that the peak is its own. Returns the mean CPU time. */
+/** Each size gets a new process, for the peak of its first download. Returns the mean CPU time. */
 async function measure(cluster, name, days, repeats) {
   const [node] = cluster.nodes;
   await node.stop();
@@ -29,14 +29,15 @@ async function measure(cluster, name, days, repeats) {
   const query = `format=csv&group_by=day,segment&from=${daysAgo(days)}&to=${daysAgo(1)}`;
   const headers = { authorization: `Bearer ${cluster.keys.auditor}` };
   const before = cpuMs(node);
-  let lines = 0;
+  let [lines, mib] = [0];
   for (let i = 0; i < repeats; i++) {
     for await (const piece of (await fetch(`${node.url}/v1/reports/${name}?${query}`, { headers })).body) {
       for (let at = piece.indexOf(10); at >= 0; at = piece.indexOf(10, at + 1)) lines++;
     }
+    mib ??= proc(node, 'status').match(/VmHWM:\s*(\d+)/)[1] / 1024;
   }
   assert.equal(lines, repeats * (PLAYERS * days + 1));
-  return { ms: (cpuMs(node) - before) / repeats, mib: proc(node, 'status').match(/VmHWM:\s*(\d+)/)[1] / 1024 };
+  return { ms: (cpuMs(node) - before) / repeats, mib };
 }
 
 const cluster = await createCluster({ nodes: 1 });

@@ -87,6 +87,9 @@ void generator_correction(struct generator *g, struct command *c)
     c->amount = generator_amount(g);
     c->negative = c->type == COMMAND_CORRECTION && generator_percent(g, 50);
     c->dry_run = generator_percent(g, 5);
+    if (g->level_3 && c->type == COMMAND_CORRECTION && generator_percent(g, 30)) {
+        c->category = slice_of(generator_percent(g, 50) ? "goodwill" : "fraud");
+    }
     if (g->tight && c->type == COMMAND_CORRECTION) {
         generator_steer_balance(g, c);
     }

@@ -37,6 +37,7 @@ static void dispute_instead(struct generator *g, struct command *c)
         if (r->type == COMMAND_DEPOSIT && r->amount_minor > 0 &&
             slice_equal(r->principal, r->gateway) && slice_equal(r->currency, c->currency)) {
             c->type = COMMAND_PAYMENT;
+            c->category = slice_of(NULL);
             c->payload = (struct slice){&event, 1};
             c->principal = r->gateway;
             c->original =
