@@ -41,7 +41,7 @@ static bool add_entry(void *context, const struct feed_entry *entry)
     const struct slice keys[REPORT_KEYS] = {
         [BY_AT] = slice_of(at),
         [BY_SEQ] = slice_of(seq),
-        [BY_KIND] = slice_of(command_type_name(r->type)),
+        [BY_KIND] = slice_of(r->adopted ? "adopted" : command_type_name(r->type)),
         [BY_PLAYER] = r->player,
         [BY_PROVIDER] = rows_provider_of(entry),
         [BY_GATEWAY] = r->gateway,
