@@ -243,39 +243,33 @@ static struct side *find_unpaired(struct side *sides, size_t n, enum item_type t
     return NULL;
 }
 
-/* The row of the charge that `rest` lowers. A payment has several charges if some have failed, and
- * a failure takes back a whole one. */
-static struct side *charge_of(struct group *g, const struct item *rest)
+/* The row of a charge that `rest` can lower or, if `whole`, cancel. */
+static struct side *charge_of(struct group *g, const struct item *rest, bool whole)
 {
-    struct side *found = NULL;
-
     for (struct side *s = g->file; s < g->file + g->n_file; s++) {
-        if (s->paired || s->netted || s->item.type != ITEM_DEPOSIT ||
-            strcmp(s->item.currency, rest->currency) != 0) {
-            continue;
-        }
-        if (s->item.amounts.net == -rest->amounts.net) {
+        if (!s->paired && !s->netted && s->item.type == ITEM_DEPOSIT &&
+            strcmp(s->item.currency, rest->currency) == 0 &&
+            (!whole || s->item.amounts.net == -rest->amounts.net)) {
             return s;
         }
-        found = s;
     }
-    return found;
+    return NULL;
 }
 
-/* The ledger has only the captured part of a payment. Returns the amount of the rest, or zero. */
-static nanos deduct_uncaptured(struct group *g)
+/* The ledger has only the captured part of a payment. Returns the amount of a rest, or zero. */
+static nanos deduct_uncaptured(struct group *g, bool whole)
 {
     nanos uncaptured = 0;
 
     for (struct side *rest = g->file; rest < g->file + g->n_file; rest++) {
-        struct side *charge =
-            rest->item.type == ITEM_UNCAPTURED && !rest->paired ? charge_of(g, &rest->item) : NULL;
+        bool open = rest->item.type == ITEM_UNCAPTURED && !rest->paired;
+        struct side *charge = open ? charge_of(g, &rest->item, whole) : NULL;
 
         if (charge != NULL) {
             charge->item.amounts.net += rest->item.amounts.net;
             *charge = side_of(g->run, &charge->item);
             charge->netted = rest->paired = true;
-            uncaptured = is_zero(charge->item.amounts) ? uncaptured : -rest->item.amounts.net;
+            uncaptured = -rest->item.amounts.net;
         }
     }
     return uncaptured;
@@ -294,7 +288,9 @@ static void cancel_release(struct group *g, nanos uncaptured)
 
 static int finish_group(struct group *g)
 {
-    nanos uncaptured = deduct_uncaptured(g);
+    /* A payment has several charges if some have failed, and a failure takes back a whole one. */
+    (void)deduct_uncaptured(g, true);
+    nanos uncaptured = deduct_uncaptured(g, false);
     int rc = report_rows(g);
 
     if (uncaptured != 0) {

@@ -18,8 +18,8 @@ static const struct reconcile_options defaults = {
     .player_column = "player|player id|user|user id",
     .currency_column = "currency|currency code",
     .amount_column = "amount",
-    .time_column = "time|timestamp|date time|at|created at|date|created utc|created date utc|date "
-                   "utc|time utc|created|creation date",
+    .time_column = "time|timestamp|date time|at|created at|time utc|date|created utc|"
+                   "created date utc|date utc|created|creation date",
     .zone_column = "time zone|tz",
     .debit_column = "debit|debit amount|gross debit gc",
     .credit_column = "credit|credit amount|gross credit gc",

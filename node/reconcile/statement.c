@@ -101,13 +101,13 @@ static int select_columns(struct statement *s, struct fault *fault)
 
 int statement_map(struct statement *s, struct fault *fault)
 {
-    int rc = csv_table_find(&s->table, "date", &s->date_column, fault);
+    int rc = csv_table_find(&s->table, "date|date utc", &s->date_column, fault);
 
     for (enum column c = 0; c < COLUMNS; c++) {
         rc |= csv_table_find(&s->table, s->settings.columns[c].names, &s->columns[c], fault);
     }
     bool totals = has(s, COLUMN_BET) && has(s, COLUMN_WIN);
-    bool amounts = has(s, COLUMN_AMOUNT) || has_sides(s);
+    bool amounts = has(s, COLUMN_AMOUNT) || (has_sides(s) && (!totals || !has(s, COLUMN_ROUND)));
     bool transactions = has(s, COLUMN_ID) && amounts;
     s->by_round = s->settings.by_given ? s->settings.by_round : totals && !transactions;
     s->has_round_totals = s->by_round && (totals || !amounts);
@@ -136,44 +136,58 @@ static bool is_total_row(const struct statement *s)
 {
     static const enum column details[] = {COLUMN_ID, COLUMN_ROUND, COLUMN_TYPE, COLUMN_PLAYER,
                                           COLUMN_TIME};
-    int label = csv_total_label(&s->table), mapped = 0, filled = 0;
+    int label = csv_total_label(&s->table), mapped = 0, filled = 0, shared = 0;
 
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+        int column = s->columns[details[i]];
+        bool own = csv_has_own_value(&s->table, column);
+
         mapped += has(s, details[i]);
-        filled += s->columns[details[i]] != label && text(s, details[i]).len > 0;
+        filled += own && column != label;
+        shared += !own && text(s, details[i]).len > 0;
     }
     if (label == CSV_NO_COLUMN) {
-        return filled == 0 && mapped > 1;
+        return filled + shared == 0 && mapped > 1;
     }
     bool lacks_currency = has(s, COLUMN_CURRENCY) && text(s, COLUMN_CURRENCY).len == 0;
     bool may_be_name = label == s->columns[COLUMN_PLAYER];
     return filled == 0 || lacks_currency || (filled < mapped - 1 && !may_be_name);
 }
 
-/* A trailer that counts the rows, such as "SF,1" or "(12 rows)", and cannot be a transaction. */
+/* The second line of a workbook's row whose compared cells are all merged or empty. */
+static bool continues_row(const struct statement *s)
+{
+    for (enum column c = 0; c < COLUMNS; c++) {
+        if (csv_has_own_value(&s->table, s->columns[c])) {
+            return false;
+        }
+    }
+    return s->table.options.spreadsheet;
+}
+
+/* PayPal tags each row, and its footers have sums as well as counts. */
+static bool is_tagged_footer(const struct statement *s)
+{
+    return slice_is(s->table.header.cells[0], "CH") &&
+           csv_name_in(s->table.row.cells[0], "RH|FH|SH|SF|SC|RF|RC|FF");
+}
+
+/* Whether a row that is no valid transaction is a trailer such as "SF,1" or "(12 rows)". */
 static bool is_count_row(const struct statement *s)
 {
     static const char digits[] = "0123456789";
     const struct csv_row *row = &s->table.row;
     const char *first = row->cells[0].base;
-    int needed = 0;
 
-    for (enum column c = 0; c < COLUMNS; c++) {
-        bool essential = c != COLUMN_PLAYER && c != COLUMN_TIME && c != COLUMN_ZONE;
-
-        needed = essential && s->columns[c] >= needed ? s->columns[c] + 1 : needed;
-    }
     if (row->n_cells == 1) {
         return strpbrk(first, digits) != NULL &&
                (strcasestr(first, "row") != NULL || strcasestr(first, "record") != NULL) &&
                strchr(first, ' ') != NULL;
     }
-    /* PayPal tags each row, and its footers have sums as well. */
-    if (slice_is(s->table.header.cells[0], "CH")) {
-        return csv_name_in(row->cells[0], "RH|FH|SH|SF|SC|RF|RC|FF");
-    }
-    return row->n_cells == 2 && needed > 2 && strpbrk(first, digits) == NULL &&
-           strspn(row->cells[1].base, digits) == row->cells[1].len;
+    return row->n_cells == 2 && s->table.header.n_cells > 2 && strpbrk(first, digits) == NULL &&
+           strspn(row->cells[1].base, digits) == row->cells[1].len &&
+           !slice_is(s->table.header.cells[0], "CH") &&
+           item_type_parse(row->cells[0], s->settings.counterparty) == ITEM_UNTYPED;
 }
 
 static int read_names(struct statement *s, struct item *item, struct fault *fault)
@@ -272,23 +286,8 @@ static void read_skipped(struct statement *s, struct item *item)
     s->skipped_as = text(s, COLUMN_TYPE);
 }
 
-int statement_next(struct statement *s, struct item *item, struct fault *fault)
+static int read_item(struct statement *s, struct item *item, struct fault *fault)
 {
-    int rc = csv_table_next(&s->table, fault);
-
-    if (rc != 1) {
-        return rc;
-    }
-    *item = (struct item){.in_file = true,
-                          .position = s->table.row.line,
-                          .time_ms = ITEM_NO_TIME,
-                          .verdict = VERDICT_APPLIED};
-    bool counts = is_count_row(s);
-    if (counts || is_total_row(s)) {
-        item->type = ITEM_SKIP;
-        s->skipped_as = slice_of(counts ? "(count)" : "(total)");
-        return 1;
-    }
     if (s->has_round_totals) {
         item->type = ITEM_ROUND;
         item->in_progress = csv_name_in(csv_text(&s->table, s->status_column), "i|in progress");
@@ -305,12 +304,40 @@ int statement_next(struct statement *s, struct item *item, struct fault *fault)
     }
     if (item->type == ITEM_SKIP) {
         read_skipped(s, item);
-        return 1;
+        return 0;
     }
     return read_names(s, item, fault) == 0 && read_amounts(s, item, fault) == 0 &&
                    statement_read_time(s, item, fault) == 0
-               ? 1
+               ? 0
                : -1;
+}
+
+int statement_next(struct statement *s, struct item *item, struct fault *fault)
+{
+    int rc = csv_table_next(&s->table, fault);
+
+    if (rc != 1) {
+        return rc;
+    }
+    const struct item blank = {.in_file = true,
+                               .position = s->table.row.line,
+                               .time_ms = ITEM_NO_TIME,
+                               .verdict = VERDICT_APPLIED};
+    bool counts = is_tagged_footer(s), totals = !counts && is_total_row(s);
+
+    *item = blank;
+    if (!counts && !totals && !continues_row(s)) {
+        if (read_item(s, item, fault) == 0) {
+            return 1;
+        }
+        if (!is_count_row(s)) {
+            return -1;
+        }
+    }
+    *item = blank;
+    item->type = ITEM_SKIP;
+    s->skipped_as = slice_of(counts || is_count_row(s) ? "(count)" : totals ? "(total)" : "(note)");
+    return 1;
 }
 
 static nanos normalized(const struct statement *s, enum item_type type, nanos amount)

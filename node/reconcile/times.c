@@ -36,25 +36,30 @@ static const struct zone *zone_named(struct statement *s, struct slice name)
     return s->zones[i].zone;
 }
 
-/* A time's own offset comes first, then the row's zone, file_tz, the column's name and tz. */
+/* A time's own offset comes first. A column named for UTC yields only to file_tz; any other takes
+ * the row's zone, file_tz or tz. */
 static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, struct fault *fault)
 {
-    struct slice name = csv_text(&s->table, s->columns[COLUMN_ZONE]);
+    bool utc = names_utc(s->table.header.cells[s->columns[COLUMN_TIME]]);
+    bool given = s->settings.file_tz_given;
+    struct slice name = csv_text(&s->table, utc ? CSV_NO_COLUMN : s->columns[COLUMN_ZONE]);
     const struct zone *zone = NULL;
 
-    if (!date.absolute && name.len > 0 && (zone = zone_named(s, name)) == NULL &&
-        csv_date_set_offset(&date, name.base) != 0 && !s->settings.file_tz_given) {
+    date.absolute |= utc && !given;
+    if (!date.absolute && name.len > 0 && (zone = zone_named(s, name)) == NULL) {
+        (void)csv_date_set_offset(&date, name.base);
+    }
+    *out = csv_date_start_ms(date, zone != NULL ? zone : s->settings.file_zone);
+    if (date.absolute || zone != NULL || given) {
+        return 0;
+    }
+    s->guessed_zone = true;
+    /* tz settles a name such as BST if it goes by that name. */
+    if (name.len > 0 && !csv_name_in(name, zone_abbreviation(s->settings.file_zone, *out))) {
         return csv_cell_error(&s->table, s->columns[COLUMN_ZONE], fault,
                               "is unknown or names several time zones; set file_tz (--file-tz), "
                               "for example to Europe/London");
     }
-    if (!date.absolute && zone == NULL) {
-        date.absolute =
-            !s->settings.file_tz_given && names_utc(s->table.header.cells[s->columns[COLUMN_TIME]]);
-        s->guessed_zone |= !date.absolute && !s->settings.file_tz_given;
-        zone = s->settings.file_zone;
-    }
-    *out = csv_date_start_ms(date, zone);
     return 0;
 }
 

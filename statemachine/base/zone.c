@@ -98,6 +98,12 @@ int32_t zone_offset_s(const struct zone *zone, int64_t unix_ms)
     return g_time_zone_get_offset(zone->rules, interval_at(zone, floor_divide(unix_ms, 1000)));
 }
 
+const char *zone_abbreviation(const struct zone *zone, int64_t unix_ms)
+{
+    return g_time_zone_get_abbreviation(zone->rules,
+                                        interval_at(zone, floor_divide(unix_ms, 1000)));
+}
+
 int64_t zone_next_transition_ms(const struct zone *zone, int64_t unix_ms)
 {
     int64_t low = floor_divide(unix_ms, 1000);

@@ -27,6 +27,9 @@ const char *zone_name(const struct zone *zone);
 /* Seconds east of UTC. */
 int32_t zone_offset_s(const struct zone *zone, int64_t unix_ms);
 
+/* Such as "BST", valid until the zone is closed. */
+const char *zone_abbreviation(const struct zone *zone, int64_t unix_ms);
+
 /* The first time after `unix_ms` at which the offset changes, or INT64_MAX. */
 int64_t zone_next_transition_ms(const struct zone *zone, int64_t unix_ms);
 

@@ -41,7 +41,8 @@ static int keep_going(struct ledger_source *s)
     return 0;
 }
 
-static void check(int (*work)(const struct reconcile_request *), FILE *file)
+static void check(int (*work)(const struct reconcile_request *), FILE *file, enum account_kind kind,
+                  const char *spreadsheet)
 {
     struct tiny_ledger ledger = {
         .source = {.seek = seek, .next = next, .scale = scale, .poll = keep_going}};
@@ -49,7 +50,8 @@ static void check(int (*work)(const struct reconcile_request *), FILE *file)
     struct bytes out = {0};
     struct writer w;
     const struct reconcile_request request = {.statement = file,
-                                              .counterparty = {ACCOUNT_PROVIDER, slice_of("a")},
+                                              .counterparty = {kind, slice_of("a")},
+                                              .options.spreadsheet = spreadsheet,
                                               .ledger = &ledger.source,
                                               .w = &w,
                                               .problem = &problem};
@@ -75,8 +77,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     FILE *file = fmemopen((void *)data, size, "r");
 
     if (file != NULL) {
-        check(reconcile_preview, file);
-        check(reconcile_run, file);
+        check(reconcile_preview, file, ACCOUNT_PROVIDER, "false");
+        check(reconcile_run, file, ACCOUNT_PROVIDER, "false");
+        check(reconcile_run, file, ACCOUNT_GATEWAY, "true");
         fclose(file);
     }
     return 0;

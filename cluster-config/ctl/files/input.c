@@ -33,7 +33,10 @@ static int rewrite(const struct ctl *ctl, struct input *in, struct fault *fault)
     if (!in->spreadsheet) {
         rc = copy(in->file, to, fault);
     } else if ((in->formatted = scratch_open(fault)) != NULL) {
-        rc = workbook_convert(in->file, ctl_option(ctl, "sheet"), to, in->formatted, fault);
+        const struct workbook_options options = {ctl_option(ctl, "sheet"),
+                                                 ctl_flag(ctl, "literal-ids")};
+
+        rc = workbook_convert(in->file, options, to, in->formatted, fault);
         if (rc == 0 && fault->text[0] != '\0') {
             ctl_fail(CTL_OK, "%s", fault->text);
         }

@@ -313,14 +313,19 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         return -1;
     }
     bool has_balance = text(f, IMPORT_BALANCE).len > 0;
-    row->is_total = text(f, IMPORT_STATUS).len == 0 && text(f, IMPORT_EXCLUDED_UNTIL).len == 0 &&
-                    (label == column || (row->player.len == 0 && label != CSV_NO_COLUMN));
+    row->is_total = !csv_has_own_value(t, f->columns[IMPORT_STATUS]) &&
+                    !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
+                    (label == column ||
+                     (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
     if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
         read_currency(f, row, fault) != 0) {
         return -1;
     }
     if (row->is_total) {
-        row->currency = has_balance ? row->currency : NULL;
+        bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
+                       !slice_is(text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
+
+        row->currency = has_sum ? row->currency : NULL;
         return row->currency != NULL
                    ? csv_amount(t, f->columns[IMPORT_BALANCE], slice_of(row->currency->code),
                                 &row->balance, fault)

@@ -25,10 +25,12 @@ extern const char florin_workbook_script[];
 enum { SCRIPT_FILES = 4 };
 
 /* `files` become the script's descriptors 0 to 3. Returns its wait status, or -1 with the fault. */
-static int run_script(FILE *const files[static SCRIPT_FILES], const char *sheet,
+static int run_script(FILE *const files[static SCRIPT_FILES], struct workbook_options options,
                       struct fault *fault)
 {
-    const char *argv[] = {PYTHON, "-I", "-Xutf8", "-c", florin_workbook_script, sheet, NULL};
+    const char *ids = options.literal_ids ? "literal" : "checked";
+    const char *argv[] = {PYTHON, "-I",          "-Xutf8", "-c", florin_workbook_script,
+                          ids,    options.sheet, NULL};
     posix_spawn_file_actions_t actions;
     int copies[SCRIPT_FILES], status = -1;
     pid_t pid;
@@ -52,14 +54,15 @@ static int run_script(FILE *const files[static SCRIPT_FILES], const char *sheet,
     return status;
 }
 
-int workbook_convert(FILE *book, const char *sheet, FILE *csv, FILE *formatted, struct fault *fault)
+int workbook_convert(FILE *book, struct workbook_options options, FILE *csv, FILE *formatted,
+                     struct fault *fault)
 {
     FILE *messages = scratch_open(fault);
 
     if (messages == NULL) {
         return -1;
     }
-    int status = run_script((FILE *[]){book, csv, messages, formatted}, sheet, fault);
+    int status = run_script((FILE *[]){book, csv, messages, formatted}, options, fault);
     if (status != -1) {
         char line[sizeof fault->text];
 

@@ -8,10 +8,14 @@
 
 #include "statemachine/base/report.h"
 
-/* Writes one sheet to `csv`, and the ids that a number format changes to `formatted`. Without a
- * name it takes the one visible sheet that has a table. 0 or -1; after 0 the fault holds a notice
- * for the user, or is empty. */
-int workbook_convert(FILE *book, const char *sheet, FILE *csv, FILE *formatted,
+struct workbook_options {
+    const char *sheet; /* NULL: the one visible sheet that has a table */
+    bool literal_ids;  /* write a long number in full, although it may have been rounded */
+};
+
+/* Writes one sheet to `csv`, and the ids that a number format changes to `formatted`. 0 or -1;
+ * after 0 the fault holds a notice for the user, or is empty. */
+int workbook_convert(FILE *book, struct workbook_options options, FILE *csv, FILE *formatted,
                      struct fault *fault);
 
 /* A cell that displays another id than the number that it stores, as 000123 does for 123. */

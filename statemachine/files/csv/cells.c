@@ -47,6 +47,11 @@ struct slice csv_text(const struct csv_table *t, int column)
     return absent ? slice_of("") : s;
 }
 
+bool csv_has_own_value(const struct csv_table *t, int column)
+{
+    return csv_text(t, column).len > 0 && !t->merged[column];
+}
+
 /* 1.23E+17, 1,23E+17, 1E+17 or 1.23E17; but 1e17 may be a hexadecimal id. */
 static bool is_scientific(const char *text)
 {
@@ -68,7 +73,7 @@ static bool is_scientific(const char *text)
 static bool is_formula_error(struct slice s)
 {
     static const char *const errors[] = {"#N/A",  "#REF!",  "#VALUE!", "#NAME?", "#DIV/0!",
-                                         "#NUM!", "#NULL!", "#SPILL!", "#CALC!", "#UNCALCULATED!"};
+                                         "#NUM!", "#NULL!", "#SPILL!", "#CALC!", CSV_UNCALCULATED};
 
     for (size_t i = 0; s.base[0] == '#' && i < sizeof errors / sizeof *errors; i++) {
         if (slice_is(s, errors[i])) {
@@ -122,7 +127,7 @@ int csv_total_label(const struct csv_table *t)
                                          "Итого",          "合计",        "合計",     "합계"};
     int column = 0;
 
-    while (t->row.cells[column].len == 0) {
+    while (column < t->row.n_cells - 1 && (t->row.cells[column].len == 0 || t->merged[column])) {
         column++;
     }
     const char *text = t->row.cells[column].base;
@@ -229,6 +234,11 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, nanos *ou
                                   ? "contradicts the option decimal (--decimal)"
                                   : "is not an amount; expected a number such as 1234.50, with at "
                                     "most 19 digits before the point and 9 after it");
+    }
+    if (t->merged[column] && values[reading == SECOND] != 0) {
+        return csv_cell_error(
+            t, column, fault,
+            "is merged over several rows; unmerge it, and give each row its own amount");
     }
     *out = values[reading == SECOND];
     return 0;

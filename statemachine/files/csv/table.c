@@ -72,6 +72,15 @@ int csv_table_find(const struct csv_table *t, const char *names, int *column, st
     return 0;
 }
 
+/* As an amount or a date starts, unlike a name such as "3DS". */
+static bool starts_with_number(const char *text)
+{
+    text += *text == '-';
+    size_t digits = strspn(text, "0123456789");
+
+    return digits > 0 && strchr(".,-/:", text[digits]) != NULL;
+}
+
 /* Expected names count most, but data can have them too, as in "25.00,payout,Payout", so a number
  * outweighs two of them. Failing that, the header is the row with the most words. */
 static int header_score(const struct csv_options *o, const struct csv_row *row)
@@ -82,7 +91,7 @@ static int header_score(const struct csv_options *o, const struct csv_row *row)
         unsigned char first = (unsigned char)row->cells[i].base[0];
 
         known += o->is_column(o->context, row->cells[i]);
-        known -= 2 * (row->n_cells > 1 && isdigit((unsigned char)row->cells[i].base[first == '-']));
+        known -= 2 * (row->n_cells > 1 && starts_with_number(row->cells[i].base));
         words += first >= 0x80 || isalpha(first);
     }
     if (row->n_cells == 1) {
@@ -206,6 +215,24 @@ static bool repeats_header(const struct csv_table *t)
     return same;
 }
 
+/* Moves the marks of merged cells into t->merged. A header that reaches into a row is no value. */
+static void take_merges(struct csv_table *t)
+{
+    const size_t mark = strlen(CSV_MERGED);
+
+    for (int i = 0; i < t->row.n_cells; i++) {
+        struct slice *cell = &t->row.cells[i];
+
+        t->merged[i] = strncmp(cell->base, CSV_MERGED, mark) == 0;
+        if (t->merged[i]) {
+            *cell = (struct slice){cell->base + mark, cell->len - mark};
+            if (i < t->header.n_cells && slice_equal(*cell, t->header.cells[i])) {
+                *cell = slice_of("");
+            }
+        }
+    }
+}
+
 int csv_table_next(struct csv_table *t, struct fault *fault)
 {
     int rc;
@@ -214,6 +241,9 @@ int csv_table_next(struct csv_table *t, struct fault *fault)
         rc = csv_reader_next(t->reader, &t->row, fault);
     } while (rc == 1 &&
              (repeats_header(t) || (t->row.n_cells == 1 && slice_is(t->row.cells[0], "```"))));
+    if (rc == 1 && t->options.spreadsheet) {
+        take_merges(t);
+    }
     if (rc == 1 && t->row.n_cells > t->header.n_cells) {
         return fault_set(fault,
                          "line %" PRIu64 " has %d cells, but the header in line %" PRIu64

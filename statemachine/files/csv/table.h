@@ -14,6 +14,11 @@
 
 enum { CSV_NO_COLUMN = -1, CSV_HEADER_SEARCH_ROWS = 50 };
 
+/* Marks in a converted workbook: a formula that has no saved result, and the prefix of a value that
+ * a merged cell repeats from a row above. */
+#define CSV_UNCALCULATED "#UNCALCULATED!"
+#define CSV_MERGED       "#MERGED!"
+
 /* The user's options as typed; NULL means detect. The strings must outlive the table. */
 struct csv_options {
     const char *encoding;
@@ -38,6 +43,7 @@ struct csv_convention {
 
 struct csv_table {
     struct csv_row header, row;
+    bool merged[CSV_COLUMNS_MAX]; /* the row shares this cell with a row above */
     char separator;
     struct csv_convention amounts, dates;
 
@@ -68,13 +74,17 @@ int csv_table_find(const struct csv_table *t, const char *names, int *column, st
 /* NUL-terminated. Empty if the cell is absent or holds a placeholder: null, \N or a dash. */
 struct slice csv_text(const struct csv_table *t, int column);
 
+/* False if the cell is empty, or merged with one above. */
+bool csv_has_own_value(const struct csv_table *t, int column);
+
 /* Undoes the ways of protecting text from spreadsheets, and rejects an id that one has rounded. */
 int csv_id(const struct csv_table *t, int column, struct slice *out, struct fault *fault);
 int csv_amount(struct csv_table *t, int column, struct slice currency, nanos *out,
                struct fault *fault);
 int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault);
 
-/* The row's first non-empty column if it holds a label such as "Total", else CSV_NO_COLUMN. */
+/* The column of the row's first own value if that is a label such as "Total", else CSV_NO_COLUMN.
+ */
 int csv_total_label(const struct csv_table *t);
 
 /* Sets "line 3, column amount: 'x' " followed by the message. Returns -1. */

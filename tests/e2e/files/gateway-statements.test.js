@@ -32,6 +32,7 @@ test('failed and partly captured charges are netted, in any order', async () => 
   ];
   await agrees([STRIPE, ...rows]);
   await agrees([STRIPE, ...[...rows].reverse()]);
+  await agrees([STRIPE, rows[3], rows[2], 'pi_1,eur,80,charge,', 'pi_1,eur,-80,charge_failure,']);
   assert.deepEqual(brief(await compare([STRIPE, PAID, ...rows.slice(4), rows[4]])), [
     'missing_in_ledger pi_2',
   ]);
@@ -70,6 +71,8 @@ test('a time is read in the zone that the file or the options name', async () =>
     ['created', '', { file_tz: 'Asia/Tokyo' }, '03:00'],
     ['created', '', { tz: 'Europe/Malta' }, '10:00'],
     ['created_utc', '', { tz: 'Europe/Malta' }, '12:00'],
+    ['created_utc', 'Asia/Tokyo', {}, '12:00'],
+    ['created', 'BST', { tz: 'Europe/London' }, '11:00'],
     ['created', 'CEST', {}, '10:00'],
     ['created', 'CET', {}, '10:00'],
     ['created', 'PDT', { file_tz: 'UTC' }, '19:00'],
@@ -87,6 +90,9 @@ test('a time is read in the zone that the file or the options name', async () =>
   assert.equal(guessed.period_start, '2025-07-01T00:00:00.000Z');
   assert.match(guessed.warning, /'created'.*--file-tz/);
   assert.match(await refusal(rows('created', 'CST')), /line 2, column TimeZone: 'CST'.*--file-tz/);
+  assert.match(await refusal(rows('created', 'CST'), { tz: 'Europe/Malta' }), /'CST'.*--file-tz/);
+  const split = ['id,currency,amount,Date (UTC),Time (UTC)', 'pi_9,EUR,1,2025-07-01,23:30:00'];
+  assert.equal((await compare(split, { tz: 'Europe/Malta' })).period_start, '2025-07-01T22:00:00.000Z');
 });
 
 test('debit and credit columns replace the amount', async () => {
@@ -114,4 +120,16 @@ test('count rows under the table are skipped, but a cut row is not', async () =>
   assert.deepEqual(brief(await compare(['id,amount', 'pi_1,60', 'SF,1'], { currency: 'EUR' })), [
     'missing_in_ledger SF',
   ]);
+});
+
+test('a row that can be a transaction is no count row', async () => {
+  const short = await compare(['id,amount,currency', 'pi_1,60,EUR', 'abc,5,'], { currency: 'EUR' });
+  assert.deepEqual(brief(short), ['missing_in_ledger abc']);
+  assert.match(await refusal(['type,id,currency,amount', 'deposit,123']), /line 2/);
+});
+
+test('other columns do not change how a table is found', async () => {
+  await agrees(['id,amount,3DS', 'pi_1,EUR 60,yes'], { currency: 'EUR' });
+  const rounds = ['id,round,currency,bet,win,credit', '1,r1,EUR,5,0,95'];
+  assert.equal((await reconcile(cluster, { provider: 'demo' }, rounds)).by, 'round');
 });

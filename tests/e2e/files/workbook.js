@@ -15,10 +15,11 @@ const escaped = (text) => text.replace(/[&<"]/g, (c) => `&#${c.charCodeAt(0)};`)
 /**
  * Writes a workbook whose first sheet is "Data". A cell is text or { number, date, format, formula },
  * where `number` is the stored digits and `date` a serial. `sheets` adds { name, rows, state } before
- * it, `hidden` lists row numbers, and `edit` may change the XML parts.
+ * it, `hidden` lists row numbers, `merged` lists ranges, and `edit` may change the XML parts.
  */
 export async function writeWorkbook(path, rows, options = {}) {
   const { sheets = [], hidden = [], properties = '', calculation = '', edit = () => {} } = options;
+  const merges = (options.merged ?? []).map((ref) => `<mergeCell ref="${ref}"/>`).join('');
   const all = [...sheets, { name: 'Data', rows }];
   const formats = ['General'];
   const cell = (value, ref) => {
@@ -36,7 +37,8 @@ export async function writeWorkbook(path, rows, options = {}) {
   const parts = Object.fromEntries(
     all.map((sheet, i) => [
       `xl/worksheets/sheet${i}.xml`,
-      `<worksheet ${MAIN}><dimension ref="A1:A1"/><sheetData>${each(sheet.rows, row)}</sheetData></worksheet>`,
+      `<worksheet ${MAIN}><dimension ref="A1:A1"/><sheetData>${each(sheet.rows, row)}</sheetData>` +
+        `<mergeCells>${merges}</mergeCells></worksheet>`,
     ]),
   );
   const tab = ({ name, state = 'visible' }, i) =>
@@ -52,6 +54,22 @@ export async function writeWorkbook(path, rows, options = {}) {
   });
   edit(parts);
   const result = await run('python3', ['-c', ZIP, path], { input: JSON.stringify(parts) });
+  assert.equal(result.code, 0, result.stderr);
+  return path;
+}
+
+const OPENPYXL = `import datetime, json, sys, openpyxl
+book = openpyxl.Workbook()
+sheet = book.active
+for row in json.load(sys.stdin): sheet.append(row)
+exec(sys.argv[2])
+book.save(sys.argv[1])`;
+
+/** Writes a workbook with openpyxl, after running Python `code` on its `book` and `sheet`. */
+export async function saveWithOpenpyxl(path, rows, code = '') {
+  const result = await run('/usr/bin/python3', ['-c', OPENPYXL, path, code], {
+    input: JSON.stringify(rows),
+  });
   assert.equal(result.code, 0, result.stderr);
   return path;
 }

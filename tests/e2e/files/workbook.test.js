@@ -5,7 +5,7 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { seededRandom } from '../support/util.js';
-import { writeWorkbook } from './workbook.js';
+import { saveWithOpenpyxl, writeWorkbook } from './workbook.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -58,7 +58,7 @@ test('the one visible table is read, and otherwise the sheets are named', async 
 });
 
 test('an id is what its format displays', async () => {
-  const ids = { '000123': '000000', P0123: '"P"0000', '00-123': '00\\-000' };
+  const ids = { '000123': '000000', P0123: '"P"0000', '00-123': '00\\-000', '00123': '#00000' };
   const rows = Object.values(ids).map((format) => [{ number: '123', format }, '7']);
   await imported(rows);
   await imported(rows);
@@ -66,6 +66,8 @@ test('an id is what its format displays', async () => {
   for (const id in ids) assert.equal(await balance(id), '7.00000');
   const long = await run([[{ number: '1234567890123450', format: '0' }, '7']]);
   assert.match(long.stderr, /line 2.*rounded/);
+  assert.equal((await importFile('--literal-ids')).code, 0);
+  assert.equal(await balance('1234567890123450'), '7.00000');
 });
 
 test('an import stops if the number behind a formatted id was imported', async () => {
@@ -105,6 +107,65 @@ test('a formula without a result is no empty cell and no zero', async () => {
   for (const [row, options] of cases) {
     assert.match((await run([row], options)).stderr, /line 2.*formula without a result/);
   }
+});
+
+test("openpyxl's shared strings, 1904 dates, booleans and uncalculated totals are read", async () => {
+  const rows = [HEADER, ['py_x000D_\n', 1.5], [true, 2], ['Total', '=SUM(B2:B3)']];
+  const code = `book.epoch = openpyxl.utils.datetime.CALENDAR_MAC_1904
+sheet['C2'] = datetime.datetime(2031, 6, 30, 14, 30)`;
+  await saveWithOpenpyxl(path, rows, code);
+  const result = await importFile();
+  assert.equal(result.code, 0, result.stderr);
+  assert.equal((await get('py')).body.until, '2031-06-30T14:30:00.000Z');
+  assert.deepEqual([await balance('py'), await balance('TRUE')], ['1.50000', '2.00000']);
+});
+
+test('a merged cell applies to each of its rows, but an amount is never repeated', async () => {
+  const rows = [['m1', '1', { date: 48029 }], ['m2', '2'], [], ['Total', '3'], ['m3', '4']];
+  await imported(rows, { merged: ['C2:C5'] });
+  assert.equal((await get('m2')).body.until, '2031-07-01T00:00:00.000Z');
+  assert.equal((await get('m3')).body.status, 'active');
+
+  await saveWithOpenpyxl(path, [HEADER, ['m4', 5], ['m5']], "sheet.merge_cells('B2:B3')");
+  assert.match((await importFile()).stderr, /line 3, column balance: '5' is merged/);
+  assert.equal((await get('m4')).status, 404);
+});
+
+test('a statement may have a header and rows that are two lines high', async () => {
+  await cluster.ctlOk('gateway', 'add', 'psp');
+  const rows = [
+    ['currency', 'id', 'amount', 'note'], ['', '', '', 'by the bank'],
+    ['EUR', 'a', '5', 'one'], ['', '', '', 'two'], ['', 'b', '7'],
+  ];
+  await writeWorkbook(path, rows, { merged: ['A1:A2', 'B1:B2', 'C1:C2', 'A3:A5', 'B3:B4', 'C3:C4'] });
+  const { stdout, stderr } = await cluster.ctl('reconcile', path, '--gateway', 'psp', '--json');
+  assert.equal(stderr, '');
+  const { differences } = JSON.parse(stdout);
+  assert.deepEqual(differences.map((d) => `${d.line} ${d.id} ${d.currency}`), ['3 a EUR', '5 b EUR']);
+});
+
+test('styles and properties that only Excel tolerates do not matter', async () => {
+  const edit = (parts) => {
+    const styles = '<fonts><font><family val="34"/></font></fonts><fills><fill/></fills><cellXfs>';
+    parts['xl/styles.xml'] = parts['xl/styles.xml']
+      .replace('<cellXfs>', styles)
+      .replace('<xf numFmtId="201"', '<xf numFmtId="31"'); // a built-in date format of East Asia
+    parts['docProps/core.xml'] = '<coreProperties><created>today</created></coreProperties>';
+  };
+  await imported([['odd', '1', { date: 48029 - 1462 }]], { edit, properties: 'date1904="1"' });
+  assert.equal((await get('odd')).body.until, '2031-07-01T00:00:00.000Z');
+});
+
+test('a Strict Open XML workbook is read', async () => {
+  const edit = (parts) => {
+    for (const name in parts) {
+      parts[name] = parts[name]
+        .replaceAll('schemas.openxmlformats.org/spreadsheetml/2006', 'purl.oclc.org/ooxml/spreadsheetml')
+        .replaceAll('schemas.openxmlformats.org/officeDocument/2006', 'purl.oclc.org/ooxml/officeDocument');
+    }
+  };
+  await imported([['strict', '3']], { edit });
+  assert.equal(await balance('strict'), '3.00000');
 });
 
 test('a damaged or oversized workbook gets one clear message', async () => {
