@@ -394,7 +394,7 @@ static const struct command *name_person(struct model *m, const struct command *
         return c;
     }
     m->call.actor = c->principal;
-    *copy = *c;
+    memcpy(copy, c, offsetof(struct command, items)); /* a generated one ends early */
     copy->principal = c->gateway;
     return copy;
 }
