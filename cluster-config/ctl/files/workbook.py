@@ -4,8 +4,8 @@
 
 Line N of the CSV is row N of the sheet, hidden or not. Amounts are the stored values, whatever the
 cell displays. Ids are as displayed, and FORMATTED gets "LINE COLUMN STORED" for each one that its
-format changes. "literal" accepts ids that a spreadsheet may have rounded. The marks MERGED and
-UNCALCULATED are read by statemachine/files/csv/.
+format changes. "literal" accepts ids that a spreadsheet may have rounded. The marks MERGED,
+TEXT and UNCALCULATED are read by statemachine/files/csv/.
 
 Messages for the user go to standard error; the exit code is 0 or 1.
 """
@@ -39,6 +39,8 @@ TABLE_SEARCH_ROWS = 60
 EXACT_DIGITS = 15  # that a spreadsheet keeps of a number
 UNCALCULATED = "#UNCALCULATED!"
 MERGED = "#MERGED!"  # precedes a value that a merged cell repeats from a row above
+TEXT = "#TEXT!"  # precedes text such as 25.000, whose point may group thousands
+GROUPED = re.compile(r"([A-Z]{3}|R)?\W*\d{1,3}\.\d{3}\W*([A-Z]{3})?")
 
 # Built-in formats that depend on the locale, and are dates or times in all.
 LOCAL_DATE_FORMATS = [*range(27, 37), *range(50, 59)]
@@ -116,7 +118,8 @@ def cell_text(
         value = from_excel(value, epoch)
     if isinstance(value, datetime.datetime):
         return value.isoformat(" ", "milliseconds"), None
-    return "" if value is None else re.sub(r"([\r\n]|_x000D_)+", " ", str(value)).strip(), None
+    text = "" if value is None else re.sub(r"([\r\n]|_x000D_)+", " ", str(value)).strip()
+    return TEXT + text if GROUPED.fullmatch(text) else text, None
 
 
 def open_book(file: IO[bytes], values: bool) -> Any:

@@ -216,7 +216,7 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, nanos *ou
     /* Locales that write 1.234 for a thousand do not separate fields with commas. */
     bool plain = t->separator == ',' && strchr(text.base, ',') == NULL && (valid & FIRST) != 0;
     unsigned reading =
-        plain && t->options.spreadsheet
+        plain && t->options.spreadsheet && !t->typed[column]
             ? FIRST
             : choose(t, &t->amounts, valid, values[0] == values[1], plain ? FIRST : BOTH);
 

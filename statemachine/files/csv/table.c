@@ -215,20 +215,24 @@ static bool repeats_header(const struct csv_table *t)
     return same;
 }
 
-/* Moves the marks of merged cells into t->merged. A header that reaches into a row is no value. */
-static void take_merges(struct csv_table *t)
+static bool take_mark(struct slice *cell, const char *mark)
 {
-    const size_t mark = strlen(CSV_MERGED);
+    size_t len = strncmp(cell->base, mark, strlen(mark)) == 0 ? strlen(mark) : 0;
 
+    *cell = (struct slice){cell->base + len, cell->len - len};
+    return len > 0;
+}
+
+/* A header that is merged into a row is no value of that row. */
+static void take_marks(struct csv_table *t)
+{
     for (int i = 0; i < t->row.n_cells; i++) {
         struct slice *cell = &t->row.cells[i];
 
-        t->merged[i] = strncmp(cell->base, CSV_MERGED, mark) == 0;
-        if (t->merged[i]) {
-            *cell = (struct slice){cell->base + mark, cell->len - mark};
-            if (i < t->header.n_cells && slice_equal(*cell, t->header.cells[i])) {
-                *cell = slice_of("");
-            }
+        t->merged[i] = take_mark(cell, CSV_MERGED);
+        t->typed[i] = take_mark(cell, CSV_TEXT);
+        if (t->merged[i] && i < t->header.n_cells && slice_equal(*cell, t->header.cells[i])) {
+            *cell = slice_of("");
         }
     }
 }
@@ -242,7 +246,7 @@ int csv_table_next(struct csv_table *t, struct fault *fault)
     } while (rc == 1 &&
              (repeats_header(t) || (t->row.n_cells == 1 && slice_is(t->row.cells[0], "```"))));
     if (rc == 1 && t->options.spreadsheet) {
-        take_merges(t);
+        take_marks(t);
     }
     if (rc == 1 && t->row.n_cells > t->header.n_cells) {
         return fault_set(fault,

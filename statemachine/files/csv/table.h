@@ -14,10 +14,10 @@
 
 enum { CSV_NO_COLUMN = -1, CSV_HEADER_SEARCH_ROWS = 50 };
 
-/* Marks in a converted workbook: a formula that has no saved result, and the prefix of a value that
- * a merged cell repeats from a row above. */
-#define CSV_UNCALCULATED "#UNCALCULATED!"
-#define CSV_MERGED       "#MERGED!"
+/* Marks in a converted workbook. */
+#define CSV_UNCALCULATED "#UNCALCULATED!" /* a formula that has no saved result */
+#define CSV_MERGED       "#MERGED!"       /* precedes a value that is repeated from a row above */
+#define CSV_TEXT         "#TEXT!" /* precedes text such as 25.000, which is no stored number */
 
 /* The user's options as typed; NULL means detect. The strings must outlive the table. */
 struct csv_options {
@@ -44,6 +44,7 @@ struct csv_convention {
 struct csv_table {
     struct csv_row header, row;
     bool merged[CSV_COLUMNS_MAX]; /* the row shares this cell with a row above */
+    bool typed[CSV_COLUMNS_MAX];  /* the cell had the mark CSV_TEXT */
     char separator;
     struct csv_convention amounts, dates;
 
