@@ -112,6 +112,13 @@ static inline const char *ctl_text(const json_t *object, const char *key)
     return ctl_text_or(object, key, "");
 }
 
+static inline bool ctl_text_is(const json_t *object, const char *key, const char *text)
+{
+    const char *found = ctl_text_or(object, key, NULL);
+
+    return found != NULL && strcmp(found, text) == 0;
+}
+
 /* --- showing (ctl_show.c) --- */
 
 /* The JSON as it came; CTL_OK or CTL_UNAVAILABLE when stdout can't be written. */

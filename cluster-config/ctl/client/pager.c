@@ -7,7 +7,9 @@ static int request(struct ctl *ctl, struct ctl_pager *p)
     char path[CTL_PATH_MAX];
 
     if (p->post) {
-        return ctl_call(ctl, p->path, json_pack("{sO*}", p->cursor, p->next), &p->reply);
+        json_t *body = json_pack("{ss* sO*}", "reason", p->reason, p->cursor, p->next);
+
+        return ctl_call(ctl, p->path, body, &p->reply);
     }
     snprintf(path, sizeof path, "%s", p->path);
     if (json_is_string(p->next)) {

@@ -5,11 +5,6 @@
 
 static const char open_path[] = "/v1/cluster/open";
 
-static bool has_text(const json_t *object, const char *key, const char *text)
-{
-    return slice_is(slice_of(json_string_value(json_object_get(object, key))), text);
-}
-
 static void open_endpoint(struct ctl *ctl, unsigned endpoint)
 {
     const struct ctl_request request = {.method = "POST", .path = open_path, .body = "{}"};
@@ -39,7 +34,7 @@ static int open_each_node(struct ctl *ctl)
         json_int_t id = json_integer_value(json_object_get(member, "id"));
         const json_t *row = ctl_view_node(&view, id);
 
-        if (row == NULL || has_text(row, "phase", "closed")) {
+        if (row == NULL || ctl_text_is(row, "phase", "closed")) {
             rc = ctl_fail(CTL_UNKNOWN,
                           "node %lld %s: below feature level 3 each node opens by itself. Repeat "
                           "the command when it runs and is among the endpoints",
@@ -72,7 +67,7 @@ static int open_cluster(struct ctl *ctl, char **args, int n_args)
         reply.body = json_pack("{s:s}", "phase", "open");
         rc = CTL_OK;
     }
-    if (rc == CTL_OK && has_text(reply.body, "scope", "node")) {
+    if (rc == CTL_OK && ctl_text_is(reply.body, "scope", "node")) {
         rc = open_each_node(ctl);
     }
     if (rc == CTL_OK) {

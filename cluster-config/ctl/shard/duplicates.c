@@ -66,13 +66,6 @@ int ctl_shard_conflicts(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-static bool has_text(const json_t *row, const char *key, const char *text)
-{
-    const char *value = json_string_value(json_object_get(row, key));
-
-    return value != NULL && strcmp(value, text) == 0;
-}
-
 static int retract(struct ctl *ctl, const json_t *holder, const char *reason)
 {
     json_t *body = json_pack("{sO sO sO sO sO ss}", "id", json_object_get(holder, "refund_id"),
@@ -111,8 +104,8 @@ int ctl_shard_retract(struct ctl *ctl, char **args, int n_args)
 
     json_array_foreach(rows, i, row)
     {
-        if (has_text(row, "gateway", args[0]) && has_text(row, "id", args[1]) &&
-            has_text(row, "player", args[2])) {
+        if (ctl_text_is(row, "gateway", args[0]) && ctl_text_is(row, "id", args[1]) &&
+            ctl_text_is(row, "player", args[2])) {
             found = row;
         }
     }
@@ -170,10 +163,8 @@ static void add_count(json_t *total, const json_t *part, const char *key)
 int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
 {
     const char *reason = ctl_option(ctl, "reason");
-    struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
-    json_t *next = NULL;
-    int rc;
+    struct ctl_pager pager = {.path = path, .cursor = "after", .post = true, .reason = reason};
 
     (void)n_args;
     if (reason == NULL) {
@@ -185,17 +176,16 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
     json_t *total = json_pack("{si si s[]}", "adopted", 0, "known", 0, "differences");
 
     ctl->patient = true;
-    do {
-        rc = ctl_call(ctl, path, json_pack("{ss sO*}", "reason", reason, "after", next), &reply);
-        add_count(total, reply.body, "adopted");
-        add_count(total, reply.body, "known");
+    while (ctl_pager_next(ctl, &pager)) {
+        add_count(total, pager.reply.body, "adopted");
+        add_count(total, pager.reply.body, "known");
         json_array_extend(json_object_get(total, "differences"),
-                          json_object_get(reply.body, "differences"));
-        next = json_object_get(reply.body, "next");
-    } while (rc == CTL_OK && json_is_string(next));
+                          json_object_get(pager.reply.body, "differences"));
+    }
+    int rc = ctl_pager_end(&pager);
+
     rc = rc == CTL_OK ? show_merge(ctl, total, args[0]) : rc;
     json_decref(total);
-    ctl_reply_release(&reply);
     return rc;
 }
 
