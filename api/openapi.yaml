@@ -3151,6 +3151,7 @@ components:
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
+        held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         expires_at: {$ref: "#/components/schemas/Time"}
         reversed_by: {type: string}
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}
@@ -3234,6 +3235,7 @@ components:
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
+        held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         expires_at: {$ref: "#/components/schemas/Time"}
         reversed_by: {type: string}
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}

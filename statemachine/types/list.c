@@ -6,7 +6,9 @@
 enum {
     HAS_LIFECYCLE = 0x80, /* two bytes */
     HAS_ROUND = 0x40,     /* u64 changed_by, u8 has_settle, i64 provisional */
+    HAS_UNHELD = 0x20,    /* i64 */
 };
+_Static_assert((int)ITEM_STATES <= (int)HAS_UNHELD, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)
 {
@@ -97,7 +99,8 @@ void list_item_append(const struct list_item *item, struct bytes *out)
     bool has_round = item->changed_by != 0 || item->has_settle;
 
     bytes_append_u8(out, (uint8_t)(item->state | (has_lifecycle ? HAS_LIFECYCLE : 0) |
-                                   (has_round ? HAS_ROUND : 0)));
+                                   (has_round ? HAS_ROUND : 0) |
+                                   (item->unheld_minor != 0 ? HAS_UNHELD : 0)));
     if (has_lifecycle) {
         bytes_append_u8(out, (uint8_t)item->lifecycle);
         bytes_append_u8(out, (uint8_t)item->round_lifecycle);
@@ -106,6 +109,9 @@ void list_item_append(const struct list_item *item, struct bytes *out)
         bytes_append_u64(out, item->changed_by);
         bytes_append_u8(out, item->has_settle);
         bytes_append_u64(out, (uint64_t)item->provisional_minor);
+    }
+    if (item->unheld_minor != 0) {
+        bytes_append_u64(out, (uint64_t)item->unheld_minor);
     }
     bytes_append_u64(out, item->ends_at_ms);
     text_append(out, item->name);
@@ -141,13 +147,15 @@ int list_step_next(struct list_step *step, struct list_item *item)
     }
     uint8_t state = cursor_u8(in);
 
-    item->state = state & (HAS_ROUND - 1);
+    item->state = state & (HAS_UNHELD - 1);
     item->lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     item->round_lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     in->failed |= item->lifecycle >= LIFECYCLES || item->round_lifecycle >= LIFECYCLES;
     item->changed_by = state & HAS_ROUND ? cursor_u64(in) : 0;
     item->has_settle = state & HAS_ROUND && cursor_u8(in) != 0;
     item->provisional_minor = state & HAS_ROUND ? (int64_t)cursor_u64(in) : 0;
+    item->unheld_minor = state & HAS_UNHELD ? (int64_t)cursor_u64(in) : 0;
+    in->failed |= item->unheld_minor < 0;
     item->ends_at_ms = cursor_u64(in);
     item->name = text_take(in);
     item->body.len = cursor_u32(in);

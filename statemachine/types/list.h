@@ -101,6 +101,7 @@ struct list_item {
     /* Of the record and of its round. Set only from level 3 on, when every node of every shard can
      * decode them. */
     enum lifecycle lifecycle, round_lifecycle;
+    int64_t unheld_minor; /* with ITEM_HELD: the part that a settle or its wins took off the hold */
     /* Of its round, likewise. */
     uint64_t changed_by; /* the last change that the round's records may not show, or 0 */
     bool has_settle;

@@ -288,9 +288,15 @@ void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle)
     writer_put_given(w, "lifecycle", slice_of(lifecycle_name(lifecycle)));
 }
 
-void listing_put_state(struct writer *w, const struct list_item *item)
+void listing_put_state(struct writer *w, const struct listed *listed)
 {
+    const struct list_item *item = &listed->item;
+
     writer_put_given(w, "state", slice_of(item_state_name(item->state)));
+    if (item->state == ITEM_HELD) {
+        render_put_money(w, "held_amount", listed->record->amount_minor - item->unheld_minor,
+                         listed->record->scale);
+    }
     if (item->ends_at_ms != 0) {
         render_put_time(w, "expires_at", item->ends_at_ms);
     }
@@ -304,7 +310,7 @@ void listing_write_entry(struct listing *l, const struct listed *listed)
 
     writer_open_map(w);
     render_entry(w, listed->record);
-    listing_put_state(w, &listed->item);
+    listing_put_state(w, listed);
     routing_put_shard(l->x);
     writer_close_map(w);
 }

@@ -151,7 +151,7 @@ static void put_record(const struct lookup *lookup, const struct record *r)
 
 static void put_state(struct listing *l, const struct listed *listed)
 {
-    listing_put_state(&l->x->w, &listed->item);
+    listing_put_state(&l->x->w, listed);
 }
 
 static void write_related(struct listing *l, const struct listed *listed)

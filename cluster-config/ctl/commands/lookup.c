@@ -36,8 +36,9 @@ static const char *const session_columns[] = {"id",    "player",    "provider", 
                                               "state", "opened_at", "expires_at", NULL};
 static const char *const withdrawal_columns[] = {
     "at", "id", "player", "gateway", "requested", "currency", "state", "expires_at", NULL};
-static const char *const win_columns[] = {"at",       "id",    "player", "provider", "amount",
-                                          "currency", "state", "round",  "type",     NULL};
+static const char *const win_columns[] = {"at",     "id",          "player", "provider",
+                                          "amount", "currency",    "state",  "round",
+                                          "type",   "held_amount", NULL};
 
 /* Appends the command's options, apart from those of paging. */
 static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])

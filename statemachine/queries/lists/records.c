@@ -61,6 +61,7 @@ static int record_state(const struct step *step, const struct record *r, struct 
         rc = state_held_minor(step->state, r, &t, &held_minor, step->fault);
         if (r->held) {
             item->state = held_minor > 0 ? ITEM_HELD : ITEM_RELEASED;
+            item->unheld_minor = held_minor > 0 ? r->amount_minor - held_minor : 0;
         }
         return rc;
     }

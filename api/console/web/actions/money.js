@@ -84,11 +84,8 @@ export const releaseWin = (win) => withReason({
   title: `Release ${nounOf(win)}`,
   effect: 'The player can then stake or withdraw this amount.',
   success: `${label(nounOf(win))} released.`,
-}, path`/wins/${win.id}/release`, () => owner(win), [
-  ...entryFacts(win),
-  ['Note', (win.type === 'settle' || !!win.replaces) &&
-    'Staff paid a missing win in this round, so less than this amount may still be held.'],
-]);
+}, path`/wins/${win.id}/release`, () => owner(win),
+entryFacts({ ...win, amount: win.held_amount ?? win.amount }));
 
 /**
  * A round that is too large to read is voided one transaction at a time.

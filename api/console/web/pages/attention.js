@@ -73,7 +73,7 @@ const heldWinColumns = () => [
   { title: 'Transaction', cell: (win) => transactionLink(win.id, win) },
   { title: 'Player', cell: (win) => playerLink(win.player) },
   { title: 'Provider', cell: sourceOf, class: 'wide' },
-  { title: 'Amount', amount: (win) => win.amount, currency: (win) => win.currency },
+  { title: 'Amount', amount: (win) => win.held_amount, currency: (win) => win.currency },
   can('support') && { title: '', class: 'actions', cell: (win) => [
     staffButton('disputes', 'Release', () => releaseWin(win), 'small'),
     staffButton('disputes', 'Void', () => voidTransaction(win), 'small danger'),

@@ -59,8 +59,8 @@ function explanation({ outcome, state, unallocated, gateway }) {
       'If it was paid out, create a new withdrawal and confirm it.');
   }
   if (state === 'held') {
-    return notice('warn',
-      'This amount exceeds the provider’s maximum. It is not available until released.');
+    return notice('warn', 'This amount is not available until released. It exceeds the provider’s ' +
+      'maximum, or it may repeat a missing win that staff have paid. Check the player’s history.');
   }
   if (outcome === 'tombstone') {
     return notice('info', 'There was nothing to reverse. A late original will be rejected.');
