@@ -108,6 +108,7 @@ static void describe(const struct money *m, struct decision *d)
 
     d->verdict = m->record.verdict;
     d->has_record = true;
+    d->withheld = m->withheld;
     d->balance_now_minor = m->purse.balance_minor;
     d->funds = (struct funds){available, available, m->purse.debt_minor};
     d->limit = m->transaction.limit;

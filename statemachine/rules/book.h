@@ -56,6 +56,7 @@ struct money {
     int n_planned;
     bool holds_changed;     /* in the purse */
     bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
+    bool withheld;          /* see struct decision */
     int64_t borrowed_minor; /* new debt */
     int64_t lost_minor;     /* with a settle_seq: the net that counts towards the loss limit */
 };
@@ -106,7 +107,7 @@ uint64_t hold_expiry_ms(const struct command *c, uint64_t from_ms);
 int money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
                enum verdict *verdict, struct fault *fault);
 
-/* For a command with a waiver: lends what the player lacks of the record's requested amount. */
+/* Lends what the player lacks of the record's requested amount. Under a waiver, notes that. */
 int money_overdraw(struct money *m, enum verdict *verdict, struct fault *fault);
 
 /* Plans the record's requested amount from its debit to its credit account, and sets its amount.

@@ -33,7 +33,7 @@ int money_begin(struct money *m, struct state *s, const struct command *c, struc
     m->has_bet = m->bet_voided = m->bet_in_other_round = m->has_round = false;
     record_init(&m->record);
     m->n_planned = 0;
-    m->holds_changed = false;
+    m->holds_changed = m->withheld = false;
     m->reverses = false;
     m->borrowed_minor = 0;
     m->waived = VERDICT_APPLIED;

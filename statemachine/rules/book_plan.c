@@ -82,7 +82,9 @@ int money_overdraw(struct money *m, enum verdict *verdict, struct fault *fault)
         return 0;
     }
     m->borrowed_minor = missing;
-    m->waived = VERDICT_INSUFFICIENT_FUNDS;
+    if (m->state->has_waiver) {
+        m->waived = VERDICT_INSUFFICIENT_FUNDS;
+    }
     return money_plan(m, (struct account){ACCOUNT_DEBT, r->player},
                       (struct account){ACCOUNT_PLAYER, r->player}, missing, verdict, fault);
 }
@@ -98,7 +100,8 @@ int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verd
                           ? r->requested_minor - available
                           : 0;
 
-    if (missing > 0 && shortfall == SHORTFALL_REJECT && m->state->has_waiver) {
+    if (missing > 0 && shortfall == SHORTFALL_REJECT &&
+        (m->state->has_waiver || m->command->may_overdraw)) {
         missing = 0;
         if (money_overdraw(m, verdict, fault) != 0) {
             return -1;

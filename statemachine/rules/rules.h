@@ -11,6 +11,7 @@ struct decision {
     bool repeats; /* the verdict is that of an earlier record, whoever asked for it */
     bool has_record;
     bool dry_run;
+    bool withheld; /* a credit that, because of a settle, did not become available in full */
     bool has_session;
     bool has_item; /* an atomic command: which item was refused */
     uint8_t item;

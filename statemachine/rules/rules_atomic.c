@@ -302,6 +302,7 @@ static int look_at_ids(struct state *s, const struct command *c, struct known *k
 static int decide_items(struct state *s, const struct command *c, struct netting *netting,
                         const struct fees *fees, struct decision *d, struct fault *fault)
 {
+    bool withheld = false;
     unsigned i;
 
     for (i = 0; i < c->n_items; i++) {
@@ -311,6 +312,7 @@ static int decide_items(struct state *s, const struct command *c, struct netting
         command_of_item(c, i, &item);
         item.netting = netting;
         item.is_fee = item.negative && fees->covered;
+        item.may_overdraw = item.is_fee && withheld;
         item.needs_review = item.type == COMMAND_ADJUST && fees->in_doubt;
         item.returns_fee = fees->returned;
         if (rules_money(s, &item, &of_item, fault) != 0) {
@@ -324,6 +326,7 @@ static int decide_items(struct state *s, const struct command *c, struct netting
             return -1;
         }
         append_item(s, &of_item);
+        withheld |= of_item.withheld;
     }
     d->n_items = c->n_items;
     return 1;

@@ -116,10 +116,10 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
         return -1;
     }
-    bool unplaced =
-        r->bet.len > 0 && !m->has_bet && r->round.len == 0 && m->state->level >= FEATURE_LEVEL_3;
-    int in_doubt = unplaced ? settle_casts_doubt(m, fault) : 0;
+    int in_doubt =
+        r->type == COMMAND_SETTLE ? m->command->needs_review : settle_doubts_credit(m, fault);
 
+    m->withheld = in_doubt == 1 || record_provisional_minor(r) > 0;
     hold_for_review(m, in_doubt == 1);
     return in_doubt < 0 ? -1 : link_to_bet(m, fault);
 }

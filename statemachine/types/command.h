@@ -341,7 +341,8 @@ struct command {
     /* Never encoded: a rule sets these on the steps that it is made of. */
     bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
     bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
-    bool needs_review;      /* adjust: it is held whatever its size, if it is positive */
+    bool may_overdraw;      /* a fee: a settle has kept its credits from becoming available */
+    bool needs_review;      /* positive adjust, settle: it is held whatever its size */
     bool returns_fee;       /* rollback: its atomic command returns the fee of its original */
     bool settles_round;     /* win: the only one that its round may have */
     /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its

@@ -69,7 +69,7 @@ static inline bool posting_repays_debt(const struct posting *p)
 }
 
 /* An overdraft is a first posting from debt:NAME to player:NAME, which only a resent transaction
- * with a waiver has. It is not part of the record's amount either. */
+ * with a waiver or the fee of a late win has. It is not part of the record's amount either. */
 static inline bool posting_is_in_amount(const struct posting *p)
 {
     return !posting_repays_debt(p) &&

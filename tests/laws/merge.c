@@ -44,9 +44,11 @@ static const struct story {
      "bet s&b other ann @ 50", "deposit s&d ann @ $ via bank"},
     {"do bank chargeback id=s& player=ann currency=EUR gateway=bank original=h-eur amount=50",
      "win s&w other ann EUR $", "do bank reversal original=s& player=ann gateway=bank"},
-    {"bet s& game ann @ $ round s&",
-     "do office settle id=s&m provider=game player=ann currency=@ amount=$ round=s& reason=x",
-     "{win s&w game ann @ $ round s&|do office void provider=game player=ann original=s&m:settle "
+    /* At a provider of its own, because the order decides which other wins a settle holds. */
+    {"bet s& studio ann @ 0 round s& kind freespin",
+     "do office settle id=s&m provider=studio player=ann currency=@ amount=$ round=s& reason=x",
+     "{win s&w studio ann @ $ round s&|do office void provider=studio player=ann "
+     "original=s&m:settle "
      "reason=x}"},
     {"rollback s&r game ann @ of s&", "bet s& game ann @ $", "win s&w other ann @ $"},
     {"withdraw s& ann @ $ via bank {for 1800|}", "wait 1 hour",
@@ -280,6 +282,7 @@ void merged_history(struct trial *t)
         return;
     }
     open_copies(&s);
+    send_split(&s, BOTH, expand(t, "provider studio"), false);
     /* Exception: for a day after a move west, dates do not tell in which period a record counts. */
     send_split(&s, BOTH, expand(t, "wait 48 hour"), false);
     if (one_in(t, 3)) {
@@ -331,7 +334,7 @@ void merged_history(struct trial *t)
 /* Both copies have 1,000, a bet b of 10 in round r, and a pending withdrawal w of 20. */
 static const struct disagreement {
     const char *owner, *stray;
-    int gain; /* of the owner, in whole units */
+    int gain; /* of the owner, in whole units and without held wins */
     unsigned differences;
 } disagreements[] = {
     {"bet x third ann @ 5", "bet x third ann @ 7", 0, 1},
@@ -348,6 +351,10 @@ static const struct disagreement {
      "do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x", 0, 1},
     {"do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x",
      "win x third ann @ 9 bet b", 2, 0},
+    {"win x third ann @ 7",
+     "do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x", 0, 0},
+    {"do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x",
+     "win x third ann @ 7", 0, 0},
 };
 
 void merged_disagreement(struct trial *t)
@@ -375,7 +382,9 @@ void merged_disagreement(struct trial *t)
         struct books before = books_now(s.copies[OWNER]);
 
         merge(&s);
-        expect(t, rise(s.copies[OWNER], &before, NET) == d->gain * minor_per_unit(t),
+        expect(t,
+               rise(s.copies[OWNER], &before, NET) - rise(s.copies[OWNER], &before, HELD_WINS) ==
+                   d->gain * minor_per_unit(t),
                "each transaction counts once, and the owner's outcome stands");
         expect(t, s.results[ADOPTION_DIFFERS] == d->differences, "a difference is reported");
         expect_repeatable(&s);

@@ -302,7 +302,9 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
         }
     }
     verdict = model_pay(m, d);
-    return verdict == VERDICT_APPLIED && c->type == COMMAND_WIN ? model_replace(m, d) : verdict;
+    bool pays = c->type == COMMAND_WIN || (c->type == COMMAND_ADJUST && !c->negative);
+
+    return verdict == VERDICT_APPLIED && pays ? model_replace(m, d) : verdict;
 }
 
 enum verdict model_pay(struct model *m, struct deed *d)
@@ -314,7 +316,7 @@ enum verdict model_pay(struct model *m, struct deed *d)
         verdict = model_move(m, d, d->debit, d->credit, d->asked);
     }
     if (verdict == VERDICT_APPLIED && d->debit.kind == ACCOUNT_PLAYER && !m->call.has_waiver &&
-        model_available(m, c->player, c->currency) < d->asked) {
+        !model_lends_fee(m, c) && model_available(m, c->player, c->currency) < d->asked) {
         return VERDICT_INSUFFICIENT_FUNDS;
     }
     return verdict;

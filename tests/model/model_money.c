@@ -293,6 +293,7 @@ static void note_settle(struct model *m, const struct deed *d, wide_sum unheld_b
     struct m_note *note = &m->notes[m->seq - 1];
 
     note->settle_seq = d->settle_seq;
+    note->withheld = d->withheld;
     note->prepaid_minor = d->prepaid_minor;
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }

@@ -32,8 +32,9 @@ static int find_names(struct money *m, enum verdict *verdict, struct fault *faul
     return 0;
 }
 
-/* Reports count the settle under the game of its round's first record. */
-static int inherit_game(struct money *m, struct fault *fault)
+/* Reports count the settle under the game of its round's first record. Returns whether the settle
+ * needs a review: 1, 0 or -1. */
+static int read_round(struct money *m, struct fault *fault)
 {
     struct record *r = &m->record, first;
     struct related related;
@@ -43,10 +44,11 @@ static int inherit_game(struct money *m, struct fault *fault)
     int rc = related_next(&related, &first, fault);
 
     related_close(&related);
-    if (rc == 1) {
-        r->game = first.game;
+    if (rc < 1) {
+        return rc;
     }
-    return rc < 0 ? -1 : 0;
+    r->game = first.game;
+    return settle_is_doubtful(m, first.seq, fault);
 }
 
 static int check(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -87,7 +89,9 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
     }
     m.effect = COMMAND_WIN;
     m.record.actor = c->principal;
-    if (inherit_game(&m, fault) != 0 || check(&m, &verdict, fault) != 0 ||
+    rc = read_round(&m, fault);
+    as_provider.needs_review = rc == 1;
+    if (rc < 0 || check(&m, &verdict, fault) != 0 ||
         (verdict == VERDICT_APPLIED && rules_win(&m, &verdict, fault) != 0)) {
         return -1;
     }
@@ -148,13 +152,6 @@ int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
     return 0;
 }
 
-int settle_casts_doubt(const struct money *m, struct fault *fault)
-{
-    uint64_t n = 0;
-
-    return state_open_settles(m->state, &m->record, &n, fault) != 0 ? -1 : n > 0;
-}
-
 /* ---- Undoing ---- */
 
 /* Adds the debt that an entry repaid when it became available, up to `most_minor`. */
@@ -196,6 +193,13 @@ static int measure_void(struct money *m, const struct settle *settle, struct und
     m->record.requested_minor = left;
     u->held_minor = entry_is_held(&settle->entry) ? left : 0;
     u->claim.owed_minor = left - u->held_minor;
+
+    /* If the house wrote it off, the win or a new settle would pay it again, so it becomes debt. A
+     * voided round takes neither. */
+    if (m->principal.policy.shortfall == SHORTFALL_CLAMP && m->command->netting == NULL) {
+        u->claim.repaid_minor = u->claim.owed_minor;
+        return 0;
+    }
     return add_repaid(m->state, &settle->entry, left, &u->claim.repaid_minor, fault);
 }
 

@@ -16,8 +16,13 @@ static inline bool settle_may_concern(const struct money *m)
 /* After a win has been planned: plans the return of what it replaces. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
-/* For a win that names an unknown bet and no round: 1 if it may be one that staff have paid. */
-int settle_casts_doubt(const struct money *m, struct fault *fault);
+/* After settle_replace, for a win or a positive adjustment: 1 if what it adds may be money that an
+ * unreplaced settle has paid; else 0. */
+int settle_doubts_credit(const struct money *m, struct fault *fault);
+
+/* For a new settle: 1 if its win may have been paid outside the round, whose first record is
+ * `opened_by`, or if that is too long ago to tell; else 0. */
+int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault);
 
 /* Plans the reversal of m->original, a settle or a win that followed one. */
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault);

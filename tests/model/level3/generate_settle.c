@@ -48,11 +48,11 @@ void generator_aim_at_settle(struct generator *g, struct command *c)
     }
     const struct record *settle = generator_percent(g, 20) ? recent_settle(g) : NULL;
 
-    if (settle != NULL && c->type == COMMAND_WIN) {
+    if (settle != NULL && (c->type == COMMAND_WIN || c->type == COMMAND_ATOMIC)) {
         c->principal = settle->principal;
         c->player = settle->player;
         c->currency = settle->currency;
-        c->round = settle->round;
+        c->round = generator_percent(g, 80) ? settle->round : c->round;
     } else if (settle != NULL && (c->type == COMMAND_VOID || c->type == COMMAND_WIN_RELEASE)) {
         c->provider = settle->principal;
         c->player = settle->player;

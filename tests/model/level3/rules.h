@@ -74,7 +74,9 @@ enum verdict model_guard(struct model *m, const struct command *c, struct slice 
 int64_t model_unreplaced(struct model *m, const struct record *settle,
                          const struct record *without);
 int64_t model_under_review(struct model *m, const struct record *r);
-/* After a win's own move. */
+/* Whether a settle has withheld the credits that should pay this fee. */
+bool model_lends_fee(struct model *m, const struct command *c);
+/* After the move of a win or a positive adjustment. */
 enum verdict model_replace(struct model *m, struct deed *d);
 /* Plans the reversal of a settle, or of a win that followed one. */
 enum verdict model_undo_settled(struct model *m, struct deed *d, const struct record *original);

@@ -122,6 +122,77 @@ enum verdict model_guard(struct model *m, const struct command *c, struct slice 
                : VERDICT_APPLIED;
 }
 
+/* --- doubt --- */
+
+static bool belongs_to_no_play(struct model *m, const struct record *credit, bool has_bet)
+{
+    const struct m_round *round = model_round(m, credit->principal, credit->player, credit->round);
+    const struct command names = {
+        .principal = credit->principal, .player = credit->player, .currency = credit->currency};
+
+    if (credit->bet.len > 0) {
+        return !has_bet;
+    }
+    return credit->win_kind != WIN_PROMO &&
+           !(round->bets > 0 && slice_equal(round->currency, credit->currency)) &&
+           standing_settle(m, &names, credit->round) == NULL;
+}
+
+static bool may_have_been_paid(struct model *m, const struct command *c, uint64_t opened_by)
+{
+    unsigned n_before = 0;
+
+    for (const struct record *r = newest_of(m, c->player); r != NULL && n_before < 100;
+         r = older_than(m, r)) {
+        n_before += r->seq < opened_by;
+        if ((r->type != COMMAND_WIN && r->type != COMMAND_ADJUST) || r->amount_minor == 0 ||
+            r->debit.kind == ACCOUNT_PLAYER || !slice_equal(r->principal, c->provider) ||
+            !slice_equal(r->currency, c->currency) || transaction_of(m, r)->rolled_by != 0) {
+            continue;
+        }
+        const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
+
+        if (slice_equal(r->round, c->round) ? r->type == COMMAND_ADJUST
+            : bet != NULL                   ? slice_equal(bet->round, c->round)
+                          : r->seq > opened_by && belongs_to_no_play(m, r, false)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether an unreplaced settle other than `replaced` may have paid this credit. */
+static bool is_in_doubt(struct model *m, const struct command *c, const struct record *replaced)
+{
+    const struct record credit = {.principal = c->principal,
+                                  .player = c->player,
+                                  .currency = c->currency,
+                                  .round = c->round,
+                                  .bet = c->bet,
+                                  .win_kind = c->win_kind};
+    bool stray = belongs_to_no_play(m, &credit, model_named_bet(m, c) != NULL);
+
+    for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
+         r = older_than(m, r)) {
+        if (r != replaced && r->type == COMMAND_SETTLE && slice_equal(r->principal, c->principal) &&
+            slice_equal(r->currency, c->currency) && (stray || slice_equal(r->round, c->round)) &&
+            model_unreplaced(m, r, NULL) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool model_lends_fee(struct model *m, const struct command *c)
+{
+    bool withheld = false;
+
+    for (uint64_t seq = m->call.seq_before; seq < m->seq; seq++) {
+        withheld |= m->notes[seq].withheld;
+    }
+    return c->type == COMMAND_ADJUST && m->call.has_fees && withheld;
+}
+
 /* --- settling --- */
 
 static enum verdict decide(struct model *m, struct deed *d, const struct command *c)
@@ -129,6 +200,7 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
     const struct m_round *round = model_round(m, c->provider, c->player, c->round);
     bool may_hold = model_allows_currency(model_player(m, c->player), c->currency) ||
                     model_account(m, player_account(c->player), c->currency)->used;
+    uint64_t opened_by = 0;
     enum verdict verdict;
 
     if (!round->exists) {
@@ -147,9 +219,12 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, c->provider) &&
             slice_equal(r->round, c->round)) {
             d->game = r->game;
+            opened_by = r->seq;
         }
     }
-    d->review_minor = model_above_max_win(m, d->c, d->asked) ? d->asked : 0;
+    if (model_above_max_win(m, d->c, d->asked) || may_have_been_paid(m, c, opened_by)) {
+        d->review_minor = d->asked;
+    }
     verdict = model_guard(m, c, c->player, c->round);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
 }
@@ -188,18 +263,6 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
 
 /* --- replacing and undoing --- */
 
-static bool has_unreplaced_settle(struct model *m, const struct command *c)
-{
-    for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
-         r = older_than(m, r)) {
-        if (r->type == COMMAND_SETTLE && slice_equal(r->principal, c->principal) &&
-            slice_equal(r->currency, c->currency) && model_unreplaced(m, r, NULL) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 enum verdict model_replace(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -207,17 +270,19 @@ enum verdict model_replace(struct model *m, struct deed *d)
     const struct record *settle = bet == NULL ? NULL : standing_settle(m, c, bet->round);
     const struct record *of_own_round = standing_settle(m, c, c->round);
 
-    if (of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
+    if (c->type == COMMAND_WIN && of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
         settle = of_own_round;
     }
-    if (c->bet.len > 0 && bet == NULL && c->round.len == 0 && has_unreplaced_settle(m, c)) {
+    if (d->asked > 0 && is_in_doubt(m, c, settle)) {
         d->review_minor = d->asked;
+        d->withheld = true;
     }
     if (settle == NULL) {
         return VERDICT_APPLIED;
     }
     int64_t replaced = smaller(d->asked, model_unreplaced(m, settle, NULL));
 
+    d->withheld |= replaced > 0;
     d->settle_seq = settle->seq;
     d->prepaid_minor = model_win_is_held(m, settle) ? 0 : replaced;
     d->is_held = d->review_minor > d->prepaid_minor;
@@ -260,6 +325,11 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
     int64_t repaid =
         smaller(own, repaid_by(m, original)) + smaller(owed - own, repaid_by(m, settle));
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
+
+    if (voids && m->call.type == COMMAND_VOID &&
+        model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
+        repaid = owed;
+    }
 
     return verdict != VERDICT_APPLIED
                ? verdict

@@ -1,5 +1,7 @@
 #include "tests/model/reopening/rules.h"
 
+#include "tests/model/level3/rules.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -130,7 +132,8 @@ enum verdict model_overdraw(struct model *m, struct deed *d)
     struct slice player = d->c->player;
     int64_t missing = d->asked - model_available(m, player, d->currency);
 
-    return m->call.has_waiver && d->debit.kind == ACCOUNT_PLAYER && missing > 0
+    return d->debit.kind == ACCOUNT_PLAYER && missing > 0 &&
+                   (m->call.has_waiver || model_lends_fee(m, d->c))
                ? model_move(m, d, (struct account){ACCOUNT_DEBT, player}, d->debit, missing)
                : VERDICT_APPLIED;
 }

@@ -1,0 +1,112 @@
+/* A win that cannot be matched with a settle may still be the one that it paid. Whichever of the
+ * two comes second is held for review. */
+#include "statemachine/rules/staff/settle.h"
+
+#include "statemachine/state/provisional.h"
+#include "statemachine/state/settlement.h"
+
+enum {
+    SEARCHED_MAX = 10000, /* records of a player; bounds the time of one apply */
+    OVERTAKEN_MAX = 100,  /* records of a player between a win and the bet that it overtook */
+};
+
+/* Whether a credit belongs to a known bet or a staked round, or is a prize. `round` is the one that
+ * it names, or NULL. */
+static bool is_attributed(const struct record *credit, bool has_bet, const struct round *round)
+{
+    if (credit->bet.len > 0) {
+        return has_bet;
+    }
+    return credit->win_kind == WIN_PROMO ||
+           (round != NULL && (round->bets > 0 || round->provisional.amount_minor != 0));
+}
+
+/* 1, 0 or -1. */
+static int find_round(const struct state *s, const struct record *r, struct round *round,
+                      struct fault *fault)
+{
+    int rc =
+        r->round.len == 0 ? 0 : state_round(s, r->principal, r->player, r->round, round, fault);
+
+    return rc == 1 ? slice_equal(round->currency, r->currency) : rc;
+}
+
+int settle_doubts_credit(const struct money *m, struct fault *fault)
+{
+    const struct record *r = &m->record;
+    const struct round *round =
+        m->has_round && slice_equal(m->round.currency, r->currency) ? &m->round : NULL;
+    struct round of_adjustment;
+    uint64_t n_open = 0;
+
+    if (m->state->level < FEATURE_LEVEL_3 || r->amount_minor == 0) {
+        return 0;
+    }
+    if (r->type == COMMAND_ADJUST) {
+        int rc = find_round(m->state, r, &of_adjustment, fault);
+
+        if (rc < 0) {
+            return -1;
+        }
+        round = rc == 1 ? &of_adjustment : NULL;
+    }
+    if (round != NULL && provisional_left(round->provisional) > 0 &&
+        round->provisional.seq != m->transaction.settle_seq) {
+        return 1;
+    }
+    if (!is_attributed(r, m->has_bet, round) &&
+        state_open_settles(m->state, r, &n_open, fault) != 0) {
+        return -1;
+    }
+    return n_open > (record_provisional_minor(r) > 0 ? 1 : 0);
+}
+
+static bool is_credit(const struct record *r, const struct record *settle)
+{
+    return (r->type == COMMAND_WIN || r->type == COMMAND_ADJUST) && r->amount_minor > 0 &&
+           r->credit.kind == ACCOUNT_PLAYER && slice_equal(r->principal, settle->principal) &&
+           slice_equal(r->currency, settle->currency);
+}
+
+/* Whether an earlier credit may be a result of the round that its `won` lacks: 1, 0 or -1. */
+static int may_be_result(const struct money *m, const struct record *credit, bool after_opening,
+                         struct fault *fault)
+{
+    bool in_round = slice_equal(credit->round, m->record.round);
+    struct transaction row = {0};
+    struct entry_ref bet;
+    struct round round;
+
+    if (state_transaction_of(m->state, credit, &row, fault) < 0) {
+        return -1;
+    }
+    if (row.rolled_by != 0 || in_round) {
+        return row.rolled_by == 0 && credit->type == COMMAND_ADJUST;
+    }
+    int rc = settlement_find_bet(m->state, m->ids, credit, &bet, fault);
+
+    if (rc != 0) {
+        return rc < 0 ? -1 : slice_equal(bet.record.round, m->record.round);
+    }
+    rc = find_round(m->state, credit, &round, fault);
+    return rc < 0 ? -1 : after_opening && !is_attributed(credit, false, rc == 1 ? &round : NULL);
+}
+
+int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault)
+{
+    struct record r = {.previous = m->player.last_seq};
+    unsigned n_before = 0;
+    int rc = 0;
+
+    for (unsigned n = 0; rc == 0 && r.previous != 0 && n_before < OVERTAKEN_MAX; n++) {
+        if (n == SEARCHED_MAX) {
+            return 1;
+        }
+        if (state_record(m->state, r.previous, &r, fault) != 0) {
+            return -1;
+        }
+        n_before += r.seq < opened_by;
+        rc = is_credit(&r, &m->record) ? may_be_result(m, &r, r.seq > opened_by, fault) : 0;
+    }
+    return rc;
+}
