@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "api/http/descriptors.h"
+#include "api/http/last_socket.h"
 #include "api/router/request_log.h"
 #include "api/router/routes.h"
 #include "api/codec/time.h"
@@ -21,6 +22,7 @@ enum {
 struct worker {
     struct worker_shared shared;
     unsigned seat;
+    int fd;                       /* of the connection; -1 until it has been read */
     const char *buffer;           /* see struct parsed_head */
     char peer[NETWORK_TEXT_MAX];  /* the client's address; empty until its first request */
     bool closing;                 /* the connection's last response has been sent */
@@ -40,7 +42,6 @@ struct request {
     enum body_state body_state;
     uint64_t received; /* bytes of the body */
     uint64_t began_us;
-    atomic_int fd; /* of the connection; 0 until it is looked up */
 };
 
 struct worker *worker_new(const struct worker_shared *shared)
@@ -89,19 +90,6 @@ static int check_running(struct request *r)
     return is_stopping(r->worker) ? problem_set(&r->x.problem, PROBLEM_UNAVAILABLE,
                                                 "This node is stopping. Retry on another node.")
                                   : 0;
-}
-
-/* CivetWeb does not expose the socket, but keeps it a few words behind its two public structures.
- * Another layout only makes the search slower. The result is that of descriptors_find.
- */
-static int find_socket(const struct request *r)
-{
-    const struct mg_request_info *ri = mg_get_request_info(r->conn);
-    int guesses[16];
-
-    memcpy(guesses, (const char *)(ri + 1) + sizeof(struct mg_response_info), sizeof guesses);
-    return descriptors_find(ri->remote_addr, ri->remote_port, ri->server_port, guesses,
-                            sizeof guesses / sizeof *guesses);
 }
 
 /* ---- request body ---- */
@@ -173,7 +161,7 @@ static void drain(struct request *r, uint64_t max)
 
     take_turn(w, TURN_BODY);
     if (r->body_state == BODY_BROKEN && !seats_was_cut(w->shared.seats, w->seat)) {
-        descriptors_linger(find_socket(r)); /* mg_read cannot go on without valid framing */
+        descriptors_linger(w->fd); /* mg_read cannot go on without valid framing */
     }
     while (r->received < max && read_piece(r, bytes_room(&w->body, PIECE), PIECE) > 0) {
     }
@@ -197,14 +185,8 @@ static bool client_has_closed(void *context)
 {
     struct request *r = context;
 
-    if (time_steady_us() - r->began_us < SHORT_REQUEST_US) {
-        return false;
-    }
-    if (r->fd == 0) {
-        r->fd = find_socket(r);
-    }
-    /* A connection that was reset has no peer by which to find it. */
-    return r->fd == DESCRIPTOR_NOT_FOUND || (r->fd >= 0 && descriptor_peer_closed(r->fd));
+    return time_steady_us() - r->began_us >= SHORT_REQUEST_US &&
+           descriptor_peer_closed(r->worker->fd);
 }
 
 /* Hands the connection to the queue of delays. Without room there, the response is due at once. */
@@ -217,7 +199,7 @@ static bool delay_response(struct request *r)
         return false;
     }
     exchange_render(x, false, &w->wire);
-    if (!delays_add(w->shared.delays, x->delay, find_socket(r), slice_of_bytes(&w->wire))) {
+    if (!delays_add(w->shared.delays, x->delay, w->fd, slice_of_bytes(&w->wire))) {
         bytes_clear(&w->wire);
         x->status = x->problem.status;
         return false;
@@ -348,6 +330,9 @@ static void request_begin(struct request *r, struct mg_connection *conn, struct 
     exchange_init(&r->x, w->shared.api, &w->out);
     r->x.source = &r->source;
     r->x.client = &r->sink;
+    if (w->fd < 0) { /* since connection_begin, this thread has only read the first head */
+        w->fd = last_socket_take();
+    }
     if (w->peer[0] == '\0') {
         find_peer(w, ri);
     }
@@ -417,6 +402,8 @@ void connection_begin(const struct mg_connection *conn, struct worker *w)
 {
     w->peer[0] = '\0';
     w->closing = false;
+    w->fd = -1;
+    (void)last_socket_take();
     seats_take(w->shared.seats, w->seat, conn);
 }
 

@@ -54,34 +54,6 @@ int descriptors_each(void (*each)(void *context, int fd), void *context)
     return 0;
 }
 
-struct search {
-    const char *address;
-    int port, own_port;
-    int fd;
-};
-
-static void find_connection(void *context, int fd)
-{
-    struct search *s = context;
-    struct socket_end end;
-
-    if (s->fd < 0 && descriptor_peer_end(fd, &end) && end.port == s->port &&
-        strcmp(end.address, s->address) == 0 && descriptor_own_end(fd, &end) &&
-        end.port == s->own_port) {
-        s->fd = fd;
-    }
-}
-
-int descriptors_find(const char *address, int port, int own_port, const int *guesses, size_t n)
-{
-    struct search s = {address, port, own_port, .fd = DESCRIPTOR_NOT_FOUND};
-
-    for (size_t i = 0; i < n; i++) {
-        find_connection(&s, guesses[i]);
-    }
-    return s.fd < 0 && descriptors_each(find_connection, &s) != 0 ? DESCRIPTORS_UNREADABLE : s.fd;
-}
-
 bool descriptor_peer_closed(int fd)
 {
     return poll(&(struct pollfd){.fd = fd, .events = POLLRDHUP}, 1, 0) == 1;

@@ -21,12 +21,6 @@ bool descriptor_peer_end(int fd, struct socket_end *end);
  * system's error. */
 int descriptors_each(void (*each)(void *context, int fd), void *context);
 
-enum { DESCRIPTOR_NOT_FOUND = -1, DESCRIPTORS_UNREADABLE = -2 };
-
-/* The descriptor of the connection from `address` and `port` to `own_port`, or one of the above.
- * Unless it is among the `n` guesses, which may be any numbers, this looks at all descriptors. */
-int descriptors_find(const char *address, int port, int own_port, const int *guesses, size_t n);
-
 /* Whether the peer has closed or reset the connection. Does not wait. */
 bool descriptor_peer_closed(int fd);
 

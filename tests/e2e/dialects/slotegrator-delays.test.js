@@ -1,6 +1,8 @@
 // Slotegrator retries only after its time-out. The delays that cause one take no thread.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { request } from 'node:https';
+import { connect } from 'node:net';
 import { after, test } from 'node:test';
 
 import { createCluster } from '../support/cluster.js';
@@ -90,6 +92,31 @@ test('more responses are delayed than there are threads, over HTTP and HTTPS', a
     await waitFor('the wave', async () => (await answered(client)) === outcomes.length);
   }
   assert.deepEqual(await Promise.all(outcomes), Array(senders.length).fill(DELAYED));
+});
+
+test('a delay does not take a later connection from the same port', async () => {
+  const client = await create({ disabled: true });
+  const body = 'action=win';
+  const open = async (localPort) => {
+    const socket = connect({ host: '127.0.0.1', port: node.port, localAddress: '127.0.0.1', localPort });
+    await once(socket, 'connect');
+    return socket;
+  };
+  let later;
+  node.process.kill('SIGSTOP'); // so that it meets both connections at once
+  try {
+    const first = await open();
+    const { localPort } = first;
+    const head = `POST /p/${client.id}/callback HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}`;
+    await new Promise((resolve) => first.write(`${head}\r\n\r\n${body}`, resolve));
+    await once(first.resetAndDestroy(), 'close');
+    later = await waitFor('the port', () => open(localPort));
+  } finally {
+    node.process.kill('SIGCONT');
+  }
+  await waitFor('the request', async () => (await answered(client)) > 0);
+  later.write('GET /readyz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
+  assert.doesNotMatch((await later.toArray()).join(''), /^$|INTERNAL_ERROR/);
 });
 
 test('a callback is delayed if the node cannot look its provider up', async (t) => {
