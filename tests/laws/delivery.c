@@ -274,15 +274,14 @@ static void events_of_a_partial_capture(struct trial *t)
         add(&e, expand(t, "deposit p ann @ 60 via psp by office"));
     }
     if (released) {
-        add(&e, expand(t, "payment psp refunded rest of p @ 40 request {q|any} made 99"));
+        add(&e, expand(t, "payment psp refunded rest of p @ 40 request %s made 99",
+                       by_request && one_in(t, 2) ? "q" : "any"));
         add(&e, expand(t, "payment psp refunded rest of p @ 40 {request - made 99|}"));
     }
-    /* Exception: without requests and a release, only its time tells a real refund from one. */
-    unsigned made_s = (by_request || released) && one_in(t, 2) ? 100 : 161;
-
-    if (add_one_in(t, 2, &e,
-                   expand(t, "payment psp refunded f of p @ 40 request other made %u", made_s))) {
-        add(&e, expand(t, "payment psp refunded f of p @ 40 {request - made %u|}", made_s));
+    if (add_one_in(t, 2, &e, expand(t, "payment psp refunded f of p @ 40 request other"))) {
+        /* After an automatic capture, the refund may wait for staff to vouch for it. */
+        add(&e, expand(t, by_request || released ? "payment psp refunded f of p @ 40 {request -|}"
+                                                 : "payment psp refunded f of p @ 40"));
         expected -=
             add_one_in(t, 2, &e, expand(t, "payment psp refund_failed f of p @ 40")) ? 0 : 40;
     }

@@ -191,8 +191,8 @@ bool run_payment(struct run *r, struct words *w, struct command *c)
         } else if (skip(&in, "made")) {
             hint.made_s = (uint32_t)strtoul(take(&in).base, NULL, 10);
         } else if (skip(&in, "request")) {
-            hint.any_request = skip(&in, "any");
-            hint.request = hint.any_request ? slice_of("") : take(&in);
+            hint.automatic = skip(&in, "any");
+            hint.request = hint.automatic ? slice_of("") : take(&in);
             hinted = true;
         } else if (!option(&in, "of", &c->original) && !option(&in, "player", &c->player) &&
                    !option(&in, "key", &c->key) && !option(&in, "reason", &c->reason)) {

@@ -5,7 +5,10 @@
  * therefore ends at the longest list in every order of events.
  *
  * A dispute that closes as lost reports what stays lost even if that is everything, so that a
- * platform's reversal cannot return it. */
+ * platform's reversal cannot return it.
+ *
+ * A converted movement counts only if exactly one amount converts to it. Otherwise the event fails,
+ * and staff give the amount in the dispute's metadata, which a further event then carries. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -18,6 +21,7 @@ static const char list_field[] = "balance_transactions";
 
 /* A balance transaction without its fee, in the currency of the Stripe account. */
 struct movement {
+    struct slice id;
     int64_t amount, created_s;
     double rate; /* from the dispute's currency; 0 if unknown */
 };
@@ -26,6 +30,9 @@ struct dispute_funds {
     struct movement withdrawals[WITHDRAWALS_MAX]; /* oldest first */
     unsigned n;
     bool converted;
+    const struct value *metadata;
+    bool by_staff, inexact; /* the size of some movement is from the metadata, or unknown */
+    struct slice inexact_id;
     int64_t disputed, returned, unit; /* in the dispute's currency */
 };
 
@@ -53,31 +60,72 @@ static struct movement read_movement(struct call *call, const struct value *t)
     const struct value *created = call_field(call, t, "created", VALUE_INTEGER, OPTIONAL);
     bool is_fee = slice_is(value_text(value_get(t, "reporting_category")), "fee");
 
-    return (struct movement){amount == NULL || is_fee ? 0 : amount->integer,
-                             created == NULL ? 0 : created->integer,
-                             read_rate(value_get(t, "exchange_rate"))};
+    if (amount != NULL && !(__builtin_fabs((double)amount->integer) < 0x1p53)) {
+        call_expect(call, list_field, "amounts below 2^53");
+        amount = NULL;
+    }
+    return (struct movement){
+        value_text(value_get(t, "id")), amount == NULL || is_fee ? 0 : amount->integer,
+        created == NULL ? 0 : created->integer, read_rate(value_get(t, "exchange_rate"))};
 }
 
-/* The movement's size in the dispute's currency. The first withdrawal is the disputed amount, and
- * gives the rate if there is none. Floating point only estimates what Stripe has converted. */
-static int64_t size_of(struct call *call, const struct dispute_funds *funds, struct movement m)
+/* Stripe multiplies by the rate and rounds. The margin covers the error of floating point. */
+static bool converts_to(int64_t amount, struct movement m)
+{
+    return __builtin_fabs((double)amount * m.rate - __builtin_fabs((double)m.amount)) <= 0.5001;
+}
+
+/* The amount in the dispute's currency that was converted, or -1 if the event does not determine
+ * it. The first withdrawal is the disputed amount, which tests the meaning of the rates. */
+static int64_t convert_back(const struct dispute_funds *funds, struct movement m)
 {
     const struct movement first = funds->withdrawals[0];
-    double drift = first.rate > 0 && m.rate > 0 ? first.rate / m.rate : 1;
-    double size = __builtin_fabs((double)m.amount), whole = -(double)first.amount;
+    bool one_rate = m.rate == first.rate || m.rate <= 0 || first.rate <= 0;
+    double units = __builtin_fabs((double)m.amount) / (m.rate * (double)funds->unit);
 
-    if (funds->converted) {
-        /* Stripe has rounded both amounts. */
-        bool is_whole = __builtin_fabs(size * drift - whole) <= (1 + drift) / 2;
-
-        size = (double)funds->disputed * (is_whole ? 1 : size * drift / whole);
+    if (converts_to(funds->disputed, m) || (one_rate && llabs(m.amount) == -first.amount)) {
+        return funds->disputed;
     }
-    if (!(size < 0x1p53)) {
-        call_expect(call, list_field, "amounts below 2^53");
+    if (!(units > 0 && units < 0x1p40) ||
+        (first.rate > 0 && !converts_to(funds->disputed, first))) {
+        return -1;
+    }
+    int64_t amount = (int64_t)(units + 0.5) * funds->unit;
+
+    return converts_to(amount, m) && !converts_to(amount - funds->unit, m) &&
+                   !converts_to(amount + funds->unit, m)
+               ? amount
+               : -1;
+}
+
+static int64_t ask_staff(struct call *call, struct dispute_funds *funds, struct slice id)
+{
+    char key[ID_MAX + 1];
+    uint64_t amount;
+
+    snprintf(key, sizeof key, "%.*s", (int)id.len, id.base);
+    const struct value *given = value_get(funds->metadata, key);
+
+    if (given == NULL) {
+        funds->inexact = true;
+        funds->inexact_id = id;
         return 0;
     }
-    return funds->converted ? (int64_t)(size / (double)funds->unit + 0.5) * funds->unit
-                            : llabs(m.amount);
+    if (slice_number(value_text(given), &amount) != 0 || amount > (uint64_t)funds->disputed) {
+        call_expect(call, key,
+                    "digits in the units of the dispute's amount, and at most that amount");
+        return 0;
+    }
+    funds->by_staff = true;
+    return (int64_t)amount;
+}
+
+/* The movement's size in the dispute's currency; 0 if it is unknown. */
+static int64_t size_of(struct call *call, struct dispute_funds *funds, struct movement m)
+{
+    int64_t size = funds->converted ? convert_back(funds, m) : llabs(m.amount);
+
+    return size >= 0 ? size : ask_staff(call, funds, m.id);
 }
 
 static void add_withdrawal(struct call *call, struct dispute_funds *funds, struct movement m)
@@ -101,6 +149,7 @@ static struct dispute_funds read_funds(struct call *call, const struct value *di
     struct slice currency = call_text(call, dispute, "currency", OPTIONAL);
     struct dispute_funds funds = {
         .converted = !slice_equal(call_text(call, list, "currency", OPTIONAL), currency),
+        .metadata = value_get(dispute, "metadata"),
         .disputed = value_get(dispute, "amount") ? stripe_amount(call, dispute, "amount") : 0,
         .unit = slice_is(currency, "isk") || slice_is(currency, "ugx") ? 100 : 1};
 
@@ -123,9 +172,8 @@ static struct dispute_funds read_funds(struct call *call, const struct value *di
 
 /* Returns the number of steps. They are taken from the last, so that a conflict with an old report
  * of the first withdrawal does not hold up the others. */
-static unsigned plan(struct call *call, const struct dispute_funds *funds,
-                     enum dispute_change change, bool won,
-                     struct step steps[static 2 * WITHDRAWALS_MAX])
+static unsigned plan(struct call *call, struct dispute_funds *funds, enum dispute_change change,
+                     bool won, struct step steps[static 2 * WITHDRAWALS_MAX])
 {
     int64_t returned = funds->returned;
     unsigned n = 0;
@@ -143,7 +191,7 @@ static unsigned plan(struct call *call, const struct dispute_funds *funds,
         if (back > 0 || (change == DISPUTE_LOST && funds->n > 0)) {
             steps[n++] = (struct step){PAYMENT_PARTLY_REINSTATED, i + 1, amount - back};
         }
-        if (i > 0 || change == DISPUTE_WITHDRAWN) {
+        if (i > 0 || change == DISPUTE_WITHDRAWN || change == DISPUTE_UPDATED) {
             steps[n++] = (struct step){PAYMENT_DISPUTED, i + 1, amount};
         }
     }
@@ -178,9 +226,24 @@ void stripe_parse_dispute(struct call *call, const struct value *dispute,
     /* A dispute that is partly won has the status `lost`. */
     bool lost = change == DISPUTE_REINSTATED && slice_is(status, "lost");
     bool won =
-        change == DISPUTE_REINSTATED && !lost && (slice_is(status, "won") || funds.returned == 0);
+        change == DISPUTE_REINSTATED && !lost &&
+        (slice_is(status, "won") || (funds.returned == 0 && !funds.inexact && !funds.by_staff));
     unsigned n = plan(call, &funds, change, won, steps);
 
+    if (change == DISPUTE_UPDATED && !funds.by_staff) {
+        return;
+    }
+    if (funds.inexact && change == DISPUTE_LOST) { /* the movement has an event of its own */
+        funds.n = 1;
+        funds.returned = 0;
+        n = plan(call, &funds, change, won, steps);
+    } else if (funds.inexact && !won && !call_failed(call)) {
+        problem_set(
+            &call->x->problem, PROBLEM_MALFORMED,
+            "A converted amount cannot be determined exactly. In the dispute's metadata, set "
+            "%.*s to its size in the units of the dispute's amount.",
+            (int)funds.inexact_id.len, funds.inexact_id.base);
+    }
     if (lost && funds.n == 0) {
         call_expect(call, list_field, "the withdrawal of the disputed funds");
     }

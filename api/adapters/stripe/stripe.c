@@ -1,6 +1,8 @@
 /* Stripe's payment webhooks. See docs/integrating/dialects/stripe.md. */
 #include "api/adapters/stripe/stripe.h"
 
+#include <stdio.h>
+
 #include "api/codec/body.h"
 #include "api/codec/time.h"
 #include "api/dialect/dialect.h"
@@ -56,13 +58,10 @@ static bool predates_basil(struct call *call)
     return version.len >= strlen(basil) && memcmp(version.base, basil, strlen(basil)) < 0;
 }
 
-/* An intent is created long before its capture, so that has the time of its event. */
 static void add_hint(struct call *call, struct capture_hint hint)
 {
-    const struct value *event = call_body(call);
-    const struct value *created = value_get(
-        hint.uncaptured.digits > 0 ? event : value_get(value_get(event, "data"), "object"),
-        "created");
+    const struct value *object = value_get(value_get(call_body(call), "data"), "object");
+    const struct value *created = value_get(object, "created");
 
     hint.made_s = value_is(created, VALUE_INTEGER) ? (uint32_t)created->integer : 0;
     if (call->kind == CALL_COMMAND && call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
@@ -70,24 +69,26 @@ static void add_hint(struct call *call, struct capture_hint hint)
     }
 }
 
-/* Names the API call that caused the event. Its version can differ from the event's, so the version
- * only decides what an event without a request may match. */
+/* Names the API call that caused the event, or says that none did. That call's version can differ
+ * from the event's, so a release is possible under every version. */
 static void add_cause(struct call *call, struct decimal uncaptured)
 {
-    struct slice request = value_text(value_get(value_get(call_body(call), "request"), "id"));
+    const struct value *cause = value_member(call_body(call), "request");
+    struct slice request = value_text(value_get(cause, "id"));
 
-    if (request.len > 0 || predates_basil(call)) {
-        add_hint(call, (struct capture_hint){uncaptured, request, .any_request = request.len == 0});
+    if (cause != NULL || predates_basil(call)) {
+        add_hint(call, (struct capture_hint){uncaptured, request, .automatic = request.len == 0});
     }
 }
 
-/* A person asked for it, so it is no release. */
+/* A person asked for it or vouches for it, so it is no release. */
 static bool was_requested(const struct value *refund)
 {
     struct slice reason = value_text(value_get(refund, "reason"));
 
     return slice_is(reason, "requested_by_customer") || slice_is(reason, "duplicate") ||
-           slice_is(reason, "fraudulent");
+           slice_is(reason, "fraudulent") ||
+           slice_is(value_text(value_get(value_get(refund, "metadata"), "florin_refund")), "yes");
 }
 
 static void parse_payment(struct call *call, const struct value *intent)
@@ -182,6 +183,9 @@ static void parse_event(struct call *call, const struct value *event)
                slice_is(value_text(value_get(object, "status")), "lost") &&
                call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
         stripe_parse_dispute(call, object, DISPUTE_LOST);
+    } else if (slice_is(type, "charge.dispute.updated") &&
+               value_first(value_get(object, "metadata")) != NULL) {
+        stripe_parse_dispute(call, object, DISPUTE_UPDATED);
     }
 }
 
@@ -201,6 +205,12 @@ static int reject(struct call *call, const struct problem *problem, struct write
     } else if ((problem->status == 404 && call->kind == CALL_COMMAND) ||
                problem->verdict == VERDICT_UPGRADE_REQUIRED) {
         shown.status = 503; /* the payment, the currency or the upgrade may still come */
+    }
+    if (problem->verdict == VERDICT_UNKNOWN_TRANSACTION && call->command.payload.len > 1) {
+        snprintf(
+            shown.detail, sizeof shown.detail,
+            "The payment is unknown, or this refund may only release its uncaptured amount. If "
+            "it returns captured money, set florin_refund to yes in the refund's metadata.");
     }
     call->x->content_type = "application/problem+json";
     problem_write(&shown, w);

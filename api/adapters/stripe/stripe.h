@@ -12,7 +12,7 @@ int64_t stripe_amount(struct call *call, const struct value *object, const char 
 /* Gives the command an amount in the object's currency. Zero only acknowledges the event. */
 void stripe_set_money(struct call *call, const struct value *object, int64_t amount);
 
-enum dispute_change { DISPUTE_WITHDRAWN, DISPUTE_REINSTATED, DISPUTE_LOST };
+enum dispute_change { DISPUTE_WITHDRAWN, DISPUTE_REINSTATED, DISPUTE_LOST, DISPUTE_UPDATED };
 
 void stripe_parse_dispute(struct call *call, const struct value *dispute,
                           enum dispute_change change);

@@ -2,9 +2,8 @@
  *
  * The release is the first matching refund that has not failed. It gets an ordinary reversal, which
  * bars or undoes it. Until it is known to match it is booked like any refund, so a payment never
- * yields more than was captured. */
-#include <stdlib.h>
-
+ * yields more than was captured. A refund that no later event could identify is rejected instead.
+ */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -19,12 +18,9 @@ enum refund_status { REFUND_UNSEEN, REFUND_BOOKED, REFUND_REVERSED };
 
 static bool matches(const struct capture_note *payment, const struct capture_note *refund)
 {
-    bool apart = payment->made_s > 0 && refund->made_s > 0 &&
-                 llabs((int64_t)payment->made_s - refund->made_s) > CAPTURE_WINDOW_S;
-
     return payment->amount_minor == refund->amount_minor &&
            slice_equal(payment->currency, refund->currency) &&
-           (((payment->any_request || refund->any_request) && !apart) ||
+           (refund->automatic ||
             (refund->request.len > 0 && slice_equal(payment->request, refund->request)));
 }
 
@@ -141,7 +137,7 @@ static int read_note(struct event *e, struct capture_note *note)
     struct decimal amount = hint.uncaptured.digits > 0 ? hint.uncaptured : c->amount;
     int rc = state_currency(e->state, c->currency, &currency, e->fault);
 
-    *note = (struct capture_note){c->id, c->currency, hint.request, .any_request = hint.any_request,
+    *note = (struct capture_note){c->id, c->currency, hint.request, .automatic = hint.automatic,
                                   .made_s = hint.made_s};
     return rc < 1 ? rc : decimal_to_minor(amount, currency->scale, &note->amount_minor) == 0;
 }
@@ -166,15 +162,20 @@ static int on_payment(struct search *s, const struct capture_note *note)
     return release_and_store(s);
 }
 
-/* Whether a refund of unknown cause may be the release of a payment that staff have refunded. It
- * would confirm their refund, which its reversal would then reopen. */
-static bool must_await_cause(const struct search *s, const struct capture_note *note)
+/* Whether a refund that does not match may still be the release, and must not be booked.
+ *
+ * After an automatic capture, nothing shows which call was the capture's. And a refund of unknown
+ * cause would confirm a refund by staff, which its reversal would then reopen. */
+static bool must_wait(const struct search *s, const struct capture_note *note)
 {
     const struct unallocated *payment = &s->event->payment;
 
-    return note->request.len == 0 && !note->any_request &&
-           note->amount_minor == s->capture.payment.amount_minor && !is_released(&s->capture) &&
-           payment->unconfirmed_minor > 0 && unallocated_status(payment) == UNALLOCATED_REFUNDED;
+    if (note->amount_minor != s->capture.payment.amount_minor || is_released(&s->capture)) {
+        return false;
+    }
+    return s->capture.payment.automatic ||
+           (note->request.len == 0 && !note->automatic && payment->unconfirmed_minor > 0 &&
+            unallocated_status(payment) == UNALLOCATED_REFUNDED);
 }
 
 /* `noted` is what earlier events said about this refund, or NULL. */
@@ -184,7 +185,7 @@ static int on_refund(struct search *s, const struct capture_note *note, struct c
     bool match = matches(&capture->payment, note);
     int status = status_of(s->event, note->id);
 
-    if (status < 0 || (status == REFUND_UNSEEN && !match && must_await_cause(s, note))) {
+    if (status < 0 || (status == REFUND_UNSEEN && !match && must_wait(s, note))) {
         return event_conclude(s->event, status, VERDICT_UNKNOWN_TRANSACTION);
     }
     struct capture_note *place = noted;
@@ -193,7 +194,7 @@ static int on_refund(struct search *s, const struct capture_note *note, struct c
         (place == NULL && (place = make_room(capture, note)) == NULL)) {
         return s->rule(s->event);
     }
-    if (noted == NULL || note->request.len > 0 || note->any_request) {
+    if (noted == NULL || note->request.len > 0 || note->automatic) {
         *place = *note;
     }
     bool bars = match && status == REFUND_UNSEEN && !is_released(capture);

@@ -7,7 +7,7 @@ void capture_hint_append(struct bytes *out, const struct capture_hint *hint)
     bytes_append_u64(out, (uint64_t)hint->uncaptured.digits);
     bytes_append_u8(out, hint->uncaptured.after_point);
     text_append(out, hint->request);
-    bytes_append_u8(out, hint->any_request);
+    bytes_append_u8(out, hint->automatic);
     bytes_append_u32(out, hint->made_s);
 }
 
@@ -18,7 +18,7 @@ struct capture_hint capture_hint_take(struct cursor *in)
     hint.uncaptured.digits = (int64_t)cursor_u64(in);
     hint.uncaptured.after_point = cursor_u8(in);
     hint.request = text_take_long_id(in);
-    hint.any_request = cursor_u8(in) != 0;
+    hint.automatic = cursor_u8(in) != 0;
     hint.made_s = cursor_u32(in);
     in->failed |= hint.uncaptured.digits < 0 || hint.uncaptured.after_point > SCALE_MAX;
     return hint;
@@ -30,7 +30,7 @@ static void note_append(struct bytes *out, const struct capture_note *note)
     text_append(out, note->currency);
     text_append(out, note->request);
     bytes_append_u64(out, (uint64_t)note->amount_minor);
-    bytes_append_u8(out, note->any_request);
+    bytes_append_u8(out, note->automatic);
     bytes_append_u8(out, (uint8_t)note->role);
     bytes_append_u32(out, note->made_s);
 }
@@ -43,7 +43,7 @@ static struct capture_note note_take(struct cursor *in)
     note.currency = text_take_id(in);
     note.request = text_take_long_id(in);
     note.amount_minor = (int64_t)cursor_u64(in);
-    note.any_request = cursor_u8(in) != 0;
+    note.automatic = cursor_u8(in) != 0;
     note.role = cursor_u8(in);
     note.made_s = cursor_u32(in);
     in->failed |= note.role > CAPTURE_FAILED_RELEASE;

@@ -9,19 +9,18 @@
 
 #include "statemachine/types/command.h"
 
-enum { CAPTURE_REFUNDS_MAX = 16, CAPTURE_WINDOW_S = 60 };
+enum { CAPTURE_REFUNDS_MAX = 16 };
 
 /* The reason of the reversal that bars or undoes the release. */
 #define CAPTURE_REASON "uncaptured"
 
 /* May follow PAYMENT_RECEIVED or PAYMENT_REFUNDED in the payload. A refund matches its payment if
- * it has the uncaptured amount, and either both name the same request or one has `any_request`
- * and their times are not more than CAPTURE_WINDOW_S apart. */
+ * it has the uncaptured amount, and is automatic or names the payment's request. */
 struct capture_hint {
     struct decimal uncaptured; /* zero for a refund */
     struct slice request;      /* the call to the gateway that made it; empty if unknown */
-    bool any_request;
-    uint32_t made_s; /* the gateway's Unix time of the capture or refund; 0 if unknown */
+    bool automatic;            /* no call made it */
+    uint32_t made_s;           /* the gateway's Unix time of a refund; 0 if unknown */
 };
 
 /* Values are stored. */
@@ -35,7 +34,7 @@ enum capture_role {
 struct capture_note {
     struct slice id, currency, request;
     int64_t amount_minor; /* uncaptured or refunded */
-    bool any_request;
+    bool automatic;
     enum capture_role role; /* of a refund */
     uint32_t made_s;
 };

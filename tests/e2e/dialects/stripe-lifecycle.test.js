@@ -63,8 +63,11 @@ const STORIES = [
   ]],
   ['a partly won dispute at an account in another currency', 30, (id) => [
     payment(id, id, 100_00),
-    dispute(`dp${id}`, id, 100_00),
-    partlyWon(`dp${id}`, id, 100_00, [32_53, -108_44], 'usd'),
+    ...disputeHistory(`dp${id}`, id, 100_00, [-108_44, 32_53], 'usd', [1.0844, 1.0844]),
+  ]],
+  ['a converted withdrawal whose rounding does not carry over', 9, (id) => [
+    payment(id, id, 10_00),
+    ...disputeHistory(`dp${id}`, id, 10_00, [-10_00, 9_02], 'usd', [1.00049, 1.0017]),
   ]],
   ['a dispute that is won in part and then in full', 100, (id) => [
     payment(id, id, 100_00),
@@ -74,8 +77,7 @@ const STORIES = [
   ]],
   ['a dispute that is won in full after the exchange rate fell', 100, (id) => [
     payment(id, id, 100_00),
-    dispute(`dp${id}`, id, 100_00),
-    partlyWon(`dp${id}`, id, 100_00, [-108_44, 30_00], 'usd'),
+    ...disputeHistory(`dp${id}`, id, 100_00, [-108_44, 30_00], 'usd', [1.0844, 1]),
     amended(partlyWon(`dp${id}`, id, 100_00, [-108_44, 30_00, 69_00], 'usd'), { status: 'won' }),
   ]],
   ...[acacia, basil].flatMap((version) => [
@@ -91,14 +93,15 @@ const STORIES = [
       refund(`re${id}`, id, 40_00),
     ].map(version)],
   ]),
-  ['an old release without a request id', 60, (id) => [
-    capture(id, 'req_1'),
-    created('release', id),
-  ].map(acacia)],
-  ['an old partial capture and a failed refund, without request ids', 60, (id) => [
+  ...[acacia, basil].map((version) => [`${version.name}: a late release that no request made`, 60, (id) => [
+    at(1000, capture(id, 'req_1')),
+    at(2000, created('release', id)),
+    at(2000, refund(`release${id}`, id, 40_00)),
+  ].map(version)]),
+  ['an automatic capture, its release and a failed refund', 60, (id) => [
     capture(id),
-    refund(`release${id}`, id, 40_00),
-    refund(`re${id}`, id, 40_00, 'pending'),
+    created('release', id),
+    created('re', id, 'req_2'),
     refund(`re${id}`, id, 40_00, 'failed'),
   ].map(acacia)],
   ['an old partial capture and a refund with a reason, without request ids', 20, (id) => [
@@ -106,20 +109,11 @@ const STORIES = [
     amended(created('re', id), { reason: 'requested_by_customer' }),
     amended(refund(`re${id}`, id, 40_00), { reason: 'requested_by_customer' }),
   ].map(acacia)],
-  ['an old endpoint, a capture without a release, and a later refund', 20, (id) => [
-    at(1000, capture(id)),
-    at(1061, created('re', id)),
-    at(1061, refund(`re${id}`, id, 40_00)),
-  ].map(acacia)],
-  ['an old endpoint, a release and a later refund', 20, (id) => [
-    at(1000, capture(id)),
-    at(999, created('release', id)),
-    at(2000, created('re', id)),
-  ].map(acacia)],
-  ['a current partial capture and a refund, without request ids', 20, (id) => [
+  ['an automatic capture, its release and a refund', 20, (id) => [
     capture(id),
-    created('re', id),
-  ].map(basil)],
+    created('release', id),
+    created('re', id, 'req_2'),
+  ].map(acacia)],
 ];
 
 for (const [name, expected, eventsOf] of STORIES) {
@@ -163,6 +157,50 @@ for (const [expected, moved, ...conversion] of APPEALS) {
         assert.equal(Number(left), expected, `${kind}, in the order ${order}`);
       }));
     }
+  });
+}
+
+test('a refund that may be the release waits for staff, and is booked once', async () => {
+  for (const allocated of [true, false]) {
+    const id = allocated ? await newPlayer() : randomUUID();
+    const left = async () => Number(allocated ? await staff.net({ player: id }) : (await unallocated(id)).remaining);
+    const events = [refund(`re${id}`, id, 40_00), created('re', id, 'req_2')].map(acacia);
+    await deliver(acacia(capture(id)));
+    for (const each of events) {
+      const { status, body } = await stripe.post('webhook', each);
+      assert.equal(status, 503);
+      assert.match(body.detail, /florin_refund/);
+    }
+    assert.equal(await left(), 60);
+    const decided = amended(events[0], { metadata: { florin_refund: 'yes' } });
+    await deliver(decided, decided, ...events);
+    assert.equal(await left(), 20);
+  }
+});
+
+const INEXACT = [
+  ['has no rate', [-108_44, 33_00], []],
+  ['fits several amounts', [-8_70, 2_61], [0.087, 0.087]],
+  ['has rates that do not fit its withdrawal', [-108_44, 33_00], [2, 2]],
+];
+
+for (const [name, moved, rates] of INEXACT) {
+  test(`a converted partial win that ${name} waits for staff, and is booked once`, async () => {
+    const id = await newPlayer();
+    const [withdrawn, returned] = disputeHistory(`dp${id}`, id, 100_00, moved, 'usd', rates);
+    const lost = { ...returned, type: 'charge.dispute.closed' };
+    const updated = (metadata) => ({ ...amended(returned, { metadata }), type: 'charge.dispute.updated' });
+    await deliver(payment(id, id, 100_00), withdrawn);
+    const { status, body } = await stripe.post('webhook', returned);
+    assert.equal(status, 400);
+    assert.match(body.detail, /metadata.*txn_1/);
+    await deliver(lost, updated({}));
+    assert.equal(await stripe.deliver(updated({ txn_1: '30.00' })), 400);
+    assert.equal(await staff.net({ player: id }), 0);
+    await deliver(updated({ txn_1: '3000' }), updated({ txn_1: '3000' }), lost, withdrawn);
+    assert.equal(await staff.net({ player: id }), 30);
+    await deliver(amended(returned, { status: 'won' }), updated({ txn_1: '3000' }));
+    assert.equal(await staff.net({ player: id }), 100);
   });
 }
 

@@ -122,7 +122,7 @@ test("stripe's balance report lists a partial capture as two rows", async () => 
   assert.deepEqual([result.summary.matched, result.currencies[0].ledger], [6, '280.00000']);
 });
 
-test("stripe's balance report matches an appeal, and shows a refund taken for a release", async () => {
+test("stripe's balance report matches an appeal, and shows an undecided refund", async () => {
   const stripe = await new Stripe(cluster).create();
   await cluster.addPlayer('cy');
   const old = (event) => ({ ...event, api_version: '2025-02-24.acacia' });
@@ -130,7 +130,7 @@ test("stripe's balance report matches an appeal, and shows a refund taken for a 
     payment('appeal', 'cy', 100_00),
     ...disputeHistory('dp', 'appeal', 100_00, [-100_00, 100_00, -100_00]),
     old(partialCapture('unclear', 'cy', 60_00, 100_00)),
-    old(refundCreated('re', 'unclear', 40_00)),
+    old(refundCreated('re', 'unclear', 40_00, 'req_1')),
   ];
   for (const event of events) await stripe.deliver(event);
   const lines = [

@@ -7,7 +7,7 @@ import { startCluster } from '../support/cluster.js';
 import { Beexar } from '../support/providers/beexar.js';
 import { staffOf } from '../support/providers/staff.js';
 import {
-  Stripe, amended, dispute, disputeHistory, partialCapture, partlyWon, payment, refund, refundCreated,
+  Stripe, dispute, disputeHistory, partialCapture, partlyWon, payment, refund, refundCreated,
 } from '../support/providers/stripe.js';
 import { brief, reconcile } from './support.js';
 
@@ -35,13 +35,12 @@ async function stripeDifferences(eventsOf, rows) {
   return { statuses, differences: brief(result), owed: Number(result.currencies[0].net_effect) };
 }
 
-test('stripe: a late release without request ids is listed', async () => {
-  const old = (created, event) => amended({ ...event, created, api_version: '2025-02-24.acacia' }, { created });
-  const { differences, owed } = await stripeDifferences(
-    (player) => [old(1000, partialCapture('pi', player, 60_00, 100_00)), old(2000, refundCreated('re', 'pi', 40_00))],
-    ['pi,100.00,charge', 'pi,-40.00,partial_capture_reversal'],
+test('stripe: a real refund that is undecided is retried and listed', async () => {
+  const { statuses, differences, owed } = await stripeDifferences(
+    (player) => [partialCapture('pi', player, 60_00, 100_00), refundCreated('re', 'pi', 40_00, 'req_1')],
+    ['pi,60.00,charge', 'pi,-40.00,refund'],
   );
-  assert.deepEqual([differences, owed], [['missing_in_file pi'], 40]);
+  assert.deepEqual([statuses, differences, owed], [[200, 503], ['missing_in_ledger pi'], -40]);
 });
 
 test('stripe: a refund or dispute of an unknown payment is retried and listed', async () => {
@@ -52,8 +51,8 @@ test('stripe: a refund or dispute of an unknown payment is retried and listed', 
   assert.deepEqual([statuses, differences, owed], [[503, 503], Array(2).fill('missing_in_ledger pi'), -100]);
 });
 
-test('stripe: a wrong estimate of a converted partial win is listed', async () => {
-  const { differences, owed } = await stripeDifferences(
+test('stripe: a converted partial win without a rate is retried and listed', async () => {
+  const { statuses, differences, owed } = await stripeDifferences(
     (player) => [
       payment('pi', player, 100_00),
       dispute('dp', 'pi', 100_00),
@@ -61,7 +60,7 @@ test('stripe: a wrong estimate of a converted partial win is listed', async () =
     ],
     ['pi,100.00,charge', 'pi,-100.00,dispute', 'pi,30.00,dispute_reversal'],
   );
-  assert.deepEqual([differences, owed], [['mismatched pi'], -3]);
+  assert.deepEqual([statuses, differences, owed], [[200, 200, 400], ['missing_in_ledger pi'], 30]);
 });
 
 test('stripe: an appeal that the platform reports under its own id is listed', async () => {

@@ -18,11 +18,8 @@ static bool stands(struct model *m, struct slice gateway, struct slice id)
 static bool fits(struct capture_note payment, struct capture_note refund)
 {
     bool same_call = payment.request.len > 0 && slice_equal(payment.request, refund.request);
-    bool together = payment.made_s == 0 || refund.made_s == 0 ||
-                    (payment.made_s <= refund.made_s + 60 && refund.made_s <= payment.made_s + 60);
 
-    return (same_call || (together && (payment.any_request || refund.any_request))) &&
-           slice_equal(payment.currency, refund.currency) &&
+    return (same_call || refund.automatic) && slice_equal(payment.currency, refund.currency) &&
            payment.amount_minor == refund.amount_minor;
 }
 
@@ -49,7 +46,7 @@ static bool take_hint(struct model *m, const struct command *c, struct capture *
     const struct unallocated *unallocated = table_at(&m->unallocated, &key);
     struct capture_hint hint;
     bool hinted = payment_command_hint(c, &hint), of_payment = c->original.len == 0;
-    struct capture_note note = {c->id, c->currency, hint.request, .any_request = hint.any_request,
+    struct capture_note note = {c->id, c->currency, hint.request, .automatic = hint.automatic,
                                 .made_s = hint.made_s};
     unsigned place = *at;
     bool is_new = place == all->n_refunds;
@@ -77,14 +74,15 @@ static bool take_hint(struct model *m, const struct command *c, struct capture *
     if (place == CAPTURE_REFUNDS_MAX || (all->payment.id.len > 0 && !fits(all->payment, note))) {
         return false;
     }
-    if (is_new || hint.request.len > 0 || hint.any_request) {
+    if (is_new || hint.request.len > 0 || hint.automatic) {
         all->refunds[place] = note;
     }
     all->n_refunds += place == all->n_refunds;
     return true;
 }
 
-/* An update that may be the release waits, if staff have refunded the whole payment. */
+/* What may be the release waits: after an automatic capture, or as an update if staff have refunded
+ * the whole payment. */
 static bool waits(struct model *m, const struct command *c, const struct capture *all)
 {
     struct table_key key = table_key2(c->principal, c->original);
@@ -97,11 +95,12 @@ static bool waits(struct model *m, const struct command *c, const struct capture
             return false;
         }
     }
-    return p->unconfirmed_minor > 0 && p->player.len == 0 && model_remaining(m, p) <= 0 &&
-           take_hint(m, c, &alone, &(unsigned){0}) && note->request.len == 0 &&
-           !note->any_request && note->amount_minor == all->payment.amount_minor &&
-           !fits(all->payment, *note) && known(m, c->principal, c->id) == NULL &&
-           stands(m, c->principal, c->id);
+    bool by_staff = p->unconfirmed_minor > 0 && p->player.len == 0 && model_remaining(m, p) <= 0;
+
+    return take_hint(m, c, &alone, &(unsigned){0}) &&
+           (all->payment.automatic || (by_staff && note->request.len == 0 && !note->automatic)) &&
+           note->amount_minor == all->payment.amount_minor && !fits(all->payment, *note) &&
+           known(m, c->principal, c->id) == NULL && stands(m, c->principal, c->id);
 }
 
 static void release(struct model *m, const struct command *c, struct capture *all,

@@ -82,7 +82,7 @@ static void add_capture_hint(struct generator *g, struct command *c)
             slice_of(requests[chance_below(&g->chance, sizeof requests / sizeof *requests)])};
     struct bytes payload = {0};
 
-    hint.any_request = hint.request.len == 0 && generator_percent(g, 70);
+    hint.automatic = hint.request.len == 0 && generator_percent(g, 70);
     hint.made_s = 30 * chance_below(&g->chance, 5);
     hint.uncaptured = c->original.len == 0 ? c->amount : hint.uncaptured;
     bytes_append(&payload, c->payload.base, 1);

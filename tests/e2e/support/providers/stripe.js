@@ -79,7 +79,9 @@ export function closed(id, intent, amount, moved, status = 'lost') {
 
 /** The event of each amount in `moved`, with the balance transactions so far, newest first. */
 export function disputeHistory(id, intent, amount, moved, currency = 'eur', rates = []) {
-  const all = moved.map((each, n) => ({ amount: each, currency, created: n, exchange_rate: rates[n] }));
+  const all = moved.map((each, n) => ({
+    id: `txn_${n}`, amount: each, currency, created: n, exchange_rate: rates[n],
+  }));
   return moved.map((each, n) =>
     amended(dispute(id, intent, amount, each < 0 ? 'funds_withdrawn' : 'funds_reinstated'), {
       status: each < 0 ? 'appeal_needs_response' : 'lost',
