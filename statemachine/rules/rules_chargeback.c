@@ -2,6 +2,8 @@
  *
  * The gateway always gets the full amount: what the player cannot pay becomes debt. The deposit's
  * row counts what has been taken, so that the parts never exceed the deposit. */
+#include <ctype.h>
+
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -37,6 +39,31 @@ static int is_barred(const struct money *m, struct fault *fault)
     return state_carried(m->state, c->gateway, id, &(struct carried_entry){0}, fault);
 }
 
+/* The gateway will book an appeal as ID:2, ID:3 and so on. Once it has decided a dispute of the
+ * deposit, a report under another id would be booked as well. Returns 1 for such a report. */
+static int may_double_appeal(const struct money *m, struct fault *fault)
+{
+    const struct command *c = m->command;
+    struct slice dispute = c->id;
+    char storage[ID_MAX + 1];
+
+    if (m->state->level < FEATURE_LEVEL_3 || c->of_dialect || c->type != COMMAND_CHARGEBACK) {
+        return 0;
+    }
+    struct slice mark = foreign_id_derive(c->original, slice_of("disputed"), storage);
+    int rc = state_outcome(m->state, c->gateway, mark, fault);
+
+    while (dispute.len > 0 && isdigit((unsigned char)dispute.base[dispute.len - 1])) {
+        dispute.len--;
+    }
+    if (rc < 1 || dispute.len < 2 || dispute.len == c->id.len ||
+        dispute.base[--dispute.len] != ':') {
+        return rc;
+    }
+    rc = state_outcome(m->state, c->gateway, dispute, fault);
+    return rc < 0 ? -1 : !rc;
+}
+
 int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     const struct record *deposit = &m->original.record;
@@ -46,6 +73,11 @@ int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
 
     if (barred != 0) {
         *verdict = VERDICT_ROLLED_BACK;
+        return barred < 0 ? -1 : 0;
+    }
+    barred = may_double_appeal(m, fault);
+    if (barred != 0) {
+        *verdict = VERDICT_INVALID_STATE;
         return barred < 0 ? -1 : 0;
     }
     *verdict = deposit->type == COMMAND_DEPOSIT && deposit->verdict == VERDICT_APPLIED

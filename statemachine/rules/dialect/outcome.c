@@ -2,7 +2,7 @@
  *
  * A reversal on /v1 has no amount. If it precedes the gateway's partial win, the lost part is taken
  * again as ID:lost, which follows the later events of ID. After the gateway's first outcome, only
- * the gateway reverses more. */
+ * the gateway reverses more, and an appeal needs the gateway's id (rules_chargeback.c). */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -69,6 +69,19 @@ static int make_up(struct event *e, event_rule *rule, const struct slice *ids, b
                   : 0;
 }
 
+static int mark_deposit(struct event *e)
+{
+    char id[ID_MAX + 1];
+    struct entry_ref taken;
+    int rc = event_find(e, e->command->id, &taken);
+
+    if (rc == 1 && taken.record.type == COMMAND_CHARGEBACK) {
+        state_put_outcome(e->state, e->command->principal,
+                          foreign_id_derive(taken.record.original, slice_of("disputed"), id));
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 int outcome_decide(struct event *e, event_rule *rule)
 {
     const struct command *c = e->command;
@@ -95,5 +108,5 @@ int outcome_decide(struct event *e, event_rule *rule)
     for (int part = REPORT; part <= (partial ? LOST : REPORT) && !event_rejected(e); part++) {
         state_put_outcome(e->state, c->principal, ids[part]);
     }
-    return 0;
+    return event_rejected(e) ? 0 : mark_deposit(e);
 }

@@ -63,8 +63,8 @@ test('stripe: a converted partial win without a rate is retried and listed', asy
   assert.deepEqual([statuses, differences, owed], [[200, 200, 400], ['missing_in_ledger pi'], 30]);
 });
 
-test('stripe: an appeal that the platform reports under its own id is listed', async () => {
-  const { differences, owed } = await stripeDifferences(
+test('stripe: an appeal that the platform reports under its own id is booked once', async () => {
+  const { statuses, differences } = await stripeDifferences(
     (player, gateway) => {
       const [withdrawn, returned, again] = disputeHistory('dp', 'pi', 100_00, [-100_00, 100_00, -100_00]);
       const report = { id: 'appeal', original: 'pi', player, currency: 'EUR', gateway };
@@ -73,7 +73,7 @@ test('stripe: an appeal that the platform reports under its own id is listed', a
     },
     ['pi,100.00,charge', 'pi,-100.00,dispute', 'pi,100.00,dispute_reversal', 'pi,-100.00,dispute'],
   );
-  assert.deepEqual([differences, owed], [['missing_in_file pi'], 100]);
+  assert.deepEqual([statuses, differences], [[200, 200, 200, 409, 200], []]);
 });
 
 test('a win whose retries have ended is listed, and can still be paid', async () => {

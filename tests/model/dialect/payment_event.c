@@ -555,5 +555,11 @@ void model_payment_event(struct model *m, const struct command *c, struct outcom
         *model_has_outcome(m, c->principal, c->id) = true;
         *model_has_outcome(m, c->principal, rest) |= partial;
         *model_has_outcome(m, c->principal, again) |= partial;
+        const struct record *r = find(&e, c->id);
+
+        if (r != NULL && r->type == COMMAND_CHARGEBACK) {
+            *model_has_outcome(m, c->principal, model_derived_id(m, r->original, "disputed")) =
+                true;
+        }
     }
 }

@@ -161,6 +161,23 @@ static bool is_overtaken(struct model *m, const struct command *c)
     return t->seq != 0 && m->records[t->seq - 1].type == COMMAND_UNALLOCATED;
 }
 
+/* A deposit whose dispute the gateway has decided takes further ones only as DISPUTE:NUMBER. */
+static bool is_misnamed_appeal(struct model *m, const struct command *c)
+{
+    if (m->call.type != COMMAND_CHARGEBACK ||
+        !*model_has_outcome(m, c->gateway, model_derived_id(m, c->original, "disputed"))) {
+        return false;
+    }
+    for (size_t i = 1; i < c->id.len; i++) {
+        struct slice rest = {c->id.base + i + 1, c->id.len - i - 1};
+
+        if (c->id.base[i] == ':' && slice_number(rest, &(uint64_t){0}) == 0) {
+            return !*model_has_outcome(m, c->gateway, (struct slice){c->id.base, i});
+        }
+    }
+    return true;
+}
+
 enum verdict model_decide_chargeback(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -170,6 +187,9 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
 
     if (is_overtaken(m, c)) {
         return VERDICT_ROLLED_BACK;
+    }
+    if (is_misnamed_appeal(m, c)) {
+        return VERDICT_INVALID_STATE;
     }
     if (deposit->type != COMMAND_DEPOSIT || deposit->verdict != VERDICT_APPLIED) {
         return VERDICT_INVALID_DEPOSIT;
