@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 
 import { brief, reconcile } from './files/support.js';
 import { allRows } from './reports/support.js';
+import { hire } from './staff/desk.js';
 import { GAMES } from './support/providers/games.js';
 import { staffOf } from './support/providers/staff.js';
 import { startShards } from './support/shards.js';
@@ -36,6 +37,8 @@ async function newRound() {
   };
 }
 
+const charged = async ({ approval }) =>
+  (await home.ok('auditor', 'GET', `/v1/approvals/${approval}`)).amounts.map(({ amount }) => +amount);
 const code = ({ status, body }) => [status, body.code];
 
 test('the round, the exceptions and GGR follow a settle and its replacement', async () => {
@@ -92,6 +95,8 @@ test('if_seq stops staff who have not seen the latest win', async () => {
   assert.match((await ctl('void', r.id('v'), r.round, ...options, 'x')).stderr, /--if-seq/);
   await home.ctlOk('round', 'settle', r.id('s'), r.round, 'EUR', '7', ...options, last_seq);
   assert.equal(+(await r.read()).provisional, 7);
+  assert.deepEqual(await r.exceptions(), [['held_win', 7], ['unmatched_settle', 7]]);
+  await r.staff(`transactions/${r.id('s')}:settle/void`);
 });
 
 test('bad input is rejected and leaves the id free', async () => {
@@ -119,6 +124,41 @@ test('reconciliation counts a settle by round, and only the real win by id', asy
   assert.deepEqual([await byRound(30), await byId()], [[], []]);
 });
 
+test('one person cannot pay more than the allowance, and all of it is listed', async () => {
+  const [r, other, agent] = await Promise.all([newRound(), newRound(), hire(home, '100')]);
+  const who = { provider: 'demo', player: r.player, reason: 'ticket' };
+  const settle = (round, id, amount) =>
+    agent.post(`rounds/${round}/settle`, { ...who, id: r.id(id), currency: 'EUR', amount });
+  const unstaked = r.id('unstaked');
+  for (const round of [other.round, unstaked]) {
+    assert.deepEqual(code(await settle(round, 'a', '30')), [404, 'unknown_round']);
+  }
+  const first = await settle(r.round, 'a', '30');
+  assert.equal((await agent.post(`transactions/${first.body.id}/void`, who)).status, 200);
+  await r.play('wins', 'zero', { amount: '0', round: unstaked });
+  assert.equal((await settle(unstaked, 'b', '30')).status, 200);
+
+  const payout = { id: r.id('out'), player: r.player, currency: 'EUR', amount: '11', gateway: 'bank' };
+  assert.deepEqual(await charged((await agent.post('withdrawals', payout)).body), [11]);
+  assert.deepEqual(await charged((await settle(r.round, 'c', '11')).body), [11]);
+  assert.deepEqual(await r.exceptions(), [['stuck_round', 10], ['unmatched_settle', 30]]);
+  const activity = await site.list(`/v1/reports/activity?principal=${agent.principal}`, 'rows');
+  assert.deepEqual(
+    activity.filter((row) => row.id).map((row) => [row.type, +row.amount]),
+    [['settle', 30], ['rollback', 30], ['settle', 30]],
+  );
+});
+
+test('an approval cannot pay a win that has arrived without its round meanwhile', async () => {
+  const [r, agent, boss] = await Promise.all([newRound(), hire(home, '1'), hire(home, '1')]);
+  const body = { id: r.id('s'), provider: 'demo', player: r.player, currency: 'EUR', amount: '40', reason: 'lost' };
+  const approval = await agent.ask(`rounds/${r.round}/settle`, body);
+  await r.play('wins', 'w', { amount: '40' });
+  assert.equal((await boss.approve(approval)).status, 200);
+  assert.deepEqual(await r.exceptions(), [['held_win', 40], ['unmatched_settle', 40]]);
+  await r.staff(`transactions/${body.id}:settle/void`);
+});
+
 test('reports show what is still held of a settle and its wins', async () => {
   const r = await newRound();
   const max_win = [{ currency: 'EUR', amount: '200' }];
@@ -126,9 +166,16 @@ test('reports show what is still held of a settle and its wins', async () => {
   const { body } = await r.settle('1000');
   await r.play('wins', 'w1', { amount: '100', round: r.round });
   assert.deepEqual(await r.exceptions(), [['held_win', 900], ['unmatched_settle', 900]]);
-  assert.equal(+(await r.staff(`wins/${body.id}/release`)).body.requested, 900);
+  const held = async () =>
+    (await home.ok('platform', 'GET', `/v1/held-wins?player=${r.player}`)).wins.map((w) => [+w.amount, +w.held_amount]);
+  assert.deepEqual(await held(), [[1000, 900]]);
+  const agent = await hire(home, '900');
+  const release = (id) => agent.post(`wins/${id}/release`, { provider: 'demo', player: r.player });
+  assert.equal(+(await release(body.id)).body.requested, 900);
   await r.play('wins', 'w2', { amount: '950', round: r.round });
   assert.deepEqual(await r.exceptions(), [['unmatched_settle', -50], ['held_win', 50]]);
+  assert.deepEqual(await held(), [[950, 50]]);
+  assert.deepEqual(await charged((await release(r.id('w2'))).body), [50]);
   const [row] = await allRows(home, 'liability');
   assert.equal(+row.held, 50);
 });

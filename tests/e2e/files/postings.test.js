@@ -40,7 +40,7 @@ test('the liability report counts each posting once', async () => {
   const [row] = await allRows(cluster.nodes[0], 'liability', { group_by: 'currency' });
   assert.deepEqual(
     Object.fromEntries(Object.entries(row).map(([k, v]) => [k, Number(v)]).filter(([, v]) => v)),
-    { deposits: 35, chargebacks: 35, bets: 85, shortfalls: 55, debt_change: 30, debt: 30 },
+    { deposits: 35, chargebacks: 35, bets: 85, shortfalls: 55, debt_change: 30, debt: 30, open_stakes: 50 },
   );
 });
 
@@ -67,4 +67,33 @@ test('PostgreSQL gets all four postings', async () => {
     'house:shortfall provider:demo 55',
     'player:ann debt:ann 5',
   ]);
+});
+
+test('the exports of a settle, its late win and a lent fee sum to the balance', async () => {
+  await cluster.addPlayer('bob');
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [] });
+  const bob = { player: 'bob', currency: 'EUR' };
+  await play('bets', 'free', { ...bob, amount: '0', kind: 'freespin' });
+  await post('platform', 'rounds/r/settle', { ...bob, id: 'm', provider: 'demo', amount: '20', reason: 'lost' });
+  await play('bets', 'spent', { ...bob, amount: '20', round: 'next' });
+  const items = [{ type: 'win', id: 'late', amount: '21' }, { type: 'adjust', id: 'fee', amount: '-3' }];
+  await play('transactions', 'call', { ...bob, items });
+
+  await cluster.ctlOk('export', '--postgres', postgres.url);
+  const rows = await postgres.query(
+    `SELECT concat_ws(' ', e.type, p.debit, p.credit, p.amount::int)
+     FROM florin.entries e JOIN florin.postings p USING (seq) WHERE player = 'bob' ORDER BY seq, ordinal`,
+  );
+  assert.deepEqual(rows.trim().split('\n'), [
+    'settle provider:demo player:bob 20',
+    'bet player:bob provider:demo 20',
+    'win provider:demo player:bob 21',
+    'win player:bob provider:demo 20',
+    'adjust debt:bob player:bob 2',
+    'adjust player:bob house:adjustment 3',
+  ]);
+  const [header, ...lines] = (await cluster.ctlOk('export')).trim().split('\r\n').map((line) => line.split(','));
+  const late = lines.find((line) => line.includes('late'));
+  assert.deepEqual(['amount', 'balance'].map((name) => Number(late[header.indexOf(name)])), [21, 1]);
+  await cluster.ctlOk('verify');
 });

@@ -29,7 +29,10 @@ const totals = (entries, names) =>
   Object.fromEntries(names.map((name) => [name, sum(entries, (e) => e.moved[name])]));
 const count = (entries, type) => entries.filter((e) => e.type === type).length;
 const requested = (entry) => minor(entry.requested ?? entry.amount);
-const settles = (e) => e.type === 'win' && (e.bet || !/^(promo|jackpot)$/.test(e.kind));
+const settles = (e) =>
+  e.type === 'settle' || (e.type === 'win' && (e.bet || !/^(promo|jackpot)$/.test(e.kind)));
+/** What an entry returns of a provisional win; negative if it pays that again. */
+const replaced = (e) => minor(e.replaces ?? '0') - minor(e.restores ?? '0');
 
 function groups(items, keys) {
   const found = new Map();
@@ -43,7 +46,7 @@ function groups(items, keys) {
 
 /** The record of an unallocated payment may be a refund, by the gateway or staff, or a dispute. */
 function typeOf({ type, id, metadata = {} }) {
-  if (type !== 'unallocated') return type;
+  if (type !== 'unallocated') return type === 'settle' ? 'win' : type;
   if (metadata.refund || metadata.reopens || /:refund:\d+$/.test(id)) return 'refund';
   return metadata.chargeback ? 'chargeback' : type;
 }
@@ -58,8 +61,8 @@ function movements(entry, subject) {
     refunds: when(type === 'refund', 'gateway:'),
     chargebacks: when(type === 'chargeback', 'gateway:'),
     bets: when(type === 'bet', 'provider:'),
-    wins: -when(type === 'win' && !promo, 'provider:'),
-    promo_wins: -when(type === 'win' && promo, 'provider:'),
+    wins: -when(type === 'win' && !promo, 'provider:') - (promo ? replaced(entry) : 0n),
+    promo_wins: -when(type === 'win' && promo, 'provider:') + (promo ? replaced(entry) : 0n),
     adjustments: -when(type === 'adjust', 'house:adjustment'),
     corrections: -when(type === 'correction', 'house:adjustment'),
     migrations: -credited(entry, 'house:migration'),
@@ -85,6 +88,7 @@ export class NaiveReports {
     }));
     this.applied = this.entries.filter((e) => e.outcome === 'applied');
     const byId = new Map(this.entries.map((e) => [`${e.provider}/${e.id}`, e]));
+    let standing = []; // settles
     for (const e of this.applied) {
       const follows = /^(rollback|reversal|withdrawal_|win_release)/.test(e.type);
       e.subject = follows ? byId.get(`${e.provider}/${e.original}`).subject : e;
@@ -99,6 +103,13 @@ export class NaiveReports {
       e.inRound = e.subject.round ?? (bet?.seq < e.seq ? bet.round : undefined);
       e.owner = e.credit.match(/^provider:(.*)/)?.[1] ?? e.provider;
       e.moved = movements(e, e.subject);
+      if (e.type === 'settle') standing.push(Object.assign(e, { later: [] }));
+      if (e.type === 'win') {
+        const same = (s) => ['owner', 'player', 'currency'].every((key) => s[key] === e[key]);
+        e.settle = standing.find((s) => same(s) && s.round === e.inRound);
+      }
+      if (e.type === 'rollback') standing = standing.filter((s) => s !== e.subject);
+      if (standing.includes(e.subject.settle) && e.postings.length) e.subject.settle.later.push(e);
     }
   }
 
@@ -108,7 +119,7 @@ export class NaiveReports {
 
   ggr(period, keys) {
     const played = this.#between(period).filter(
-      (e) => /^(bet|win|adjust)$/.test(e.type) || (e.type === 'rollback' && e.postings.length),
+      (e) => /^(bet|win|adjust|settle)$/.test(e.type) || (e.type === 'rollback' && e.postings.length),
     );
     return groups(played, keys).map(([key, entries]) => {
       const row = totals(entries, ['bets', 'wins', 'promo_wins', 'adjustments', 'shortfalls']);
@@ -139,7 +150,10 @@ export class NaiveReports {
   #heldAt(e, day) {
     const expired = e.expires <= this.now && this.dayOf(e.expires) <= day;
     const held = (e.type === 'withdrawal' || e.held) && !expired;
-    return held && !(e.ended?.day <= day) ? requested(e) : 0n;
+    if (!held || e.ended?.day <= day) return 0n;
+    if (e.later) return requested(e) - sum(e.later.filter((win) => win.day <= day), replaced);
+    const prepaid = e.settle && (!e.settle.held || e.settle.ended?.seq < e.seq);
+    return requested(e) - (prepaid ? replaced(e) : 0n);
   }
 
   /** Opening and closing are the balances that the ledger itself states. */
@@ -228,7 +242,7 @@ export class NaiveReports {
       .map((e) => ({
         ...pick(e, copied),
         kind: e.type,
-        provider: /^(bet|win|adjust)$/.test(e.subject.type) ? e.provider : null,
+        provider: /^(bet|win|adjust|settle)$/.test(e.subject.type) ? e.provider : null,
         round: e.inRound ?? null,
         amount: credited(e, 'player:') - e.moved.debt_change,
         debt_change: e.moved.debt_change,
@@ -346,7 +360,12 @@ export class NaiveReports {
       if (e.moved?.shortfalls > 0n) found.push([e, 'shortfall', e.moved.shortfalls]);
       if (e.moved?.debt_change > 0n) found.push([e, 'debt', e.moved.debt_change]);
       if (e.moved?.corrections) found.push([e, 'correction', e.moved.corrections]);
-      if (e.held && !e.ended) found.push([e, 'held_win', requested(e)]);
+      const held = e.held && this.#heldAt(e, '9999');
+      if (held) found.push([e, 'held_win', held]);
+      if (e.later && this.#standsAt(e, Infinity)) {
+        const left = requested(e) - sum(e.later, (win) => (win.type === 'win' ? 1n : -1n) * requested(win));
+        if (left) found.push([e, 'unmatched_settle', left]);
+      }
       if (e.expires <= this.now && !e.ended) {
         found.push([e, 'expired_hold', requested(e), new Date(e.expires).toISOString()]);
       }
@@ -358,7 +377,7 @@ export class NaiveReports {
         kind,
         amount,
         ...pick(e, copied),
-        provider: /^(bet|win|rollback|adjust)$/.test(e.type) ? e.provider : null,
+        provider: /^(bet|win|rollback|adjust|settle)$/.test(e.type) ? e.provider : null,
         round: (e.subject ? e.inRound : e.round) ?? null,
       }))
       .filter((row) => this.dayOf(row.at) >= from && this.dayOf(row.at) <= to);

@@ -58,7 +58,7 @@ async function compareAcrossUpgrade(t, level, zones) {
   await rebuilt.start().ready();
   const seen = await compare(cluster, traffic, now(), zones);
 
-  const kinds = ['stuck_round', 'held_win', 'tombstone', 'shortfall', 'correction', 'expired_hold'];
+  const kinds = ['stuck_round', 'held_win', 'tombstone', 'shortfall', 'correction', 'expired_hold', 'unmatched_settle'];
   const columns = [...Object.keys(MOVEMENTS), 'held', 'debt', 'unallocated', 'segment', 'open_stakes', 'pending_withdrawals'];
   const wanted = [...columns, ...kinds, 'beyond 64 bits'];
   assert.deepEqual(wanted.filter((what) => !seen.has(what)), [], 'the traffic misses cases');

@@ -78,7 +78,8 @@ export class Traffic {
     await this.#post('platform', 'deposits', spent);
     await this.#post('demo', 'bets', { ...spent, gateway: undefined });
     await this.#post('platform', 'chargebacks', { ...spent, id: this.#id(), original: spent.id });
-    this.#actions.push(this.#heldAdjustment);
+    this.#actions.push(this.#heldAdjustment, this.#settle);
+    for (let n = 0; n < 6; n++) await this.#settle();
     for (const end of ['release', 'void', 'none']) await this.#heldAdjustment(end);
   }
 
@@ -283,6 +284,26 @@ export class Traffic {
     const path = { release: `wins/${id}/release`, void: `transactions/${id}/void` }[end];
     const body = { provider: 'acme', player: call.player, reason: 'reviewed' };
     if (path) await this.cluster.ok('platform', 'POST', `/v1/${path}`, body);
+  }
+
+  /** Late wins and their rollbacks follow. Other actions may void the settle or its round. */
+  async #settle() {
+    const { pick, int } = this.random;
+    const { id, provider, player, currency, round } = await this.#play('bets', { round: this.#id(), amount: '1' });
+    const staff = { provider, player, reason: 'missing' };
+    const body = this.#money({ ...staff, currency, amount: `${1 + int(60)}` });
+    const settle = { ...body, id: `${body.id}:settle`, round };
+    const win = (more) => this.#play('wins', { player, currency, amount: `${1 + int(40)}`, ...more }, provider);
+    const steps = [
+      () => win({ round, kind: pick(['win', 'freespin']) }),
+      () => win({ round: undefined, bet: id }),
+      () => this.#rollback(this.#sent.play.at(-1)),
+      () => this.#post('platform', `wins/${settle.id}/release`, staff),
+      () => this.#post('platform', `transactions/${settle.id}/void`, staff),
+    ];
+    await this.#post('platform', `rounds/${round}/settle`, body);
+    this.#sent.play.push(settle);
+    for (let n = int(5); n > 0; n--) await pick(steps)();
   }
 
   #void() {
