@@ -1099,16 +1099,39 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/LedgerPosition"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/reconciliations:
+    get:
+      operationId: listReconciliations
+      summary: List saved reconciliations
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: status, in: query, schema: {type: string, enum: [open, resolved, agrees, incomplete]}}
+        - {name: provider, in: query, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: gateway, in: query, schema: {$ref: "#/components/schemas/Id"}}
+        - {name: after, in: query, description: The `next` value of the previous page., schema: {type: integer}}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: A page, newest first and without differences. It may be empty and still have a `next`.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/ReconciliationPage"}}
+        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: reconcileStatement
       summary: Compare a statement with the ledger
       description: |
-        Moves no money and stores nothing. A statement has at most 1 GiB (413), or 1 MiB with an HMAC
+        Moves no money. A statement has at most 1 GiB (413), or 1 MiB with an HMAC
         key. A node reads two at a time (503 `overloaded`). An unreadable or ambiguous value is a 400
         that names the line and the parameter that settles it.
+
+        With `save`, the cluster keeps the result and its first 10,000 differences (feature level 3).
+        That needs a platform key, and the scope `payments` or `corrections` beside `read`. The response
+        has the first 100 differences. The same file and options return what was saved, even if the
+        ledger has changed. Anything else under that id is 409 `idempotency_conflict`. After any
+        other error, repeat the request.
       x-florin-roles: [platform, operator, auditor]
       x-florin-scopes: [read]
       parameters:
+        - {name: save, in: query, description: "The id to save the result under. Not with `limit` or `format=csv`.", schema: {$ref: "#/components/schemas/Id"}}
         - {$ref: "#/components/parameters/StatementProvider"}
         - {$ref: "#/components/parameters/StatementGateway"}
         - {$ref: "#/components/parameters/StatementFrom"}
@@ -1155,6 +1178,10 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
             text/csv: {schema: {type: string}}
+        "201":
+          description: The result has been saved.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/reconciliations/preview:
     post:
@@ -1209,6 +1236,47 @@ paths:
           description: The layout, the first rows and the column mapping.
           content:
             application/json: {schema: {$ref: "#/components/schemas/StatementPreview"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/reconciliations/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+    get:
+      operationId: getReconciliation
+      summary: Get a saved reconciliation
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: status, in: query, description: Filter the differences., schema: {type: string, enum: [open, resolved]}}
+        - {name: kind, in: query, description: Filter the differences., schema: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}}
+        - {name: after, in: query, description: List differences with a higher number., schema: {type: integer}}
+        - {$ref: "#/components/parameters/Limit"}
+        - {name: format, in: query, description: CSV has all matching differences with their notes., schema: {type: string, enum: [json, csv]}}
+      responses:
+        "200":
+          description: The result as it was saved, with a page of its differences.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
+            text/csv: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/reconciliations/{id}/resolve:
+    parameters:
+      - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
+    post:
+      operationId: resolveDifferences
+      summary: Resolve differences with a note
+      description: |
+        Moves no money. Resolves all of them or none. A note is final: a retry by the same person
+        succeeds, and any other note gets 409 `difference_resolved`.
+      x-florin-roles: [platform]
+      x-florin-scopes: [payments, corrections]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Resolution"}}
+      responses:
+        "200":
+          description: The reconciliation, with an empty list of differences.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/imports/players:
     post:
@@ -2354,6 +2422,7 @@ components:
           already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
           balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed,
           secret_box_mismatch, unresolved_transactions, already_open, stale, settle_stands,
+          unknown_reconciliation, unknown_difference, difference_resolved, save_interrupted, save_quota_reached,
           approval_rejected, approval_expired, approval_closed, too_many_approvals,
           requester_disabled
         - 410: log_compacted
@@ -2969,9 +3038,21 @@ components:
               detail: {type: string}
     Reconciliation:
       type: object
-      required: [id, as_of_seq, by, rows, skipped, outside_period, summary, agrees, currencies, truncated, differences]
+      required: [id, as_of_seq, by, rows, skipped, outside_period, summary, agrees, currencies, truncated]
       properties:
-        id: {type: string, description: "A digest of the statement, the query and `as_of_seq`."}
+        id: {type: string, description: "A digest of the statement, the query and `as_of_seq`; or the value of `save`."}
+        status:
+          type: string
+          enum: [open, resolved, agrees, incomplete]
+          description: Only if it is saved. `incomplete` has nothing open, but is truncated or covers another period.
+        saved_by: {$ref: "#/components/schemas/Id"}
+        saved_at: {$ref: "#/components/schemas/Time"}
+        open: {type: integer, description: "Saved differences without a note."}
+        resolved: {type: integer}
+        file_sha256: {type: string, description: "Of the body that was saved."}
+        options: {type: object, additionalProperties: {type: string}, description: "The parameters that it was saved with."}
+        replayed: {type: boolean}
+        next: {type: integer, nullable: true, description: "The `after` of the next page of saved differences."}
         provider: {$ref: "#/components/schemas/Id"}
         gateway: {$ref: "#/components/schemas/Id"}
         as_of_seq: {type: integer}
@@ -3017,13 +3098,30 @@ components:
               ledger: {$ref: "#/components/schemas/SignedAmount"}
               net_effect: {$ref: "#/components/schemas/SignedAmount"}
               cut_off: {$ref: "#/components/schemas/SignedAmount"}
-        truncated: {type: boolean, description: "There are more differences than `limit`."}
-        differences: {type: array, items: {$ref: "#/components/schemas/Difference"}}
+        truncated: {type: boolean, description: "There are more differences than `limit`, or than were saved."}
+        differences: {type: array, description: "Absent only in a list of reconciliations.", items: {$ref: "#/components/schemas/Difference"}}
         shards: {$ref: "#/components/schemas/ShardPositions"}
+    ReconciliationPage:
+      type: object
+      required: [reconciliations, next]
+      properties:
+        reconciliations: {type: array, items: {$ref: "#/components/schemas/Reconciliation"}}
+        next: {type: integer, nullable: true}
+    Resolution:
+      type: object
+      additionalProperties: false
+      required: [differences, note]
+      properties:
+        differences: {type: array, minItems: 1, maxItems: 100, items: {type: integer, minimum: 1, maximum: 10000}}
+        note: {type: string, minLength: 1, maxLength: 500, description: "At most 500 bytes, without control characters."}
     Difference:
       type: object
       required: [kind, currency]
       properties:
+        number: {type: integer, description: "From 1 within a saved reconciliation."}
+        resolved_by: {$ref: "#/components/schemas/Id"}
+        resolved_at: {$ref: "#/components/schemas/Time"}
+        note: {type: string}
         kind: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}
         line: {type: integer}
         seq: {type: integer}

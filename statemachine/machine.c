@@ -15,6 +15,7 @@
 #include "statemachine/state/backfill.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/rules/reopening/rules_phase.h"
+#include "statemachine/rules/staff/rules_reconciliation.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
 
 /* The stopped nodes may be the majority, and the leader may be the node that is wrong. */
@@ -170,6 +171,11 @@ static rule_fn *cluster_rule_of(enum command_type type)
     case COMMAND_APPROVE:
     case COMMAND_REJECT:
         return decide_approval;
+    case COMMAND_RECONCILIATION_PART:
+    case COMMAND_RECONCILIATION_SAVE:
+        return rules_reconciliation_step;
+    case COMMAND_RECONCILIATION_RESOLVE:
+        return rules_reconciliation_resolve;
     case COMMAND_CLOCK_RESET:
         return rules_clock_reset;
     default: /* only an item or a record has this type: the decoder lets none through */

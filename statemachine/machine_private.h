@@ -34,6 +34,10 @@ struct machine {
 int query_approvals(struct machine *m, const struct query *q, struct answer *a,
                     struct fault *fault);
 
+/* queries_reconciliation.c */
+int query_reconciliations(struct machine *m, const struct query *q, struct answer *a,
+                          struct fault *fault);
+
 /* queries_feed.c */
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);
 

@@ -84,6 +84,8 @@ struct reconcile_request {
 
     struct writer *w; /* an open map, which receives the members of the result */
     FILE *csv;        /* if set, receives all differences, and `w` receives nothing */
+    struct bytes
+        *kept; /* if set, receives the listed differences in place of `w`: see blob_append */
     struct problem *problem;
 };
 

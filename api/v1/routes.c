@@ -2,6 +2,7 @@
 
 #include "api/v1/handlers.h"
 #include "api/v1/reconcile/reconcile.h"
+#include "api/v1/reconcile/saved.h"
 #include "api/v1/office/office.h"
 #include "api/v1/dialects/handlers.h"
 #include "api/v1/reopening/handlers.h"
@@ -137,6 +138,12 @@ static const struct route routes[] = {
     {"POST", "/v1/reconciliations/preview", READERS, BODY_STREAM, ON_THIS_NODE,
      .handle = handle_reconcile_preview, .reads_query = true, .stream_max = STATEMENT_BYTES_MAX,
      .needs = SCOPE_READ},
+    {"GET", "/v1/reconciliations", READERS, BODY_NONE, ON_HOME,
+     .handle = handle_reconciliation_list},
+    {"GET", "/v1/reconciliations/{id}", READERS, BODY_NONE, ON_HOME,
+     .handle = handle_reconciliation},
+    {"POST", "/v1/reconciliations/{id}/resolve", PLATFORM, BODY_REQUIRED, ON_HOME,
+     .handle = handle_reconciliation_resolve, .needs = SCOPES_RECONCILE},
     {"POST", "/v1/imports/players", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_import_players, .needs = SCOPE_IMPORTS},
     {"GET", "/v1/reports/activity", OPERATOR | AUDITOR, BODY_NONE, ON_ALL,

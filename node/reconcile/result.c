@@ -3,6 +3,7 @@
 
 #include "api/codec/time.h"
 #include "statemachine/files/scratch.h"
+#include "statemachine/types/staff/reconciliation.h"
 
 /* Valid until the next call. NULL with the problem set. */
 static struct currency_total *total_of(struct run *run, const char *code)
@@ -137,14 +138,28 @@ static bool covers_another_period(const struct run *run)
            (run->statement.last_ms < run->from_ms || run->statement.first_ms >= run->to_ms);
 }
 
+static int list_differences(struct run *run, uint64_t limit)
+{
+    struct slice rendered;
+    int rc = 0;
+
+    for (uint64_t i = 0; i < limit && (rc = next_difference(run, &rendered)) == 1; i++) {
+        if (run->request->kept != NULL) {
+            blob_append(run->request->kept, rendered);
+        } else {
+            writer_written(run->request->w, rendered);
+        }
+    }
+    return rc < 0 ? run_storage_failed(run) : 0;
+}
+
 int result_write(struct run *run)
 {
     static const char note[] = "The statement covers another period; check from, to and tz.";
     bool wrong_period = covers_another_period(run);
     struct writer *w = run->request->w;
-    uint64_t n_differences = 0, limit = run->statement.settings.limit;
-    struct slice rendered;
-    int rc = 0;
+    uint64_t n_differences = 0, limit = run->request->kept != NULL ? SAVED_DIFFERENCES_MAX
+                                                                   : run->statement.settings.limit;
 
     if (run->request->csv != NULL) {
         return wrong_period ? problem_set(run->request->problem, PROBLEM_MALFORMED, "%s", note)
@@ -179,11 +194,13 @@ int result_write(struct run *run)
         return -1;
     }
     writer_put_bool(w, "truncated", n_differences > limit);
+    if (run->request->kept != NULL) {
+        return list_differences(run, limit);
+    }
     writer_key(w, "differences");
     writer_open_list(w);
-    for (uint64_t i = 0; i < limit && (rc = next_difference(run, &rendered)) == 1; i++) {
-        writer_written(w, rendered);
-    }
+    int rc = list_differences(run, limit);
+
     writer_close_list(w);
-    return rc < 0 ? run_storage_failed(run) : 0;
+    return rc;
 }

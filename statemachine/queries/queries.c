@@ -268,6 +268,16 @@ static int actions(struct machine *m, const struct query *q, struct answer *a, s
     return 0;
 }
 
+static int head(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+{
+    a->seq = m->state.seq;
+    if (q->seq != 0) {
+        return state_seq_at(&m->state, q->seq - 1, &a->seq, fault);
+    }
+    memcpy(a->hash, m->state.hash, HASH_BYTES);
+    return 0;
+}
+
 static int ask(struct machine *m, const struct query *q, struct answer *a, struct record *r,
                struct fault *fault)
 {
@@ -292,12 +302,7 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
     case QUERY_KEY:
         return query_key(m, q, a, fault);
     case QUERY_HEAD:
-        a->seq = m->state.seq;
-        if (q->seq != 0) {
-            return state_seq_at(&m->state, q->seq - 1, &a->seq, fault);
-        }
-        memcpy(a->hash, m->state.hash, HASH_BYTES);
-        return 0;
+        return head(m, q, a, fault);
     case QUERY_ROUNDS:
         return query_rounds(m, q, a, fault);
     case QUERY_SESSION:
@@ -330,6 +335,8 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
         return query_reopening(m, q, a, fault);
     case QUERY_APPROVALS:
         return query_approvals(m, q, a, fault);
+    case QUERY_RECONCILIATIONS:
+        return query_reconciliations(m, q, a, fault);
     case QUERY_SECRETS:
         return query_secrets(m, q, a, fault);
     case QUERY_LIST:

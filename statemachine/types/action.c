@@ -240,6 +240,16 @@ static void describe_restore(const struct command *c, struct bytes *out)
     put_word(out, "drill", r.drill ? "true" : "false");
 }
 
+static void describe_resolution(const struct command *c, struct bytes *out)
+{
+    put_word(out, "differences", "");
+    for (struct cursor in = cursor_of(c->payload.base, c->payload.len); in.left > 0;) {
+        bytes_append_decimal(out, cursor_u16(&in));
+        bytes_append(out, ",", in.left > 0);
+    }
+    put(out, "note", c->reason);
+}
+
 void action_describe(const struct command *c, struct bytes *out)
 {
     assert(out->len == 0);
@@ -285,6 +295,9 @@ void action_describe(const struct command *c, struct bytes *out)
         break;
     case COMMAND_RESTORE:
         describe_restore(c, out);
+        break;
+    case COMMAND_RECONCILIATION_RESOLVE:
+        describe_resolution(c, out);
         break;
     case COMMAND_OPEN:
         put_word(out, "phase", cluster_phase_name(phase_after((uint8_t)c->payload.base[0])));

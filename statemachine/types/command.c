@@ -10,6 +10,7 @@
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/dialect/settings.h"
+#include "statemachine/types/staff/reconciliation.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/shard/shard.h"
 #include "statemachine/types/staff/rights.h"
@@ -268,6 +269,40 @@ static int check_principal(const struct command *c, field_set keys, struct fault
     return check_sets(c, keys, policy, fault);
 }
 
+static int check_payload(const struct command *c, struct fault *fault)
+{
+    switch (c->type) {
+    case COMMAND_SHARD_UPDATE:
+    case COMMAND_SHARD_JOIN:
+    case COMMAND_CATALOGUE:
+    case COMMAND_PLACE:
+    case COMMAND_CLAIM:
+    case COMMAND_HANDOVER:
+    case COMMAND_MERGE:
+    case COMMAND_ROSTER:
+        return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
+    case COMMAND_RESTORE:
+    case COMMAND_OPEN:
+        return phase_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
+    case COMMAND_RECONCILIATION_PART:
+    case COMMAND_RECONCILIATION_SAVE:
+    case COMMAND_RECONCILIATION_RESOLVE:
+        return reconciliation_command_valid(c)
+                   ? 0
+                   : fault_set(fault, "command: the payload is malformed");
+    case COMMAND_REENCRYPT:
+        return reencryption_decode(c->payload, &(struct reencryption){0}) == 0
+                   ? 0
+                   : fault_set(fault, "command: the re-encryption is malformed");
+    case COMMAND_PLAY:
+        return play_command_valid(c) ? 0 : fault_set(fault, "command: the play is malformed");
+    case COMMAND_PAYMENT:
+        return payment_command_valid(c) ? 0 : fault_set(fault, "command: the payment is malformed");
+    default:
+        return 0;
+    }
+}
+
 static int check_type(const struct command *c, field_set keys, struct fault *fault)
 {
     if (c->type == COMMAND_CURRENCY_CREATE && c->name.len > CURRENCY_CODE_MAX) {
@@ -297,26 +332,6 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
             return fault_set(fault, "command: the dialect settings are malformed");
         }
         return check_principal(c, keys, fault);
-    case COMMAND_SHARD_UPDATE:
-    case COMMAND_SHARD_JOIN:
-    case COMMAND_CATALOGUE:
-    case COMMAND_PLACE:
-    case COMMAND_CLAIM:
-    case COMMAND_HANDOVER:
-    case COMMAND_MERGE:
-    case COMMAND_ROSTER:
-        return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
-    case COMMAND_RESTORE:
-    case COMMAND_OPEN:
-        return phase_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
-    case COMMAND_REENCRYPT:
-        return reencryption_decode(c->payload, &(struct reencryption){0}) == 0
-                   ? 0
-                   : fault_set(fault, "command: the re-encryption is malformed");
-    case COMMAND_PLAY:
-        return play_command_valid(c) ? 0 : fault_set(fault, "command: the play is malformed");
-    case COMMAND_PAYMENT:
-        return payment_command_valid(c) ? 0 : fault_set(fault, "command: the payment is malformed");
     case COMMAND_GRANT:
         return c->disabled || (c->player.len > 0 && c->currency.len > 0)
                    ? 0
@@ -338,7 +353,7 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
                    ? 0
                    : fault_set(fault, "command: a note holds more than printable ASCII");
     default:
-        return 0;
+        return check_payload(c, fault);
     }
 }
 

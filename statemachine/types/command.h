@@ -104,6 +104,9 @@ enum command_type {
     COMMAND_SSO_LINK = 70,  /* level 3, these three: see rules/staff/rules_sign_on.h */
     COMMAND_SIGN_ON = 71,
     COMMAND_SIGN_OUT = 72,
+    COMMAND_RECONCILIATION_PART = 74, /* level 3, these three: see staff/reconciliation.h */
+    COMMAND_RECONCILIATION_SAVE = 75,
+    COMMAND_RECONCILIATION_RESOLVE = 76,
 };
 
 /* A bet is WIN_PLAIN or WIN_FREESPIN. */

@@ -335,6 +335,17 @@ static const struct command_spec specs[] = {
     [COMMAND_REJECT] = {.name = "approval_reject",
                         .level = 3,
                         .needs = NAMED | BIT(KEY_REASON) | BIT(KEY_BY)},
+    [COMMAND_RECONCILIATION_PART] = {.name = "reconciliation_part",
+                                     .level = 3,
+                                     .needs = NAMED | BIT(KEY_PAYLOAD)},
+    [COMMAND_RECONCILIATION_SAVE] = {.name = "reconciliation_save",
+                                     .level = 3,
+                                     .needs =
+                                         NAMED | BIT(KEY_PAYLOAD) | BIT(KEY_NOTE) | BIT(KEY_BY)},
+    [COMMAND_RECONCILIATION_RESOLVE] = {.name = "reconciliation_resolve",
+                                        .level = 3,
+                                        .needs = NAMED | BIT(KEY_PAYLOAD) | BIT(KEY_REASON) |
+                                                 BIT(KEY_BY)},
     [COMMAND_SHARD_UPDATE] = {.name = "shard_update",
                               .level = 2,
                               .needs = NAMED | BIT(KEY_PAYLOAD) | BIT(KEY_BY),

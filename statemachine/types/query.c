@@ -61,6 +61,7 @@ static const struct query_spec specs[] = {
     [QUERY_HOLDINGS] = {.level = 2, .tail = TAIL_PAYLOAD},
     [QUERY_ROSTER] = {.level = 3},
     [QUERY_APPROVALS] = {.level = 3, .paging = PAGED_OR_ZERO},
+    [QUERY_RECONCILIATIONS] = {.level = 3, .paging = PAGED_OR_ZERO},
     [QUERY_SECRETS] = {.level = 3, .local = true},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},
 };

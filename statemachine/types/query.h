@@ -61,7 +61,8 @@ enum query_type {
 
     QUERY_FEED = 40, /* seq (from), limit: see feed.h; never sent to another node */
 
-    QUERY_APPROVALS = 46, /* level 3: see types/staff/approval.h */
+    QUERY_APPROVALS = 46,       /* level 3: see types/staff/approval.h */
+    QUERY_RECONCILIATIONS = 47, /* level 3: see types/staff/reconciliation.h */
 };
 
 /* Asks for the status beneath a closed account. Release 0.2.0 ignores it. */

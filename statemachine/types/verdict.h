@@ -111,6 +111,14 @@ enum verdict {
 
     VERDICT_STALE = 150,
     VERDICT_SETTLE_STANDS = 151,
+
+    /* See staff/reconciliation.h. */
+    VERDICT_UNKNOWN_RECONCILIATION = 200,
+    VERDICT_OTHER_STATEMENT = 201,
+    VERDICT_SAVE_INTERRUPTED = 202,
+    VERDICT_SAVE_QUOTA = 203,
+    VERDICT_UNKNOWN_DIFFERENCE = 204,
+    VERDICT_DIFFERENCE_RESOLVED = 205,
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

@@ -118,6 +118,9 @@ int machine_audit_report(struct machine *m, struct audit_report *report, struct 
         rc = audit_tables(&a, fault);
     }
     if (rc == 0) {
+        rc = audit_reconciliations(&a, fault);
+    }
+    if (rc == 0) {
         rc = audit_sums(&a, fault);
     }
     if (rc == 0) {

@@ -77,6 +77,8 @@ int audit_ledger(struct audit *a, struct fault *fault);
 /* The actions; `woven` of the ledger's records hold one. */
 int audit_actions(struct audit *a, struct fault *fault);
 
+int audit_reconciliations(struct audit *a, struct fault *fault);
+
 /* The tables, held against the books and the ledger; sums up the balances. */
 int audit_tables(struct audit *a, struct fault *fault);
 

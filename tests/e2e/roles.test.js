@@ -46,6 +46,7 @@ const ACCESS = {
   platform: `
     POST /v1/approvals/{approval}/approve
     POST /v1/approvals/{approval}/reject
+    POST /v1/reconciliations/{id}/resolve
     POST /v1/grants
     DELETE /v1/grants/{id}
     POST /v1/unallocated/{id}/assign
@@ -66,6 +67,8 @@ const ACCESS = {
   'platform operator auditor': `
     GET /v1/approvals
     GET /v1/approvals/{approval}
+    GET /v1/reconciliations
+    GET /v1/reconciliations/{id}
     GET /v1/grants/{id}
     GET /v1/unallocated
     GET /v1/unallocated/{id}

@@ -158,6 +158,9 @@ bool run_command_of(struct run *r, struct words *w, struct command *c, bool *kno
         {"approve", 0, run_decide_approval},
         {"reject", 0, run_decide_approval},
         {"rewind", 0, run_rewind},
+        {"stage", 0, run_save_step},
+        {"save", 0, run_save_step},
+        {"resolve", 0, run_resolve},
     };
     struct actor by;
     size_t i;

@@ -174,7 +174,7 @@ bool run_question(struct run *r, struct fixture *f, struct words *w)
         {"action", 2, run_ask_action},         {"unallocated", 3, run_ask_unallocated},
         {"grant-of", 3, run_ask_grant},        {"record", 3, check_record},
         {"rejected", 1, run_ask_rejected},     {"waived", 1, run_ask_rejected},
-        {"approval", 2, run_ask_approval},
+        {"approval", 2, run_ask_approval},     {"reconciliation", 2, run_ask_reconciliation},
     };
     size_t i;
 

@@ -66,6 +66,11 @@ bool run_ask_grant(struct run *r, struct fixture *f, struct words *w);
 bool run_phase(struct run *r, struct words *w, struct command *c);
 bool run_ask_rejected(struct run *r, struct fixture *f, struct words *w);
 
+/* reconciliations.c */
+bool run_save_step(struct run *r, struct words *w, struct command *c);
+bool run_resolve(struct run *r, struct words *w, struct command *c);
+bool run_ask_reconciliation(struct run *r, struct fixture *f, struct words *w);
+
 /* approvals.c */
 bool run_allow(struct run *r, struct words *w, struct command *c);
 bool run_decide_approval(struct run *r, struct words *w, struct command *c);

@@ -8,13 +8,17 @@
 #include "api/request/parameters.h"
 #include "api/request/route.h"
 #include "api/request/submit.h"
+#include "api/v1/reconcile/saved.h"
+#include "api/v1/render.h"
 #include "statemachine/files/scratch.h"
 #include "statemachine/types/dialect/settings.h"
 
-enum { RUNNING_MAX = 2, BLOCK_BYTES = 16 << 10, RESULT_ID_BYTES = 16 };
+enum { RUNNING_MAX = 2, BLOCK_BYTES = 16 << 10, RESULT_ID_BYTES = 16, SAVED_PAGE = 100 };
 
 struct job {
     crypto_generichash_state digest; /* of the statement */
+    crypto_hash_sha256_state sha256; /* likewise, if it is to be saved */
+    char save[ID_MAX + 1];
     struct reconcile_request request;
     char provider[ID_MAX + 1], gateway[ID_MAX + 1], format[PARAMETER_TEXT_MAX + 1];
 #define X(name) char name[PARAMETER_TEXT_MAX + 1];
@@ -28,6 +32,7 @@ static int read_parameters(struct exchange *x, struct job *job)
     const struct parameter parameters[] = {{"provider", PARAMETER_ID, job->provider},
                                            {"gateway", PARAMETER_ID, job->gateway},
                                            {"format", PARAMETER_TEXT, job->format},
+                                           {"save", PARAMETER_ID, job->save},
                                            RECONCILE_OPTIONS(X)};
 #undef X
     const char *type = exchange_header(x, "Content-Type");
@@ -117,8 +122,12 @@ static int receive(struct exchange *x, struct job *job)
         return storage_failed(x, fault.text);
     }
     crypto_generichash_init(&job->digest, NULL, 0, RESULT_ID_BYTES);
+    crypto_hash_sha256_init(&job->sha256);
     while ((n = exchange_read(x, block, sizeof block)) > 0) {
         crypto_generichash_update(&job->digest, (const uint8_t *)block, (unsigned)n);
+        if (job->save[0] != '\0') {
+            crypto_hash_sha256_update(&job->sha256, (const uint8_t *)block, (unsigned)n);
+        }
         if (scratch_write(job->request.statement, &size, (struct slice){block, (size_t)n},
                           &fault) != 0) {
             return storage_failed(x, fault.text);
@@ -163,31 +172,128 @@ static int respond_with_csv(struct exchange *x, struct job *job)
     return 0;
 }
 
+/* Completes the map that is open in the request's writer. */
+static int compare(struct exchange *x, struct job *job, const struct local_ledger *ledger,
+                   const char *id)
+{
+    struct writer *w = job->request.w;
+
+    writer_put_given(w, "provider", slice_of(job->provider));
+    writer_put_given(w, "gateway", slice_of(job->gateway));
+    writer_put_u64(w, "as_of_seq", ledger->head_seq);
+    routing_put_positions(x, w, ledger->heads);
+    if (x->api->reconciler->run(&job->request) != 0) {
+        return -1;
+    }
+    writer_close_map(w);
+    report(x->api->reporter, LEVEL_INFO, "api", "reconciled a statement",
+           "id=%s counterparty=%s%s key=%s seq=%" PRIu64, id, job->provider, job->gateway,
+           x->who.key, ledger->head_seq);
+    return 0;
+}
+
 /* The id is a digest of all that determines the result: statement, query and ledger position. */
 static int respond_with_summary(struct exchange *x, struct job *job,
                                 const struct local_ledger *ledger)
 {
-    uint64_t head_seq = ledger->head_seq;
     uint8_t seq[8], digest[RESULT_ID_BYTES];
     char id[2 * RESULT_ID_BYTES + 1];
 
-    store_le64(seq, head_seq);
+    store_le64(seq, ledger->head_seq);
     crypto_generichash_update(&job->digest, seq, sizeof seq);
     crypto_generichash_update(&job->digest, (const uint8_t *)x->query, strlen(x->query));
     crypto_generichash_final(&job->digest, digest, sizeof digest);
     writer_open_map(&x->w);
     writer_put_string(&x->w, "id", sodium_bin2hex(id, sizeof id, digest, sizeof digest));
-    writer_put_given(&x->w, "provider", slice_of(job->provider));
-    writer_put_given(&x->w, "gateway", slice_of(job->gateway));
-    writer_put_u64(&x->w, "as_of_seq", head_seq);
-    routing_put_positions(x, &x->w, ledger->heads);
-    if (x->api->reconciler->run(&job->request) != 0) {
+    return compare(x, job, ledger, id);
+}
+
+/* Writes the file's hash and the options, which with the counterparty identify the request. */
+static void identify(struct job *job, struct saving *saving, char sha256[static HEX_MAX])
+{
+    struct writer *w = job->request.w;
+    uint8_t hash[crypto_hash_sha256_BYTES];
+    crypto_generichash_state request;
+
+    crypto_hash_sha256_final(&job->sha256, hash);
+    render_hex(hash, sizeof hash, sha256);
+    writer_open_map(w);
+    writer_put_string(w, "file_sha256", sha256);
+    writer_key(w, "options");
+    writer_open_map(w);
+#define X(name) writer_put_given(w, #name, slice_of(job->name));
+    RECONCILE_OPTIONS(X)
+#undef X
+    writer_close_map(w);
+    crypto_generichash_init(&request, NULL, 0, HASH_BYTES);
+    crypto_generichash_update(&request, w->out->base, w->out->len);
+    crypto_generichash_update(&request, (const uint8_t *)job->provider, strlen(job->provider) + 1);
+    crypto_generichash_update(&request, (const uint8_t *)job->gateway, strlen(job->gateway));
+    crypto_generichash_final(&request, saving->request, HASH_BYTES);
+}
+
+/* 1 if it had been saved before, 0, or -1. */
+static int save_once(struct exchange *x, struct job *job)
+{
+    char sha256[HEX_MAX], note[NOTE_MAX + 1];
+    struct saving saving = {.id = slice_of(job->save)};
+    unsigned timeout_ms = x->timeout_ms;
+    struct local_ledger ledger;
+
+    identify(job, &saving, sha256);
+    int rc = save_check(x, &saving);
+
+    x->shard = SHARD_LOCAL;
+    if (rc != 0 || (rc = local_ledger_open(&ledger, x)) != 0) {
+        return rc;
+    }
+    job->request.ledger = &ledger.source;
+    rc = compare(x, job, &ledger, job->save);
+    job->request.ledger = NULL;
+    local_ledger_close(&ledger);
+    if (rc != 0) {
+        return -1;
+    }
+    snprintf(note, sizeof note, "file_sha256=%s as_of_seq=%" PRIu64, sha256, ledger.head_seq);
+    saving.audit_note = slice_of(note);
+    saving.summary = slice_of_bytes(job->request.w->out);
+    saving.differences = slice_of_bytes(job->request.kept);
+    x->timeout_ms = timeout_ms;
+    return save_run(x, &saving);
+}
+
+static int reconcile_and_save(struct exchange *x, struct job *job)
+{
+    struct bytes summary = {0}, differences = {0};
+    struct writer w;
+
+    if (job->limit[0] != '\0' || strcmp(job->format, "csv") == 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "save takes neither limit nor format=csv. Read the saved differences "
+                           "from /v1/reconciliations/{id} (florinctl reconciliation show).");
+    }
+    if (save_authorize(x) != 0 || read_counterparty(x, job) != 0 || receive(x, job) != 0) {
+        return -1;
+    }
+    writer_init(&w, &summary, FORM_MSGPACK);
+    job->request.w = &w;
+    job->request.kept = &differences;
+    int rc = save_once(x, job);
+
+    job->request.w = NULL;
+    job->request.kept = NULL;
+    bytes_release(&summary);
+    bytes_release(&differences);
+    if (rc < 0) {
+        return -1;
+    }
+    x->status = rc == 1 ? 200 : 201;
+    writer_open_map(&x->w);
+    writer_put_bool(&x->w, "replayed", rc == 1);
+    if (saved_write(x, slice_of(job->save), SAVED_PAGE) != 0) {
         return -1;
     }
     writer_close_map(&x->w);
-    report(x->api->reporter, LEVEL_INFO, "api", "reconciled a statement",
-           "id=%s counterparty=%s%s key=%s seq=%" PRIu64, id, job->provider, job->gateway,
-           x->who.key, head_seq);
     return 0;
 }
 
@@ -195,6 +301,9 @@ static int reconcile(struct exchange *x, struct job *job)
 {
     struct local_ledger ledger;
 
+    if (job->save[0] != '\0') {
+        return reconcile_and_save(x, job);
+    }
     if (read_counterparty(x, job) != 0 || receive(x, job) != 0 ||
         local_ledger_open(&ledger, x) != 0) {
         return -1;

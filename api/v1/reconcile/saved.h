@@ -1,0 +1,34 @@
+/* Saved reconciliations (statemachine/types/staff/reconciliation.h), which the home shard keeps.
+ * Worker threads. Functions that return int return 0, or -1 with the problem set. */
+#ifndef FLORIN_API_SAVED_RECONCILIATIONS_H
+#define FLORIN_API_SAVED_RECONCILIATIONS_H
+
+#include "api/request/exchange.h"
+#include "statemachine/types/staff/reconciliation.h"
+
+/* A key with scopes needs one of these to save or resolve. */
+enum { SCOPES_RECONCILE = SCOPE_PAYMENTS | SCOPE_CORRECTIONS };
+
+/* A result to be saved. All slices are borrowed. */
+struct saving {
+    struct slice id;
+    uint8_t request[HASH_BYTES];
+    struct slice summary;     /* a MessagePack map */
+    struct slice differences; /* MessagePack maps, each by blob_append */
+    struct slice audit_note;
+};
+
+/* save.c */
+int save_authorize(struct exchange *x);
+/* Needs only the id and the request. 1 if it is saved already, 0 if the id is free, or -1. */
+int save_check(struct exchange *x, const struct saving *saving);
+/* Each step may take x->timeout_ms. 1 if another request was faster, 0, or -1. */
+int save_run(struct exchange *x, const struct saving *saving);
+int handle_reconciliation_resolve(struct exchange *x);
+
+/* saved.c. Writes the reconciliation with its first `limit` differences into an open map. */
+int saved_write(struct exchange *x, struct slice id, uint32_t limit);
+int handle_reconciliation(struct exchange *x);
+int handle_reconciliation_list(struct exchange *x);
+
+#endif
