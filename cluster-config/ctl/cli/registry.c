@@ -24,6 +24,7 @@
     X(ctl_audit_commands)                                                                          \
     X(ctl_report_commands)                                                                         \
     X(ctl_reconcile_commands)                                                                      \
+    X(ctl_reconciliation_commands)                                                                 \
     X(ctl_export_commands)                                                                         \
     X(ctl_import_commands)                                                                         \
     X(ctl_backup_commands)                                                                         \

@@ -8,7 +8,7 @@
 /* How far a long piece of work is; `all` is 0 if that is unknown. */
 typedef void ctl_progress_fn(void *context, uint64_t done, uint64_t all);
 
-/* A regular file that receives the body of a 200 response. Each attempt empties it first and
+/* A regular file that receives the body of a 2xx response. Each attempt empties it first and
  * rewinds it afterwards. */
 struct ctl_sink {
     int fd;

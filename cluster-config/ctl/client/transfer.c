@@ -113,7 +113,7 @@ static size_t take(char *data, size_t size, size_t n, void *context)
 {
     struct transfer *t = context;
 
-    if (t->request->sink != NULL && status_of(t) == 200) {
+    if (t->request->sink != NULL && status_of(t) / 100 == 2) {
         return save(t, data, size * n);
     }
     if (size * n > ANSWER_BYTES_MAX - t->http->answer.len) {

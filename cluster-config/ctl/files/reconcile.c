@@ -4,6 +4,7 @@
 
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/files/input.h"
+#include "cluster-config/ctl/files/result.h"
 #include "statemachine/files/csv/table.h"
 #include "statemachine/files/scratch.h"
 
@@ -78,9 +79,9 @@ static int add_profile(const char *profile, json_t *parameters)
 static int collect_parameters(const struct ctl *ctl, json_t *parameters)
 {
     static const char *const forwarded[] = {
-        "provider",   "gateway",      "tz",           "file-tz",     "by",       "types",
-        "currency",   "amount-scale", "reversal-ids", "cutoff-s",    "margin-h", "decimal",
-        "date-order", "encoding",     "separator",    "header-line", "limit",    "format"};
+        "provider",     "gateway",      "tz",       "file-tz",  "by",      "types",      "currency",
+        "amount-scale", "reversal-ids", "cutoff-s", "margin-h", "decimal", "date-order", "encoding",
+        "separator",    "header-line",  "limit",    "format",   "save"};
     static const char *const flags[] = {"literal-ids", "signed-amounts"};
     const char *value = ctl_option(ctl, "profile");
     struct ctl_period period;
@@ -111,55 +112,6 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
     return CTL_OK;
 }
 
-static long long count(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
-static int show_tables(const struct ctl *ctl, const json_t *result)
-{
-    static const char *const of_transactions[] = {
-        "kind",     "line",        "seq",           "id",     "type", "player",
-        "currency", "file_amount", "ledger_amount", "detail", NULL};
-    static const char *const of_rounds[] = {"kind",     "line",       "seq",      "round",
-                                            "player",   "currency",   "file_bet", "ledger_bet",
-                                            "file_win", "ledger_win", "detail",   NULL};
-    static const char *const totals[] = {"currency",   "file",    "ledger",
-                                         "net_effect", "cut_off", NULL};
-    static const char *const skipped[] = {"category", "rows", "currency", "amount", NULL};
-    const json_t *differences = json_object_get(result, "differences");
-    bool by_round = strcmp(ctl_text_or(result, "by", ""), "round") == 0;
-
-    if (json_array_size(differences) > 0) {
-        ctl_show_rows(differences, by_round ? of_rounds : of_transactions);
-        if (json_is_true(json_object_get(result, "truncated"))) {
-            puts("There are more differences; --format csv lists them all.");
-        }
-        putchar('\n');
-    }
-    ctl_say(ctl, "Period: from %s until %s", ctl_text_or(result, "period_start", "the first entry"),
-            ctl_text_or(result, "period_end", "now"));
-    printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
-           count(result, "rows"), count(result, "outside_period"), count(result, "skipped"));
-    if (json_array_size(json_object_get(result, "skipped_categories")) > 0) {
-        ctl_show_rows(json_object_get(result, "skipped_categories"), skipped);
-        putchar('\n');
-    }
-    ctl_show_fields(json_object_get(result, "summary"));
-    puts("\nNet movement to players:");
-    int rc = ctl_show_rows(json_object_get(result, "currencies"), totals);
-    if (json_object_get(result, "warning") != NULL) {
-        ctl_fail(CTL_OK, "warning: %s", ctl_text(result, "warning"));
-    }
-    if (json_object_get(result, "note") != NULL) {
-        putchar('\n');
-        ctl_say(ctl, "%s", ctl_text_or(result, "note", ""));
-    }
-    printf("\nThe statement and the ledger %s.\n",
-           json_is_true(json_object_get(result, "agrees")) ? "agree" : "differ");
-    return rc;
-}
-
 /* Any line after the header is a difference. */
 static int show_csv(FILE *response)
 {
@@ -188,7 +140,7 @@ static int show(const struct ctl *ctl, const char *format, FILE *response)
         return ctl_fail(CTL_UNAVAILABLE, "the response is not JSON");
     }
     int rc = preview || ctl->options.json || strcmp(format, "json") == 0 ? ctl_show_json(result)
-                                                                         : show_tables(ctl, result);
+                                                                         : result_show(ctl, result);
     if (rc == CTL_OK && !preview && !json_is_true(json_object_get(result, "agrees"))) {
         rc = CTL_REFUSED;
     }
@@ -232,7 +184,7 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
         return ctl_fail(CTL_USAGE, "the options exceed %d bytes when URL-encoded", PATH_BYTES);
     }
     if (ctl_retry(ctl, &request, &r, &reply)) {
-        rc = reply.status == 200 ? CTL_OK : ctl_exit_of_status(EXITS_FILE, reply.status);
+        rc = reply.status / 100 == 2 ? CTL_OK : ctl_exit_of_status(EXITS_FILE, reply.status);
     }
     ctl_reply_release(&reply);
     return rc == CTL_OK ? rc : ctl_fail(rc, "%s", r.fault.text);
@@ -280,6 +232,7 @@ const struct ctl_command ctl_reconcile_commands[] = {
     {"reconcile",
      "FILE --provider ID | --gateway ID [--month YYYY-MM] [--from DATE] [--to DATE] [--tz ZONE] "
      "[--profile NAME|FILE] [--by transaction|round] [--format json|csv] [--limit N] [--preview] "
+     "[--save ID] "
      "[--types VALUE:TYPE,...] [--amount-scale N] [--signed-amounts] [--file-tz ZONE] "
      "[--reversal-ids own|original] [--cutoff-s SECONDS] [--margin-h HOURS] " INPUT_USAGE,
      1, 1, CTL_PLATFORM, reconcile,
@@ -289,6 +242,7 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "columns with these "
      "names need no --map. The built-in profiles are stripe, adyen and pragmatic. --preview shows "
      "how the "
-     "file is read. See docs/integrating/reconciliation.md."},
+     "file is read. --save keeps the result in the cluster. See "
+     "docs/integrating/reconciliation.md."},
     {0},
 };

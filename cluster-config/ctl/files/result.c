@@ -1,0 +1,84 @@
+#include "cluster-config/ctl/files/result.h"
+
+static long long count(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+static bool is_saved(const json_t *result)
+{
+    return json_object_get(result, "saved_at") != NULL;
+}
+
+static void show_differences(const json_t *result)
+{
+    static const char *const of_transactions[] = {
+        "number",   "kind",        "line",          "seq",    "id",          "type", "player",
+        "currency", "file_amount", "ledger_amount", "detail", "resolved_by", "note", NULL};
+    static const char *const of_rounds[] = {"number",      "kind",     "line",       "seq",
+                                            "round",       "player",   "currency",   "file_bet",
+                                            "ledger_bet",  "file_win", "ledger_win", "detail",
+                                            "resolved_by", "note",     NULL};
+    const json_t *differences = json_object_get(result, "differences");
+    const char *const *all =
+        strcmp(ctl_text(result, "by"), "round") == 0 ? of_rounds : of_transactions;
+    const char *columns[sizeof of_rounds / sizeof *of_rounds] = {NULL};
+
+    if (json_array_size(differences) == 0) {
+        return;
+    }
+    /* The first column and the last two are those of a saved result. */
+    for (size_t i = !is_saved(result), n = 0; all[i + (is_saved(result) ? 0 : 2)] != NULL; i++) {
+        columns[n++] = all[i];
+    }
+    ctl_show_rows(differences, columns);
+    if (count(result, "next") != 0) {
+        puts("`florinctl reconciliation show` lists the other saved differences.");
+    }
+    if (json_is_true(json_object_get(result, "truncated"))) {
+        puts(is_saved(result)
+                 ? "There are more differences than were saved. Reconcile shorter periods."
+                 : "There are more differences; --format csv lists them all.");
+    }
+    putchar('\n');
+}
+
+void result_show_progress(const struct ctl *ctl, const json_t *result)
+{
+    ctl_say(ctl, "Reconciliation %s, saved by %s at %s: %lld open, %lld resolved (status: %s).",
+            ctl_text(result, "id"), ctl_text(result, "saved_by"), ctl_text(result, "saved_at"),
+            count(result, "open"), count(result, "resolved"), ctl_text(result, "status"));
+}
+
+int result_show(const struct ctl *ctl, const json_t *result)
+{
+    static const char *const totals[] = {"currency",   "file",    "ledger",
+                                         "net_effect", "cut_off", NULL};
+    static const char *const skipped[] = {"category", "rows", "currency", "amount", NULL};
+
+    show_differences(result);
+    ctl_say(ctl, "Period: from %s until %s", ctl_text_or(result, "period_start", "the first entry"),
+            ctl_text_or(result, "period_end", "now"));
+    printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
+           count(result, "rows"), count(result, "outside_period"), count(result, "skipped"));
+    if (json_array_size(json_object_get(result, "skipped_categories")) > 0) {
+        ctl_show_rows(json_object_get(result, "skipped_categories"), skipped);
+        putchar('\n');
+    }
+    ctl_show_fields(json_object_get(result, "summary"));
+    puts("\nNet movement to players:");
+    int rc = ctl_show_rows(json_object_get(result, "currencies"), totals);
+    if (json_object_get(result, "warning") != NULL) {
+        ctl_fail(CTL_OK, "warning: %s", ctl_text(result, "warning"));
+    }
+    if (json_object_get(result, "note") != NULL) {
+        putchar('\n');
+        ctl_say(ctl, "%s", ctl_text_or(result, "note", ""));
+    }
+    printf("\nThe statement and the ledger %s.\n",
+           json_is_true(json_object_get(result, "agrees")) ? "agree" : "differ");
+    if (is_saved(result)) {
+        result_show_progress(ctl, result);
+    }
+    return rc;
+}
