@@ -8,7 +8,9 @@ import { div } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { label } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
-import { amountField, currencyField, field, reasonField, select } from '../ui/form.js';
+import {
+  NAME_PATTERN, amountField, currencyField, field, input, reasonField, select,
+} from '../ui/form.js';
 import { readRound, unlessChanged } from './round.js';
 
 /**
@@ -26,12 +28,15 @@ export const postCorrection = async (player, usedCurrencies) => perform({
       currencyField(await currencyCodes(), usedCurrencies),
       field('Direction',
         select('direction', [['credit', 'Credit player'], ['debit', 'Debit player']]))),
+    field('Category', input('category', { placeholder: 'None', pattern: NAME_PATTERN }),
+      'Optional, such as goodwill. Each has its own account in the journal.'),
     reasonField(),
   ],
-  async prepare({ amount: typed, currency, direction, reason }) {
+  async prepare({ amount: typed, currency, direction, category, reason }) {
     const unsigned = parseAmount(typed);
     const amount = direction === 'debit' ? negate(unsigned) : unsigned;
-    const body = { id: newId('correction'), player, currency, amount, reason };
+    const body = { id: newId('correction'), player, currency, amount, reason,
+      ...(category && { category }) };
     const call = { method: 'POST', path: '/corrections', body };
     /** @type {Entry} */
     const after = await request({ ...call, body: { ...body, dry_run: true } });
@@ -42,6 +47,7 @@ export const postCorrection = async (player, usedCurrencies) => perform({
         [label(direction), formatMoney(after.requested ?? after.amount, currency)],
         ['Balance after', formatMoney(after.balance, currency)],
         ['Debt after', !isZero(after.debt) && formatMoney(after.debt ?? '', currency)],
+        ['Category', category],
         ['Reason', reason],
       ],
     };

@@ -5,11 +5,13 @@ import { formatMoney, parseAmount } from '../lib/amount.js';
 import { path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { go, href } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { endOfDay, formatTime, today } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
 import {
-  amountField, checkbox, currencyField, dateInput, field, labelled, reasonField, select,
+  NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
+  reasonField, select,
 } from '../ui/form.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
@@ -132,4 +134,20 @@ export const endSession = ({ id, provider, game }) => perform({
     call: { method: 'DELETE', path: path`/sessions/${id}` },
     facts: [['Session', id], ['Provider', provider], ['Game', game]],
   }),
+});
+
+export const createPlayer = () => perform({
+  title: 'Create player',
+  effect: 'Opens an empty account, such as a test player’s. Its segment can never change.',
+  success: 'Player created.',
+  fields: [
+    field('ID', input('id', { required: true })),
+    field('Segment', input('segment', { placeholder: 'None', pattern: NAME_PATTERN }),
+      'Optional: a licence, a brand, or test. Reports filter and group by it.'),
+  ],
+  prepare: ({ id, segment }) => ({
+    call: { method: 'POST', path: '/players', body: { id, ...(segment && { segment }) } },
+    facts: [['Player', id], ['Segment', segment || 'None']],
+  }),
+  done: ({ id }) => go(href('player', { id })),
 });

@@ -119,7 +119,10 @@ export async function getSome(path, member, query, cursor = 'after') {
  * @param {string} filename
  */
 export async function download(call, filename) {
-  const url = URL.createObjectURL(await (await send(call)).blob().catch(noResponse));
+  const cut = () => {
+    throw new ApiError(0, { title: 'The download was interrupted, so no file was saved.' });
+  };
+  const url = URL.createObjectURL(await (await send(call)).blob().catch(cut));
   h('a', { href: url, download: filename }).click();
   setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }

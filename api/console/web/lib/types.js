@@ -19,7 +19,8 @@
  *   reversed_by?: string,
  *   settled_by?: string, actor?: string, key?: string, reason?: string, metadata?: Params,
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
- *   transactions?: Entry[], unallocated?: string, approver?: string, approval?: string,
+ *   transactions?: Entry[], category?: string, unallocated?: string,
+ *   approver?: string, approval?: string,
  *   replaces?: string, restores?: string}} Entry
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
@@ -35,7 +36,8 @@
  * @typedef {{kind: string, period: string, currency: string, amount: string, used: string,
  *   pending?: {amount: string | null, effective_at: string}}} Limit
  * @typedef {{id: string, status: string, until?: string, frozen?: boolean, created_at?: string,
- *   time_zone?: string, currencies?: string[], metadata?: Params, limits: Limit[],
+ *   segment?: string, time_zone?: string, currencies?: string[], metadata?: Params,
+ *   limits: Limit[],
  *   unlimited_currencies?: string[], shard?: string,
  *   restriction?: {status: string, until?: string}}} Player
  * @typedef {{at: string, type: string, principal: string, status?: string, until?: string,
@@ -60,7 +62,7 @@
  *   id?: string, currency?: string, amount?: string, detail?: string}} Activity
  * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
  *   game?: string, provider?: string, gateway?: string, debit?: string, credit?: string,
- *   reason?: string, metadata?: Params}} Operation
+ *   reason?: string, category?: string, metadata?: Params}} Operation
  * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
  *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,
  *   decided_by?: string, decided_at?: string, decision_reason?: string, code?: string,
@@ -97,12 +99,15 @@
  *   encoding: string, mapping: Params, error?: string}} Preview
  * @typedef {{kind: string, currency: string, line?: number, seq?: number, id?: string,
  *   round?: string, type?: string, player?: string, effect?: string, detail?: string,
- *   fields?: string[]} & {[K in `${'file' | 'ledger'}_${'amount' | 'bet' | 'win' | 'time'}`]?:
+ *   fields?: string[], number?: number, resolved_by?: string, resolved_at?: string,
+ *   note?: string} & {[K in `${'file' | 'ledger'}_${'amount' | 'bet' | 'win' | 'time'}`]?:
  *   string}} Difference
  * @typedef {{provider?: string, gateway?: string, by: string, rows: number, skipped: number,
  *   outside_period: number, period_start?: string, period_end?: string, agrees: boolean, note?: string,
  *   truncated: boolean, summary: Record<string, number>, currencies: Params[],
- *   differences: Difference[]}} Reconciliation
+ *   differences: Difference[], id: string, warning?: string, skipped_categories?: Row[],
+ *   status?: string, open?: number, resolved?: number, saved_by?: string, saved_at?: string,
+ *   options?: Params, next: number | null}} Reconciliation
  */
 
 export {};

@@ -91,6 +91,7 @@ function requestFacts(approval) {
   return facts([
     ['Player', playerLink(player)],
     ['Money moves', direction(approval)],
+    ['Category', approval.operation.category],
     ['Reason', reason && h('bdi', {}, reason)],
     ['Round', roundLink(round, { provider, player })],
     ['Game', game],

@@ -1,19 +1,21 @@
 // The result of a reconciliation.
 /** @import {Difference, Reconciliation} from '../lib/types.js' */
 /** @import {Dialog} from '../ui/dialog.js' */
+import { RECONCILE_SCOPES, resolveDifferences } from '../actions/reconciliation.js';
 import { div, h } from '../lib/dom.js';
 import { formatCount, label, plural } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
+import { staffButton } from '../ui/access.js';
 import { openDialog } from '../ui/dialog.js';
 import { labelled, switcher } from '../ui/form.js';
-import { playerLink, searchLink, transactionLink } from '../ui/links.js';
+import { personLink, playerLink, searchLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
   badge, button, card, clipped, facts, money, muted, notice, stats, time,
 } from '../ui/widgets.js';
 
-const PAGE_ROWS = 50;
+export const PAGE_ROWS = 50;
 
 /** @type {Record<string, string>} */
 const MEANINGS = {
@@ -76,7 +78,10 @@ function inspect(result, differences, index, dialog = openDialog('Difference')) 
       [line ? `File, line ${line}` : 'File', sideOf(difference, 'file')],
       ['Ledger', sideOf(difference, 'ledger')],
       ['Effect', effect && money(effect, currency)],
-      ['Note', detail],
+      ['Detail', detail],
+      ['Resolved by', personLink(difference.resolved_by)],
+      ['Resolved', time(difference.resolved_at)],
+      ['Note', difference.note],
     ]),
     h('footer', {}, muted(`${index + 1} of ${differences.length}`), steps,
       button('Close', dialog.close)));
@@ -85,15 +90,20 @@ function inspect(result, differences, index, dialog = openDialog('Difference')) 
 
 /**
  * @param {Reconciliation} result
- * @param {Difference[]} differences
+ * @param {Difference} difference
  */
-const differenceList = (result, differences) => paged((cursor = 0) => {
-  const end = Number(cursor) + PAGE_ROWS;
-  return {
-    rows: differences.slice(Number(cursor), end),
-    next: end < differences.length ? end : null,
-  };
-}, ({ rows }) => table(rows, [
+const resolution = ({ id }, difference) => difference.resolved_by
+  ? [clipped(difference.note), div('muted', clipped(difference.resolved_by))]
+  : staffButton(RECONCILE_SCOPES, 'Resolve', () => resolveDifferences(id, [difference]), 'small') ||
+    badge('open');
+
+/**
+ * @param {Reconciliation} result
+ * @param {Difference[]} rows
+ * @param {Difference[]} [differences] Those that the dialog steps through.
+ */
+export const differenceTable = (result, rows, differences = rows) => table(rows, [
+  'saved_at' in result && { title: 'No.', cell: (d) => d.number, class: 'num' },
   { title: 'Kind', cell: (d) => badge(d.kind) },
   { title: label(result.by), cell: (d) => subject(result, d) },
   { title: 'Player', cell: (d) => playerLink(d.player), class: 'wide' },
@@ -105,9 +115,38 @@ const differenceList = (result, differences) => paged((cursor = 0) => {
   result.by === 'round' && { title: 'File win', amount: (d) => d.file_win },
   result.by === 'round' && { title: 'Ledger win', amount: (d) => d.ledger_win },
   { title: 'Effect', amount: (d) => d.effect, currency: (d) => d.currency },
+  'saved_at' in result && { title: 'Resolution', cell: (d) => resolution(result, d) },
   { title: '', class: 'actions', cell: (d) =>
     button('Inspect', () => inspect(result, differences, differences.indexOf(d)), 'small') },
-]));
+], h('p', 'note', 'No difference matches.'));
+
+/**
+ * @param {Reconciliation} result
+ * @param {string | undefined} kind
+ */
+export function kindSwitcher({ summary }, kind) {
+  const kinds = Object.keys(MEANINGS).filter((name) => summary[name] > 0);
+  return switcher('kind', [['', 'All kinds'], ...labelled(kinds)], kind);
+}
+
+/**
+ * The differences of a result that is not saved.
+ * @param {Reconciliation} result
+ * @param {string | undefined} kind Lists only differences of this kind.
+ */
+export function unsavedDifferences(result, kind) {
+  const { differences, truncated } = result;
+  const listed = differences.filter((difference) => !kind || difference.kind === kind);
+  const read = (/** @type {string | number} */ cursor = 0) => {
+    const end = Number(cursor) + PAGE_ROWS;
+    return { rows: listed.slice(Number(cursor), end), next: end < listed.length ? end : null };
+  };
+  return differences.length > 0 && card('Differences', [
+    truncated && h('p', 'note',
+      `The first ${formatCount(differences.length)} are listed. The download has all.`),
+    paged(read, ({ rows }) => differenceTable(result, rows, listed)),
+  ], kindSwitcher(result, kind));
+}
 
 /**
  * @param {Reconciliation} result
@@ -124,24 +163,21 @@ function coverage(result, tz) {
 /**
  * @param {Reconciliation} result
  * @param {string} tz
- * @param {string | undefined} kind Lists only differences of this kind.
+ * @param {HTMLElement | false} differences
  */
-export function reconciliationResult(result, tz, kind) {
-  const { agrees, summary, differences, truncated } = result;
-  const kinds = [...new Set(differences.map((difference) => difference.kind))];
+export function reconciliationResult(result, tz, differences) {
+  const { agrees, summary, warning, skipped_categories: skipped = [] } = result;
   const issuer = result.provider ?? result.gateway;
   return [
-    notice(agrees ? 'good' : 'warn',
-      result.note ??
+    result.status === 'resolved'
+      ? notice('good', `Every difference from the statement of ${issuer} is resolved.`)
+      : notice(agrees ? 'good' : 'warn', result.note ??
         `The statement of ${issuer} ${agrees ? 'agrees with' : 'differs from'} the ledger.`),
+    warning && notice('warn', warning),
     div('card',
       stats(Object.entries(summary).map(([name, count]) => [label(name), formatCount(count)])),
       h('p', 'note', coverage(result, tz))),
-    differences.length > 0 && card('Differences', [
-      truncated && h('p', 'note',
-        `The first ${formatCount(differences.length)} are listed. The download has all.`),
-      differenceList(result, differences.filter((difference) => !kind || difference.kind === kind)),
-    ], switcher('kind', [['', 'All kinds'], ...labelled(kinds)], kind)),
+    differences,
     card('Net movement to players', table(result.currencies, [
       { title: 'Currency', cell: (row) => row.currency },
       { title: 'File', amount: (row) => row.file },
@@ -149,5 +185,10 @@ export function reconciliationResult(result, tz, kind) {
       { title: 'File less ledger', amount: (row) => row.net_effect },
       { title: 'Of which cut-off', amount: (row) => row.cut_off },
     ])),
+    skipped.length > 0 && card('Skipped rows', table(skipped, [
+      { title: 'Category', cell: (row) => clipped(row.category) },
+      { title: 'Rows', cell: (row) => formatCount(row.rows), class: 'num' },
+      { title: 'Sum in the file', amount: (row) => row.amount, currency: (row) => row.currency },
+    ]), muted('Not compared with the ledger')),
   ];
 }

@@ -142,7 +142,9 @@ export const playerPage = (params) =>
       pendingApprovals(player.id),
       div('columns',
         div('stack',
-          card('Balances', balanceTable(balances)),
+          card('Balances', balanceTable(balances),
+            h('a', { href: href('reports', { name: 'statement', player: player.id }) },
+              'Statement')),
           card('Limits', limitTable(player),
             staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),
         card('Details', [facts([
@@ -151,6 +153,7 @@ export const playerPage = (params) =>
           ['Created', time(player.created_at)],
           ['Currencies', player.currencies?.join(', ') || 'Any'],
           ['Time zone', zoneOf(player)],
+          ['Segment', player.segment],
           ['Shard', player.shard],
         ]), metadata(player.metadata)])),
       card('Status and limit changes', changeList(player)),

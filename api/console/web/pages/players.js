@@ -1,8 +1,9 @@
 // The list of players.
 /** @import {Params, Player} from '../lib/types.js' */
-import { STATUSES } from '../actions/player.js';
+import { STATUSES, createPlayer } from '../actions/player.js';
 import { get } from '../lib/api.js';
 import { div } from '../lib/dom.js';
+import { staffButton } from '../ui/access.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { playerLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
@@ -28,7 +29,7 @@ export const playerTable = (players) =>
 
 /** @param {Params} params */
 export const playersPage = ({ prefix, status }) => [
-  pageHeader('Players'),
+  pageHeader('Players', { actions: staffButton('players', 'Create player', createPlayer) }),
   div('card', filtered([
     field('ID starts with', input('prefix', { value: prefix })),
     field('Status', select('status', [['', 'Any'], ...labelled([...STATUSES, 'frozen'])], status)),

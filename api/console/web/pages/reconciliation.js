@@ -1,17 +1,20 @@
 // Takes a statement, maps its columns on a preview, and sends it for comparison with the ledger.
 /** @import {Params, Preview, Reconciliation} from '../lib/types.js' */
+import { RECONCILE_SCOPES, saveReconciliation } from '../actions/reconciliation.js';
 import { download, request } from '../lib/api.js';
 import { principalIds } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { go, href, pageSignal } from '../lib/router.js';
 import { formatBytes, label, messageOf } from '../lib/text.js';
 import { zone, zones } from '../lib/time.js';
+import { staffButton } from '../ui/access.js';
 import { dateInput, field, form, input, labelled, select, valuesOf } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { button, card, clipped, muted, notice, pageHeader } from '../ui/widgets.js';
-import { reconciliationResult } from './differences.js';
+import { reconciliationResult, unsavedDifferences } from './differences.js';
+import { backLink, savedList, savedPage } from './saved-reconciliations.js';
 
 const FILE_BYTES_MAX = 2 ** 30;
 const PREVIEW_BYTES = 2 ** 19;
@@ -19,8 +22,9 @@ const DIFFERENCES_MAX = 1000;
 
 /** @type {Record<string, string[]>} The fields of each kind of statement. */
 const FIELDS = {
-  transaction: ['id', 'type', 'player', 'currency', 'amount', 'time'],
-  round: ['round', 'player', 'currency', 'bet', 'win', 'type', 'amount', 'time'],
+  transaction: ['id', 'type', 'player', 'currency', 'amount', 'debit', 'credit', 'time', 'zone'],
+  round: ['round', 'player', 'currency', 'bet', 'win', 'type', 'amount', 'debit', 'credit', 'time',
+    'zone'],
 };
 
 /** @typedef {{file: File, settings: Params, columns: Params, result?: Reconciliation}} Job */
@@ -139,7 +143,8 @@ function mapping(job, { columns, rows, by, mapping: found, error }) {
   });
   return [
     div('padded stack', div('fields', choices),
-      by === 'round' && muted('Choose Bet and Win, or Type and Amount to add up transactions.'),
+      muted([by === 'round' && 'Choose Bet and Win, or Type and Amount to add up transactions. ',
+        'Debit and Credit can take the place of Amount.']),
       error && notice('warn', error)),
     table(rows.slice(0, 8), columns.map((title, i) => ({
       title,
@@ -198,14 +203,13 @@ function setUp(job, issuers) {
   return page;
 }
 
-const backLink = () => h('a', { href: href('reconciliation') }, 'Reconciliation');
-
 /** @param {Params} params */
 export function reconciliationPage(params) {
   const job = current;
+  if (params.id) return savedPage(params);
   if (!job || !params.step) {
-    const below = 'Compare a statement with the ledger. Nothing is stored, and no money moves.';
-    return [pageHeader('Reconciliation', { below }), dropZone()];
+    const below = 'Compare a statement with the ledger. No money moves.';
+    return [pageHeader('Reconciliation', { below }), dropZone(), savedList(params)];
   }
   if (!job.result || params.step !== 'result') {
     return load(readIssuers, (issuers) => setUp(job, issuers));
@@ -215,9 +219,11 @@ export function reconciliationPage(params) {
   const actions = [
     button('Change settings', () => go(href('reconciliation', { step: 'columns' }))),
     button([icon('download'), 'Differences'], () => download(call, 'differences.csv')),
+    staffButton(RECONCILE_SCOPES, 'Save', () => saveReconciliation(job.file, queryOf(job)),
+      'primary'),
   ];
   return [
     pageHeader(job.file.name, { above: backLink(), actions }),
-    reconciliationResult(job.result, job.settings.tz, params.kind),
+    reconciliationResult(job.result, job.settings.tz, unsavedDifferences(job.result, params.kind)),
   ];
 }

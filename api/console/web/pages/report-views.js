@@ -13,14 +13,16 @@ import { card, clipped, money, stats } from '../ui/widgets.js';
 
 /** The chart's horizontal axis is the first of these that the report has. */
 const AXES =
-  ['kind', 'day', 'month', 'game', 'provider', 'gateway', 'player', 'account', 'currency'];
+  ['kind', 'day', 'month', 'game', 'provider', 'gateway', 'player', 'segment', 'account',
+    'currency'];
 
 /**
  * @param {Row[]} rows One for each currency.
  * @param {string[]} names
  */
 export const reportTotals = (rows, names) => rows.length === 1
-  ? stats(names.map((name) => [label(name), money(rows[0][name], rows[0].currency)]))
+  ? stats(names.map((name) =>
+    [label(name), rows[0][name] === null ? 'Unknown' : money(rows[0][name], rows[0].currency)]))
   : table(rows, [
     { title: 'Period total', cell: (row) => row.currency },
     ...names.map((name) => columnOf({ name, type: 'amount' })),
@@ -67,7 +69,7 @@ export function reportChart({ rows }, bars, partial) {
 }
 
 /** @param {Row} row */
-function exceptionLink(row) {
+function entryLink(row) {
   if (row.kind === 'stuck_round') return roundLink(row.round, row);
   if (row.provider || row.gateway) return transactionLink(row.id, row);
   return searchLink(row.id, row.player);
@@ -81,11 +83,31 @@ const exceptionTable = (rows, tz) =>
   table(rows, [
     { title: 'Time', cell: (row) => h('time', {}, formatTime(row.at, tz)) },
     { title: 'Kind', cell: (row) => label(row.kind) },
-    { title: 'ID', cell: exceptionLink },
+    { title: 'ID', cell: entryLink },
     { title: 'Player', cell: (row) => playerLink(row.player) },
     { title: 'Source', cell: (row) => clipped(row.provider ?? row.gateway ?? row.key) },
     { title: 'Reason', cell: (row) => clipped(row.reason), class: 'wide' },
     { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency },
+  ]);
+
+/**
+ * @param {Row[]} rows
+ * @param {string} tz
+ */
+const statementTable = (rows, tz) =>
+  table(rows, [
+    { title: 'Time', cell: (row) => row.at && h('time', {}, formatTime(row.at, tz)) },
+    {
+      title: 'Kind',
+      cell: (row) => (row.seq ? label(row.kind) : h('strong', {}, `${label(row.kind)} balance`)),
+    },
+    { title: 'ID', cell: entryLink },
+    { title: 'Source', cell: (row) => clipped(row.provider ?? row.gateway), class: 'wide' },
+    { title: 'Game', cell: (row) => clipped(row.game) },
+    { title: 'Amount', amount: (row) => row.seq && row.amount },
+    rows.some((row) => !isZero(row.debt) || !isZero(row.debt_change)) &&
+      { title: 'Debt', amount: (row) => row.debt },
+    { title: 'Balance', amount: (row) => row.balance, currency: (row) => row.currency },
   ]);
 
 /**
@@ -109,6 +131,7 @@ function columnOf({ name, type }) {
  */
 export function reportTable({ report, columns, rows, as_of_seq, shards }, tz) {
   if (report === 'exceptions') return exceptionTable(rows, tz);
+  if (report === 'statement') return statementTable(rows, tz);
   const unused = columns.filter(({ name, type }) =>
     rows.every((row) => (type === 'amount' ? isZero(row[name]) : !row[name])));
   const omitted = unused.map(({ name }) => label(name)).join(', ');

@@ -16,24 +16,30 @@ import { reportChart, reportTable, reportTotals } from './report-views.js';
 const REPORTS = [
   {
     name: 'ggr',
-    groups: ['day', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game'],
+    groups: ['day', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game',
+      'segment', 'month,segment'],
     bars: ['bets', 'ggr'],
     totals: ['bets', 'wins', 'ggr'],
   },
   {
     name: 'payments',
-    groups: ['day', 'month', 'gateway', 'day,gateway', 'month,gateway'],
+    groups: ['day', 'month', 'gateway', 'day,gateway', 'month,gateway', 'segment', 'month,segment'],
     bars: ['deposits', 'withdrawals'],
     totals: ['deposits', 'withdrawals', 'net'],
   },
   {
     name: 'liability',
-    groups: ['day', 'month'],
+    groups: ['day', 'month', 'segment', 'month,segment'],
     bars: ['closing'],
-    totals: ['opening', 'closing', 'held', 'debt'],
+    totals: ['opening', 'closing', 'held', 'debt', 'open_stakes', 'pending_withdrawals'],
   },
-  { name: 'players', groups: ['', 'day', 'month'], bars: ['bets', 'wins'], limit: 50 },
-  { name: 'trial-balance', groups: ['', 'name'], bars: ['balance'] },
+  { name: 'players', groups: ['', 'day', 'month', 'segment'], bars: ['bets', 'wins'], limit: 50 },
+  { name: 'statement', limit: 100 },
+  {
+    name: 'journal',
+    groups: ['month', 'day', 'currency', 'month,segment', 'day,segment'],
+  },
+  { name: 'trial-balance', groups: ['', 'name', 'segment'], bars: ['balance'] },
   { name: 'exceptions', bars: ['amount'], limit: 50 },
 ];
 
@@ -89,14 +95,20 @@ function periodFields(params, isRange) {
 function filterFields({ name, groups }, params, currencies) {
   const all = ['', 'All'];
   const groupings = groups?.map((keys) => [keys, label(keys.replace(',', ' and ') || 'none')]);
+  /** @type {(text: string, parameter: string, placeholder: string, size: number) => Node} */
+  const typed = (text, parameter, placeholder, size) =>
+    field(text, input(parameter, { value: params[parameter], placeholder, size }));
   return [
     periodFields(params, name !== 'trial-balance'),
     groupings && field('Group by', select('group_by', groupings, params.group_by)),
     name === 'exceptions'
       ? field('Kind', select('kind', [all, ...labelled(EXCEPTIONS)], params.kind))
       : field('Currency', select('currency', [all, ...currencies], params.currency)),
-    name === 'players' &&
-      field('Player', input('player', { value: params.player, placeholder: 'All', size: 12 })),
+    name === 'players' && typed('Player', 'player', 'All', 12),
+    name === 'statement' ? typed('Player', 'player', 'ID', 24) : [
+      typed('Only segments', 'segment', 'All', 6),
+      typed('Without segments', 'exclude_segment', 'None', 6),
+    ],
   ];
 }
 
@@ -106,6 +118,9 @@ function filterFields({ name, groups }, params, currencies) {
  */
 function results({ name, bars, totals, limit = 400 }, query) {
   const path = `/reports/${name}`;
+  if (name === 'statement' && !query.player) {
+    return div('card', empty('Enter a player’s ID', 'A player’s page also links here.', 'player'));
+  }
   return paged((after) => get(path, { ...query, after, limit }), (page, partial) => {
     if (page.rows.length === 0) {
       return div('card', empty('Nothing in this period', 'Try other dates or filters.', 'report'));
@@ -113,7 +128,7 @@ function results({ name, bars, totals, limit = 400 }, query) {
     return [
       totals && div('card', load(() => get(path, { ...query, group_by: 'currency', limit }),
         ({ rows }) => reportTotals(rows, totals))),
-      reportChart(page, bars, partial),
+      bars && reportChart(page, bars, partial),
       card('Figures', reportTable(page, query.tz)),
     ];
   });
@@ -127,9 +142,14 @@ const downloadButtons = ({ name }, currentQuery) =>
   Object.entries({ csv: 'CSV', xlsx: 'Excel' }).map(([format, text]) =>
     button([icon('download'), text], () => {
       const query = currentQuery();
-      const filename = `${[name, query.from, query.to].filter(Boolean).join('_')}.${format}`;
+      if (name === 'statement' && !query.player) throw new Error('Enter a player’s ID first.');
+      const parts = [name, query.player, query.from, query.to].filter(Boolean);
+      const filename = `${parts.join('_')}.${format}`;
       return download({ path: `/reports/${name}`, query: { ...query, format } }, filename);
     }));
+
+/** People type a space after the comma. */
+const listOf = (text = '') => text.split(/[\s,]+/).filter(Boolean).join(',');
 
 /** @param {Params} params */
 export function reportsPage(params) {
@@ -139,13 +159,15 @@ export function reportsPage(params) {
 
   /** @param {Params} values */
   function show(values) {
-    const { from, to, tz, currency } = values;
+    const { from, to, tz, currency, segment, exclude_segment } = { ...params, ...values };
     fill(sections, tabs(REPORTS.map(({ name }) => ({
       text: label(name),
-      href: href('reports', { name, from, to, tz, currency }),
+      href: href('reports', { name, from, to, tz, currency, segment, exclude_segment }),
       current: name === report.name,
     }))));
-    query = report.name === 'trial-balance' ? { ...values, from: '' } : values;
+    query = { ...values };
+    for (const name of ['segment', 'exclude_segment']) query[name] = listOf(values[name]);
+    if (report.name === 'trial-balance') query.from = '';
     return results(report, query);
   }
 

@@ -70,7 +70,8 @@ function announce(action, result) {
       h('a', { href: href('approval', { id: result.approval }) }, 'Open the request'));
     return;
   }
-  if (result.replayed) toast('This was already booked. No money moved again.', 'info');
+  const repeated = action.movesMoney && result.replayed;
+  if (repeated) toast('This was already booked. No money moved again.', 'info');
   else toast(action.success);
   refresh();
   action.done?.(result);

@@ -153,6 +153,7 @@ export const timeline = (entries, current) =>
         entry.player && h('span', 'money', `Balance ${formatAmount(entry.balance)}`, debt)),
       shortfall(entry),
       provisionalPart(entry),
+      entry.category && div('muted', `Category: ${entry.category}`),
       (entry.reason || entry.key) && h('blockquote', {},
         entry.reason && h('bdi', {}, entry.reason),
         entry.key && h('small', {}, 'By ', authorOf(entry),

@@ -8,6 +8,9 @@ import { empty } from './widgets.js';
 
 /** @typedef {string | string[]} Option A value, or a value and its text. */
 
+/** For an id that a person makes up, such as a category. */
+export const NAME_PATTERN = '\\w[\\w.:\\-]{0,63}';
+
 let lastId = 0;
 
 /** @param {string[]} codes */
@@ -81,11 +84,11 @@ export const amountField = (value, hint) =>
 
 const REASON_BYTES = 500;
 
-export function reasonField() {
+export function reasonField(text = 'Reason') {
   const control = input('reason', { required: true, pattern: '.*\\S.*' });
   control.addEventListener('input', () => control.setCustomValidity(
-    new Blob([control.value]).size > REASON_BYTES ? 'This reason is too long. Shorten it.' : ''));
-  return field('Reason', control, 'Recorded permanently. Leave out personal data.');
+    new Blob([control.value]).size > REASON_BYTES ? 'This is too long. Shorten it.' : ''));
+  return field(text, control, 'Recorded permanently. Leave out personal data.');
 }
 
 /**

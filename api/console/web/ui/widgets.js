@@ -11,10 +11,10 @@ import { icon } from './icons.js';
 
 /** @type {Record<Exclude<Tone, 'bad'>, string[]>} Any other code is a failure or a rejection. */
 const TONES = {
-  good: ['active', 'applied', 'approved', 'assigned', 'confirmed', 'connected', 'credited', 'debited',
-    'released', 'settled', 'up'],
-  warn: ['drill', 'duplicated', 'held', 'mismatched', 'partly_returned', 'partly_reversed',
-    'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone'],
+  good: ['active', 'agrees', 'applied', 'approved', 'assigned', 'confirmed', 'connected',
+    'credited', 'debited', 'released', 'resolved', 'settled', 'up'],
+  warn: ['drill', 'duplicated', 'held', 'incomplete', 'mismatched', 'partly_returned',
+    'partly_reversed', 'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone'],
   info: ['asked', 'leader', 'open', 'waiting'],
   plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'refunded', 'returned',
     'reversed', 'spare', 'standby', 'superseded', 'voided', 'voter'],

@@ -1,0 +1,109 @@
+// The finance pages: saved reconciliations, the statement, the journal and segments.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../support/cluster.js';
+import { launchBrowser, testTab } from './support.js';
+
+const cluster = await startCluster({ nodes: 1 });
+const browser = await launchBrowser();
+after(() => Promise.all([browser.close(), cluster.stop()]));
+for (const [player, amount] of [['ann', '7'], ['qa', '30']]) {
+  await cluster.ok('platform', 'POST', '/v1/players', { id: player, ...(player === 'qa' && { segment: 'test' }) });
+  await cluster.ok('platform', 'POST', '/v1/deposits', { id: `d-${player}`, player, currency: 'EUR', amount: '100', gateway: 'bank' });
+  await cluster.ok('provider', 'POST', '/v1/bets', { id: `b-${player}`, player, currency: 'EUR', amount, round: 'r', game: 'starburst' });
+}
+const signIn = (t, role) => testTab(t, browser, cluster.nodes[0], role);
+const PERIOD = { from: '2020-01-01', to: '2099-12-31' };
+
+test('finance saves a reconciliation, reopens it and resolves it; an auditor only reads', async (t) => {
+  const tab = await signIn(t, 'platform');
+  const buffer = Buffer.from(['id,type,player,currency,Soll,Haben', 'd-ann,deposit,ann,EUR,,90', 'd-new,deposit,ann,EUR,,5',
+    'f1,fee,,EUR,2.50,'].join('\n'));
+  await tab.open('reconciliation');
+  await tab.page.locator('input[type=file]').setInputFiles({ name: 'bank März.csv', mimeType: 'text/csv', buffer });
+  await tab.page.getByText('Format options').click();
+  await tab.fill({ 'Type values': 'fee:skip', 'Debit column': 'Soll', 'Credit column': 'Haben' });
+  await tab.page.locator('.notice.warn').waitFor({ state: 'detached' });
+  await tab.look('reconciliation-columns');
+  await tab.navigate(() => tab.button('Reconcile').click());
+  await tab.see(/fee1.2\.50/, tab.card('Skipped rows'));
+  await (await tab.prepare('Save', { Name: 'bank-march' })).click();
+  await tab.see('3 open, 0 resolved');
+
+  await tab.page.reload();
+  await tab.perform('Resolve', { Note: 'Fee of <b>10</b>' }, tab.main.getByRole('row', { name: 'Mismatched' }));
+  await tab.see('Fee of <b>10</b>', tab.card('Differences'));
+  await tab.look('reconciliation-saved');
+  const auditor = await signIn(t, 'auditor');
+  await auditor.open('reconciliation');
+  await auditor.see(/bank-marchOpenbank/, auditor.card('Saved reconciliations'));
+  await auditor.look('reconciliation-list');
+  await auditor.follow('bank-march');
+  await auditor.see('2 open, 1 resolved');
+  assert.equal(await auditor.main.getByRole('button', { name: /^Resolve/ }).count(), 0);
+
+  await tab.perform('Resolve these 2', { Note: 'Next month' });
+  await tab.see('Every difference from the statement of bank is resolved.');
+  const { name, path } = await tab.download('Differences');
+  assert.deepEqual([name, readFileSync(path, 'utf8').match(/Next month/g).length], ['bank-march.csv', 2]);
+});
+
+test('a categorized correction reaches the statement and the journal', async (t) => {
+  const tab = await signIn(t, 'platform');
+  await tab.open('player', { id: 'qa' });
+  await tab.see('Segmenttest', tab.card('Details'));
+  const confirm = await tab.prepare('Post correction', { Amount: '4', Category: 'goodwill', Reason: 'Outage' });
+  await tab.see('Categorygoodwill', tab.dialog);
+  await tab.navigate(() => confirm.click());
+  await tab.look('player-segment');
+  await tab.follow('Statement');
+  await tab.see(/Opening balance.*starburst.30\.00.*Closing balance.*74\.00/, tab.card('Figures'));
+  await tab.look('report-statement');
+  assert.match((await tab.download('CSV')).name, /^statement_qa_/);
+  await tab.follow('Journal');
+  await tab.see('house:adjustment:goodwill', tab.card('Figures'));
+  await tab.look('report-journal');
+});
+
+test('a player is created in a segment', async (t) => {
+  const tab = await signIn(t, 'platform');
+  await tab.open('players');
+  const confirm = await tab.prepare('Create player', { ID: 'qa/2', Segment: 'test' });
+  await tab.look('player-create');
+  await confirm.click();
+  await tab.see('Segmenttest', tab.card('Details'));
+});
+
+test('reports leave out a segment, also on the next tab', async (t) => {
+  const tab = await signIn(t, 'auditor');
+  await tab.open('reports', PERIOD);
+  await tab.see('37.00', tab.stat('GGR'));
+  await tab.fill({ 'Without segments': 'test, demo', 'Group by': 'Segment' });
+  await tab.page.getByLabel('Without segments').blur();
+  await tab.see(/^GGR7\.00/, tab.stat('GGR'));
+  await tab.follow('Liability');
+  await tab.see(/^Open stakes7\.00/, tab.stat('Open stakes'));
+  await tab.look('report-liability');
+});
+
+test('a cut download saves no file', async (t) => {
+  const cutter = createServer((_, response) => {
+    response.writeHead(200, { 'content-type': 'text/csv' });
+    response.write('day,currency\r\n', () => response.destroy());
+  });
+  await once(cutter.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => cutter.close());
+  const tab = await signIn(t, 'auditor');
+  const files = [];
+  tab.page.on('download', (file) => files.push(file));
+  await tab.page.route(/format=csv/, (route) => route.continue({ url: `http://127.0.0.1:${cutter.address().port}/` }));
+  await tab.open('reports');
+  await tab.button('CSV').click();
+  await tab.see('The download was interrupted', tab.page.getByRole('alert'));
+  assert.deepEqual(files, []);
+  tab.assertNoErrors(/ERR_INCOMPLETE_CHUNKED_ENCODING/);
+});
