@@ -10,7 +10,7 @@ export const SCOPES = {
   sessions: 'Set passwords and open sessions as a player',
   payments: 'Book deposits, withdrawals, refunds and chargebacks',
   disputes: 'Pay missing wins, release and void',
-  corrections: 'Post corrections',
+  corrections: 'Post corrections and resolve reconciliations',
   bonuses: 'Grant free spins and bonuses',
   imports: 'Import players and balances',
   approve: 'Approve colleagues’ requests',
