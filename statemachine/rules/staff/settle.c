@@ -194,9 +194,8 @@ static int measure_void(struct money *m, const struct settle *settle, struct und
     u->held_minor = entry_is_held(&settle->entry) ? left : 0;
     u->claim.owed_minor = left - u->held_minor;
 
-    /* If the house wrote it off, the win or a new settle would pay it again, so it becomes debt. A
-     * voided round takes neither. */
-    if (m->principal.policy.shortfall == SHORTFALL_CLAMP && m->command->netting == NULL) {
+    /* If the house wrote it off, the win or a new settle would pay it again, so it becomes debt. */
+    if (m->principal.policy.shortfall == SHORTFALL_CLAMP) {
         u->claim.repaid_minor = u->claim.owed_minor;
         return 0;
     }

@@ -326,8 +326,7 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
         smaller(own, repaid_by(m, original)) + smaller(owed - own, repaid_by(m, settle));
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
 
-    if (voids && m->call.type == COMMAND_VOID &&
-        model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
+    if (voids && model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
         repaid = owed;
     }
 
