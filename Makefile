@@ -16,7 +16,7 @@ endif
 WARNINGS := -Wall -Wextra $(WERROR) -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
             -Wpointer-arith -Wvla -Wformat=2 -Wno-format-nonliteral
 # What a compiler only suspects, by how it has put functions into each other, stops no other one.
-WARNINGS += $(if $(WERROR),$(addprefix -Wno-error=,maybe-uninitialized array-bounds stringop-overflow))
+WARNINGS += $(if $(WERROR),$(addprefix -Wno-error=,maybe-uninitialized array-bounds stringop-overflow stringop-overread))
 HARDEN   := -fstack-protector-strong -fPIE
 ifneq ($(filter x86_64 i686,$(shell uname -m)),)
 HARDEN += -fcf-protection

@@ -9,7 +9,7 @@ bool metadata_next(struct slice *rest, struct slice *key, struct slice *value)
     if (rest->len == 0 || rest->base[rest->len - 1] != '\0') {
         return false;
     }
-    *key = slice_of(rest->base);
+    *key = (struct slice){rest->base, strlen(rest->base)};
     if (key->len + 1 == rest->len) {
         return false;
     }
