@@ -175,6 +175,17 @@ static int look_up(struct credentials *c, enum ticket_kind kind, struct slice id
     return found;
 }
 
+static int look_up_latest(struct credentials *c, struct slice id, unsigned timeout_ms,
+                          struct known_key *key, struct problem *problem)
+{
+    if (!take_ration(c)) {
+        return problem_set(
+            problem, PROBLEM_OVERLOADED,
+            "This node has received too many unknown keys. Check the key id and retry later.");
+    }
+    return look_up(c, TICKET_QUERY, id, timeout_ms, key, problem);
+}
+
 static int find_key(struct credentials *c, struct slice id, unsigned timeout_ms,
                     struct known_key *key, struct problem *problem)
 {
@@ -187,12 +198,7 @@ static int find_key(struct credentials *c, struct slice id, unsigned timeout_ms,
     }
     found = look_up(c, TICKET_STALE_QUERY, id, timeout_ms, key, problem);
     if (found == 0) {
-        if (!take_ration(c)) {
-            return problem_set(
-                problem, PROBLEM_OVERLOADED,
-                "This node has received too many unknown keys. Check the key id and retry later.");
-        }
-        found = look_up(c, TICKET_QUERY, id, timeout_ms, key, problem);
+        found = look_up_latest(c, id, timeout_ms, key, problem);
     }
     if (found == 1) {
         remember(c, view.directory_version, key);
@@ -281,10 +287,15 @@ static int check_bearer(struct credentials *c, const struct claim *claim, unsign
         return -1;
     }
     found = find_key(c, id, timeout_ms, key, problem);
+    credential_hash(secret, hash);
+    if (found == 1 && key->kind == KEY_SSO &&
+        sodium_memcmp(hash, key->secret_hash, sizeof hash) != 0) {
+        /* This node may not have applied the latest sign-on yet. */
+        found = look_up_latest(c, id, timeout_ms, key, problem);
+    }
     if (found < 0) {
         return -1;
     }
-    credential_hash(secret, hash);
     if (found == 0 || key->kind == KEY_HMAC ||
         sodium_memcmp(hash, key->secret_hash, sizeof hash) != 0) {
         credentials_note_wrong(c, id, claim->address);

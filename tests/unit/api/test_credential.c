@@ -97,6 +97,48 @@ static void an_unknown_key_is_asked_for_at_the_leader(void **state)
     assert_int_equal(check(p, "Bearer stranger.0123456789abcdef", &who), 0);
 }
 
+static struct actor actor_of(const char *principal, const char *key, enum role role)
+{
+    return (struct actor){slice_of(principal), slice_of(key), slice_of("127.0.0.1"),
+                          slice_of("r1"),      role,          2};
+}
+
+static void sign_on(struct pair *p, const char *secret, uint64_t started_ms)
+{
+    uint8_t hash[SECRET_HASH_BYTES];
+    struct bytes rights = {0};
+    const struct actor by = actor_of("kim", "sso-kim", ROLE_AUDITOR);
+
+    credential_hash(slice_of(secret), hash);
+    rights_append(&(struct rights){.expires_at_ms = UINT64_C(4102444800000)}, &rights);
+    backend_apply(&p->backend,
+                  &(struct command){COMMAND_SIGN_ON, .name = by.key, .principal = by.principal,
+                                    .role = ROLE_AUDITOR, .secret_hash = hash,
+                                    .rights = slice_of_bytes(&rights), .until_ms = started_ms,
+                                    .origin = started_ms, .n_by = 1, .by = {by}});
+    bytes_release(&rights);
+}
+
+static void a_lagging_node_accepts_a_new_sign_on(void **state)
+{
+    const struct actor by = actor_of("ops", "operator", ROLE_OPERATOR);
+    struct pair *p = *state;
+    struct gate_view before;
+    struct caller who;
+
+    backend_apply(&p->backend,
+                  &(struct command){COMMAND_SSO_LINK, .name = slice_of("sso-kim"),
+                                    .id = slice_of("subject"), .principal = slice_of("kim"),
+                                    .role = ROLE_AUDITOR, .origin = 99, .n_by = 1, .by = {by}});
+    sign_on(p, "first", 1);
+    assert_int_equal(check(p, "Bearer sso-kim.first", &who), 0);
+    gate_view(p->backend.gate, &before);
+    sign_on(p, "second", 2);
+    gate_publish(p->backend.gate, &before);
+    assert_int_equal(check(p, "Bearer sso-kim.second", &who), 0);
+    assert_int_equal(check(p, "Bearer sso-kim.first", &who), 401);
+}
+
 static void garbage_costs_a_bounded_number_of_reads(void **state)
 {
     struct pair *p = *state;
@@ -242,6 +284,7 @@ int main(void)
         TEST(a_key_is_asked_for_once),
         TEST(a_new_version_of_the_directory_drops_what_was_known),
         TEST(an_unknown_key_is_asked_for_at_the_leader),
+        TEST(a_lagging_node_accepts_a_new_sign_on),
         TEST(garbage_costs_a_bounded_number_of_reads),
         TEST(a_secret_is_not_guessed_at_for_long),
         TEST(malformed_credentials_ask_nothing),
