@@ -1303,7 +1303,7 @@ paths:
       operationId: streamLedger
       summary: Follow the ledger as server-sent events
       description: |
-        The stream ends when the node stops or a key changes. Reconnect with `Last-Event-ID`.
+        The stream ends when the node stops, or the caller's key changes or expires. Reconnect with `Last-Event-ID`.
         An id that the ledger lacks, as after a restore, gets 409 `history_changed`.
       x-florin-roles: [platform, operator, auditor]
       parameters:

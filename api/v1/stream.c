@@ -2,7 +2,7 @@
  *
  * An event is `id: SEQ`, `data: ` and the entry as GET /v1/ledger has it. It comes from this node's
  * own applied state, which holds only what a majority has; so a stream has no gaps and never goes
- * back. It ends when the client leaves, when the node stops, when its key expires, and when any key
+ * back. It ends when the client leaves, when the node stops, when its key expires, and when its key
  * or policy changes: a disabled key must not go on listening. A client that comes back says where
  * it was by the header Last-Event-ID (browsers do that themselves). With `ids=hash` an id is
  * `SEQ-HASH`, so that a reconnect also detects a restored ledger that has grown past SEQ again. */
@@ -69,17 +69,49 @@ static int read_page(struct exchange *x, uint64_t from)
     return more < 0 ? -1 : n;
 }
 
+/* Replaces *grant with this node's encoded key and policy of the caller; empty if unreadable. */
+static void read_grant(struct exchange *x, struct bytes *grant)
+{
+    const struct query q = {.type = QUERY_KEY, .name = slice_of(x->who.key)};
+    const struct asker asker = {.name = x->request_id, .timeout_ms = x->api->deadline_ms};
+    struct ticket *held;
+    struct answer a;
+
+    bytes_clear(grant);
+    if (ask_query(x->api->gate, TICKET_STALE_QUERY, &q, &asker, &held, &a, &x->problem) == 0) {
+        if (a.verdict == VERDICT_APPLIED) {
+            bytes_append(grant, held->out.base, held->out.len);
+        }
+        ticket_release(held);
+    }
+}
+
+/* Every sign-on changes the directory, so only a change of the caller's own grant ends a stream. */
+static bool is_still_granted(struct exchange *x, const struct bytes *grant, uint64_t version)
+{
+    struct bytes current = {0};
+
+    if (version == x->directory_version) {
+        return true;
+    }
+    read_grant(x, &current);
+    bool same = grant->len > 0 && slice_equal(slice_of_bytes(grant), slice_of_bytes(&current));
+
+    bytes_release(&current);
+    x->directory_version = version;
+    return same;
+}
+
 /* The next events, if there are any: how many, or -1 when the stream is to end. */
-static int send_page(struct exchange *x, const struct sink *sink, uint64_t from)
+static int send_page(struct exchange *x, const struct sink *sink, const struct bytes *grant,
+                     uint64_t from)
 {
     struct gate_view view;
     int n;
 
     gate_view(x->api->gate, &view);
-    if (view.directory_version != x->directory_version) {
-        return -1; /* a key has changed, perhaps this one: the client comes back and shows it */
-    }
-    if (rights_expired(&x->who.rights, time_now_ms())) {
+    if (!is_still_granted(x, grant, view.directory_version) ||
+        rights_expired(&x->who.rights, time_now_ms())) {
         return -1;
     }
     if (view.applied_seq < from) {
@@ -97,10 +129,17 @@ static void run(struct exchange *x, const struct sink *sink)
     static const char sign_of_life[] = ":\n\n"; /* a comment; shows whether the client is there */
     uint64_t next = x->stream_from;
     unsigned silent_ms = SILENCE_MS; /* one at once: the client sees that it is heard */
+    struct bytes grant = {0};
+    struct gate_view view;
     int sent = 0;
 
+    read_grant(x, &grant);
+    gate_view(x->api->gate, &view);
+    if (view.directory_version != x->directory_version) {
+        bytes_clear(&grant); /* it may be newer than what the caller was admitted with */
+    }
     while (sent >= 0 && !streams_stopping(x->api->streams)) {
-        sent = send_page(x, sink, next);
+        sent = send_page(x, sink, &grant, next);
         if (sent > 0) {
             next += (uint64_t)sent;
             silent_ms = 0;
@@ -112,6 +151,7 @@ static void run(struct exchange *x, const struct sink *sink)
             silent_ms += POLL_MS;
         }
     }
+    bytes_release(&grant);
     streams_leave(x->api->streams);
 }
 

@@ -86,7 +86,7 @@ test('an expired key gets 401 although it is cached, and its streams end', { tim
   const { before, statuses, streams, follow } = await useExpiringKeys();
   assert.deepEqual([...before, ...streams.map(({ status }) => status)], [200, 400, 200, 200]);
   for (let [i, stream] of streams.entries()) {
-    for (; stream.ok; stream = await follow(SHARDS[i])) await stream.text(); // other changes end it too
+    for (; stream.ok; stream = await follow(SHARDS[i])) await stream.text();
     assert.equal(stream.status, 401);
   }
   assert.deepEqual(await statuses(), [401, 401]);
