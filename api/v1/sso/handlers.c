@@ -162,46 +162,20 @@ static int write_key(struct exchange *x, struct slice id)
     return 0;
 }
 
-/* A first sign-on takes its name from a claim, which is never read again. */
-static int link_by_claim(struct exchange *x, const struct sso_settings *settings,
-                         const struct id_token *token)
-{
-    const char *claim = settings->principal_claim;
-    struct command c = {COMMAND_SSO_LINK, .name = slice_of(x->who.key), .id = token->subject,
-                        .role = x->who.role};
-
-    c.principal = value_text(claim == NULL ? NULL : value_get(token->claims.root, claim));
-    memcpy(x->who.name, x->who.key, sizeof x->who.name); /* the person has no name yet */
-    if (id_valid(c.principal) && run(x, &c) == 0) {
-        snprintf(x->who.name, sizeof x->who.name, "%.*s", (int)c.principal.len, c.principal.base);
-        return 0;
-    }
-    bool taken = x->problem.verdict == VERDICT_ALREADY_EXISTS;
-
-    if (id_valid(c.principal) && !taken) {
-        return -1;
-    }
-    return problem_set(&x->problem, PROBLEM_SIGN_ON_REFUSED,
-                       "%s. Ask an operator to link the subject %.*s with the role %s.",
-                       taken           ? "Your name is already in use"
-                       : claim != NULL ? "The ID token gives no valid name"
-                                       : "Florin does not know you yet",
-                       (int)token->subject.len, token->subject.base, role_name(x->who.role));
-}
-
-/* Sets x->who.name, given the key and the role. */
-static int find_principal(struct exchange *x, const struct sso_settings *settings,
-                          const struct id_token *token)
+/* Sets x->who.name, given the key and the role. Only an operator can tell whether a subject already
+ * has keys. Under a second name, their holder could approve their own requests. */
+static int find_principal(struct exchange *x, struct slice subject)
 {
     struct ticket *held;
     struct key_info key;
 
     if (reads_key(x, TICKET_QUERY, slice_of(x->who.key), &held, &key) != 0) {
-        if (x->problem.verdict != VERDICT_UNKNOWN_KEY) {
-            return -1;
-        }
-        x->problem = (struct problem){0};
-        return link_by_claim(x, settings, token);
+        return x->problem.verdict != VERDICT_UNKNOWN_KEY
+                   ? -1
+                   : problem_set(&x->problem, PROBLEM_SIGN_ON_REFUSED,
+                                 "Florin does not know you yet. Ask an operator to link the "
+                                 "subject %.*s with the role %s.",
+                                 (int)subject.len, subject.base, role_name(x->who.role));
     }
     snprintf(x->who.name, sizeof x->who.name, "%.*s", (int)key.principal.len, key.principal.base);
     ticket_release(held);
@@ -267,7 +241,7 @@ static int finish(struct exchange *x, const struct sso_settings *settings, void 
 
         make_key_id(settings->issuer, token.subject, x->who.key);
         if (sso_settings_grant(settings, groups, &x->who.role, &x->who.rights, &x->problem) == 0 &&
-            find_principal(x, settings, &token) == 0) {
+            find_principal(x, token.subject) == 0) {
             x->who.rights.expires_at_ms = time_now_ms() + settings->session_s * UINT64_C(1000);
             rc = open_session(x, callback->started_ms);
         }

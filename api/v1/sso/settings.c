@@ -25,7 +25,6 @@ static const struct {
     {{"ca_file", FIELD_SKIP, AT(ca_file), false}, NULL},
     {{"scope", FIELD_SKIP, AT(scope), false}, "openid profile"},
     {{"groups_claim", FIELD_SKIP, AT(groups_claim), false}, "groups"},
-    {{"principal_claim", FIELD_SKIP, AT(principal_claim), false}, NULL},
 };
 
 enum { TEXTS = sizeof texts / sizeof *texts };

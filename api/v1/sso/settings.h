@@ -13,7 +13,6 @@ struct sso_settings {
     char *issuer, *client_id, *client_secret;
     char *ca_file; /* NULL: the system's certificate authorities */
     char *scope, *groups_claim;
-    char *principal_claim; /* NULL: only people whom an operator has linked may sign on */
     uint32_t session_s;
     const struct value *groups; /* a map from a group's name to what it grants */
 

@@ -42,8 +42,8 @@ const statuses = ({ credential }) => Promise.all(
   site.nodes.map(async (node) => (await node.request(credential, 'GET', '/v1/whoami')).status));
 const setDisabled = ({ key }, disabled) =>
   home.ok('operator', 'PATCH', `/v1/keys/${key}`, { disabled });
-const link = (login, principal, role) =>
-  home.request('operator', 'POST', '/v1/sso/links', { subject: `id-${login}`, principal, role });
+const link = (...args) => idp.link(home, ...args);
+await link('anna');
 
 function assertRefused({ status, body, text }, detail, code = 'sign_on_refused') {
   assert.equal(body.code, code, text);
@@ -72,6 +72,7 @@ test('a sign-on starts and finishes on different shards, and both accept it', as
 
 test('groups add their scopes, give the highest allowance, and must agree on one role', async () => {
   idp.people.fred = ['finance', 'leads'];
+  await link('fred');
   const fred = await idp.signOn(url, 'fred');
   assert.deepEqual([fred.scopes, fred.allowance], [['read', 'corrections', 'approve'], euros('100.00000')]);
   idp.people.fred = 'finance';
@@ -93,22 +94,15 @@ test('groups add their scopes, give the highest allowance, and must agree on one
   assert.equal((await idp.signOn(url, 'fred')).principal, 'fred-ops');
 });
 
-test('a name claim makes nobody another principal, and a renamed person stays the same', async () => {
-  idp.people.mal = ['support'];
-  for (const name of ['anna', 'office', 'demo']) {
-    idp.claims.mal = { preferred_username: name };
-    assertRefused(await idp.attempt(url, 'mal'), /already in use.*subject id-mal/);
-  }
-  idp.claims.mal = { preferred_username: 'mal@example.com' };
-  assertRefused(await idp.attempt(url, 'mal'), /no valid name/);
-  idp.claims.anna = { preferred_username: 'anna2' };
-  assert.equal((await idp.signOn(url, 'anna')).principal, 'anna');
+test('nobody gets a principal without an operator', async () => {
+  idp.people.mal = ['finance', 'leads'];
+  assertRefused(await idp.attempt(url, 'mal'), /link the subject id-mal with the role platform/);
+  idp.configure({ principal_claim: 'sub' });
+  assert.equal((await start()).status, 503);
 });
 
 test('an operator links a person to the principal of their keys', async () => {
-  idp.configure({ principal_claim: undefined });
   idp.people.kim = ['audit'];
-  assertRefused(await idp.attempt(url, 'kim'), /link the subject id-kim with the role auditor/);
   assert.equal((await link('kim', 'office', 'auditor')).status, 409);
   assert.equal((await link('kim', 'demo', 'provider')).status, 400);
   const { key } = JSON.parse(await home.ctlOk('--json', 'key', 'link', 'audit', 'auditor', 'id-kim'));
@@ -134,6 +128,31 @@ test('a key and a sign-on share one allowance, and cannot approve each other', a
 
   await post('sso/sign-out');
   assert.equal((await (await hire(home, '0')).approve(approval)).body.status, 'approved');
+});
+
+test('one command cuts off a person’s sign-on and keys', async () => {
+  const credentials = [(await idp.signOn(url, 'lee')).credential, await home.addKey('lee', 'platform')];
+  await home.ctlOk('key', 'disable-all', 'lee');
+  for (const credential of credentials) assert.deepEqual(await statuses({ credential }), [401, 401]);
+  assertRefused(await idp.attempt(url, 'lee'), /disabled the sign-on of lee/);
+});
+
+test('a sign-on ends the streams of that person only', async () => {
+  const follow = (key, shard) =>
+    fetch(`${url}/v1/ledger/stream?shard=${shard}`, { headers: { authorization: `Bearer ${key}` } });
+  for (const [shard, player] of [['home', 'hal'], ['s2', 'sue']]) {
+    const { credential } = await idp.signOn(url, 'anna');
+    const [own, other] = [await follow(credential, shard), await follow(home.keys.auditor, shard)];
+    await idp.signOn(url, 'anna');
+    assert.equal(own.status, 200);
+    await own.text();
+    await site.addPlayer(player, shard, '1');
+    let heard = '';
+    for await (const chunk of other.body) {
+      if ((heard += Buffer.from(chunk)).includes(`player:${player}`)) break;
+    }
+    assert.match(heard, new RegExp(`player:${player}`));
+  }
 });
 
 test('a session ends by sign-out, the next sign-on, expiry or a cut-off', async () => {

@@ -6,9 +6,10 @@
 //   });
 //   after(() => idp.stop());
 //   const cluster = await startCluster({ config: { sso_file: idp.file } });
+//   await idp.link(cluster, 'anna');
 //   const { credential } = await idp.signOn(cluster.nodes[0].url, 'anna');
 //
-// A login `anna` has the subject `id-anna` and the preferred_username `anna`.
+// A login `anna` has the subject `id-anna`.
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -34,8 +35,6 @@ export function newSigningKey(alg = 'RS256', modulusLength = 2048) {
 }
 
 class IdentityProvider {
-  /** By login: claims that replace the usual ones. */
-  claims = {};
   /** Optional: (ctx) => void, which may change a response of the provider. */
   rewrite = null;
   /** Optional: (request, response) => void, which serves requests instead of the provider. */
@@ -63,7 +62,6 @@ class IdentityProvider {
       issuer: this.issuer,
       client_id: 'florin',
       client_secret: this.clientSecret,
-      principal_claim: 'preferred_username',
       groups: this.groups,
       ...changes,
     };
@@ -82,7 +80,7 @@ class IdentityProvider {
         id_token_signed_response_alg: key.alg,
       }],
       jwks: { keys: [{ ...key.privateKey.export({ format: 'jwk' }), kid: key.kid }] },
-      claims: { profile: ['preferred_username', 'groups'] },
+      claims: { profile: ['groups'] },
       conformIdTokenClaims: false,
       cookies: { keys: [this.clientSecret], long: { sameSite: 'lax' } },
       features: { devInteractions: { enabled: false } },
@@ -90,9 +88,8 @@ class IdentityProvider {
       ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
       renderError: (ctx, error) => (ctx.body = error),
       findAccount: (_, sub) => {
-        const login = sub.slice('id-'.length);
-        const usual = { sub, preferred_username: login, groups: this.people[login] };
-        return { accountId: sub, claims: () => ({ ...usual, ...this.claims[login] }) };
+        const claims = () => ({ sub, groups: this.people[sub.slice('id-'.length)] });
+        return { accountId: sub, claims };
       },
     });
     provider.use(async (ctx, next) => {
@@ -103,6 +100,11 @@ class IdentityProvider {
     });
     this.key = key;
     this.serve = provider.callback();
+  }
+
+  /** Lets a person sign on, as an operator would. */
+  link(cluster, login, principal = login, role = 'platform') {
+    return cluster.request('operator', 'POST', '/v1/sso/links', { subject: `id-${login}`, principal, role });
   }
 
   async begin(nodeUrl) {
@@ -161,8 +163,10 @@ class IdentityProvider {
 
 /** The login `cancel` declines. */
 async function logIn(provider, ctx) {
-  if (!ctx.query.login) return void (ctx.body = LOGIN_PAGE);
-  const accountId = `id-${ctx.query.login}`;
+  const { prompt, session } = await provider.interactionDetails(ctx.req, ctx.res);
+  const remembered = prompt.name === 'consent';
+  if (!remembered && !ctx.query.login) return void (ctx.body = LOGIN_PAGE);
+  const accountId = remembered ? session.accountId : `id-${ctx.query.login}`;
   const grant = new provider.Grant({ accountId, clientId: 'florin' });
   grant.addOIDCScope('openid profile');
   const result = ctx.query.login === 'cancel'

@@ -45,24 +45,31 @@ const rightsFacts = (role, rights) => [
   ['Expires', rights.expires_at ? `${formatTime(rights.expires_at)} ${zone()}` : 'Never'],
 ];
 
+/** @param {Key} [earlier] */
+const nameField = (earlier) => field('Name',
+  input('principal', { required: true, maxlength: 64, value: earlier?.principal, readonly: !!earlier }),
+  'Letters, digits and . _ : -');
+
+/** @param {Key} [earlier] */
+const roleChoice = (earlier) =>
+  select('role', labelled(earlier ? [earlier.role] : ['platform', 'auditor', 'operator']));
+
 /** @param {Key} [earlier] Another key of the same person, whose rights are the default. */
 export async function createStaffKey(earlier) {
   const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
   const usual = earlier ?? { scopes: presets[0].scopes, allowance: [] };
   const platform = platformFields(usual, presets, currencies);
-  const roles = earlier ? [earlier.role] : ['platform', 'auditor', 'operator'];
-  const choice = select('role', labelled(roles));
+  const choice = roleChoice(earlier);
   const showFields = () => platform.toggleAttribute('hidden', choice.value !== 'platform');
   choice.addEventListener('change', showFields);
   showFields();
-  const name = { required: true, maxlength: 64, value: earlier?.principal, readonly: !!earlier };
   return perform({
     title: 'Create key',
     effect: 'Give each person a name of their own, so that the ledger and the audit log show it.',
     success: 'Key created.',
     fields: [
       div('fields',
-        field('Name', input('principal', name), 'Letters, digits and . _ : -'),
+        nameField(earlier),
         field('Role', choice, 'Auditors read, platform staff move money, and operators configure.')),
       platform,
       expiryField(),
@@ -78,6 +85,33 @@ export async function createStaffKey(earlier) {
     done: showSecret,
   });
 }
+
+/** @param {Key} [earlier] A key of the same person. */
+export const linkSignOn = (earlier) => perform({
+  title: 'Link sign-on',
+  effect: 'If the person has keys, use the same name. Under a second name they would get a second ' +
+    'allowance, and could approve their own requests.',
+  success: 'The person can now sign on.',
+  fields: [
+    div('fields',
+      nameField(earlier),
+      field('Role', roleChoice(earlier), 'The one that their groups give.')),
+    field('Subject', input('subject', { required: true, maxlength: 128 }),
+      'The person sees it after trying to sign on.'),
+  ],
+  async prepare({ principal, role, subject }) {
+    const known = (await allKeys()).some((key) => key.principal === principal);
+    return {
+      call: { method: 'POST', path: '/sso/links', body: { principal, role, subject } },
+      facts: [
+        ['Name', `${principal} (${known ? 'already on the staff' : 'a new person'})`],
+        ['Role', label(role)],
+        ['Subject', subject],
+      ],
+    };
+  },
+  done: warnOfShards,
+});
 
 /** @param {{shards?: {id: string, applied: boolean}[]}} result */
 function warnOfShards({ shards = [] }) {

@@ -1,12 +1,13 @@
 // The people and programs with a platform, operator or auditor key, and what each has done.
 /** @import {Activity, Key, Params, Preset} from '../lib/types.js' */
-import { createStaffKey, cutOff } from '../actions/keys.js';
+import { createStaffKey, cutOff, linkSignOn } from '../actions/keys.js';
 import { download, getSome } from '../lib/api.js';
 import { allKeys, staffPresets } from '../lib/catalogue.js';
-import { div, h } from '../lib/dom.js';
+import { div, fill, h } from '../lib/dom.js';
 import { allowanceText, keyStatus, scopesText } from '../lib/rights.js';
 import { href } from '../lib/router.js';
 import { can, session } from '../lib/session.js';
+import { isOffered } from '../lib/sign-on.js';
 import { label } from '../lib/text.js';
 import { periodOf, withTimes } from '../lib/time.js';
 import { dateInput, field, filtered } from '../ui/form.js';
@@ -42,9 +43,18 @@ function statusOf(keys) {
  */
 const summary = (keys, text) => [...new Set(usable(keys).map(text))].filter(Boolean).join('; ');
 
+/** @param {Key} [earlier] */
+function linkButton(earlier) {
+  const slot = div('slot');
+  isOffered().then((offered) =>
+    fill(slot, offered && button('Link sign-on', () => linkSignOn(earlier))));
+  return slot;
+}
+
 export const staffPage = () => [
   pageHeader('Staff', {
-    actions: can('operate') && button('Create staff key', () => createStaffKey(), 'primary'),
+    actions: can('operate') &&
+      [linkButton(), button('Create staff key', () => createStaffKey(), 'primary')],
   }),
   div('card', load(readStaff, ([people, presets]) => table([...people.values()], [
     { title: 'Name', cell: ([key]) => personLink(key.principal) },
@@ -102,6 +112,7 @@ export const personPage = (params) => load(readStaff, ([people, presets]) => {
       below: label(keys[0].role),
       actions: can('operate') && [
         mayCutOff && button('Cut off', () => cutOff(params.id), 'danger'),
+        keys.every(({ kind }) => kind !== 'sso') && linkButton(keys[0]),
         button('Create key', () => createStaffKey(usable(keys)[0] ?? keys[0])),
       ],
     }),
