@@ -14,11 +14,19 @@ const cluster = await startCluster({ nodes: 1, config: { sso_file: idp.file, htt
 const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), cluster.stop(), idp.stop()]));
 await cluster.addPlayer('bob', '12.50');
+await idp.link(cluster, 'anna');
 
 const link = `${cluster.nodes[0].url}/console/#/player?id=bob`;
 const see = (page, text) => page.getByRole('main').filter({ hasText: text }).waitFor();
 const credentialOf = (page) =>
   page.evaluate(() => JSON.parse(sessionStorage.getItem('florin.session'))?.credential);
+const click = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+async function signIn(page, key) {
+  await page.getByLabel('API key', { exact: true }).fill(key);
+  await page.keyboard.press('Enter');
+  await see(page, '12.50');
+}
 
 /** Returns a function that opens a tab of one browser profile. */
 async function newProfile(t) {
@@ -48,20 +56,59 @@ test('a sign-on returns to the link, reaches new tabs, and ends in all of them',
   await second.getByRole('button', { name: 'Sign out' }).click();
   for (const page of [first, second]) await see(page, 'Sign in to the console');
   assert.equal((await cluster.request(credential, 'GET', '/v1/whoami')).status, 401);
+
+  // The provider still remembers anna, but the next person must not become her.
+  await first.getByRole('button', { name: 'Use single sign-on' }).click();
+  await first.waitForSelector('.shell, [name=login]');
+  assert.equal(await first.title(), 'Log in');
 });
 
 test('a key reaches new tabs, and is gone with the last one', async (t) => {
   const open = await newProfile(t);
   const first = await open();
-  await first.getByLabel('API key', { exact: true }).fill(cluster.keys.platform);
-  await first.keyboard.press('Enter');
-  await see(first, '12.50');
+  await signIn(first, cluster.keys.platform);
   const second = await open();
   await see(second, '12.50');
   await Promise.all([first.close(), second.close()]);
   const third = await open();
   await third.getByRole('button', { name: 'Use single sign-on' }).waitFor();
   assert.equal(await credentialOf(third), undefined);
+});
+
+test('the next person at a browser gets neither the key nor the unresolved request', async (t) => {
+  const open = await newProfile(t);
+  const page = await open();
+  await signIn(page, cluster.keys.platform);
+  const away = await open();
+  await see(away, '12.50');
+  await away.goto(`${cluster.nodes[0].url}/console/logo.svg`); // like a closed tab, it keeps its storage
+
+  const senders = [];
+  await page.route('**/v1/corrections', (route) => {
+    if (route.request().postDataJSON().dry_run) return route.continue();
+    senders.push(route.request().headers().authorization);
+    return route.fulfill({ status: 500, body: '' });
+  });
+  await click(page, 'Post correction');
+  await page.getByLabel('Amount', { exact: true }).fill('1');
+  await page.getByLabel('Reason', { exact: true }).fill('Goodwill');
+  await click(page, 'Review');
+  await page.locator('dialog > footer .primary').click();
+  await click(page, 'Later');
+  await click(page, 'Sign out');
+  await see(page, 'Sign in to the console');
+  await away.goBack();
+  await away.waitForSelector('.shell, .sign-in');
+  assert.equal(await credentialOf(away), undefined);
+
+  await signIn(page, await cluster.addKey('next', 'platform'));
+  assert.doesNotMatch(await page.getByRole('main').innerText(), /unknown outcome/);
+  await click(page, 'Post correction');
+  await click(page, 'Cancel'); // a new form, not the retry
+  await click(page, 'Sign out');
+  await signIn(page, cluster.keys.platform);
+  await see(page, 'has an unknown outcome');
+  assert.deepEqual(senders, [`Bearer ${cluster.keys.platform}`]);
 });
 
 test('the sign-in page explains a refusal and the end of a session', async (t) => {

@@ -45,7 +45,7 @@ test('a shared link opens after sign-in; the key is in no URL or localStorage', 
   await tab.see(/250\.00$/, tab.card('Balances'));
   await tab.see('Chargeback', tab.card('History').locator('tbody tr'));
 
-  assert.deepEqual(await tab.page.context().storageState(), { cookies: [], origins: [] });
+  assert.ok(!JSON.stringify(await tab.page.context().storageState()).includes(secret));
   for (const url of [tab.page.url(), ...tab.requests.map((request) => request.url())]) {
     assert.ok(url.startsWith(cluster.nodes[0].url) && !url.includes(secret), url);
   }

@@ -5,6 +5,13 @@
 const ITEM = 'florin.session';
 const tabs = new BroadcastChannel(ITEM);
 
+/**
+ * A browser has one sign-in at a time. localStorage has its random id, or why it ended, so that a
+ * tab that was closed or showed another site at the sign-out also forgets the key.
+ * @returns {{id?: string, reason?: string, signedOut?: boolean}}
+ */
+const latest = () => JSON.parse(localStorage.getItem(ITEM) ?? '{}');
+
 /** The roles that /v1 allows. The server enforces them; this table only hides controls. */
 const ROLES = {
   read: ['platform', 'operator', 'auditor'],
@@ -15,7 +22,7 @@ const ROLES = {
 
 /** @typedef {keyof typeof ROLES} Permission */
 
-/** @returns {(Caller & {credential: string, signedOn: boolean}) | null} */
+/** @returns {(Caller & {credential: string, signedOn: boolean, id: string}) | null} */
 export const session = () => JSON.parse(sessionStorage.getItem(ITEM) ?? 'null');
 
 /** @param {Caller} caller The key's current rights. */
@@ -39,7 +46,9 @@ export const can = (permission, caller = session()) =>
  * @param {boolean} [signedOn] It came from single sign-on.
  */
 export function signIn(caller, credential, signedOn = false) {
-  store({ ...caller, credential, signedOn });
+  const id = crypto.getRandomValues(new BigUint64Array(1)).join();
+  localStorage.setItem(ITEM, JSON.stringify({ id }));
+  store({ ...caller, credential, signedOn, id });
   tabs.postMessage({ offer: session() });
 }
 
@@ -63,10 +72,15 @@ export function joinOtherTabs(signedIn) {
 }
 
 tabs.addEventListener('message', ({ data }) => {
-  const own = session();
-  if (own && data.ask) tabs.postMessage({ offer: own });
-  if (own && data.ended === own.credential) forget(data.reason);
+  if (data.ask && session() && !isOver()) tabs.postMessage({ offer: session() });
 });
+
+const isOver = () => session() !== null && session()?.id !== latest().id;
+
+if (isOver()) sessionStorage.removeItem(ITEM);
+for (const event of ['storage', 'pageshow']) {
+  addEventListener(event, () => isOver() && forget(latest().reason ?? ''));
+}
 
 /**
  * Reloads, to discard everything that was read with the key.
@@ -83,7 +97,8 @@ function forget(reason) {
  * @param {string} reason Shown on the sign-in page.
  */
 function end(reason) {
-  tabs.postMessage({ ended: session()?.credential, reason });
+  const { signedOut } = latest();
+  if (session() && !isOver()) localStorage.setItem(ITEM, JSON.stringify({ reason, signedOut }));
   forget(reason);
 }
 
@@ -95,6 +110,8 @@ export const sessionRejected = () => end(session()?.signedOn
 /** A sign-on also ends at the server. */
 export async function signOut() {
   const own = session();
+  // Before the server is asked, because other requests then get 401.
+  localStorage.setItem(ITEM, JSON.stringify({ id: own?.id, signedOut: true }));
   const ended = !own?.signedOn || await fetch('../v1/sso/sign-out', {
     method: 'POST',
     headers: { Authorization: `Bearer ${own.credential}` },
@@ -103,5 +120,7 @@ export async function signOut() {
   end(ended ? '' : 'This browser has signed out, but the server could not end the session. ' +
     'It ends when it expires or when you next sign on.');
 }
+
+export const hasSignedOut = () => latest().signedOut === true;
 
 export const signOutReason = () => sessionStorage.getItem(`${ITEM}.ended`);

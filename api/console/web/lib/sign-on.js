@@ -1,6 +1,6 @@
 // Single sign-on: the trip to the identity provider and back.
 import { request } from './api.js';
-import { signIn } from './session.js';
+import { hasSignedOut, signIn } from './session.js';
 
 const ITEM = 'florin.sign-on';
 const redirect_uri = new URL('.', location.href).href;
@@ -13,7 +13,8 @@ export async function startSignOn() {
   const { url, verifier } =
     await request({ method: 'POST', path: '/sso/start', body: { redirect_uri } });
   sessionStorage.setItem(ITEM, JSON.stringify({ verifier, page: location.hash }));
-  location.assign(url);
+  // The provider may remember the last person, and would sign the next one on under that name.
+  location.assign(hasSignedOut() ? `${url}&prompt=login` : url);
 }
 
 /** Whether the identity provider has just sent the browser here. */
