@@ -45,6 +45,8 @@ async function decide(request, action, values = { Reason: 'Checked' }) {
 test('sign on, settle a missing win, have it approved, pay out and close the account', async () => {
   await cluster.addPlayer('lena', '20');
   await play('bets', 'stake', 'lena', '20', 'r1');
+  await operator.open('staff');
+  await operator.perform('Link sign-on', { Name: 'anna', Subject: 'id-anna' });
   await anna.page.goto(`${anna.base}#/round?id=r1`);
   await idp.signOnInBrowser(anna.page, 'anna');
   await anna.loaded();
@@ -137,6 +139,29 @@ test('a person with scopes books and reverses a chargeback on another’s deposi
   assert.equal(await balanceOf('max'), 5050);
 });
 
+test('an approver sees that a request repeats a waiting or a booked one', async () => {
+  const key = await addStaff(cluster, 'dora', { scopes: ['corrections'], allowance: euros('80') });
+  const correct = async (id, amount) => (await cluster.request(key, 'POST', '/v1/corrections',
+    { id, player: 'max', currency: 'EUR', amount, reason: Reason })).body.approval;
+  await correct('within', '80');
+  const [again, , first, second] = [await correct('again', '80'), await correct('opposite', '-700'),
+    await correct('first', '700'), await correct('second', '700')];
+  const warnings = (scope) => scope.locator('.notice.warn').allInnerTexts();
+
+  await boris.open('approval', { id: again });
+  assert.match(`${await warnings(boris.main)}`, /^Possible duplicate.*was booked/);
+  await boris.open('approval', { id: second });
+  assert.equal((await warnings(boris.main)).length, 1);
+  await boris.see(/Possible duplicate.*is also waiting/);
+
+  await cluster.ok('boris', 'POST', `/v1/approvals/${first}/approve`, { reason: 'In another tab' });
+  await boris.prepare('Approve', { Reason });
+  await boris.see(/Possible duplicate.*was booked/, boris.dialog);
+  await boris.look('duplicate');
+  assert.equal((await warnings(boris.dialog)).length, 1);
+  await boris.page.keyboard.press('Escape');
+});
+
 test('an operator gives a person a preset, an allowance and an expiry, and changes them', async () => {
   await operator.open('staff');
   await operator.button('Create staff key').click();
@@ -178,5 +203,5 @@ test('an operator reviews a person’s work, and cuts off their sign-on and keys
   await operator.see(/^(?!.*Key update).*Approval reject/, operator.card('Audit log'));
   await operator.look('audit');
   const rows = readFileSync((await operator.download('CSV')).path, 'utf8').trim().split('\n');
-  assert.deepEqual(rows.slice(1).map((row) => row.includes('boris')), [true, true, true, true]);
+  assert.deepEqual(rows.slice(1).map((row) => row.includes('boris')), Array(5).fill(true));
 });

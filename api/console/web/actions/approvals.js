@@ -3,8 +3,10 @@
 /** @import {Approval} from '../lib/types.js' */
 import { formatMoney } from '../lib/amount.js';
 import { path } from '../lib/api.js';
+import { likelyDuplicates } from '../lib/duplicates.js';
 import { label } from '../lib/text.js';
-import { withReason } from './money.js';
+import { perform } from '../ui/dialog.js';
+import { reasonField } from '../ui/form.js';
 
 /** @param {Approval} approval */
 export function amountText({ amounts, unbounded }) {
@@ -49,6 +51,13 @@ const DECISIONS = {
  * @param {Approval} approval
  * @param {keyof typeof DECISIONS} how
  */
-export const decide = (approval, how) =>
-  withReason(DECISIONS[how], path`/approvals/${approval.approval}/${how}`, () => ({}),
-    approvalFacts(approval));
+export const decide = (approval, how) => perform({
+  ...DECISIONS[how],
+  movesMoney: true,
+  fields: reasonField(),
+  prepare: async ({ reason }) => ({
+    call: { method: 'POST', path: path`/approvals/${approval.approval}/${how}`, body: { reason } },
+    facts: [...approvalFacts(approval), ['Your reason', reason]],
+    warnings: how === 'approve' ? (await likelyDuplicates(approval)).map(({ text }) => text) : [],
+  }),
+});

@@ -17,6 +17,7 @@ const FINAL = [400, 404, 409, 422];
  * @property {Call} call
  * @property {Call[]} [further] Sent after it, in order. Not for requests that move money.
  * @property {[string, string | false | undefined][]} facts
+ * @property {string[]} [warnings]
  */
 
 /** Ids are unique per principal, so another principal's retry would be a second transaction. */

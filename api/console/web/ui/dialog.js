@@ -166,7 +166,8 @@ function review(action, dialog, change, back) {
   }
 
   offerButtons();
-  dialog.show(h('p', 'muted', action.effect), facts(change.facts), problem, footer);
+  dialog.show(h('p', 'muted', action.effect), facts(change.facts),
+    change.warnings?.map((text) => notice('warn', text)), problem, footer);
 }
 
 /** @param {Action} action */
