@@ -33,6 +33,10 @@ test('finance saves a reconciliation, reopens it and resolves it; an auditor onl
   await tab.see(/fee1.2\.50/, tab.card('Skipped rows'));
   await (await tab.prepare('Save', { Name: 'bank-march' })).click();
   await tab.see('3 open, 0 resolved');
+  await tab.navigate(() => tab.page.goBack());
+  await (await tab.prepare('Save', { Name: 'bank-march' })).click();
+  await tab.page.getByText('This had been done before').waitFor();
+  await tab.see('3 open, 0 resolved');
 
   await tab.page.reload();
   await tab.perform('Resolve', { Note: 'Fee of <b>10</b>' }, tab.main.getByRole('row', { name: 'Mismatched' }));

@@ -139,7 +139,7 @@ export const endSession = ({ id, provider, game }) => perform({
 export const createPlayer = () => perform({
   title: 'Create player',
   effect: 'Opens an empty account, such as a test player’s. Its segment can never change.',
-  success: 'Player created.',
+  success: 'The player has an account.',
   fields: [
     field('ID', input('id', { required: true })),
     field('Segment', input('segment', { placeholder: 'None', pattern: NAME_PATTERN }),

@@ -70,8 +70,10 @@ function announce(action, result) {
       h('a', { href: href('approval', { id: result.approval }) }, 'Open the request'));
     return;
   }
-  const repeated = action.movesMoney && result.replayed;
-  if (repeated) toast('This was already booked. No money moved again.', 'info');
+  const repeated = action.movesMoney
+    ? 'This was already booked. No money moved again.'
+    : 'This had been done before, so nothing changed.';
+  if (result.replayed) toast(repeated, 'info');
   else toast(action.success);
   refresh();
   action.done?.(result);
