@@ -437,8 +437,9 @@ const struct ctl_command ctl_import_commands[] = {
      CTL_PLATFORM, import_players,
      "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
-     "The fields are player, currency, balance, status, until, self_excluded_until, segment and "
-     "limits such as deposit_limit_day, stake_limit_week or loss_limit_month. See "
+     "The fields are player, currency, balance, status, until, self_excluded_until and "
+     "limits such as deposit_limit_day, stake_limit_week or loss_limit_month. The field segment is "
+     "read only with --map segment=COLUMN. See "
      "docs/integrating/migration.md."},
     {0},
 };

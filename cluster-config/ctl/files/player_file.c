@@ -22,15 +22,22 @@ static const char *const field_names[IMPORT_FIELDS] = {
     LIMITS("loss"),
 };
 
+/* NULL if the field is not read. A column named `segment` is often a marketing segment, and a
+ * player's segment cannot be corrected, so it is read only with --map. */
 static const char *names_of(const struct player_file *f, int field)
 {
-    return f->mapped[field] != NULL ? f->mapped[field] : field_names[field];
+    if (f->mapped[field] != NULL || field == IMPORT_SEGMENT) {
+        return f->mapped[field];
+    }
+    return field_names[field];
 }
 
 static bool is_column(const void *context, struct slice name)
 {
     for (int field = 0; field < IMPORT_FIELDS; field++) {
-        if (csv_name_in(name, names_of(context, field))) {
+        const char *names = names_of(context, field);
+
+        if (names != NULL && csv_name_in(name, names)) {
             return true;
         }
     }
@@ -89,7 +96,10 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
                 f->table.header.line, csv_excerpt(name, 64), name.base);
         }
     }
-    return ctl_fail(0, "column '%.*s' is not imported", csv_excerpt(name, 64), name.base);
+    return ctl_fail(0, "column '%.*s' is not imported%s", csv_excerpt(name, 64), name.base,
+                    csv_name_in(name, field_names[IMPORT_SEGMENT])
+                        ? "; if it is the fixed segment of reports, use --map segment=COLUMN"
+                        : "");
 }
 
 static int find_columns(struct player_file *f, struct fault *fault)
@@ -100,12 +110,9 @@ static int find_columns(struct player_file *f, struct fault *fault)
     for (int field = 0; field < IMPORT_FIELDS; field++) {
         const char *names = names_of(f, field);
 
-        if (csv_table_find(t, names, &f->columns[field], fault) != 0) {
+        f->columns[field] = CSV_NO_COLUMN;
+        if (names != NULL && csv_table_find(t, names, &f->columns[field], fault) != 0) {
             return -1;
-        }
-        if (field == IMPORT_SEGMENT && is_ignored(f, slice_of(names))) {
-            f->columns[field] = CSV_NO_COLUMN; /* it may be a marketing segment */
-            continue;
         }
         int column = f->columns[field];
         if (column != CSV_NO_COLUMN) {
@@ -337,7 +344,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
     row->segment = text(f, IMPORT_SEGMENT);
     if (row->segment.len > 0 && !id_valid(row->segment)) {
         return csv_cell_error(t, f->columns[IMPORT_SEGMENT], fault,
-                              "is not a segment; expected " SHORT_ID_RULE ", or --ignore segment");
+                              "is not a segment; expected " SHORT_ID_RULE);
     }
     if (!has_balance && f->columns[IMPORT_BALANCE] != CSV_NO_COLUMN &&
         text(f, IMPORT_CURRENCY).len > 0) {
