@@ -124,7 +124,7 @@ static int find_close(const struct state *s, const struct record *member, const 
 {
     int rc = round->closed_by == r->seq;
 
-    if (rc == 0 && round->reopened_by > r->seq) {
+    if (rc == 0 && (round->reopened_by > r->seq || round->voided)) {
         rc = state_past_close(s, r->player, r->seq, fault);
     }
     if (rc == 1 && round->leg.since != 0) {

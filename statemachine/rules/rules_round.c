@@ -4,6 +4,7 @@
  * more bets; wins and rollbacks come when they come. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/rules/staff/round_guard.h"
+#include "statemachine/state/profile.h"
 
 static struct slice provider_of(const struct command *c)
 {
@@ -22,6 +23,9 @@ int rules_round_end(struct state *s, const struct command *c, struct fault *faul
         round = round_begin(s, c->currency);
     }
     if (round.closed_by == 0 || (c->type == COMMAND_ROUND_VOID && !round.voided)) {
+        if (round.closed_by != 0 && round.leg.since != 0) {
+            state_put_past_close(s, c->player, round.closed_by);
+        }
         round.voided = c->type == COMMAND_ROUND_VOID;
         round.closed_by = s->seq;
         round.closed_at_ms = s->clock_ms;

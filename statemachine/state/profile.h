@@ -3,7 +3,7 @@
  *
  *   'm' player            metadata (metadata.h); empty once erased
  *   's' player            segment (level 3)
- *   'c' player, u64 seq   empty: that entry closed a round, which was reopened later (level 3)
+ *   'c' player, u64 seq   empty: that entry closed a round, since reopened or voided (level 3)
  *   'z' zone name         its rules (zone_rules.h), shared by all players in the zone
  *   'e' player, u32 epoch u64 time at which the sessions of that epoch were ended
  *   'v' player, provider  ids of the sessions that may be live, newest first
@@ -24,8 +24,9 @@ int state_player_segment(const struct state *s, struct slice player, struct slic
                          struct fault *fault);
 void state_put_player_segment(struct state *s, struct slice player, struct slice segment);
 
-/* A close may have no entry of its own, and a round forgets it when it reopens. These keep it, so
- * that a report gets the same history whenever it is indexed. The lookup returns 1, 0 or -1. */
+/* A close may have no entry of its own, and a round forgets it when it is reopened or voided.
+ * These keep it, so that a report gets the same history whenever it is indexed. The lookup returns
+ * 1, 0 or -1. */
 void state_put_past_close(struct state *s, struct slice player, uint64_t closed_by);
 int state_past_close(const struct state *s, struct slice player, uint64_t seq, struct fault *fault);
 

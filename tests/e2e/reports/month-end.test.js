@@ -9,6 +9,7 @@ import { Slotegrator } from '../support/providers/slotegrator.js';
 import { Stripe, payment } from '../support/providers/stripe.js';
 import { Deployment } from '../support/shards.js';
 import { run } from '../support/util.js';
+import { correction, hire } from '../staff/desk.js';
 import { allRows } from './support.js';
 
 const home = await createCluster({ nodes: 1 });
@@ -50,6 +51,8 @@ await money('platform', 'corrections', 'ann', { amount: '1.000', currency: 'USDT
 const slots = await new Slotegrator(home, 'slots').create();
 slots.clockOffsetS = -40 * DAY_S;
 await slots.bet(await slots.launch({ player: 'ann', currency: 'EUR' }), 'lost', '2', { round_id: 'r', finished: 1 });
+const lostRound = { round: 'lost', items: [{ type: 'bet', id: 'b-lost', amount: '6' }], close_round: true };
+await money('provider', 'transactions', 'qa', lostRound);
 
 for (const clock of clocks) clock.set(0);
 for (const shard of ['home', 's2']) {
@@ -63,7 +66,11 @@ await money('provider', 'bets', 'bob', { amount: '120', game: 'slots' });
 await money('provider', 'rollbacks', 'bob', { original: win });
 await money('platform', 'deposits', 'bob', { amount: '30', gateway: 'bank' });
 await home.ok('platform', 'POST', '/v1/transactions/b-qa/void', { provider: 'demo', reason: 'r' });
-await home.ctlOk('correction', 'add', 'c1', 'ann', 'EUR', '7', '--reason', 'r', '--category', 'goodwill');
+await home.ok('platform', 'POST', '/v1/rounds/lost/void', { id: 'v', provider: 'demo', player: 'qa', reason: 'r' });
+await home.ctlOk('correction', 'add', 'c1', 'ann', 'EUR', '3', '--reason', 'r', '--category', 'goodwill');
+const [agent, manager] = [await hire(home, '1'), await hire(home, '100')];
+const approval = await agent.ask('corrections', { ...correction('ann', '4'), category: 'goodwill' });
+assert.equal((await manager.approve(approval)).status, 200);
 await money('platform', 'corrections', 'qa', { amount: '-2', reason: 'r', category: 'fraud' });
 assert.equal(await (await new Stripe(home).create()).deliver(payment('pi', 'nobody', 1250)), 200);
 
@@ -116,9 +123,11 @@ test('open stakes and pending withdrawals are those at the end of the period', a
     assert.deepEqual(await liability({}), [[13, 0]]);
   };
   await check();
-  await node.stop();
-  rmSync(`${node.dataDir}/reports`, { recursive: true });
-  await node.start().ready();
+  for (const { nodes: [rebuilt] } of Object.values(site.shards)) {
+    await rebuilt.stop();
+    rmSync(`${rebuilt.dataDir}/reports`, { recursive: true });
+    await rebuilt.start().ready();
+  }
   await check();
 });
 
@@ -147,7 +156,7 @@ test('a category is part of the entry, its hash and its retries', async () => {
 
 test('a segment is set at creation or import, and never changes', async () => {
   const segmentOf = async (id) => (await home.ok('auditor', 'GET', `/v1/players/${id}`)).segment;
-  const load = (rows, ...options) =>
+  const load = (rows, options = ['--map', 'segment=Segment']) =>
     home.ctl('import', 'players', home.write('players.csv', `player,currency,Segment\n${rows}`), ...options);
   const codeOf = async (segment) => (await post('platform', 'players', { id: 'qa', segment })).body.code;
   assert.deepEqual([await codeOf('test'), await codeOf('malta')], ['already_exists', 'segment_fixed']);
@@ -157,8 +166,12 @@ test('a segment is set at creation or import, and never changes', async () => {
   assert.match((await load('ann,EUR,test\n')).stderr, /line 2: segment_fixed/);
   assert.match((await load('n3,EUR,\nn3,USDT20,test\n')).stderr, /has another segment[^]*nothing was imported/);
   assert.match((await load('n3,EUR,VIP Gold\n')).stderr, /is not a segment/);
-  assert.equal((await load('n3,EUR,VIP Gold\n', '--ignore', 'segment')).code, 0);
-  const segments = await Promise.all(['n1', 'n2', 'n3', 'ann', 'qa'].map(segmentOf));
+
+  // Many files have a marketing segment.
+  const unmapped = await load('n3,EUR,VIP Gold\nn4,EUR,vip\nann,EUR,vip\n', []);
+  assert.equal(unmapped.code, 0, unmapped.stderr);
+  assert.match(unmapped.stderr, /column 'Segment' is not imported.*--map segment=/);
+  const segments = await Promise.all(['n1', 'n2', 'n4', 'ann', 'qa'].map(segmentOf));
   assert.deepEqual(segments, ['test', undefined, undefined, undefined, 'test']);
 });
 
