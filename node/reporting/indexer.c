@@ -70,7 +70,8 @@ static void add_to_trial_balance(struct effect *e, struct account account, int64
     if (account.kind == ACCOUNT_HOUSE) {
         account_format(account, house);
         class = house;
-        detail = e->record->category;
+        /* The correction that empties a stray has no category, and must cancel the copy. */
+        detail = e->record->adopted ? detail : e->record->category;
     }
     const struct series_key key = series_of(e, SERIES_ACCOUNT, slice_of(class), detail);
     struct sums change;
@@ -139,7 +140,13 @@ static void track_holds(struct effect *e)
     enum exception_kind kind = withdrawal ? EXCEPTION_EXPIRED_HOLD : EXCEPTION_HELD_WIN;
     int64_t change_minor = 0;
 
-    if (r->type == COMMAND_WITHDRAW || r->held) {
+    if (withdrawal && context->hold_expires_ms <= (uint64_t)e->at_ms &&
+        (r->adopted || context->subject_seq != r->seq)) {
+        /* A merge or a reopening books it late. Past periods must still show that it expired. */
+        if (r->type == COMMAND_WITHDRAW_CONFIRM) {
+            exception_unlist(e->db, kind, context->subject_seq);
+        }
+    } else if (r->type == COMMAND_WITHDRAW || r->held) {
         int64_t at_ms = withdrawal ? (int64_t)MIN(context->hold_expires_ms, INT64_MAX) : e->at_ms;
 
         change_minor =

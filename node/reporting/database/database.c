@@ -12,7 +12,7 @@
 enum {
     /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
      * another version is rebuilt. */
-    SCHEMA_VERSION = 4,
+    SCHEMA_VERSION = 5,
     STATEMENTS_MAX = 40,
     BUSY_TIMEOUT_MS = 1000,
 };
@@ -22,7 +22,7 @@ static const char schema[] =
     "CREATE TABLE series (kind, name, detail, currency, segment, scale, id, bucket, totals,"
     "  PRIMARY KEY (kind, name, detail, currency, segment)) WITHOUT ROWID;"
     "CREATE TABLE history (id, bucket, totals, PRIMARY KEY (id, bucket)) WITHOUT ROWID;"
-    "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player, segment,"
+    "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player, segment, listed,"
     "  PRIMARY KEY (seq, kind)) WITHOUT ROWID;"
     "CREATE INDEX exception_by_time ON exception (at_ms);"
     "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"

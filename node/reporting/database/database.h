@@ -92,7 +92,8 @@ void series_rewind(struct database *db, struct series *series, int64_t bucket);
 
 /* --- events.c --- */
 
-/* A pending withdrawal is an EXCEPTION_EXPIRED_HOLD dated at its expiry, removed if it ends. */
+/* A pending withdrawal is an EXCEPTION_EXPIRED_HOLD dated at its expiry, removed if it ends
+ * before then. */
 struct exception {
     enum exception_kind kind;
     int64_t at_ms;
@@ -106,6 +107,9 @@ void exception_add(struct database *db, enum exception_kind kind, const struct f
 /* Does nothing if there is no such exception. One whose amount reaches zero is not listed. */
 void exception_adjust(struct database *db, enum exception_kind kind, uint64_t seq,
                       int64_t change_minor);
+
+/* Hides it from exception_scan, but not from expired_hold_scan. */
+void exception_unlist(struct database *db, enum exception_kind kind, uint64_t seq);
 
 /* Returns the amount of the removed exception, or 0. */
 int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t seq);

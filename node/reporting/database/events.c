@@ -8,7 +8,7 @@ void exception_add(struct database *db, enum exception_kind kind, const struct f
 {
     const struct record *r = &entry->record;
 
-    SQL_RUN(db, "INSERT INTO exception VALUES (?, ?, ?, ?, ?, ?, ?)", "iiiibbb", r->seq,
+    SQL_RUN(db, "INSERT INTO exception VALUES (?, ?, ?, ?, ?, ?, ?, 1)", "iiiibbb", r->seq,
             (int64_t)kind, at_ms, amount_minor, r->currency, r->player, entry->context.segment);
 }
 
@@ -25,6 +25,12 @@ int64_t exception_remove(struct database *db, enum exception_kind kind, uint64_t
     sqlite3_reset(row);
     SQL_RUN(db, "DELETE FROM exception WHERE seq = ? AND kind = ?", "ii", seq, (int64_t)kind);
     return amount_minor;
+}
+
+void exception_unlist(struct database *db, enum exception_kind kind, uint64_t seq)
+{
+    SQL_RUN(db, "UPDATE exception SET listed = 0 WHERE seq = ? AND kind = ?", "ii", seq,
+            (int64_t)kind);
 }
 
 void exception_adjust(struct database *db, enum exception_kind kind, uint64_t seq,
@@ -184,7 +190,7 @@ void exception_scan(struct database *db, struct exception_range range, unsigned 
 {
     static const char sql[] = "SELECT kind, at_ms, seq, amount FROM exception "
                               "WHERE (at_ms, seq) >= (?, ?) AND at_ms < ? AND (1 << kind) & ? "
-                              "AND (amount != 0 OR kind = ?) "
+                              "AND listed AND (amount != 0 OR kind = ?) "
                               "ORDER BY at_ms, seq, kind";
 
     visit_rows(db,
