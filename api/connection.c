@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "api/http/descriptors.h"
 #include "api/http/last_socket.h"
@@ -16,7 +17,8 @@ enum {
     KEEP_BUFFER = 64 * 1024,     /* a larger buffer is freed after the request */
     PIECE = 16 * 1024,           /* a streamed body must deliver this much per request timeout */
     DRAIN_MAX = 4 * 1024 * 1024, /* of an unauthenticated client's rejected body */
-    SHORT_REQUEST_US = 200000,
+    SHORT_REQUEST_US = 200000,   /* such a request never asks whether its client has left */
+    PROBE_INTERVAL_US = 50000,   /* doubles with each probe */
 };
 
 struct worker {
@@ -42,6 +44,9 @@ struct request {
     enum body_state body_state;
     uint64_t received; /* bytes of the body */
     uint64_t began_us;
+    _Atomic uint64_t probe_due_us; /* UINT64_MAX while a thread probes, and after the last probe */
+    size_t n_probed;               /* bytes of the response that probes have sent */
+    bool responding;
 };
 
 struct worker *worker_new(const struct worker_shared *shared)
@@ -180,13 +185,36 @@ static bool write_piece(void *context, const void *data, size_t len)
     return written;
 }
 
-/* Some clients half-close after a request, so a short request never looks. */
+/* Every response starts with the same bytes. A client that has half-closed takes one of them
+ * early, and one that has left resets the connection. The TLS relay needs three to pass that on. */
+static void probe(struct request *r, uint64_t now_us)
+{
+    static const char start[] = EXCHANGE_RESPONSE_START;
+    uint64_t due_us = r->probe_due_us;
+
+    if (now_us < due_us || !atomic_compare_exchange_strong(&r->probe_due_us, &due_us, UINT64_MAX)) {
+        return;
+    }
+    r->n_probed += send(r->worker->fd, &start[r->n_probed], 1, MSG_DONTWAIT | MSG_NOSIGNAL) == 1;
+    if (start[r->n_probed] != '\0') {
+        r->probe_due_us = now_us + ((uint64_t)PROBE_INTERVAL_US << r->n_probed);
+    }
+}
+
 static bool client_has_closed(void *context)
 {
     struct request *r = context;
+    uint64_t now_us = time_steady_us();
 
-    return time_steady_us() - r->began_us >= SHORT_REQUEST_US &&
-           descriptor_peer_closed(r->worker->fd);
+    if (now_us - r->began_us < SHORT_REQUEST_US) {
+        return false;
+    }
+    enum peer_state state = descriptor_peer_state(r->worker->fd);
+
+    if (state == PEER_HALF_CLOSED && !r->responding) {
+        probe(r, now_us);
+    }
+    return state == PEER_GONE || (state == PEER_HALF_CLOSED && r->x.never_half_closes);
 }
 
 /* Hands the connection to the queue of delays. Without room there, the response is due at once. */
@@ -225,8 +253,11 @@ static void send_response(struct request *r)
                  is_stopping(w) || !exchange_keeps_alive(x, r->head.keep_alive) ||
                  seats_gives_way(w->shared.seats, w->seat);
     exchange_render(x, !w->closing, &w->wire);
+    size_t len = w->wire.len - r->n_probed;
+
+    r->responding = true;
     take_turn(w, TURN_ANSWER);
-    if (mg_write(r->conn, w->wire.base, w->wire.len) != (int)w->wire.len) {
+    if (mg_write(r->conn, w->wire.base + r->n_probed, len) != (int)len) {
         w->closing = true;
     }
     take_turn(w, TURN_OURS);

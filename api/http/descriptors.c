@@ -54,9 +54,14 @@ int descriptors_each(void (*each)(void *context, int fd), void *context)
     return 0;
 }
 
-bool descriptor_peer_closed(int fd)
+enum peer_state descriptor_peer_state(int fd)
 {
-    return poll(&(struct pollfd){.fd = fd, .events = POLLRDHUP}, 1, 0) == 1;
+    struct pollfd peer = {.fd = fd, .events = POLLRDHUP};
+
+    if (poll(&peer, 1, 0) != 1) {
+        return PEER_OPEN;
+    }
+    return peer.revents == POLLRDHUP ? PEER_HALF_CLOSED : PEER_GONE;
 }
 
 void descriptors_linger(int fd)

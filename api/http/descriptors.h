@@ -21,8 +21,11 @@ bool descriptor_peer_end(int fd, struct socket_end *end);
  * system's error. */
 int descriptors_each(void (*each)(void *context, int fd), void *context);
 
-/* Whether the peer has closed or reset the connection. Does not wait. */
-bool descriptor_peer_closed(int fd);
+/* A peer that has closed the connection looks half-closed until it is sent something. */
+enum peer_state { PEER_OPEN, PEER_HALF_CLOSED, PEER_GONE };
+
+/* Does not wait. */
+enum peer_state descriptor_peer_state(int fd);
 
 /* Lingering close: half-closes the connection, then discards up to about 4 MiB of input, until the
  * client closes or is silent for 2 s. Ignores a negative `fd`. */

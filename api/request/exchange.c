@@ -327,7 +327,7 @@ void exchange_add_header(struct exchange *x, const char *name, const char *value
 
 static void render_first_line(struct bytes *wire, int status)
 {
-    put(wire, "HTTP/1.1 ");
+    put(wire, EXCHANGE_RESPONSE_START);
     bytes_append_decimal(wire, (uint64_t)status);
     header(wire, " ", reason(status));
 }

@@ -59,6 +59,8 @@ struct api {
 
 struct exchange;
 struct mount;
+#define EXCHANGE_RESPONSE_START "HTTP/1.1 "
+
 struct route;
 
 /* The connection, as the source of a request body. Both functions set x->problem on -1. */
@@ -82,6 +84,7 @@ struct exchange {
     const char *method;          /* GET for a HEAD, too */
     bool head;                   /* ... which gets no body */
     bool accepts_chunks;         /* HTTP/1.1 */
+    bool never_half_closes;      /* the end of the client's input means that it has left */
     char request_id[ID_MAX + 1]; /* the client's, or one of ours */
     /* The client's address, as text; a trusted proxy's is its client's. */
     char remote[NETWORK_TEXT_MAX];
@@ -178,7 +181,9 @@ void exchange_choose_form(struct exchange *x);
 /* True when the request brings a key along, of either kind, good or bad. */
 bool exchange_has_credentials(const struct exchange *x);
 
-/* Whether the client has closed its side of the connection. Any thread, while the handler runs. */
+/* Whether the client has left. Any thread, while the handler runs. To find out, this may send a
+ * part of EXCHANGE_RESPONSE_START, so the handler must neither delay its response nor write to
+ * `client`. */
 bool exchange_client_left(const struct exchange *x);
 
 /* Finds out who asks, by the request's headers: 0 and x->who, or -1 and the problem. */

@@ -295,6 +295,7 @@ static int handle_rpc(struct exchange *x)
     x->who = (struct caller){.name = "florind", .role = ROLE_OPERATOR}; /* a trusted connection */
     x->timeout_ms = r->header.timeout_ms < TIMEOUT_MAX_MS ? r->header.timeout_ms : TIMEOUT_MAX_MS;
     x->content_type = "application/octet-stream";
+    x->never_half_closes = true;
     snprintf(x->request_id, sizeof x->request_id, "%.*s", (int)r->header.request_id.len,
              r->header.request_id.base);
     serve(x, r);

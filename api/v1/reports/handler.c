@@ -1,8 +1,8 @@
 /* GET /v1/reports/{name}.
  *
  * A download's rows are sorted on disk before the response starts. Most failures therefore get an
- * error status, and a slow client holds no snapshot open. CSV is then rendered as the client reads
- * it. Every body has a length or a last chunk, so a client can tell one that was cut. */
+ * error status, and a slow client holds no snapshot open. CSV is then rendered as a direct client
+ * reads it. Every body has a length or a last chunk, so a client can tell one that was cut. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -111,9 +111,11 @@ static int prepare_download(struct exchange *x, struct job *job)
 {
     const struct report_request *request = &job->request;
     const struct download *download = x->relayed ? &shard_part : &downloads[request->format];
+    /* A proxy may hide that the last chunk is missing, as HAProxy 2.6 does over HTTP/2. */
+    bool chunked = x->accepts_chunks && x->headers.forwarded == NULL && !x->head;
     char value[192];
 
-    if (download == &downloads[REPORT_CSV] && x->accepts_chunks && !x->head) {
+    if (download == &downloads[REPORT_CSV] && chunked) {
         x->stream = send_csv;
         exchange_add_header(x, "Transfer-Encoding", "chunked");
     } else if (write_body(x, job, download) != 0) {
