@@ -51,7 +51,10 @@ want_group() {
         ;;
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
     monitoring) wanted+=(prometheus) ;; # for its promtool
-    haproxy) wanted+=(haproxy) ;; # for make haproxy-test and docs-test
+    haproxy) # for make haproxy-test and docs-test
+        wanted+=(haproxy)
+        command -v node >/dev/null || wanted+=(nodejs)
+        ;;
     peers) wanted+=(postgresql etcd-server) ;; # what make bench-peers compares with
     profile) wanted+=(linux-perf procps) ;;
     fuzz) wanted+=(clang libclang-rt-dev) ;;

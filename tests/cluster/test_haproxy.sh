@@ -146,6 +146,30 @@ grep -qi '^florin-request-id: my-request-7' "$head" || fail "the request's id is
 expect "a bet without one" 200 "$(https_bet 2 "$(api_port 1)" unnamed)"
 grep -qiE '^florin-request-id: [0-9a-f-]{36}' "$head" || fail "the proxy gives no id: $(cat "$head")"
 
+# --- clients that half-close, and downloads ----------------------------------------------------
+
+half_closed() { # PORT 'METHOD PATH' KEY [BODY]: the response's status
+    local body=${4:-}
+    printf '%s HTTP/1.1\r\nHost: x\r\n%s\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s' \
+        "$2" "$(bearer "$3")" ${#body} "$body" |
+        NODE_EXTRA_CA_CERTS=$dir/pki/ca.crt node -e '
+            const request = fs.readFileSync(0);
+            tls.connect(process.argv[1], "127.0.0.1").end(request).pipe(process.stdout)' "$1" |
+        sed -n '1s/^HTTP[^ ]* \([0-9]*\).*/\1/p'
+}
+download='/v1/reports/trial-balance?format=csv'
+for port in "$(api_port 1)" "$(node_port 1)"; do
+    for i in 1 2 3; do
+        expect "a bet whose client half-closes" 200 \
+            "$(half_closed "$port" 'POST /v1/bets' "$FLORIN_PROVIDER_KEY" "$(bet_body "half-$port-$i")")"
+    done
+    expect "a download whose client half-closes" 200 "$(half_closed "$port" "GET $download" "$FLORIN_OPERATOR_KEY")"
+done
+for version in --http1.1 --http2; do
+    expect "a download with $version" 200 "$(https 2 "$(api_port 1)" "$download" $version -H "$(bearer "$FLORIN_OPERATOR_KEY")")"
+    grep -q '^EUR,players,' "$answer" || fail "the download is incomplete: $(cat "$answer" "$dir/curl.err")"
+done
+
 # --- many idle connections from one address ----------------------------------------------------
 
 idle=()
