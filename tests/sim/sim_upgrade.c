@@ -103,13 +103,15 @@ static void add_principals(struct world *w)
                              .role = ROLE_PROVIDER,
                              .settlement = SETTLEMENT_ONCE,
                              .shortfall = SHORTFALL_DEBT});
-    add(w, &(struct command){
-               .type = COMMAND_PRINCIPAL_CREATE,
-               .name = slice_of(SIM_DIALECT_PROVIDER),
-               .role = ROLE_PROVIDER,
-               .shortfall = SHORTFALL_DEBT,
-               .n_max_wins = 1,
-               .max_wins = {{.currency = slice_of("EUR"), .amount = {SIM_MAX_WIN_MINOR, 2}}}});
+    for (int i = 0; i < 2; i++) {
+        add(w, &(struct command){
+                   .type = COMMAND_PRINCIPAL_CREATE,
+                   .name = slice_of(i == 0 ? SIM_SETTLE_PROVIDER : SIM_DIALECT_PROVIDER),
+                   .role = ROLE_PROVIDER,
+                   .shortfall = SHORTFALL_DEBT,
+                   .n_max_wins = 1,
+                   .max_wins = {{.currency = slice_of("EUR"), .amount = {SIM_MAX_WIN_MINOR, 2}}}});
+    }
     add(w, &(struct command){.type = COMMAND_PRINCIPAL_CREATE,
                              .name = slice_of(SIM_DIALECT_GATEWAY),
                              .role = ROLE_GATEWAY,

@@ -12,6 +12,7 @@
 /* These principals are created after the first activation. */
 #define SIM_STRICT_PROVIDER  "strict" /* settlement "once", shortfall "debt" */
 #define SIM_DIALECT_PROVIDER "studio" /* shortfall "debt", and a max_win */
+#define SIM_SETTLE_PROVIDER  "arcade" /* the same; a settle would hold other stories' wins */
 #define SIM_DIALECT_GATEWAY  "psp"    /* shared_ids */
 #define SIM_PLATFORM         "office"
 #define SIM_PLATFORM_KEY     "staff"

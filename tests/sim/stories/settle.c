@@ -1,4 +1,5 @@
-/* A round whose win staff pay, before or after the provider's two partial wins arrive. */
+/* A round whose win staff pay, before or after the provider's two partial wins arrive.
+ * They are prizes, because another story's settle would hold a plain win that precedes its bet. */
 #include "tests/sim/stories/story.h"
 
 enum { BET, SETTLE, WIN, LAST_WIN, UNDO_WIN };
@@ -18,7 +19,7 @@ static void write_message(const struct story *s, unsigned number, struct command
     struct message m = messages[number];
 
     c->type = m.type;
-    c->principal = slice_of(SIM_DIALECT_PROVIDER);
+    c->principal = slice_of(SIM_SETTLE_PROVIDER);
     c->player = slice_of(s->player_name);
     if (m.slot == SETTLE) {
         c->provider = c->principal;
@@ -35,10 +36,12 @@ static void write_message(const struct story *s, unsigned number, struct command
         c->currency = slice_of("EUR");
         c->round = slice_of(s->name);
         bytes_append_u8(payload, 0);
-        story_write_step(s, m.slot, (struct play_step){.type = COMMAND_WIN}, payload);
+        story_write_step(s, m.slot, (struct play_step){.type = COMMAND_WIN, .kind = WIN_PROMO},
+                         payload);
     } else {
         story_write_money(s, m.slot, c);
         c->round = slice_of(s->name);
+        c->win_kind = m.type == COMMAND_WIN ? WIN_PROMO : WIN_PLAIN;
     }
 }
 
