@@ -85,14 +85,15 @@ static int check_and_execute(struct review *r, struct decision *d)
 }
 
 /* Sets d->verdict. A disabled key may have been stolen, so its requests end with it. One that has
- * merely expired, as every sign-on does, leaves them valid. */
+ * merely expired, as every sign-on does, leaves them valid. Linking a sign-on to a new name
+ * ends them too, or its holder could approve them. */
 static int apply(struct review *r, struct decision *d)
 {
     const struct approved_by approved = {r->command->by[0].principal, r->approval.id};
     struct key key;
     int rc = state_key(r->state, r->approval.key, &key, r->fault);
 
-    if (rc < 1 || key.disabled) {
+    if (rc < 1 || key.disabled || !slice_equal(key.principal, r->approval.requester)) {
         d->verdict = VERDICT_REQUESTER_DISABLED;
         return rc < 0 ? -1 : 0;
     }

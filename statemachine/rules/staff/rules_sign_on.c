@@ -17,7 +17,6 @@ void key_end_session(const struct state *s, struct key *k)
 int rules_sso_link(struct state *s, const struct command *c, struct decision *d,
                    struct fault *fault)
 {
-    bool by_operator = !slice_equal(c->by[0].key, c->name);
     struct key old = {0};
     struct principal p;
     int has_key = state_key(s, c->name, &old, fault);
@@ -26,8 +25,8 @@ int rules_sso_link(struct state *s, const struct command *c, struct decision *d,
     if (has_principal < 0) {
         return -1;
     }
-    if ((has_key == 1 && !(by_operator && old.disabled && key_kind_of(&old) == KEY_SSO)) ||
-        (has_principal == 1 && !(by_operator && p.role == c->role))) {
+    if ((has_key == 1 && !(old.disabled && key_kind_of(&old) == KEY_SSO)) ||
+        (has_principal == 1 && p.role != c->role)) {
         d->verdict = VERDICT_ALREADY_EXISTS;
         return 0;
     }

@@ -2,8 +2,7 @@
  * provider's subject to a principal. Each sign-on replaces its secret and its rights, so a person
  * has one session at most. Without a session the key has expired and no secret matches it.
  *
- * COMMAND_SSO_LINK: name (the key), id (the subject), principal, role, by. If `by` names that same
- * key, it is the person's first sign-on, which may only create a new principal.
+ * COMMAND_SSO_LINK: name (the key), id (the subject), principal, role, by.
  * COMMAND_SIGN_ON: name, principal, role, secret_hash, rights (with an expiry), until_ms (when the
  * sign-on began; it must be later than for the previous one, which bars a replay), by.
  * COMMAND_SIGN_OUT: name, by. */

@@ -130,6 +130,19 @@ test('a key and a sign-on share one allowance, and cannot approve each other', a
   assert.equal((await (await hire(home, '0')).approve(approval)).body.status, 'approved');
 });
 
+test('a person who is linked to a new name cannot approve their old requests', async () => {
+  idp.people.ren = ['finance', 'leads'];
+  await link('ren');
+  const ren = await idp.signOn(url, 'ren');
+  const { body: { approval } } =
+    await home.request(ren.credential, 'POST', '/v1/corrections', correction('bob', '500'));
+  await setDisabled(ren, true);
+  await link('ren', 'renamed');
+  const { credential } = await idp.signOn(url, 'ren');
+  const approved = await home.request(credential, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'mine' });
+  assert.equal(outcome(approved), 'requester_disabled');
+});
+
 test('one command cuts off a person’s sign-on and keys', async () => {
   const credentials = [(await idp.signOn(url, 'lee')).credential, await home.addKey('lee', 'platform')];
   await home.ctlOk('key', 'disable-all', 'lee');
