@@ -1,6 +1,6 @@
 #include "cluster-config/ctl/export/export.h"
 
-/* Users' queries and scripts depend on this order: add columns at the end. */
+/* Users' queries and scripts depend on this order, and an exporter may not own the table. */
 const struct export_column export_entry_columns[] = {
     {"seq", "bigint"},         {"at", "timestamptz"},
     {"type", "text"},          {"outcome", "text"},
@@ -19,6 +19,11 @@ const struct export_column export_entry_columns[] = {
     {"action", "bigint"},      {"action_hash", "text"},
     {"prev_hash", "text"},     {"hash", "text"},
     {"shard", "text"},         {0},
+};
+
+/* CSV has these last. PostgreSQL has them in a table of their own. */
+const struct export_column export_detail_columns[] = {
+    {"approval", "text"}, {"approver", "text"}, {"category", "text"}, {"adopted", "boolean"}, {0},
 };
 
 const struct export_column export_posting_columns[] = {

@@ -7,13 +7,13 @@
 
 #include "statemachine/files/csv_cell.h"
 
-/* Appends the header if `entry` is NULL. */
-static void append_csv(struct bytes *out, const json_t *entry, struct bytes *scratch)
+static void append_cells(struct bytes *out, const json_t *entry, const struct export_column *c,
+                         const char *end, struct bytes *scratch)
 {
-    for (const struct export_column *c = export_entry_columns; c->name != NULL; c++) {
+    for (; c->name != NULL; c++) {
         struct slice value =
             entry != NULL ? export_value(entry, c->name, scratch) : slice_of(c->name);
-        const char *separator = c[1].name != NULL ? "," : "\r\n";
+        const char *separator = c[1].name != NULL ? "," : end;
 
         if (value.len == 0 || strcmp(c->sql_type, "numeric") == 0) {
             bytes_append(out, value.base, value.len);
@@ -22,6 +22,13 @@ static void append_csv(struct bytes *out, const json_t *entry, struct bytes *scr
         }
         bytes_append(out, separator, strlen(separator));
     }
+}
+
+/* Appends the header if `entry` is NULL. */
+static void append_csv(struct bytes *out, const json_t *entry, struct bytes *scratch)
+{
+    append_cells(out, entry, export_entry_columns, ",", scratch);
+    append_cells(out, entry, export_detail_columns, "\r\n", scratch);
 }
 
 static int flush(int fd, struct bytes *text)

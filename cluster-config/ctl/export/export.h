@@ -53,8 +53,9 @@ struct export_column {
     const char *sql_type;
 };
 
-/* Both end with {0}. */
-extern const struct export_column export_entry_columns[], export_posting_columns[];
+/* Each ends with {0}. */
+extern const struct export_column export_entry_columns[], export_detail_columns[],
+    export_posting_columns[];
 
 /* The column's text, or {NULL, 0} if the member is absent. May borrow from `scratch`. */
 struct slice export_value(const json_t *object, const char *name, struct bytes *scratch);

@@ -25,6 +25,7 @@ struct sink {
     struct bytes text, scratch;
     struct ctl_progress progress;
     uint64_t exported;
+    bool has_warned; /* that it cannot write entry_details */
 };
 
 static void append(struct bytes *out, const char *text)
@@ -108,6 +109,26 @@ static int create_tables(struct sink *s, bool has_schema)
     return execute(s, (const char *)sql->base);
 }
 
+/* Creates entry_details if it is missing and the role may. Call it in a transaction. */
+static int prepare_details(struct sink *s, bool *writable)
+{
+    struct bytes *sql = &s->scratch;
+    int rc = execute(s, "SELECT pg_advisory_xact_lock(hashtext('florin export'));"
+                        "SELECT has_table_privilege(to_regclass('entry_details'), 'INSERT'),"
+                        " has_schema_privilege(current_schema(), 'CREATE')");
+    bool missing = rc == CTL_OK && PQgetisnull(s->result, 0, 0);
+
+    *writable = rc == CTL_OK && PQgetvalue(s->result, 0, missing ? 1 : 0)[0] == 't';
+    if (!missing || !*writable) {
+        return rc;
+    }
+    bytes_clear(sql);
+    append(sql, "CREATE TABLE entry_details (hash text PRIMARY KEY, ");
+    append_columns(sql, export_detail_columns, true);
+    bytes_append(sql, ")", sizeof ")");
+    return execute(s, (const char *)sql->base);
+}
+
 /* Creates only what is missing, so an existing export needs no CREATE privilege. */
 static int prepare_schema(struct sink *s)
 {
@@ -119,6 +140,7 @@ static int prepare_schema(struct sink *s)
     if (rc == CTL_OK && PQgetisnull(s->result, 0, 1)) {
         rc = create_tables(s, !PQgetisnull(s->result, 0, 0));
     }
+    rc = rc == CTL_OK ? prepare_details(s, &(bool){false}) : rc;
     return rc == CTL_OK ? execute(s, "COMMIT") : rc;
 }
 
@@ -232,38 +254,63 @@ static int copy_postings(struct sink *s, const json_t *entries)
     return copy(s, "COPY postings (shard, seq, ordinal, currency, ", export_posting_columns);
 }
 
-/* The released table `entries` keeps its columns. A row belongs to a hash, not to a seq, so a
- * rewind need not remove it. The feed accepts only valid ids, which need no escaping. */
-static int insert_approvals(struct sink *s, const json_t *entries)
+static bool has_details(const json_t *entry)
 {
-    struct bytes *sql = &s->text;
+    const struct export_column *c = export_detail_columns;
 
+    while (c->name != NULL && json_object_get(entry, c->name) == NULL) {
+        c++;
+    }
+    return c->name != NULL;
+}
+
+/* A row belongs to a hash, not to a seq, so a rewind need not remove it. */
+static int insert_details(struct sink *s, const json_t *entries)
+{
+    struct bytes *sql = &s->scratch;
+
+    bytes_clear(&s->text);
+    export_append_json(&s->text, entries);
+    bytes_append_u8(&s->text, 0);
     bytes_clear(sql);
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const json_t *entry = json_array_get(entries, i);
-        char row[SQL_MAX];
+    append(sql, "INSERT INTO entry_details (hash, ");
+    append_columns(sql, export_detail_columns, false);
+    append(sql, ") SELECT * FROM json_to_recordset($1) AS entry(hash text, ");
+    append_columns(sql, export_detail_columns, true);
+    append(sql, ") ON CONFLICT DO NOTHING");
+    bytes_append_u8(sql, 0);
+    const char *json = (const char *)s->text.base;
 
-        if (ctl_text(entry, "approval")[0] != '\0') {
-            snprintf(
-                row, sizeof row, "%s ('%s', '%s', '%s')",
-                sql->len == 0 ? "INSERT INTO approvals (hash, approval, approver) VALUES" : ",",
-                ctl_text(entry, "hash"), ctl_text(entry, "approval"), ctl_text(entry, "approver"));
-            append(sql, row);
+    return take_result(s,
+                       PQexecParams(s->db, (const char *)sql->base, 1, NULL, &json, NULL, NULL, 0));
+}
+
+/* An export that an older version began goes on without them if its role lacks the privilege. */
+static int store_details(struct sink *s, const json_t *entries)
+{
+    json_t *detailed = json_array();
+    bool writable = false;
+
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        if (has_details(json_array_get(entries, i))) {
+            json_array_append(detailed, json_array_get(entries, i));
         }
     }
-    if (sql->len == 0) {
-        return CTL_OK;
-    }
-    append(sql, " ON CONFLICT DO NOTHING");
-    bytes_append_u8(sql, 0);
-    int rc = execute(s, "SELECT pg_advisory_xact_lock(hashtext('florin export'));"
-                        "SELECT to_regclass('approvals')");
+    bool any = json_array_size(detailed) > 0;
+    int rc = any ? prepare_details(s, &writable) : CTL_OK;
 
-    if (rc == CTL_OK && PQgetisnull(s->result, 0, 0)) {
-        rc = execute(
-            s, "CREATE TABLE approvals (hash text PRIMARY KEY, approval text, approver text)");
+    if (rc == CTL_OK && writable) {
+        rc = insert_details(s, detailed);
+    } else if (rc == CTL_OK && any && !s->has_warned) {
+        s->has_warned = true;
+        ctl_progress_end(&s->progress);
+        ctl_fail(CTL_OK,
+                 "warning: cannot write %s.entry_details, so approvers and categories are left "
+                 "out; grant CREATE on the schema, or INSERT on that table",
+                 s->schema);
     }
-    return rc == CTL_OK ? execute(s, (const char *)sql->base) : rc;
+    json_decref(detailed);
+    return rc;
 }
 
 static int store_page(struct sink *s, const json_t *entries)
@@ -283,7 +330,7 @@ static int store_page(struct sink *s, const json_t *entries)
     }
     rc = rc == CTL_OK ? copy_entries(s, entries) : rc;
     rc = rc == CTL_OK ? copy_postings(s, entries) : rc;
-    rc = rc == CTL_OK ? insert_approvals(s, entries) : rc;
+    rc = rc == CTL_OK ? store_details(s, entries) : rc;
     rc = rc == CTL_OK ? execute(s, "COMMIT") : rc;
     if (rc == CTL_OK) {
         s->exported += json_array_size(entries);

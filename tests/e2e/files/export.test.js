@@ -187,15 +187,34 @@ test('an export shares a pooled connection with other clients', async () => {
   assert.equal(Number(await postgres.query('SELECT count(*) FROM pooled.entries')), bets + 3);
 });
 
-test('an approver is exported beside the entries, whose columns stay as they are', async () => {
-  const args = ['export', '--postgres', postgres.url, '--schema', 'staff', '--from', bets];
-  await cluster.ctlOk(...args);
+async function bookApproved() {
   const [agent, boss] = [await hire(cluster, '0'), await hire(cluster, '0')];
-  for (const amount of ['1', '2']) {
-    const id = await agent.ask('corrections', correction('alice', amount));
-    await boss.approve(id);
-    await cluster.ctlOk(...args);
-    const joined = `SELECT key, approver FROM staff.entries JOIN staff.approvals USING (hash) WHERE approval = '${id}'`;
-    assert.equal((await postgres.query(joined)).trim(), `${agent.key}|${boss.principal}`);
-  }
+  const approval = await agent.ask('corrections', { ...correction('alice', '1'), category: 'goodwill' });
+  return (await boss.approve(approval)).body;
+}
+
+test('approvers and categories are exported, and the released table keeps its columns', async () => {
+  const { approval, decided_by, seq } = await bookApproved();
+  await cluster.ctlOk('export', '--postgres', postgres.url, '--schema', 'staff', '--from', seq);
+  const joined = await postgres.query('SELECT seq, approval, approver, category FROM staff.entries JOIN staff.entry_details USING (hash)');
+  assert.equal(joined.trim(), `${seq}|${approval}|${decided_by}|goodwill`);
+  const [header, row] = (await cluster.ctlOk('export', '--from', seq)).split('\r\n');
+  assert.match(header, /,hash,shard,approval,approver,category,adopted$/);
+  assert.ok(row.endsWith(`,home,${approval},${decided_by},goodwill,`), row);
+});
+
+test('an export of 0.2.0 continues under a role that cannot create tables', async () => {
+  await postgres.query(`DROP TABLE IF EXISTS staff.entry_details; CREATE ROLE loader LOGIN;
+    GRANT USAGE ON SCHEMA staff TO loader; GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA staff TO loader`);
+  const url = postgres.url.replace('user=florin', 'user=loader');
+  const exportNext = async () => {
+    const { seq } = await bookApproved();
+    const { code, stderr } = await cluster.ctl('export', '--postgres', url, '--schema', 'staff');
+    assert.deepEqual([code, Number(await postgres.query('SELECT max(seq) FROM staff.entries'))], [0, seq], stderr);
+    return stderr;
+  };
+  assert.match(await exportNext(), /cannot write staff.entry_details/);
+  await postgres.query('GRANT CREATE ON SCHEMA staff TO loader');
+  assert.doesNotMatch(await exportNext(), /cannot write/);
+  assert.equal(Number(await postgres.query('SELECT count(*) FROM staff.entry_details')), 1);
 });
