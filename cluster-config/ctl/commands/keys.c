@@ -59,6 +59,50 @@ static int check_key(struct ctl *ctl, const char *principal, const char *role, c
     return rc;
 }
 
+/* The keys of one principal, or all if it is NULL, as the member `keys` of the reply. */
+static int read_keys(struct ctl *ctl, const char *principal, struct ctl_reply *reply)
+{
+    struct ctl_pager pager = {.path = "/v1/keys?limit=1000", .cursor = "after", .member = "keys"};
+    int rc = ctl_pager_all(ctl, &pager, reply);
+    json_t *keys = json_object_get(reply->body, "keys");
+
+    for (size_t i = json_array_size(keys); principal != NULL && i-- > 0;) {
+        if (strcmp(ctl_text(json_array_get(keys, i), "principal"), principal) != 0) {
+            json_array_remove(keys, i);
+        }
+    }
+    return rc == CTL_OK && principal != NULL && json_array_size(keys) == 0
+               ? ctl_fail(CTL_REFUSED, "%s has no key; see `florinctl key list`", principal)
+               : rc;
+}
+
+/* One key without an allowance undoes that of the person's other keys. */
+static void warn_of_unlimited(struct ctl *ctl, const char *principal)
+{
+    struct ctl_reply reply = {0};
+    int rc = read_keys(ctl, principal, &reply);
+    const json_t *keys = json_object_get(reply.body, "keys");
+
+    for (size_t i = 0; rc == CTL_OK && i < json_array_size(keys); i++) {
+        const json_t *key = json_array_get(keys, i);
+
+        if (json_object_get(key, "allowance") == NULL &&
+            !json_is_true(json_object_get(key, "disabled"))) {
+            ctl_fail(CTL_OK,
+                     "warning: key %s of %s has no allowance, so it moves any amount without "
+                     "approval; see `florinctl key set`",
+                     ctl_text(key, "key"), principal);
+        }
+    }
+    ctl_reply_release(&reply);
+}
+
+static bool names_staff_rights(const json_t *body)
+{
+    return json_is_array(json_object_get(body, "scopes")) ||
+           json_is_array(json_object_get(body, "allowance"));
+}
+
 static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
 {
     struct credential_text credential = {.key = ""};
@@ -87,6 +131,9 @@ static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
     }
     rc = ctl_create(ctl, "/v1/keys", json_incref(body), &there);
     rc = rc == CTL_OK && there ? check_key(ctl, args[0], args[1], body, &credential) : rc;
+    if (rc == CTL_OK && names_staff_rights(body)) {
+        warn_of_unlimited(ctl, args[0]);
+    }
     json_decref(body);
     return rc;
 }
@@ -100,24 +147,15 @@ static int ctl_key_set(struct ctl *ctl, char **args, int n_args)
         json_decref(body);
         return CTL_USAGE;
     }
-    return ctl_named_call(ctl, "PATCH", "/v1/keys", args[0], body);
-}
+    bool is_staff = names_staff_rights(body);
+    int rc = ctl_named_call(ctl, "PATCH", "/v1/keys", args[0], body);
+    struct ctl_reply key = {0};
 
-/* The keys of one principal, or all if it is NULL, as the member `keys` of the reply. */
-static int read_keys(struct ctl *ctl, const char *principal, struct ctl_reply *reply)
-{
-    struct ctl_pager pager = {.path = "/v1/keys?limit=1000", .cursor = "after", .member = "keys"};
-    int rc = ctl_pager_all(ctl, &pager, reply);
-    json_t *keys = json_object_get(reply->body, "keys");
-
-    for (size_t i = json_array_size(keys); principal != NULL && i-- > 0;) {
-        if (strcmp(ctl_text(json_array_get(keys, i), "principal"), principal) != 0) {
-            json_array_remove(keys, i);
-        }
+    if (rc == CTL_OK && is_staff && ctl_look_at(ctl, "/v1/keys", args[0], "key", &key) == CTL_OK) {
+        warn_of_unlimited(ctl, ctl_text(key.body, "principal"));
     }
-    return rc == CTL_OK && principal != NULL && json_array_size(keys) == 0
-               ? ctl_fail(CTL_REFUSED, "%s has no key; see `florinctl key list`", principal)
-               : rc;
+    ctl_reply_release(&key);
+    return rc;
 }
 
 static int ctl_key_list(struct ctl *ctl, char **args, int n_args)

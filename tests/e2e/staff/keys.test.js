@@ -123,3 +123,11 @@ test('florinctl creates, changes and disables the keys of staff', async () => {
   assert.deepEqual((await ctl('key', 'list', '--principal', 'dee')).keys.map(({ disabled }) => disabled), [true, true]);
   assert.equal((await home.ctl('key', 'disable-all', 'nobody')).code, 1);
 });
+
+test('florinctl warns of a key with which a person can move any amount', async () => {
+  const warned = async (...args) => (await home.ctl('key', ...args)).stderr;
+  await create({ key: 'eve-old', principal: 'eve' });
+  assert.match(await warned('add', 'eve', 'platform', '--preset', 'finance'), /key eve-old of eve has no allowance/);
+  assert.match(await warned('set', 'eve-old', '--preset', 'support'), /key eve-old of eve has no allowance/);
+  assert.equal(await warned('set', 'eve-old', '--allowance', 'EUR:5'), '');
+});
