@@ -3837,6 +3837,7 @@ components:
             gateway: {type: string}
             debit: {type: string, description: "The account that pays, if all of its entries agree."}
             credit: {type: string}
+            paid: {type: string, description: "The part of a withdrawal that a confirmation names. The rest is released."}
             category: {type: string}
             reason: {$ref: "#/components/schemas/Reason"}
             metadata: {$ref: "#/components/schemas/Metadata"}

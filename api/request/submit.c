@@ -26,7 +26,8 @@ struct actor audit_actor(const struct exchange *x)
     };
 }
 
-/* Every command of a person names the key, by which the rules find the person. */
+/* The rules find the person by the key. `staff` makes a shard refuse the command if a restore has
+ * put it below level 3, where no allowance applies. */
 static void name_staff(const struct exchange *x, struct command *c)
 {
     field_set fields = command_spec_fields(command_spec(c->type));

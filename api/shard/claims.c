@@ -1,5 +1,7 @@
 #include "api/shard/claims.h"
 
+#include <stdio.h>
+
 #include "api/shard/directory.h"
 #include "statemachine/types/shard/claim.h"
 
@@ -105,6 +107,8 @@ static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
     if (command_decode(frame.base, frame.len, &c, &fault) != 0) {
         return problem_set(call->problem, PROBLEM_INTERNAL, "%s", fault.text);
     }
+    const unsigned asked = *shard == SHARD_LOCAL ? call->topology->self : *shard;
+
     call->authoritative = true;
     if (claim(call, &c, shard) != 0) {
         const struct problem cause = *call->problem;
@@ -113,6 +117,13 @@ static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
         return problem_set(call->problem, PROBLEM_UNAVAILABLE,
                            "The home shard did not register the new id. %s",
                            cause.detail[0] != '\0' ? cause.detail : "Retry.");
+    }
+    if (c.type == COMMAND_APPROVE && *shard != asked) {
+        problem_of_verdict(call->problem, VERDICT_IDEMPOTENCY_CONFLICT);
+        call->problem->conflicts = CONFLICT_PLAYER;
+        snprintf(call->problem->detail, sizeof call->problem->detail,
+                 "Another shard has used the operation's id. Reject this approval.");
+        return -1;
     }
     struct ticket *again = ticket_new(TICKET_COMMANDS);
 

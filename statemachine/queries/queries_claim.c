@@ -18,6 +18,14 @@ int query_claim(struct state *s, const struct query *q, struct bytes *out, struc
         (!in.failed && state_claim(s, &claim, shard.self, &status.owner, fault) != 0)) {
         return -1;
     }
+    /* Without shared_ids the directory has only what staff booked, so every shard must be asked. */
+    int listed = in.failed || claim.kind == CLAIM_GRANT
+                     ? 1
+                     : state_claims_payments(s, claim.principal, fault);
+
+    if (listed < 0) {
+        return -1;
+    }
     status.epoch = shard.epoch;
     for (unsigned other = SHARD_HOME + 1; shard.self == SHARD_HOME && other <= shard.count;
          other++) {
@@ -26,7 +34,7 @@ int query_claim(struct state *s, const struct query *q, struct bytes *out, struc
         if (state_sweep(s, other, shard.epoch, &sweep, fault) != 0) {
             return -1;
         }
-        status.unswept |= sweep.seq == SWEEP_DONE ? 0 : SHARD_BIT(other);
+        status.unswept |= listed && sweep.seq == SWEEP_DONE ? 0 : SHARD_BIT(other);
         status.sweep = other == q->seq ? sweep : status.sweep;
     }
     claim_status_append(out, &status);

@@ -127,7 +127,7 @@ static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
 }
 
 /* Whether a rejection must leave the id free: the money may be owed, and the caller cannot choose
- * another id. Under shared_ids and for staff, a payment event's id is the gateway's. */
+ * another id. That is so for staff's payments, and for refunds and chargebacks under shared_ids. */
 static bool stays_payable(const struct money *m)
 {
     const struct command *c = m->command;
@@ -136,8 +136,10 @@ static bool stays_payable(const struct money *m)
         MUTANT(m->state, MUTANT_RECORD_REJECTION)) {
         return false;
     }
-    return c->of_dialect ? c->type != COMMAND_BET
-                         : takes_back(c) && (m->principal.policy.shared_ids || c->staff);
+    if (c->of_dialect) {
+        return c->type != COMMAND_BET;
+    }
+    return c->staff ? c->gateway.len > 0 : takes_back(c) && m->principal.policy.shared_ids;
 }
 
 int rules_money(struct state *s, const struct command *c, struct decision *d, struct fault *fault)

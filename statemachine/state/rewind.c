@@ -175,7 +175,7 @@ int state_rewind(struct state *s, uint64_t to_ms, struct fault *fault)
     if (rewind_table(s, from_ms, TABLE_SESSION, rewind_session, fault) != 0 ||
         rewind_table(s, from_ms, TABLE_HOLD, rewind_hold, fault) != 0 ||
         rewind_table(s, from_ms, TABLE_BALANCE, rewind_purse, fault) != 0 ||
-        state_rewind_approvals(s, fault) != 0) {
+        state_expire_approvals(s, s->clock_ms + APPROVAL_TTL_MS, fault) != 0) {
         return -1;
     }
     return rewind_table(s, from_ms, TABLE_LIMIT, rewind_limits, fault);

@@ -194,7 +194,8 @@ static struct slice claim_key(const struct claimed_id *claim, char out[static ST
 
 static int has_id(struct state *s, const struct claimed_id *claim, struct fault *fault)
 {
-    const struct payment_name name = {claim->principal, claim->id, .gateway = claim->principal};
+    const struct payment_name name = {claim->principal, claim->id, .gateway = claim->principal,
+                                      .any_reporter = true};
 
     if (claim->kind == CLAIM_GRANT) {
         return state_grant(s, claim->principal, claim->id, &(struct grant){0}, fault);

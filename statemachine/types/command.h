@@ -335,7 +335,7 @@ struct command {
     /* Level 3. The epoch of the shard map in which the id was found to be this shard's; or 0. */
     uint32_t claim_epoch;
     struct slice rights; /* of a key that is created or updated: see staff/rights.h */
-    bool staff;  /* a payment of a key with scopes or an allowance: it uses the gateway's ids */
+    bool staff;  /* its key has scopes or an allowance; a payment then uses the gateway's ids */
     bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
     struct slice segment;  /* player creation: fixed for good; reports filter and group by it */
     struct slice category; /* correction: its account in the journal */

@@ -44,6 +44,17 @@ struct decimal {
     uint8_t after_point; /* ... and 2; at most SCALE_MAX */
 };
 
+/* For comparing and adding amounts whose currency's scale is not known. */
+static inline wide_sum decimal_at_largest_scale(struct decimal amount)
+{
+    wide_sum digits = amount.digits;
+
+    for (unsigned scale = amount.after_point; scale < SCALE_MAX; scale++) {
+        digits *= 10;
+    }
+    return digits;
+}
+
 /* Parses `12`, `12.5`, `0.00001`: digits, at most one point with digits on both sides; no sign, no
  * exponent, no space, no leading zero before another digit, at most SCALE_MAX digits after the
  * point, and the digits fit an int64. Returns 0, or -1 and leaves *out alone. Pure; any thread. */

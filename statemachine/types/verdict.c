@@ -164,11 +164,11 @@ static const struct verdict_entry verdicts[] = {
      "Nothing moved. To ask again, use a new id. For a payment, or a call without an id, give a "
      "new reason instead."},
     {VERDICT_APPROVAL_EXPIRED, 409, "approval_expired", "The approval has expired.",
-     "Nobody decided it within seven days. To ask again, use a new id. For a payment, or a call "
-     "without an id, give a new reason instead."},
+     "Nobody decided it within seven days, or a restore ended it. To ask again, use a new id. For "
+     "a "
+     "payment, or a call without an id, give a new reason instead."},
     {VERDICT_ALLOWANCE_EXCEEDED, 403, "allowance_exceeded", "The amount is above the allowance.",
-     "A bulk call cannot wait for approval. Ask an operator for a larger allowance, then repeat "
-     "the call."},
+     "A bulk call cannot wait for approval. Use a key with a larger allowance, or without one."},
     {VERDICT_TOO_MANY_APPROVALS, 409, "too_many_approvals", "Too many approvals are pending.",
      "A shard keeps 100 for each principal, and 1,000 in all. Have some approved or rejected, then "
      "repeat the request."},

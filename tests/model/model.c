@@ -390,7 +390,8 @@ static const struct command *name_person(struct model *m, const struct command *
 
         m->call.actor = key->exists && key->role == ROLE_PLATFORM ? key->principal : slice_of("");
     }
-    if (!c->staff || c->id.len == 0 || model_principal(m, c->gateway)->role != ROLE_GATEWAY) {
+    if (!c->staff || c->id.len == 0 || c->gateway.len == 0 ||
+        model_principal(m, c->gateway)->role != ROLE_GATEWAY) {
         return c;
     }
     m->call.actor = c->principal;

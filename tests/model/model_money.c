@@ -382,9 +382,11 @@ static bool stays_payable(struct model *m, const struct deed *d, enum verdict ve
     if (!m->level_3 || verdict_is_success(verdict) || model_has_tombstone(m, d)) {
         return false;
     }
+    if (m->call.staff && c->gateway.len > 0) {
+        return true;
+    }
     if (takes_back_deposit(c->type)) {
-        return m->call.type == COMMAND_PAYMENT || m->call.staff ||
-               model_principal(m, c->gateway)->policy.shared_ids;
+        return m->call.type == COMMAND_PAYMENT || model_principal(m, c->gateway)->policy.shared_ids;
     }
     return m->call.type == COMMAND_PLAY && c->type != COMMAND_BET;
 }

@@ -65,6 +65,7 @@ struct check {
     uint64_t cap_leaders;
     struct ledger *rules;
     enum cluster_phase phase; /* in which the newest command was applied */
+    uint64_t restore;         /* the origin of the newest restore, or 0 */
     uint64_t acknowledged;    /* the highest seq that any client has been told of */
 
     /* For the summary. */

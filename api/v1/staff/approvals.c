@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "api/request/closed.h"
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
@@ -50,6 +49,9 @@ static void write_operation(struct writer *w, const struct command *c, const str
     writer_put_given(w, "gateway", c->type == COMMAND_PAYMENT ? c->principal : c->gateway);
     writer_put_given(w, "debit", slice_of(charge->debit));
     writer_put_given(w, "credit", slice_of(charge->credit));
+    if (c->type == COMMAND_WITHDRAW_CONFIRM && command_has_amount(c)) {
+        render_put_money(w, "paid", c->amount.digits, c->amount.after_point);
+    }
     writer_put_given(w, "category", c->category);
     writer_put_given(w, "reason", c->reason);
     render_put_metadata(w, c->metadata);
@@ -232,7 +234,7 @@ static int prepare_operation(struct exchange *x, struct decoded *d, struct comma
     if (d->approval.status != APPROVAL_PENDING || slice_is(d->approval.requester, x->who.name)) {
         return 0;
     }
-    if (closed_check_command(x, &d->operation) != 0 || routing_command(x, &d->operation) != 0) {
+    if (routing_command(x, &d->operation) != 0) {
         return -1;
     }
     if (x->shard != shard && d->operation.type == COMMAND_PAYMENT) {

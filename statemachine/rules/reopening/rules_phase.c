@@ -3,9 +3,10 @@
 #include <stdio.h>
 
 #include "statemachine/rules/reopening/resend.h"
-#include "statemachine/state/reopening/state_reopening.h"
-#include "statemachine/types/reopening/restoration.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
+#include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/state/staff/state_approval.h"
+#include "statemachine/types/reopening/restoration.h"
 
 static void enter(struct state *s, const struct command *c, enum cluster_phase phase)
 {
@@ -35,7 +36,8 @@ int rules_restore(struct state *s, const struct command *c, struct decision *d, 
     }
     enter(s, c,
           restoration.closed || s->reopening.phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN);
-    return rules_end_sign_ons(s, fault);
+    /* The lost tail may have paid or rejected what is pending here. */
+    return state_expire_approvals(s, s->clock_ms, fault) != 0 ? -1 : rules_end_sign_ons(s, fault);
 }
 
 /* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */

@@ -284,6 +284,7 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
                                         : adopt_reference(s, c->player, &item, fault);
     }
     struct adoptee a = {s, &r, &item.record, .fault = fault};
+    const struct approved_by approved = {r.approver, r.approval};
 
     a.adoption = (struct adoption){
         .verdict = r.verdict,
@@ -298,11 +299,13 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
     s->adoption = &a.adoption;
     s->has_waiver = true;
     s->actor = r.actor;
+    s->approved = &approved;
     int rc = adopt_record(&a);
 
     s->adoption = NULL;
     s->has_waiver = false;
     s->actor = slice_of(NULL);
+    s->approved = NULL;
     return rc;
 }
 

@@ -20,6 +20,7 @@ struct request {
     struct key key;
     uint8_t name[HASH_BYTES]; /* the same for all of the principal's retries */
     struct rehearsal rehearsal;
+    bool lacks_claim; /* executing it now would only ask for one */
 };
 
 /* Whether `id` names the command itself, as opposed to what it acts on. */
@@ -63,21 +64,11 @@ static int name_operation(struct request *r)
     return crypto_generichash(r->name, sizeof r->name, name->base, name->len, NULL, 0);
 }
 
-static wide_sum at_largest_scale(struct decimal amount)
-{
-    wide_sum digits = amount.digits;
-
-    for (unsigned scale = amount.after_point; scale < SCALE_MAX; scale++) {
-        digits *= 10;
-    }
-    return digits;
-}
-
 /* Bits of enum conflict_field. As in the ledger, reason and metadata are not compared. */
 static unsigned differences(const struct command *a, const struct command *b)
 {
-    bool same_amount =
-        at_largest_scale(a->amount) == at_largest_scale(b->amount) && a->negative == b->negative;
+    bool same_amount = decimal_at_largest_scale(a->amount) == decimal_at_largest_scale(b->amount) &&
+                       a->negative == b->negative;
     bool same_round = slice_equal(a->round, b->round) && slice_equal(a->provider, b->provider);
 
     return (a->type == b->type && slice_equal(a->payload, b->payload) ? 0 : CONFLICT_TYPE) |
@@ -115,12 +106,14 @@ static enum verdict verdict_of(const struct approval *a)
     }
 }
 
-/* Money that is owed stays payable. Where the caller has no other id, a new reason makes a new
- * request. So does a newer view of a round that had changed. */
+/* Money that is owed stays payable. Where the caller has no other id, a new reason or other content
+ * makes a new request. So does a newer view of a round that had changed. */
 static bool asks_anew(const struct command *c, const struct approval *a,
                       const struct command *first)
 {
-    return ((!has_own_id(c) || c->gateway.len > 0) && !slice_equal(c->reason, first->reason)) ||
+    bool differs = !slice_equal(c->reason, first->reason) || differences(c, first) != 0;
+
+    return (differs && (!has_own_id(c) || c->gateway.len > 0)) ||
            (a->verdict == VERDICT_STALE && c->if_seq > first->if_seq);
 }
 
@@ -159,6 +152,22 @@ static int answer_retry(struct request *r)
     return rc;
 }
 
+/* A claim binds an id to this shard for good, so a request that may be rejected takes none. */
+static int rehearse_as_claimed(rule_fn *execute, struct request *r)
+{
+    if (rehearse(execute, r->state, r->command, &r->rehearsal, r->fault) != 0) {
+        return -1;
+    }
+    r->lacks_claim = r->rehearsal.verdict == VERDICT_UNCLAIMED;
+    if (!r->lacks_claim) {
+        return 0;
+    }
+    struct command claimed = *r->command;
+
+    claimed.claim_epoch = UINT32_MAX;
+    return rehearse(execute, r->state, &claimed, &r->rehearsal, r->fault);
+}
+
 /* Charges the allowance and returns 1 if all of the charge fits; else 0 or -1. */
 static int use_allowance(const struct request *r)
 {
@@ -180,7 +189,10 @@ static int use_allowance(const struct request *r)
             return 0;
         }
     }
-    for (unsigned i = 0; i < charge->n_amounts && !MUTANT(r->state, MUTANT_FORGET_USAGE); i++) {
+    if (r->lacks_claim || MUTANT(r->state, MUTANT_FORGET_USAGE)) {
+        return 1;
+    }
+    for (unsigned i = 0; i < charge->n_amounts; i++) {
         state_put_allowance_used(r->state, r->key.principal, slice_of(charge->amounts[i].currency),
                                  (int64_t)(used_minor[i] + charge->amounts[i].amount_minor));
     }
@@ -295,7 +307,7 @@ int rules_within_allowance(rule_fn *execute, struct state *s, const struct comma
     if (!r.key.rights.limited) {
         return execute(s, c, d, fault);
     }
-    if (name_operation(&r) != 0 || rehearse(execute, s, c, &r.rehearsal, fault) != 0 ||
+    if (name_operation(&r) != 0 || rehearse_as_claimed(execute, &r) != 0 ||
         (rc = answer_retry(&r)) < 0) {
         return -1;
     }

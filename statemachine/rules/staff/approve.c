@@ -72,8 +72,6 @@ static int check_and_execute(struct review *r, struct decision *d)
     }
     if (rehearsal.has_outcome) {
         own.verdict = VERDICT_APPROVAL_CLOSED;
-    } else if (rehearsal.verdict == VERDICT_CLUSTER_CLOSED) { /* do not list it as a lost one */
-        own.verdict = VERDICT_CLUSTER_CLOSED;
     } else if (verdict_is_success(rehearsal.verdict) && !is_as_shown(r, &rehearsal.charge)) {
         own.verdict = VERDICT_APPROVAL_STALE;
     } else if (r->execute(s, &r->operation, &own, r->fault) != 0) {

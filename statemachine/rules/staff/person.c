@@ -19,7 +19,8 @@ static int find_resolver(const struct state *s, const struct command *c,
 static int takes_gateway_id(const struct state *s, const struct command *c, struct fault *fault)
 {
     struct principal gateway;
-    int rc = c->staff && c->id.len > 0 ? state_principal(s, c->gateway, &gateway, fault) : 0;
+    bool is_new_payment = c->staff && c->id.len > 0 && c->gateway.len > 0;
+    int rc = is_new_payment ? state_principal(s, c->gateway, &gateway, fault) : 0;
 
     return rc == 1 ? gateway.role == ROLE_GATEWAY : rc;
 }

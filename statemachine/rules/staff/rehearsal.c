@@ -47,13 +47,28 @@ static void add_accounts(struct charge *charge, const struct record *r)
     }
 }
 
+/* Confirming a part of a withdrawal releases the rest, so all of it counts. */
+static int count_whole_hold(const struct state *s, struct record *confirmation, struct fault *fault)
+{
+    struct id_space ids;
+    struct hold hold;
+
+    if (state_id_space(s, confirmation->principal, confirmation->player, &ids, fault) != 0 ||
+        state_hold(s, ids, confirmation->original, &hold, fault) != 1) {
+        return -1;
+    }
+    confirmation->requested_minor = hold.amount_minor;
+    return 0;
+}
+
 static int measure_records(const struct state *s, enum charge_kind kind, uint64_t from_seq,
                            struct charge *charge, struct fault *fault)
 {
     struct record r;
 
     for (uint64_t seq = from_seq; seq <= s->seq; seq++) {
-        if (state_record(s, seq, &r, fault) != 0) {
+        if (state_record(s, seq, &r, fault) != 0 ||
+            (r.type == COMMAND_WITHDRAW_CONFIRM && count_whole_hold(s, &r, fault) != 0)) {
             return -1;
         }
         add_player(charge, r.player);

@@ -132,9 +132,8 @@ void state_put_approval_queue(struct state *s, const struct approval_queue *queu
     state_put(s, TABLE_APPROVAL, slice_of(queue_key));
 }
 
-int state_rewind_approvals(struct state *s, struct fault *fault)
+int state_expire_approvals(struct state *s, uint64_t latest_ms, struct fault *fault)
 {
-    uint64_t latest_ms = s->clock_ms + APPROVAL_TTL_MS;
     struct approval_queue queue;
     struct approval a;
 
@@ -147,6 +146,7 @@ int state_rewind_approvals(struct state *s, struct fault *fault)
         }
         if (a.status == APPROVAL_PENDING && a.expires_at_ms > latest_ms) {
             a.expires_at_ms = latest_ms;
+            a.status = approval_status_at(&a, s->clock_ms);
             state_put_approval(s, &a);
         }
     }

@@ -33,8 +33,8 @@ void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64
 int state_approval_queue(const struct state *s, struct approval_queue *queue, struct fault *fault);
 void state_put_approval_queue(struct state *s, const struct approval_queue *queue);
 
-/* After a clock reset: no approval stays pending for longer than a new one. 0 or -1. */
-int state_rewind_approvals(struct state *s, struct fault *fault);
+/* No approval stays pending beyond `latest_ms`. 0 or -1. */
+int state_expire_approvals(struct state *s, uint64_t latest_ms, struct fault *fault);
 
 /* Usage on the UTC day of ledger time. Each day has its own row, so a day that a clock reset
  * returns to keeps its usage. 0 or -1. */

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, test } from 'node:test';
 
+import { correction, hire } from '../staff/desk.js';
 import { dispute, payment, refund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { openCashier } from './cashier.js';
@@ -160,8 +161,11 @@ async function assertTakesNoNewId(player) {
 }
 
 test('a shard restored to level 2 takes bets and retries, but no id that another may own', async () => {
+  const { credential } = await hire(home, '0');
   await restore(s3);
   await assertTakesNoNewId('of-s3');
+  const unchecked = await home.nodes[0].request(credential, 'POST', '/v1/corrections', correction('of-s3', '5'));
+  assert.equal(unchecked.body.code, 'upgrade_required', 'level 2 has no allowances');
   await restore(home);
   await assertTakesNoNewId('of-home');
   await without(s2, async () => {

@@ -1,10 +1,10 @@
-// An allowance and its approvals outlast a leader and a restore.
+// An allowance and its approvals through a failover and a restore.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { backUp, restore } from '../reopening/support.js';
 import { startCluster } from '../support/cluster.js';
-import { balance, correction, hire, outcome, payment, read } from './desk.js';
+import { balance, correction, hire, outcome, payment } from './desk.js';
 
 const cluster = await startCluster();
 after(() => cluster.stop());
@@ -41,19 +41,29 @@ test('a failover neither renews the allowance nor repeats an approval', async ()
   assert.equal(await balance(cluster, 'alice'), 300);
 });
 
-test('a restored cluster keeps usage and approvals, and a payment waits until it reopens', async () => {
-  const [credit, deposit] = [await agent.ask('corrections', correction('alice', '1')), await agent.ask('deposits', payment('alice', '2'))];
+test('a restore keeps usage and ends pending approvals, whose decisions it may have lost', async () => {
+  const calls = [correction('alice', '1'), correction('alice', '2')];
+  const [approved, rejected] = [await agent.ask('corrections', calls[0]), await agent.ask('corrections', calls[1])];
   await backUp(cluster);
+  await boss.approve(approved);
+  await boss.reject(rejected);
   const lost = await agent.ask('corrections', correction('alice', '4'));
   await restore(cluster);
-  await agent.ask('corrections', correction('alice', '1000'));
-  assert.equal(outcome(await boss.approve(lost)), 'unknown_approval');
-  assert.equal(outcome(await boss.approve(credit)), 200);
 
-  const path = `/v1/approvals/${deposit}/approve`;
-  const early = await (await cluster.leader()).request(boss.credential, 'POST', path, { reason: 'early' });
-  assert.deepEqual([early.status, (await read(cluster, deposit)).status], [503, 'pending']);
-  await cluster.ctlOk('cluster', 'open');
-  assert.equal(outcome(await boss.approve(deposit)), 200);
-  assert.equal(await balance(cluster, 'alice'), 303);
+  await cluster.ok('platform', 'POST', '/v1/corrections', calls[0]); // as the runbook says
+  for (const id of [approved, rejected]) assert.equal(outcome(await chief.approve(id)), 'approval_expired');
+  assert.equal(outcome(await agent.post('corrections', calls[0])), 'approval_expired');
+  await agent.ask('corrections', correction('alice', '0.01'));
+  assert.equal(outcome(await boss.approve(lost)), 'unknown_approval');
+  assert.equal(await balance(cluster, 'alice'), 301);
+});
+
+test('a lost payment is requested and approved in the resend phase, and booked once', async () => {
+  await cluster.ctlOk('cluster', 'open', '--resend');
+  const [deposit, payout] = [payment('alice', '20'), { ...payment('alice', '5'), resent: true }];
+  const ids = [await agent.ask('deposits', deposit), await agent.ask('withdrawals', payout)];
+  await cluster.ok('gateway', 'POST', '/v1/deposits', deposit);
+  assert.deepEqual([outcome(await boss.approve(ids[0])), outcome(await boss.approve(ids[1]))], ['approval_closed', 200]);
+  assert.equal((await cluster.ok('platform', 'POST', '/v1/withdrawals', payout)).replayed, true);
+  assert.equal(await balance(cluster, 'alice'), 321);
 });

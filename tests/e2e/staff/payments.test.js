@@ -51,6 +51,43 @@ test('one deposit id for players of two shards is credited once', async () => {
   assert.deepEqual(statuses.sort(), [200, 409]);
 });
 
+test('staff cannot credit what the gateway or the back end has credited on another shard', async () => {
+  for (const reporter of ['gateway', 'platform']) {
+    for (const shards of [['home', 's2'], ['s2', 'home']]) {
+      const [first, second] = [await newPlayer(shards[0]), await newPlayer(shards[1])];
+      await post(reporter, 'deposits', payment(`known-${first}`, first));
+      const { body } = await home.request(pat, 'POST', '/v1/deposits', payment(`known-${first}`, second));
+      assert.equal(body.code, 'idempotency_conflict', `${reporter} on ${shards[0]}`);
+    }
+  }
+});
+
+test("a dialect's event does not credit a deposit by staff again, in either order", async () => {
+  for (const shared_ids of [true, false]) {
+    const { gateway, stripe, assign, net } = await openCashier(home, { shared_ids });
+    const player = await newPlayer('s2');
+    const book = (id) => home.request(pat, 'POST', '/v1/deposits', { ...payment(id, player), gateway });
+    for (const [i, named] of [player, undefined, 'nobody'].entries()) {
+      const ids = [`early-${i}`, `late-${i}`];
+      await book(ids[0]);
+      for (const id of ids) await stripe.deliver(stripePayment(id, named, 10_00));
+      await book(ids[1]);
+      for (const id of ids) await assign(id, player);
+      assert.equal(await net(player), 20 * (i + 1), `shared_ids ${shared_ids}, for ${named}`);
+    }
+  }
+});
+
+test("a rejected payment by staff leaves the gateway's id free", async () => {
+  const player = await newPlayer('s2');
+  const send = async (who, path) => (await home.request(who, 'POST', `/v1/${path}`, payment(`free-${path}`, player))).body;
+  await home.ctlOk('player', 'freeze', player);
+  for (const path of ['deposits', 'withdrawals']) assert.equal((await send(pat, path)).code, 'player_frozen');
+  await home.ctlOk('player', 'unfreeze', player);
+  for (const path of ['deposits', 'withdrawals']) assert.equal((await send('gateway', path)).replayed, false);
+  assert.equal(await balance(home, player), 10);
+});
+
 test("anyone who pays out can end a colleague's withdrawal, once", async () => {
   const player = await newPlayer('s2', '100');
   const pairs = [[pat, quinn], ['platform', pat], ['gateway', pat], [pat, 'platform'], [pat, 'gateway']];

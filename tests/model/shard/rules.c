@@ -119,7 +119,7 @@ static bool has_id(struct model *m, struct claimed_id id)
     const struct command asker = {.principal = id.principal, .gateway = id.principal};
 
     return id.kind == CLAIM_GRANT ? model_grant(m, id.principal, id.id)->player.len > 0
-                                  : model_payment(m, &asker, id.id, false) != NULL;
+                                  : model_payment(m, &asker, id.id, true) != NULL;
 }
 
 static enum verdict claim(struct model *m, const struct command *c, struct outcome *o)

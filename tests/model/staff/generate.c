@@ -62,6 +62,7 @@ bool generator_approval(struct generator *g, struct command *c)
     c->type = generator_percent(g, 85) ? COMMAND_APPROVE : COMMAND_REJECT;
     c->name = generator_text(g, "%s", model_approval(&g->model, n - back)->id);
     c->reason = slice_of("checked");
+    c->claim_epoch = c->type == COMMAND_APPROVE && generator_percent(g, 70) ? g->model.epoch : 0;
     c->by[c->n_by++] = (struct actor){who, who, who, who, .role = ROLE_PLATFORM};
     return true;
 }

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "tests/model/dialect/rules.h"
 #include "tests/model/level3/rules.h"
@@ -29,14 +30,21 @@ static enum approval_status status_now(const struct model *m, const struct m_app
                                                                               : a->status;
 }
 
-/* An assignment's second record only moves the same money out of the house's account. */
+/* An assignment's second record only moves the same money out of the house's account. A
+ * confirmation pays or releases the whole withdrawal. */
 static int64_t value_of(const struct model *m, const struct record *r)
 {
     bool follows_deposit = r->type == COMMAND_UNALLOCATED && r->seq > 1 &&
                            m->records[r->seq - 2].type == COMMAND_DEPOSIT &&
                            m->notes[r->seq - 1].call_seq == m->notes[r->seq - 2].call_seq;
+    const struct record *whole = r;
 
-    return r->verdict != VERDICT_APPLIED || follows_deposit ? 0 : r->requested_minor;
+    while (r->type == COMMAND_WITHDRAW_CONFIRM &&
+           !(whole->type == COMMAND_WITHDRAW && slice_equal(whole->id, r->original) &&
+             slice_equal(whole->principal, r->principal))) {
+        whole = &m->records[whole->previous - 1];
+    }
+    return r->verdict != VERDICT_APPLIED || follows_deposit ? 0 : whole->requested_minor;
 }
 
 static void add_record(const struct model *m, struct m_effect *e, const struct record *r)
@@ -199,7 +207,7 @@ static bool is_answered(struct model *m, const struct command *c, const struct m
     }
     if (e->is_settled || (a->verdict == VERDICT_STALE && c->if_seq > a->if_seq) ||
         (status != APPROVAL_PENDING && may_rephrase &&
-         !slice_equal(c->reason, a->command->reason))) {
+         (!slice_equal(c->reason, a->command->reason) || conflicts(c, a->command) != 0))) {
         return false;
     }
     o->conflicts = conflicts(c, a->command);
@@ -272,8 +280,15 @@ void model_within_allowance(m_rule *rule, struct model *m, const struct command 
         rule(m, c, out);
         return;
     }
-    const struct m_effect e = try_command(rule, m, c);
+    struct m_effect e = try_command(rule, m, c);
 
+    if (e.verdict == VERDICT_UNCLAIMED) { /* it gets its claim only when it is booked */
+        struct command claimed;
+
+        copy_operation(&claimed, c, c->if_seq);
+        claimed.claim_epoch = m->epoch;
+        e = try_command(rule, m, &claimed);
+    }
     if (is_answered(m, c, &e, &out->outcome)) {
         return;
     }
@@ -301,7 +316,7 @@ static bool same_amounts(const struct m_effect *a, const struct m_effect *b)
 }
 
 static enum verdict approve(m_rule *rule, struct model *m, const struct m_approval *a,
-                            struct slice approver)
+                            const struct command *c)
 {
     struct m_outcome out = {.outcome.at_ms = m->clock_ms};
     struct command operation;
@@ -310,13 +325,14 @@ static enum verdict approve(m_rule *rule, struct model *m, const struct m_approv
         return VERDICT_REQUESTER_DISABLED;
     }
     copy_operation(&operation, a->command, a->if_seq);
+    operation.claim_epoch = MAX(operation.claim_epoch, c->claim_epoch);
     m->call.type = operation.type;
     const struct m_effect e = try_command(rule, m, &operation);
 
     if (e.is_settled || (verdict_is_success(e.verdict) && !same_amounts(&e, &a->shown))) {
         return e.is_settled ? VERDICT_APPROVAL_CLOSED : VERDICT_APPROVAL_STALE;
     }
-    m->call.approver = approver;
+    m->call.approver = c->by[0].principal;
     m->call.approval = slice_of(a->id);
     rule(m, &operation, &out);
     return verdict_is_success(out.outcome.verdict) ? VERDICT_APPLIED : out.outcome.verdict;
@@ -365,7 +381,7 @@ static enum verdict decide(m_rule *rule, struct model *m, const struct command *
                    ? a->verdict
                    : VERDICT_APPROVAL_CLOSED;
     }
-    enum verdict verdict = rejects ? VERDICT_APPLIED : approve(rule, m, a, c->by[0].principal);
+    enum verdict verdict = rejects ? VERDICT_APPLIED : approve(rule, m, a, c);
 
     if (verdict_status(verdict) < 500) {
         a->verdict = verdict;

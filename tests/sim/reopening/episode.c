@@ -67,5 +67,6 @@ void episode_check(struct world *w, struct node *n, struct slice command, const 
                    verdict_code(o->verdict), cluster_phase_name(phase));
     }
     w->check->phase = phase;
+    w->check->restore = c.type == COMMAND_RESTORE ? c.origin : w->check->restore;
     w->counts[COUNT_DEFERRAL] += o->verdict == VERDICT_DEFERRED;
 }

@@ -97,6 +97,9 @@ static enum verdict review(struct turn *t, unsigned message)
     if (slice_is(t->command->name, "none")) {
         return VERDICT_UNKNOWN_APPROVAL;
     }
+    if (large->verdict == VERDICT_APPROVAL_EXPIRED) {
+        return VERDICT_APPROVAL_EXPIRED;
+    }
     if (large->verdict == VERDICT_PENDING) {
         own->decided = true;
         large->verdict = message == REJECT ? VERDICT_APPROVAL_REJECTED : VERDICT_APPLIED;
@@ -107,6 +110,14 @@ static enum verdict review(struct turn *t, unsigned message)
 
 static enum verdict decide(struct turn *t, unsigned message)
 {
+    struct story *s = t->story;
+
+    for (unsigned i = LARGE; i <= OTHER_SMALL; i++) {
+        if (s->restore != t->restore && s->slots[i].verdict == VERDICT_PENDING) {
+            s->slots[i].verdict = VERDICT_APPROVAL_EXPIRED;
+        }
+    }
+    s->restore = t->restore;
     if (message <= SECOND_KEY) {
         return create_key(t, message);
     }

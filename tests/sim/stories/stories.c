@@ -287,6 +287,7 @@ static void check_command(struct world *w, struct node *n, const struct request 
                      ledger_position(w->check->rules, s->player, o->at_ms),
                      w->stories->map_origin != 0,
                      w->stories->map_origin == c->origin,
+                     w->check->restore,
                      c,
                      o};
     /* These wait for the index of what was recorded at level 1. */

@@ -36,6 +36,7 @@ struct story {
     bool assigned;
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
     char approval[SHORT_ID_MAX + 1];
+    uint64_t restore;    /* the turn's, when the story last had one */
     uint64_t day;        /* on which a clerk has used ... */
     int64_t used_minor;  /* ... this much of the allowance */
     uint32_t generation; /* of its last committed handover */
@@ -48,6 +49,7 @@ struct turn {
     unsigned level;
     struct position position;   /* before the command; the story updates it */
     bool sharded, is_first_map; /* the cluster has a shard map; this request brought it */
+    uint64_t restore;           /* differs after each restore */
     const struct command *command;
     const struct outcome *outcome; /* for its time and the ids that the ledger chooses */
 };

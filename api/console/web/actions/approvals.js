@@ -15,7 +15,8 @@ export function amountText({ amounts, unbounded }) {
 }
 
 /** @param {Approval} approval */
-export function direction({ operation: { type, debit, credit } }) {
+export function direction({ operation: { type, debit, credit, paid }, amounts }) {
+  if (paid) return `${formatMoney(paid, amounts[0].currency)} to ${credit}; any rest is released to the player`;
   if (['withdrawal', 'withdrawal_cancel', 'win_release'].includes(type)) return undefined; // holds
   return debit && credit && `From ${debit} to ${credit}`;
 }

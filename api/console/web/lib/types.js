@@ -62,7 +62,7 @@
  *   id?: string, currency?: string, amount?: string, detail?: string}} Activity
  * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
  *   game?: string, provider?: string, gateway?: string, debit?: string, credit?: string,
- *   reason?: string, category?: string, metadata?: Params}} Operation
+ *   paid?: string, reason?: string, category?: string, metadata?: Params}} Operation
  * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
  *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,
  *   decided_by?: string, decided_at?: string, decision_reason?: string, code?: string,

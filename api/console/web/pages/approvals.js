@@ -81,7 +81,7 @@ function explanation(approval) {
   const cause = code === 'stale' ? 'the amount or the round has changed' : label(code).toLowerCase();
   return notice('warn', {
     rejected: 'This request was rejected. No money moved.',
-    expired: 'Nobody decided this request in time. No money moved.',
+    expired: 'This request waited too long, or a restore ended it. No money moved.',
     failed: `This request could not be applied: ${cause}. No money moved.`,
   }[status] ?? 'The same operation was booked in another way. This request moved no money.');
 }
