@@ -19,6 +19,27 @@ struct row {
     struct decimal balance;
 };
 
+/* The sums of a request's balances, in the order of rights->allowances. */
+struct budget {
+    const struct rights *rights;
+    wide_sum spent[ALLOWANCES_MAX]; /* at SCALE_MAX */
+};
+
+/* The rules check each row against the day's usage. This check comes first, so that an import that
+ * can never fit changes nothing. */
+static bool fits(struct budget *b, const struct row *row)
+{
+    for (unsigned i = 0; i < b->rights->n_allowances; i++) {
+        const struct allowance *a = &b->rights->allowances[i];
+
+        if (slice_is(row->currency, a->currency)) {
+            b->spent[i] += decimal_at_largest_scale(row->balance); /* two such terms fit */
+            return b->spent[i] <= decimal_at_largest_scale(a->amount);
+        }
+    }
+    return !b->rights->limited || row->balance.digits == 0;
+}
+
 static int read_row(const struct value *value, struct row *row, struct problem *problem)
 {
     static const struct field fields[] = {
@@ -84,6 +105,7 @@ static int append_credit(struct exchange *x, struct ticket *t, const struct row 
     c.type = COMMAND_OPENING_BALANCE;
     c.principal = slice_of(x->who.name);
     c.key = slice_of(x->who.key);
+    c.staff = rights_are_staff(&x->who.rights);
     c.player = row->update.player;
     c.id = foreign_id_derive(slice_of(prefix), c.player, id);
     c.currency = row->currency;
@@ -92,12 +114,16 @@ static int append_credit(struct exchange *x, struct ticket *t, const struct row 
 }
 
 static int append_row(struct exchange *x, struct ticket *t, const struct value *value,
-                      uint8_t *steps)
+                      struct budget *budget, uint8_t *steps)
 {
     struct command create;
     struct row row;
 
     if (read_row(value, &row, &x->problem) != 0) {
+        return -1;
+    }
+    if (!fits(budget, &row)) {
+        problem_of_verdict(&x->problem, VERDICT_ALLOWANCE_EXCEEDED);
         return -1;
     }
     bool restricts = row.update.status != PLAYER_ACTIVE || row.update.n_limits > 0;
@@ -133,10 +159,6 @@ static int write_result(struct exchange *x, struct cursor *frames, unsigned step
             return problem_set(&x->problem, PROBLEM_OUTCOME_UNKNOWN, "%s",
                                verdict_title(o.verdict));
         }
-        if (o.verdict == VERDICT_ALLOWANCE_EXCEEDED) {
-            problem_of_outcome(&x->problem, &o);
-            return -1;
-        }
         bool applied = verdict_is_success(o.verdict);
         if (step == STEP_CREATE) {
             writer_put_bool(&x->w, "created", applied);
@@ -147,7 +169,8 @@ static int write_result(struct exchange *x, struct cursor *frames, unsigned step
             writer_put_bool(&x->w, "replayed", o.replayed);
         } else if (!applied && rejection.code == NULL) {
             problem_of_outcome(&rejection, &o);
-            conflict = step == STEP_CREDIT && rejection.status == 409;
+            conflict = step == STEP_CREDIT && rejection.status == 409 &&
+                       o.verdict != VERDICT_UPGRADE_REQUIRED;
         }
     }
     if (rejection.code != NULL) {
@@ -163,11 +186,12 @@ static int write_result(struct exchange *x, struct cursor *frames, unsigned step
 
 static int import(struct exchange *x, struct ticket *t, const struct value *list)
 {
+    struct budget budget = {.rights = &x->who.rights};
     uint8_t steps[IMPORT_ROWS_MAX];
     unsigned n = 0;
 
     for (const struct value *row = list->first; row != NULL; row = row->next, n++) {
-        if (append_row(x, t, row, &steps[n]) != 0) {
+        if (append_row(x, t, row, &budget, &steps[n]) != 0) {
             x->problem.has_item = true;
             x->problem.item = n;
             return -1;
@@ -183,8 +207,6 @@ static int import(struct exchange *x, struct ticket *t, const struct value *list
     writer_open_list(&x->w);
     for (unsigned i = 0; i < n; i++) {
         if (write_result(x, &frames, steps[i]) != 0) {
-            x->problem.has_item = x->problem.verdict == VERDICT_ALLOWANCE_EXCEEDED;
-            x->problem.item = i;
             return -1;
         }
     }

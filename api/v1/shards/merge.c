@@ -309,6 +309,13 @@ int handle_duplicate_merge(struct exchange *x)
     };
     struct merge m = {.x = x};
 
+    if (x->who.rights.limited) {
+        problem_of_verdict(&x->problem, VERDICT_ALLOWANCE_EXCEEDED);
+        snprintf(x->problem.detail, sizeof x->problem.detail,
+                 "A merge moves any amount and cannot wait for approval. Use a key without an "
+                 "allowance.");
+        return -1;
+    }
     if (fields_read(x->tree.root, fields, 2, &m, &x->problem) != 0 || begin(x, &m.call) != 0 ||
         (m.call.topology != NULL && duplicate_read(&m.call, slice_of(x->ids[0]), &m.d) != 0)) {
         return -1;

@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 
 import { GAMES } from '../support/providers/games.js';
 import { payment, refund } from '../support/providers/stripe.js';
-import { hire } from '../staff/desk.js';
+import { correction, hire, outcome } from '../staff/desk.js';
 import { openCashier } from './cashier.js';
 import { once, startSite } from './restoring.js';
 import { bet as newBet, without } from './support.js';
@@ -16,7 +16,7 @@ const c = await openCashier(home, { shared_ids: false });
 const clients = {};
 const wallets = {};
 let calls;
-const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', ...Object.keys(GAMES)];
+const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', ...Object.keys(GAMES)];
 
 const money = (id, player, amount) => ({ id, player, currency: 'EUR', amount });
 const play = (type, ...fields) => home.ok('provider', 'POST', `/v1/${type}`, money(...fields));
@@ -65,6 +65,8 @@ before(async () => {
   }));
   calls = { transactions };
   await home.ok('provider', 'POST', '/v1/batches', calls);
+  const [agent, boss] = [await hire(home, '0'), await hire(home, '0', { principal: 'boss' })];
+  await boss.approve(await agent.ask('corrections', correction('approved', '7')));
   await play('bets', 'spent-1', 'spender', '80');
   for (const [name, game] of Object.entries(GAMES)) {
     wallets[name] = await clients[name].launch({ player: name, currency: 'EUR' });
@@ -161,7 +163,7 @@ for (const [name, game] of Object.entries(GAMES)) {
 }
 
 test('money that both copies have spent becomes debt', async () => {
-  const { post } = await hire(home, '0'); // a merge uses no allowance
+  const { post } = await hire(home, '0', { scopes: ['corrections'], allowance: null });
   const { status, body } = await post('shards/duplicates/spender/merge', { reason: 'restore' });
   assert.deepEqual([status, body.differences], [200, []]);
   assert.equal(await merge('spender'), -50);
@@ -187,6 +189,14 @@ test('a payment that both copies were assigned is net of the refunds of both', a
   assert.equal(await merge('refunded'), 149);
   await c.deliver(refund('on-stray', 'forked', 30_00), refund('on-owner', 'forked', 20_00));
   assert.equal(await merge('refunded'), 149);
+});
+
+test('a key with an allowance cannot merge, and an adopted entry keeps its approver', async () => {
+  const agent = await hire(home, '1000');
+  assert.equal(outcome(await agent.post('shards/duplicates/approved/merge', { reason: 'restore' })), 'allowance_exceeded');
+  assert.equal(await merge('approved'), 107);
+  const entry = (await site.ledger('s2')).findLast(({ type }) => type === 'correction');
+  assert.deepEqual([entry.adopted, entry.approver], [true, 'boss']);
 });
 
 test('reports count an adopted transaction once', async () => {

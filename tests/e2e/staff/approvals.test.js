@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 
 import { openCashier } from '../shards/cashier.js';
 import { metric } from '../shards/support.js';
-import { payment as received } from '../support/providers/stripe.js';
+import { dispute, payment as received, refund as refunded } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 import { balance, correction, euros, hire, outcome, payment, read, unique } from './desk.js';
@@ -144,6 +144,51 @@ test('an unallocated payment of another shard is credited only when approved', a
   assert.deepEqual([await cashier.net(player), (await cashier.read('pi_2')).status], [100, 'refunded']);
 });
 
+test('a payment that waits for its assignment stays open to its gateway and to other requests', async () => {
+  const [agent, player, other] = [await hire(home, '0'), await newPlayer(), await newPlayer(undefined, 'home')];
+  const cashier = await openCashier(home);
+  const ask = (id, to) => agent.ask(`unallocated/${id}/assign`, { gateway: cashier.gateway, player: to });
+  const waiting = {};
+  for (const id of ['rejected', 'refunded', 'disputed', 'contested']) {
+    await cashier.deliver(received(id, undefined, 100_00));
+    waiting[id] = await ask(id, player);
+  }
+  await boss.reject(waiting.rejected);
+  assert.equal(outcome(await boss.approve(await ask('rejected', other))), 200);
+
+  await cashier.deliver(refunded('re', 'refunded', 30_00), dispute('dp', 'disputed', 100_00));
+  assert.equal(outcome(await boss.approve(waiting.refunded)), 'stale');
+  assert.equal(outcome(await boss.approve(waiting.disputed)), 'payment_resolved');
+  assert.equal((await cashier.read('refunded')).remaining, '70.00000');
+
+  const rival = await ask('contested', other);
+  assert.equal(outcome(await boss.approve(waiting.contested)), 200);
+  assert.equal((await boss.approve(rival)).status, 409);
+  assert.deepEqual([await cashier.net(player), await cashier.net(other)], [100, 100]);
+});
+
+test('confirming a part of a payout counts the rest too, which it releases', async () => {
+  const [agent, player] = [await hire(home, '100'), await newPlayer('1000')];
+  const { id } = await home.ok('gateway', 'POST', '/v1/withdrawals', payment(player, '1000'));
+  const { body } = await boss.approve(await agent.ask(`withdrawals/${id}/confirm`, { amount: '0.01' }));
+  assert.deepEqual([body.amounts, body.operation.paid], [euros('1000.00000'), '0.01']);
+  assert.equal(await balance(home, player), 999.99);
+});
+
+test("a deposit that is not booked leaves the gateway's id free, on every shard", async () => {
+  const [agent, wrong, right] = [await hire(home, '0'), await newPlayer(), await newPlayer(undefined, 'home')];
+  const cashier = await openCashier(home);
+  const deposit = (id, player) => ({ ...payment(player, '100', id), gateway: cashier.gateway });
+  for (const id of ['by-gateway', 'by-staff']) await boss.reject(await agent.ask('deposits', deposit(id, wrong)));
+  assert.equal(await cashier.deposit('by-gateway', right), 'ok');
+  assert.equal(outcome(await boss.approve(await agent.ask('deposits', deposit('by-staff', right)))), 200);
+
+  const overtaken = await agent.ask('deposits', deposit('overtaken', wrong));
+  await cashier.deliver(received('overtaken', right, 100_00));
+  assert.equal(outcome(await boss.approve(overtaken)), 'idempotency_conflict');
+  assert.deepEqual([await cashier.net(wrong), await cashier.net(right)], [0, 300]);
+});
+
 test('one id has one outcome', async () => {
   const [agent, colleague, player] = [await hire(home, '0'), await hire(home, '0'), await newPlayer()];
   const [byGateway, byBoth, grown] = [1, 2, 3].map(() => payment(player, '10'));
@@ -170,13 +215,17 @@ test('one id has one outcome', async () => {
   assert.equal(await balance(home, player), 21);
 });
 
-test('a rejected payment or payout can be requested again with a new reason', async () => {
+test('a rejected payment or payout can be requested again with a new reason or amount', async () => {
   const [agent, player] = [await hire(home, '10'), await newPlayer('10')];
   for (const path of ['deposits', 'withdrawals']) {
     const call = payment(player, '20');
     await boss.reject(await agent.ask(path, call));
     assert.equal(outcome(await boss.approve(await agent.ask(path, { ...call, reason: 'see statement' }))), 200);
   }
+  const mistyped = payment(player, '2000');
+  await boss.reject(await agent.ask('deposits', mistyped));
+  await agent.ask('deposits', { ...mistyped, amount: '20' });
+
   const { id } = (await agent.post('withdrawals', payment(player, '10'))).body;
   await boss.reject(await agent.ask(`withdrawals/${id}/confirm`, {}));
   assert.equal(outcome(await agent.post(`withdrawals/${id}/confirm`, {})), 'approval_rejected');
@@ -219,12 +268,23 @@ test('an approval fails if its amount, round, funds or key have changed', async 
   await fails(orphaned, 'requester_disabled');
 });
 
-test('a bulk call gets 403, and player protection never waits', async () => {
-  const [agent, player] = [await hire(home, '100'), await newPlayer()];
-  const players = [{ id: unique('imported'), currency: 'EUR', balance: '101' }];
+test('an import above the allowance gets 403 and changes nothing', async () => {
+  const agent = await hire(home, '100');
+  const rows = (...balances) => balances.map((amount) => ({ id: unique('imported'), currency: 'EUR', balance: amount }));
+  const players = rows('60', '40.01');
   const { status, body } = await agent.post('imports/players', { players });
-  assert.deepEqual([status, body.code, body.item], [403, 'allowance_exceeded', 0]);
-  assert.equal(await balance(home, players[0].id), 0);
+  assert.deepEqual([status, body.code, body.item], [403, 'allowance_exceeded', 1]);
+  assert.equal((await home.request('platform', 'GET', `/v1/players/${players[0].id}`)).status, 404);
+
+  const player = await newPlayer();
+  await agent.post('corrections', correction(player, '50'));
+  const { results } = (await agent.post('imports/players', { players: [{ ...players[0], id: player }] })).body;
+  assert.deepEqual([results[0].code, await balance(home, player)], ['allowance_exceeded', 50]);
+  assert.deepEqual((await agent.post('imports/players', { players: rows('50') })).body.results, [{ created: true, replayed: false }]);
+});
+
+test('player protection never waits', async () => {
+  const [agent, player] = [await hire(home, '0'), await newPlayer()];
   const limits = [{ kind: 'deposit', period: 'day', currency: 'EUR', amount: '100000' }];
   await home.ok(agent.credential, 'PATCH', `/v1/players/${player}`, { status: 'self_excluded', frozen: true, limits });
 });
@@ -262,4 +322,18 @@ test('florinctl reports a pending operation, and decides approvals', async () =>
   await as(boss, 'approval', 'reject', ids[1], '--reason', 'twice');
   assert.match((await as(boss, 'approval', 'show', ids[1])).stdout, /decision_reason +twice/);
   assert.deepEqual([(await deposit('ctl-1')).code, (await deposit('ctl-2')).code], [0, 1]);
+});
+
+test('a shard keeps 1,000 pending approvals', async () => {
+  const player = await newPlayer(undefined, 'home');
+  const pending = async () => (await site.list('/v1/approvals?limit=1000', 'approvals')).filter(({ shard }) => shard === 'home');
+  const request = async (agent) => outcome(await agent.post('corrections', correction(player, '1')));
+  for (let room = 1000 - (await pending()).length; room > 0; room -= 25) {
+    const agent = await hire(home, '0');
+    await Promise.all(Array.from({ length: Math.min(room, 25) }, () => request(agent)));
+  }
+  const [late, all] = [await hire(home, '0'), await pending()];
+  assert.deepEqual([all.length, await request(late)], [1000, 'too_many_approvals']);
+  await boss.reject(all[500].approval);
+  assert.deepEqual([await request(late), await request(late)], [202, 'too_many_approvals']);
 });
