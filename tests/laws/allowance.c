@@ -1,5 +1,7 @@
 /* Nobody moves more than the allowance alone. The amounts come from the ledger's postings and the
  * player's holds, never from the command table's charges. */
+#include <sys/param.h>
+
 #include "statemachine/machine_private.h"
 #include "tests/laws/laws.h"
 
@@ -8,12 +10,14 @@ enum { STEPS = 24, DAY_MS = 86400000 };
 /* `K` stands for one of the clerk's keys. Few ids make retries and conflicts. */
 static const char *const calls[] = {
     "do clerk correction key=K id=c{1|2|3|4|5|6} player=ann currency=@ amount={-|}$ reason=x",
-    "do clerk deposit key=K id=d{1|2|3} player=ann currency=@ amount=$ gateway=bank",
-    "do clerk withdrawal key=K id=w{1|2} player=ann currency=@ amount=$ gateway=bank",
-    "do clerk withdrawal_{confirm|cancel} key=K original=w{0|1|2} player=ann reason={x|y}",
-    ("do clerk {chargeback|refund} key=K id=t{1|2} player=ann currency=@ gateway=bank "
+    "do clerk deposit key=K staff=yes id=d{1|2|3} player=ann currency=@ amount=$ gateway=bank",
+    "do clerk withdrawal key=K staff=yes id=w{1|2} player=ann currency=@ amount=$ gateway=bank",
+    "do clerk withdrawal_{confirm|cancel} key=K staff=yes original=w{0|1|2} player=ann "
+    "reason={x|y}",
+    "do clerk withdrawal_confirm key=K staff=yes original=w{0|1} player=ann amount=1",
+    ("do clerk {chargeback|refund} key=K staff=yes id=t{1|2} player=ann currency=@ gateway=bank "
      "original=d{0|1} {amount=$|}"),
-    "do clerk reversal key=K original=t{0|1|2} player=ann reason={x|y}",
+    "do clerk reversal key=K staff=yes original=t{0|1|2} player=ann reason={x|y}",
     "do clerk opening_balance key=K id=o player=ann currency=@ amount=$",
     "do clerk void key=K provider=game player=ann original={b|x} reason={x|y}",
     "do clerk round_void key=K id=v provider=game player=ann round=r reason=x",
@@ -37,7 +41,7 @@ static void prepare(struct trial *t)
     upgrade(t);
     submit(t, "key 1 platform clerk");
     submit(t, "key 2 platform clerk");
-    optional(t, "policy gateway bank shared_ids yes\n"
+    optional(t, "policy gateway bank shared_ids {yes|no}\n"
                 "deposit d0 ann @ 200 via bank\n"
                 "withdraw w0 ann @ $ via bank\n"
                 "do bank refund id=t0 player=ann currency=@ amount=$ gateway=bank original=d0\n"
@@ -68,10 +72,10 @@ static int64_t moved(struct trial *t, uint64_t seq, const struct books *before)
             }
         }
     }
-    if (posted + from_house > 0) { /* an assignment has the same money on both sides */
-        return posted > from_house ? posted : from_house;
-    }
-    return llabs(rise(t, before, WITHDRAWING)) + llabs(rise(t, before, HELD_WINS));
+    int64_t held = llabs(rise(t, before, WITHDRAWING)) + llabs(rise(t, before, HELD_WINS));
+
+    /* An assignment has the same money on both sides, and a payout is also released. */
+    return MAX(MAX(posted, from_house), held);
 }
 
 static void stays_within_allowance(struct trial *t)

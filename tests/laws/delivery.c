@@ -216,6 +216,36 @@ static void events_of_a_payment(struct trial *t)
                      reported_twice && !named ? ONLY(GATEWAY) : ONLY(NET) | ONLY(UNALLOCATED));
 }
 
+/* One other reporter: without shared_ids, the gateway and the back end do not see each other. */
+static void reports_of_a_staff_payment(struct trial *t)
+{
+    static const char *const reports[] = {
+        "do office deposit id=p player=ann currency=@ amount=100 gateway=psp",
+        "do psp deposit id=p player=ann currency=@ amount=100 gateway=psp",
+        "payment psp received p @ 100 player ann",
+    };
+    struct events e = {.n = 0};
+
+    upgrade(t);
+    submit(t, "key 1 platform clerk");
+    submit(t, "key 2 platform chief");
+    optional(t, "policy gateway psp shared_ids {yes|no}");
+    struct books before = books_now(t);
+
+    for (unsigned key = 1; key <= 2; key++) {
+        add(&e,
+            expand(
+                t,
+                "do %s deposit key=%u staff=yes id=p player=ann currency=@ amount=100 gateway=psp",
+                key == 1 ? "clerk" : "chief", key));
+    }
+    add(&e, expand(t, "%s", reports[chance_below(&t->chance, COUNT_OF(reports))]));
+    expect_any_order(t, &e, ONLY(NET) | ONLY(GATEWAY));
+    if (sometimes(t, rise(t, &before, NET) != 0, "a payment by staff is credited")) {
+        expect(t, rise(t, &before, NET) == 100 * minor_per_unit(t), "it is credited once");
+    }
+}
+
 /* Staff act on what they see, so their decision is not one of the events that change places. */
 static void events_after_assignment(struct trial *t)
 {
@@ -308,7 +338,8 @@ const struct law law_delivery = {
     MUTANT_FIRST_ROLLBACK,
     {PROPERTY(events_after_a_bet), PROPERTY(events_before_a_bet), PROPERTY(events_of_a_payment),
      PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
-     PROPERTY(events_of_a_partial_capture), PROPERTY(events_of_a_withdrawal),
-     PROPERTY(events_across_shards), PROPERTY(merged_history), PROPERTY(merged_disagreement),
-     PROPERTY(merged_payment), PROPERTY(lost_tail), PROPERTY(events_after_settle)},
+     PROPERTY(reports_of_a_staff_payment), PROPERTY(events_of_a_partial_capture),
+     PROPERTY(events_of_a_withdrawal), PROPERTY(events_across_shards), PROPERTY(merged_history),
+     PROPERTY(merged_disagreement), PROPERTY(merged_payment), PROPERTY(lost_tail),
+     PROPERTY(events_after_settle)},
 };

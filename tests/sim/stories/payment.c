@@ -8,20 +8,16 @@ enum { PAYMENT, REFUND, DISPUTE, PART, OTHER_PART };
 static const struct message {
     enum payment_event event;
     unsigned slot;
-    bool by_platform; /* a native deposit or reversal instead, if the player is known */
+    /* If the player is known, the last two send a native deposit or reversal instead. */
+    enum { GATEWAY, BACK_END, PERSON } sender;
 } messages[] = {
-    {PAYMENT_RECEIVED, PAYMENT, false},
-    {PAYMENT_RECEIVED, PAYMENT, true},
-    {PAYMENT_DISPUTED, DISPUTE, false},
-    {PAYMENT_REFUNDED, REFUND, false},
-    {PAYMENT_REINSTATED, REFUND, false},
-    {PAYMENT_REINSTATED, DISPUTE, false},
-    {PAYMENT_STAFF_ASSIGN, PAYMENT, false},
-    {PAYMENT_STAFF_REFUND, PAYMENT, false},
-    {PAYMENT_REFUND_FAILED, REFUND, false},
-    {PAYMENT_PARTLY_REINSTATED, PART, false},
-    {PAYMENT_PARTLY_REINSTATED, OTHER_PART, false},
-    {PAYMENT_REINSTATED, DISPUTE, true},
+    {PAYMENT_RECEIVED, PAYMENT, GATEWAY},       {PAYMENT_RECEIVED, PAYMENT, BACK_END},
+    {PAYMENT_RECEIVED, PAYMENT, PERSON},        {PAYMENT_DISPUTED, DISPUTE, GATEWAY},
+    {PAYMENT_REFUNDED, REFUND, GATEWAY},        {PAYMENT_REINSTATED, REFUND, GATEWAY},
+    {PAYMENT_REINSTATED, DISPUTE, GATEWAY},     {PAYMENT_STAFF_ASSIGN, PAYMENT, GATEWAY},
+    {PAYMENT_STAFF_REFUND, PAYMENT, GATEWAY},   {PAYMENT_REFUND_FAILED, REFUND, GATEWAY},
+    {PAYMENT_PARTLY_REINSTATED, PART, GATEWAY}, {PAYMENT_PARTLY_REINSTATED, OTHER_PART, GATEWAY},
+    {PAYMENT_REINSTATED, DISPUTE, BACK_END},    {PAYMENT_REINSTATED, DISPUTE, PERSON},
 };
 
 static void write_message(const struct story *s, unsigned number, struct command *c,
@@ -30,7 +26,9 @@ static void write_message(const struct story *s, unsigned number, struct command
     struct message m = messages[number];
     bool by_staff = m.event == PAYMENT_STAFF_ASSIGN || m.event == PAYMENT_STAFF_REFUND;
 
-    if (m.by_platform && !s->variant && m.slot == DISPUTE) {
+    c->staff = m.sender == PERSON && !s->variant;
+    c->key = slice_of(c->staff ? SIM_PLATFORM_KEY : "");
+    if (m.sender != GATEWAY && !s->variant && m.slot == DISPUTE) {
         c->type = COMMAND_REVERSAL;
         c->principal = slice_of(SIM_PLATFORM);
         c->gateway = slice_of(SIM_DIALECT_GATEWAY);
@@ -38,7 +36,7 @@ static void write_message(const struct story *s, unsigned number, struct command
         return;
     }
     story_write_money(s, m.slot, c);
-    if (m.by_platform && !s->variant) {
+    if (m.sender != GATEWAY && !s->variant) {
         c->type = COMMAND_DEPOSIT;
         c->principal = slice_of(SIM_PLATFORM);
         c->gateway = slice_of(SIM_DIALECT_GATEWAY);
@@ -169,7 +167,7 @@ static enum verdict decide_event(struct turn *t, struct message m)
         give_back(t, s, s->amount_minor);
         break;
     case PAYMENT_REINSTATED:
-        if (m.by_platform && !t->story->variant) {
+        if (m.sender != GATEWAY && !t->story->variant) {
             return reverse_on_v1(t, s);
         }
         report_outcome(t, s, s->amount_minor);
