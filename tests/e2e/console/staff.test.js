@@ -7,6 +7,9 @@ import { startCluster } from '../support/cluster.js';
 import { launchBrowser, playDemo, testTab } from './support.js';
 
 const MARKUP = '<img src=x onerror=alert(1)>/?#&+%"\'';
+/** Other files run axe-core on the remaining pages, with their buttons. */
+const AUDITED_HERE = ['overview', 'players', 'providers', 'cluster', 'keys', 'search', 'transaction',
+  'provider', 'gateway', 'held-wins', 'stuck-rounds', 'ggr'];
 
 const cluster = await startCluster();
 const browser = await launchBrowser();
@@ -41,6 +44,7 @@ test('a shared link opens after sign-in; the key is in no URL or localStorage', 
   await tab.page.goto(`${tab.base}#/player?id=player-1043&type=chargeback`);
   await tab.signIn(cluster.keys.provider);
   await tab.see('A provider key cannot use the console');
+  await tab.look('sign-in');
   await tab.signIn(` FLORIN_KEY="${key}" `);
   await tab.see(/250\.00$/, tab.card('Balances'));
   await tab.see('Chargeback', tab.card('History').locator('tbody tr'));
@@ -81,7 +85,8 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     await tab.open(name, params);
     assert.doesNotMatch(await tab.main.innerText(),
       /Could not|Not found|undefined|NaN|\[object/, name);
-    if (name !== 'reports' || params.name === 'ggr') await tab.look(`auditor-${params?.queue ?? name}`);
+    const view = params?.queue ?? (params?.name === 'ggr' ? 'ggr' : name);
+    if (AUDITED_HERE.includes(view)) await tab.look(`auditor-${view}`);
     for (const text of await tab.main.locator('button').allInnerTexts()) offered.add(text);
   }
   assert.deepEqual([...offered].filter(Boolean).sort(),

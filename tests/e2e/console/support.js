@@ -171,11 +171,26 @@ export async function openTab(browser, node, role) {
   return tab;
 }
 
-/** The same, for one test, which fails if the browser logs an error. */
-export async function testTab(t, ...args) {
-  const tab = await openTab(...args);
+/** Signed-in tabs that a test has finished with. Loading the console costs more than most tests. */
+const idleTabs = new Map();
+
+/** The same, for one test, which fails if the browser logs an error. A later test may reuse it. */
+export async function testTab(t, browser, node, role) {
+  const name = `${node.url} ${role}`;
+  const tab = idleTabs.get(name) ?? await openTab(browser, node, role);
+  idleTabs.delete(name);
+  tab.errors.length = tab.requests.length = 0;
   t.after(async () => {
-    await tab.page.context().close();
+    const credential = await tab.page.evaluate(() => {
+      location.hash = '#/search'; // closes dialogs, and ends the page's polling
+      return JSON.parse(sessionStorage.getItem('florin.session'))?.credential;
+    });
+    if (role && credential === node.cluster.keys[role]) {
+      await tab.page.unrouteAll();
+      idleTabs.set(name, tab);
+    } else {
+      await tab.page.context().close();
+    }
     tab.assertNoErrors();
   });
   return tab;
