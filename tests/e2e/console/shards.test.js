@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { addStaff } from '../staff/support.js';
 import { startShards } from '../support/shards.js';
 import { launchBrowser, playDemo, testTab } from './support.js';
 
@@ -34,6 +35,29 @@ test('support and finance work across shards', async (t) => {
   await tab.navigate(() => tab.page.getByLabel('Drop a statement').setInputFiles(statement));
   await tab.button('Reconcile').click();
   await tab.see(/ledger1$/, tab.stat('Missing in ledger'));
+});
+
+test('a repeated withdrawal, and a repeated chargeback that left a debt, are pointed out', async (t) => {
+  await site.addPlayer('eve', 's2');
+  const allowance = [{ currency: 'EUR', amount: '140' }];
+  const key = await addStaff(home, 'pat', { scopes: ['payments'], allowance });
+  const payment = { player: 'eve', currency: 'EUR', gateway: 'bank' };
+  const post = async (who, path, body) =>
+    (await home.request(who, 'POST', `/v1/${path}`, { ...payment, ...body })).body.approval;
+  await post('gateway', 'deposits', { id: 'eve-in', amount: '200' });
+  await post(key, 'withdrawals', { id: 'out-1', amount: '80' });
+  const withdrawal = await post(key, 'withdrawals', { id: 'out-2', amount: '80' });
+  await home.ok('provider', 'POST', '/v1/bets', { id: 'eve-bet', player: 'eve', currency: 'EUR', amount: '100' });
+  const back = (id) => post(key, 'chargebacks', { id, original: 'eve-in', amount: '60', reason: 'Disputed' });
+  await back('back-1');
+  const chargeback = await back('back-2');
+
+  const tab = await signIn(t, 'platform');
+  for (const [id, earlier] of [[withdrawal, 'out-1'], [chargeback, 'back-1']]) {
+    await tab.open('approval', { id });
+    await tab.follow('Open', tab.main.locator('.notice', { hasText: 'Possible duplicate' }));
+    await tab.see(earlier, tab.card('Details'));
+  }
 });
 
 test('the cluster page and verification follow the selector', async (t) => {

@@ -181,8 +181,9 @@ export async function testTab(t, browser, node, role) {
   idleTabs.delete(name);
   tab.errors.length = tab.requests.length = 0;
   t.after(async () => {
-    const credential = await tab.page.evaluate(() => {
-      location.hash = '#/search'; // closes dialogs, and ends the page's polling
+    const credential = await tab.page.evaluate(async () => {
+      location.hash = `#/search?idle=${performance.now()}`; // closes dialogs and ends polling
+      await new Promise((resolve) => addEventListener('hashchange', resolve, { once: true }));
       return JSON.parse(sessionStorage.getItem('florin.session'))?.credential;
     });
     if (role && credential === node.cluster.keys[role]) {
