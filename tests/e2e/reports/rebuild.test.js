@@ -167,4 +167,13 @@ test('after a clock reset, entries from the future count on the day of the reset
   assert.deepEqual(await liability(), ['2024-05-01 2 1', '2024-05-02 0 0']);
   const exceptions = (await allRows(node, 'exceptions')).map((row) => row.round ?? row.kind);
   assert.deepEqual(exceptions, ['stuck', 'expired_hold']);
+
+  const day = { from: '2024-05-01', to: '2024-05-01' };
+  const statement = await allRows(node, 'statement', { ...day, player: 'al', limit: 2 });
+  assert.deepEqual(
+    statement.map((row) => `${row.kind} ${+row.balance}`),
+    ['opening 0', 'deposit 100', 'bet 99', 'bet 98', 'withdrawal 98', 'win 99', 'closing 99'],
+  );
+  const [open] = await allRows(node, 'liability', day);
+  assert.deepEqual([+open.open_stakes, +open.pending_withdrawals], [1, 1]);
 });
