@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, test } from 'node:test';
 
+import { addStaff } from '../staff/support.js';
 import { startCluster } from '../support/cluster.js';
 import { launchBrowser, testTab } from './support.js';
 
@@ -24,13 +25,17 @@ test('finance saves a reconciliation, reopens it and resolves it; an auditor onl
   const buffer = Buffer.from(['id,type,player,currency,Soll,Haben', 'd-ann,deposit,ann,EUR,,90', 'd-new,deposit,ann,EUR,,5',
     'f1,fee,,EUR,2.50,'].join('\n'));
   await tab.open('reconciliation');
-  await tab.page.locator('input[type=file]').setInputFiles({ name: 'bank März.csv', mimeType: 'text/csv', buffer });
+  await tab.page.locator('input[type=file]').setInputFiles({ name: '(Ü) bank März.csv', mimeType: 'text/csv', buffer });
   await tab.page.getByText('Format options').click();
   await tab.fill({ 'Type values': 'fee:skip', 'Debit column': 'Soll', 'Credit column': 'Haben' });
   await tab.page.locator('.notice.warn').waitFor({ state: 'detached' });
   await tab.look('reconciliation-columns');
   await tab.navigate(() => tab.button('Reconcile').click());
   await tab.see(/fee1.2\.50/, tab.card('Skipped rows'));
+  await tab.look('reconciliation-result');
+  await tab.button('Save').click();
+  assert.equal(await tab.dialog.getByLabel('Name', { exact: true }).inputValue(), 'U-bank-Marz');
+  await tab.button('Cancel').click();
   await (await tab.prepare('Save', { Name: 'bank-march' })).click();
   await tab.see('3 open, 0 resolved');
   await tab.navigate(() => tab.page.goBack());
@@ -56,6 +61,22 @@ test('finance saves a reconciliation, reopens it and resolves it; an auditor onl
   assert.deepEqual([name, readFileSync(path, 'utf8').match(/Next month/g).length], ['bank-march.csv', 2]);
 });
 
+test('a result saved in a zone that the browser lacks is shown in UTC', async (t) => {
+  await cluster.ok('platform', 'POST', '/v1/reconciliations?gateway=bank&save=zoned&tz=Europe/Kyiv&from=2020-01-01&to=2020-01-31',
+    'id,currency,amount\n', { 'content-type': 'text/csv' });
+  const tab = await signIn(t, 'auditor');
+  await tab.page.evaluate(() => { // a browser whose zone data is older than the node's
+    const format = Date.prototype.toLocaleString;
+    Date.prototype.toLocaleString = function (locale, { timeZone }) {
+      return format.call(this, locale, { timeZone: timeZone.replace('Kyiv', 'Unknown') });
+    };
+  });
+  await tab.open('reconciliation');
+  assert.match(await tab.card('Saved reconciliations').textContent(), /zonedAgreesbank/);
+  await tab.follow('zoned');
+  await tab.see('to 2020-01-31 22:00:00 UTC');
+});
+
 test('a categorized correction reaches the statement and the journal', async (t) => {
   const tab = await signIn(t, 'platform');
   await tab.open('player', { id: 'qa' });
@@ -71,6 +92,22 @@ test('a categorized correction reaches the statement and the journal', async (t)
   await tab.follow('Journal');
   await tab.see('house:adjustment:goodwill', tab.card('Figures'));
   await tab.look('report-journal');
+});
+
+test('an approver sees the category, and so does the entry', async (t) => {
+  const ida = await addStaff(cluster, 'ida', { scopes: ['read', 'corrections'], allowance: [] });
+  cluster.keys.max = await addStaff(cluster, 'max', { scopes: ['read', 'approve'], allowance: [] });
+  const { body } = await cluster.request(ida, 'POST', '/v1/corrections',
+    { id: 'c1', player: 'ann', currency: 'EUR', amount: '5', category: 'goodwill', reason: 'Outage' });
+  const tab = await signIn(t, 'max');
+  await tab.open('approval', { id: body.approval });
+  await tab.see('Categorygoodwill');
+  await tab.look('approval-category');
+  await tab.perform('Approve', { Reason: 'Checked' });
+  await tab.open('player', { id: 'ann' });
+  await tab.follow('c1');
+  await tab.see('Category: goodwill');
+  await tab.look('entry-category');
 });
 
 test('a player is created in a segment', async (t) => {

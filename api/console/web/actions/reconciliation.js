@@ -13,7 +13,8 @@ export const RECONCILE_SCOPES = ['corrections', 'payments'];
  * @param {Query} query
  */
 export function saveReconciliation(file, query) {
-  const suggested = file.name.replace(/\.\w+$/, '').replace(/[^\w.-]+/g, '-').slice(0, 64);
+  const suggested = file.name.normalize('NFD').replace(/\p{M}|\.\w+$/gu, '')
+    .replace(/[^\w.-]+/g, '-').replace(/^\W+|\W+$/g, '').slice(0, 64);
   const control = input('name', { required: true, pattern: NAME_PATTERN, value: suggested });
   return perform({
     title: 'Save reconciliation',

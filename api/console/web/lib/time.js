@@ -32,6 +32,19 @@ export const formatTime = (time, timeZone = zone()) =>
   new Date(time).toLocaleString('sv-SE', { timeZone });
 
 /**
+ * The zone, or UTC if it is missing or newer than the browser's zone data.
+ * @param {string} [name]
+ */
+export function knownZone(name = 'UTC') {
+  try {
+    formatTime(0, name);
+    return name;
+  } catch {
+    return 'UTC';
+  }
+}
+
+/**
  * An audit event's detail, with "until_ms=1798264540411" as a time. A reason stays as it was typed.
  * @param {string} [detail]
  */

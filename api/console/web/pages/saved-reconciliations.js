@@ -5,7 +5,7 @@ import { download, get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { formatCount } from '../lib/text.js';
-import { formatTime } from '../lib/time.js';
+import { formatTime, knownZone } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { labelled, switcher } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
@@ -20,7 +20,7 @@ const STATUSES = ['open', 'resolved', 'agrees', 'incomplete'];
 export const backLink = () => h('a', { href: href('reconciliation') }, 'Reconciliation');
 
 /** @param {Reconciliation} saved */
-const zoneOf = (saved) => saved.options?.tz ?? 'UTC';
+const zoneOf = (saved) => knownZone(saved.options?.tz);
 
 /** @param {Reconciliation[]} rows */
 const savedTable = (rows) =>
