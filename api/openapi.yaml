@@ -1249,7 +1249,7 @@ paths:
         - {name: kind, in: query, description: Filter the differences., schema: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}}
         - {name: after, in: query, description: List differences with a higher number., schema: {type: integer}}
         - {$ref: "#/components/parameters/Limit"}
-        - {name: format, in: query, description: CSV has all matching differences with their notes., schema: {type: string, enum: [json, csv]}}
+        - {name: format, in: query, description: CSV has all matching differences with their notes. A last row of kind `truncated` means that not all were saved., schema: {type: string, enum: [json, csv]}}
       responses:
         "200":
           description: The result as it was saved, with a page of its differences.

@@ -22,7 +22,7 @@ struct page {
     char status[ID_MAX + 1], kind[ID_MAX + 1];
     uint64_t after; /* advances as differences are read */
     uint32_t limit; /* counts down as they are written */
-    bool csv, by_round;
+    bool csv, by_round, truncated;
 };
 
 static int parse(struct exchange *x, const struct cursor *in, struct slice map, struct tree *tree)
@@ -188,6 +188,20 @@ static void write_csv_row(struct exchange *x, const struct page *page,
     download_row(x, (const struct slice[]){d->resolved_by, slice_of(time), d->note}, 3);
 }
 
+/* A file with only the first differences must not look complete. */
+static void write_csv_truncation(struct exchange *x, bool by_round)
+{
+    char detail[64];
+
+    snprintf(detail, sizeof detail, "Only the first %d differences were saved",
+             SAVED_DIFFERENCES_MAX);
+    bytes_append(x->out, ",truncated", strlen(",truncated"));
+    for (const char *const *column = csv_columns(by_round) + 1; *column != NULL; column++) {
+        bytes_append_u8(x->out, ',');
+    }
+    download_row(x, (const struct slice[4]){slice_of(detail)}, 4);
+}
+
 static int write_differences(struct exchange *x, struct cursor *in, struct page *page)
 {
     while (in->left > 0 && page->limit > 0) {
@@ -216,6 +230,7 @@ static void begin_page(struct exchange *x, const struct saved *s, struct page *p
 {
     if (page->csv) {
         page->by_round = slice_is(value_text(value_member(s->summary.root, "by")), "round");
+        page->truncated = is_true(s->summary.root, "truncated");
         write_csv_header(x, page->by_round);
     } else {
         write_summary(&x->w, s);
@@ -257,6 +272,8 @@ static int write_page(struct exchange *x, struct slice id, struct page *page)
     if (rc == 0 && !page->csv) {
         writer_close_list(&x->w);
         write_next(&x->w, page->after < s.r.n_differences ? page->after : 0);
+    } else if (rc == 0 && page->truncated) {
+        write_csv_truncation(x, page->by_round);
     }
     return rc;
 }

@@ -2,6 +2,8 @@
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/result.h"
+#include "cluster-config/ctl/report/report.h"
+#include "statemachine/files/scratch.h"
 
 static int list(struct ctl *ctl, char **args, int n_args)
 {
@@ -28,6 +30,23 @@ static int list(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
+static int show_csv(struct ctl *ctl, const char *path)
+{
+    struct fault fault;
+    FILE *csv = scratch_open(&fault);
+
+    if (csv == NULL) {
+        return ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
+    }
+    int rc = ctl_report_fetch(ctl, path, fileno(csv));
+
+    if (rc == CTL_OK) {
+        rc = result_show_csv(csv, &(bool){false});
+    }
+    fclose(csv);
+    return rc;
+}
+
 static int show(struct ctl *ctl, char **args, int n_args)
 {
     char path[CTL_PATH_MAX];
@@ -41,10 +60,17 @@ static int show(struct ctl *ctl, char **args, int n_args)
     snprintf(path, sizeof path, "/v1/reconciliations/%s?limit=1000", args[0]);
     ctl_path_add_option(ctl, path, "status");
     ctl_path_add_option(ctl, path, "kind");
+    ctl_path_add_option(ctl, path, "format");
+    const char *format = ctl_option(ctl, "format");
+
+    if (format != NULL && strcmp(format, "csv") == 0) {
+        return show_csv(ctl, path);
+    }
     int rc = ctl_pager_all(ctl, &pager, &reply);
 
     if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : result_show(ctl, reply.body);
+        rc = ctl->options.json || format != NULL ? ctl_show_json(reply.body)
+                                                 : result_show(ctl, reply.body);
     }
     ctl_reply_release(&reply);
     return rc;
@@ -96,7 +122,8 @@ const struct ctl_command ctl_reconciliation_commands[] = {
      list,
      "List the saved reconciliations, newest first. STATUS is open, resolved, agrees or "
      "incomplete."},
-    {"reconciliation show", "ID [--status open|resolved] [--kind KIND]", 1, 1, CTL_PLATFORM, show,
+    {"reconciliation show", "ID [--status open|resolved] [--kind KIND] [--format json|csv]", 1, 1,
+     CTL_PLATFORM, show,
      "Show a saved reconciliation, with its numbered differences and their notes."},
     {"reconciliation resolve", "ID NUMBER... --note TEXT", 2, 101, CTL_PLATFORM, resolve,
      "Resolve differences with a note, which cannot be changed. No money moves."},

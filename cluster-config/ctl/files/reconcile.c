@@ -112,28 +112,15 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
     return CTL_OK;
 }
 
-/* Any line after the header is a difference. */
-static int show_csv(FILE *response)
-{
-    uint64_t lines = 0;
-    int c;
-
-    while ((c = getc(response)) != EOF) {
-        putchar(c);
-        lines += c == '\n';
-    }
-    if (ferror(response) || fflush(stdout) != 0 || ferror(stdout)) {
-        return ctl_fail(CTL_UNAVAILABLE, "the output could not be written");
-    }
-    return lines > 1 ? CTL_REFUSED : CTL_OK;
-}
-
 static int show(const struct ctl *ctl, const char *format, FILE *response)
 {
     bool preview = ctl_flag(ctl, "preview");
 
     if (!preview && strcmp(format, "csv") == 0) {
-        return show_csv(response);
+        bool differs;
+        int rc = result_show_csv(response, &differs);
+
+        return rc == CTL_OK && differs ? CTL_REFUSED : rc;
     }
     json_t *result = json_loadf(response, JSON_ALLOW_NUL, NULL);
     if (result == NULL) {

@@ -58,7 +58,7 @@ int result_show(const struct ctl *ctl, const json_t *result)
 
     show_differences(result);
     ctl_say(ctl, "Period: from %s until %s", ctl_text_or(result, "period_start", "the first entry"),
-            ctl_text_or(result, "period_end", "now"));
+            ctl_text_or(result, "period_end", is_saved(result) ? "the comparison" : "now"));
     printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
            count(result, "rows"), count(result, "outside_period"), count(result, "skipped"));
     if (json_array_size(json_object_get(result, "skipped_categories")) > 0) {
@@ -80,5 +80,23 @@ int result_show(const struct ctl *ctl, const json_t *result)
     if (is_saved(result)) {
         result_show_progress(ctl, result);
     }
+    if (json_is_true(json_object_get(result, "replayed"))) {
+        puts("This is the earlier result. To compare with today's ledger, save under a new id.");
+    }
     return rc;
+}
+
+int result_show_csv(FILE *csv, bool *has_rows)
+{
+    uint64_t lines = 0;
+    int c;
+
+    while ((c = getc(csv)) != EOF) {
+        putchar(c);
+        lines += c == '\n';
+    }
+    *has_rows = lines > 1;
+    return ferror(csv) || fflush(stdout) != 0 || ferror(stdout)
+               ? ctl_fail(CTL_UNAVAILABLE, "the output could not be written")
+               : CTL_OK;
 }

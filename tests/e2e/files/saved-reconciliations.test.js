@@ -5,7 +5,6 @@ import { after, test } from 'node:test';
 
 import { restore } from '../shards/support.js';
 import { addStaff } from '../staff/support.js';
-import { startCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 
@@ -104,6 +103,8 @@ test('10,000 differences are kept, and more never count as resolved', async () =
   }
   const { status, differences, next } = await read('/large?status=open');
   assert.deepEqual([status, differences, next], ['incomplete', [], null]);
+  assert.match((await read('/large?format=csv')).slice(-200), /\n,truncated,{12}Only the first 10000 [^,]+,,,\r\n$/);
+  assert.doesNotMatch(await read('/may?format=csv'), /truncated/);
 });
 
 test('the list is newest first, paged and filtered', async () => {
@@ -124,16 +125,48 @@ test('florinctl saves, lists, shows and resolves', async () => {
   assert.equal((await home.ctl('reconciliation', 'resolve', 'june', '2')).code, 2);
 });
 
-test('a backup holds the result and its notes', async (t) => {
-  const single = await startCluster({ nodes: 1 });
-  t.after(() => single.stop());
-  await save('kept', FILE, { who: 'platform', at: single });
-  await resolve('kept', [1], 'Before the backup', 'platform', single);
-  const before = await read('/kept', single);
-  await single.ctlOk('backup', 'backup');
-  await restore(single);
-  assert.deepEqual(await read('/kept', single), before);
-  assert.equal((await resolve('kept', [2], 'After the restore', 'platform', single)).body.resolved, 2);
+test('florinctl says that a repeated save did not compare again', async () => {
+  const run = (id) => home.ctl('reconcile', home.write('june.csv', FILE), '--provider', 'demo', '--save', id);
+  assert.doesNotMatch((await run('july')).stdout, /earlier result/);
+  const { stdout } = await run('june');
+  assert.match(stdout, /This is the earlier result/);
+  assert.match(stdout, /until the comparison/);
+});
+
+test('florinctl prints the differences and notes as CSV', async () => {
+  const csv = (...args) => home.ctl('reconciliation', 'show', ...args, '--format', 'csv');
+  assert.equal((await csv('june', '--status', 'resolved')).stdout, await read('/june?status=resolved&format=csv'));
+  const { code, stdout, stderr } = await csv('never');
+  assert.deepEqual([code, stdout], [2, '']);
+  assert.match(stderr, /unknown_reconciliation/);
+  assert.equal((await home.ctl('reconciliation', 'show', 'june', '--format', 'pdf')).code, 2);
+});
+
+test('a restored home shard has the result and its notes, and takes more after the repair', async (t) => {
+  const small = await startShards(2, { nodes: 1, config: { initial_feature_level: 2 } });
+  t.after(() => small.stop());
+  const { home: first, s2: second } = small.shards;
+  const options = { who: 'platform', at: second };
+  assert.deepEqual(outcome(await save('kept', FILE, options)), [409, 'upgrade_required']);
+  assert.deepEqual(await read('', second), { reconciliations: [], next: null });
+  for (const shard of ['s2', 'home']) await first.ctlOk('cluster', 'upgrade', '--yes', '--shard', shard, '--timeout', '90s');
+
+  await save('kept', FILE, options);
+  await resolve('kept', [1], 'Before the backup', 'platform', second);
+  const before = await read('/kept', second);
+  await first.ctlOk('backup', 'backup', '--shard', 'home');
+  await resolve('kept', [2], 'Lost with the shard', 'platform', second);
+  await restore(first);
+  assert.deepEqual(await read('/kept', first), before);
+  for (const [at] of [first.nodes, second.nodes]) {
+    for (const early of [await resolve('kept', [2], 'Too early', 'platform', at), await save('next', FILE, { ...options, at })]) {
+      assert.match(early.text, /"status":503.*florinctl shard repair/);
+    }
+  }
+  await first.ctlOk('shard', 'repair', '--timeout', '90s');
+  assert.equal((await resolve('kept', [2, 3], 'After the repair', 'platform', second)).body.status, 'resolved');
+  assert.equal((await save('next', FILE, options)).status, 201);
+  await first.ctlOk('verify', '--timeout', '90s');
 });
 
 test('work continues on another node after a failover, and a save that it cuts is repeated', async () => {
