@@ -109,7 +109,9 @@ static void follow(struct monitor *m, struct shard_call *call, const struct gate
 
 static void probe(struct monitor *m, struct shard_call *call, const struct gate_view *view)
 {
-    (void)view;
+    if (view->ready) {
+        (void)fence_prepare(call, NULL); /* the next tick or request repeats it */
+    }
     links_probe(m->links, call);
 }
 

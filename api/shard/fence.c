@@ -185,7 +185,8 @@ static void probe_once(const struct shard_call *call)
 
 int fence_prepare(const struct shard_call *call, const struct ticket *t)
 {
-    if (call->topology == NULL || atomic_load(&call->shards->probed) || !serves_players(t)) {
+    if (call->topology == NULL || atomic_load(&call->shards->probed) ||
+        (t != NULL && !serves_players(t))) {
         return 0;
     }
     struct shard_call own = *call;

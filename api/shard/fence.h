@@ -28,7 +28,7 @@ bool fence_is_up(const struct shards *shards);
 
 /* Precedes fence_admits for a ticket of this node's own shard. The first ones after the node's
  * start that the fence would stop wait for up to two seconds, while the node asks the other shards.
- */
+ * The monitor calls it without a ticket, so that later requests do not wait. */
 int fence_prepare(const struct shard_call *call, const struct ticket *t);
 
 /* False if the fence is up and the ticket moves money, changes a player or serves a game. */
