@@ -2120,6 +2120,7 @@ paths:
       description: |
         The owner adopts what only the strays have, and the strays are emptied. Repeat the request with `after` until
         `next` is null. Safe to start again. Needs feature level 3. The player stays frozen.
+        Money requests get 503 until every difference has a decision.
       x-florin-roles: [platform]
       x-florin-scopes: [corrections]
       requestBody:
@@ -4264,9 +4265,10 @@ components:
         shard: {type: string, description: The shard in the directory. Absent if the directory lacks the player.}
         strays: {type: array, description: The other shards that have the player., items: {type: string}}
         contained: {type: boolean, description: A repair has frozen the strays and taken them out of routing.}
+        undecided: {type: string, description: The id of the first difference that the last merge left without a decision.}
     MergeProgress:
       type: object
-      required: [player, shard, strays, contained, differences, adopted, known, next]
+      required: [player, shard, strays, contained, differences, adopted, known, decided, merged, next]
       properties:
         player: {$ref: "#/components/schemas/LongId"}
         shard: {type: string, description: The owner.}
@@ -4274,11 +4276,12 @@ components:
         contained: {type: boolean}
         differences:
           type: array
-          description: What a stray has, and the owner has with another outcome or cannot book. The owner's outcome stands.
+          description: What a stray has, and the owner has with another outcome or cannot book. Each needs a decision.
           items:
             type: object
-            required: [shard, type, principal, id]
+            required: [entry, shard, type, principal, id]
             properties:
+              entry: {type: string, description: Names the difference in a decision.}
               shard: {type: string}
               seq: {type: integer, description: In the stray's ledger.}
               type: {type: string, description: "The type of the entry, or `grant`, or `reference` for a dialect's second name of a bet."}
@@ -4289,6 +4292,8 @@ components:
               amount: {type: string}
         adopted: {type: integer, description: Entries that this request booked at the owner.}
         known: {type: integer, description: Entries that the owner had already.}
+        decided: {type: integer, description: Decisions that this request booked.}
+        merged: {type: boolean, description: The merge has ended and left no difference.}
         next: {type: string, nullable: true}
     Duplicates:
       type: object
@@ -4301,7 +4306,18 @@ components:
       additionalProperties: false
       required: [reason]
       properties:
-        reason: {type: string, description: Recorded with the entries that empty the strays.}
+        reason: {type: string, description: Recorded with the decisions and with the entries that empty the strays.}
+        decisions:
+          type: array
+          maxItems: 100
+          description: Send them with every page. Only an entry's first decision counts.
+          items:
+            type: object
+            additionalProperties: false
+            required: [entry, amount]
+            properties:
+              entry: {type: string}
+              amount: {type: string, description: "What the player gets, in the entry's currency. Negative to take money, and 0 if the owner's outcome is right."}
         after: {type: string, description: The `next` of the previous response.}
     Upgrade:
       type: object

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "node/reporting/movement.h"
+#include "statemachine/types/shard/merge.h"
 
 #define SUM(measure) REPORT_BIT(SUM_##measure)
 
@@ -93,6 +94,25 @@ static enum measure measure_of(const struct feed_context *context)
     return movement == NULL ? NO_MEASURE : movement->measure;
 }
 
+/* Only a merge's offset is a correction to a provider's or gateway's account. */
+static enum measure measure_of_offset(const struct record *r)
+{
+    size_t skipped = MIN(strlen(MERGE_OFFSET_PREFIX), r->category.len);
+    const struct slice name = {r->category.base + skipped, r->category.len - skipped};
+    const struct movement *movement = NULL;
+    enum command_type type;
+
+    if (slice_is(r->category, MERGE_OFFSET_PROMO_WIN)) {
+        return SUM_PROMO_WINS;
+    }
+    if (command_type_parse(name, &type) == 0) {
+        movement = movement_of(type);
+    }
+    return movement != NULL && movement->measure != NO_MEASURE ? movement->measure
+           : r->gateway.len > 0                                ? SUM_REFUNDS
+                                                               : SUM_ADJUSTMENTS;
+}
+
 /* One side of a posting. Every side but the player's own counts as exactly one movement, so the
  * movements of an entry add up to the change of the player's balance. */
 static void post(struct effect *e, enum measure movement, struct account account,
@@ -101,8 +121,9 @@ static void post(struct effect *e, enum measure movement, struct account account
     bool house = account.kind == ACCOUNT_HOUSE;
 
     add_to_trial_balance(e, account, credit_minor);
-    if (e->record->adopted && e->record->player.len == 0) {
-        return; /* another shard counts the payment */
+    if (e->record->type == COMMAND_CORRECTION &&
+        (account.kind == ACCOUNT_PROVIDER || account.kind == ACCOUNT_GATEWAY)) {
+        movement = measure_of_offset(e->record);
     }
     if (account.kind == ACCOUNT_PLAYER) {
         add(e, SUM_BALANCE, credit_minor);
@@ -245,7 +266,9 @@ static void add_applied(struct effect *e)
         const struct posting *p = &r->postings[i];
         enum measure movement = posting_is_provisional(r, p) ? SUM_WINS : measure_of(e->context);
 
-        movement = r->adopted ? SUM_CORRECTIONS : movement; /* its first shard counts it */
+        if (r->adopted && r->player.len > 0) {
+            movement = SUM_CORRECTIONS; /* its first shard counts it */
+        }
         post(e, movement, p->debit, -p->amount_minor);
         post(e, movement, p->credit, p->amount_minor);
     }

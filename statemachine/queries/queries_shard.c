@@ -189,6 +189,11 @@ int query_for_shard(struct machine *m, const struct query *q, struct answer *a, 
 
         rc = state_roster(&m->state, &roster, fault);
         bytes_append(&m->records, roster.base, roster.len);
+    } else if (q->type == QUERY_UNDECIDED) {
+        struct slice id = slice_of("");
+
+        rc = state_undecided(&m->state, q->player, &id, fault);
+        bytes_append(&m->records, id.base, id.len);
     } else if (q->type == QUERY_HOLDINGS) {
         rc = query_holdings(&m->state, q, &m->records, fault);
     } else {

@@ -135,7 +135,9 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     r->balance_minor = player_balance(m);
     state_append(s, r);
     if (verdict == VERDICT_APPLIED) {
-        if (m->waived != VERDICT_APPLIED && s->adoption == NULL) {
+        if (s->adoption != NULL) {
+            s->adoption->taken = m->taken;
+        } else if (m->waived != VERDICT_APPLIED) {
             state_put_waived(s, (struct waived){r->seq, m->waived});
         }
         money_count_use(m);

@@ -59,6 +59,7 @@ struct money {
     bool withheld;          /* see struct decision */
     int64_t borrowed_minor; /* new debt */
     int64_t lost_minor;     /* with a settle_seq: the net that counts towards the loss limit */
+    struct outside taken;   /* state.adoption's, with this record; unset without one */
 };
 
 /* The seq that the record will get. */
@@ -72,6 +73,8 @@ static inline bool money_is_counted_elsewhere(const struct money *m)
 {
     return m->state->adoption != NULL && m->state->adoption->counted;
 }
+
+void money_add_outside(struct outside *sum, struct account account, wide_sum credit_minor);
 
 /* Looks up the caller and nothing else. */
 int money_begin(struct money *m, struct state *s, const struct command *c, struct fault *fault);

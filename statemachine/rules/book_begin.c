@@ -37,6 +37,9 @@ int money_begin(struct money *m, struct state *s, const struct command *c, struc
     m->reverses = false;
     m->borrowed_minor = 0;
     m->waived = VERDICT_APPLIED;
+    if (s->adoption != NULL) {
+        m->taken = s->adoption->taken;
+    }
     m->ids = (struct id_space){.principal = c->principal};
     if (rc == 0) {
         m->principal.role = ROLE_NONE;

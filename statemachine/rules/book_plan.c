@@ -41,6 +41,15 @@ static bool is_players(struct account a)
     return a.kind == ACCOUNT_PLAYER || a.kind == ACCOUNT_DEBT;
 }
 
+void money_add_outside(struct outside *sum, struct account account, wide_sum credit_minor)
+{
+    if (account.kind == ACCOUNT_PROVIDER || account.kind == ACCOUNT_GATEWAY) {
+        sum->counterparty_minor += credit_minor;
+    } else if (account.kind == ACCOUNT_HOUSE && slice_is(account.name, "shortfall")) {
+        sum->shortfall_minor += credit_minor;
+    }
+}
+
 int money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
                enum verdict *verdict, struct fault *fault)
 {
@@ -53,6 +62,8 @@ int money_plan(struct money *m, struct account debit, struct account credit, int
     if (money_is_counted_elsewhere(m) && m->record.player.len > 0) {
         const struct account house = {ACCOUNT_HOUSE, slice_of("adjustment")};
 
+        money_add_outside(&m->taken, debit, -amount_minor);
+        money_add_outside(&m->taken, credit, amount_minor);
         if (!is_players(debit) && !is_players(credit)) {
             return 0;
         }

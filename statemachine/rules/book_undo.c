@@ -95,7 +95,8 @@ int money_take_back(struct money *m, const struct claim_back *claim, enum verdic
                    verdict, fault) != 0) {
         return -1;
     }
-    return money_plan(m, house(), r->credit, claim->house_minor + uncovered, verdict, fault);
+    return money_plan(m, house(), r->credit, claim->house_minor + forgiven + uncovered, verdict,
+                      fault);
 }
 
 static int take(struct money *m, const struct record *credit, enum verdict *verdict,

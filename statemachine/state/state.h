@@ -310,6 +310,11 @@ struct approved_by {
     struct slice approver, approval;
 };
 
+/* What postings credit to a provider or gateway, and to house:shortfall. */
+struct outside {
+    wide_sum counterparty_minor, shortfall_minor;
+};
+
 /* What another shard has decided about the command that a merge is booking. Nothing but a tombstone
  * or a voided round stops that command, and it may overdraw. */
 struct adoption {
@@ -321,6 +326,7 @@ struct adoption {
     uint64_t hold_expires_ms;
     int64_t forgiven_minor; /* by house:shortfall */
     struct slice deposit;   /* the id of an assignment, or empty */
+    struct outside taken;   /* what the `adopted` records so far have left to that shard's books */
 };
 
 struct state {
@@ -334,10 +340,10 @@ struct state {
     unsigned level;       /* the feature level: selects rules and formats */
     uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
 
-    struct reopening reopening;      /* the phase after a restore; see state_reopening.h */
-    bool has_waiver;                 /* of the command that is being decided; see resend.h */
-    const struct adoption *adoption; /* likewise, or NULL */
-    struct slice actor;              /* for its records, or empty; see rules/staff/person.h */
+    struct reopening reopening; /* the phase after a restore; see state_reopening.h */
+    bool has_waiver;            /* of the command that is being decided; see resend.h */
+    struct adoption *adoption;  /* likewise, or NULL */
+    struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
 
     /* While an approved operation is decided: what its records say of that. Else NULL. */
     const struct approved_by *approved;

@@ -111,11 +111,11 @@ int state_is_stray(const struct state *s, struct slice player, struct fault *fau
     return state_shard(s, &shard, fault) < 0 ? -1 : !slice_is(shard.name, SHARD_HOME_NAME);
 }
 
-static struct slice stray_key(struct slice player, char out[static STORE_KEY_MAX])
+static struct slice merge_key(char prefix, struct slice name, char out[static STORE_KEY_MAX])
 {
-    out[0] = 'x';
-    memcpy(out + 1, player.base, player.len);
-    return (struct slice){out, 1 + player.len};
+    out[0] = prefix;
+    memcpy(out + 1, name.base, name.len);
+    return (struct slice){out, 1 + name.len};
 }
 
 int state_sealed_stray(const struct state *s, struct slice player, struct stray *stray,
@@ -123,7 +123,7 @@ int state_sealed_stray(const struct state *s, struct slice player, struct stray 
 {
     char key[STORE_KEY_MAX];
     struct slice value;
-    int rc = layers_get(&s->layers, TABLE_SHARD, stray_key(player, key), &value, fault);
+    int rc = layers_get(&s->layers, TABLE_SHARD, merge_key('x', player, key), &value, fault);
 
     if (rc == 1) {
         struct cursor in = cursor_over(value);
@@ -141,7 +141,49 @@ void state_put_sealed_stray(struct state *s, struct slice player, struct stray s
     bytes_clear(&s->value);
     bytes_append_u64(&s->value, stray.last_seq);
     bytes_append_u8(&s->value, stray.retired);
-    state_put(s, TABLE_SHARD, stray_key(player, key));
+    state_put(s, TABLE_SHARD, merge_key('x', player, key));
+}
+
+int state_merge_progress(const struct state *s, struct slice digest, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_SHARD, merge_key('y', digest, key), &value, fault);
+
+    return rc == 1 && value.len == 1 ? (uint8_t)value.base[0] : rc;
+}
+
+void state_put_merge_progress(struct state *s, struct slice digest, enum merge_progress progress)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u8(&s->value, (uint8_t)progress);
+    state_put(s, TABLE_SHARD, merge_key('y', digest, key));
+}
+
+int state_undecided(const struct state *s, struct slice player, struct slice *id,
+                    struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_SHARD, merge_key('u', player, key), &value, fault);
+
+    if (rc == 1) {
+        struct cursor in = cursor_over(value);
+
+        *id = text_take(&in);
+    }
+    return rc;
+}
+
+void state_put_undecided(struct state *s, struct slice player, struct slice id)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    text_append(&s->value, id);
+    state_put(s, TABLE_SHARD, merge_key('u', player, key));
 }
 
 void state_put_placement(struct state *s, struct placement placement)

@@ -7,6 +7,8 @@
  *                    'c', u64 big-endian       a catalogue entry
  *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
  *                    'x', player               u64 last_seq, u8 retired: a struct stray
+ *                    'u', player               the id of a difference that stops a merge
+ *                    'y', an item's digest     u8 enum merge_progress
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
  *                    an encoded claim          likewise; no player id begins with such a byte
  *                    a duplicate_mark          likewise, on any shard
@@ -42,6 +44,17 @@ struct stray {
 int state_sealed_stray(const struct state *s, struct slice player, struct stray *stray,
                        struct fault *fault);
 void state_put_sealed_stray(struct state *s, struct slice player, struct stray stray);
+
+/* What an owner has done with an item of a stray. Values are stored. */
+enum merge_progress { MERGE_UNSEEN, MERGE_UNDECIDED, MERGE_DONE };
+
+/* An enum merge_progress, or -1. */
+int state_merge_progress(const struct state *s, struct slice digest, struct fault *fault);
+void state_put_merge_progress(struct state *s, struct slice digest, enum merge_progress progress);
+int state_undecided(const struct state *s, struct slice player, struct slice *id,
+                    struct fault *fault);
+void state_put_undecided(struct state *s, struct slice player, struct slice id);
+
 void state_put_placement(struct state *s, struct placement placement);
 
 /* What the shard map says about this cluster. All zero without shards. */

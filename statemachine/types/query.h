@@ -63,6 +63,7 @@ enum query_type {
 
     QUERY_APPROVALS = 46,       /* level 3: see types/staff/approval.h */
     QUERY_RECONCILIATIONS = 47, /* level 3: see types/staff/reconciliation.h */
+    QUERY_UNDECIDED = 48, /* level 3; player: the id of the difference that stops a merge, if any */
 };
 
 /* Asks for the status beneath a closed account. Release 0.2.0 ignores it. */

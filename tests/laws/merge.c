@@ -2,7 +2,7 @@
  * all on one shard, also after later retries and undos. */
 #include <assert.h>
 
-#include "statemachine/machine.h"
+#include "statemachine/machine_private.h"
 #include "tests/laws/laws.h"
 #include "tests/model/shard/commands.h"
 
@@ -16,7 +16,8 @@ struct split {
     struct text sent[SENT_MAX], undos[SENT_MAX];
     unsigned n_sent, n_undos;
     unsigned results[ADOPTION_RESULTS];
-    bool crossed; /* a rollback has reached the copy that lacks its original */
+    struct bytes differing; /* the last such item */
+    bool crossed;           /* a rollback has reached the copy that lacks its original */
     struct bytes payload;
 };
 
@@ -77,6 +78,7 @@ static void close_copies(struct split *s)
     trial_close(s->copies[OWNER]);
     trial_close(s->copies[STRAY]);
     bytes_release(&s->payload);
+    bytes_release(&s->differing);
 }
 
 static void upgrade_all(struct split *s)
@@ -104,7 +106,7 @@ static struct slice step(struct split *s, enum copy copy, enum merge_step kind, 
     struct command c = {0};
 
     write_merge(&c, &s->payload, slice_of("ann"), kind, data);
-    if (kind == MERGE_RETIRE) {
+    if (kind == MERGE_RETIRE || kind == MERGE_DECIDE) {
         c.principal = slice_of("office");
         c.reason = slice_of("x");
     }
@@ -129,7 +131,13 @@ static void adopt(struct split *s, bool may_stop)
             step(s, OWNER, MERGE_ADOPT, (struct slice){(const char *)in.at, in.left});
 
         for (size_t i = 0; i < results.len; i++) {
+            struct slice item = merge_item_take(&in, &(struct record){0}).encoded;
+
             s->results[(uint8_t)results.base[i]]++;
+            if (results.base[i] == ADOPTION_DIFFERS) {
+                bytes_clear(&s->differing);
+                bytes_append(&s->differing, item.base, item.len);
+            }
         }
         bytes_clear(&position);
         merge_position_append(&position, &next);
@@ -179,6 +187,20 @@ static void expect_merged(struct split *s, unsigned figures)
     struct books merged = books_now(s->copies[OWNER]);
 
     expect_books(s->t, &merged, figures);
+}
+
+static void expect_counted_once(struct split *s)
+{
+    struct books one = books_now(s->t);
+    struct books owner = books_now(s->copies[OWNER]), stray = books_now(s->copies[STRAY]);
+
+    expect(s->t, owner.of[PROVIDER] + stray.of[PROVIDER] == one.of[PROVIDER],
+           "the two shards owe the providers what one would");
+    /* An open payment belongs to no player, so it stays on both. */
+    expect(s->t,
+           owner.of[GATEWAY] + owner.of[UNALLOCATED] + stray.of[GATEWAY] + stray.of[UNALLOCATED] ==
+               one.of[GATEWAY] + one.of[UNALLOCATED],
+           "the two shards owe the gateways what one would");
 }
 
 static void expect_repeatable(struct split *s)
@@ -309,10 +331,7 @@ void merged_history(struct trial *t)
 
     merge(&s);
     expect(t, s.results[ADOPTION_DIFFERS] == 0, "equal outcomes are no difference");
-    expect(t,
-           s.crossed || (rise(s.copies[OWNER], &before, PROVIDER) == 0 &&
-                         rise(s.copies[OWNER], &before, GATEWAY) == 0),
-           "providers and gateways are not booked again");
+    expect_counted_once(&s);
     expect_merged(&s, figures);
     sometimes(t, rise(s.copies[OWNER], &before, DEBT) > 0, "a merge brings debt");
     sometimes(t, rise(s.copies[OWNER], &before, WITHDRAWING) > 0, "a merge brings a withdrawal");
@@ -341,7 +360,10 @@ static const struct disagreement {
     {"bet x third ann @ 900", "bet y third ann @ 900", -900, 0},
     {"rollback u third ann @ of x", "bet x third ann @ 7", 0, 1},
     {"rollback u third ann @ of b", "rollback v third ann @ of b", 0, 0},
-    {"cancel w bank player ann", "confirm w bank player ann", 0, 1},
+    {"do office deposit id=x player=ann currency=@ amount=7 gateway=till",
+     "do till deposit id=x player=ann currency=@ amount=7 gateway=till", 0, 1},
+    {"cancel w bank player ann", "confirm w bank player ann", -20, 0},
+    {"confirm w bank player ann", "cancel w bank player ann", 0, 0},
     {"wait 170 hour", "confirm w bank player ann", -20, 0},
     {"do office round_void id=v provider=third player=ann round=r reason=x",
      "win x third ann @ 7 bet b", 0, 1},
@@ -357,6 +379,39 @@ static const struct disagreement {
      "win x third ann @ 7", 0, 0},
 };
 
+static wide_sum adjustments(struct trial *t)
+{
+    struct fixture *f = &t->run.memory;
+    wide_sum minor = 0;
+    int rc =
+        state_balance(&f->machine->state, (struct account){ACCOUNT_HOUSE, slice_of("adjustment")},
+                      slice_of(t->currency), &minor, &f->fault);
+
+    assert(rc >= 0);
+    return minor;
+}
+
+/* Staff decide the one difference. Neither a repeated decision nor a merge books it again. */
+static void decide(struct split *s)
+{
+    struct trial *t = s->t, *owner = s->copies[OWNER];
+    int64_t minor = ((int64_t)chance_below(&t->chance, 3) - 1) * 5000 * minor_per_unit(t);
+    struct books before = books_now(owner);
+    struct bytes data = {0};
+
+    bytes_append_u64(&data, (uint64_t)minor);
+    bytes_append(&data, s->differing.base, s->differing.len);
+    step(s, OWNER, MERGE_DECIDE, slice_of_bytes(&data));
+    step(s, OWNER, MERGE_DECIDE, slice_of_bytes(&data));
+    bytes_release(&data);
+    expect(t, rise(owner, &before, NET) == minor, "a decision corrects the player once");
+
+    /* This lets the rules accept a settle that the owner's win has stopped. */
+    send_to(s, OWNER, expand(t, "{rollback z third ann @ of x|wait 1 hour}"));
+    expect_repeatable(s);
+    expect(t, s->results[ADOPTION_DIFFERS] == 0, "a decision ends the difference");
+}
+
 void merged_disagreement(struct trial *t)
 {
     const struct disagreement *d =
@@ -369,6 +424,7 @@ void merged_disagreement(struct trial *t)
     open_copies(&s);
     upgrade_all(&s);
     bool ready = send_split(&s, BOTH, expand(t, "provider third"), false) &&
+                 send_split(&s, BOTH, expand(t, "gateway till"), false) &&
                  send_split(&s, BOTH, expand(t, "deposit d ann @ 1000 via bank"), false) &&
                  send_split(&s, BOTH, expand(t, "bet b third ann @ 10 round r"), false) &&
                  send_split(&s, BOTH, expand(t, "withdraw w ann @ 20 via bank"), false) &&
@@ -380,15 +436,21 @@ void merged_disagreement(struct trial *t)
     if (ready && verdict_is_success(send_to(&s, OWNER, expand(t, "%s", d->owner))) &&
         verdict_is_success(send_to(&s, STRAY, expand(t, "%s", d->stray)))) {
         struct books before = books_now(s.copies[OWNER]);
+        wide_sum adjusted = adjustments(s.copies[OWNER]);
 
         merge(&s);
         expect(t,
                rise(s.copies[OWNER], &before, NET) - rise(s.copies[OWNER], &before, HELD_WINS) ==
                    d->gain * minor_per_unit(t),
-               "each transaction counts once, and the owner's outcome stands");
+               "each transaction counts once, and a difference moves nothing");
         expect(t, s.results[ADOPTION_DIFFERS] == d->differences, "a difference is reported");
         expect_repeatable(&s);
         expect(t, s.results[ADOPTION_DIFFERS] == d->differences, "a difference is reported again");
+        if (s.results[ADOPTION_DIFFERS] > 0) {
+            decide(&s);
+        }
+        expect(t, adjustments(s.copies[OWNER]) + adjustments(s.copies[STRAY]) == adjusted,
+               "providers and gateways, not the house, have the other side of the player's money");
     }
     close_copies(&s);
 }
@@ -484,6 +546,7 @@ void merged_payment(struct trial *t)
         sometimes(t, handed, "a merge recalls a payment that was handed over");
         sometimes(t, level_2 && on_owner, "both copies have a payment of level 2");
         expect_merged(&s, ONLY(NET));
+        expect_counted_once(&s);
         expect(t, books_now(s.copies[OWNER]).of[UNALLOCATED] == before.of[UNALLOCATED],
                "the owner's house keeps nothing of the payment");
         for (unsigned i = 0; i < s.n_sent; i++) {

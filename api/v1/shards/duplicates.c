@@ -325,6 +325,15 @@ static int allow_level_2(const struct shard_call *call, int rc)
     return 0;
 }
 
+int duplicate_undecided(const struct shard_call *call, const struct duplicate *d, struct bytes *id)
+{
+    const struct query q = {QUERY_UNDECIDED, .player = d->player};
+
+    return d->owner == SHARD_NONE
+               ? 0
+               : allow_level_2(call, shard_query(call, d->owner, TICKET_QUERY, &q, id));
+}
+
 /* A restored directory may name a copy that has become a stray since, and may be retired. */
 static int redirect(const struct shard_call *call, struct duplicate *d)
 {

@@ -66,6 +66,9 @@ int duplicate_suspend(const struct shard_call *call, const struct duplicate *d);
 int duplicate_step(const struct shard_call *call, unsigned shard, struct command *c,
                    enum merge_step step, struct slice data, struct bytes *reply);
 
+/* Appends the id of a difference at which the player's last merge has stopped, if any. */
+int duplicate_undecided(const struct shard_call *call, const struct duplicate *d, struct bytes *id);
+
 /* Gives the owner each stray's self-exclusion, block and limits, where they are stricter. */
 int duplicate_restrict(const struct shard_call *call, struct actor by, const struct duplicate *d);
 

@@ -10,7 +10,8 @@
 #include "api/v1/shards/handlers.h"
 #include "statemachine/types/texts.h"
 
-enum { PAGE_MAX = 100, MERGE_CURSOR_BYTES = MERGE_KEY_MAX + 32 };
+enum { PAGE_MAX = 100, MERGE_CURSOR_BYTES = MERGE_KEY_MAX + 40 };
+enum { ENTRY_BYTES = 6 }; /* of its digest name a difference */
 
 static int begin(struct exchange *x, struct shard_call *call)
 {
@@ -53,10 +54,15 @@ static int list_duplicate(struct shard_call *call, const struct player_walk *wal
     if ((strays & -strays) != SHARD_BIT(walk->at->shard) || duplicate_is_merged(&d)) {
         return 0;
     }
+    struct bytes undecided = {0};
+    int rc = duplicate_undecided(call, &d, &undecided);
+
     writer_open_map(listing->w);
     write_duplicate(listing->w, &call->topology->map, &d);
+    writer_put_given(listing->w, "undecided", slice_of_bytes(&undecided));
     writer_close_map(listing->w);
-    return ++listing->n == PAGE_MAX;
+    bytes_release(&undecided);
+    return rc != 0 ? -1 : ++listing->n == PAGE_MAX;
 }
 
 int handle_duplicate_list(struct exchange *x)
@@ -112,17 +118,107 @@ struct merge {
     struct shard_call call;
     struct duplicate d;
     struct slice reason;
+    const struct value *decisions;
     unsigned stray;        /* whose turn it is; SHARD_NONE before the first */
     struct bytes position; /* of its export, encoded */
-    uint64_t counts[ADOPTION_RESULTS];
+    bool undecided;        /* this request or an earlier one has listed a difference */
+    uint64_t counts[ADOPTION_RESULTS], n_decided;
 };
 
+struct staff_decision {
+    struct slice entry;
+    struct decimal amount;
+    bool negative;
+};
+
+static int read_decision(const struct value *value, struct staff_decision *d,
+                         struct problem *problem)
+{
+    static const struct field fields[] = {
+        {"entry", FIELD_ID, offsetof(struct staff_decision, entry), true},
+        {"amount", FIELD_SKIP, 0, true},
+    };
+    static const struct field unsigned_amount = {"amount", FIELD_AMOUNT_OR_ZERO, 0, true};
+
+    if (fields_read(value, fields, 2, d, problem) != 0) {
+        return -1;
+    }
+    struct value amount = *value_get(value, "amount");
+    struct slice text = value_text(&amount);
+
+    d->negative = text.len > 0 && text.base[0] == '-';
+    if (d->negative || (text.len > 0 && text.base[0] == '+')) {
+        amount.text++;
+        amount.n--;
+    }
+    return field_read_amount(&unsigned_amount, &amount, &d->amount, problem);
+}
+
+/* Checks all decisions. Returns 1 if one is about this entry, else 0 or -1. */
+static int find_decision(const struct merge *m, const char *entry, struct staff_decision *d)
+{
+    unsigned n = 0;
+
+    for (const struct value *v = value_first(m->decisions); v != NULL; v = v->next) {
+        if (++n > PAGE_MAX) {
+            return problem_set(&m->x->problem, PROBLEM_MALFORMED, "decisions: expected at most %d",
+                               PAGE_MAX);
+        }
+        if (read_decision(v, d, &m->x->problem) != 0) {
+            return -1;
+        }
+        if (slice_is(d->entry, entry)) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
+static struct command staff_command(const struct merge *m)
+{
+    return (struct command){.principal = slice_of(m->x->who.name),
+                            .player = m->d.player,
+                            .key = slice_of(m->x->who.key),
+                            .reason = m->reason};
+}
+
+/* Returns 1 if the item is decided now, else 0 or -1. */
+static int decide(struct merge *m, const struct merge_item *item, const struct record *r,
+                  const char *entry)
+{
+    struct command c = staff_command(m);
+    struct bytes data = {0}, result = {0};
+    struct staff_decision d;
+    int64_t minor = 0;
+    int rc = find_decision(m, entry, &d);
+
+    if (rc < 1) {
+        return rc;
+    }
+    if (d.amount.digits != 0 &&
+        (item->kind != MERGE_RECORD || decimal_to_minor(d.amount, r->scale, &minor) != 0)) {
+        return problem_set(&m->x->problem, PROBLEM_BAD_AMOUNT,
+                           "The amount for entry %s must be exact at its currency's scale, and 0 "
+                           "for a grant or reference.",
+                           entry);
+    }
+    bytes_append_u64(&data, (uint64_t)(d.negative ? -minor : minor));
+    bytes_append(&data, item->encoded.base, item->encoded.len);
+    rc = duplicate_step(&m->call, m->d.owner, &c, MERGE_DECIDE, slice_of_bytes(&data), &result);
+    rc = rc != 0 ? -1 : result.len == 1 && result.base[0] != ADOPTION_DIFFERS;
+    m->n_decided += rc == 1 && result.base[0] == ADOPTION_BOOKED;
+    bytes_release(&data);
+    bytes_release(&result);
+    return rc;
+}
+
 static void write_difference(const struct merge *m, const struct merge_item *item,
-                             const struct record *r)
+                             const struct record *r, const char *entry)
 {
     struct writer *w = &m->x->w;
 
     writer_open_map(w);
+    writer_put_string(w, "entry", entry);
     writer_put_text(w, "shard", m->call.topology->map.shards[m->stray].name);
     if (item->kind == MERGE_RECORD) {
         writer_put_u64(w, "seq", r->seq);
@@ -140,6 +236,28 @@ static void write_difference(const struct merge *m, const struct merge_item *ite
     writer_close_map(w);
 }
 
+/* Sends the request's decision, or lists the item. The owner notes the first for `verify`. */
+static int handle_difference(struct merge *m, const struct merge_item *item, const struct record *r)
+{
+    uint8_t digest[MERGE_DIGEST_BYTES];
+    char entry[2 * ENTRY_BYTES + 1];
+    bool is_first = !m->undecided;
+
+    merge_item_digest(item, digest);
+    sodium_bin2hex(entry, sizeof entry, digest, ENTRY_BYTES);
+    int rc = decide(m, item, r, entry);
+
+    if (rc != 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    write_difference(m, item, r, entry);
+    m->undecided = true;
+    return !is_first
+               ? 0
+               : duplicate_step(&m->call, m->d.owner, &(struct command){.player = m->d.player},
+                                MERGE_SUSPEND, item->kind == MERGE_RECORD ? r->id : item->id, NULL);
+}
+
 static int adopt(struct merge *m, struct cursor items)
 {
     struct bytes results = {0};
@@ -152,7 +270,7 @@ static int adopt(struct merge *m, struct cursor items)
         const struct merge_item item = merge_item_take(&items, &r);
 
         if (results.base[i] == ADOPTION_DIFFERS && !items.failed) {
-            write_difference(m, &item, &r);
+            rc = handle_difference(m, &item, &r);
         }
         m->counts[results.base[i]] += item.kind == MERGE_RECORD;
     }
@@ -187,9 +305,7 @@ static int advance(struct merge *m)
     if (rc != 0 || next.kind != MERGE_END) {
         return rc;
     }
-    c.principal = slice_of(m->x->who.name);
-    c.key = slice_of(m->x->who.key);
-    c.reason = m->reason;
+    c = staff_command(m);
     rc = duplicate_step(&m->call, m->stray, &c, MERGE_RETIRE, slice_of(""), NULL);
     begin_next_stray(m);
     return rc;
@@ -199,7 +315,7 @@ static int start(struct merge *m)
 {
     begin_next_stray(m);
     if (duplicate_is_merged(&m->d)) {
-        return 0; /* it only lists the differences again */
+        return 0; /* it books nothing, but still retires a stray that was restored */
     }
     if (duplicate_suspend(&m->call, &m->d) == 0) {
         return duplicate_restrict(&m->call, audit_actor(m->x), &m->d);
@@ -221,8 +337,9 @@ static int finish(struct merge *m)
                : duplicate_set_merged(&m->call, &m->d);
 }
 
-/* A cursor is the hex of a u8 stray, a position, and a keyed hash of these, the player and the
- * epoch. With the cursor of another player or of a lost history, a merge would skip records. */
+/* A cursor is the hex of a u8 stray, a u8 undecided, a position, and a keyed hash of these, the
+ * player and the epoch. With the cursor of another player or of a lost history, a merge would skip
+ * records. */
 static void sign_cursor(const struct merge *m, struct slice data,
                         uint8_t out[static crypto_generichash_BYTES_MIN])
 {
@@ -239,11 +356,11 @@ static void sign_cursor(const struct merge *m, struct slice data,
 
 static void write_cursor(const struct merge *m)
 {
-    uint8_t raw[MERGE_CURSOR_BYTES] = {(uint8_t)m->stray};
-    size_t len = 1 + m->position.len;
+    uint8_t raw[MERGE_CURSOR_BYTES] = {(uint8_t)m->stray, m->undecided};
+    size_t len = 2 + m->position.len;
     char hex[2 * sizeof raw + 1];
 
-    memcpy(raw + 1, m->position.base, m->position.len);
+    memcpy(raw + 2, m->position.base, m->position.len);
     sign_cursor(m, (struct slice){(const char *)raw, len}, raw + len);
     sodium_bin2hex(hex, sizeof hex, raw, len + crypto_generichash_BYTES_MIN);
     writer_text(&m->x->w, slice_of(hex));
@@ -255,13 +372,14 @@ static bool read_cursor(struct merge *m, struct slice hex)
     size_t len;
 
     if (sodium_hex2bin(raw, sizeof raw, hex.base, hex.len, NULL, &len, NULL) != 0 ||
-        len <= sizeof hash) {
+        len <= 2 + sizeof hash) {
         return false;
     }
     len -= sizeof hash;
     sign_cursor(m, (struct slice){(const char *)raw, len}, hash);
     m->stray = raw[0];
-    bytes_append(&m->position, raw + 1, len - 1);
+    m->undecided = raw[1] != 0;
+    bytes_append(&m->position, raw + 2, len - 2);
     return sodium_memcmp(hash, raw + len, sizeof hash) == 0;
 }
 
@@ -285,12 +403,14 @@ static int run(struct merge *m, struct slice after)
         rc = advance(m);
         more = shard_call_left_ms(&m->call) > reserve_ms && m->counts[ADOPTION_DIFFERS] < PAGE_MAX;
     }
-    if (rc != 0 || (m->stray > SHARDS_MAX && finish(m) != 0)) {
+    if (rc != 0 || (m->stray > SHARDS_MAX && !m->undecided && finish(m) != 0)) {
         return -1;
     }
     writer_close_list(w);
     writer_put_u64(w, "adopted", m->counts[ADOPTION_BOOKED]);
     writer_put_u64(w, "known", m->counts[ADOPTION_KNOWN]);
+    writer_put_u64(w, "decided", m->n_decided);
+    writer_put_bool(w, "merged", m->stray > SHARDS_MAX && !m->undecided);
     writer_key(w, "next");
     if (m->stray > SHARDS_MAX) {
         writer_null(w);
@@ -306,6 +426,7 @@ int handle_duplicate_merge(struct exchange *x)
     static const struct field fields[] = {
         {"reason", FIELD_REASON, offsetof(struct merge, reason), true},
         {"after", FIELD_SKIP, 0, false},
+        {"decisions", FIELD_LIST, offsetof(struct merge, decisions), false},
     };
     struct merge m = {.x = x};
 
@@ -316,7 +437,8 @@ int handle_duplicate_merge(struct exchange *x)
                  "allowance.");
         return -1;
     }
-    if (fields_read(x->tree.root, fields, 2, &m, &x->problem) != 0 || begin(x, &m.call) != 0 ||
+    if (fields_read(x->tree.root, fields, 3, &m, &x->problem) != 0 ||
+        find_decision(&m, "", &(struct staff_decision){0}) != 0 || begin(x, &m.call) != 0 ||
         (m.call.topology != NULL && duplicate_read(&m.call, slice_of(x->ids[0]), &m.d) != 0)) {
         return -1;
     }

@@ -7,8 +7,9 @@ static int request(struct ctl *ctl, struct ctl_pager *p)
     char path[CTL_PATH_MAX];
 
     if (p->post) {
-        json_t *body = json_pack("{ss* sO*}", "reason", p->reason, p->cursor, p->next);
+        json_t *body = json_pack("{sO*}", p->cursor, p->next);
 
+        json_object_update(body, p->fields);
         return ctl_call(ctl, p->path, body, &p->reply);
     }
     snprintf(path, sizeof path, "%s", p->path);

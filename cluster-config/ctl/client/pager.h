@@ -13,7 +13,7 @@ struct ctl_pager {
     const char *cursor; /* the parameter that takes `next` */
     const char *member; /* the list in each response; NULL: there is none */
     bool post;          /* the cursor goes into the body of a POST */
-    const char *reason; /* for that body, or NULL */
+    json_t *fields;     /* borrowed: the rest of that body, or NULL */
     json_t *next;       /* owned; may be set beforehand, to start after the list's beginning */
 
     struct ctl_reply reply; /* the current page */

@@ -120,7 +120,8 @@ int ctl_shard_retract(struct ctl *ctl, char **args, int n_args)
 
 int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
 {
-    static const char *const columns[] = {"player", "shard", "strays", "contained", NULL};
+    static const char *const columns[] = {"player",    "shard",     "strays",
+                                          "contained", "undecided", NULL};
     json_t *list = json_array(), *body = json_pack("{so}", "duplicates", list);
     int rc = fetch(ctl, "duplicates", list);
 
@@ -134,23 +135,45 @@ int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
 
 static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
 {
-    static const char *const columns[] = {"shard",   "seq",      "type",   "principal", "id",
-                                          "outcome", "currency", "amount", NULL};
+    static const char *const columns[] = {"entry", "shard",   "seq",      "type",   "principal",
+                                          "id",    "outcome", "currency", "amount", NULL};
     json_t *differences = json_object_get(total, "differences");
     bool differs = json_array_size(differences) > 0;
     int rc = ctl->options.json ? ctl_show_json(total)
              : differs         ? ctl_show_rows(differences, columns)
                                : CTL_OK;
 
-    ctl_say(ctl, "Merged. Entries adopted: %lld. Entries that the owner had: %lld.",
+    ctl_say(ctl, "Entries adopted: %lld. Entries that the owner had: %lld. Decisions booked: %lld.",
             json_integer_value(json_object_get(total, "adopted")),
-            json_integer_value(json_object_get(total, "known")));
-    ctl_say(ctl, "%s, then run: florinctl player unfreeze %s",
-            differs ? "The owner has other outcomes for the listed entries. Settle them as in "
-                      "docs/operating/restoring-shards.md"
-                    : "Review the account",
-            player);
+            json_integer_value(json_object_get(total, "known")),
+            json_integer_value(json_object_get(total, "decided")));
+    if (differs) {
+        return ctl_fail(CTL_REFUSED,
+                        "the copies disagree about the listed entries, first %s; repeat with "
+                        "--decide ENTRY=AMOUNT for each; see docs/operating/restoring-shards.md",
+                        json_string_value(json_object_get(json_array_get(differences, 0), "id")));
+    }
+    ctl_say(ctl, "Merged. Review the account, then run: florinctl player unfreeze %s", player);
     return rc;
+}
+
+/* NULL if one is not ENTRY=AMOUNT. */
+static json_t *read_decisions(const struct ctl *ctl)
+{
+    json_t *list = json_array();
+    const char *text;
+
+    for (size_t i = 0; (text = ctl_option_at(ctl, "decide", i)) != NULL; i++) {
+        size_t len = strcspn(text, "=");
+
+        if (text[len] != '=' ||
+            json_array_append_new(
+                list, json_pack("{ss% ss}", "entry", text, len, "amount", text + len + 1)) != 0) {
+            json_decref(list);
+            return NULL;
+        }
+    }
+    return list;
 }
 
 static void add_count(json_t *total, const json_t *part, const char *key)
@@ -164,7 +187,7 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
 {
     const char *reason = ctl_option(ctl, "reason");
     char path[CTL_PATH_MAX];
-    struct ctl_pager pager = {.path = path, .cursor = "after", .post = true, .reason = reason};
+    struct ctl_pager pager = {.path = path, .cursor = "after", .post = true};
 
     (void)n_args;
     if (reason == NULL) {
@@ -173,18 +196,27 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
     if (!ctl_path_of(path, "/v1/shards/duplicates/", args[0], "/merge")) {
         return CTL_USAGE;
     }
-    json_t *total = json_pack("{si si s[]}", "adopted", 0, "known", 0, "differences");
+    json_t *decisions = read_decisions(ctl);
 
+    if (decisions == NULL) {
+        return ctl_fail(CTL_USAGE, "--decide needs ENTRY=AMOUNT, such as 3fa85f645717=-12.50");
+    }
+    json_t *total =
+        json_pack("{si si si s[]}", "adopted", 0, "known", 0, "decided", 0, "differences");
+
+    pager.fields = json_pack("{ss so}", "reason", reason, "decisions", decisions);
     ctl->patient = true;
     while (ctl_pager_next(ctl, &pager)) {
         add_count(total, pager.reply.body, "adopted");
         add_count(total, pager.reply.body, "known");
+        add_count(total, pager.reply.body, "decided");
         json_array_extend(json_object_get(total, "differences"),
                           json_object_get(pager.reply.body, "differences"));
     }
     int rc = ctl_pager_end(&pager);
 
     rc = rc == CTL_OK ? show_merge(ctl, total, args[0]) : rc;
+    json_decref(pager.fields);
     json_decref(total);
     return rc;
 }
@@ -228,6 +260,17 @@ int ctl_shard_verify_players(struct ctl *ctl, const json_t *shards)
     ctl->expected = "method_not_allowed"; /* from release 0.2.0 */
     int rc = fetch(ctl, "duplicates", list);
 
+    for (size_t i = 0; rc == CTL_OK && i < json_array_size(list); i++) {
+        const char *player;
+
+        if (json_unpack(json_array_get(list, i), "{ss ss}", "player", &player, "undecided", &id) ==
+            0) {
+            rc = ctl_fail(CTL_REFUSED,
+                          "the copies of player %s disagree about %s; `florinctl shard merge` "
+                          "lists what staff must decide",
+                          player, id);
+        }
+    }
     if (rc == CTL_OK && json_array_size(list) > 0) {
         rc = ctl_fail(CTL_REFUSED,
                       "players who exist on another shard than the directory says: %zu, first %s; "

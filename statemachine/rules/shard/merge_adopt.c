@@ -1,12 +1,13 @@
 /* The owner adopts a stray's records.
  *
  * A record becomes the command that made it, and the ordinary rules book that with state.adoption
- * set. Its id makes this idempotent. If the owner has another outcome under that id, the owner's
- * stands and the difference is reported. */
+ * set. If the owner has another outcome under that id, staff must decide. Only such an item is
+ * tried again by a later merge. */
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/state_dialect.h"
+#include "statemachine/state/state_shard.h"
 
 static bool is_void(const struct record *r)
 {
@@ -162,6 +163,23 @@ static int find_own(struct adoptee *a, struct entry_ref *own)
     return rc < 1 ? rc : own->transaction.seq != 0;
 }
 
+/* Without shared_ids, staff may have booked the stray's payment here from a statement. Only they
+ * can tell that from another payment with the same id. 1, 0 or -1. */
+static int has_other_reporter(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const struct payment_name name = {
+        r->principal, r->id, r->gateway, r->player, .any_reporter = true, .same_player = true};
+    struct entry_ref found;
+    int rc = r->gateway.len > 0 && record_id_suffix(r) == NULL && r->verdict == VERDICT_APPLIED
+                 ? state_payment(a->state, &name, &found, a->fault)
+                 : 0;
+
+    return rc < 1 ? rc
+                  : found.transaction.seq != 0 && found.record.type == r->type &&
+                        found.record.verdict == VERDICT_APPLIED && !found.record.adopted;
+}
+
 static bool agree(const struct record *own, const struct record *r)
 {
     bool same_kind = own->type == r->type && slice_equal(own->player, r->player);
@@ -207,6 +225,7 @@ static bool has_effect(const struct adoptee *a)
 
     return verdict_is_success(verdict) || !verdict_is_success(a->record->verdict) ||
            verdict == VERDICT_WIN_NOT_HELD ||
+           (verdict == VERDICT_HOLD_CLOSED && a->record->type == COMMAND_WITHDRAW_CANCEL) ||
            (verdict == VERDICT_INVALID_STATE && is_void(a->record)) ||
            (verdict == VERDICT_UNKNOWN_ROUND && a->record->type == COMMAND_ROUND_CLOSE);
 }
@@ -217,9 +236,18 @@ static int adopt_record(struct adoptee *a)
     const struct record *r = a->record;
     uint64_t seq_before = a->state->seq;
     struct entry_ref own;
+
+    /* What an earlier merge has corrected may be among the owner's own records. */
+    if (r->type == COMMAND_CORRECTION &&
+        (r->requested_minor == 0 || slice_is(r->category, MERGE_CATEGORY))) {
+        return r->requested_minor == 0 ? ADOPTION_KNOWN : ADOPTION_DIFFERS;
+    }
     int rc = note_dialect(a) != 0 ? -1 : merge_adopt_payment(a);
 
     if (rc == 0 && (rc = find_own(a, &own)) == 1 && !agree(&own.record, r)) {
+        return ADOPTION_DIFFERS;
+    }
+    if (rc == 0 && (rc = has_other_reporter(a)) == 1) {
         return ADOPTION_DIFFERS;
     }
     if (rc == 0 && verdict_is_success(r->verdict)) {
@@ -228,6 +256,10 @@ static int adopt_record(struct adoptee *a)
         rc = keep_rejection(a);
     }
     if (rc < 0 || (a->state->seq > seq_before && complete(a) != 0)) {
+        return -1;
+    }
+    if (r->type == COMMAND_WITHDRAW_CONFIRM && a->decision.verdict == VERDICT_HOLD_CLOSED &&
+        merge_adopt_payout(a) != 0) {
         return -1;
     }
     if (!has_effect(a)) {
@@ -273,39 +305,58 @@ static int adopt_grant(struct state *s, const struct merge_item *item, struct fa
     return ADOPTION_BOOKED;
 }
 
-static int adopt_item(struct state *s, const struct command *c, struct cursor *items,
-                      struct fault *fault)
+static int adopt_with_offset(struct adoptee *a, uint64_t origin, bool is_unseen)
 {
-    struct record r;
-    const struct merge_item item = merge_item_take(items, &r);
+    const struct record *r = a->record;
+    struct state *s = a->state;
+    uint64_t seq_before = s->seq;
 
-    if (item.kind != MERGE_RECORD) {
-        return item.kind == MERGE_GRANT ? adopt_grant(s, &item, fault)
-                                        : adopt_reference(s, c->player, &item, fault);
-    }
-    struct adoptee a = {s, &r, &item.record, .fault = fault};
-    const struct approved_by approved = {r.approver, r.approval};
-
-    a.adoption = (struct adoption){
-        .verdict = r.verdict,
-        .counted = is_counted(&r),
-        .held = r.held,
-        .old = item.record.old,
-        .at_ms = r.at_ms,
-        .hold_expires_ms = item.record.hold_expires_ms,
-        .forgiven_minor = r.type == COMMAND_ROLLBACK && is_counted(&r) ? money_house_part(&r) : 0,
+    a->adoption = (struct adoption){
+        .verdict = r->verdict,
+        .counted = is_counted(r),
+        .held = r->held,
+        .old = a->context->old,
+        .at_ms = r->at_ms,
+        .hold_expires_ms = a->context->hold_expires_ms,
+        .forgiven_minor = r->type == COMMAND_ROLLBACK && is_counted(r) ? money_house_part(r) : 0,
     };
-    make_command(&r, c->origin, &a.step);
-    s->adoption = &a.adoption;
+    make_command(r, origin, &a->step);
+    s->adoption = &a->adoption;
     s->has_waiver = true;
-    s->actor = r.actor;
-    s->approved = &approved;
-    int rc = adopt_record(&a);
+    s->actor = r->actor;
+    s->approved = &(struct approved_by){r->approver, r->approval};
+    int rc = adopt_record(a);
 
     s->adoption = NULL;
     s->has_waiver = false;
     s->actor = slice_of(NULL);
     s->approved = NULL;
+    if (s->seq == seq_before) { /* a draft may have been dropped */
+        a->adoption.taken = (struct outside){0};
+    }
+    return rc < 0 || merge_offset(a, is_unseen) != 0 ? -1 : rc;
+}
+
+static int adopt_item(struct state *s, const struct command *c, struct cursor *items,
+                      struct fault *fault)
+{
+    uint8_t bytes[MERGE_DIGEST_BYTES];
+    const struct slice digest = {(const char *)bytes, sizeof bytes};
+    struct record r;
+    const struct merge_item item = merge_item_take(items, &r);
+    struct adoptee a = {s, &r, &item.record, .fault = fault};
+
+    merge_item_digest(&item, bytes);
+    int progress = state_merge_progress(s, digest, fault);
+
+    if (progress < 0 || progress == MERGE_DONE) {
+        return progress < 0 ? -1 : ADOPTION_KNOWN;
+    }
+    int rc = item.kind == MERGE_RECORD  ? adopt_with_offset(&a, c->origin, progress == MERGE_UNSEEN)
+             : item.kind == MERGE_GRANT ? adopt_grant(s, &item, fault)
+                                        : adopt_reference(s, c->player, &item, fault);
+
+    state_put_merge_progress(s, digest, rc == ADOPTION_DIFFERS ? MERGE_UNDECIDED : MERGE_DONE);
     return rc;
 }
 

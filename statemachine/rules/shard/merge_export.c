@@ -1,5 +1,7 @@
 /* Lists what a stray copy of a player has: its records, oldest first, then its dialect references
  * and grants. Each command does a bounded part. */
+#include <stdio.h>
+
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
@@ -21,7 +23,7 @@ struct export
     struct state *state;
     struct slice player;
     struct merge_position at;
-    char key[STORE_KEY_MAX];
+    char key[STORE_KEY_MAX], offset[SHORT_ID_MAX + 1];
     struct bytes items, entries;
     struct fault *fault;
 };
@@ -137,6 +139,41 @@ static int describe_withdrawal(const struct export *x, const struct record *r,
     return 1;
 }
 
+/* Reports count a rollback or reversal under the transaction that it undoes. */
+static int name_offset(struct export *x, const struct record *r, struct merge_record *m)
+{
+    struct entry_ref subject = {.record = *r};
+    const struct record *s = &subject.record;
+
+    if (r->type == COMMAND_CORRECTION || r->type == COMMAND_OPENING_BALANCE) {
+        m->offset = r->requested_minor == 0 && r->n_postings > 0 ? r->category : slice_of("");
+        return 0;
+    }
+    if (state_id_space(x->state, r->principal, r->player, &subject.ids, x->fault) != 0) {
+        return -1;
+    }
+    while ((s->type == COMMAND_ROLLBACK || s->type == COMMAND_REVERSAL) &&
+           s->verdict == VERDICT_APPLIED) {
+        struct entry_ref original;
+        int rc = state_entry(x->state, subject.ids, s->original, &original, x->fault);
+
+        if (rc < 0) {
+            return -1;
+        }
+        if (rc == 0 || original.record.seq >= s->seq) {
+            break;
+        }
+        subject.record = original.record;
+    }
+    bool promo =
+        s->type == COMMAND_WIN && (s->win_kind == WIN_PROMO || s->win_kind == WIN_FREESPIN);
+
+    snprintf(x->offset, sizeof x->offset, MERGE_OFFSET_PREFIX "%s",
+             command_type_name(s->type == COMMAND_WITHDRAW_CONFIRM ? COMMAND_WITHDRAW : s->type));
+    m->offset = slice_of(promo ? MERGE_OFFSET_PROMO_WIN : x->offset);
+    return 0;
+}
+
 /* Returns 1, or 0 if a later command has to continue indexing a payment of level 2, or -1. */
 static int describe(struct export *x, const struct record *r, const struct transaction *row,
                     struct merge_record *m)
@@ -152,6 +189,9 @@ static int describe(struct export *x, const struct record *r, const struct trans
         return -1;
     }
     m->closes_round = round.closed_by == r->seq;
+    if (name_offset(x, r, m) != 0) {
+        return -1;
+    }
     switch (r->verdict == VERDICT_APPLIED ? r->type : COMMAND_BET) {
     case COMMAND_DEPOSIT:
         return describe_deposit(x, r, m);

@@ -25,6 +25,17 @@ struct adoptee {
 int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,
                 struct fault *fault);
 
+/* MERGE_DECIDE. Appends the result. */
+int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
+                 struct fault *fault);
+
+/* Books the offset, if any, between a->adoption.taken and the stray's postings. Those are left out
+ * unless `with_postings`, because an earlier offset has covered them. */
+int merge_offset(struct adoptee *a, bool with_postings);
+/* Corrects the player by the payout of a withdrawal that the owner has cancelled, and makes the
+ * decision. */
+int merge_adopt_payout(struct adoptee *a);
+
 /* Adopts an applied record of a payment that the house has held on either copy, or a partial
  * reversal. Returns 1 with the decision made, or 0 if a->step is to be booked as usual. */
 int merge_adopt_payment(struct adoptee *a);

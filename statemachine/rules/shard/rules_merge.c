@@ -146,8 +146,10 @@ static int move_page(struct state *s, const struct command *c, uint64_t last_seq
 {
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct bytes out = {0};
-    int rc = cursor_u8(&in) == MERGE_ADOPT
-                 ? merge_adopt(s, c, in, &out, fault)
+    enum merge_step step = cursor_u8(&in);
+    int rc = step == MERGE_ADOPT ? merge_adopt(s, c, in, &out, fault)
+             : step == MERGE_DECIDE
+                 ? merge_decide(s, c, in, &out, fault)
                  : merge_export(s, c->player, last_seq, merge_position_take(&in), &out, fault);
 
     bytes_clear(&s->spare);
@@ -175,7 +177,7 @@ int rules_merge(struct state *s, const struct command *c, struct decision *d, st
         d->verdict = rc < 1 ? VERDICT_UNKNOWN_PLAYER : VERDICT_INVALID_STATE;
         return rc < 0 ? -1 : 0;
     }
-    if (step == MERGE_EXPORT || step == MERGE_ADOPT) {
+    if (step == MERGE_EXPORT || step == MERGE_ADOPT || step == MERGE_DECIDE) {
         return move_page(s, c, stray.last_seq, d, fault);
     }
     if (step == MERGE_RETIRE) {
@@ -187,6 +189,9 @@ int rules_merge(struct state *s, const struct command *c, struct decision *d, st
     }
     p.suspended = step != MERGE_RESUME;
     state_put_player(s, c->player, &p);
+    if (step == MERGE_RESUME || c->payload.len > 1) {
+        state_put_undecided(s, c->player, (struct slice){c->payload.base + 1, c->payload.len - 1});
+    }
     return 0;
 }
 

@@ -1,5 +1,7 @@
 #include "statemachine/types/shard/merge.h"
 
+#include <sodium.h>
+
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/texts.h"
 
@@ -64,6 +66,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     bytes_append_u64(out, (uint64_t)m->fee_minor);
     bytes_append_u64(out, (uint64_t)m->lost_minor);
     bytes_append_u64(out, (uint64_t)m->payment_minor);
+    text_append(out, m->offset);
     text_append(out, m->payment);
     blob_append(out, m->capture);
     blob_append(out, m->entries);
@@ -98,6 +101,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.fee_minor = amount_take(in);
     m.lost_minor = amount_take(in);
     m.payment_minor = amount_take(in);
+    m.offset = text_take_id(in);
     m.payment = text_take_long_id(in);
     m.capture = blob_take(in);
     m.entries = blob_take(in);
@@ -125,7 +129,7 @@ void merge_item_append(struct bytes *out, const struct merge_item *item)
     }
 }
 
-struct merge_item merge_item_take(struct cursor *in, struct record *r)
+static struct merge_item item_take(struct cursor *in, struct record *r)
 {
     struct merge_item item = {.kind = cursor_u8(in)};
 
@@ -142,6 +146,22 @@ struct merge_item merge_item_take(struct cursor *in, struct record *r)
     }
     in->failed |= item.kind > MERGE_GRANT || item.provider.len == 0 || item.id.len == 0;
     return item;
+}
+
+struct merge_item merge_item_take(struct cursor *in, struct record *r)
+{
+    const struct slice rest = {(const char *)in->at, in->left};
+    struct merge_item item = item_take(in, r);
+
+    item.encoded = (struct slice){rest.base, rest.len - in->left};
+    return item;
+}
+
+void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_DIGEST_BYTES])
+{
+    struct slice name = item->kind == MERGE_RECORD ? item->record.sealed : item->encoded;
+
+    crypto_generichash(out, MERGE_DIGEST_BYTES, (const uint8_t *)name.base, name.len, NULL, 0);
 }
 
 static void check_items(struct cursor *in, struct slice player)
@@ -166,11 +186,22 @@ bool merge_command_valid(const struct command *c)
         merge_position_take(&in);
     } else if (step == MERGE_ADOPT) {
         check_items(&in, c->player);
+    } else if (step == MERGE_DECIDE) {
+        struct record r;
+        int64_t minor = (int64_t)cursor_u64(&in);
+        struct cursor one = in;
+        bool is_record = merge_item_take(&one, &r).kind == MERGE_RECORD;
+
+        check_items(&in, c->player);
+        in.failed |= one.failed || one.left > 0 || minor == INT64_MIN || (minor != 0 && !is_record);
+    } else if (step == MERGE_SUSPEND && in.left <= RECORD_ID_MAX) {
+        cursor_take(&in, in.left);
     } else if (step == MERGE_REDIRECT) {
         unsigned shard = cursor_u8(&in);
 
         in.failed |= shard == SHARD_NONE || shard > SHARDS_MAX;
     }
-    return !in.failed && in.left == 0 && step >= MERGE_SUSPEND && step <= MERGE_REDIRECT &&
-           (step == MERGE_RETIRE) == (c->principal.len > 0 && c->reason.len > 0);
+    return !in.failed && in.left == 0 && step >= MERGE_SUSPEND && step <= MERGE_DECIDE &&
+           (step == MERGE_RETIRE || step == MERGE_DECIDE) ==
+               (c->principal.len > 0 && c->reason.len > 0);
 }

@@ -13,7 +13,7 @@
 /* The first byte of the payload. Values are in the log. */
 enum merge_step {
     /* At the owner. Between these two, the player's money requests get VERDICT_MERGING. */
-    MERGE_SUSPEND = 1,
+    MERGE_SUSPEND = 1, /* may have the id of an undecided difference, for QUERY_UNDECIDED */
     MERGE_RESUME = 2,
     /* At a stray. Suspends it for good, which fixes the history that it exports. */
     MERGE_SEAL = 3,
@@ -26,19 +26,30 @@ enum merge_step {
     MERGE_RETIRE = 6,
     /* At the home shard, with a u8 shard. Replaces a directory entry that names a stray. */
     MERGE_REDIRECT = 7,
+    /* At the owner, with an i64 and an item that differs. Records the decision of `principal`, a
+     * platform, and corrects the player by that many minor units. Returns as MERGE_ADOPT does. */
+    MERGE_DECIDE = 8,
 };
 
 enum adoption_result {
     ADOPTION_KNOWN,   /* the owner has it already, or it has nothing left to do there */
     ADOPTION_BOOKED,  /* by this command */
-    ADOPTION_DIFFERS, /* the owner has another outcome, which stands */
+    ADOPTION_DIFFERS, /* the owner has another outcome, and staff have not decided yet */
     ADOPTION_RESULTS,
 };
 
 /* An export lists the kinds in this order. */
 enum merge_kind { MERGE_RECORD, MERGE_REFERENCE, MERGE_GRANT, MERGE_END };
 
-enum { MERGE_KEY_MAX = 3 * (1 + ID_MAX) };
+enum { MERGE_KEY_MAX = 3 * (1 + ID_MAX), MERGE_DIGEST_BYTES = 16 };
+
+/* The category of a correction by which a merge moves a player's money. */
+#define MERGE_CATEGORY "merge"
+/* An **offset** is a correction that moves none. It takes out of a provider's or gateway's account
+ * what the stray has booked there and the owner has not taken over, or the reverse. Its category is
+ * this prefix and the transaction type under which reports count it. */
+#define MERGE_OFFSET_PREFIX    "merge_"
+#define MERGE_OFFSET_PROMO_WIN MERGE_OFFSET_PREFIX "promo_win"
 
 /* What an export has covered. Zero is the start. */
 struct merge_position {
@@ -55,6 +66,7 @@ struct merge_record {
     struct reached_limit limit;
     bool old; /* from below level 3 */
     bool closes_round;
+    struct slice offset;      /* the category of its offset; empty without a provider or gateway */
     uint64_t hold_expires_ms; /* of a withdrawal */
 
     struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
@@ -74,6 +86,7 @@ struct merge_item {
     struct slice provider, id; /* of a reference or grant */
     struct slice bet;          /* of a reference */
     struct grant grant;
+    struct slice encoded; /* set by merge_item_take */
 };
 
 /* The ids under which the rules book the parts of a dispute. */
@@ -85,6 +98,8 @@ struct merge_position merge_position_take(struct cursor *in);
 void merge_item_append(struct bytes *out, const struct merge_item *item);
 /* *r is the record of a MERGE_RECORD. */
 struct merge_item merge_item_take(struct cursor *in, struct record *r);
+/* Names an item that was taken, in every export of its history. */
+void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_DIGEST_BYTES]);
 bool merge_command_valid(const struct command *c);
 
 #endif

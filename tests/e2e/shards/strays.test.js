@@ -15,8 +15,9 @@ const { home, s3 } = site;
 const c = await openCashier(home, { shared_ids: false });
 const clients = {};
 const wallets = {};
+const unmerged = {};
 let calls;
-const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', ...Object.keys(GAMES)];
+const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', 'paid', 'settled', 'released', ...Object.keys(GAMES)];
 
 const money = (id, player, amount) => ({ id, player, currency: 'EUR', amount });
 const play = (type, ...fields) => home.ok('provider', 'POST', `/v1/${type}`, money(...fields));
@@ -35,6 +36,23 @@ async function assignAfter(...refunds) {
   await c.deliver(payment('forked', 'refunded', 100_00), ...refunds);
   await home.ctlOk('player', 'unfreeze', 'refunded');
   assert.equal(await c.assign('forked', 'refunded'), 'ok');
+}
+
+async function withdraw(end) {
+  await home.ctlOk('withdrawal', 'add', 'w', 'paid', 'EUR', '40', c.gateway);
+  await home.ctlOk('withdrawal', end, 'w');
+}
+
+async function holdWin() {
+  const setMax = (max) => home.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: max });
+  await setMax([{ currency: 'EUR', amount: '10' }]);
+  assert.equal((await play('wins', 'big', 'released', '500')).held, true);
+  await setMax([]);
+}
+
+async function reported(player, ...columns) {
+  const { rows } = await home.ok('auditor', 'GET', `/v1/reports/players?from=2020-01-01&to=2099-01-01&player=${player}`);
+  return columns.map((column) => Number(rows[0][column]));
 }
 
 // Each player has a deposit of 100 on both copies. The strays are on s3.
@@ -59,6 +77,13 @@ before(async () => {
   await home.ok('provider', 'POST', '/v1/rollbacks', rollback('once', 'twice', 'bet-twice'));
   await home.ok('provider', 'POST', '/v1/bets', { ...money('in-round', 'undone', '8'), round: 'r' });
   await play('bets', 'same-id', 'differs', '3');
+  await play('wins', 'luck', 'differs', '200');
+  await play('bets', 'too-high', 'differs', '250');
+  await withdraw('confirm');
+  await home.ok('provider', 'POST', '/v1/bets', { ...money('stuck', 'settled', '10'), round: 'stuck' });
+  await home.ok('provider', 'POST', '/v1/wins', { ...money('found', 'settled', '9'), round: 'stuck' });
+  await holdWin();
+  await home.ctlOk('held-win', 'release', 'big', '--provider', 'demo', '--reason', 'checked');
   const transactions = idsOf('call', 150).map((id) => ({
     type: 'transaction', id, player: 'long', currency: 'EUR',
     items: [{ type: 'bet', id: `${id}b`, amount: '2' }, { type: 'win', id: `${id}w`, amount: '3' }],
@@ -81,8 +106,14 @@ before(async () => {
   await create('s2');
   await play('bets', 'bet-twice', 'twice', '30');
   await play('bets', 'same-id', 'differs', '4');
+  await home.request('provider', 'POST', '/v1/bets', money('too-high', 'differs', '250'));
+  await withdraw('cancel');
+  await home.ok('provider', 'POST', '/v1/bets', { ...money('stuck', 'settled', '10'), round: 'stuck' });
+  await home.ctlOk('round', 'settle', 'm', 'stuck', 'EUR', '7', '--provider', 'demo', '--player', 'settled', '--reason', 'stuck');
+  await holdWin();
   await play('bets', 'spent-2', 'spender', '70');
   await assignAfter(refund('shared', 'forked', 1_00), refund('on-owner', 'forked', 20_00));
+  Object.assign(unmerged, { s2: await site.backUp('s2'), s3: strays });
   await site.restore('s3', strays);
   await site.repair();
 });
@@ -169,12 +200,42 @@ test('money that both copies have spent becomes debt', async () => {
   assert.equal(await merge('spender'), -50);
 });
 
-test("the owner's outcome stands, and every merge reports the stray's", async () => {
-  for (let i = 0; i < 2; i++) {
-    const { differences } = JSON.parse(await home.ctlOk('--json', 'shard', 'merge', 'differs', '--reason', 'restore'));
-    assert.deepEqual(differences.map(({ shard, id, amount }) => [shard, id, Number(amount)]), [['s3', 'same-id', 3]]);
-  }
-  assert.equal(await c.net('differs'), 96);
+test('copies that disagree stay suspended until staff have decided each difference', async () => {
+  const run = (...decisions) =>
+    home.ctl('--json', 'shard', 'merge', 'differs', '--reason', 'statement', ...decisions.flatMap((d) => ['--decide', d]));
+  const first = await run();
+  const { differences } = JSON.parse(first.stdout);
+  assert.deepEqual(differences.map(({ shard, id, amount }) => [shard, id, Number(amount)]), [['s3', 'same-id', 3], ['s3', 'too-high', 250]]);
+  assert.equal(first.code, 1);
+  const [sameId, tooHigh] = differences.map(({ entry }) => entry);
+  assert.match((await home.ctl('verify')).stderr, /differs disagree about same-id/);
+  for (const bad of [sameId, `${sameId}=`, `${sameId}=0.0000000000001`, `${sameId}=--1`]) assert.notEqual((await run(bad)).code, 0);
+
+  assert.match((await run(`${sameId}=0`)).stderr, /first too-high/);
+  assert.match((await home.ctl('verify')).stderr, /differs disagree about too-high/);
+  await home.ctlOk('player', 'unfreeze', 'differs');
+  assert.equal((await once(home, 'provider', 'POST', '/v1/bets', newBet('differs'))).status, 503);
+
+  for (let i = 0; i < 2; i++) assert.equal((await run(`${tooHigh}=-250`)).code, 0);
+  assert.equal(await c.net('differs'), 46);
+  assert.deepEqual(await reported('differs', 'bets', 'wins', 'corrections'), [254, 200, 0]);
+  const decisions = (await site.ledger('s2')).filter(({ reason }) => reason === 'statement');
+  assert.deepEqual(decisions.map(({ id, amount }) => [id.split(':')[0], Math.abs(amount)]), [['same-id', 0], ['too-high', 250]]);
+});
+
+test('a payout outranks its cancellation', async () => {
+  for (let i = 0; i < 2; i++) assert.equal(await merge('paid'), 60);
+  assert.deepEqual(await reported('paid', 'deposits', 'withdrawals', 'corrections'), [100, 40, 0]);
+});
+
+test('a release outranks a hold', async () => {
+  assert.equal(await merge('released'), 600);
+  await play('bets', 'from-the-win', 'released', '600');
+});
+
+test("the provider owes a win that replaces the owner's settle once", async () => {
+  assert.equal(await merge('settled'), 99);
+  assert.deepEqual(await reported('settled', 'bets', 'wins', 'corrections'), [10, 9, 0]);
 });
 
 test('a history of several pages keeps its atomic calls whole', async () => {
@@ -200,12 +261,30 @@ test('a key with an allowance cannot merge, and an adopted entry keeps its appro
 });
 
 test('reports count an adopted transaction once', async () => {
-  const today = new Date().toISOString().slice(0, 10);
-  const range = `from=2020-01-01&to=${today}`;
-  const { rows } = await home.ok('auditor', 'GET', `/v1/reports/players?${range}&player=long`);
-  assert.deepEqual(rows.map(({ bets, wins, corrections }) => [bets, wins, corrections].map(Number)), [[300, 450, -100]]);
+  assert.deepEqual(await reported('long', 'deposits', 'bets', 'wins', 'corrections'), [100, 300, 450, 0]);
   assert.deepEqual(await site.duplicates(), []);
   await home.ctlOk('verify');
+});
+
+test('reconciliation matches an adopted transaction once, and names one that both copies have', async () => {
+  const statement = 'id,type,player,currency,amount\nbet-strict,bet,strict,EUR,30\nbet-twice,bet,twice,EUR,30\n';
+  const path = '/v1/reconciliations?provider=demo&from=2020-01-01&to=2099-01-01';
+  const { summary, differences } = await home.ok('auditor', 'POST', path, statement, { 'content-type': 'text/csv' });
+  assert.equal(summary.matched, 2);
+  assert.deepEqual(differences.filter(({ id }) => /^bet-(strict|twice)/.test(id)).map(({ id, kind }) => [id, kind]), [['bet-twice', 'duplicated']]);
+});
+
+test('a merge is repeated after either shard is restored to before it', async () => {
+  const state = async () => [await c.net('twice'), ...(await reported('twice', 'deposits', 'bets', 'wins', 'corrections'))];
+  const merged = await state();
+  assert.deepEqual(merged, [105, 100, 0, 5, 0]);
+  for (const shard of ['s3', 's2']) {
+    await site.restore(shard, unmerged[shard]);
+    await site.repair();
+    await merge('twice');
+    assert.deepEqual(await state(), merged);
+  }
+  await merge('long');
 });
 
 test('a merged player needs no other shard', async () => {

@@ -1,0 +1,184 @@
+/* The corrections that a merge books at the owner: offsets, payouts and the decisions of staff.
+ *
+ * Guarantee: over both shards, a provider's or gateway's account has each transaction as often as
+ * the player's balance has it. */
+#include "statemachine/rules/book.h"
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/state_shard.h"
+
+/* A correction that concerns a record of the stray. */
+struct correction {
+    struct command command; /* its principal, id, category, key and reason */
+    int64_t player_minor;
+    struct outside outside;
+};
+
+static int plan_credit(struct money *m, struct account account, wide_sum minor,
+                       enum verdict *verdict, struct fault *fault)
+{
+    const struct account house = {ACCOUNT_HOUSE, slice_of("adjustment")};
+
+    if (!wide_fits_64(minor) || !wide_fits_64(-minor)) {
+        *verdict = VERDICT_BALANCE_OVERFLOW;
+        return 0;
+    }
+    return minor < 0 ? money_plan(m, account, house, (int64_t)-minor, verdict, fault)
+                     : money_plan(m, house, account, (int64_t)minor, verdict, fault);
+}
+
+static int find_names(struct money *m, enum verdict *verdict, struct fault *fault)
+{
+    if (money_currency(m, m->record.currency, verdict, fault) != 0) {
+        return -1;
+    }
+    return *verdict == VERDICT_APPLIED ? money_player(m, verdict, fault) : 0;
+}
+
+static int plan(struct money *m, const struct correction *k, enum verdict *verdict,
+                struct fault *fault)
+{
+    const struct record *r = &m->record;
+    const struct account shortfall = {ACCOUNT_HOUSE, slice_of("shortfall")};
+    const struct account other = r->gateway.len > 0
+                                     ? (struct account){ACCOUNT_GATEWAY, r->gateway}
+                                     : (struct account){ACCOUNT_PROVIDER, r->principal};
+
+    if (k->player_minor == 0) {
+        return plan_credit(m, other, k->outside.counterparty_minor, verdict, fault) != 0
+                   ? -1
+                   : plan_credit(m, shortfall, k->outside.shortfall_minor, verdict, fault);
+    }
+    if (!player_holds(&m->player, r->currency) && m->player.n_held == BALANCES_MAX) {
+        *verdict = VERDICT_CURRENCY_MISMATCH;
+        return 0;
+    }
+    m->record.requested_minor = k->player_minor < 0 ? -k->player_minor : k->player_minor;
+    return money_transfer(m, SHORTFALL_DEBT, verdict, fault);
+}
+
+/* Sets *verdict. The id is "ID:WORD:SEQ", where ID is that of the stray's record. */
+static int book(const struct adoptee *a, struct correction *k, const char *word,
+                enum verdict *verdict)
+{
+    const struct record *r = a->record;
+    struct command *c = &k->command;
+    struct adoption *outer = a->state->adoption;
+    struct decision d = {.verdict = VERDICT_APPLIED};
+    char id[ID_MAX + 1];
+    struct money m;
+
+    c->type = COMMAND_CORRECTION;
+    c->origin = a->step.origin;
+    c->id = id_for_next_record(a->state, record_id_stem(r), word, id);
+    c->player = r->player;
+    c->currency = r->currency;
+    c->negative = k->player_minor < 0;
+    a->state->adoption = &(struct adoption){.at_ms = a->state->clock_ms};
+    int rc = money_begin_new(&m, a->state, c, find_names, &d, a->fault);
+
+    if (rc == 0) {
+        rc = plan(&m, k, &d.verdict, a->fault) != 0 ? -1
+             : d.verdict == VERDICT_APPLIED         ? money_book(&m, d.verdict, &d, a->fault)
+                                                    : 0;
+    }
+    a->state->adoption = outer;
+    *verdict = d.repeats ? VERDICT_IDEMPOTENCY_CONFLICT : d.verdict;
+    return rc < 0 ? -1 : 0;
+}
+
+int merge_offset(struct adoptee *a, bool with_postings)
+{
+    const struct record *r = a->record;
+    struct correction k = {{.principal = r->principal,
+                            .gateway = r->gateway,
+                            .game = r->game,
+                            .category = a->context->offset,
+                            .reason = slice_of("Two copies of the player were merged.")},
+                           .outside = a->adoption.taken};
+    enum verdict verdict;
+
+    for (unsigned i = 0; with_postings && i < r->n_postings; i++) {
+        money_add_outside(&k.outside, r->postings[i].debit, r->postings[i].amount_minor);
+        money_add_outside(&k.outside, r->postings[i].credit, -r->postings[i].amount_minor);
+    }
+    if (a->context->offset.len == 0 ||
+        (k.outside.counterparty_minor == 0 && k.outside.shortfall_minor == 0)) {
+        return 0;
+    }
+    return book(a, &k, "offset", &verdict);
+}
+
+/* The provider or gateway has the other side of a correction to the player. */
+static int correct_player(struct adoptee *a, struct correction *k, const char *word)
+{
+    k->command.category = slice_of(MERGE_CATEGORY);
+    int rc = book(a, k, word, &a->decision.verdict);
+
+    if (a->decision.verdict == VERDICT_APPLIED) {
+        a->adoption.taken.counterparty_minor -= k->player_minor;
+    }
+    return rc;
+}
+
+/* A withdrawal ends only once in a ledger, so this cannot be a confirmation. */
+int merge_adopt_payout(struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct correction k = {{.principal = r->principal,
+                            .reason = slice_of("Another copy of the player has paid it out.")},
+                           .player_minor = -r->amount_minor};
+
+    return correct_player(a, &k, "paid");
+}
+
+/* Lets a grant or reference stand for a record, so that the ledger has the decision. */
+static int stand_in(const struct state *s, const struct command *c, const struct merge_item *item,
+                    struct record *r, char currency[static ID_MAX], struct fault *fault)
+{
+    struct player p;
+
+    if (state_player(s, c->player, &p, fault) != 1) {
+        return -1;
+    }
+    *r = (struct record){.type = COMMAND_WIN, .id = item->id, .player = c->player};
+    r->currency = p.n_held > 0 ? id_copy(p.held[0], currency) : slice_of("");
+    return 0;
+}
+
+int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
+                 struct fault *fault)
+{
+    struct correction k = {{.principal = c->principal, .key = c->key, .reason = c->reason},
+                           .player_minor = (int64_t)cursor_u64(&in)};
+    uint8_t bytes[MERGE_DIGEST_BYTES];
+    const struct slice digest = {(const char *)bytes, sizeof bytes};
+    char currency[ID_MAX];
+    struct record r;
+    const struct merge_item item = merge_item_take(&in, &r);
+    struct adoptee a = {s,
+                        &r,
+                        &item.record,
+                        .step.origin = c->origin,
+                        .decision.verdict = VERDICT_APPLIED,
+                        .fault = fault};
+
+    merge_item_digest(&item, bytes);
+    int progress = state_merge_progress(s, digest, fault);
+
+    if (progress != MERGE_UNDECIDED) {
+        bytes_append_u8(out, progress == MERGE_DONE ? ADOPTION_KNOWN : ADOPTION_DIFFERS);
+        return progress < 0 ? -1 : 0;
+    }
+    if ((item.kind != MERGE_RECORD && stand_in(s, c, &item, &r, currency, fault) != 0) ||
+        (r.currency.len > 0 && correct_player(&a, &k, "decided") != 0)) {
+        return -1;
+    }
+    if (a.decision.verdict != VERDICT_APPLIED) {
+        bytes_append_u8(out, ADOPTION_DIFFERS);
+        return 0;
+    }
+    state_put_merge_progress(s, digest, MERGE_DONE);
+    bytes_append_u8(out, ADOPTION_BOOKED);
+    return merge_offset(&a, false);
+}
