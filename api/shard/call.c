@@ -123,6 +123,19 @@ static bool above_level_2(const struct ticket *t)
     return needs.level > FEATURE_LEVEL_2 || needs.activates > FEATURE_LEVEL_2;
 }
 
+static int submit_locally(const struct shard_call *call, struct ticket *t)
+{
+    if (call->authoritative && check_not_restored(call) != 0) {
+        return -1;
+    }
+    int rc = ask_submit(call->shards->gate, t, shard_call_left_ms(call), call->problem);
+
+    /* This node's leader may run release 0.2.0. */
+    return rc != 0 && t->result == RESULT_MALFORMED && t->kind == TICKET_QUERY && above_level_2(t)
+               ? ask_result(t, RESULT_UPGRADE_REQUIRED, call->problem)
+               : rc;
+}
+
 int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t)
 {
     bool local = shard == SHARD_LOCAL || call->topology == NULL ||
@@ -135,9 +148,7 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
         return problem_set(call->problem, PROBLEM_UNAVAILABLE, "This shard " SHARD_REPLACED_TEXT);
     }
     if (local) {
-        return call->authoritative && check_not_restored(call) != 0
-                   ? -1
-                   : ask_submit(call->shards->gate, t, shard_call_left_ms(call), call->problem);
+        return submit_locally(call, t);
     }
     struct rpc_call rpc = {
         .header = {RPC_TICKET, (t->urgent ? RPC_URGENT : 0U) | (t->exempt ? RPC_EXEMPT : 0U),

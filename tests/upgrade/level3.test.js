@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { openCashier } from '../e2e/shards/cashier.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
 import { CORRECTED } from './corrected.js';
@@ -92,6 +93,24 @@ test('mixed versions keep the level 2 results, whichever leads', async () => {
   await onBoth(assertSameDigest);
 });
 
+let cashier;
+const conflicts = async (node) => {
+  const { holders } = JSON.parse(await home.ctlOk('--json', 'shard', 'conflicts', '--endpoints', node.url));
+  return holders.filter(({ id }) => id === 'contested').map(({ player }) => player).sort();
+};
+
+test('the search for conflicts does not fail beside 0.2.0, whichever leads', async () => {
+  cashier = await openCashier(home);
+  for (const shard of ['home', 's2']) {
+    await site.addPlayer(`of-${shard}`, shard);
+    assert.equal(await cashier.deposit('contested', `of-${shard}`), 'ok');
+  }
+  for (const leader of [1, 0]) {
+    await onBoth(({ nodes }, shard) => lead(nodes[leader], shard));
+    assert.ok([0, 2].includes((await conflicts(home.nodes[0])).length));
+  }
+});
+
 test('0.2.0 reads the backup and the data directory of this build', async () => {
   await onBoth(async (cluster, shard) => {
     const [node] = cluster.nodes;
@@ -118,6 +137,12 @@ test('a shard is raised only when every node of every shard is upgraded', () =>
     for (const node of s2.nodes) await until(node, 'at level 3', (s) => s.feature_level === 3);
     assert.equal((await statusOf(await home.leader())).feature_level, 2);
   }));
+
+test('a conflict of 0.2.0 is found once no node runs it', async () => {
+  assert.deepEqual(await conflicts(home.nodes[0]), ['of-home', 'of-s2']);
+  await home.ctlOk('shard', 'retract', cashier.gateway, 'contested', 'of-home', '--reason', 'duplicate');
+  assert.deepEqual(await conflicts(home.nodes[0]), []);
+});
 
 test('shards at different levels take bets and payments', async () => {
   await sendRandomTraffic();
