@@ -32,6 +32,8 @@ test('a duplicate player and a lost revocation', async (t) => {
   assert.equal(await statuses(home), 'up,diverged,diverged');
   assert.deepEqual((await site.duplicates()).map(({ player }) => player), ['ann', 'unlisted']);
   await site.repair();
+  assert.match((await site.merge('ann')).stderr, /upgrade_required/);
+  await home.ctlOk('cluster', 'upgrade', '--shard', 'home', '--yes');
   assert.equal((await site.merge('ann')).code, 0);
   await home.ctlOk('player', 'unfreeze', 'ann');
   await home.ctlOk('verify');
