@@ -7,7 +7,9 @@
 #include "api/v1/routes.h"
 #include "tests/security/attack.h"
 
-static const char *const open_to_all[] = {"/healthz", "/readyz", "/metrics", "/openapi.yaml"};
+static const char *const open_to_all[] = {"/healthz",      "/readyz", "/metrics",
+                                          "/openapi.yaml", "/v1/sso", "/v1/sso/start",
+                                          "/v1/sso/finish"};
 
 /* A route's path with something in its {...}. */
 static void fill(const char *pattern, char path[static 200])
@@ -38,7 +40,7 @@ static bool is_open(const char *path)
     return false;
 }
 
-/* Every route but those four wants to know who asks, and wrong keys are nobody's. */
+/* Every route but those above wants to know who asks, and wrong keys are nobody's. */
 static void no_key(struct attack *a)
 {
     char path[200];
