@@ -61,7 +61,7 @@ test('finance saves a reconciliation, reopens it and resolves it; an auditor onl
   assert.deepEqual([name, readFileSync(path, 'utf8').match(/Next month/g).length], ['bank-march.csv', 2]);
 });
 
-test('a result saved in a zone that the browser lacks is shown in UTC', async (t) => {
+test('times of a zone that the browser lacks are shown in UTC', async (t) => {
   await cluster.ok('platform', 'POST', '/v1/reconciliations?gateway=bank&save=zoned&tz=Europe/Kyiv&from=2020-01-01&to=2020-01-31',
     'id,currency,amount\n', { 'content-type': 'text/csv' });
   const tab = await signIn(t, 'auditor');
@@ -75,6 +75,11 @@ test('a result saved in a zone that the browser lacks is shown in UTC', async (t
   assert.match(await tab.card('Saved reconciliations').textContent(), /zonedAgreesbank/);
   await tab.follow('zoned');
   await tab.see('to 2020-01-31 22:00:00 UTC');
+
+  await cluster.ok('platform', 'POST', '/v1/players', { id: 'olha', time_zone: 'Europe/Kyiv' });
+  await cluster.ok('platform', 'PATCH', '/v1/players/olha', { status: 'blocked', until: '2099-01-01T00:00:00Z' });
+  await tab.open('player', { id: 'olha' });
+  await tab.see('2099-01-01 00:00:00 UTC', tab.card('Details'));
 });
 
 test('a categorized correction reaches the statement and the journal', async (t) => {

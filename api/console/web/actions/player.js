@@ -7,7 +7,7 @@ import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { go, href } from '../lib/router.js';
 import { label } from '../lib/text.js';
-import { endOfDay, formatTime, today } from '../lib/time.js';
+import { endOfDay, formatTime, knownZone, today } from '../lib/time.js';
 import { perform } from '../ui/dialog.js';
 import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
@@ -43,7 +43,7 @@ export const toggleFreeze = (player) => perform({
 });
 
 /** @param {Player} player */
-export const zoneOf = (player) => player.time_zone ?? 'UTC';
+export const zoneOf = (player) => knownZone(player.time_zone ?? undefined);
 
 /**
  * Rejects input that would be ignored. The last day ends at the player's midnight.
@@ -80,7 +80,7 @@ export const changeStatus = (player) => perform({
   fields: [
     div('fields',
       field('Status', select('status', labelled(STATUSES), player.status)),
-      field('Last day', dateInput('day'), `In the player’s zone, ${zoneOf(player)}.`)),
+      field('Last day', dateInput('day'), `Ends at midnight in ${zoneOf(player)}.`)),
     checkbox('No end date', 'permanent'),
     reasonField(),
   ],

@@ -3,7 +3,7 @@
 import { postCorrection } from '../actions/money.js';
 import { createWithdrawal } from '../actions/payments.js';
 import {
-  changeStatus, endSession, limitName, removeLimit, setLimit, toggleFreeze, zoneOf,
+  changeStatus, endSession, limitName, removeLimit, setLimit, toggleFreeze,
 } from '../actions/player.js';
 import { formatAmount, negate, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
@@ -152,7 +152,7 @@ export const playerPage = (params) =>
           ['If reopened', player.restriction && statusText(player.restriction, player)],
           ['Created', time(player.created_at)],
           ['Currencies', player.currencies?.join(', ') || 'Any'],
-          ['Time zone', zoneOf(player)],
+          ['Time zone', player.time_zone ?? 'UTC'],
           ['Segment', player.segment],
           ['Shard', player.shard],
         ]), metadata(player.metadata)])),
