@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "statemachine/state/state_dialect.h"
 #include "statemachine/types/command_spec.h"
 
 static void add_player(struct charge *charge, struct slice player)
@@ -61,9 +62,25 @@ static int count_whole_hold(const struct state *s, struct record *confirmation, 
     return 0;
 }
 
+/* An assigned player also gets what the gateway returns later, such as a dispute that is won. So
+ * assigning less than the whole payment commits to more than it moves. */
+static int count_assignment(const struct state *s, const struct record *release,
+                            struct charge *charge, struct fault *fault)
+{
+    const int64_t assigned_minor = release->requested_minor;
+    struct unallocated payment;
+
+    if (state_unallocated(s, release->gateway, release->original, &payment, fault) != 1) {
+        return -1;
+    }
+    charge->unbounded |= assigned_minor < payment.amount_minor;
+    return 0;
+}
+
 static int measure_records(const struct state *s, enum charge_kind kind, uint64_t from_seq,
                            struct charge *charge, struct fault *fault)
 {
+    bool deposited = false;
     struct record r;
 
     for (uint64_t seq = from_seq; seq <= s->seq; seq++) {
@@ -78,6 +95,11 @@ static int measure_records(const struct state *s, enum charge_kind kind, uint64_
             add_accounts(charge, &r);
             add_amount(charge, kind, &r);
         }
+        if (deposited && r.type == COMMAND_UNALLOCATED &&
+            count_assignment(s, &r, charge, fault) != 0) {
+            return -1;
+        }
+        deposited = r.type == COMMAND_DEPOSIT && r.verdict == VERDICT_APPLIED;
     }
     return 0;
 }
