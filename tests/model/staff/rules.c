@@ -30,13 +30,30 @@ static enum approval_status status_now(const struct model *m, const struct m_app
                                                                               : a->status;
 }
 
+static bool ends_assignment(const struct model *m, const struct record *r)
+{
+    return r->type == COMMAND_UNALLOCATED && r->seq > 1 &&
+           m->records[r->seq - 2].type == COMMAND_DEPOSIT &&
+           m->records[r->seq - 2].verdict == VERDICT_APPLIED &&
+           m->notes[r->seq - 1].call_seq == m->notes[r->seq - 2].call_seq;
+}
+
+static bool assigns_a_part(const struct model *m, const struct record *r)
+{
+    for (size_t i = 0; ends_assignment(m, r) && i < m->unallocated.n; i++) {
+        const struct unallocated *payment = m->unallocated.list[i]->object;
+
+        if (slice_equal(payment->gateway, r->gateway) && slice_equal(payment->id, r->original)) {
+            return r->requested_minor < payment->amount_minor;
+        }
+    }
+    return false;
+}
+
 /* An assignment's second record only moves the same money out of the house's account. A
  * confirmation pays or releases the whole withdrawal. */
 static int64_t value_of(const struct model *m, const struct record *r)
 {
-    bool follows_deposit = r->type == COMMAND_UNALLOCATED && r->seq > 1 &&
-                           m->records[r->seq - 2].type == COMMAND_DEPOSIT &&
-                           m->notes[r->seq - 1].call_seq == m->notes[r->seq - 2].call_seq;
     const struct record *whole = r;
 
     while (r->type == COMMAND_WITHDRAW_CONFIRM &&
@@ -44,7 +61,7 @@ static int64_t value_of(const struct model *m, const struct record *r)
              slice_equal(whole->principal, r->principal))) {
         whole = &m->records[whole->previous - 1];
     }
-    return r->verdict != VERDICT_APPLIED || follows_deposit ? 0 : whole->requested_minor;
+    return r->verdict != VERDICT_APPLIED || ends_assignment(m, r) ? 0 : whole->requested_minor;
 }
 
 static void add_record(const struct model *m, struct m_effect *e, const struct record *r)
@@ -52,7 +69,7 @@ static void add_record(const struct model *m, struct m_effect *e, const struct r
     unsigned i = 0;
 
     e->player = e->player.len > 0 ? e->player : r->player;
-    e->unbounded |= r->verdict == VERDICT_TOMBSTONE;
+    e->unbounded |= r->verdict == VERDICT_TOMBSTONE || assigns_a_part(m, r);
     if (value_of(m, r) == 0) {
         return;
     }
