@@ -15,6 +15,7 @@
 #include "statemachine/state/backfill.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/rules/reopening/rules_phase.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/staff/rules_reconciliation.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
 
@@ -248,34 +249,39 @@ static rule_fn *rule_of(const struct command *c)
     }
 }
 
-static int run_rule(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
+static int apply_rule(struct state *s, const struct command *c, struct decision *d,
+                      struct fault *fault)
+{
+    return decided_run(rule_of(c), s, c, d, fault);
+}
+
+static int run_rule(struct state *s, const struct command *c, struct decision *d,
                     struct fault *fault)
 {
     rule_runner *run = state_is_reopening(s) ? rules_while_reopening : rules_on_shard;
 
     return c->key.len > 0 && s->level >= FEATURE_LEVEL_3
-               ? rules_for_person(run, rule, s, c, d, fault)
-               : run(rule, s, c, d, fault);
+               ? rules_for_person(run, apply_rule, s, c, d, fault)
+               : run(apply_rule, s, c, d, fault);
 }
 
 static int execute(struct state *s, const struct command *c, struct decision *d,
                    struct fault *fault)
 {
-    rule_fn *decides = rule_of(c);
     int rc;
 
-    if (decides == NULL) {
+    if (rule_of(c) == NULL) {
         return fault_set(fault, "state machine: command type %u has no rule", (unsigned)c->type);
     }
     if (c->n_by == 0) {
-        return run_rule(decides, s, c, d, fault);
+        return run_rule(s, c, d, fault);
     }
     rc = rules_acted_before(s, c, d, fault);
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
     rc = s->approved != NULL ? 1 : rules_may_act(s, c, d, fault);
-    if (rc < 0 || (rc == 1 && run_rule(decides, s, c, d, fault) != 0)) {
+    if (rc < 0 || (rc == 1 && run_rule(s, c, d, fault) != 0)) {
         return -1;
     }
     if (d->verdict != VERDICT_UNCLAIMED) { /* the API sends it again, with the same origin */

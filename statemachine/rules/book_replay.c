@@ -129,14 +129,17 @@ static int find_rebooked(struct money *m, struct entry_ref *first, struct fault 
     const struct payment_name name = {
         c->principal, c->id, c->gateway, c->player, .any_reporter = true, .same_player = true};
     struct record known;
+    int aliased = state_alias(m->state, m->ids, c->id, &known, fault);
+
+    /* A merge leaves this question to staff. */
+    if (aliased < 0 ||
+        (aliased == 0 && (m->state->reopening.closings == 0 || m->state->adoption != NULL))) {
+        return aliased;
+    }
     int rc = state_payment(m->state, &name, first, fault);
 
-    if (rc != 1) {
-        return rc;
-    }
     /* Once resent, the id is taken for its sender, whatever the type. */
-    rc = state_alias(m->state, m->ids, c->id, &known, fault);
-    if (rc < 0 || (rc == 1 && known.seq == first->record.seq)) {
+    if (rc != 1 || (aliased == 1 && known.seq == first->record.seq)) {
         return rc;
     }
     if (first->record.type != c->type || first->record.verdict != VERDICT_APPLIED ||
@@ -161,7 +164,7 @@ static int find_first(struct money *m, struct entry_ref *first, struct fault *fa
     }
     m->tombstoned |= m->transaction.rolled_by != 0;
     if (m->transaction.seq == 0 || MUTANT(m->state, MUTANT_SKIP_DEDUPE)) {
-        return payment && m->state->reopening.closings > 0 ? find_rebooked(m, first, fault) : 0;
+        return payment && m->state->level >= FEATURE_LEVEL_3 ? find_rebooked(m, first, fault) : 0;
     }
     first->ids = m->ids;
     first->transaction = m->transaction;

@@ -5,7 +5,9 @@
 #include <ctype.h>
 
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/state/state_handover.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 int rules_find_payment(struct money *m, struct fault *fault)
@@ -80,7 +82,16 @@ int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
         *verdict = VERDICT_INVALID_STATE;
         return barred < 0 ? -1 : 0;
     }
-    *verdict = deposit->type == COMMAND_DEPOSIT && deposit->verdict == VERDICT_APPLIED
+    int64_t cap_minor;
+    int decided = state_refundable(m->state, deposit->seq, &cap_minor, fault);
+
+    if (decided < 0) {
+        return -1;
+    }
+    if (!money_add(cap_minor, deposit->amount_minor, &cap_minor)) {
+        cap_minor = INT64_MAX;
+    }
+    *verdict = deposit->type == COMMAND_DEPOSIT && (deposit->verdict == VERDICT_APPLIED || decided)
                    ? money_check_owner(m)
                    : VERDICT_INVALID_DEPOSIT;
     if (*verdict != VERDICT_APPLIED) {
@@ -89,11 +100,11 @@ int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
     if (MUTANT(m->state, MUTANT_EXCEED_DEPOSIT)) {
         *taken = 0;
     }
-    if (*requested == 0 && *taken < deposit->amount_minor) {
-        *requested = deposit->amount_minor - *taken;
+    if (*requested == 0 && *taken < cap_minor) {
+        *requested = cap_minor - *taken;
     }
     if (*requested == 0 || !money_add(*taken, *requested, taken) ||
-        (*taken > deposit->amount_minor && !m->command->of_dialect)) {
+        (*taken > cap_minor && !m->command->of_dialect)) {
         *verdict = VERDICT_EXCEEDS_DEPOSIT;
         return 0;
     }
@@ -194,7 +205,7 @@ int rules_reversal(struct state *s, const struct command *c, struct decision *d,
         return rc;
     }
     rc = money_begin_derived(&m, d, fault);
-    if (rc != 0) {
+    if (rc != 0 || (rc = decided_stops(s, decided_id(&m, c->original), &d->verdict, fault)) != 0) {
         return rc < 0 ? -1 : 0;
     }
     return reverse(&m, d, fault);

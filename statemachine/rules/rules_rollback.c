@@ -25,6 +25,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/settlement.h"
@@ -152,8 +153,11 @@ static int of_record(struct money *m, const struct record *original, enum verdic
         *verdict = VERDICT_NOT_REVERSIBLE;
         return 0;
     }
-    if (undoes) {
-        return rules_reinstate(m, verdict, fault);
+    if (undoes) { /* it would leave out a decision that the rollback has reversed */
+        int rc = decided_find(m->state, decided_id(m, original->original), &(int64_t){0}, fault);
+
+        *verdict = rc == 1 ? VERDICT_NOT_REVERSIBLE : VERDICT_APPLIED;
+        return rc < 0 ? -1 : rc == 1 ? 0 : rules_reinstate(m, verdict, fault);
     }
     m->record.requested_minor = original->amount_minor;
     if (original->verdict != VERDICT_APPLIED) {
@@ -215,8 +219,11 @@ int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault)
     const struct command *c = m->command;
     const struct record *original = &m->original.record;
     struct transaction *t = &m->original.transaction;
-    int rc;
+    int rc = decided_stops(m->state, decided_id(m, c->original), verdict, fault);
 
+    if (rc != 0) {
+        return rc < 0 ? -1 : 0;
+    }
     *t = (struct transaction){0};
     rc = state_entry(m->state, m->ids, c->original, &m->original, fault);
     if (rc < 0) {

@@ -6,6 +6,7 @@
 
 #include "statemachine/rules/netting.h"
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/related.h"
@@ -65,7 +66,7 @@ int rules_void(struct state *s, const struct command *c, struct decision *d, str
     const struct record *original = &m.original.record;
     int rc = begin(&m, s, c, d, fault);
 
-    if (rc != 0) {
+    if (rc != 0 || (rc = decided_stops(s, decided_id(&m, c->original), &d->verdict, fault)) != 0) {
         return rc < 0 ? -1 : 0;
     }
     if ((original->type != COMMAND_BET && original->type != COMMAND_WIN &&

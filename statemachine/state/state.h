@@ -329,6 +329,13 @@ struct adoption {
     struct outside taken;   /* what the `adopted` records so far have left to that shard's books */
 };
 
+/* How the command that is being decided stands to the decisions of merges (shard/decided.h). */
+struct due_decision {
+    bool is_due;     /* the decision `name` must be reversed first */
+    bool is_ignored; /* decisions stop no undo */
+    uint8_t name[HASH_BYTES];
+};
+
 struct state {
     struct layers layers;
 
@@ -344,6 +351,7 @@ struct state {
     bool has_waiver;            /* of the command that is being decided; see resend.h */
     struct adoption *adoption;  /* likewise, or NULL */
     struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
+    struct due_decision undoing;
 
     /* While an approved operation is decided: what its records say of that. Else NULL. */
     const struct approved_by *approved;

@@ -108,7 +108,8 @@ static int reported_by_others(const struct state *s, const struct payment_name *
     return any;
 }
 
-/* The other principal's payment that the caller has resent after a restore. */
+/* The other principal's payment that the caller has resent after a restore, or that staff have
+ * declared the same in a merge. */
 static int reported_again(const struct state *s, const struct payment_name *name,
                           struct entry_ref *found, struct fault *fault)
 {
@@ -138,7 +139,7 @@ int state_payment(struct state *s, const struct payment_name *name, struct entry
         return rc < 0 ? -1 : 0;
     }
     rc = reported_by(s, name->principal, name, found, fault);
-    if (rc == 0 && s->reopening.closings > 0) {
+    if (rc == 0 && s->level >= FEATURE_LEVEL_3) {
         rc = reported_again(s, name, found, fault);
     }
     if (rc != 0) {

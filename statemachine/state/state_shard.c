@@ -186,6 +186,62 @@ void state_put_undecided(struct state *s, struct slice player, struct slice id)
     state_put(s, TABLE_SHARD, merge_key('u', player, key));
 }
 
+int state_decided(const struct state *s, const uint8_t *name, struct decided *decided,
+                  struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_SHARD,
+                        merge_key('d', (struct slice){(const char *)name, HASH_BYTES}, key), &value,
+                        fault);
+
+    *decided = (struct decided){0};
+    if (rc == 1) {
+        struct cursor in = cursor_over(value);
+
+        decided->minor = (int64_t)cursor_u64(&in);
+        decided->item = (struct slice){(const char *)in.at, in.left};
+    }
+    return rc;
+}
+
+void state_put_decided(struct state *s, const uint8_t *name, struct decided decided)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, (uint64_t)decided.minor);
+    bytes_append(&s->value, decided.item.base, decided.item.len);
+    state_put(s, TABLE_SHARD, merge_key('d', (struct slice){(const char *)name, HASH_BYTES}, key));
+}
+
+static struct slice refundable_key(uint64_t seq, char out[static STORE_KEY_MAX])
+{
+    uint64_t ordered = htobe64(seq);
+
+    return merge_key('r', (struct slice){(const char *)&ordered, sizeof ordered}, out);
+}
+
+int state_refundable(const struct state *s, uint64_t seq, int64_t *minor, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc = layers_get(&s->layers, TABLE_SHARD, refundable_key(seq, key), &value, fault);
+    struct cursor in = cursor_over(rc == 1 ? value : slice_of(""));
+
+    *minor = rc == 1 ? (int64_t)cursor_u64(&in) : 0;
+    return rc;
+}
+
+void state_put_refundable(struct state *s, uint64_t seq, int64_t minor)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, (uint64_t)minor);
+    state_put(s, TABLE_SHARD, refundable_key(seq, key));
+}
+
 void state_put_placement(struct state *s, struct placement placement)
 {
     const char shard = (char)placement.shard;

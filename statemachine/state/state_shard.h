@@ -55,6 +55,20 @@ int state_undecided(const struct state *s, struct slice player, struct slice *id
                     struct fault *fault);
 void state_put_undecided(struct state *s, struct slice player, struct slice id);
 
+/* A decision of staff that has moved a player's money. */
+struct decided {
+    int64_t minor; /* what the player has gained by it; 0 once it is reversed */
+    struct slice item;
+};
+
+/* `name` has HASH_BYTES. */
+int state_decided(const struct state *s, const uint8_t *name, struct decided *decided,
+                  struct fault *fault);
+void state_put_decided(struct state *s, const uint8_t *name, struct decided decided);
+/* What decisions add to the refundable amount of deposit `seq`. Zero if the result is 0. */
+int state_refundable(const struct state *s, uint64_t seq, int64_t *minor, struct fault *fault);
+void state_put_refundable(struct state *s, uint64_t seq, int64_t minor);
+
 void state_put_placement(struct state *s, struct placement placement);
 
 /* What the shard map says about this cluster. All zero without shards. */

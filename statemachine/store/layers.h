@@ -38,7 +38,8 @@ struct layers_memo {
     uint64_t added;     /* how many keys the table's active part had then */
 };
 
-enum { DRAFTS_MAX = 2 }; /* a rule's own, inside a rehearsal of that rule */
+/* A rule's own, inside those of decided_run, of a merge's decision and of a rehearsal. */
+enum { DRAFTS_MAX = 4 };
 
 struct layers {
     struct store store;

@@ -29,6 +29,7 @@ struct law {
 void events_across_shards(struct trial *t);
 void merged_history(struct trial *t);
 void merged_disagreement(struct trial *t);
+void merged_decision(struct trial *t);
 void merged_payment(struct trial *t);
 void lost_tail(struct trial *t);
 /* settle.c: properties of law_undo, law_owed and law_delivery. */

@@ -195,11 +195,11 @@ static int decide(struct merge *m, const struct merge_item *item, const struct r
     if (rc < 1) {
         return rc;
     }
-    if (d.amount.digits != 0 &&
-        (item->kind != MERGE_RECORD || decimal_to_minor(d.amount, r->scale, &minor) != 0)) {
+    if (d.amount.digits != 0 && (item->kind != MERGE_RECORD || !merge_takes_amount(r) ||
+                                 decimal_to_minor(d.amount, r->scale, &minor) != 0)) {
         return problem_set(&m->x->problem, PROBLEM_BAD_AMOUNT,
                            "The amount for entry %s must be exact at its currency's scale, and 0 "
-                           "for a grant or reference.",
+                           "for a grant, reference, settle or undo.",
                            entry);
     }
     bytes_append_u64(&data, (uint64_t)(d.negative ? -minor : minor));

@@ -8,10 +8,20 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/rules_shard.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 /* ---- Payments ---- */
+
+/* Whether the player has a deposit's money: by its record, or by a merge's decision. 1, 0 or -1. */
+static int is_credited(const struct event *e, const struct record *deposit)
+{
+    return verdict_is_success(deposit->verdict)
+               ? 1
+               : state_refundable(e->state, deposit->seq, &(int64_t){0}, e->fault);
+}
 
 static int receive(struct event *e)
 {
@@ -24,7 +34,9 @@ static int receive(struct event *e)
         return event_conclude(e, rc, VERDICT_APPLIED);
     }
     if (rc == 1 && !verdict_is_success(known.record.verdict)) {
-        return unallocated_set_aside(e, known.record.verdict);
+        rc = is_credited(e, &known.record);
+        return rc != 0 ? event_conclude(e, rc, VERDICT_APPLIED)
+                       : unallocated_set_aside(e, known.record.verdict);
     }
     if (rc == 1 && deposit->player.len == 0) {
         deposit->player = id_copy(known.record.player, e->player);
@@ -53,7 +65,7 @@ static int adopt_deposit(struct event *e, struct slice id)
     int rc = event_find(e, id, &deposit);
 
     if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||
-        deposit.record.verdict != VERDICT_APPLIED) {
+        (rc = is_credited(e, &deposit.record)) < 1) {
         return rc < 0 ? -1 : 0;
     }
     e->step.player = id_copy(deposit.record.player, e->player);
@@ -327,7 +339,11 @@ static int reinstate_part(struct event *e)
     }
     left_minor = event_left_minor(&taken);
     if (left_minor <= lost_minor) {
-        return event_conclude(e, 0, VERDICT_APPLIED);
+        int64_t gained_minor;
+
+        rc = decided_find(e->state, decided_id_of(&taken.record), &gained_minor, e->fault);
+        return event_conclude(
+            e, rc, gained_minor < left_minor - lost_minor ? VERDICT_DECIDED : VERDICT_APPLIED);
     }
     step = event_begin_step(e, COMMAND_REVERSAL,
                             id_for_next_record(e->state, e->command->id, "part", storage));
@@ -405,6 +421,19 @@ int event_decide_as(const struct event *e, event_rule *rule, struct slice id,
     return event_decide_other(e, &c, rule);
 }
 
+/* Any event of a refund or chargeback may change its amount. 1, 0 or -1. */
+static int awaits_decision(struct event *e)
+{
+    struct entry_ref taken;
+    int rc = e->command->original.len > 0 && e->state->level >= FEATURE_LEVEL_3
+                 ? event_find(e, e->command->id, &taken)
+                 : 0;
+
+    return rc < 1 ? rc
+                  : decided_stops(e->state, decided_id_of(&taken.record), &e->decision->verdict,
+                                  e->fault);
+}
+
 int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
                         struct fault *fault)
 {
@@ -431,6 +460,9 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
         if (rc != HANDOVER_NONE && rc != HANDOVER_RECEIVED) {
             return event_conclude(&e, rc, VERDICT_HANDED_OVER);
         }
+    }
+    if ((rc = awaits_decision(&e)) != 0) {
+        return rc < 0 ? -1 : 0;
     }
     return s->level >= FEATURE_LEVEL_3 ? capture_decide(&e, decide_outcome) : decide(&e);
 }

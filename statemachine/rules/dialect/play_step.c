@@ -3,6 +3,7 @@
  * The checks in this file leave no record when they reject. A win that overtakes its bet is
  * therefore paid when the provider sends it again. */
 #include "statemachine/rules/dialect/play_step.h"
+#include "statemachine/rules/shard/decided.h"
 
 /* The state of one step while it is decided. */
 struct attempt {
@@ -249,7 +250,17 @@ static int decide_rollback(struct attempt *a)
     c->reverses_rollback = (p->flags & PLAY_REVERSES_ROLLBACKS) != 0;
     rc = play_lookup(p, c->original, &original, &record);
     if (rc == 1 && a->known_seq == 0) {
-        a->decision->verdict = check_original(a, &record);
+        const struct decided_id id = {c->principal, p->player, c->original};
+        enum verdict verdict = check_original(a, &record);
+        /* After a merge's decision, the record does not say what the player has paid. */
+        int decided = verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_TOMBSTONE
+                          ? decided_find(p->state, id, &(int64_t){0}, p->fault)
+                          : 0;
+
+        if (decided < 0) {
+            return -1;
+        }
+        a->decision->verdict = decided ? VERDICT_APPLIED : verdict;
     }
     if (a->decision->verdict != VERDICT_APPLIED) {
         *a->result = (struct step_result){original.seq, original.seq, .tombstone = true};

@@ -4,6 +4,7 @@
  * set. If the owner has another outcome under that id, staff must decide. Only such an item is
  * tried again by a later merge. */
 #include "statemachine/rules/book.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/state_dialect.h"
@@ -147,8 +148,26 @@ static rule_fn *rule_of(enum command_type type)
     }
 }
 
-/* Finds the owner's record under the same id, whoever has reported a payment. 1, 0 or -1. */
-static int find_own(struct adoptee *a, struct entry_ref *own)
+int merge_reject(struct adoptee *a)
+{
+    struct record r = *a->record;
+    struct adoptee rejected = {a->state, &r, .fault = a->fault};
+
+    make_command(&r, a->step.origin, &rejected.step);
+    if (rule_of(rejected.step.type) != rules_money) {
+        return 0;
+    }
+    r.verdict =
+        r.type == COMMAND_WIN && r.round.len > 0 ? VERDICT_ROUND_CLOSED : VERDICT_ROLLED_BACK;
+    r.held = r.reinstates = false;
+    a->state->adoption = &(struct adoption){r.verdict, .counted = true, .at_ms = r.at_ms};
+    int rc = keep_rejection(&rejected);
+
+    a->state->adoption = NULL;
+    return rc;
+}
+
+int merge_find_own(struct adoptee *a, struct entry_ref *own)
 {
     const struct record *r = a->record;
     const struct payment_name name = {r->principal, r->id, r->gateway, .player = r->player};
@@ -164,20 +183,19 @@ static int find_own(struct adoptee *a, struct entry_ref *own)
 }
 
 /* Without shared_ids, staff may have booked the stray's payment here from a statement. Only they
- * can tell that from another payment with the same id. 1, 0 or -1. */
-static int has_other_reporter(const struct adoptee *a)
+ * can tell that from another payment with the same id. */
+int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 {
     const struct record *r = a->record;
     const struct payment_name name = {
         r->principal, r->id, r->gateway, r->player, .any_reporter = true, .same_player = true};
-    struct entry_ref found;
     int rc = r->gateway.len > 0 && record_id_suffix(r) == NULL && r->verdict == VERDICT_APPLIED
-                 ? state_payment(a->state, &name, &found, a->fault)
+                 ? state_payment(a->state, &name, found, a->fault)
                  : 0;
 
     return rc < 1 ? rc
-                  : found.transaction.seq != 0 && found.record.type == r->type &&
-                        found.record.verdict == VERDICT_APPLIED && !found.record.adopted;
+                  : found->transaction.seq != 0 && found->record.type == r->type &&
+                        found->record.verdict == VERDICT_APPLIED && !found->record.adopted;
 }
 
 static bool agree(const struct record *own, const struct record *r)
@@ -244,14 +262,14 @@ static int adopt_record(struct adoptee *a)
     }
     int rc = note_dialect(a) != 0 ? -1 : merge_adopt_payment(a);
 
-    if (rc == 0 && (rc = find_own(a, &own)) == 1 && !agree(&own.record, r)) {
+    if (rc == 0 && (rc = merge_find_own(a, &own)) == 1 && !agree(&own.record, r)) {
         return ADOPTION_DIFFERS;
     }
-    if (rc == 0 && (rc = has_other_reporter(a)) == 1) {
+    if (rc == 0 && !a->is_distinct && (rc = merge_find_other_report(a, &own)) == 1) {
         return ADOPTION_DIFFERS;
     }
     if (rc == 0 && verdict_is_success(r->verdict)) {
-        rc = rule_of(a->step.type)(a->state, &a->step, &a->decision, a->fault);
+        rc = decided_run(rule_of(a->step.type), a->state, &a->step, &a->decision, a->fault);
     } else if (rc == 0 && record_id_suffix(r) == NULL) {
         rc = keep_rejection(a);
     }
@@ -305,7 +323,7 @@ static int adopt_grant(struct state *s, const struct merge_item *item, struct fa
     return ADOPTION_BOOKED;
 }
 
-static int adopt_with_offset(struct adoptee *a, uint64_t origin, bool is_unseen)
+int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
 {
     const struct record *r = a->record;
     struct state *s = a->state;
@@ -327,6 +345,7 @@ static int adopt_with_offset(struct adoptee *a, uint64_t origin, bool is_unseen)
     s->approved = &(struct approved_by){r->approver, r->approval};
     int rc = adopt_record(a);
 
+    s->undoing.is_due = false; /* what a decision has stopped is a difference */
     s->adoption = NULL;
     s->has_waiver = false;
     s->actor = slice_of(NULL);
@@ -352,7 +371,7 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
     if (progress < 0 || progress == MERGE_DONE) {
         return progress < 0 ? -1 : ADOPTION_KNOWN;
     }
-    int rc = item.kind == MERGE_RECORD  ? adopt_with_offset(&a, c->origin, progress == MERGE_UNSEEN)
+    int rc = item.kind == MERGE_RECORD ? merge_adopt_record(&a, c->origin, progress == MERGE_UNSEEN)
              : item.kind == MERGE_GRANT ? adopt_grant(s, &item, fault)
                                         : adopt_reference(s, c->player, &item, fault);
 

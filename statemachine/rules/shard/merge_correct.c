@@ -5,7 +5,6 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
-#include "statemachine/state/state_shard.h"
 
 /* A correction that concerns a record of the stray. */
 struct correction {
@@ -132,53 +131,19 @@ int merge_adopt_payout(struct adoptee *a)
     return correct_player(a, &k, "paid");
 }
 
-/* Lets a grant or reference stand for a record, so that the ledger has the decision. */
-static int stand_in(const struct state *s, const struct command *c, const struct merge_item *item,
-                    struct record *r, char currency[static ID_MAX], struct fault *fault)
+int merge_book_decision(struct adoptee *a, const struct command *staff, int64_t minor)
 {
-    struct player p;
+    struct correction k = {{.principal = a->record->principal,
+                            .reason = slice_of("The decided transaction was undone.")},
+                           .player_minor = minor};
 
-    if (state_player(s, c->player, &p, fault) != 1) {
+    if (staff != NULL) {
+        k.command = (struct command){
+            .principal = staff->principal, .key = staff->key, .reason = staff->reason};
+    }
+    a->adoption.taken = (struct outside){0};
+    if (correct_player(a, &k, staff != NULL ? "decided" : "undone") != 0) {
         return -1;
     }
-    *r = (struct record){.type = COMMAND_WIN, .id = item->id, .player = c->player};
-    r->currency = p.n_held > 0 ? id_copy(p.held[0], currency) : slice_of("");
-    return 0;
-}
-
-int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
-                 struct fault *fault)
-{
-    struct correction k = {{.principal = c->principal, .key = c->key, .reason = c->reason},
-                           .player_minor = (int64_t)cursor_u64(&in)};
-    uint8_t bytes[MERGE_DIGEST_BYTES];
-    const struct slice digest = {(const char *)bytes, sizeof bytes};
-    char currency[ID_MAX];
-    struct record r;
-    const struct merge_item item = merge_item_take(&in, &r);
-    struct adoptee a = {s,
-                        &r,
-                        &item.record,
-                        .step.origin = c->origin,
-                        .decision.verdict = VERDICT_APPLIED,
-                        .fault = fault};
-
-    merge_item_digest(&item, bytes);
-    int progress = state_merge_progress(s, digest, fault);
-
-    if (progress != MERGE_UNDECIDED) {
-        bytes_append_u8(out, progress == MERGE_DONE ? ADOPTION_KNOWN : ADOPTION_DIFFERS);
-        return progress < 0 ? -1 : 0;
-    }
-    if ((item.kind != MERGE_RECORD && stand_in(s, c, &item, &r, currency, fault) != 0) ||
-        (r.currency.len > 0 && correct_player(&a, &k, "decided") != 0)) {
-        return -1;
-    }
-    if (a.decision.verdict != VERDICT_APPLIED) {
-        bytes_append_u8(out, ADOPTION_DIFFERS);
-        return 0;
-    }
-    state_put_merge_progress(s, digest, MERGE_DONE);
-    bytes_append_u8(out, ADOPTION_BOOKED);
-    return merge_offset(&a, false);
+    return a->decision.verdict == VERDICT_APPLIED ? merge_offset(a, false) : 0;
 }

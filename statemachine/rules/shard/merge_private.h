@@ -19,19 +19,34 @@ struct adoptee {
     char deposit[ID_MAX]; /* storage for an id that differs at the owner */
     struct decision decision;
     struct fault *fault;
+    bool is_distinct; /* staff say so of another sender's payment with its id */
 };
 
 /* Adopts a page of items, and appends their results. */
 int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,
                 struct fault *fault);
 
+/* Returns an enum adoption_result, or -1. `is_unseen`: no offset covers its postings yet. */
+int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen);
+/* Find the owner's record under the same id, and, without shared_ids, another sender's payment with
+ * that id. 1, 0 or -1. */
+int merge_find_own(struct adoptee *a, struct entry_ref *own);
+int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
+/* Takes the record's id by a rejection, unless it is taken or only staff can send it. */
+int merge_reject(struct adoptee *a);
+
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault);
+/* Reverses a standing decision. Returns 1, or 0 if the correction is rejected, or -1. */
+int merge_reverse_decision(struct state *s, const uint8_t *name, uint64_t origin,
+                           struct fault *fault);
 
 /* Books the offset, if any, between a->adoption.taken and the stray's postings. Those are left out
  * unless `with_postings`, because an earlier offset has covered them. */
 int merge_offset(struct adoptee *a, bool with_postings);
+/* Corrects the player by a decision of `staff` or, with NULL, by its reversal. Sets a->decision. */
+int merge_book_decision(struct adoptee *a, const struct command *staff, int64_t minor);
 /* Corrects the player by the payout of a withdrawal that the owner has cancelled, and makes the
  * decision. */
 int merge_adopt_payout(struct adoptee *a);

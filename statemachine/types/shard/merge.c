@@ -164,6 +164,12 @@ void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_D
     crypto_generichash(out, MERGE_DIGEST_BYTES, (const uint8_t *)name.base, name.len, NULL, 0);
 }
 
+bool merge_takes_amount(const struct record *r)
+{
+    return r->type != COMMAND_ROLLBACK && r->type != COMMAND_REVERSAL &&
+           r->type != COMMAND_ROUND_VOID && r->type != COMMAND_SETTLE;
+}
+
 static void check_items(struct cursor *in, struct slice player)
 {
     while (in->left > 0 && !in->failed) {

@@ -100,6 +100,9 @@ void merge_item_append(struct bytes *out, const struct merge_item *item);
 struct merge_item merge_item_take(struct cursor *in, struct record *r);
 /* Names an item that was taken, in every export of its history. */
 void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_DIGEST_BYTES]);
+/* Whether a decision about the record may move money. One about an undo or a settle may not,
+ * because the same effect can come again under another id. */
+bool merge_takes_amount(const struct record *r);
 bool merge_command_valid(const struct command *c);
 
 #endif

@@ -17,7 +17,7 @@ const clients = {};
 const wallets = {};
 const unmerged = {};
 let calls;
-const PLAYERS = ['resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', 'paid', 'settled', 'released', ...Object.keys(GAMES)];
+const PLAYERS = ['stake', 'resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', 'paid', 'settled', 'released', 'sender', ...Object.keys(GAMES)];
 
 const money = (id, player, amount) => ({ id, player, currency: 'EUR', amount });
 const play = (type, ...fields) => home.ok('provider', 'POST', `/v1/${type}`, money(...fields));
@@ -29,6 +29,15 @@ async function merge(player) {
   assert.equal(code, 0, stderr);
   await home.ctlOk('player', 'unfreeze', player);
   return c.net(player);
+}
+
+/** Decides each difference by its id, and finishes the merge. */
+async function decide(player, amounts) {
+  const run = (...flags) => home.ctl('--json', 'shard', 'merge', player, '--reason', 'checked', ...flags);
+  const { differences } = JSON.parse((await run()).stdout);
+  assert.deepEqual(differences.map(({ id }) => id), Object.keys(amounts));
+  await run(...differences.flatMap(({ entry, id }) => ['--decide', `${entry}=${amounts[id]}`]));
+  return merge(player);
 }
 
 async function assignAfter(...refunds) {
@@ -79,6 +88,8 @@ before(async () => {
   await play('bets', 'same-id', 'differs', '3');
   await play('wins', 'luck', 'differs', '200');
   await play('bets', 'too-high', 'differs', '250');
+  await play('bets', 'higher', 'stake', '7');
+  for (const id of ['same', 'other']) assert.equal(await c.deposit(id, 'sender'), 'ok');
   await withdraw('confirm');
   await home.ok('provider', 'POST', '/v1/bets', { ...money('stuck', 'settled', '10'), round: 'stuck' });
   await home.ok('provider', 'POST', '/v1/wins', { ...money('found', 'settled', '9'), round: 'stuck' });
@@ -107,6 +118,8 @@ before(async () => {
   await play('bets', 'bet-twice', 'twice', '30');
   await play('bets', 'same-id', 'differs', '4');
   await home.request('provider', 'POST', '/v1/bets', money('too-high', 'differs', '250'));
+  await play('bets', 'higher', 'stake', '5');
+  await c.deliver(payment('same', 'sender', 100_00), payment('other', 'sender', 40_00));
   await withdraw('cancel');
   await home.ok('provider', 'POST', '/v1/bets', { ...money('stuck', 'settled', '10'), round: 'stuck' });
   await home.ctlOk('round', 'settle', 'm', 'stuck', 'EUR', '7', '--provider', 'demo', '--player', 'settled', '--reason', 'stuck');
@@ -221,6 +234,34 @@ test('copies that disagree stay suspended until staff have decided each differen
   assert.deepEqual(await reported('differs', 'bets', 'wins', 'corrections'), [254, 200, 0]);
   const decisions = (await site.ledger('s2')).filter(({ reason }) => reason === 'statement');
   assert.deepEqual(decisions.map(({ id, amount }) => [id.split(':')[0], Math.abs(amount)]), [['same-id', 0], ['too-high', 250]]);
+});
+
+test('a rollback returns the stake that a decision has charged', async () => {
+  for (const id of ['back', 'back', 'back-again']) {
+    const { balance } = await home.ok('provider', 'POST', '/v1/rollbacks', rollback(id, 'differs', 'too-high'));
+    assert.equal(Number(balance), 296);
+  }
+  assert.equal(await merge('differs'), 296);
+  assert.deepEqual(await reported('differs', 'bets', 'wins', 'corrections'), [4, 200, 0]);
+});
+
+test('a void that needs approval reverses the decision only once it is approved', async () => {
+  assert.equal(await decide('stake', { higher: -2 }), 93);
+  const [agent, boss] = [await hire(home, '0'), await hire(home, '0', { principal: 'chief' })];
+  const asked = await agent.ask('transactions/higher/void', { provider: 'demo', player: 'stake', reason: 'fault' });
+  assert.equal(await c.net('stake'), 93);
+  await boss.approve(asked);
+  assert.equal(await c.net('stake'), 100);
+});
+
+test("a decision takes the id of another sender's payment", async () => {
+  assert.equal(await decide('sender', { same: 0, other: 100 }), 340);
+  for (const id of ['same', 'other']) assert.equal(await c.deposit(id, 'sender'), 'ok');
+  assert.equal(await c.net('sender'), 340);
+  for (const original of ['same', 'other']) {
+    assert.equal(await c.post('refunds', { id: `${original}-back`, player: 'sender', currency: 'EUR', original }), 'ok');
+  }
+  assert.equal(await merge('sender'), 140);
 });
 
 test('a payout outranks its cancellation', async () => {

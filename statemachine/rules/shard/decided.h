@@ -1,0 +1,41 @@
+/* Transactions whose amount staff have changed by a decision in a merge.
+ *
+ * Guarantee: a command that undoes such a transaction also reverses the decision, or moves nothing.
+ * Return values and threads are as in rules.h. */
+#ifndef FLORIN_RULES_DECIDED_H
+#define FLORIN_RULES_DECIDED_H
+
+#include "statemachine/rules/book.h"
+#include "statemachine/rules/shard/rules_shard.h"
+
+/* A transaction, by the principal among whose ids it is. */
+struct decided_id {
+    struct slice principal, player, id;
+};
+
+static inline struct decided_id decided_id(const struct money *m, struct slice id)
+{
+    return (struct decided_id){m->ids.principal, m->record.player, id};
+}
+
+static inline struct decided_id decided_id_of(const struct record *r)
+{
+    return (struct decided_id){r->principal, r->player, r->id};
+}
+
+void decided_name(struct decided_id id, uint8_t out[static HASH_BYTES]);
+
+/* Returns 1 if a decision has moved money, else 0 or -1. *gained_minor is 0 unless it stands. */
+int decided_find(const struct state *s, struct decided_id id, int64_t *gained_minor,
+                 struct fault *fault);
+
+/* A rule calls this before it writes anything of an undo. With 1, it must end with *verdict, which
+ * is then VERDICT_DECIDED. Else 0 or -1. */
+int decided_stops(struct state *s, struct decided_id id, enum verdict *verdict,
+                  struct fault *fault);
+
+/* Runs any rule. If decisions stop it, reverses them and runs it again, all or nothing. */
+int decided_run(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
+                struct fault *fault);
+
+#endif

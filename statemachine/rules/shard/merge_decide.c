@@ -1,0 +1,197 @@
+/* The decisions of staff about what two copies of a player disagree on.
+ *
+ * Guarantees: a decided id is taken at the owner, so that a resend moves nothing. The amount stays
+ * with the transaction, for its undo (decided.h) and for the cap on a deposit's refunds. */
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/decided.h"
+#include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/state/state_shard.h"
+
+/* A decision about a deposit, or about a refund or chargeback of it, changes what is left of it. */
+static int move_cap(const struct adoptee *a, int64_t minor)
+{
+    const struct record *r = a->record;
+    bool takes_back = r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK;
+    const struct payment_name name = {r->principal,         takes_back ? r->original : r->id,
+                                      r->gateway,           r->player,
+                                      .any_reporter = true, .same_player = true};
+    struct entry_ref deposit;
+    int64_t cap_minor;
+    int rc = takes_back || r->type == COMMAND_DEPOSIT
+                 ? state_payment(a->state, &name, &deposit, a->fault)
+                 : 0;
+
+    if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||
+        !slice_equal(deposit.record.currency, r->currency)) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (state_refundable(a->state, deposit.record.seq, &cap_minor, a->fault) < 0) {
+        return -1;
+    }
+    if (money_add(cap_minor, minor, &cap_minor)) {
+        state_put_refundable(a->state, deposit.record.seq, cap_minor);
+    }
+    return 0;
+}
+
+int merge_reverse_decision(struct state *s, const uint8_t *name, uint64_t origin,
+                           struct fault *fault)
+{
+    struct bytes copy = {0};
+    struct decided decided;
+    struct record r;
+
+    if (state_decided(s, name, &decided, fault) != 1) {
+        return -1;
+    }
+    bytes_append(&copy, decided.item.base, decided.item.len);
+    struct cursor in = cursor_of(copy.base, copy.len);
+    const struct merge_item item = merge_item_take(&in, &r);
+    struct adoptee a = {s, &r, &item.record, .step.origin = origin, .fault = fault};
+    int rc = in.failed ? fault_set(fault, "state: the decision of a merge is corrupt")
+                       : merge_book_decision(&a, NULL, -decided.minor);
+
+    if (rc == 0 && a.decision.verdict == VERDICT_APPLIED) {
+        state_put_decided(s, name, (struct decided){.item = slice_of("")});
+        rc = move_cap(&a, -decided.minor) != 0 ? -1 : 1;
+    }
+    bytes_release(&copy);
+    return rc;
+}
+
+/* Gives the stray's id to the owner's payment from another sender. */
+static int alias(const struct adoptee *a, uint64_t seq)
+{
+    const struct record *r = a->record;
+    struct id_space ids;
+
+    if (state_id_space(a->state, r->principal, r->player, &ids, a->fault) != 0) {
+        return -1;
+    }
+    state_put_alias(a->state, ids, r->id, seq);
+    return 0;
+}
+
+/* Books the correction, and notes it with the transaction that now has the id. */
+static int correct(struct adoptee *a, const struct command *c, struct slice item, int64_t minor)
+{
+    uint8_t name[HASH_BYTES];
+    struct decided earlier;
+    struct entry_ref own;
+    int rc = merge_find_own(a, &own);
+
+    if (rc < 0) {
+        return -1;
+    }
+    struct decided_id id = decided_id_of(a->record);
+
+    id.principal = rc == 1 ? own.record.principal : id.principal;
+    decided_name(id, name);
+    if (state_decided(a->state, name, &earlier, a->fault) < 0) {
+        return -1;
+    }
+    /* A withdrawal moves nothing until its confirmation, which is decided by itself. */
+    if (minor != 0 && (earlier.minor != 0 || a->record->type == COMMAND_WITHDRAW ||
+                       !merge_takes_amount(a->record))) {
+        return 0;
+    }
+    if (merge_book_decision(a, c, minor) != 0) {
+        return -1;
+    }
+    if (a->decision.verdict != VERDICT_APPLIED || minor == 0) {
+        return a->decision.verdict == VERDICT_APPLIED;
+    }
+    state_put_decided(a->state, name, (struct decided){minor, item});
+    return move_cap(a, minor) != 0 ? -1 : 1;
+}
+
+/* A decision that takes a payout replaces the owner's withdrawal, if that is still pending. */
+static int cancel_withdrawal(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const struct command c = {
+        COMMAND_WITHDRAW_CANCEL, a->step.origin,        r->principal,
+        .player = r->player,     .gateway = r->gateway, .original = r->original};
+
+    a->state->adoption = &(struct adoption){.at_ms = a->state->clock_ms};
+    int rc = rules_hold_end(a->state, &c, &(struct decision){.verdict = VERDICT_APPLIED}, a->fault);
+
+    a->state->adoption = NULL;
+    return rc;
+}
+
+/* Returns 1, or 0 if the decision is rejected, or -1. */
+static int decide_record(struct adoptee *a, const struct command *c, struct slice item,
+                         int64_t minor)
+{
+    const struct record *r = a->record;
+    int64_t whole_minor =
+        r->debit.kind == ACCOUNT_PLAYER ? -r->requested_minor : r->requested_minor;
+    struct entry_ref own;
+    int has_own = merge_find_own(a, &own);
+    int has_other = has_own == 0 ? merge_find_other_report(a, &own) : 0;
+    int rc = has_own < 0 || has_other < 0 ? -1 : 0;
+
+    if (has_other == 1 && minor == whole_minor) { /* another payment, with refunds of its own */
+        a->is_distinct = true;
+        rc = merge_adopt_record(a, c->origin, false);
+        return rc == ADOPTION_BOOKED ? correct(a, c, item, 0) : rc < 0 ? -1 : 0;
+    }
+    if (rc == 0 && has_own == 0 && r->type == COMMAND_WITHDRAW_CONFIRM) {
+        rc = minor != 0 ? cancel_withdrawal(a) : 0;
+    } else if (rc == 0 && has_own == 0) {
+        rc = has_other == 1 ? alias(a, own.record.seq) : merge_reject(a);
+    }
+    return rc != 0 ? -1 : correct(a, c, item, minor);
+}
+
+/* Lets a record stand for a grant or reference, so that the ledger has the decision. */
+static int decide_other(struct adoptee *a, const struct command *c, const struct merge_item *item,
+                        struct record *r)
+{
+    char currency[ID_MAX];
+    struct player p;
+
+    if (state_player(a->state, c->player, &p, a->fault) != 1) {
+        return -1;
+    }
+    if (p.n_held == 0) {
+        return 1;
+    }
+    *r = (struct record){.type = COMMAND_WIN, .id = item->id, .player = c->player};
+    r->currency = id_copy(p.held[0], currency);
+    return merge_book_decision(a, c, 0) != 0 ? -1 : a->decision.verdict == VERDICT_APPLIED;
+}
+
+int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
+                 struct fault *fault)
+{
+    int64_t minor = (int64_t)cursor_u64(&in);
+    uint8_t bytes[MERGE_DIGEST_BYTES];
+    const struct slice digest = {(const char *)bytes, sizeof bytes};
+    struct record r;
+    const struct merge_item item = merge_item_take(&in, &r);
+    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
+    struct draft draft;
+
+    merge_item_digest(&item, bytes);
+    int progress = state_merge_progress(s, digest, fault);
+
+    if (progress != MERGE_UNDECIDED) {
+        bytes_append_u8(out, progress == MERGE_DONE ? ADOPTION_KNOWN : ADOPTION_DIFFERS);
+        return progress < 0 ? -1 : 0;
+    }
+    draft_begin(s, &draft);
+    int rc = item.kind == MERGE_RECORD ? decide_record(&a, c, item.encoded, minor)
+                                       : decide_other(&a, c, &item, &r);
+
+    if (rc == 1) {
+        state_put_merge_progress(s, digest, MERGE_DONE);
+        draft_keep(s);
+    } else {
+        draft_drop(s, &draft);
+    }
+    bytes_append_u8(out, rc == 1 ? ADOPTION_BOOKED : ADOPTION_DIFFERS);
+    return rc < 0 ? -1 : 0;
+}
