@@ -2,6 +2,7 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/rewind.h"
+#include "statemachine/state/state_shard.h"
 
 static bool ends_round(enum command_type type)
 {
@@ -121,8 +122,20 @@ static int find_shared(struct money *m, struct entry_ref *first, struct fault *f
     return m->tombstoned ? 0 : rc;
 }
 
+/* Whether a restore or a merge has concerned the player, and no merge is running. 1, 0 or -1. */
+static int may_be_rebooked(const struct money *m, struct fault *fault)
+{
+    const struct state *s = m->state;
+
+    if (s->adoption != NULL || s->reopening.closings > 0) {
+        return s->adoption == NULL;
+    }
+    return state_undecided(s, m->command->player, &(struct slice){0}, fault);
+}
+
 /* After a restore, staff book payments from a statement, and their first senders resend them, even
- * once the cluster is open. The same id, type, gateway and player then mean the same payment. */
+ * once the cluster is open. The same id, type, gateway and player then mean the same payment. That
+ * also holds for an adopted payment, whose stray may have answered such a resend. */
 static int find_rebooked(struct money *m, struct entry_ref *first, struct fault *fault)
 {
     const struct command *c = m->command;
@@ -130,20 +143,15 @@ static int find_rebooked(struct money *m, struct entry_ref *first, struct fault 
         c->principal, c->id, c->gateway, c->player, .any_reporter = true, .same_player = true};
     struct record known;
     int aliased = state_alias(m->state, m->ids, c->id, &known, fault);
+    int rc = aliased != 0 ? aliased : may_be_rebooked(m, fault);
 
-    /* A merge leaves this question to staff. */
-    if (aliased < 0 ||
-        (aliased == 0 && (m->state->reopening.closings == 0 || m->state->adoption != NULL))) {
-        return aliased;
-    }
-    int rc = state_payment(m->state, &name, first, fault);
-
+    rc = rc < 1 ? rc : state_payment(m->state, &name, first, fault);
     /* Once resent, the id is taken for its sender, whatever the type. */
     if (rc != 1 || (aliased == 1 && known.seq == first->record.seq)) {
         return rc;
     }
     if (first->record.type != c->type || first->record.verdict != VERDICT_APPLIED ||
-        !state_precedes_opening(m->state, first->record.seq)) {
+        !(first->record.adopted || state_precedes_opening(m->state, first->record.seq))) {
         return 0;
     }
     state_put_alias(m->state, m->ids, c->id, first->record.seq);
@@ -164,7 +172,7 @@ static int find_first(struct money *m, struct entry_ref *first, struct fault *fa
     }
     m->tombstoned |= m->transaction.rolled_by != 0;
     if (m->transaction.seq == 0 || MUTANT(m->state, MUTANT_SKIP_DEDUPE)) {
-        return payment && m->state->level >= FEATURE_LEVEL_3 ? find_rebooked(m, first, fault) : 0;
+        return payment && state_may_have_aliases(m->state) ? find_rebooked(m, first, fault) : 0;
     }
     first->ids = m->ids;
     first->transaction = m->transaction;

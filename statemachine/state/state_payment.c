@@ -139,7 +139,7 @@ int state_payment(struct state *s, const struct payment_name *name, struct entry
         return rc < 0 ? -1 : 0;
     }
     rc = reported_by(s, name->principal, name, found, fault);
-    if (rc == 0 && s->level >= FEATURE_LEVEL_3) {
+    if (rc == 0 && state_may_have_aliases(s)) {
         rc = reported_again(s, name, found, fault);
     }
     if (rc != 0) {

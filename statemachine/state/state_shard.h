@@ -51,6 +51,7 @@ enum merge_progress { MERGE_UNSEEN, MERGE_UNDECIDED, MERGE_DONE };
 /* An enum merge_progress, or -1. */
 int state_merge_progress(const struct state *s, struct slice digest, struct fault *fault);
 void state_put_merge_progress(struct state *s, struct slice digest, enum merge_progress progress);
+/* Returns 1 for an owner that has had a merge. *id is then its first open difference, or empty. */
 int state_undecided(const struct state *s, struct slice player, struct slice *id,
                     struct fault *fault);
 void state_put_undecided(struct state *s, struct slice player, struct slice id);

@@ -62,6 +62,12 @@ int state_alias(const struct state *s, struct id_space ids, struct slice id, str
                 struct fault *fault);
 void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
 
+/* A closing or a merge makes them. */
+static inline bool state_may_have_aliases(const struct state *s)
+{
+    return s->reopening.closings > 0 || s->level >= FEATURE_LEVEL_3;
+}
+
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);
 

@@ -158,6 +158,12 @@ test('a resent transaction keeps the outcome that it had on the stray', async ()
   assert.equal(await merge('resent'), 274);
 });
 
+test('an adopted payment is not credited again for another sender', async () => {
+  const net = await merge('resent');
+  await c.deliver(payment('native', 'resent', 100_00));
+  assert.equal(await c.net('resent'), net);
+});
+
 test("a resent refund of both copies' deposit is not booked again", async () => {
   assert.equal(await merge('both'), 90);
   await c.deliver(refund('re', 'first-both', 10_00));
