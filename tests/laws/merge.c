@@ -487,9 +487,9 @@ void merged_disagreement(struct trial *t)
 /* Amounts are the player's gains in whole units. */
 static const struct ruling {
     const char *before[3], *stray; /* two lines for the owner, and one for the stray */
-    int decided;
+    int64_t decided;
     const char *undo;
-    int undone;
+    int64_t undone;
 } rulings[] = {
     {{"bet x third ann @ 5"}, "bet x third ann @ 7", -2, "{" ROLLBACK "|" VOID "}", 7},
     {{"bet x third ann @ 5"}, "bet x third ann @ 7", -2, "rollback u third nobody @ of x", 0},
