@@ -98,7 +98,10 @@ test('open items count once, and an expired withdrawal is listed until it is con
 });
 
 test('an adopted correction is not booked to its category again', () => {
-  assert.deepEqual(april.journal.map((row) => row.account), ['house:adjustment', 'players']);
+  // An offset takes the deposit of both copies out of the gateway's account once.
+  const accounts = ['gateways:bank', 'house:adjustment', 'house:adjustment:merge_deposit', 'players'];
+  assert.deepEqual(april.journal.map((row) => row.account), accounts);
+  assert.deepEqual(numbers(april.journal[0], 'debit', 'credit'), [0, 1000]);
   assert.equal(sum(april.journal, 'debit'), sum(april.journal, 'credit'));
 });
 
