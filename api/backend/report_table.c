@@ -51,7 +51,7 @@ struct slice report_row_key(const struct report_row *row, enum report_key key)
     for (unsigned i = 0; i < key; i++) {
         text += strlen(text) + 1;
     }
-    return slice_of(text);
+    return (struct slice){text, strlen(text)};
 }
 
 struct slice report_cursor_key(struct slice cursor, enum report_key key)

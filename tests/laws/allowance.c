@@ -12,8 +12,8 @@ static const char *const calls[] = {
     "do clerk correction key=K id=c{1|2|3|4|5|6} player=ann currency=@ amount={-|}$ reason=x",
     "do clerk deposit key=K staff=yes id=d{1|2|3} player=ann currency=@ amount=$ gateway=bank",
     "do clerk withdrawal key=K staff=yes id=w{1|2} player=ann currency=@ amount=$ gateway=bank",
-    "do clerk withdrawal_{confirm|cancel} key=K staff=yes original=w{0|1|2} player=ann "
-    "reason={x|y}",
+    ("do clerk withdrawal_{confirm|cancel} key=K staff=yes original=w{0|1|2} player=ann "
+     "reason={x|y}"),
     "do clerk withdrawal_confirm key=K staff=yes original=w{0|1} player=ann amount=1",
     ("do clerk {chargeback|refund} key=K staff=yes id=t{1|2} player=ann currency=@ gateway=bank "
      "original=d{0|1} {amount=$|}"),

@@ -128,6 +128,7 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
     if (o->verdict != VERDICT_APPLIED && m->phase != CLUSTER_OPEN) {
         return;
     }
+    model_touch(m, h, sizeof *h);
     h->ended = o->verdict == VERDICT_APPLIED;
     model_write_down(m, &d, o->verdict, o);
 }

@@ -21,9 +21,9 @@ struct round_view {
     uint64_t opened_at_ms, closed_at_ms;
     char currency[ID_MAX + 1];
     uint8_t scale;
+    bool has_settle;
     wide_sum bet_minor, won_minor;
     uint64_t last_seq;
-    bool has_settle;
     int64_t provisional_minor;
 };
 

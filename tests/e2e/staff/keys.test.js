@@ -85,7 +85,8 @@ async function useExpiringKeys(lifetimeMs = 1000) {
 test('an expired key gets 401 although it is cached, and its streams end', { timeout: 120_000 }, async () => {
   const { before, statuses, streams, follow } = await useExpiringKeys();
   assert.deepEqual([...before, ...streams.map(({ status }) => status)], [200, 400, 200, 200]);
-  for (let [i, stream] of streams.entries()) {
+  for (const i of streams.keys()) {
+    let stream = streams[i];
     for (; stream.ok; stream = await follow(SHARDS[i])) await stream.text();
     assert.equal(stream.status, 401);
   }

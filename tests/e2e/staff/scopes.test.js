@@ -22,8 +22,8 @@ const BODIES = {
 };
 
 function operation(method, path) {
-  const item = SPEC.split(/\n  (?=\/)/).find((text) => text.startsWith(`${path}:`));
-  return item?.split(/\n    (?=\w+:\n)/).find((text) => text.startsWith(`${method.toLowerCase()}:`));
+  const item = SPEC.split(/\n {2}(?=\/)/).find((text) => text.startsWith(`${path}:`));
+  return item?.split(/\n {4}(?=\w+:\n)/).find((text) => text.startsWith(`${method.toLowerCase()}:`));
 }
 
 const routes = [...source('api/v1/routes.c').matchAll(/"(\w+)",\s+"(\/v1\/.*?)",\s+([\w |]+)/g)].map(([, method, path, roles]) => ({
