@@ -108,7 +108,6 @@ struct m_round {
     bool exists;
     bool closed, voided;
     uint64_t closed_by;   /* the newest record when it was closed */
-    uint64_t made_by;     /* the same, if closing it created it */
     uint64_t reopened_by; /* the last bet that reopened it at level 3 */
     uint64_t leg_since;   /* its current leg begins with this seq; 0 if it opened below level 3 */
     struct slice currency;

@@ -227,7 +227,6 @@ static void close_round_after(struct model *m, const struct command *c)
     model_touch(m, round, sizeof *round);
     if (!round->exists) { /* no bet or win was in it, and none will be */
         round->exists = true;
-        round->made_by = m->seq;
         round->currency = c->currency;
         round->opened_at_ms = m->clock_ms;
         round->leg_since = m->level_3 ? m->seq : 0;

@@ -44,8 +44,8 @@ static int read_round(struct money *m, struct fault *fault)
     int rc = related_next(&related, &first, fault);
 
     related_close(&related);
-    if (rc < 1) {
-        return rc;
+    if (rc < 1) { /* a tombstone has closed the round, which has no entry */
+        return rc < 0 ? -1 : settle_is_doubtful(m, 0, fault);
     }
     r->game = first.game;
     return settle_is_doubtful(m, first.seq, fault);

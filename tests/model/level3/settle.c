@@ -222,9 +222,6 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
             opened_by = r->seq;
         }
     }
-    if (round->made_by != 0 && (opened_by == 0 || round->made_by < opened_by)) {
-        opened_by = round->made_by;
-    }
     if (model_above_max_win(m, d->c, d->asked) || may_have_been_paid(m, c, opened_by)) {
         d->review_minor = d->asked;
     }
