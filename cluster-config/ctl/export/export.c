@@ -24,11 +24,17 @@ static void append_cells(struct bytes *out, const json_t *entry, const struct ex
     }
 }
 
-/* Appends the header if `entry` is NULL. */
-static void append_csv(struct bytes *out, const json_t *entry, struct bytes *scratch)
+/* Appends the header if `entry` is NULL. The details are opt-in, because programs load the released
+ * columns by position. */
+static void append_csv(const struct ctl *ctl, struct bytes *out, const json_t *entry,
+                       struct bytes *scratch)
 {
-    append_cells(out, entry, export_entry_columns, ",", scratch);
-    append_cells(out, entry, export_detail_columns, "\r\n", scratch);
+    bool details = ctl_flag(ctl, "details");
+
+    append_cells(out, entry, export_entry_columns, details ? "," : "\r\n", scratch);
+    if (details) {
+        append_cells(out, entry, export_detail_columns, "\r\n", scratch);
+    }
 }
 
 static int flush(int fd, struct bytes *text)
@@ -53,13 +59,13 @@ static int write_entries(struct export_feed *feed, bool as_csv, int fd)
     int rc;
 
     if (as_csv) {
-        append_csv(&text, NULL, &scratch);
+        append_csv(feed->ctl, &text, NULL, &scratch);
     }
     while ((rc = flush(fd, &text)) == CTL_OK && (rc = export_feed_next(feed, &entries)) == CTL_OK &&
            entries != NULL) {
         for (size_t i = 0; i < json_array_size(entries); i++) {
             if (as_csv) {
-                append_csv(&text, json_array_get(entries, i), &scratch);
+                append_csv(feed->ctl, &text, json_array_get(entries, i), &scratch);
             } else {
                 export_append_json(&text, json_array_get(entries, i));
                 bytes_append_u8(&text, '\n');
@@ -156,10 +162,11 @@ static int export_ledger(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_export_commands[] = {
     {"export",
      "[FILE | --output FILE] [--month YYYY-MM] [--from START] [--to END] [--tz ZONE] "
-     "[--format csv|jsonl] [--force] [--postgres URL] [--schema NAME] [--follow]",
+     "[--format csv|jsonl] [--details] [--force] [--postgres URL] [--schema NAME] [--follow]",
      0, 1, CTL_PLATFORM, export_ledger,
      "Write ledger entries to standard output, FILE or PostgreSQL, verifying the hash chain. START "
      "and END are seqs or dates, both inclusive. A PostgreSQL export resumes where it stopped, in "
-     "the schema `florin` by default. --follow keeps exporting new entries."},
+     "the schema `florin` by default. --follow keeps exporting new entries. --details adds the CSV "
+     "columns approval, approver, category and adopted."},
     {0},
 };

@@ -198,8 +198,9 @@ test('approvers and categories are exported, and the released table keeps its co
   await cluster.ctlOk('export', '--postgres', postgres.url, '--schema', 'staff', '--from', seq);
   const joined = await postgres.query('SELECT seq, approval, approver, category FROM staff.entries JOIN staff.entry_details USING (hash)');
   assert.equal(joined.trim(), `${seq}|${approval}|${decided_by}|goodwill`);
-  const [header, row] = (await cluster.ctlOk('export', '--from', seq)).split('\r\n');
+  const [header, row] = (await cluster.ctlOk('export', '--details', '--from', seq)).split('\r\n');
   assert.match(header, /,hash,shard,approval,approver,category,adopted$/);
+  assert.match(await cluster.ctlOk('export', '--to', 1), /,hash,shard\r\n/);
   assert.ok(row.endsWith(`,home,${approval},${decided_by},goodwill,`), row);
 });
 
