@@ -114,7 +114,9 @@ int state_is_stray(const struct state *s, struct slice player, struct fault *fau
 static struct slice merge_key(char prefix, struct slice name, char out[static STORE_KEY_MAX])
 {
     out[0] = prefix;
-    memcpy(out + 1, name.base, name.len);
+    if (name.len > 0) { /* a payment may name no player */
+        memcpy(out + 1, name.base, name.len);
+    }
     return (struct slice){out, 1 + name.len};
 }
 
