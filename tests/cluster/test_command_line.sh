@@ -70,7 +70,7 @@ completes "florinctl withdrawal c" "confirm cancel"
 completes "florinctl --key-file operator.key clu" "cluster"
 completes "florinctl --json --endpoints http://127.0.0.1:1 cluster p" "promote"
 completes "florinctl --if" "--if-missing --if-seq"
-completes "florinctl help key l" "list"
+completes "florinctl help key l" "list link"
 completes "florinctl backup " ""
 
 echo "command line: each mistake is named"
