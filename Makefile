@@ -432,7 +432,7 @@ bench: $(BINARIES) $(BENCHES) ## measure throughput and latency on three and fiv
 	    echo "== $${b##*/}"; \
 	    case $$b in *bench_http*) $$b $(BUILD)/florind 5 1000 "" $(if $(TLS),tls); \
 	        $$b $(BUILD)/florind 5 1000 "bets, 1 connection|64 connections|1,024, JSON" five $(if $(TLS),tls);; \
-	    *bench_elections*) $$b $(BUILD)/florind;; *bench_state*) $$b $(BUILD)/florind 10000 100000 2000 5;; *bench_size*) $$b $(BUILD)/florind 10000 100000 5;; *) $$b;; esac; \
+	    *bench_elections*) $$b $(BUILD)/florind;; *bench_ledger*) $$b $(BUILD) 10000 200000 load;; *bench_state*) $$b $(BUILD)/florind 10000 100000 2000 5;; *bench_size*) $$b $(BUILD)/florind 10000 100000 5;; *) $$b;; esac; \
 	done
 
 # NEW_NODE_IN=folder: the new node's data there, on a disk of its own

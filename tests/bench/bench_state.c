@@ -11,7 +11,6 @@
  *
  * usage: bench_state FLORIND [PLAYERS] [TRANSACTIONS] [BETS A SECOND] [SECONDS] */
 #include <fcntl.h>
-#include <pthread.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -24,22 +23,11 @@
 
 #include "tests/bench/calm.h"
 #include "tests/bench/ledger_maker.h"
-#include "tests/bench/load/load.h"
-#include "tests/bench/pauses.h"
+#include "tests/bench/steady.h"
 #include "tests/cluster/bets.h"
 #include "tests/cluster/look.h"
 
-enum { NODES = 3, NEW = 2, CONNECTIONS = 64, LIMIT_S = 600, LOOK_US = 100000, MIB = 1 << 20 };
-
-/* A steady load of bets while something else happens. */
-struct phase {
-    struct load load;
-    struct load_result result;
-    uint16_t ports[NODES];
-    atomic_bool stop;
-    pthread_t thread;
-    struct pause_watch *watch;
-};
+enum { NODES = 3, NEW = 2, LIMIT_S = 600, LOOK_US = 100000, MIB = 1 << 20 };
 
 struct bench {
     struct cluster cluster;
@@ -102,62 +90,9 @@ static void print_memory(struct bench *b)
     }
 }
 
-static void *run_phase(void *argument)
+static struct steady *phase_start(const struct bench *b)
 {
-    struct phase *p = argument;
-
-    if (load_run(&p->load, &p->result) != 0) {
-        perror("bench_state: the load");
-        exit(1);
-    }
-    return NULL;
-}
-
-/* Bets at the first NEW nodes, due at fixed times: a stall shows in each that was due in it. */
-static struct phase *phase_start(const struct bench *b)
-{
-    struct phase *p = calloc(1, sizeof *p);
-    int i;
-
-    if (p == NULL) {
-        abort();
-    }
-    for (i = 0; i < NEW; i++) {
-        p->ports[i] = (uint16_t)b->cluster.nodes[i].http_port;
-    }
-    p->load = (struct load){.ports = p->ports,
-                            .n_ports = NEW,
-                            .key = b->cluster.provider_key,
-                            .connections = CONNECTIONS,
-                            .rate_per_s = b->rate,
-                            .seconds = 24 * 3600,
-                            .stop = &p->stop,
-                            .players = (unsigned)b->players};
-    p->watch = pauses_begin();
-    if (pthread_create(&p->thread, NULL, run_phase, p) != 0) {
-        abort();
-    }
-    return p;
-}
-
-static void phase_end(struct phase *p, const char *name)
-{
-    const struct latencies *l = &p->result.ok;
-    struct pauses pauses;
-
-    p->stop = true;
-    pthread_join(p->thread, NULL);
-    pauses = pauses_end(p->watch);
-    printf("%-44s p50 %.1f  p99 %.1f  p99.9 %.1f  max %.1f ms; %llu bets, %llu over 50 ms, %llu "
-           "not 200\n",
-           name, (double)latencies_at(l, 0.5) / 1000, (double)latencies_at(l, 0.99) / 1000,
-           (double)latencies_at(l, 0.999) / 1000, (double)l->max_us / 1000,
-           (unsigned long long)l->n, (unsigned long long)latencies_above(l, 50000),
-           (unsigned long long)(p->result.failed + p->result.overloaded));
-    printf("%-44s %u times over 10 ms, %.0f ms in all, the longest %.1f%s\n",
-           "    a processor stood still meanwhile", pauses.n, pauses.total_ms, pauses.longest_ms,
-           pauses.sure ? "" : " (or was busy: no right to SCHED_FIFO)");
-    free(p);
+    return steady_start(&b->cluster, NEW, b->rate, (unsigned)b->players);
 }
 
 /* Keeps the load on until `n` more checkpoints have begun and ended on both nodes. */
@@ -250,7 +185,7 @@ static double start_until_ready(struct bench *b, int i, bool cold)
 
 static void measure(struct bench *b)
 {
-    struct phase *phase;
+    struct steady *phase;
     long seq;
 
     cluster_start(&b->cluster, 0); /* nothing of its state is in memory */
@@ -258,18 +193,18 @@ static void measure(struct bench *b)
     printf("at %d bets/s, from when each was due to its answer:\n", b->rate);
     phase = phase_start(b);
     wait_checkpoints(b, 1);
-    phase_end(phase, "  two nodes, from a cold start");
+    steady_end(phase, "  two nodes, from a cold start");
     phase = phase_start(b);
     sleep((unsigned)b->seconds);
     wait_checkpoints(b, 1);
-    phase_end(phase, "  with checkpoints");
+    steady_end(phase, "  with checkpoints");
     phase = phase_start(b);
     bring_in(b);
-    phase_end(phase, "  while the state is streamed");
+    steady_end(phase, "  while the state is streamed");
     phase = phase_start(b);
     sleep((unsigned)b->seconds / 4 + 1);
     print_memory(b);
-    phase_end(phase, "  three nodes");
+    steady_end(phase, "  three nodes");
 
     seq = look_number(&b->cluster, 0, "applied_seq");
     look_equal(&b->cluster, (1u << b->cluster.n) - 1, seq);

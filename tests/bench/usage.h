@@ -12,4 +12,7 @@ struct usage {
 
 struct usage usage_of(const struct cluster *c);
 
+/* CPU seconds of the threads with this name, over all nodes. */
+double usage_of_thread(const struct cluster *c, const char *name);
+
 #endif

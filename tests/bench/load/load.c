@@ -14,7 +14,8 @@
 #include "tests/bench/load/mix.h"
 #include "tests/bench/load/transport.h"
 
-enum { EVENTS = 256, DRAIN_NS = 2000000000, IDLE_WAIT_NS = 10000000 };
+enum { EVENTS = 256, IDLE_WAIT_NS = 10000000 };
+#define DRAIN_NS UINT64_C(10000000000)
 
 struct connection {
     struct transport transport;
@@ -78,6 +79,15 @@ static void latencies_add(struct latencies *l, uint64_t us)
     l->count[bucket < LATENCY_BUCKETS ? bucket : LATENCY_BUCKETS - 1]++;
     l->n++;
     l->max_us = us > l->max_us ? us : l->max_us;
+}
+
+void latencies_merge(struct latencies *into, const struct latencies *from)
+{
+    for (unsigned i = 0; i < LATENCY_BUCKETS; i++) {
+        into->count[i] += from->count[i];
+    }
+    into->n += from->n;
+    into->max_us = from->max_us > into->max_us ? from->max_us : into->max_us;
 }
 
 uint64_t latencies_at(const struct latencies *l, double part)
@@ -333,8 +343,10 @@ static uint64_t issue(struct generator *g)
             /* Without an idle connection the next answer decides. */
             return g->n_idle == 0 || due >= g->end_ns ? now + IDLE_WAIT_NS : due;
         }
-        g->issued++;
         begin_request(g, g->idle[--g->n_idle], due, now);
+        if (++g->issued == g->load->requests) {
+            g->end_ns = now;
+        }
     }
 }
 

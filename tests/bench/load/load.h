@@ -20,6 +20,7 @@ enum {
 
 enum load_work {
     LOAD_BETS,
+    LOAD_ROUNDS,      /* batches of rounds: a bet and a win each, with UUIDs and 200 games */
     LOAD_MIX,         /* sessions, rounds, wins, rollbacks and retries: mix.h */
     LOAD_READS,       /* a player's balance, linearizable */
     LOAD_STALE_READS, /* ... from the node's own state */
@@ -42,6 +43,7 @@ struct load {
     unsigned patience_ms;
     bool impolite; /* asks again at once after a 503, not after its Retry-After */
     unsigned seconds;
+    uint64_t requests; /* ends it earlier, after so many; 0: no limit */
     /* Before the clock starts, every connection has had an answer; then this is called. NULL: the
      * load begins with connections that nobody has taken up yet. */
     void (*warmed)(void *context);
@@ -72,6 +74,7 @@ struct load_result {
 /* 0, or -1 with errno: no connection. */
 int load_run(const struct load *load, struct load_result *result);
 
+void latencies_merge(struct latencies *into, const struct latencies *from);
 /* The latency that `part` (0 to 1) of them had at most, to the bucket's upper end. */
 uint64_t latencies_at(const struct latencies *l, double part);
 /* How many were above `us`, to the bucket's upper end. */

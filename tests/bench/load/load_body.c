@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-enum { ID_DIGITS = LOAD_ID_LEN / 2 };
+enum { ID_DIGITS = LOAD_ID_LEN / 2, UUID_LEN = 36, GAMES = 200 };
 
 void load_body_init(struct load_body *b, const struct load *load)
 {
@@ -83,6 +83,40 @@ static void json_bet(struct load_body *b, struct bytes *out, bool with_type)
     put(out, "\",\"currency\":\"EUR\",\"amount\":\"0.01\"}");
 }
 
+static void put_uuid(struct bytes *out, const char digits[static LOAD_ID_LEN])
+{
+    char *text = (char *)bytes_room(out, UUID_LEN);
+
+    for (int i = 0; i < UUID_LEN; i++) {
+        text[i] = i == 8 || i == 13 || i == 18 || i == 23 ? '-' : *digits++;
+    }
+    out->len += UUID_LEN;
+}
+
+/* A bet and its win. Both halves of each id are random. */
+static void json_round(struct load_body *b, struct bytes *out)
+{
+    uint64_t player = load_body_random(b) % b->load->players, game = load_body_random(b) % GAMES;
+    char ids[3][LOAD_ID_LEN];
+
+    for (int i = 0; i < 3; i++) {
+        load_body_id(b, ids[i]);
+        put_hex(ids[i] + ID_DIGITS, load_body_random(b));
+    }
+    for (int i = 0; i < 2; i++) {
+        put(out, i == 0 ? "{\"type\":\"bet\",\"amount\":\"1.00\",\"id\":\""
+                        : ",{\"type\":\"win\",\"amount\":\"0.95\",\"id\":\"");
+        put_uuid(out, ids[i]);
+        put(out, "\",\"round\":\"");
+        put_uuid(out, ids[2]);
+        put(out, "\",\"player\":\"p");
+        bytes_append_decimal(out, player);
+        put(out, "\",\"game\":\"game-");
+        bytes_append_decimal(out, game);
+        put(out, "\",\"currency\":\"EUR\"}");
+    }
+}
+
 static void pack_text(struct bytes *out, const char *text, size_t len)
 {
     if (len < 32) {
@@ -146,7 +180,12 @@ static void make_batch(struct load_body *b, struct bytes *out)
         if (i > 0 && !b->load->msgpack) {
             put(out, ",");
         }
-        make_bet(b, out, true);
+        if (b->load->work == LOAD_ROUNDS) {
+            json_round(b, out);
+            i++;
+        } else {
+            make_bet(b, out, true);
+        }
     }
     if (!b->load->msgpack) {
         put(out, "]}");

@@ -1,0 +1,198 @@
+/* Grows a ledger on three nodes with the load of a casino (LOAD_ROUNDS), as fast as they accept it.
+ * Measures the rate, the CPU time by thread, the latency at saturation, `florinctl verify`, and the
+ * latency of bets during a backup. Prints the figures and writes tests/bench/results/ledger.json.
+ *
+ * usage: bench_ledger BUILD [PLAYERS [ENTRIES [load]]]
+ *   BUILD  the folder with florind and florinctl
+ *   load   skip verification and the backup
+ * With KEEP set, the cluster's folder is kept. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "tests/bench/calm.h"
+#include "tests/bench/load/load.h"
+#include "tests/bench/pauses.h"
+#include "tests/bench/settle.h"
+#include "tests/bench/steady.h"
+#include "tests/bench/usage.h"
+
+enum { NODES = 3, CONNECTIONS = 8, BATCH = 1024, STEADY_PER_S = 200, QUIET_S = 15 };
+
+/* The ledger grows in tenths. Latency counts once this many of them are in it. */
+enum { PARTS = 10, PARTS_BEFORE_LATENCY = 4 };
+
+static const char *const threads[] = {"florind", "checkpointer", "reports", "civetweb-worker"};
+enum { THREADS = sizeof threads / sizeof threads[0] };
+
+struct bench {
+    struct cluster cluster;
+    unsigned players;
+    uint64_t batches; /* of each part */
+    json_t *figures;
+    /* Sums over the parts so far. CPU times are in seconds; the last is that of all threads. */
+    uint64_t entries, refused;
+    double seconds, cpu[THREADS + 1];
+    struct latencies latencies;
+};
+
+static void note(struct bench *b, const char *name, double value)
+{
+    printf("%-44s %.*f\n", name, value < 1000 ? 2 : 0, value);
+    json_object_set_new(b->figures, name, json_real(value));
+}
+
+/* Adds the nodes' CPU time so far: -1 before the work and 1 after it leave the difference. */
+static void count_cpu(struct bench *b, int sign)
+{
+    for (int i = 0; i < THREADS; i++) {
+        b->cpu[i] += sign * usage_of_thread(&b->cluster, threads[i]);
+    }
+    b->cpu[THREADS] += sign * usage_of(&b->cluster).cpu_s;
+}
+
+static void send_part(struct bench *b, int part)
+{
+    struct cluster *c = &b->cluster;
+    uint16_t ports[NODES];
+    struct load_result r;
+    const struct load load = {.ports = ports,
+                              .n_ports = NODES,
+                              .key = c->provider_key,
+                              .work = LOAD_ROUNDS,
+                              .connections = CONNECTIONS,
+                              .batch = BATCH,
+                              .seconds = 24 * 3600,
+                              .requests = b->batches,
+                              .players = b->players};
+    struct pause_watch *watch = pauses_begin();
+
+    for (int i = 0; i < NODES; i++) {
+        ports[i] = c->nodes[i].http_port;
+    }
+    if (load_run(&load, &r) != 0 || r.failed > 0 || r.done != r.requests * BATCH) {
+        cluster_die(c, "part %d of the load failed", part + 1);
+    }
+    struct pauses pauses = pauses_end(watch);
+
+    b->entries += r.done;
+    b->refused += r.overloaded;
+    b->seconds += r.seconds;
+    if (part >= PARTS_BEFORE_LATENCY) {
+        latencies_merge(&b->latencies, &r.ok);
+        latencies_merge(&b->latencies, &r.refused);
+    }
+    printf("%10llu entries %7.0f /s  p50 %4.0f  p99 %4.0f  max %4.0f ms; the machine paused for "
+           "%.0f ms\n",
+           (unsigned long long)b->entries, (double)r.done / r.seconds,
+           (double)latencies_at(&r.ok, 0.5) / 1000, (double)latencies_at(&r.ok, 0.99) / 1000,
+           (double)r.ok.max_us / 1000, pauses.total_ms);
+}
+
+/* The CPU time includes the compaction and indexing that the load leaves pending. */
+static void grow(struct bench *b, int from_part, int to_part)
+{
+    count_cpu(b, -1);
+    for (int part = from_part; part < to_part; part++) {
+        send_part(b, part);
+    }
+    uint64_t ended_us = test_now_us();
+
+    settle(&b->cluster);
+    printf("%-44s %.1f s\n", "pending work took", (double)(test_now_us() - ended_us) / 1e6);
+    count_cpu(b, 1);
+}
+
+static void note_load(struct bench *b)
+{
+    char name[64];
+
+    note(b, "entries/s", (double)b->entries / b->seconds);
+    for (int i = 0; i <= THREADS; i++) {
+        snprintf(name, sizeof name, "CPU us/entry: %s", i < THREADS ? threads[i] : "all threads");
+        note(b, name, b->cpu[i] * 1e6 / (double)b->entries);
+    }
+    note(b, "saturated: median ms", (double)latencies_at(&b->latencies, 0.5) / 1000);
+    note(b, "saturated: p99 ms", (double)latencies_at(&b->latencies, 0.99) / 1000);
+    note(b, "saturated: batches refused", (double)b->refused);
+}
+
+static void time_command(struct bench *b, const char *name, const char *const *words)
+{
+    struct cluster *c = &b->cluster;
+    uint64_t began_us = test_now_us();
+
+    if (cluster_ctl_wait(c, cluster_ctl_start(c, c->operator_key, words)) != 0) {
+        cluster_die(c, "florinctl %s failed", words[0]);
+    }
+    note(b, name, (double)(test_now_us() - began_us) / 1e6);
+}
+
+static void measure_backup(struct bench *b)
+{
+    struct cluster *c = &b->cluster;
+    struct steady *bets;
+    char file[sizeof c->folder + 16];
+
+    snprintf(file, sizeof file, "%s/ledger.bak", c->folder);
+    if (calm_wait(c->folder) != 0) {
+        cluster_die(c, "cannot write to the disk: %s", strerror(errno));
+    }
+    bets = steady_start(c, NODES, STEADY_PER_S, b->players);
+    sleep(QUIET_S);
+    note(b, "quiet: p99 ms", steady_end(bets, "bets alone").p99_ms);
+    bets = steady_start(c, NODES, STEADY_PER_S, b->players);
+    time_command(b, "backup s", (const char *const[]){"backup", file, NULL});
+    note(b, "backup: p99 ms", steady_end(bets, "bets during a backup").p99_ms);
+}
+
+int main(int argc, char **argv)
+{
+    static struct bench b = {.cluster.config = ""};
+    static const char *const verify[] = {"verify", NULL};
+    long players = argc > 2 ? atol(argv[2]) : 100000;
+    long entries = argc > 3 ? atol(argv[3]) : 5000000;
+    bool all = argc <= 4;
+    char florind[400], florinctl[400];
+
+    if (argc < 2 || players < 1 || entries < 1 || (!all && strcmp(argv[4], "load") != 0)) {
+        fprintf(stderr, "usage: bench_ledger BUILD [PLAYERS [ENTRIES [load]]]\n");
+        return 2;
+    }
+    b.players = (unsigned)players;
+    b.batches = (uint64_t)(entries - 1) / ((uint64_t)PARTS * BATCH) + 1;
+    b.figures = json_object();
+    snprintf(florind, sizeof florind, "%s/florind", argv[1]);
+    snprintf(florinctl, sizeof florinctl, "%s/florinctl", argv[1]);
+    b.cluster.florinctl = florinctl;
+    setlinebuf(stdout);
+    curl_global_init(CURL_GLOBAL_DEFAULT);
+    cluster_make(&b.cluster, florind, NODES);
+    cluster_start_all(&b.cluster);
+    cluster_wait_ready(&b.cluster);
+    cluster_seed(&b.cluster, 0, NULL);
+    cluster_import_players(&b.cluster, (int)players, "1000000");
+    settle(&b.cluster);
+
+    grow(&b, 0, 1);
+    if (all) {
+        time_command(&b, "verify a tenth: s", verify);
+    }
+    grow(&b, 1, PARTS);
+    note_load(&b);
+    if (all) {
+        time_command(&b, "verify: s", verify);
+        measure_backup(&b);
+    }
+    mkdir("tests/bench/results", 0755);
+    json_dump_file(b.figures, "tests/bench/results/ledger.json", JSON_INDENT(1));
+    json_decref(b.figures);
+    if (getenv("KEEP") != NULL) {
+        printf("kept %s\n", b.cluster.folder);
+    }
+    cluster_destroy(&b.cluster, getenv("KEEP") != NULL);
+    return 0;
+}

@@ -1,0 +1,10 @@
+/* Waits for the work that a load leaves behind, so that it is not charged to the next one. */
+#ifndef FLORIN_BENCH_SETTLE_H
+#define FLORIN_BENCH_SETTLE_H
+
+#include "tests/cluster/cluster.h"
+
+/* Returns when every node has indexed its reports and is idle. All nodes must be running. */
+void settle(struct cluster *c);
+
+#endif
