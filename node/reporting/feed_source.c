@@ -25,34 +25,22 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
 {
     pthread_mutex_lock(&source->lock);
     source->machine = NULL;
+    source->detaching = true;
     while (source->n_views > 0) {
         pthread_cond_wait(&source->idle, &source->lock);
     }
+    source->detaching = false;
     source->machine = machine;
     pthread_mutex_unlock(&source->lock);
-}
-
-struct view_scan {
-    const struct feed_source *source;
-    struct feed_scan wanted;
-};
-
-static bool visit_while_attached(void *context, const struct feed_entry *entry)
-{
-    const struct view_scan *scan = context;
-
-    return scan->wanted.visit(scan->wanted.context, entry) && scan->source->machine != NULL;
 }
 
 static int scan_view(const struct feed_source *source, const struct machine *machine,
                      struct feed_scan scan, struct fault *fault)
 {
-    struct view_scan context = {source, scan};
     struct machine *view;
     int rc = machine_view(machine, &view, fault);
 
-    scan.visit = visit_while_attached;
-    scan.context = &context;
+    scan.cancelled = &source->detaching;
     if (rc == 0 && machine_sequence(view) >= scan.seq &&
         machine_clock_epoch(view) == source->clock_epoch) {
         rc = machine_feed(view, &scan, fault) == 0 ? 1 : -1;
@@ -61,8 +49,8 @@ static int scan_view(const struct feed_source *source, const struct machine *mac
     return rc;
 }
 
-static int scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
-                           struct fault *fault)
+int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
+                                struct fault *fault)
 {
     pthread_mutex_lock(&source->lock);
     const struct machine *machine = source->machine;
@@ -113,7 +101,7 @@ int feed_source_scan_current(struct feed_source *source, const struct feed_scan 
 
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault)
 {
-    int rc = scan_checkpoint(source, scan, fault);
+    int rc = feed_source_scan_checkpoint(source, scan, fault);
 
     return rc == 0 ? feed_source_scan_current(source, scan, slice_of(""), fault) : rc;
 }
@@ -122,7 +110,8 @@ int feed_source_get(struct feed_source *source, uint64_t seq, struct bytes *buff
                     struct feed_entry *entry, struct fault *fault)
 {
     bytes_clear(buffer);
-    int rc = feed_source_scan(source, &(struct feed_scan){seq, 1, feed_append, buffer}, fault);
+    int rc = feed_source_scan(source, &(struct feed_scan){seq, 1, feed_append, .context = buffer},
+                              fault);
     struct cursor encoded = cursor_of(buffer->base, buffer->len);
 
     return rc == 1 ? feed_next(&encoded, entry, fault) : rc;

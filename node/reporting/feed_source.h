@@ -18,8 +18,9 @@ struct feed_source {
         clock_epoch; /* of the live machine; a checkpoint with another is ignored */
     pthread_mutex_t lock;
     pthread_cond_t idle;
-    const struct machine *_Atomic machine; /* NULL while it is being replaced, which ends scans */
+    const struct machine *machine; /* NULL while it is being replaced */
     unsigned n_views;
+    atomic_bool detaching; /* cancels the scans of views */
 };
 
 void feed_source_init(struct feed_source *source, struct gate *gate);
@@ -32,6 +33,10 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
 /* Visits 1 to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
  * visitor must be brief, because the main loop may be waiting for it. */
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
+
+/* The same, but 0 if the last checkpoint lacks the first entry. It costs the main loop nothing. */
+int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
+                                struct fault *fault);
 
 /* The same from the main loop, so that contexts are current. Unless `seqs` is empty, it lists the
  * entries as u64 values and replaces scan->seq. */

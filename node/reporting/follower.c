@@ -1,8 +1,10 @@
 /* The thread that keeps the read model current.
  *
  * 1. Open the database, and check that its last entry is in this ledger.
- * 2. Index a batch whenever a request waits, a full batch is pending, or BATCH_EVERY_MS has passed.
- * 3. After an error, wait for the readers, close the database, delete it if it is invalid, and
+ * 2. Index each checkpoint's entries in memory, while their rounds are in the store's newest run.
+ * 3. Index the rest and commit when a request waits, the batch is full, or BATCH_EVERY_MS has
+ * passed.
+ * 4. After an error, wait for the readers, close the database, delete it if it is invalid, and
  *    start again with exponential backoff. */
 #define _GNU_SOURCE /* pthread_setname_np */
 
@@ -17,8 +19,11 @@
 
 enum {
     NICE = 5, /* below bets, but above other background work: requests wait for this thread */
-    PAGE_ENTRIES = 4000,
-    BATCH_ENTRIES = 200000,
+    PAGE_ENTRIES = 32000,
+    BATCH_ENTRIES = 1000000,
+    PAGE_ENTRIES_MIN = 100,
+    AHEAD_ENTRIES_MIN = 2000,
+    LOGGED_LAG_ENTRIES = 400000,
     BATCH_EVERY_MS = 30000,
     PROGRESS_EVERY_MS = 10000,
     IDLE_POLL_MS = 1000,
@@ -34,9 +39,11 @@ struct follower {
     struct bytes buffer;
     struct fault fault;
     uint64_t batch_due_us, progress_due_us;
-    unsigned retry_ms; /* 0 until an attempt has failed */
-    bool flush_due;    /* the rollup had no capacity for the next entry */
-    bool catching_up;  /* progress has been logged */
+    unsigned retry_ms;    /* 0 until an attempt has failed */
+    uint64_t reduced_seq; /* the position at the last rollup_make_room */
+    uint32_t page_entries;
+    bool page_cut;    /* the rollup had no room for the next entry */
+    bool catching_up; /* progress has been logged */
 };
 
 static uint64_t in_ms(unsigned ms)
@@ -111,7 +118,7 @@ static void publish_progress(struct follower *f)
     pthread_mutex_lock(&f->model->lock);
     f->model->status.seq = seq;
     pthread_mutex_unlock(&f->model->lock);
-    if (applied > seq + 2 * BATCH_ENTRIES && time_steady_us() >= f->progress_due_us) {
+    if (applied > seq + LOGGED_LAG_ENTRIES && time_steady_us() >= f->progress_due_us) {
         report(f->model->reporter, LEVEL_INFO, "reports", "indexing the ledger",
                "seq=%" PRIu64 " of=%" PRIu64, seq, applied);
         f->progress_due_us = in_ms(PROGRESS_EVERY_MS);
@@ -127,38 +134,65 @@ static bool index_entry(void *follower, const struct feed_entry *entry)
 {
     struct follower *f = follower;
 
-    f->flush_due = !indexer_add(f->db, f->rollup, entry);
-    return !f->flush_due;
+    f->page_cut = !indexer_add(f->db, f->rollup, entry);
+    return !f->page_cut;
 }
 
-static int index_page(struct follower *f)
+/* Returns 1, 0 if there are no entries to be had now, or -1. */
+static int index_page(struct follower *f, bool from_checkpoint_only)
 {
-    const struct feed_scan scan = {database_position(f->db)->seq + 1, PAGE_ENTRIES, index_entry, f};
-    int rc = feed_source_scan(&f->model->source, &scan, &f->fault);
+    const struct database_position *position = database_position(f->db);
+    const struct feed_scan scan = {position->seq + 1, f->page_entries, index_entry, .context = f};
+    struct feed_source *source = &f->model->source;
 
-    if (rc == 0) {
-        pause_ms(f->model, RETRY_FIRST_MS);
+    f->page_cut = false;
+    int rc = from_checkpoint_only ? feed_source_scan_checkpoint(source, &scan, &f->fault)
+                                  : feed_source_scan(source, &scan, &f->fault);
+
+    if (f->page_cut || position->seq >= f->reduced_seq + PAGE_ENTRIES / 2) {
+        rollup_make_room(f->rollup); /* too slow for a visitor */
+        f->reduced_seq = position->seq;
     }
-    if (f->flush_due) { /* too slow for a visitor */
-        rollup_flush(f->rollup);
-        f->flush_due = false;
-    }
+    /* The feed prepares a whole page, which is wasted beyond the end of a bucket. */
+    f->page_entries =
+        MIN(f->page_cut ? (uint32_t)(position->seq + 1 - scan.seq) : 2 * scan.limit, PAGE_ENTRIES);
+    f->page_entries = MAX(f->page_entries, PAGE_ENTRIES_MIN);
     publish_progress(f);
-    return rc < 0 ? -1 : database_check(f->db, &f->fault);
+    return rc < 0 || database_check(f->db, &f->fault) != 0 ? -1 : rc;
 }
 
+/* Only this thread changes committed_seq. */
+static bool batch_is_full(const struct follower *f)
+{
+    return database_position(f->db)->seq - f->model->committed_seq >= BATCH_ENTRIES;
+}
+
+/* Returns as index_page. */
+static int index_ahead(struct follower *f)
+{
+    if (applied_seq(f) < database_position(f->db)->seq + AHEAD_ENTRIES_MIN) {
+        return 0;
+    }
+    return reports_check_space(&f->model->backend, 0, &f->fault) != 0 ? -1 : index_page(f, true);
+}
+
+/* Returns 1 or -1. */
 static int index_batch(struct follower *f)
 {
     const struct database_position *position = database_position(f->db);
-    uint64_t applied = applied_seq(f);
-    uint64_t target = MIN(applied, position->seq + BATCH_ENTRIES);
+    uint64_t target = applied_seq(f);
 
     if (reports_check_space(&f->model->backend, 0, &f->fault) != 0) {
         return -1;
     }
-    while (position->seq < target && !f->model->stopping) {
-        if (index_page(f) != 0) {
+    while (position->seq < target && !batch_is_full(f) && !f->model->stopping) {
+        int rc = index_page(f, false);
+
+        if (rc < 0) {
             return -1;
+        }
+        if (rc == 0) {
+            pause_ms(f->model, RETRY_FIRST_MS);
         }
     }
     rollup_flush(f->rollup);
@@ -167,16 +201,16 @@ static int index_batch(struct follower *f)
         return -1;
     }
     publish_commit(f);
-    f->batch_due_us = target == applied ? in_ms(BATCH_EVERY_MS) : 0;
+    f->batch_due_us = position->seq < target ? 0 : in_ms(BATCH_EVERY_MS);
     f->retry_ms = 0;
-    return 0;
+    return 1;
 }
 
-/* Returns 1 if a batch is due, 0 after waiting a while, or -1 if a reader has failed. */
-static int await_batch(struct follower *f)
+/* Returns 1 if a batch is due, -1 if a reader has failed, or else 0, after a while if `idle`. */
+static int await_batch(struct follower *f, bool idle)
 {
     struct read_model *model = f->model;
-    uint64_t seq = database_position(f->db)->seq;
+    uint64_t seq = model->committed_seq;
     uint64_t applied = applied_seq(f);
     int rc = 0;
 
@@ -186,11 +220,10 @@ static int await_batch(struct follower *f)
     if (model->reader_failed) {
         f->fault = model->fault;
         rc = -1;
-    } else if (applied > seq &&
-               ((wanted && applied >= model->wanted_seq) || applied - seq >= BATCH_ENTRIES ||
-                time_steady_us() >= f->batch_due_us)) {
+    } else if (applied > seq && ((wanted && applied >= model->wanted_seq) || batch_is_full(f) ||
+                                 time_steady_us() >= f->batch_due_us)) {
         rc = 1;
-    } else if (!model->stopping) {
+    } else if (idle && !model->stopping) {
         read_model_wait(model, in_ms(wanted ? BUSY_POLL_MS : IDLE_POLL_MS));
     }
     pthread_mutex_unlock(&model->lock);
@@ -208,7 +241,7 @@ static int follow(struct follower *f)
     }
     f->db = database_open(model->directory, DATABASE_WRITE);
     f->rollup = rollup_new(f->db);
-    f->batch_due_us = 0;
+    f->batch_due_us = f->reduced_seq = 0;
     if (database_position(f->db)->seq == 0) {
         database_position(f->db)->clock_epoch = model->source.clock_epoch;
     }
@@ -216,14 +249,15 @@ static int follow(struct follower *f)
         return -1;
     }
     publish_commit(f);
-    while (!model->stopping) {
-        int due = await_batch(f);
+    for (int rc = 0; !model->stopping;) {
+        int due = await_batch(f, rc == 0);
 
         database_check_file(f->db);
         if (database_position(f->db)->clock_epoch != model->source.clock_epoch) {
             database_invalidate(f->db, "the ledger's clock was reset");
         }
-        if (database_check(f->db, &f->fault) != 0 || due < 0 || (due && index_batch(f) != 0)) {
+        if (database_check(f->db, &f->fault) != 0 || due < 0 ||
+            (rc = due ? index_batch(f) : index_ahead(f)) < 0) {
             return -1;
         }
     }
@@ -280,7 +314,7 @@ static void recover(struct follower *f)
 
 void *follower_run(void *model)
 {
-    struct follower f = {.model = model};
+    struct follower f = {.model = model, .page_entries = PAGE_ENTRIES};
 
     pthread_setname_np(pthread_self(), "reports");
     background_begin(NICE);

@@ -8,7 +8,7 @@
 
 /* Indexes the entry after the database's position and advances the position. An entry that does
  * not continue the hash chain invalidates the database. Flush the rollup before a commit.
- * Returns false, and does nothing, if the rollup must be flushed first. */
+ * Returns false, and does nothing, if rollup_make_room must be called first. */
 bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_entry *entry);
 
 #endif

@@ -5,32 +5,47 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-enum { PENDING_MAX = 1 << 15, SLOTS = 2 * PENDING_MAX, ROUND_EVENTS_MAX = 1 << 15 };
-enum { STORED_MEASURES = SUM_OPENING };
+enum { PENDING_MAX = 1 << 18, SLOTS = 2 * PENDING_MAX, EVENTS_MAX = 1 << 16 };
+/* A batch changes few measures of a player, and there are few series of other kinds. */
+enum { PLAYER_TERMS = 7, OTHER_TERMS = SUM_OPENING };
 
-/* Sums of 64 bits take half the cache lines. One that would overflow is written at once. */
+/* Followed by its terms. A sum that would overflow, or finds no free term, causes a write. */
 struct pending {
-    int64_t change[STORED_MEASURES];
     uint32_t slot;
     uint16_t key_len;
     uint8_t name_len, detail_len, currency_len, segment_len, scale;
+    uint8_t n_terms;
     char key[]; /* the kind, then name, detail, currency and segment, each NUL-terminated */
+};
+
+struct __attribute__((packed)) term {
+    uint8_t measure;
+    int64_t change;
+};
+
+enum {
+    ARENA_BYTES = 32 << 20,
+    PENDING_BYTES_MAX =
+        sizeof(struct pending) + 4 * (UINT8_MAX + 1) + OTHER_TERMS * sizeof(struct term) + 8,
 };
 
 struct rollup {
     struct database *db;
     int64_t bucket;
+    bool flush_due; /* the last reservation needed a flush of the series */
     uint8_t hash_key[crypto_shorthash_KEYBYTES]; /* random, because clients choose the names */
     struct bytes key;
-    size_t n_pending;
+    size_t n_pending, arena_used;
     struct pending *pending[PENDING_MAX];
     struct pending *slots[SLOTS];
     /* The last series found, by kind and by whether it has a detail. Most lookups repeat it. */
     struct pending *recent[SERIES_KINDS][2];
     size_t n_round_events;
-    struct round_event round_events[ROUND_EVENTS_MAX];
+    struct round_event round_events[EVENTS_MAX];
     size_t n_stake_events;
-    struct stake_event stake_events[ROUND_EVENTS_MAX];
+    uint64_t n_stakes_seen;
+    struct stake_event stake_events[EVENTS_MAX];
+    _Alignas(struct pending) char arena[ARENA_BYTES]; /* holds the pending series */
 };
 
 struct rollup *rollup_new(struct database *db)
@@ -49,15 +64,13 @@ static void clear(struct rollup *rollup)
 {
     for (size_t i = 0; i < rollup->n_pending; i++) {
         rollup->slots[rollup->pending[i]->slot] = NULL;
-        free(rollup->pending[i]);
     }
-    rollup->n_pending = 0;
+    rollup->n_pending = rollup->arena_used = 0;
     memset(rollup->recent, 0, sizeof rollup->recent);
 }
 
 void rollup_free(struct rollup *rollup)
 {
-    clear(rollup);
     bytes_release(&rollup->key);
     free(rollup);
 }
@@ -81,19 +94,35 @@ static struct series_key key_of(const struct pending *pending)
         (enum series_kind)pending->key[0], name, detail, currency, pending->scale, segment};
 }
 
+static size_t terms_max(enum series_kind kind)
+{
+    return kind == SERIES_PLAYER || kind == SERIES_PLAYER_BONUS ? PLAYER_TERMS : OTHER_TERMS;
+}
+
+static struct term *terms_of(struct pending *pending)
+{
+    return (struct term *)(pending->key + pending->key_len);
+}
+
+static bool has_room(const struct rollup *rollup, size_t n_series)
+{
+    return rollup->n_pending + n_series <= PENDING_MAX &&
+           rollup->arena_used + n_series * PENDING_BYTES_MAX <= ARENA_BYTES;
+}
+
 bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
 {
     if (rollup->n_pending == 0) {
         rollup->bucket = bucket;
     }
-    return rollup->bucket == bucket && rollup->n_pending + n_series <= PENDING_MAX &&
-           rollup->n_round_events + 2 <= ROUND_EVENTS_MAX &&
-           rollup->n_stake_events + 2 <= ROUND_EVENTS_MAX;
+    rollup->flush_due = rollup->bucket != bucket || !has_room(rollup, n_series);
+    return !rollup->flush_due && rollup->n_round_events + 2 <= EVENTS_MAX &&
+           rollup->n_stake_events + 2 <= EVENTS_MAX;
 }
 
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event)
 {
-    assert(rollup->n_round_events < ROUND_EVENTS_MAX);
+    assert(rollup->n_round_events < EVENTS_MAX);
     rollup->round_events[rollup->n_round_events++] = *event;
 }
 
@@ -102,32 +131,54 @@ static void change_stakes(void *context, const struct series_key *series, int64_
     struct rollup *rollup = context;
     const struct sums change = {.of[SUM_OPEN_STAKES] = change_minor};
 
-    if (rollup->n_pending < PENDING_MAX) {
+    if (has_room(rollup, 1)) {
         rollup_add(rollup, series, &change, MEASURE_BIT(SUM_OPEN_STAKES));
     } else {
         series_add(rollup->db, series, rollup->bucket, &change);
     }
 }
 
+/* Writes the series' terms together with `change`, which it overwrites. */
+static void write_pending(struct rollup *rollup, struct pending *pending, struct sums *change)
+{
+    const struct series_key key = key_of(pending);
+    const struct term *terms = terms_of(pending);
+
+    for (size_t i = 0; i < pending->n_terms; i++) {
+        change->of[terms[i].measure] += terms[i].change;
+    }
+    series_add(rollup->db, &key, rollup->bucket, change);
+    pending->n_terms = 0;
+}
+
+/* Leaves only the bets that are still open, and writes them if there are more than `kept_max`. */
+static void reduce_events(struct rollup *rollup, size_t kept_max)
+{
+    rollup->n_stake_events = stakes_update(rollup->db, rollup->stake_events, rollup->n_stake_events,
+                                           kept_max, change_stakes, rollup);
+    rollup->n_round_events =
+        open_bets_update(rollup->db, rollup->round_events, rollup->n_round_events, kept_max);
+}
+
 /* Key order visits each page of the table once. */
 void rollup_flush(struct rollup *rollup)
 {
-    stakes_update(rollup->db, rollup->stake_events, rollup->n_stake_events, change_stakes, rollup);
-    rollup->n_stake_events = 0;
+    reduce_events(rollup, 0);
     qsort(rollup->pending, rollup->n_pending, sizeof(struct pending *), compare_keys);
     for (size_t i = 0; i < rollup->n_pending; i++) {
-        const struct pending *pending = rollup->pending[i];
-        const struct series_key key = key_of(pending);
-        struct sums change = {0};
-
-        for (int m = 0; m < STORED_MEASURES; m++) {
-            change.of[m] = pending->change[m];
-        }
-        series_add(rollup->db, &key, rollup->bucket, &change);
+        write_pending(rollup, rollup->pending[i], &(struct sums){0});
     }
     clear(rollup);
-    open_bets_update(rollup->db, rollup->round_events, rollup->n_round_events);
-    rollup->n_round_events = 0;
+    rollup->flush_due = false;
+}
+
+void rollup_make_room(struct rollup *rollup)
+{
+    if (rollup->flush_due) {
+        rollup_flush(rollup);
+    } else {
+        reduce_events(rollup, EVENTS_MAX / 4);
+    }
 }
 
 static void encode_key(const struct series_key *key, struct bytes *out)
@@ -166,10 +217,11 @@ static struct pending *find_or_add(struct rollup *rollup, const struct series_ke
             return pending;
         }
     }
-    pending = malloc(sizeof *pending + encoded->len);
-    if (pending == NULL) {
-        abort();
-    }
+    size_t size = sizeof *pending + encoded->len + terms_max(key->kind) * sizeof(struct term);
+
+    assert(has_room(rollup, 1));
+    pending = (void *)(rollup->arena + rollup->arena_used);
+    rollup->arena_used += roundup(size, _Alignof(struct pending));
     *pending = (struct pending){.slot = slot,
                                 .key_len = (uint16_t)encoded->len,
                                 .name_len = (uint8_t)key->name.len,
@@ -186,7 +238,6 @@ static struct pending *pending_of(struct rollup *rollup, const struct series_key
 {
     struct pending **recent = &rollup->recent[key->kind][key->detail.len > 0];
 
-    assert(rollup->n_pending < PENDING_MAX);
     if (*recent == NULL || !has_key(*recent, key)) {
         *recent = find_or_add(rollup, key);
     }
@@ -195,10 +246,29 @@ static struct pending *pending_of(struct rollup *rollup, const struct series_key
 
 void rollup_add_stake_event(struct rollup *rollup, struct stake_event event)
 {
-    assert(rollup->n_stake_events < ROUND_EVENTS_MAX);
-    event.order = rollup->n_stake_events;
+    assert(rollup->n_stake_events < EVENTS_MAX);
+    event.order = rollup->n_stakes_seen++;
     event.series = key_of(pending_of(rollup, &event.series));
     rollup->stake_events[rollup->n_stake_events++] = event;
+}
+
+/* Returns false, and does nothing, if the sum does not fit. */
+static bool add_term(struct pending *pending, enum measure measure, wide_sum change)
+{
+    struct term *terms = terms_of(pending);
+    size_t i = 0;
+    int64_t sum;
+
+    while (i < pending->n_terms && terms[i].measure != measure) {
+        i++;
+    }
+    if (i == terms_max((enum series_kind)pending->key[0]) ||
+        __builtin_add_overflow(i < pending->n_terms ? terms[i].change : 0, change, &sum)) {
+        return false;
+    }
+    terms[i] = (struct term){(uint8_t)measure, sum};
+    pending->n_terms = (uint8_t)MAX(pending->n_terms, i + 1);
+    return true;
 }
 
 void rollup_add(struct rollup *rollup, const struct series_key *key, const struct sums *change,
@@ -207,16 +277,13 @@ void rollup_add(struct rollup *rollup, const struct series_key *key, const struc
     struct pending *pending = pending_of(rollup, key);
 
     for (; measures != 0; measures &= measures - 1) {
-        int m = __builtin_ctzll(measures);
-        int64_t sum;
+        enum measure m = (enum measure)__builtin_ctzll(measures);
 
-        if (__builtin_add_overflow(pending->change[m], change->of[m], &sum)) {
+        if (!add_term(pending, m, change->of[m])) {
             struct sums direct = {0};
 
-            direct.of[m] = pending->change[m] + change->of[m];
-            series_add(rollup->db, key, rollup->bucket, &direct);
-            sum = 0;
+            direct.of[m] = change->of[m];
+            write_pending(rollup, pending, &direct);
         }
-        pending->change[m] = sum;
     }
 }

@@ -66,7 +66,7 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
 
 static void read_batch(struct listing *listing)
 {
-    const struct feed_scan scan = {0, listing->n_batched, visit_entry, listing};
+    const struct feed_scan scan = {0, listing->n_batched, visit_entry, .context = listing};
     struct bytes seqs = {0};
 
     if (listing->n_batched == 0) {

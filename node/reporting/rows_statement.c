@@ -101,7 +101,7 @@ int rows_of_statement(struct database *db, struct feed_source *source,
     }
     while (rc >= 0 && history.before != 0 && !table->stopped) {
         struct statement statement = {.table = table};
-        const struct feed_scan scan = {0, BATCH_MAX, add_entry, &statement};
+        const struct feed_scan scan = {0, BATCH_MAX, add_entry, .context = &statement};
 
         bytes_clear(&seqs);
         rc = feed_source_history(source, &history, BATCH_MAX, &seqs, fault);

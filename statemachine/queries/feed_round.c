@@ -20,15 +20,18 @@ static uint64_t effective_opening_ms(const struct state *s, const struct record 
 }
 
 /* Whether the bet is the first of its round, and a win came before it: 1, 0 or -1. */
-static int was_overtaken(const struct state *s, const struct record *bet, const struct round *round,
-                         struct fault *fault)
+static int was_overtaken(const struct feed_window *w, const struct record *bet,
+                         const struct round *round, struct fault *fault)
 {
     bool round_has_win = false;
     uint64_t seq = bet->previous;
     struct record r;
 
+    if (feed_window_predates(w, seq, round->opened_at_ms)) {
+        return 0;
+    }
     for (int n = 0; seq != 0 && n < LOOK_BACK_MAX; n++, seq = r.previous) {
-        if (state_record(s, seq, &r, fault) != 0) {
+        if (feed_window_record(w, seq, &r, NULL, fault) != 0) {
             return -1;
         }
         if (r.at_ms < round->opened_at_ms) {
@@ -60,26 +63,18 @@ static enum stakes_change change_without_leg(const struct record *r, const struc
     return settles ? STAKES_SETTLED : STAKES_KEPT;
 }
 
-static int round_of(const struct state *s, const struct record *member, struct round *round,
-                    struct fault *fault)
-{
-    return member->round.len == 0 ? 0
-                                  : state_round(s, record_provider(member), member->player,
-                                                member->round, round, fault);
-}
-
-int feed_describe_round(const struct state *s, const struct record *subject,
+int feed_describe_round(const struct feed_window *w, const struct record *subject,
                         const struct record *member, const struct record *r, struct feed_round *out,
                         struct fault *fault)
 {
     struct round round;
-    int rc = round_of(s, member, &round, fault);
+    int rc = feed_window_round(w, member, &round, fault);
 
     if (rc < 1) {
         return rc;
     }
     out->name = member->round;
-    out->opened_ms = effective_opening_ms(s, member, round.opened_at_ms);
+    out->opened_ms = effective_opening_ms(w->state, member, round.opened_at_ms);
     out->had_settle = round.provisional.seq != 0;
     out->closed = round.closed_by != 0;
     if (round.leg.since != 0) {
@@ -91,7 +86,7 @@ int feed_describe_round(const struct state *s, const struct record *subject,
         out->stake_minor = round.leg.stake_minor;
         return 0;
     }
-    rc = r->type == COMMAND_BET ? was_overtaken(s, r, &round, fault) : 0;
+    rc = r->type == COMMAND_BET ? was_overtaken(w, r, &round, fault) : 0;
     out->change = rc == 1 ? STAKES_KEPT : change_without_leg(r, subject);
     out->bet_seq = subject->seq;
     out->stake_minor = subject->requested_minor;
@@ -99,14 +94,14 @@ int feed_describe_round(const struct state *s, const struct record *subject,
 }
 
 /* Whether a win of the bet's round came between the bet and `later`: 1, 0 or -1. */
-static int was_settled(const struct state *s, const struct record *bet, const struct record *later,
-                       struct fault *fault)
+static int was_settled(const struct feed_window *w, const struct record *bet,
+                       const struct record *later, struct fault *fault)
 {
     uint64_t seq = later->previous;
     struct record r;
 
     for (int n = 0; seq > bet->seq && n < LOOK_BACK_MAX; n++, seq = r.previous) {
-        if (state_record(s, seq, &r, fault) != 0) {
+        if (feed_window_record(w, seq, &r, NULL, fault) != 0) {
             return -1;
         }
         if (r.verdict == VERDICT_APPLIED && r.type == COMMAND_WIN && win_settles(&r) &&
@@ -119,24 +114,25 @@ static int was_settled(const struct state *s, const struct record *bet, const st
 }
 
 /* Sets *out if `r` was the last entry when the round closed. Returns 1 then, else 0 or -1. */
-static int find_close(const struct state *s, const struct record *member, const struct round *round,
-                      const struct record *r, struct feed_stake *out, struct fault *fault)
+static int find_close(const struct feed_window *w, const struct record *member,
+                      const struct round *round, const struct record *r, struct feed_stake *out,
+                      struct fault *fault)
 {
     int rc = round->closed_by == r->seq;
 
     if (rc == 0 && (round->reopened_by > r->seq || round->voided)) {
-        rc = state_past_close(s, r->player, r->seq, fault);
+        rc = state_past_close(w->state, r->player, r->seq, fault);
     }
     if (rc == 1 && round->leg.since != 0) {
-        *out =
-            (struct feed_stake){member->round, effective_opening_ms(s, member, round->opened_at_ms),
-                                .change = STAKES_SETTLED};
+        *out = (struct feed_stake){member->round,
+                                   effective_opening_ms(w->state, member, round->opened_at_ms),
+                                   .change = STAKES_SETTLED};
     }
     return rc;
 }
 
 /* A call that closes one round may end with the rollback of a transaction of another. */
-static int find_other_close(const struct state *s, const struct record *rollback,
+static int find_other_close(const struct feed_window *w, const struct record *rollback,
                             struct feed_stake *out, struct fault *fault)
 {
     uint64_t seq = rollback->previous;
@@ -145,19 +141,19 @@ static int find_other_close(const struct state *s, const struct record *rollback
     int rc = 0;
 
     for (int n = 0; rc == 0 && seq != 0 && n < LOOK_BACK_MAX; n++, seq = r.previous) {
-        if (state_record(s, seq, &r, fault) != 0) {
+        if (feed_window_record(w, seq, &r, NULL, fault) != 0) {
             return -1;
         }
         if (r.type == COMMAND_BET && r.verdict == VERDICT_APPLIED &&
             slice_equal(r.principal, rollback->principal) &&
-            (rc = round_of(s, &r, &round, fault)) == 1) {
-            rc = find_close(s, &r, &round, rollback, out, fault);
+            (rc = feed_window_round(w, &r, &round, fault)) == 1) {
+            rc = find_close(w, &r, &round, rollback, out, fault);
         }
     }
     return rc;
 }
 
-static int describe_stake(const struct state *s, const struct record *subject,
+static int describe_stake(const struct feed_window *w, const struct record *subject,
                           const struct round *round, const struct record *r, struct feed_stake *out,
                           struct fault *fault)
 {
@@ -170,7 +166,7 @@ static int describe_stake(const struct state *s, const struct record *subject,
         settled = 1;
     } else if (out->change == STAKE_ADDED) {
         settled =
-            r->reinstates ? was_settled(s, subject, r, fault) : was_overtaken(s, r, round, fault);
+            r->reinstates ? was_settled(w, subject, r, fault) : was_overtaken(w, r, round, fault);
     }
     if (settled == 1 || out->change == STAKES_KEPT) {
         out->opened_ms = 0;
@@ -178,27 +174,27 @@ static int describe_stake(const struct state *s, const struct record *subject,
     return settled < 0 ? -1 : 0;
 }
 
-int feed_describe_stakes(const struct state *s, const struct record *subject,
+int feed_describe_stakes(const struct feed_window *w, const struct record *subject,
                          const struct record *member, struct feed_entry *entry, struct fault *fault)
 {
     struct feed_context *context = &entry->context;
     const struct record *r = &entry->record;
     struct round round;
-    int rc = round_of(s, member, &round, fault);
+    int rc = feed_window_round(w, member, &round, fault);
 
     context->in_old_round = rc == 1 && round.leg.since == 0;
     if (rc == 1 && !context->in_old_round) {
         context->stake.round = member->round;
-        context->stake.opened_ms = effective_opening_ms(s, member, round.opened_at_ms);
-        if (describe_stake(s, subject, &round, r, &context->stake, fault) != 0) {
+        context->stake.opened_ms = effective_opening_ms(w->state, member, round.opened_at_ms);
+        if (describe_stake(w, subject, &round, r, &context->stake, fault) != 0) {
             return -1;
         }
     }
     if (rc == 1) {
-        rc = find_close(s, member, &round, r, &context->closes, fault);
+        rc = find_close(w, member, &round, r, &context->closes, fault);
     }
-    if (rc == 0 && r->type == COMMAND_ROLLBACK && state_is_level_3(s, r->seq)) {
-        rc = find_other_close(s, r, &context->closes, fault);
+    if (rc == 0 && r->type == COMMAND_ROLLBACK && state_is_level_3(w->state, r->seq)) {
+        rc = find_other_close(w, r, &context->closes, fault);
     }
     return rc < 0 ? -1 : 0;
 }

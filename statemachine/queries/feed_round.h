@@ -6,16 +6,15 @@
 #ifndef FLORIN_FEED_ROUND_H
 #define FLORIN_FEED_ROUND_H
 
-#include "statemachine/state/state.h"
-#include "statemachine/types/feed.h"
+#include "statemachine/queries/feed_window.h"
 
 /* The effect of `r`. `member` names the round: the subject of `r`, or its bet. 0 or -1. */
-int feed_describe_round(const struct state *s, const struct record *subject,
+int feed_describe_round(const struct feed_window *w, const struct record *subject,
                         const struct record *member, const struct record *r, struct feed_round *out,
                         struct fault *fault);
 
 /* Sets the context's `stake`, `closes` and `in_old_round`, for the same arguments. 0 or -1. */
-int feed_describe_stakes(const struct state *s, const struct record *subject,
+int feed_describe_stakes(const struct feed_window *w, const struct record *subject,
                          const struct record *member, struct feed_entry *entry,
                          struct fault *fault);
 

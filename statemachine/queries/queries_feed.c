@@ -1,11 +1,12 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/feed_round.h"
-#include "statemachine/state/profile.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/feed.h"
+
+enum { RECENT_RECORDS = 4, PREFETCH_AHEAD = 2 };
 
 /* Makes up the refund or chargeback that a payment's former shard has recorded. 1, 0 or -1. */
 static int find_carried(const struct state *s, const struct record *reversal, struct record *found,
@@ -38,6 +39,25 @@ static int find_earlier(const struct state *s, const struct record *r, struct sl
         return rc < 0 ? -1 : 0;
     }
     return state_record(s, transaction.seq, found, fault) == 0 ? 1 : -1;
+}
+
+/* As find_earlier. A win's bet is nearly always among the player's last records, which are cheaper
+ * to read than the row of its id. */
+static int find_bet(const struct feed_window *w, const struct record *r, struct slice id,
+                    struct record *bet, struct fault *fault)
+{
+    uint64_t seq = r->previous;
+
+    for (int n = 0; seq != 0 && n < RECENT_RECORDS; n++, seq = bet->previous) {
+        if (feed_window_record(w, seq, bet, NULL, fault) != 0) {
+            return -1;
+        }
+        if (bet->type == COMMAND_BET && bet->verdict == VERDICT_APPLIED &&
+            slice_equal(bet->id, id) && slice_equal(bet->principal, r->principal)) {
+            return 1;
+        }
+    }
+    return find_earlier(w->state, r, id, bet, fault);
 }
 
 /* The id of the transaction that a record reverses, ends or releases; or empty. */
@@ -106,13 +126,13 @@ static int describe_settle(const struct state *s, const struct record *r,
 
 /* A win has the round and game of its bet. If the bet came later, the win's rollback still changes
  * the bet's round, but counts under the same game as the win. */
-static int describe_play(const struct state *s, const struct record *subject,
+static int describe_play(const struct feed_window *w, const struct record *subject,
                          struct feed_entry *entry, struct fault *fault)
 {
     const struct record *r = &entry->record, *member = subject;
     struct feed_context *context = &entry->context;
     struct record bet;
-    int rc = subject->bet.len > 0 ? find_earlier(s, r, subject->bet, &bet, fault) : 0;
+    int rc = subject->bet.len > 0 ? find_bet(w, r, subject->bet, &bet, fault) : 0;
     bool has_bet = rc == 1 && slice_equal(bet.player, subject->player);
 
     if (has_bet && subject->round.len == 0) {
@@ -127,15 +147,15 @@ static int describe_play(const struct state *s, const struct record *subject,
     }
     context->early_win = r->bet.len > 0 && rc == 0;
     if (has_bet && bet.seq > subject->seq && !slice_equal(bet.round, member->round) &&
-        feed_describe_round(s, subject, &bet, r, &context->in_bets_round, fault) != 0) {
+        feed_describe_round(w, subject, &bet, r, &context->in_bets_round, fault) != 0) {
         return -1;
     }
-    if (feed_describe_stakes(s, subject, member, entry, fault) != 0 ||
-        feed_describe_round(s, subject, member, r, &context->in_round, fault) != 0) {
+    if (feed_describe_stakes(w, subject, member, entry, fault) != 0 ||
+        feed_describe_round(w, subject, member, r, &context->in_round, fault) != 0) {
         return -1;
     }
     return context->in_round.had_settle || (has_bet && !slice_equal(bet.round, member->round))
-               ? describe_settle(s, r, context, fault)
+               ? describe_settle(w->state, r, context, fault)
                : 0;
 }
 
@@ -156,16 +176,12 @@ static int describe_hold(const struct state *s, const struct record *r,
     return rc < 0 ? -1 : 0;
 }
 
-static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *entry,
+static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_entry *entry,
                       struct fault *fault)
 {
-    int rc = state_sealed(s, seq, &entry->sealed, fault);
+    const struct state *s = w->state;
 
-    if (rc == 0) {
-        return fault_set(fault, "state: ledger record %llu is missing", (unsigned long long)seq);
-    }
-    if (rc < 0 ||
-        record_unseal_stored(entry->sealed.base, entry->sealed.len, &entry->record, fault) != 0) {
+    if (feed_window_record(w, seq, &entry->record, &entry->sealed, fault) != 0) {
         return -1;
     }
     struct record storage;
@@ -181,9 +197,8 @@ static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *en
         .subject_kind = subject->win_kind,
         .game = subject->game,
     };
-    if (describe_play(s, subject, entry, fault) != 0 ||
-        (entry->record.player.len > 0 &&
-         state_player_segment(s, entry->record.player, &entry->context.segment, fault) < 0)) {
+    if (describe_play(w, subject, entry, fault) != 0 ||
+        feed_window_segment(w, &entry->record, &entry->context.segment, fault) != 0) {
         return -1;
     }
     return describe_hold(s, subject, &entry->context, fault);
@@ -191,18 +206,21 @@ static int read_entry(const struct state *s, uint64_t seq, struct feed_entry *en
 
 int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault)
 {
-    for (uint64_t seq = scan->seq; seq > 0 && seq <= m->state.seq && seq - scan->seq < scan->limit;
-         seq++) {
+    struct feed_window window;
+    int rc = feed_window_load(&window, &m->state, scan, fault);
+
+    for (uint64_t seq = scan->seq;
+         rc == 0 && seq > 0 && seq <= m->state.seq && seq - scan->seq < scan->limit; seq++) {
         struct feed_entry entry;
 
-        if (read_entry(&m->state, seq, &entry, fault) != 0) {
-            return -1;
-        }
-        if (!scan->visit(scan->context, &entry)) {
+        feed_window_prefetch(&window, seq + PREFETCH_AHEAD);
+        rc = read_entry(&window, seq, &entry, fault);
+        if (rc == 0 && (!scan->visit(scan->context, &entry) || feed_scan_cancelled(scan))) {
             break;
         }
     }
-    return 0;
+    feed_window_release(&window);
+    return rc;
 }
 
 uint64_t machine_clock_epoch(const struct machine *m)
@@ -212,7 +230,7 @@ uint64_t machine_clock_epoch(const struct machine *m)
 
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
 {
-    struct feed_scan scan = {q->seq, q->limit, feed_append, &m->records};
+    struct feed_scan scan = {q->seq, q->limit, feed_append, .context = &m->records};
     struct cursor seqs = cursor_of(q->payload.base, q->payload.len);
     int rc = seqs.left == 0 ? machine_feed(m, &scan, fault) : 0;
 

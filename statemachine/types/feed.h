@@ -5,6 +5,8 @@
 #ifndef FLORIN_FEED_H
 #define FLORIN_FEED_H
 
+#include <stdatomic.h>
+
 #include "statemachine/types/record.h"
 
 /* What an entry does to the stakes that wait for a result in its round. */
@@ -69,7 +71,13 @@ struct feed_scan {
     uint32_t limit;
     feed_visitor *visit;
     void *context;
+    const atomic_bool *cancelled; /* may be NULL; another thread sets it to end the scan early */
 };
+
+static inline bool feed_scan_cancelled(const struct feed_scan *scan)
+{
+    return scan->cancelled != NULL && *scan->cancelled;
+}
 
 /* A visitor that encodes the entry at the end of `out`, a struct bytes. */
 bool feed_append(void *out, const struct feed_entry *entry);

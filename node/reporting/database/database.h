@@ -138,11 +138,12 @@ struct round_event {
     struct feed_round effect;
 };
 
-/* Updates the bets that wait for a result. Overwrites `events`.
+/* Updates the bets that wait for a result. Overwrites `events`. If at most `kept_max` new bets
+ * still wait, they are not written but left at the front, for the next call. Returns their number.
  *
  * The ledger does not show every close of a round, so a rebuild cannot tell which bets preceded a
  * reopening. A closed round without a leg therefore keeps its rows, where no scan passes them. */
-void open_bets_update(struct database *db, struct round_event *events, size_t n);
+size_t open_bets_update(struct database *db, struct round_event *events, size_t n, size_t kept_max);
 
 /* From (from_ms, from_seq) up to, but excluding, end_ms. */
 struct exception_range {
@@ -169,15 +170,16 @@ void expired_hold_scan(struct database *db, const struct series_key *series, int
 
 struct stake_event {
     struct round_id round;
-    uint64_t order;           /* within the batch */
+    uint64_t order;           /* of arrival */
     struct feed_stake effect; /* without its round's name */
     struct series_key series; /* SERIES_STAKES of the entry */
 };
 
 typedef void stake_visitor(void *context, const struct series_key *series, int64_t change_minor);
 
-/* Updates the open stakes, and visits the changes to their totals. Overwrites `events`. */
-void stakes_update(struct database *db, struct stake_event *events, size_t n, stake_visitor *visit,
-                   void *context);
+/* Updates the open stakes, and visits the changes to their totals. Treats `events` and `kept_max`
+ * as open_bets_update does. */
+size_t stakes_update(struct database *db, struct stake_event *events, size_t n, size_t kept_max,
+                     stake_visitor *visit, void *context);
 
 #endif

@@ -147,7 +147,7 @@ static int64_t newest_opening_ms(struct database *db, int64_t closed)
 }
 
 /* Most rounds open and end within one call, and never reach SQLite. */
-void open_bets_update(struct database *db, struct round_event *events, size_t n)
+size_t open_bets_update(struct database *db, struct round_event *events, size_t n, size_t kept_max)
 {
     int64_t newest_open_ms = newest_opening_ms(db, 0), newest_closed_ms = newest_opening_ms(db, 1);
     size_t n_bets = 0; /* the bets to insert collect at the front */
@@ -165,7 +165,11 @@ void open_bets_update(struct database *db, struct round_event *events, size_t n)
         }
         n_bets += n_of_round;
     }
+    if (n_bets <= kept_max) {
+        return n_bets;
+    }
     insert_bets(db, events, n_bets);
+    return 0;
 }
 
 static void visit_rows(struct database *db, sqlite3_stmt *row, exception_visitor *visit,

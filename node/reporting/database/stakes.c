@@ -66,28 +66,33 @@ static void store(const struct update *u, const struct stake_event *bet)
     }
 }
 
-void stakes_update(struct database *db, struct stake_event *events, size_t n, stake_visitor *visit,
-                   void *context)
+size_t stakes_update(struct database *db, struct stake_event *events, size_t n, size_t kept_max,
+                     stake_visitor *visit, void *context)
 {
     const struct update u = {db, visit, context};
     sqlite3_stmt *row = sql_bind(db, "SELECT max(opened_ms) FROM stake", "");
     int64_t newest_stored_ms = sql_step(db, row) ? sqlite3_column_int64(row, 0) : 0;
+    size_t n_bets = 0; /* the bets to store collect at the front */
 
     sqlite3_reset(row);
     qsort(events, n, sizeof *events, compare_events);
     for (size_t i = 0; i < n;) {
         const struct round_id round = events[i].round;
-        struct stake_event *bets = &events[i];
-        size_t n_bets = 0;
+        size_t n_of_round = 0;
 
         for (; i < n && round_id_compare(events[i].round, round) == 0; i++) {
             if (events[i].effect.change != STAKE_ADDED && round.opened_ms <= newest_stored_ms) {
                 end_stored(&u, &events[i]);
             }
-            n_bets = update_buffered(bets, n_bets, events[i]);
+            n_of_round = update_buffered(events + n_bets, n_of_round, events[i]);
         }
-        for (size_t b = 0; b < n_bets; b++) {
-            store(&u, &bets[b]);
-        }
+        n_bets += n_of_round;
     }
+    if (n_bets <= kept_max) {
+        return n_bets;
+    }
+    for (size_t i = 0; i < n_bets; i++) {
+        store(&u, &events[i]);
+    }
+    return 0;
 }

@@ -40,15 +40,23 @@ static struct feed_entry bet_of_one(uint64_t seq, const char *player, uint64_t a
                     .subject_seq = seq,
                     .subject_type = COMMAND_BET,
                     .round = slice_of("r"),
-                    .in_round = {slice_of("r"), .opened_ms = 1, .bet_seq = seq,
+                    .in_round = {slice_of("r"), .opened_ms = 1, .bet_seq = seq, .stake_minor = 1,
                                  .change = STAKE_ADDED}},
     };
 }
 
-static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_between)
+static bool add_amount(void *sum, const struct exception *round)
+{
+    *(wide_sum *)sum += round->amount_minor;
+    return true;
+}
+
+static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_between,
+                             bool writes_series)
 {
     char directory[256], player[16];
     unsigned flushes = 0;
+    wide_sum open_minor = 0;
 
     fixture_folder(directory);
     struct database *db = database_open(directory, DATABASE_WRITE);
@@ -61,14 +69,17 @@ static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_betwee
         if (!indexer_add(db, rollup, &entry)) {
             assert_true(stored_stakes(db) == 0);
             assert_int_equal(database_position(db)->seq, seq - 1);
-            rollup_flush(rollup);
+            rollup_make_room(rollup);
             flushes++;
+            assert_int_equal(stored_stakes(db) > 0, writes_series);
             assert_true(indexer_add(db, rollup, &entry));
         }
     }
     rollup_flush(rollup);
     assert_int_equal(flushes, 1);
     assert_true(stored_stakes(db) == bets);
+    open_round_scan(db, (struct exception_range){.end_ms = 2}, add_amount, &open_minor);
+    assert_true(open_minor == bets);
     rollup_free(rollup);
     database_close(db);
     database_remove(directory);
@@ -78,9 +89,45 @@ static void expect_one_flush(unsigned bets, unsigned players, uint64_t ms_betwee
 static void test_asks_for_a_flush_and_loses_nothing(void **state)
 {
     (void)state;
-    expect_one_flush(2, 1, BUCKET_MS); /* a new bucket */
-    expect_one_flush(33000, 33000, 0); /* too many series */
-    expect_one_flush(33000, 1, 0);     /* too many round events */
+    expect_one_flush(2, 1, BUCKET_MS, true); /* a new bucket */
+    expect_one_flush(66000, 1, 0, false);    /* too many round events */
+}
+
+/* Long names fill the memory first. Each player also gets more measures than it has room for. */
+static void test_a_full_rollup_loses_nothing(void **state)
+{
+    char directory[256], name[ID_MAX + 1];
+    struct series_key key = {SERIES_PLAYER, .currency = slice_of("EUR")};
+    struct sums ones;
+    struct series series;
+    unsigned n = 0;
+
+    (void)state;
+    for (int m = 0; m < MEASURES; m++) {
+        ones.of[m] = 1;
+    }
+    fixture_folder(directory);
+    struct database *db = database_open(directory, DATABASE_WRITE);
+    struct rollup *rollup = rollup_new(db);
+
+    for (; rollup_reserve(rollup, 0, 1); n++) {
+        snprintf(name, sizeof name, "%0*u", ID_MAX, n);
+        key.name = key.detail = key.segment = slice_of(name);
+        rollup_add(rollup, &key, &ones, MEASURE_BIT(SUM_BETS));
+        rollup_add(rollup, &key, &ones, n < 10 ? MEASURE_BIT(SUM_OPENING) - 1 : 0);
+    }
+    rollup_make_room(rollup);
+    assert_true(rollup_reserve(rollup, 0, 1));
+    assert_true(stored_stakes(db) == n + 10);
+    series_scan(db, SERIES_PLAYER, slice_of(""));
+    assert_true(series_next(db, &series));
+    for (int m = SUM_BETS + 1; m < SUM_OPENING; m++) {
+        assert_true(series.totals.of[m] == 1);
+    }
+    rollup_free(rollup);
+    database_close(db);
+    database_remove(directory);
+    fixture_remove(directory);
 }
 
 static void test_every_recorded_type_has_a_movement(void **state)
@@ -100,6 +147,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing),
+        cmocka_unit_test(test_a_full_rollup_loses_nothing),
         cmocka_unit_test(test_every_recorded_type_has_a_movement),
     };
 

@@ -215,7 +215,8 @@ static uint64_t scanned(const struct machine *m, uint64_t seq, uint32_t limit, b
     uint64_t digits = 0;
     struct fault fault;
 
-    assert_int_equal(machine_feed(m, &(struct feed_scan){seq, limit, visit, &digits}, &fault), 0);
+    assert_int_equal(
+        machine_feed(m, &(struct feed_scan){seq, limit, visit, .context = &digits}, &fault), 0);
     return digits;
 }
 

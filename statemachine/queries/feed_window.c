@@ -1,0 +1,196 @@
+#include "statemachine/queries/feed_window.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "statemachine/state/profile.h"
+
+enum { CACHE_LINE_BYTES = 64 };
+
+struct feed_slot {
+    struct slice sealed, player, segment;
+    struct slice round_row; /* empty if there is none */
+    uint64_t at_ms;
+    uint32_t first; /* the slot of the round's first record, which has the rows of all */
+    bool names_round;
+};
+
+static const struct feed_slot *slot_of(const struct feed_window *w, uint64_t seq)
+{
+    return seq - w->first_seq < w->n_slots ? &w->slots[seq - w->first_seq] : NULL;
+}
+
+int feed_window_record(const struct feed_window *w, uint64_t seq, struct record *r,
+                       struct slice *sealed, struct fault *fault)
+{
+    const struct feed_slot *slot = slot_of(w, seq);
+    struct slice bytes = slot != NULL ? slot->sealed : slice_of("");
+    int rc = slot != NULL ? 1 : state_sealed(w->state, seq, &bytes, fault);
+
+    if (rc == 0) {
+        fault_set(fault, "state: ledger record %llu is missing", (unsigned long long)seq);
+    }
+    if (sealed != NULL) {
+        *sealed = bytes;
+    }
+    return rc == 1 ? record_unseal_stored(bytes.base, bytes.len, r, fault) : -1;
+}
+
+static void prefetch(struct slice bytes)
+{
+    for (size_t at = 0; at < bytes.len; at += CACHE_LINE_BYTES) {
+        __builtin_prefetch(bytes.base + at);
+    }
+}
+
+void feed_window_prefetch(const struct feed_window *w, uint64_t seq)
+{
+    const struct feed_slot *slot = slot_of(w, seq);
+
+    if (slot != NULL) {
+        prefetch(slot->sealed);
+        prefetch(w->slots[slot->first].round_row);
+    }
+}
+
+/* The clock goes back only at a reset. */
+bool feed_window_predates(const struct feed_window *w, uint64_t seq, uint64_t at_ms)
+{
+    const struct state *s = w->state;
+    const struct feed_slot *slot = slot_of(w, seq);
+
+    if (slot != NULL) {
+        return slot->at_ms < at_ms;
+    }
+    return seq < w->first_seq && w->preceding_ms < at_ms &&
+           (s->n_resets == 0 || s->resets[s->n_resets - 1].seq < seq);
+}
+
+int feed_window_round(const struct feed_window *w, const struct record *r, struct round *round,
+                      struct fault *fault)
+{
+    const struct feed_slot *slot = slot_of(w, r->seq);
+
+    if (r->round.len == 0) {
+        return 0;
+    }
+    if (slot == NULL) {
+        return state_round(w->state, record_provider(r), r->player, r->round, round, fault);
+    }
+    struct slice row = w->slots[slot->first].round_row;
+
+    if (row.len == 0) {
+        return 0;
+    }
+    return round_decode(row, round, fault) == 0 ? 1 : -1;
+}
+
+static int read_segment(const struct state *s, struct slice player, struct slice *segment,
+                        struct fault *fault)
+{
+    *segment = slice_of("");
+    return player.len > 0 && state_player_segment(s, player, segment, fault) < 0 ? -1 : 0;
+}
+
+int feed_window_segment(const struct feed_window *w, const struct record *r, struct slice *segment,
+                        struct fault *fault)
+{
+    const struct feed_slot *slot = slot_of(w, r->seq);
+
+    if (slot == NULL) {
+        return read_segment(w->state, r->player, segment, fault);
+    }
+    *segment = w->slots[slot->first].segment;
+    return 0;
+}
+
+/* Appends a slot. `rounds` maps the key of each round to its first slot. */
+static int add_slot(struct feed_window *w, struct changes *rounds, struct fault *fault)
+{
+    char buffer[STORE_KEY_MAX];
+    uint8_t index[sizeof w->n_slots];
+    struct slice sealed;
+    struct record r;
+
+    if (feed_window_record(w, w->first_seq + w->n_slots, &r, &sealed, fault) != 0) {
+        return -1;
+    }
+    struct slice key = round_key(record_provider(&r), r.player, r.round, buffer);
+    uint64_t hash = changes_hash(w->state->layers.hash_key, TABLE_ROUND, key);
+    const struct change *round = changes_get(rounds, TABLE_ROUND, key, hash);
+
+    if (round == NULL) {
+        store_le32(index, w->n_slots);
+        round = changes_put(rounds, TABLE_ROUND, key, hash,
+                            (struct slice){(const char *)index, sizeof index});
+    }
+    w->slots[w->n_slots++] = (struct feed_slot){.sealed = sealed,
+                                                .player = r.player,
+                                                .at_ms = r.at_ms,
+                                                .first = load_le32(round->value),
+                                                .names_round = r.round.len > 0};
+    return 0;
+}
+
+/* Keys sort by provider and then by player, so the segments are read in order too. */
+static int read_rows(struct feed_window *w, const struct changes *rounds,
+                     const struct feed_scan *scan, struct fault *fault)
+{
+    size_t n;
+    struct store_write *sorted = changes_sorted(rounds, &n);
+    int rc = 0;
+
+    for (size_t i = 0; i < n && rc >= 0 && !feed_scan_cancelled(scan); i++) {
+        struct feed_slot *slot = &w->slots[load_le32((const uint8_t *)sorted[i].value.base)];
+
+        rc = read_segment(w->state, slot->player, &slot->segment, fault);
+        if (rc == 0 && slot->names_round) {
+            rc = layers_get(&w->state->layers, TABLE_ROUND, sorted[i].key, &slot->round_row, fault);
+        }
+    }
+    free(sorted);
+    return rc < 0 ? -1 : 0;
+}
+
+int feed_window_load(struct feed_window *w, const struct state *s, const struct feed_scan *scan,
+                     struct fault *fault)
+{
+    uint64_t n =
+        scan->seq == 0 || scan->seq > s->seq ? 0 : MIN(scan->limit, s->seq - scan->seq + 1);
+
+    *w = (struct feed_window){.state = s, .first_seq = scan->seq, .preceding_ms = UINT64_MAX};
+    if (n < 2) {
+        return 0;
+    }
+    if (scan->seq > 1) {
+        struct record preceding;
+
+        if (feed_window_record(w, scan->seq - 1, &preceding, NULL, fault) != 0) {
+            return -1;
+        }
+        w->preceding_ms = preceding.at_ms;
+    }
+    struct changes *rounds = changes_new();
+    int rc = 0;
+
+    w->slots = calloc(n, sizeof *w->slots);
+    if (w->slots == NULL) {
+        abort();
+    }
+    while (rc == 0 && w->n_slots < n && !feed_scan_cancelled(scan)) {
+        rc = add_slot(w, rounds, fault);
+    }
+    if (rc == 0) {
+        rc = read_rows(w, rounds, scan, fault);
+    }
+    if (feed_scan_cancelled(scan)) {
+        w->n_slots = 0;
+    }
+    changes_free(rounds);
+    return rc;
+}
+
+void feed_window_release(struct feed_window *w)
+{
+    free(w->slots);
+}

@@ -1,0 +1,46 @@
+/* A range of ledger records, and the rows that the feed needs for them.
+ *
+ * Rounds and players have random keys, and one lookup misses the CPU cache in each of the store's
+ * sorted runs. A window reads each row once, in key order, at a fraction of that cost. Reads fall
+ * back to the state for a record outside the window, so results never depend on its range.
+ *
+ * It takes about 250 bytes per record, belongs to the state's thread, and borrows from the state,
+ * which must not change meanwhile. */
+#ifndef FLORIN_FEED_WINDOW_H
+#define FLORIN_FEED_WINDOW_H
+
+#include "statemachine/state/state.h"
+#include "statemachine/types/feed.h"
+
+struct feed_window {
+    const struct state *state;
+    uint64_t first_seq;
+    uint64_t preceding_ms; /* the time of the record before the first */
+    uint32_t n_slots;
+    struct feed_slot *slots;
+};
+
+/* Covers the scan's records, or none if it is cancelled. 0 or -1; release the window either way. */
+int feed_window_load(struct feed_window *w, const struct state *s, const struct feed_scan *scan,
+                     struct fault *fault);
+void feed_window_release(struct feed_window *w);
+
+/* A record that must exist. `sealed` may be NULL. 0 or -1. */
+int feed_window_record(const struct feed_window *w, uint64_t seq, struct record *r,
+                       struct slice *sealed, struct fault *fault);
+
+/* Says that the entry will be read soon. A window is larger than the CPU's nearer caches. */
+void feed_window_prefetch(const struct feed_window *w, uint64_t seq);
+
+/* True if the window can tell, without reading it, that the record is dated before `at_ms`. */
+bool feed_window_predates(const struct feed_window *w, uint64_t seq, uint64_t at_ms);
+
+/* The current state of the round that the record names: 1, 0 if there is none, or -1. */
+int feed_window_round(const struct feed_window *w, const struct record *r, struct round *round,
+                      struct fault *fault);
+
+/* The segment of the record's player, or empty. 0 or -1. */
+int feed_window_segment(const struct feed_window *w, const struct record *r, struct slice *segment,
+                        struct fault *fault);
+
+#endif
