@@ -47,9 +47,17 @@ static json_t *weight_of(const char *text)
 
 static int shard_list(struct ctl *ctl, char **args, int n_args)
 {
-    static const char *const columns[] = {
-        "id",        "status",      "phase",           "weight", "seq", "catalogue_version",
-        "endpoints", "ids_indexed", "follows_members", "cause",  NULL};
+    static const char *const columns[] = {"id",
+                                          "status",
+                                          "weight",
+                                          "seq",
+                                          "catalogue_version",
+                                          "endpoints",
+                                          "phase",
+                                          "ids_indexed",
+                                          "follows_members",
+                                          "cause",
+                                          NULL};
     struct ctl_reply reply = {0};
     int rc = ctl_call(ctl, "/v1/shards", NULL, &reply);
     const json_t *shards = json_object_get(reply.body, "shards");

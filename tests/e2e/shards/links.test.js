@@ -38,6 +38,8 @@ async function start(t, options) {
 describe('links between shards', { concurrency: true }, () => {
   test('a dead shard', async (t) => {
     const { home, s2 } = await start(t);
+    // Scripts find the columns of 0.2.0 by their position.
+    assert.match(await home.ctlOk('shard', 'list'), /^id +status +weight +seq +catalogue_version +endpoints /);
     await s2.nodes[0].kill();
     const began = Date.now();
     await expectDown(home, 's2', 'unreachable', 'start its nodes');
