@@ -144,12 +144,13 @@ test('a failed refresh keeps the last game list', async (t) => {
   const standIn = await startStandIn(t, cluster, 'hub88');
   const ids = ({ body }) => body.games.map(({ id }) => id).join();
   const first = await listGames(standIn);
+  // No pattern may match the previous error, which is served until the next fetch has ended.
   const faults = [
     [answers(200, '{"games": "soon"}'), /not a game list/],
     [answers(302, '', { location: standIn.url }), /redirect/],
     [answers(200, '[{"code": 1}]'), /not a game list/],
     [answers(200, '[{"name": "a\\u0000"}]'), /line 1, column \d+: a string contains a zero byte/],
-    [answers(200, `[${'0,'.repeat(2_000_000)}0]`), /at most 2000000 values/],
+    [answers(200, `[${'0,'.repeat(2_000_000)}0]`), /at most 2000000 values(?!.*zero byte)/],
     [answers(200, JSON.stringify(Array(50_001).fill({ game_code: 'a' }))), /exceeds 50000 games/],
     [flood, /exceeds 32768 KiB/],
     [hang, /Timeout/, 100],
