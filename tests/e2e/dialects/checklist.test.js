@@ -33,12 +33,13 @@ for (const [Dialect, summary] of SUMMARIES) {
     const client = new Dialect(cluster);
     client.secret += '+/ &=%41~é';
     await client.create();
-    for (const currency of Object.keys(SCALES)) {
+    // At once, because Florin delays some of its responses to Slotegrator by seconds.
+    await Promise.all(Object.keys(SCALES).map(async (currency) => {
       const { code, text, player } = await runChecklist(client, '--currency', currency);
       assert.ok(code === 0 && text.includes(summary), text);
       assert.equal((await cluster.ok('platform', 'GET', `/v1/players/${player}`)).status, 'closed');
       if (Dialect !== Stripe) assert.deepEqual(await staffOf(client).openRounds({ player }), []);
-    }
+    }));
 
     const other = new Dialect(cluster, client.id);
     const { code, text, currency } = await runChecklist(other);

@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { after, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { send } from '../support/http.js';
@@ -67,20 +67,6 @@ const IDS = new Map([
   [stripe, /(?<="object":{"id":")[^"]+/g],
 ]);
 
-for (const client of clients) {
-  const { name } = client.dialect;
-
-  test(`${name}: a wallet that accepts any signature fails that check alone`, async () => {
-    const { code, failed } = await check(client, ({ body, resign }) => resign(body));
-    assert.deepEqual([code, failed], [1, ['bad signature']]);
-  });
-
-  test(`${name}: a wallet that books repeats fails`, async () => {
-    const { failed } = await check(client, forgetful(IDS.get(client)));
-    assert.ok(failed.includes('duplicates') && failed.includes('concurrent retries'), `${failed}`);
-  });
-}
-
 const acknowledging = async ({ forward }) => ({ ...(await forward()), status: 200 });
 
 const DEFECTS = [
@@ -102,21 +88,38 @@ const DEFECTS = [
   [stripe, acknowledging, /refund before payment: .*expected a retryable error/],
 ];
 
-for (const [client, wallet, line] of DEFECTS) {
-  test(`${client.dialect.name}: reports ${line}`, async () => {
-    const report = await check(client, wallet);
-    assert.match(report.text, RegExp(`FAIL  ${line.source}`));
-    assert.deepEqual([report.code, report.ok], [1, false]);
-  });
-}
+// Each run has its own player and proxy, and those of Slotegrator mostly wait for delayed responses.
+describe('the checklist', { concurrency: 4 }, () => {
+  for (const client of clients) {
+    const { name } = client.dialect;
 
-test('a correct wallet passes when responses are lost', async () => {
-  const reports = clients.map((client) => {
-    let count = 0;
-    return check(client, async ({ forward }) => {
-      const response = await forward();
-      return count++ % 5 === 0 ? { status: 502, text: '' } : response;
+    test(`${name}: a wallet that accepts any signature fails that check alone`, async () => {
+      const { code, failed } = await check(client, ({ body, resign }) => resign(body));
+      assert.deepEqual([code, failed], [1, ['bad signature']]);
     });
+
+    test(`${name}: a wallet that books repeats fails`, async () => {
+      const { failed } = await check(client, forgetful(IDS.get(client)));
+      assert.ok(failed.includes('duplicates') && failed.includes('concurrent retries'), `${failed}`);
+    });
+  }
+
+  for (const [client, wallet, line] of DEFECTS) {
+    test(`${client.dialect.name}: reports ${line}`, async () => {
+      const report = await check(client, wallet);
+      assert.match(report.text, RegExp(`FAIL  ${line.source}`));
+      assert.deepEqual([report.code, report.ok], [1, false]);
+    });
+  }
+
+  test('a correct wallet passes when responses are lost', async () => {
+    const reports = clients.map((client) => {
+      let count = 0;
+      return check(client, async ({ forward }) => {
+        const response = await forward();
+        return count++ % 5 === 0 ? { status: 502, text: '' } : response;
+      });
+    });
+    for (const report of await Promise.all(reports)) assert.equal(report.code, 0, report.text);
   });
-  for (const report of await Promise.all(reports)) assert.equal(report.code, 0, report.text);
 });

@@ -1,9 +1,11 @@
 // Runs `florinctl provider test` with the credential of a test client.
+import { randomUUID } from 'node:crypto';
 
-export function credentialOptions({ cluster, id, keys, secret }) {
-  if (!keys) return ['--secret-file', cluster.write(`${id}.key`, `${secret}\n`)];
+/** Each call writes its own file, which another run may still be reading. */
+export function credentialOptions({ cluster, keys, secret }) {
+  if (!keys) return ['--secret-file', cluster.write(`${randomUUID()}.key`, `${secret}\n`)];
   const pem = keys.privateKey.export({ type: 'pkcs8', format: 'pem' });
-  return ['--private-key', cluster.write(`${id}.pem`, pem)];
+  return ['--private-key', cluster.write(`${randomUUID()}.pem`, pem)];
 }
 
 /** Resolves to the JSON report with the exit `code`, the printed `text` and the `failed` names. */
