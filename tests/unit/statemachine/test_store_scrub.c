@@ -109,14 +109,20 @@ static uint8_t *read_file(struct world *w, size_t *len)
     return file;
 }
 
+/* Only the pages that differ: the store's next commit syncs every page that was written. */
 static void write_file(struct world *w, const uint8_t *file, size_t len)
 {
-    FILE *f = fopen(w->path, "r+"); /* in place: freeing all blocks each time is slow */
+    int fd = open(w->path, O_RDWR);
+    uint8_t page[PAGE];
 
-    assert_non_null(f);
-    assert_int_equal(fwrite(file, 1, len, f), len);
-    assert_int_equal(fclose(f), 0);
-    assert_int_equal(truncate(w->path, (off_t)len), 0);
+    assert_true(fd >= 0 && len % PAGE == 0);
+    for (size_t at = 0; at < len; at += PAGE) {
+        if (pread(fd, page, PAGE, (off_t)at) != PAGE || memcmp(page, file + at, PAGE) != 0) {
+            assert_int_equal(pwrite(fd, file + at, PAGE, (off_t)at), PAGE);
+        }
+    }
+    assert_int_equal(ftruncate(fd, (off_t)len), 0);
+    assert_int_equal(close(fd), 0);
 }
 
 /* The file with one bit flipped; with `goes_on`, what is not found must not matter. */
@@ -190,7 +196,7 @@ static void test_record_becomes_tree(void **state)
     enum { TREE = 2, FLAGS_BEFORE_KEY = 4 };
     static const char name[] = "runs of transaction";
     struct world *w = *state;
-    unsigned found = 0;
+    unsigned found = 0, free_copies = 0;
     uint8_t *file;
     size_t len, at;
 
@@ -200,6 +206,10 @@ static void test_record_becomes_tree(void **state)
     file = read_file(w, &len);
     for (at = META_PAGES * PAGE; at + sizeof name < len; at++) {
         if (memcmp(file + at, name, sizeof name - 1) != 0) {
+            continue;
+        }
+        /* Each commit leaves copies in free pages. One of them stands for all. */
+        if (is_free(w, at / PAGE) && free_copies++ > 0) {
             continue;
         }
         if (scrub_flipped(w, at - FLAGS_BEFORE_KEY, TREE, true) == 1) {
