@@ -5,8 +5,9 @@
 #   tests/cluster/test_haproxy.sh FLORIND FLORINCTL
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+PATH+=:/usr/sbin # for haproxy, when the user is not root
 if ! command -v haproxy >/dev/null; then
-    echo "haproxy: SKIPPED, it is not installed (cluster-config/tools/deps.sh run haproxy)"
+    echo "skipped: haproxy is not installed (cluster-config/tools/deps.sh run haproxy)"
     exit 0
 fi
 . tests/cluster/lib.sh

@@ -38,6 +38,6 @@ if command -v promtool >/dev/null; then
     promtool check rules docs/monitoring/florin-alerts.yml >/dev/null
     promtool test rules docs/monitoring/florin-alerts-test.yml || fail "promtool test rules"
 else
-    echo "promtool is not installed: the rules were not run (make alerts-test installs it)"
+    echo "skipped: promtool is not installed, so the rules were not run (make alerts-test installs it)"
 fi
 echo "monitoring: $(wc -w <<<"$named") metrics named, all there"

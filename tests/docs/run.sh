@@ -16,6 +16,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/florin-docs.XXXXXX")
 net=127.$((RANDOM % 250 + 2)).$((RANDOM % 250 + 2))
 units=$PWD/cluster-config/deploy/systemd
 export work new units
+PATH+=:/usr/sbin # for haproxy, when the user is not root
 # The rclone remote of the archive's page.
 mkdir "$work/offsite"
 export RCLONE_CONFIG_OFFSITE_TYPE=alias RCLONE_CONFIG_OFFSITE_REMOTE=$work/offsite
