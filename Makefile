@@ -1,5 +1,7 @@
 # Florin: every command a person types. `make help` lists them.
 
+# Searching the built-in rules for each dependency file takes most of the time of a start.
+MAKEFLAGS += --no-builtin-rules
 SHELL    := /bin/bash
 .SHELLFLAGS := -o pipefail -c
 VERSION  := $(shell sed -n 's/.*define FLORIN_RELEASE "\(.*\)"/\1/p' statemachine/base/feature_level.h)
@@ -111,7 +113,7 @@ MODEL           := $(BUILD)/tests/model/model
         sim-guards sim-mutants install deb deb-test alerts-test haproxy-test asan tsan \
         cluster-test security-test failpoints \
         fuzz fuzz-programs fuzz-regress bench bench-state bench-size bench-peers count count-renew chroot-test \
-        jepsen jepsen-short
+        jepsen jepsen-short check-timed check-untimed asan-programs asan-untimed
 .SECONDARY:
 
 all: $(BINARIES) ## build florind and florinctl
@@ -302,23 +304,29 @@ export GIT_HISTORY
 NO_HISTORY  := $(filter no,$(GIT_HISTORY))
 say_skipped  = echo "$@: skipped: $(1) needs the git history (a full clone, or git fetch --unshallow)"
 
-# `asan` runs the unit tests; `make unit`, without sanitizers, is for in between.
+# The two halves run at once, joined by a pipe that carries nothing, so that an interrupt or a
+# failure of either counts. What both use is built first.
 check: ## run the test suites, except tsan, sim-mutants, laws-mutants, fuzz, deb-test, chroot-test and container-test
 	@$(MAKE) --no-print-directory test-deps
-	@$(MAKE) --no-print-directory -j$(JOBS) all tests
-	@$(MAKE) --no-print-directory tidy
-	@$(MAKE) --no-print-directory scenarios
-	@$(MAKE) --no-print-directory model
-	@$(MAKE) --no-print-directory sim-guards
-	@$(MAKE) --no-print-directory sim SEEDS=$(CHECK_SEEDS)
-	@$(MAKE) --no-print-directory count
-	@$(MAKE) --no-print-directory asan
-	@# The last three mostly wait, and lint uses the idle CPU at low priority.
-	@$(MAKE) --no-print-directory -j2 -O lint cluster-test failpoints jepsen-short
-	@$(MAKE) --no-print-directory docs-test
-	@$(MAKE) --no-print-directory security-test
-	@$(MAKE) --no-print-directory $(CHECK_SUITES)
+	@$(MAKE) --no-print-directory -j$(JOBS) tidy all tests
+	@$(MAKE) --no-print-directory asan-programs
+	@exec 9>&1; nice -n 19 $(MAKE) --no-print-directory check-untimed >&9 9>&- | \
+	    $(MAKE) --no-print-directory check-timed 9>&-
 	@echo "check: all suites passed$(if $(NO_HISTORY), (skipped without the git history: lint and the upgrade tests))"
+
+# Suites without a timer or a time limit. They take the CPU that the others leave idle.
+check-untimed:
+	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) \
+	    scenarios model sim-guards sim count $(CHECK_UNTIMED) asan-untimed lint
+
+# jepsen-short mostly waits, so it runs beside two light suites.
+check-timed:
+	@$(MAKE) --no-print-directory $(ASAN) unit
+	@$(MAKE) --no-print-directory cluster-test
+	@$(MAKE) --no-print-directory failpoints
+	@$(MAKE) --no-print-directory security-test
+	@$(MAKE) --no-print-directory -j2 -O jepsen-short docs-test upgrade-test
+	@$(MAKE) --no-print-directory $(CHECK_SUITES)
 
 tests: $(CLUSTER_TESTS) $(SECURITY_TESTS) $(BENCHES) $(MODEL) $(if $(wildcard tests/scenarios/runner.c),$(SCENARIOS)) \
        $(if $(wildcard tests/sim/main.c tests/sim/sim_main.c),$(SIM))
@@ -330,7 +338,7 @@ lint: $(NPM_TOOLS) ## static analysis of the files added since 0.1.0, or of FILE
 ifeq ($(GIT_HISTORY)$(FILES),no)
 	@$(call say_skipped,finding the files added since 0.1.0)
 else
-	@JOBS=$(JOBS) nice cluster-config/tools/lint.sh $(FILES)
+	@JOBS=$(JOBS) cluster-config/tools/lint.sh $(FILES)
 endif
 
 quick: ## the inner loop, unoptimized: build, tidy, scenarios, and the unit tests of DIR=api
@@ -369,13 +377,16 @@ sim-mutants: ## check that the simulator detects injected bugs; SEEDS=a..b alway
 # The failpoints are in it, too: what they kill is a node under ASan.
 ASAN := BUILD=$(BUILD)/asan SANITIZE=address,undefined DEFINES=-DFLORIN_FAILPOINTS
 
-asan: ## unit tests, scenarios, model and fuzz corpora under ASan and UBSan
-	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
-	    $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(UNIT_TESTS) $(SCENARIOS) $(FUZZ_TARGETS:=.replay))
+asan: asan-programs ## unit tests, scenarios, model and fuzz corpora under ASan and UBSan
 	@$(MAKE) --no-print-directory $(ASAN) unit
-	@$(MAKE) --no-print-directory $(ASAN) scenarios
-	@$(MAKE) --no-print-directory $(ASAN) model N=20000
-	@$(MAKE) --no-print-directory $(ASAN) fuzz-regress
+	@$(MAKE) --no-print-directory asan-untimed
+
+asan-programs:
+	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
+	    $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(FUZZ_TARGETS:=.replay))
+
+asan-untimed:
+	@$(MAKE) --no-print-directory $(ASAN) scenarios model fuzz-regress N=20000
 
 # Fault injection on real nodes, as root: NEMESIS=kill,partition WORKLOAD=bank TIME=seconds NODES=5
 # CLIENTS= RATE=steps a second SEED=. The report is jepsen/report/index.html.
@@ -388,7 +399,7 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
-tsan: ## unit tests and the shard, report, dialect and archive end-to-end tests under TSan
+tsan: ## unit tests and the shard, report, dialect, launch and archive end-to-end tests under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
 	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
 	@$(MAKE) --no-print-directory BUILD=$(BUILD)/tsan SANITIZE=thread unit
@@ -404,8 +415,7 @@ security-test: $(BINARIES) $(SECURITY_TESTS) ## check that a test cluster reject
 
 # POINT='vote: a copy written' tries that one alone.
 failpoints: $(BUILD)/florinctl ## kill a node at each step of checkpoints and snapshot transfers: POINT=
-	@$(MAKE) --no-print-directory $(if $(findstring jobserver,$(MAKEFLAGS)),,-j$(JOBS)) $(ASAN) \
-	    $(BUILD)/asan/florind $(FAILPOINTS)
+	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(BUILD)/asan/florind $(FAILPOINTS)
 	@run="$(FAILPOINTS) $(BUILD)/asan/florind $(BUILD)/florinctl"; \
 	TEST_LIMIT=420 TEST_SHOW=1 TEST_JOBS=2 tests/run.sh failpoints \
 	    $(if $(POINT),"$$run","$$run 0 2" "$$run 1 2")
@@ -458,6 +468,7 @@ chroot-test: ## `make up` in a bare chroot of SUITE=bookworm|trixie (as root)
 	@cluster-config/tools/deps.sh chroot
 	@tests/cluster/chroot.sh $(or $(SUITE),bookworm)
 
-# Rules that belong to one module stand beside it. A fragment adds its suite to CHECK_SUITES.
+# Rules that belong to one module stand beside it. A fragment adds its suite to CHECK_SUITES,
+# or to CHECK_UNTIMED if it only computes.
 FRAGMENTS := $(call below,api node cluster-config tests docs,*.mk)
 include $(FRAGMENTS)

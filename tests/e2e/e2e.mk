@@ -5,18 +5,19 @@ e2e_matching = $(foreach t,$(2),$(if $(findstring $(1),$(t)),$(t)))
 E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test.js))
 # Unit tests hardly reach the code behind these, so they run on nodes with sanitizers.
 E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/%),$(E2E_TESTS))
-E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=3 tests/run.sh
+E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
 
 e2e: $(BINARIES) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
-	@$(E2E_RUN) e2e $(E2E_TESTS)
+	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)
 
 e2e-asan: ## the shard, report, dialect, launch and archive end-to-end tests under ASan and UBSan: ONLY=
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(BUILD)/asan/florind
 	@$(MAKE) --no-print-directory e2e-sanitized NODE_BUILD=asan
 
-# The nodes come from a subdirectory of BUILD; florinctl is the plain one.
+# The nodes come from a subdirectory of BUILD; florinctl is the plain one. These tests start
+# no browser and wait more, so one more runs at once.
 e2e-sanitized: $(BINARIES) $(NPM_TOOLS)
-	@FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
+	@TEST_JOBS=4 FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
 
 # Runs each test once.
 e2e-check:

@@ -8,8 +8,9 @@ const EXPECTED = { jepsen: /TIME=600 jepsen/, fuzz: /TIME=60 FUZZ/, 'bench-shard
 
 for (const [target, command] of Object.entries(EXPECTED)) {
   test(`make ${target} runs for its documented time`, async () => {
-    const env = { PATH: process.env.PATH };
-    const { stdout } = await run('make', ['--dry-run', '-r', 'MAKE=true', target], { env });
+    // Without SHLVL, each of make's shells would read ~/.bashrc.
+    const env = { PATH: process.env.PATH, SHLVL: '1' };
+    const { stdout } = await run('make', ['--dry-run', 'MAKE=true', target], { env });
     assert.match(stdout, command);
   });
 }

@@ -16,7 +16,7 @@ for (const path of NEEDED) cpSync(join(ROOT, path), join(cwd, path), { recursive
 
 // Without SHLVL, each of make's shells would read ~/.bashrc. NPM_TOOLS= installs nothing.
 const env = { PATH: process.env.PATH, SHLVL: '1' };
-const make = (...args) => run('make', ['-r', 'NPM_TOOLS=', ...args], { cwd, env });
+const make = (...args) => run('make', ['NPM_TOOLS=', ...args], { cwd, env });
 
 for (const target of ['lint', 'upgrade-test']) {
   test(`make ${target} says that it is skipped`, async () => {

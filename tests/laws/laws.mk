@@ -1,5 +1,5 @@
 .PHONY: laws laws-mutants
-CHECK_SUITES += laws
+CHECK_UNTIMED += laws
 
 LAWS := $(BUILD)/tests/laws/laws
 

@@ -1,5 +1,4 @@
 .PHONY: upgrade-test
-CHECK_SUITES += upgrade-test
 
 # Each release is built once from git history. Its tree also supplies the old sample configs.
 $(BUILD)/release-%/.built:
