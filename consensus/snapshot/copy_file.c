@@ -1,4 +1,3 @@
-#define _GNU_SOURCE 1 /* sync_file_range */
 #include "consensus/snapshot/copy_file.h"
 
 #include <errno.h>
@@ -9,11 +8,9 @@
 
 #include "consensus/os/background.h"
 #include "statemachine/base/failpoint.h"
+#include "statemachine/base/write_behind.h"
 
-enum {
-    WRITE_BYTES = 1 << 20,  /* at a time, at least, but for the last; */
-    PART_BYTES = 256 << 10, /* of these on their way to the disk: one part, and the next */
-};
+enum { WRITE_BYTES = 1 << 20 }; /* at a time, at least, but for the last */
 
 struct buffer {
     uint8_t *base;
@@ -46,24 +43,16 @@ static int sync_all(struct copy_file *f)
     return rv;
 }
 
-/* Has the system write it to the disk as it comes, and waits for what came just before: the more is
- * on its way there, the longer the log's syncs wait behind it. Whoever waits is told of an error,
- * and the sync at the end is not told again. A system that can't do this has that one only.
- *
- * What is on the disk does not stay in memory: gigabytes would take the place of pages that others
+/* What is on the disk does not stay in memory: gigabytes would take the place of pages that others
  * need, and the check that follows is to see what the disk has. */
 static int push_out(const struct copy_file *f, uint64_t from)
 {
-    off_t at = (off_t)from, len = (off_t)(f->written - from);
+    int error = write_behind(f->fd, from, f->written);
 
-    if (sync_file_range(f->fd, at, len, SYNC_FILE_RANGE_WRITE) != 0 ||
-        (from > 0 && sync_file_range(f->fd, 0, at, SYNC_FILE_RANGE_WAIT_BEFORE) != 0)) {
-        return errno == ENOSYS ? 0 : errno;
+    if (error == 0 && from > 0) {
+        (void)posix_fadvise(f->fd, 0, (off_t)from, POSIX_FADV_DONTNEED);
     }
-    if (from > 0) {
-        (void)posix_fadvise(f->fd, 0, at, POSIX_FADV_DONTNEED);
-    }
-    return 0;
+    return error;
 }
 
 static void write_out(uv_work_t *work)
@@ -74,7 +63,7 @@ static void write_out(uv_work_t *work)
 
     background_begin(BACKGROUND_NICE);
     while (f->error == 0 && left > 0) {
-        size_t part = left < PART_BYTES ? left : PART_BYTES;
+        size_t part = left < WRITE_BEHIND_BYTES ? left : WRITE_BEHIND_BYTES;
         ssize_t n = pwrite(f->fd, next, part, (off_t)f->written);
 
         if (n < 0 && errno != EINTR) {

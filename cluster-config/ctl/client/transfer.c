@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "cluster-config/ctl/client/path.h"
+#include "statemachine/base/write_behind.h"
 
 enum {
     ANSWER_BYTES_MAX = 64 << 20, /* a page of the ledger is below 2 MiB */
@@ -24,7 +25,7 @@ struct ctl_http {
 struct transfer {
     struct ctl_http *http;
     const struct ctl_request *request;
-    uint64_t saved_bytes;
+    uint64_t saved_bytes, flushed_bytes;
     int file_error; /* an errno */
     bool reached;   /* there was a connection, so the request may have been sent */
 };
@@ -102,6 +103,13 @@ static size_t save(struct transfer *t, const char *data, size_t len)
         done += (size_t)written;
     }
     t->saved_bytes += len;
+    if (t->saved_bytes - t->flushed_bytes >= WRITE_BEHIND_BYTES) {
+        t->file_error = write_behind(sink->fd, t->flushed_bytes, t->saved_bytes);
+        t->flushed_bytes = t->saved_bytes;
+        if (t->file_error != 0) {
+            return 0;
+        }
+    }
     if (sink->progress != NULL) {
         sink->progress(NULL, t->saved_bytes, 0);
     }

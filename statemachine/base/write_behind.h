@@ -1,0 +1,15 @@
+/* Sends a large file to the disk while it is being written. Otherwise the kernel collects hundreds
+ * of megabytes and writes them at once, and the Raft log's syncs on that disk wait behind them. */
+#ifndef FLORIN_WRITE_BEHIND_H
+#define FLORIN_WRITE_BEHIND_H
+
+#include <stdint.h>
+
+enum { WRITE_BEHIND_BYTES = 256 << 10 }; /* a good distance between `from` and `to` */
+
+/* Starts to write the bytes from offset `from` to `to`, and waits for those before. It does not
+ * make them durable. Returns 0 or an errno; a later fsync does not report that error again. Does
+ * nothing for a pipe or a device. Any thread. */
+int write_behind(int fd, uint64_t from, uint64_t to);
+
+#endif
