@@ -82,7 +82,7 @@ uint64_t machine_copy_bytes(const struct machine *m)
     return store->bytes(store->impl);
 }
 
-int machine_scrub(const struct machine *m, const atomic_bool *stop, struct fault *fault)
+int machine_scrub(const struct machine *m, struct store_watch watch, struct fault *fault)
 {
     const struct store *store = &m->state.layers.store;
     struct store view;
@@ -91,7 +91,7 @@ int machine_scrub(const struct machine *m, const atomic_bool *stop, struct fault
     if (store->view(store->impl, &view, fault) != 0) {
         return -1;
     }
-    rc = view.scrub(view.impl, stop, fault);
+    rc = view.scrub(view.impl, watch, fault);
     view.close(view.impl);
     return rc;
 }

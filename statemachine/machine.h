@@ -147,8 +147,8 @@ int machine_copy(const struct machine *m, int fd, struct fault *fault);
 uint64_t machine_copy_bytes(const struct machine *m);
 
 /* Reads all records of the durable state, to know that none is damaged. Any thread, while the
- * machine stays open: 1, 0 when *stop became true, -1 with what is damaged. */
-int machine_scrub(const struct machine *m, const atomic_bool *stop, struct fault *fault);
+ * machine stays open: 1, 0 when `watch` ended it, -1 with what is damaged. */
+int machine_scrub(const struct machine *m, struct store_watch watch, struct fault *fault);
 
 /* The durable state (the last checkpoint, whole) as a machine of its own that is only asked: it
  * goes on showing that state beside later checkpoints. Any thread may make one, and it then belongs

@@ -366,6 +366,8 @@ static void write_work(const struct cluster_status *s, struct bytes *out)
     metrics_one(out, "florin_checkpoints_total", "counter", "Checkpoints written.", s->checkpoints);
     metrics_seconds(out, "florin_checkpoint_seconds_total", "counter",
                     "Time spent writing checkpoints.", s->checkpoint_total_us);
+    metrics_seconds(out, "florin_apply_throttled_seconds_total", "counter",
+                    "Time that apply has paused because checkpoints were behind.", s->throttled_us);
     metrics_seconds(out, "florin_checkpoint_last_seconds", "gauge",
                     "Duration of the last checkpoint.", s->checkpoint_last_us);
 }

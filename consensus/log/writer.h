@@ -14,6 +14,7 @@
 #define FLORIN_WRITER_H
 
 #include "consensus/log/storage.h"
+#include "consensus/os/pace.h"
 #include "consensus/status.h"
 
 struct writer;
@@ -24,6 +25,7 @@ struct writer_options {
      * longer than own_us: others wait for the loop meanwhile, a leader's heartbeats among them. */
     size_t own_bytes;
     uint64_t own_us;
+    struct pressure *pressure; /* is told how long writes take; or NULL */
     /* Writer's thread, after some writes are done: have the loop call writer_drain_done. */
     void (*wake)(void *context);
     /* Writer's thread, or the loop's when it writes itself: the log is broken; the process must

@@ -14,6 +14,7 @@
 #define FLORIN_REPLICA_H
 
 #include "consensus/clock.h"
+#include "consensus/os/pace.h"
 #include "consensus/raft/driver.h"
 #include "consensus/fsm.h"
 #include "consensus/gate/gate.h"
@@ -22,6 +23,7 @@ struct replica_options {
     struct driver_options driver;
     struct fsm fsm;
     struct clock clock;
+    struct pressure *pressure; /* is told how long commits take; or NULL */
     struct gate *gate;
     size_t group_bytes;    /* one entry is filled up to here */
     unsigned group_window; /* entries proposed and not yet applied */
@@ -66,10 +68,6 @@ uint64_t replica_deadline_ms(const struct replica *r);
 /* And when by the clock's microseconds, as the last one left new work to wait for company, if any
  * came or comes. UINT64_MAX: it did not. */
 uint64_t replica_gather_until_us(const struct replica *r);
-
-/* How long commits have taken of late, in microseconds, while some are waited for here; else 0, and
- * so on a node that does not lead. */
-uint64_t replica_commit_us(const struct replica *r);
 
 /* A peer has asked for a copy of this node's state (begins), or has taken a piece of one: the log
  * that it will need is kept. False: it is no member, and must not have it. */

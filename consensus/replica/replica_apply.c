@@ -9,9 +9,6 @@
 /* Entries in one go; then the loop looks after its peers before the next ones. */
 enum { APPLY_BUDGET = 32 };
 
-/* The mean of how long commits take is of about so many. */
-enum { COMMITS_MEAN = 32 };
-
 /* Runs one command; the outcome lands in the waiting work's `out` as a frame, without a copy. */
 static int apply_command(struct replica *r, uint64_t index, uint64_t time_ms, struct slice command,
                          struct work *w, struct fault *fault)
@@ -101,7 +98,7 @@ static void answer_group(struct replica *r, struct group *g)
     size_t i;
 
     status_histogram_add(&r->counters.commit_latency, took_us);
-    r->commit_us = (r->commit_us * (COMMITS_MEAN - 1) + took_us) / COMMITS_MEAN;
+    pressure_note(r->options.pressure, took_us, g->proposed_us + took_us);
     for (i = 0; i < g->n_parts; i++) {
         struct work *w = g->parts[i].work;
         if (w->answered == w->n_commands) {
@@ -109,11 +106,6 @@ static void answer_group(struct replica *r, struct group *g)
         }
     }
     group_free(g);
-}
-
-uint64_t replica_commit_us(const struct replica *r)
-{
-    return r->groups_open == 0 ? 0 : r->commit_us;
 }
 
 static int apply_entry(struct replica *r, const struct log_entry *e, struct fault *fault)

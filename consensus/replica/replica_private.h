@@ -82,7 +82,6 @@ struct replica {
     struct work_list places[WORK_PLACES];
     struct group *group_first, **group_last;
     unsigned groups_open;
-    uint64_t commit_us;     /* how long a group took of late: a moving mean */
     uint64_t barrier_index; /* the last barrier proposed */
     struct bytes entry;     /* being built */
     struct work *transfer;  /* waits for leadership to go */

@@ -17,6 +17,7 @@
 
 #include <uv.h>
 
+#include "consensus/os/pace.h"
 #include "consensus/snapshot/copy_sum.h"
 #include "consensus/status.h"
 #include "consensus/transport.h"
@@ -43,13 +44,12 @@ struct copy_options {
     bool (*sending)(void *context, uint64_t peer, bool begins);
     /* The fetch that copy_fetch began has ended; ok: folder/file is whole and synced. */
     void (*fetched)(void *context, bool ok);
-    /* How long commits take here just now, in microseconds; 0: none is waited for. NULL: never. */
-    uint64_t (*commit_us)(void *context);
     void *context;
-    /* Bytes a second that one copy is sent with, at most; a quarter of it when commits take long.
+    /* Bytes a second that one copy is sent with, at most; a quarter of it under pressure.
      * 0: no bound, and it yields to nobody. */
     uint64_t rate;
-    unsigned quiet_ms; /* give up a copy that has not moved for so long. 0: 10,000 */
+    const struct pressure *pressure; /* or NULL */
+    unsigned quiet_ms;               /* give up a copy that has not moved for so long. 0: 10,000 */
 };
 
 struct copy;

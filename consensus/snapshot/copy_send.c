@@ -9,9 +9,7 @@
 #include "consensus/os/background.h"
 #include "statemachine/base/failpoint.h"
 
-/* A commit takes 1 to 2 ms while nothing is streamed. On two processors that three nodes shared,
- * one took 4 to 6 ms beside a copy at its whole rate, and then little was left for a backlog. */
-enum { CATCH_UP_US = 10000, PATIENCE_US = 3000, SLOWEST = 4 };
+enum { CATCH_UP_US = 10000 };
 
 static struct copy_sender *find(struct copy *c, uint64_t peer, uint64_t number)
 {
@@ -156,26 +154,13 @@ static void on_later(uv_timer_t *timer)
     }
 }
 
-/* The rate, or what those who play leave of it: half of it when a commit takes twice as long as it
- * may. Never so little that the copy would not end. */
-static uint64_t rate_now(const struct copy *c)
-{
-    const struct copy_options *o = &c->options;
-    uint64_t commit_us = o->commit_us == NULL ? 0 : o->commit_us(o->context);
-
-    if (commit_us <= PATIENCE_US) {
-        return o->rate;
-    }
-    return commit_us >= SLOWEST * PATIENCE_US ? o->rate / SLOWEST
-                                              : o->rate * PATIENCE_US / commit_us;
-}
-
 /* When the next piece may go after one of so many bytes. What was not sent in time is made up for,
  * but not after more than a moment: that would be the burst that the rate is to prevent. */
 static void count_rate(struct copy_sender *s, size_t bytes)
 {
-    uint64_t rate = rate_now(s->copy);
-    uint64_t earliest_us = uv_hrtime() / 1000 - CATCH_UP_US;
+    const struct copy_options *o = &s->copy->options;
+    uint64_t now_us = uv_hrtime() / 1000, earliest_us = now_us - CATCH_UP_US;
+    uint64_t rate = pressure_is_on(o->pressure, now_us) ? o->rate / PACE_SLOWDOWN : o->rate;
 
     if (rate > 0) {
         s->next_us = (s->next_us > earliest_us ? s->next_us : earliest_us) + bytes * 1000000 / rate;

@@ -140,6 +140,7 @@ struct read_model *read_model_start(const struct read_model_options *options)
     }
     snprintf(model->directory, sizeof model->directory, "%s", options->directory);
     model->reporter = options->reporter;
+    model->pressure = options->pressure;
     model->backend = (struct reports){
         .impl = model,
         .directory = model->directory,

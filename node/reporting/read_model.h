@@ -9,6 +9,7 @@
 #define FLORIN_READ_MODEL_H
 
 #include "api/backend/reports.h"
+#include "consensus/os/pace.h"
 #include "consensus/submit.h"
 #include "statemachine/machine.h"
 
@@ -19,6 +20,7 @@ struct read_model_options {
     uint64_t min_free_bytes;
     struct gate *gate;
     const struct machine *machine;
+    const struct pressure *pressure; /* indexing yields to it; or NULL */
     struct reporter *reporter;
 };
 

@@ -12,6 +12,7 @@ struct read_model {
     struct reports backend;
     struct feed_source source;
     struct reporter *reporter;
+    const struct pressure *pressure;
     char directory[PATH_MAX];
     pthread_t thread;
     atomic_bool stopping;

@@ -1,5 +1,6 @@
 #include "node/runtime/binding.h"
 
+#include "consensus/os/monotonic.h"
 #include "statemachine/types/level.h"
 
 _Static_assert((int)FSM_CHECK_BYTES == (int)MACHINE_CHECK_BYTES, "the check travels whole");
@@ -51,12 +52,27 @@ static int bound_apply(void *impl, uint64_t index, uint64_t time_ms, struct slic
 
 static int bound_end_entry(void *impl, uint64_t index, uint64_t term, struct fault *fault)
 {
-    return machine_end_entry(machine_of(impl), index, term, fault);
+    struct binding *b = impl;
+
+    if (machine_end_entry(*b->machine, index, term, fault) != 0) {
+        return -1;
+    }
+    size_t active = machine_new_changes_bytes(*b->machine);
+    const struct throttle_entry entry = {b->entry_began_us, monotonic_us(), active,
+                                         machine_changes_bytes(*b->machine) - active};
+
+    throttle_applied(&b->throttle, &entry);
+    return 0;
 }
 
+/* Asked right before each entry. */
 static bool bound_ready(void *impl)
 {
-    return machine_ready(machine_of(impl)) && !*((struct binding *)impl)->recalling;
+    struct binding *b = impl;
+
+    b->entry_began_us = monotonic_us();
+    b->throttled = throttle_holds(&b->throttle, b->entry_began_us);
+    return machine_ready(*b->machine) && !*b->recalling && !b->throttled;
 }
 
 static int bound_query(void *impl, uint64_t time_ms, struct slice query, struct bytes *answer,

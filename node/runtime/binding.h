@@ -4,11 +4,15 @@
 
 #include "consensus/fsm.h"
 #include "node/tasks/prefetch.h"
+#include "node/tasks/throttle.h"
 
 struct binding {
     struct machine **machine; /* looked at on every call: it may be exchanged between calls */
     struct prefetch *prefetch;
     const bool *recalling; /* nothing is to be applied just now (recall.h) */
+    struct throttle throttle;
+    uint64_t entry_began_us;
+    bool throttled; /* an entry waits for throttle.resume_us; the loop clears it in each turn */
 };
 
 void binding_init(struct fsm *fsm, struct binding *binding); /* borrowed */

@@ -93,13 +93,6 @@ static bool sending(void *context, uint64_t peer, bool begins)
     return replica_copying(n->replica, peer, begins);
 }
 
-static uint64_t commit_us(void *context)
-{
-    struct node *n = context;
-
-    return replica_commit_us(n->replica);
-}
-
 /* On a thread of its own. */
 static int read_copy(void *context, const atomic_bool *stop, struct fault *fault)
 {
@@ -140,7 +133,7 @@ void install_open(struct node *n)
         .room = room_for_copy,
         .sending = sending,
         .fetched = fetched,
-        .commit_us = commit_us,
+        .pressure = &n->pressure,
         .rate = n->config.copy_rate,
         .context = n,
     };

@@ -58,6 +58,7 @@ static int open_log(struct node *n, struct fault *fault)
     struct log_identity identity = {.node_id = n->config.node_id};
     struct log_options options = {.segment_bytes = n->config.segment_bytes};
     struct writer_options writer = {.own_bytes = OWN_WRITE_BYTES,
+                                    .pressure = &n->pressure,
                                     .own_us = OWN_WRITE_US,
                                     .wake = node_wake,
                                     .fatal = node_fatal,
@@ -110,7 +111,7 @@ static int open_machine(struct node *n, struct fault *fault)
         return -1;
     }
     phase_keeper_observe(&n->keeper, n->machine);
-    n->checkpointer = checkpointer_new(n->config.node_id, node_wake, n);
+    n->checkpointer = checkpointer_new(n->config.node_id, &n->pressure, node_wake, n);
     vault_open(n->vault, n->machine);
     n->prefetch = prefetch_new(NULL);
     prefetch_open(n->prefetch, n->machine);
@@ -193,6 +194,7 @@ static int open_replica(struct node *n, struct fault *fault)
                 .cache_bytes = n->config.cache_bytes,
             },
         .clock = {n, clock_now_ms, clock_now_us, node_wall_ms},
+        .pressure = &n->pressure,
         .gate = n->gate,
         .group_bytes = n->config.group_bytes,
         .group_window = GROUP_WINDOW,
@@ -207,7 +209,14 @@ static int open_replica(struct node *n, struct fault *fault)
     };
 
     randombytes_buf(&options.driver.seed, sizeof options.driver.seed);
-    n->binding = (struct binding){&n->machine, n->prefetch, &n->recall.goes_first};
+    n->binding = (struct binding){
+        .machine = &n->machine,
+        .prefetch = n->prefetch,
+        .recalling = &n->recall.goes_first,
+        .throttle = {.from_bytes = checkpointer_urgent_bytes(n->config.checkpoint_bytes,
+                                                             n->config.checkpoint_bytes_hard),
+                     .hard_bytes = n->config.checkpoint_bytes_hard},
+    };
     binding_init(&options.fsm, &n->binding);
     writer_storage(n->writer, &options.driver.storage);
     births_transport(n->births, &options.driver.transport);
@@ -225,6 +234,7 @@ static void start_reports(struct node *n)
         .min_free_bytes = 2 * n->config.disk_reserve_bytes,
         .gate = n->gate,
         .machine = n->machine,
+        .pressure = &n->pressure,
         .reporter = n->reporter,
     };
 
@@ -303,6 +313,7 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
         return fault_set(fault, "out of memory");
     }
     vault.cluster_id = n->config.cluster_id;
+    vault.pressure = &n->pressure;
     n->config = *config;
     if (config->store_map_bytes == 0) {
         n->config.store_map_bytes = map_size_auto_bytes(config->data_dir);

@@ -2,6 +2,7 @@
 #include "node/runtime/node_private.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "consensus/replica/entry.h"
@@ -101,6 +102,7 @@ void node_more_status(void *node, struct cluster_status *status)
     status->checkpoints = n->checkpoints;
     status->checkpoint_last_us = n->checkpoint_last_us;
     status->checkpoint_total_us = n->checkpoint_total_us;
+    status->throttled_us = n->binding.throttle.rested_us;
     status->changes_bytes = machine_changes_bytes(n->machine);
     status->reading_ids = machine_is_reading(n->machine);
     status->players_missed = machine_players_missed(n->machine);
@@ -264,6 +266,9 @@ static void set_timer(struct node *n)
         room_for_checkpoint(n)) {
         at = n->checkpoint_due_ms;
     }
+    if (n->binding.throttled) {
+        at = MIN(at, n->binding.throttle.resume_us / 1000);
+    }
     at = n->room.look_at_ms < at ? n->room.look_at_ms : at;
     if (supervisor_deadline_ms(&n->supervisor) < at) {
         at = supervisor_deadline_ms(&n->supervisor);
@@ -349,7 +354,7 @@ static void pump(struct node *n)
     struct fault fault;
     bool again;
 
-    n->pump_wanted = false;
+    n->pump_wanted = n->binding.throttled = false;
     finish_writes(n);
     end_checkpoint(n);
     if (install_advance(n, &fault) != 0) {

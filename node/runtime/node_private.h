@@ -48,6 +48,7 @@ struct node {
     uv_work_t pool_start;
     bool pump_wanted;
 
+    struct pressure pressure; /* background work yields to it */
     struct disk disk;
     struct log *log;
     struct writer *writer;

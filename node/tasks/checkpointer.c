@@ -20,6 +20,7 @@ enum checkpointer_state { IDLE, WRITING, WRITTEN, NO_ROOM, FAILED };
 
 struct checkpointer {
     uint64_t node_id;
+    const struct pressure *pressure;
     pthread_t thread;
     pthread_mutex_t lock;
     pthread_cond_t changed;
@@ -33,15 +34,16 @@ struct checkpointer {
     void *context;
 };
 
-/* Until this node's next place in the cycle. */
-static void pause_fold(struct checkpointer *c)
+/* For `rest_ms`, and then until this node's next place in the cycle. */
+static void pause_fold(struct checkpointer *c, uint64_t rest_ms)
 {
     struct timespec now, until;
     uint64_t wait_ms, end_ms;
 
     clock_gettime(CLOCK_REALTIME, &now);
-    wait_ms = checkpointer_turn_ms(c->node_id, FOLD_CYCLE_MS,
-                                   (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000);
+    wait_ms = rest_ms + checkpointer_turn_ms(c->node_id, FOLD_CYCLE_MS,
+                                             rest_ms + (uint64_t)now.tv_sec * 1000 +
+                                                 (uint64_t)now.tv_nsec / 1000000);
     end_ms = uv_hrtime() / 1000000 + wait_ms + 1; /* both clocks are cut to milliseconds */
     until = (struct timespec){(time_t)(end_ms / 1000), (long)(end_ms % 1000 * 1000000)};
     pthread_mutex_lock(&c->lock);
@@ -53,10 +55,12 @@ static void pause_fold(struct checkpointer *c)
 /* All that an earlier write left to be done. */
 static int fold_all(struct checkpointer *c, struct machine *machine, struct fault *fault)
 {
+    struct pace pace = pace_begin(c->pressure);
     int rv;
 
     while ((rv = machine_checkpoint_fold(machine, FOLD_PAGES, fault)) > 0) {
-        pause_fold(c);
+        pause_fold(c, pace_rest_us(&pace, uv_hrtime() / 1000) / 1000);
+        pace = pace_begin(c->pressure);
     }
     return rv;
 }
@@ -128,7 +132,8 @@ static void *run(void *argument)
     return NULL;
 }
 
-struct checkpointer *checkpointer_new(uint64_t node_id, void (*wake)(void *context), void *context)
+struct checkpointer *checkpointer_new(uint64_t node_id, const struct pressure *pressure,
+                                      void (*wake)(void *context), void *context)
 {
     struct checkpointer *c = calloc(1, sizeof *c);
     pthread_condattr_t clock;
@@ -137,6 +142,7 @@ struct checkpointer *checkpointer_new(uint64_t node_id, void (*wake)(void *conte
         abort();
     }
     c->node_id = node_id;
+    c->pressure = pressure;
     c->wake = wake;
     c->context = context;
     pthread_mutex_init(&c->lock, NULL);

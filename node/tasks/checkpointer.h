@@ -8,12 +8,15 @@
 #ifndef FLORIN_CHECKPOINTER_H
 #define FLORIN_CHECKPOINTER_H
 
+#include "consensus/os/pace.h"
 #include "statemachine/machine.h"
 
 struct checkpointer;
 
-/* `wake` is called on the thread when a checkpoint has been written. */
-struct checkpointer *checkpointer_new(uint64_t node_id, void (*wake)(void *context), void *context);
+/* `wake` is called on the thread when a checkpoint has been written. `pressure` is borrowed, and
+ * may be NULL. */
+struct checkpointer *checkpointer_new(uint64_t node_id, const struct pressure *pressure,
+                                      void (*wake)(void *context), void *context);
 
 /* Waits for a write under way, without pauses, ends the thread. */
 void checkpointer_free(struct checkpointer *c);

@@ -18,6 +18,7 @@
 #define FLORIN_NODE_VAULT_H
 
 #include "api/backend/vault.h"
+#include "consensus/os/pace.h"
 
 enum {
     VAULT_RATE_MIN = 1 << 20, /* bytes a second */
@@ -30,7 +31,8 @@ struct node_vault;
 struct vault_options {
     const char *cluster_id; /* borrowed */
     uint64_t node_id;
-    void (*wake)(void *context); /* any thread: the loop is to look at the vault */
+    const struct pressure *pressure; /* borrowed; or NULL */
+    void (*wake)(void *context);     /* any thread: the loop is to look at the vault */
     void *context;
     unsigned patience_ms; /* 0: VAULT_PATIENCE_MS */
     unsigned beat_ms;     /* a backup that waits for its seal sends something so often; 0:

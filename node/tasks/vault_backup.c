@@ -113,11 +113,25 @@ static int begin_known_copy(struct vault_backup *b, struct fault *fault)
     return fault_set(fault, "checkpoints follow each other too fast to copy one");
 }
 
+struct scrub_pace {
+    struct pace pace;
+    const atomic_bool *stop;
+};
+
+static bool scrub_proceeds(void *context)
+{
+    struct scrub_pace *p = context;
+
+    pace_yield(&p->pace);
+    return !*p->stop;
+}
+
 static int read_state(void *context, const atomic_bool *stop, struct fault *fault)
 {
     const struct vault_backup *b = context;
+    struct scrub_pace p = {pace_begin(b->vault->options.pressure), stop};
 
-    return machine_scrub(b->machine, stop, fault);
+    return machine_scrub(b->machine, (struct store_watch){scrub_proceeds, &p}, fault);
 }
 
 static void state_read(void *context)
@@ -186,6 +200,8 @@ enum vault_result vault_begin_backup(void *impl, struct vault_backup **backup, s
         return result;
     }
     begin_scrub(b);
+    b->pace = pace_begin(v->options.pressure);
+    b->read_ended_us = b->pace.began_us;
     *backup = b;
     return VAULT_OK;
 }
@@ -261,9 +277,18 @@ static int64_t read_end(struct vault_backup *b, void *data, size_t cap, struct f
     return (int64_t)cap;
 }
 
+/* The time between two reads is the client's, and is not work of this node. */
+static void pace_copy(struct vault_backup *b, uint64_t read_began_us)
+{
+    b->pace.began_us += read_began_us - b->read_ended_us;
+    pace_yield(&b->pace);
+    b->read_ended_us = monotonic_us();
+}
+
 int64_t vault_read_backup(struct vault_backup *b, void *data, size_t cap, struct fault *fault)
 {
     struct node_vault *v = b->vault;
+    uint64_t began_us = monotonic_us();
     size_t first = 0;
     int64_t n = 0;
 
@@ -284,6 +309,7 @@ int64_t vault_read_backup(struct vault_backup *b, void *data, size_t cap, struct
         pthread_mutex_lock(&v->lock);
         v->bytes += (uint64_t)n;
         pthread_mutex_unlock(&v->lock);
+        pace_copy(b, began_us);
         return n;
     }
     return read_end(b, data, cap, fault);

@@ -16,6 +16,8 @@ struct vault_backup {
     int fds[2];
     int write_rv;
     struct fault write_fault;
+    struct pace pace; /* of the reader, which the copying thread waits for */
+    uint64_t read_ended_us;
     struct backup_digest digest;
     struct backup_seal seal;
     uint8_t tail[BACKUP_SEAL_BYTES]; /* the seal, once all of the state is out */

@@ -26,6 +26,13 @@ struct store_write {
     struct slice value; /* there are no deletes: the ledger forgets nothing */
 };
 
+/* Asked before each page of a long read. It may sleep; false ends the read. Zeroed: never ends it.
+ */
+struct store_watch {
+    bool (*proceed)(void *context);
+    void *context;
+};
+
 struct store {
     void *impl;
 
@@ -76,8 +83,8 @@ struct store {
     void (*fetch)(void *impl, enum store_table table, struct slice key);
 
     /* A view's, or a file's: reads every record of every table, also those that nobody asks for.
-     * 1 all is whole, 0 *stop became true, -1 with what is damaged. NULL where nothing can be. */
-    int (*scrub)(void *impl, const atomic_bool *stop, struct fault *fault);
+     * 1 all is whole, 0 `watch` ended it, -1 with what is damaged. NULL where nothing can be. */
+    int (*scrub)(void *impl, struct store_watch watch, struct fault *fault);
 
     /* Loop thread: see the newest commit from now on. */
     int (*renew)(void *impl, struct fault *fault);

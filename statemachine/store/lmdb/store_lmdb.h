@@ -336,7 +336,7 @@ int store_lmdb_check_length(struct store_lmdb *s, struct fault *fault);
 
 /* As struct store says; blocks until all is written, and is for a thread that may. */
 int store_lmdb_copy(void *impl, int fd, struct fault *fault);
-int store_lmdb_scrub(void *impl, const atomic_bool *stop, struct fault *fault);
+int store_lmdb_scrub(void *impl, struct store_watch watch, struct fault *fault);
 int store_lmdb_each(void *impl, enum store_table table,
                     bool (*take)(void *context, struct slice key, struct slice value),
                     void *context, struct fault *fault);

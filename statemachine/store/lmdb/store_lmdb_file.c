@@ -132,6 +132,13 @@ int store_lmdb_open_file(struct store *store, const char *path, struct fault *fa
 
 /* ---- reading all of one ---- */
 
+static bool not_stopped(void *context)
+{
+    const struct scrubbing *c = context;
+
+    return !*c->stop;
+}
+
 static void *scrub(void *context)
 {
     struct scrubbing *c = context;
@@ -143,7 +150,7 @@ static void *scrub(void *context)
     }
     c->rc = open_file(&store, c->path, c, c->fault);
     if (c->rc == 0) {
-        c->rc = store.scrub(store.impl, c->stop, c->fault);
+        c->rc = store.scrub(store.impl, (struct store_watch){not_stopped, c}, c->fault);
         store.close(store.impl);
     }
     return NULL;

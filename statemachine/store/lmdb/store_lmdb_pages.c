@@ -319,7 +319,7 @@ static int walk_leaf(struct lmdb_walk *w, uint64_t number, struct range range)
     if (page == NULL) {
         return -1;
     }
-    if (atomic_load_explicit(w->stop, memory_order_relaxed)) {
+    if (w->watch.proceed != NULL && !w->watch.proceed(w->watch.context)) {
         return 0;
     }
     for (i = 0; i < nodes_of(&head); i++) {
@@ -488,8 +488,7 @@ static bool read_meta(int fd, uint64_t at, struct meta *meta)
 
 static const char *check_own(struct lmdb_pages *p, const struct meta *meta)
 {
-    static const atomic_bool never = false;
-    struct lmdb_walk walk = {.pages = p, .stop = &never, .record = any_record, .own = true};
+    struct lmdb_walk walk = {.pages = p, .record = any_record, .own = true};
 
     if (lmdb_pages_walk(&walk, &meta->free) == 1) {
         (void)lmdb_pages_walk(&walk, &meta->names);

@@ -14,7 +14,7 @@
 
 #include <stdatomic.h>
 
-#include "statemachine/base/bytes.h"
+#include "statemachine/store/store.h"
 
 /* Some pages in a row, as they were read. */
 struct lmdb_piece {
@@ -56,7 +56,7 @@ struct lmdb_tree {
 
 struct lmdb_walk {
     struct lmdb_pages *pages;
-    const atomic_bool *stop;
+    struct store_watch watch;
     /* Each record in the order of keys; false: it is damaged, and the callee has said so. */
     bool (*record)(void *context, struct slice key, struct slice value);
     void *context;
@@ -70,7 +70,8 @@ struct lmdb_walk {
 /* Marks pages as used: false when one was already, or is none of the file's. */
 bool lmdb_pages_take(struct lmdb_pages *p, uint64_t first, uint64_t n);
 
-/* Goes through the whole tree: 1, 0 when *stop became true, -1 with w->wrong or what `record` said.
+/* Goes through the whole tree: 1, 0 when the watch ended it, -1 with w->wrong or what `record`
+ * said.
  */
 int lmdb_pages_walk(struct lmdb_walk *w, const struct lmdb_tree *tree);
 

@@ -13,7 +13,7 @@
 
 struct scrub {
     struct store_lmdb *s;
-    const atomic_bool *stop;
+    struct store_watch watch;
     struct lmdb_pages pages;
     struct fault *fault;
 
@@ -87,7 +87,7 @@ static int find_tree(const struct store_lmdb *s, const char *name, struct lmdb_t
 static int scrub_tree(struct scrub *c, const char *name)
 {
     struct lmdb_walk walk = {
-        .pages = &c->pages, .stop = c->stop, .record = check_record, .context = c};
+        .pages = &c->pages, .watch = c->watch, .record = check_record, .context = c};
     struct lmdb_tree tree;
     int rc = find_tree(c->s, name, &tree);
 
@@ -197,9 +197,9 @@ static int scrub_ledger(struct scrub *c)
     return rc;
 }
 
-int store_lmdb_scrub(void *impl, const atomic_bool *stop, struct fault *fault)
+int store_lmdb_scrub(void *impl, struct store_watch watch, struct fault *fault)
 {
-    struct scrub c = {.s = impl, .stop = stop, .fault = fault};
+    struct scrub c = {.s = impl, .watch = watch, .fault = fault};
     int rc = begin_pages(c.s, &c.pages), t;
 
     if (rc != 0) {
@@ -224,10 +224,8 @@ int store_lmdb_each(void *impl, enum store_table table,
                     bool (*take)(void *context, struct slice key, struct slice value),
                     void *context, struct fault *fault)
 {
-    static const atomic_bool never = false;
     struct store_lmdb *s = impl;
-    struct scrub c = {
-        .s = s, .stop = &never, .fault = fault, .table = table, .take = take, .context = context};
+    struct scrub c = {.s = s, .fault = fault, .table = table, .take = take, .context = context};
     int runs = store_lmdb_runs_of(table), rc;
 
     if (s->absent[table]) {

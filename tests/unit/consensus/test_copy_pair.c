@@ -41,7 +41,7 @@ struct pair {
     size_t len;
     struct host hosts[2];
     bool fetched, ok;
-    uint64_t commit_us; /* what the sender hears */
+    struct pressure pressure;
 };
 
 static bool deliver(void *impl, uint64_t peer, enum frame_kind kind, struct slice frame)
@@ -100,11 +100,6 @@ static uint64_t state_bytes(void *context)
     return ((struct pair *)context)->len;
 }
 
-static uint64_t commit_us(void *context)
-{
-    return ((struct pair *)context)->commit_us;
-}
-
 static void open_host(struct pair *p, int i, uint64_t rate)
 {
     struct copy_options options = {
@@ -115,7 +110,7 @@ static void open_host(struct pair *p, int i, uint64_t rate)
         .write_state = write_state,
         .state_bytes = state_bytes,
         .fetched = on_fetched,
-        .commit_us = commit_us,
+        .pressure = &p->pressure,
         .context = p,
         .rate = rate,
     };
@@ -259,8 +254,8 @@ static void what_arrives_is_what_was_sent(void **state)
     }
 }
 
-/* Sends a state at `rate` while commits take so long: its way lasts as long as at `kept`. */
-static void expect_rate(uint64_t rate, uint64_t commit_us, uint64_t kept)
+/* Sends a state at `rate`: its way lasts as long as at `kept`. */
+static void expect_rate(uint64_t rate, bool pressure, uint64_t kept)
 {
     enum { BYTES = 4 << 20 };
     /* The last piece need not be waited for, and what is late is made up for a moment. */
@@ -269,7 +264,7 @@ static void expect_rate(uint64_t rate, uint64_t commit_us, uint64_t kept)
     uint64_t began_us;
 
     open_pair(&p, BYTES);
-    p.commit_us = commit_us;
+    p.pressure.until_us = pressure ? UINT64_MAX : 0;
     open_host(&p, RECEIVER, 0);
     open_host(&p, SENDER, rate);
     began_us = uv_hrtime() / 1000;
@@ -284,15 +279,13 @@ static void expect_rate(uint64_t rate, uint64_t commit_us, uint64_t kept)
 static void the_rate_is_kept(void **state)
 {
     (void)state;
-    expect_rate(16 << 20, 0, 16 << 20);
+    expect_rate(16 << 20, false, 16 << 20);
 }
 
 static void those_who_play_go_first(void **state)
 {
     (void)state;
-    expect_rate(32 << 20, 6000, 16 << 20);
-    /* A quarter at least: in proportion it would come to 0 here, which is no bound. */
-    expect_rate(64 << 20, UINT64_C(1000000000000), 16 << 20);
+    expect_rate(64 << 20, true, 16 << 20);
 }
 
 /* The END that a receiver played by the test gets, which asked with these bytes. */

@@ -86,26 +86,20 @@ static void test_what_comes_is_told_before_it_is_committed(void **state)
     host_free(h);
 }
 
-static void test_how_long_commits_take(void **state)
+static void test_a_slow_commit_is_pressure(void **state)
 {
     struct host *h = host_new(1);
-    struct ticket *t;
-    int i;
 
     (void)state;
-    for (i = 0; i < 200; i++) {
-        t = host_hand_in(h, TICKET_COMMANDS, 1, "a");
+    for (unsigned took_ms = 1; took_ms <= 5; took_ms++) {
+        struct ticket *t = host_hand_in(h, TICKET_COMMANDS, 1, "a");
+
         host_pump(h);
-        h->now_ms += 5;
+        h->now_ms += took_ms;
         host_write_all(h);
         expect(t, RESULT_OK);
+        assert_int_equal(pressure_is_on(&h->pressure, h->now_ms * 1000), took_ms > 3);
     }
-    assert_int_equal(replica_commit_us(h->replica), 0); /* nobody waits */
-    t = host_hand_in(h, TICKET_COMMANDS, 1, "a");
-    host_pump(h);
-    assert_in_range(replica_commit_us(h->replica), 4900, 5000);
-    host_write_all(h);
-    expect(t, RESULT_OK);
     host_free(h);
 }
 
@@ -572,7 +566,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_commands_are_answered_in_order),
         cmocka_unit_test(test_what_comes_is_told_before_it_is_committed),
-        cmocka_unit_test(test_how_long_commits_take),
+        cmocka_unit_test(test_a_slow_commit_is_pressure),
         cmocka_unit_test(test_a_read_waits_for_what_was_proposed_after_it),
         cmocka_unit_test(test_a_read_waits_for_a_barrier_of_its_own),
         cmocka_unit_test(test_what_is_malformed_is_said_to_be),

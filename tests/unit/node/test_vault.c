@@ -300,15 +300,15 @@ static void a_damaged_state_gives_no_backup(void **state)
 static struct {
     struct store whole;
     atomic_bool may_end;
-    int (*scrub)(void *impl, const atomic_bool *stop, struct fault *fault);
+    int (*scrub)(void *impl, struct store_watch watch, struct fault *fault);
 } slow;
 
-static int slow_scrub(void *impl, const atomic_bool *stop, struct fault *fault)
+static int slow_scrub(void *impl, struct store_watch watch, struct fault *fault)
 {
-    while (!slow.may_end && !*stop) {
+    while (!slow.may_end && watch.proceed(watch.context)) {
         nap();
     }
-    return slow.scrub(impl, stop, fault);
+    return slow.scrub(impl, watch, fault);
 }
 
 static int slow_view(void *impl, struct store *view, struct fault *fault)

@@ -53,7 +53,7 @@ static void test_whole(void **state)
         if (w->commits % 3 == 0) {
             commit_on(w, w->commits + 2); /* it goes on showing what was */
         }
-        if (view.scrub(view.impl, &never, &w->fault) != 1) {
+        if (view.scrub(view.impl, (struct store_watch){0}, &w->fault) != 1) {
             fail_msg("after commit %u: %s", w->commits, w->fault.text);
         }
         view.close(view.impl);

@@ -24,7 +24,6 @@ static void write_to(struct world *w, enum store_table table)
 /* Exactly the first `written` tables have the key. */
 static void expect_written(const struct store *store, unsigned written)
 {
-    static const atomic_bool never = false;
     struct slice found, value;
     struct fault fault;
 
@@ -33,7 +32,7 @@ static void expect_written(const struct store *store, unsigned written)
         assert_int_equal(store->seek(store->impl, t, key, &found, &value, &fault), t < written);
     }
     if (store->scrub != NULL) {
-        assert_int_equal(store->scrub(store->impl, &never, &fault), 1);
+        assert_int_equal(store->scrub(store->impl, (struct store_watch){0}, &fault), 1);
     }
 }
 

@@ -244,6 +244,7 @@ void host_start(struct host *h, unsigned seed)
         .max_tickets = 100, .max_bytes = 8 << 20, .wake = wake, .now_ms = now_ms, .context = h};
     struct log_identity identity = {"test", 1};
     struct replica_options o = {
+        .pressure = &h->pressure,
         .driver = {.id = 1,
                    .address = "127.0.0.1:1",
                    .storage = {h, submit, read_back},

@@ -26,6 +26,7 @@ struct host {
     struct sim_disk *disk;
     struct disk files;
     struct log *log;
+    struct pressure pressure;
     struct gate *gate;
     struct replica *replica;
     struct storage_write *writes, **writes_last;

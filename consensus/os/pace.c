@@ -1,0 +1,46 @@
+#include "consensus/os/pace.h"
+
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "consensus/os/monotonic.h"
+
+void pressure_note(struct pressure *p, uint64_t took_us, uint64_t now_us)
+{
+    if (p != NULL && took_us > PRESSURE_FROM_US) {
+        p->until_us = now_us + PRESSURE_MS * UINT64_C(1000);
+    }
+}
+
+bool pressure_is_on(const struct pressure *p, uint64_t now_us)
+{
+    return p != NULL && now_us < p->until_us;
+}
+
+struct pace pace_begin(const struct pressure *pressure)
+{
+    return (struct pace){pressure, monotonic_us()};
+}
+
+uint64_t pace_rest_us(struct pace *pace, uint64_t now_us)
+{
+    if (now_us < pace->began_us + PACE_STEP_US) {
+        return 0;
+    }
+    uint64_t rest_us = pressure_is_on(pace->pressure, now_us)
+                           ? MIN((PACE_SLOWDOWN - 1) * (now_us - pace->began_us), PACE_REST_MAX_US)
+                           : 0;
+
+    pace->began_us = now_us + rest_us;
+    return rest_us;
+}
+
+void pace_yield(struct pace *pace)
+{
+    uint64_t rest_us = pace_rest_us(pace, monotonic_us());
+
+    if (rest_us > 0) {
+        usleep((useconds_t)rest_us);
+        pace->began_us = monotonic_us();
+    }
+}

@@ -1,0 +1,48 @@
+/* The rule by which compaction, report indexing, backups, verification and snapshot transfers yield
+ * to bets.
+ *
+ * A node is under pressure for PRESSURE_MS after a log write or a commit that took longer than
+ * PRESSURE_FROM_US. Under pressure, each kind of background work gets a quarter of the time: it
+ * rests after every millisecond or so. Otherwise it runs at full speed, so that a large machine
+ * does not pay for a small one. Priorities alone are not enough: they do not apply to the disk, and
+ * a worker that wakes up does not preempt a running thread. */
+#ifndef FLORIN_PACE_H
+#define FLORIN_PACE_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+    PRESSURE_FROM_US = 3000, /* a commit takes 1 to 2 ms on an idle machine with an SSD */
+    PRESSURE_MS = 5000,
+    PACE_SLOWDOWN = 4,
+    PACE_STEP_US = 1000,
+    PACE_REST_MAX_US = 100000, /* so that a thread notices in time that it is to stop */
+};
+
+/* One for each node. Starts zeroed. Any thread. Times are those of monotonic_us. */
+struct pressure {
+    atomic_uint_fast64_t until_us;
+};
+
+/* Both accept NULL, which is never under pressure. */
+void pressure_note(struct pressure *p, uint64_t took_us, uint64_t now_us);
+bool pressure_is_on(const struct pressure *p, uint64_t now_us);
+
+/* One job's, on one thread at a time. */
+struct pace {
+    const struct pressure *pressure; /* borrowed */
+    uint64_t began_us;               /* when the work since the last rest began */
+};
+
+/* The work starts, or continues after it has waited for something else. */
+struct pace pace_begin(const struct pressure *pressure);
+
+/* How long to rest now, for a caller who sleeps by itself. The next step begins after that. */
+uint64_t pace_rest_us(struct pace *pace, uint64_t now_us);
+
+/* Sleeps if a rest is due. It costs one clock read otherwise. Hold no lock that bets need. */
+void pace_yield(struct pace *pace);
+
+#endif
