@@ -143,12 +143,12 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
-        return -1;
-    }
-    int in_doubt =
-        r->type == COMMAND_SETTLE ? m->command->needs_review : settle_doubts_credit(m, fault);
+    int in_doubt = settle_may_concern(m) ? settle_replace(m, verdict, fault) : 0;
 
+    if (in_doubt == 0) {
+        in_doubt =
+            r->type == COMMAND_SETTLE ? m->command->needs_review : settle_doubts_credit(m, fault);
+    }
     if (in_doubt == 0 && m->purse.has_had_bonus) {
         in_doubt = decided_doubts_win(m, round_of_win(m), fault);
     }

@@ -37,6 +37,8 @@ void lost_tail(struct trial *t);
 void undo_settle(struct trial *t);
 void wins_after_settle(struct trial *t);
 void events_after_settle(struct trial *t);
+/* bonus/reuse.c: a property of law_wagering. */
+void reused_round(struct trial *t);
 
 extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection,
     law_allowance, law_wagering;

@@ -50,6 +50,10 @@ int bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undon
 
 /* ---- share.c ---- */
 
+/* Whether a new win may follow a settle: 1, 0 or -1. It may not if its leg or free spins began
+ * after the settle, or if the two belong to different bonuses. */
+int bonus_may_follow(struct money *m, uint64_t settle_seq, struct fault *fault);
+
 /* After a win or settle, or the release of m->original, has been planned with its holds. */
 int bonus_win(struct money *m, enum verdict *verdict, struct fault *fault);
 int bonus_release(struct money *m, enum verdict *verdict, struct fault *fault);

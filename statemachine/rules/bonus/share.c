@@ -1,7 +1,11 @@
 /* Wins and settles: their bonus parts, and what a release or reversal does to those.
  *
  * A share keeps its stakes and how much of the amount has reached the player. Every step changes
- * that amount, and the bonus moves by the difference in its part. */
+ * that amount, and the bonus moves by the difference in its part.
+ *
+ * A settle never decides how a win is split. The split decides whether the win follows it. */
+#include <sys/param.h>
+
 #include "statemachine/rules/bonus/rules_bonus.h"
 
 /* Adds the share to the plan, with `more_minor` paid. */
@@ -22,35 +26,37 @@ static int pay(struct money *m, struct share share, int64_t more_minor, struct b
     return 0;
 }
 
-/* A win and the settle that it follows take their shares from one round, so they have one bonus. */
 static int pay_settle(struct money *m, uint64_t seq, int64_t more_minor,
                       struct bonus_change *change, struct fault *fault)
 {
     struct share share;
     int rc = more_minor == 0 ? 0 : state_share(m->state, seq, &share, fault);
 
-    if (rc < 1 || (m->bonus.n_shares > 0 && share.bonus_seq != m->bonus.shares[0].bonus_seq)) {
-        return rc < 0 ? -1 : 0;
+    if (rc < 1) {
+        return rc;
+    }
+    if (m->bonus.n_shares > 0 && share.bonus_seq != m->bonus.shares[0].bonus_seq) {
+        return fault_set(fault, "state: a win follows a settle of another bonus");
     }
     return pay(m, share, more_minor, change, fault);
 }
 
 /* ---- New wins ---- */
 
-/* The round of the settle that the win follows, else that of its bet, else its own. */
+/* Whose money a new win or settle is. */
+struct basis {
+    struct share share; /* its fallback is zero if the win is all cash and stays so */
+    uint64_t since;     /* the seq at which its leg or free spin began; 0 without a bonus */
+    uint64_t doubted;   /* a bonus that may be owed some of its cash part, or 0 */
+};
+
+/* The round of the win's bet, else its own. */
 static int find_round(const struct money *m, struct slice *name, struct round *round,
                       struct fault *fault)
 {
     const struct record *r = &m->record;
-    struct record settle;
 
     *name = m->has_bet && m->original.record.round.len > 0 ? m->original.record.round : r->round;
-    if (m->transaction.settle_seq != 0) {
-        if (state_record(m->state, m->transaction.settle_seq, &settle, fault) != 0) {
-            return -1;
-        }
-        *name = settle.round;
-    }
     int rc =
         name->len == 0 ? 0 : state_round(m->state, r->principal, r->player, *name, round, fault);
 
@@ -95,17 +101,22 @@ static int matches_spins(struct money *m, struct fault *fault)
            (terms->spins_game.len == 0 || slice_equal(terms->spins_game, m->record.game));
 }
 
-/* Leaves the fallback zero for a win that is all cash and stays so. Sets *doubted to a bonus that
- * may be owed some of the win's cash part, or leaves it zero. */
-static int find_share(struct money *m, struct share *share, uint64_t *doubted, struct fault *fault)
+static int find_basis(struct money *m, struct basis *basis, struct fault *fault)
 {
     const struct record *bet = &m->original.record;
     const struct purse_bonus *p = &m->purse.bonus;
     const bool has_stake = m->has_bet && bet->amount_minor > 0;
-    const int is_spin = has_stake ? 0 : matches_spins(m, fault);
+    struct share *share = &basis->share;
     struct bonus_leg leg;
     struct slice name;
     struct round round;
+
+    bonus_begin(m);
+    *basis = (struct basis){.share.seq = money_seq(m)};
+    if (m->record.amount_minor == 0 || m->record.win_kind == WIN_PROMO) {
+        return 0;
+    }
+    const int is_spin = has_stake ? 0 : matches_spins(m, fault);
 
     if (is_spin < 0 || find_round(m, &name, &round, fault) != 0) {
         return -1;
@@ -118,49 +129,56 @@ static int find_share(struct money *m, struct share *share, uint64_t *doubted, s
                     : state_bonus_leg(m->state, round.bonus_leg, &leg, fault)) {
         return -1;
     }
-    bool follows_leg = leg.first_bet != 0 && m->transaction.settle_seq != 0;
-
-    if (is_spin && !is_staked && !follows_leg && leg.first_bet < p->spins_seq) {
+    if (is_spin && !is_staked && leg.first_bet < p->spins_seq) {
         *share = (struct share){share->seq, p->spins_seq, .fallback = {1, 1}, .is_free_spin = true};
+        basis->since = MAX(p->spins_seq, round.leg.since);
     } else if (leg.first_bet != 0) {
         split_by_leg(m, leg, names_stake, share);
+        basis->since = leg.first_bet;
     } else if (!is_staked && m->record.win_kind == WIN_PLAIN &&
                purse_has_live_bonus(m->state, &m->purse)) {
-        *doubted = p->seq;
+        basis->doubted = p->seq;
     }
     if (is_spin) {
-        *doubted = p->spins_seq;
+        basis->doubted = p->spins_seq;
     } else if (leg.in_doubt &&
                !(names_stake && m->principal.policy.settlement == SETTLEMENT_ONCE)) {
-        *doubted = leg.bonus_seq;
+        basis->doubted = leg.bonus_seq;
     }
     return 0;
+}
+
+int bonus_may_follow(struct money *m, uint64_t settle_seq, struct fault *fault)
+{
+    struct share settle;
+    struct basis win;
+    int rc = state_share(m->state, settle_seq, &settle, fault);
+
+    if (rc < 0 || find_basis(m, &win, fault) != 0) {
+        return -1;
+    }
+    return win.since == 0 ||
+           (win.since <= settle_seq && (rc == 0 || settle.bonus_seq == win.share.bonus_seq));
 }
 
 int bonus_win(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     const struct record *r = &m->record;
     const int64_t prepaid = m->transaction.prepaid_minor;
-    struct share share = {.seq = money_seq(m)};
     struct bonus_change change = {0};
-    uint64_t doubted = 0;
-    bool is_prize = r->win_kind == WIN_PROMO && m->transaction.settle_seq == 0;
+    struct basis basis;
 
-    bonus_begin(m);
-    if (r->amount_minor == 0 || is_prize) {
-        return 0;
-    }
-    if (find_share(m, &share, &doubted, fault) != 0 ||
-        (doubted != 0 && bonus_load(m, doubted, fault) != 0)) {
+    if (find_basis(m, &basis, fault) != 0 ||
+        (basis.doubted != 0 && bonus_load(m, basis.doubted, fault) != 0)) {
         return -1;
     }
-    if (share.fallback.all_minor > 0) {
-        change.amount_minor = share_part(&share, r->amount_minor);
-        if (pay(m, share, r->held ? prepaid : r->amount_minor, &change, fault) != 0) {
+    if (basis.share.fallback.all_minor > 0) {
+        change.amount_minor = share_part(&basis.share, r->amount_minor);
+        if (pay(m, basis.share, r->held ? prepaid : r->amount_minor, &change, fault) != 0) {
             return -1;
         }
     }
-    if (doubted != 0 && change.amount_minor < r->amount_minor) {
+    if (basis.doubted != 0 && change.amount_minor < r->amount_minor) {
         change.exception = BONUS_UNMATCHED_WIN;
     }
     if (pay_settle(m, m->transaction.settle_seq, -prepaid, &change, fault) != 0 ||

@@ -9,7 +9,7 @@ static uint64_t live_bonus(const struct money *m)
     return purse_has_live_bonus(m->state, &m->purse) ? m->purse.bonus.seq : 0;
 }
 
-/* A round keeps its first bonus, because a win may replace a settle of any leg, and an entry
+/* A round keeps its first bonus, so that the win of an earlier leg can replace a settle: an entry
  * concerns one bonus. Free spins need to know a leg's stakes even after their bonus has ended. */
 static struct bonus_leg new_leg(const struct money *m, const struct bonus_leg *last)
 {
@@ -24,14 +24,13 @@ static struct bonus_leg new_leg(const struct money *m, const struct bonus_leg *l
 }
 
 /* Until the round is closed, any of its wins may be for an earlier stake. A leg that a bonus still
- * has a part in therefore goes on after a win. So does any leg after a settle. */
+ * has a part in therefore goes on after a win. */
 static bool goes_on(const struct money *m, const struct bonus_leg *leg)
 {
     bool is_unclosed =
         leg->first_bet != 0 && m->round.closed_by == 0 && m->round.reopened_by <= leg->first_bet;
 
-    return m->round.provisional.seq != 0 ||
-           (is_unclosed && (leg->bonus_seq == live_bonus(m) || leg->standing.bonus_minor > 0));
+    return is_unclosed && (leg->bonus_seq == live_bonus(m) || leg->standing.bonus_minor > 0);
 }
 
 /* A bet of zero joins no leg, so its win is split by the stakes before it. */

@@ -138,6 +138,11 @@ int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
     if (best.seq == 0) {
         return 0;
     }
+    int follows = m->purse.has_had_bonus ? bonus_may_follow(m, best.seq, fault) : 1;
+
+    if (follows < 1) {
+        return follows < 0 ? -1 : provisional_left(best) > 0;
+    }
     int64_t replaced = MIN(win->amount_minor, provisional_left(best));
 
     if (state_settle(m->state, best.seq, &settle, fault) != 0 ||

@@ -13,7 +13,8 @@ static inline bool settle_may_concern(const struct money *m)
     return m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0);
 }
 
-/* After a win has been planned: plans the return of what it replaces. */
+/* After a win has been planned: plans the return of what it replaces. Returns 1 if the win needs a
+ * review, because a bonus keeps it from following an unreplaced settle; else 0. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
 /* After settle_replace, for a win or a positive adjustment: 1 if what it adds may be money that an

@@ -122,8 +122,6 @@ static void read_win(struct trial *t, struct bounds *b, struct entry *win, const
     }
     for (struct entry *e = b->entries; e < win; e++) {
         staked |= is_stake_of(e, win);
-        /* It replaces the settle, and must not free that one's bonus part. */
-        win->promo &= !(e->type == COMMAND_SETTLE && e->stands && is_in_round(e, anchor_of(win)));
         spins = e->terms.spins_provider.len > 0 ? e : spins;
     }
     if (staked) {
@@ -210,45 +208,41 @@ static struct range widen(struct range r, int64_t minor)
 }
 
 /* How much of a win or settle the player has received. Which of them is held decides that in a
- * round with a settle, so any amount is allowed there. */
-static struct range received(struct bounds *b, const struct entry *win, bool *settled)
+ * round with a settle, so any amount is allowed there. A free spin may leave a settle alone. */
+static struct range received(struct bounds *b, const struct entry *win)
 {
-    int64_t minor = win->amount;
-    bool held = win->held;
+    struct range got = {win->amount, win->amount};
+    bool held = win->held, settled = false;
 
     for (const struct entry *e = b->entries; e < end_of(b); e++) {
-        if (e->type == COMMAND_SETTLE && is_in_round(e, anchor_of(win))) {
-            *settled = true;
+        if (e->type == COMMAND_BET || !is_in_round(anchor_of(e), anchor_of(win))) {
+            continue;
         }
-        if (e->type != COMMAND_BET && is_in_round(anchor_of(e), anchor_of(win))) {
-            held |= e->held;
-            minor -= win->type == COMMAND_SETTLE && e > win && e->type == COMMAND_WIN && e->stands
-                         ? e->amount
-                         : 0;
+        settled |= e->type == COMMAND_SETTLE;
+        held |= e->held;
+        if (win->type == COMMAND_SETTLE && e > win && e->type == COMMAND_WIN && e->stands &&
+            (e->promo || e->bonus != NULL || e->leg < win->seq)) {
+            got.low = MAX(got.low - e->amount, 0);
+            got.high = MAX(got.high - (e->bonus == NULL ? e->amount : 0), 0);
         }
     }
-    minor = MAX(minor, 0);
-    if (*settled && held) {
+    if (settled && held) {
         return (struct range){0, win->amount};
     }
-    return win->held ? (struct range){0, 0} : (struct range){minor, minor};
+    return win->held ? (struct range){0, 0} : got;
 }
 
 /* The part of a standing win that belongs to the bonus. */
 static struct range share_of(struct bounds *b, const struct entry *win, const struct entry *bonus)
 {
-    bool settled = false;
-    struct range got = received(b, win, &settled), any = {INT64_MAX, 0};
+    struct range got = received(b, win), any = {INT64_MAX, 0};
     int64_t stakes = 0, parts = 0;
 
     if (win->bonus != NULL || win->promo) { /* Exception: a promo win is cash. */
         return win->bonus == bonus ? got : (struct range){0, 0};
     }
     for (const struct entry *e = b->entries; e < win; e++) {
-        if (e->type == COMMAND_SETTLE && e->leg != win->leg && is_in_round(e, anchor_of(win))) {
-            return (struct range){0, got.high}; /* it may be split like that settle */
-        }
-        if (is_stake_of(e, win) && (!win->by_own_bet || settled || e == win->named)) {
+        if (is_stake_of(e, win) && (!win->by_own_bet || e == win->named)) {
             int64_t part = e->bonus == bonus ? e->part : 0;
 
             any = widen(widen(any, got.low * part / e->amount), got.high * part / e->amount);
@@ -256,7 +250,7 @@ static struct range share_of(struct bounds *b, const struct entry *win, const st
             parts += e->stands ? part : 0;
         }
     }
-    if (stakes == 0 || (win->by_own_bet && settled)) {
+    if (stakes == 0) {
         return (struct range){MIN(any.low, any.high), any.high};
     }
     return (struct range){got.low * parts / stakes, got.high * parts / stakes};

@@ -74,7 +74,7 @@ static struct m_basis join_leg(struct model *m, const struct deed *d, uint64_t l
     bool at_stake = has_bonus_stake(m, c->player, basis.leg);
     bool unclosed = basis.leg != 0 && !round->closed && round->reopened_by <= basis.leg;
 
-    if (model_has_had_settle(m, c) || (unclosed && (at_stake || basis.bonus_seq == live)) ||
+    if ((unclosed && (at_stake || basis.bonus_seq == live)) ||
         (round->exists && !(leg.first_bet != 0 && (leg.settled || round->closed)) &&
          (basis.leg >= round->leg_since || leg.stake_minor > 0))) {
         basis.in_doubt |= at_stake && basis.bonus_seq != live;
@@ -196,9 +196,8 @@ static void count_settle(struct model *m, struct deed *d, const struct record *s
 {
     const struct m_ratio ratio = ratio_now(m, settle);
     int64_t before = model_unreplaced(m, settle, NULL);
-    uint64_t own = d->basis.leg != 0 ? d->basis.bonus_seq : d->basis.fixed.bonus;
 
-    if (!model_win_is_held(m, settle) && left != before && (own == 0 || own == ratio.bonus)) {
+    if (!model_win_is_held(m, settle) && left != before) {
         count(m, d, ratio, before, left);
     }
 }
@@ -214,14 +213,19 @@ static uint64_t matching_spins(struct model *m, const struct command *c)
                : 0;
 }
 
+static struct slice round_of(struct model *m, const struct command *win)
+{
+    const struct record *bet = model_named_bet(m, win);
+
+    return bet != NULL && bet->round.len > 0 ? bet->round : win->round;
+}
+
 /* Sets d->basis. Returns the bonus that may be owed some of the win's cash part, or 0. */
-static uint64_t choose_basis(struct model *m, struct deed *d, const struct record *settle)
+static uint64_t choose_basis(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
-    struct slice name = settle != NULL                      ? settle->round
-                        : bet != NULL && bet->round.len > 0 ? bet->round
-                                                            : c->round;
+    struct slice name = round_of(m, c);
     const struct m_round *round = model_round(m, c->principal, c->player, name);
     bool has_stake = bet != NULL && bet->amount_minor > 0;
     bool named = has_stake && slice_equal(bet->round, name);
@@ -234,7 +238,7 @@ static uint64_t choose_basis(struct model *m, struct deed *d, const struct recor
     d->basis = named ? note_of(m, bet)->basis : last_leg(m, c, name);
     d->basis.bet_seq = named ? bet->seq : 0;
     d->basis.by_own_bet |= once;
-    if (spins != 0 && !staked && d->basis.leg < spins && (d->basis.leg == 0 || settle == NULL)) {
+    if (spins != 0 && !staked && d->basis.leg < spins) {
         d->basis = (struct m_basis){.fixed = {spins, 1, 1}, .is_spin = true};
     }
     if (spins != 0) {
@@ -246,6 +250,31 @@ static uint64_t choose_basis(struct model *m, struct deed *d, const struct recor
     return !staked && c->win_kind == WIN_PLAIN ? model_live_bonus(m, c->player, d->currency) : 0;
 }
 
+static bool is_plain_cash(const struct model *m, const struct deed *d)
+{
+    return m->bonuses.n == 0 || d->asked == 0 || d->c->win_kind == WIN_PROMO;
+}
+
+bool model_may_follow(struct model *m, const struct deed *d, const struct record *settle)
+{
+    const struct m_basis *paid = &note_of(m, settle)->basis;
+    struct deed win = *d;
+
+    if (is_plain_cash(m, d)) {
+        return true;
+    }
+    choose_basis(m, &win);
+    if (win.basis.is_spin) {
+        const struct command *c = d->c;
+        const struct m_round *round = model_round(m, c->principal, c->player, round_of(m, c));
+
+        return paid->leg == 0 && win.basis.fixed.bonus < settle->seq &&
+               (!slice_equal(round->currency, c->currency) || round->leg_since <= settle->seq);
+    }
+    return win.basis.leg == 0 || (win.basis.leg < settle->seq &&
+                                  (paid->leg == 0 || paid->bonus_seq == win.basis.bonus_seq));
+}
+
 void model_split_win(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -253,10 +282,10 @@ void model_split_win(struct model *m, struct deed *d)
     const struct record win = {.previous = model_player(m, c->player)->last_seq};
     bool held = settle != NULL ? d->is_held : d->review_minor > 0;
 
-    if (m->bonuses.n == 0 || d->asked == 0 || (c->win_kind == WIN_PROMO && settle == NULL)) {
+    if (m->bonuses.n == 0) {
         return;
     }
-    d->bonus.seq = choose_basis(m, d, settle);
+    d->bonus.seq = is_plain_cash(m, d) ? 0 : choose_basis(m, d);
     bool doubted = d->bonus.seq != 0;
     struct m_ratio ratio = ratio_of(m, &win, &d->basis, NULL);
 

@@ -73,8 +73,6 @@ bool model_net(struct model *m, struct slice player, bool (*steps)(struct model 
 
 /* settle.c */
 void model_settle(struct model *m, const struct command *c, struct outcome *o);
-/* Of the bet's round, even if the settle is voided. */
-bool model_has_had_settle(struct model *m, const struct command *c);
 /* Applied, or why c may not act on this round of its provider. */
 enum verdict model_guard(struct model *m, const struct command *c, struct slice player,
                          struct slice round);

@@ -33,17 +33,6 @@ int64_t model_unreplaced(struct model *m, const struct record *settle, const str
     return left;
 }
 
-bool model_has_had_settle(struct model *m, const struct command *c)
-{
-    for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
-        if (r->type == COMMAND_SETTLE && r->verdict == VERDICT_APPLIED &&
-            is_of_round(r, c->principal, c->round)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 int64_t model_under_review(struct model *m, const struct record *r)
 {
     if (!model_win_is_held(m, r)) {
@@ -285,7 +274,11 @@ enum verdict model_replace(struct model *m, struct deed *d)
     if (c->type == COMMAND_WIN && of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
         settle = of_own_round;
     }
-    if (d->asked > 0 && is_in_doubt(m, c, settle)) {
+    bool kept_apart = settle != NULL && !model_may_follow(m, d, settle);
+    bool may_be_missing = kept_apart && model_unreplaced(m, settle, NULL) > 0;
+
+    settle = kept_apart ? NULL : settle;
+    if (d->asked > 0 && (may_be_missing || is_in_doubt(m, c, settle))) {
         d->review_minor = d->asked;
         d->withheld = true;
     }
