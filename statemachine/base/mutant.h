@@ -50,7 +50,7 @@ enum mutant {
     MUTANT_SETTLE_TWICE,      /* under settlement once, roll back a bet that has a win */
     MUTANT_FORGET_PAYOUT,     /* leave a grant open after its payout */
     MUTANT_ASSIGN_TWICE,      /* leave an unallocated payment open after its assignment */
-    /* One for each money law; tests/laws must find these. */
+    /* At least one for each money law; tests/laws must find these. */
     MUTANT_FORGIVE_DEBT,     /* a reversal forgets the debt that its original repaid */
     MUTANT_SKIP_NETTING,     /* each step of an operation meets the shortfall policy alone */
     MUTANT_FIRST_ROLLBACK,   /* undoing one of a bet's rollbacks takes the stake again */
@@ -58,6 +58,7 @@ enum mutant {
     MUTANT_COUNT_HELD,       /* a held win lowers the loss at once */
     MUTANT_FORGET_USAGE,     /* each operation has the whole allowance */
     MUTANT_KEEP_SPLIT,       /* a win stays cash when the cash stake that earned it is returned */
+    MUTANT_SKIP_CAP,         /* a converted bonus pays its whole value, above max_conversion */
 };
 
 #ifdef FLORIN_MUTANTS

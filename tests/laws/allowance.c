@@ -165,6 +165,6 @@ static void approval_is_the_call(struct trial *t)
 
 const struct law law_allowance = {
     "nobody exceeds an allowance alone",
-    MUTANT_FORGET_USAGE,
+    {MUTANT_FORGET_USAGE},
     {PROPERTY(stays_within_allowance), PROPERTY(approval_is_the_call)},
 };

@@ -428,7 +428,7 @@ static void events_of_a_withdrawal(struct trial *t)
 
 const struct law law_delivery = {
     "delivery order does not matter",
-    MUTANT_FIRST_ROLLBACK,
+    {MUTANT_FIRST_ROLLBACK},
     {PROPERTY(events_after_a_bet), PROPERTY(events_before_a_bet), PROPERTY(events_of_a_payment),
      PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
      PROPERTY(reports_of_a_staff_payment), PROPERTY(events_of_a_partial_capture),

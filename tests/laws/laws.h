@@ -6,7 +6,7 @@
 #include "statemachine/base/mutant.h"
 #include "tests/laws/world.h"
 
-enum { PROPERTIES_MAX = 24 };
+enum { PROPERTIES_MAX = 24, MUTANTS_MAX = 2 };
 
 struct property {
     const char *name;
@@ -21,7 +21,7 @@ struct property {
 
 struct law {
     const char *name;
-    enum mutant mutant;                             /* an injected bug that breaks it */
+    enum mutant mutants[MUTANTS_MAX + 1];           /* injected bugs that break it, up to none */
     struct property properties[PROPERTIES_MAX + 1]; /* up to an empty one */
 };
 

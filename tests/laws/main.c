@@ -1,7 +1,7 @@
 /* laws TRIALS SEED [PROPERTY]
  *
  * Runs each property with the seeds from SEED on. A full run also shows that the properties can
- * fail: each law must reject the rules of level 2 and, with -DFLORIN_MUTANTS, its injected bug. */
+ * fail: each law must reject the rules of level 2 and, with -DFLORIN_MUTANTS, its injected bugs. */
 #include "tests/laws/laws.h"
 
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
@@ -95,8 +95,16 @@ static bool detects(const struct law *law, struct plan plan, uint64_t trials, co
 static bool can_fail(const struct law *law, struct plan plan, uint64_t trials)
 {
 #ifdef FLORIN_MUTANTS
-    plan.mutant = law->mutant;
-    return detects(law, plan, trials, "its injected bug");
+    bool detected = true;
+
+    for (unsigned i = 0; law->mutants[i] != MUTANT_NONE; i++) {
+        char what[32];
+
+        snprintf(what, sizeof what, "its injected bug %u", i + 1);
+        plan.mutant = law->mutants[i];
+        detected &= detects(law, plan, trials, what);
+    }
+    return detected;
 #else
     plan.level = FEATURE_LEVEL_2;
     /* Level 2 has no bonuses. */

@@ -175,7 +175,7 @@ static void other_rejections_are_final(struct trial *t)
 
 const struct law law_owed = {
     "money that is owed stays payable",
-    MUTANT_RECORD_REJECTION,
+    {MUTANT_RECORD_REJECTION},
     {PROPERTY(rejected_win), PROPERTY(rejected_rollback), PROPERTY(rejected_payment_event),
      PROPERTY(rejected_platform_report), PROPERTY(accepted_bet_can_end),
      PROPERTY(received_payment_is_booked), PROPERTY(other_rejections_are_final),

@@ -227,7 +227,7 @@ static void held_is_not_won(struct trial *t)
 
 const struct law law_protection = {
     "protection follows the effect",
-    MUTANT_COUNT_HELD,
+    {MUTANT_COUNT_HELD},
     {PROPERTY(stakes_are_alike), PROPERTY(prizes_are_alike), PROPERTY(deposits_are_alike),
      PROPERTY(fee_is_a_loss), PROPERTY(fee_takes_only_what_was_paid),
      PROPERTY(fee_keeps_the_loss_limit), PROPERTY(fee_keeps_the_loss_limit_without_its_win),

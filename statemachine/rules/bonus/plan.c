@@ -55,9 +55,10 @@ static bool advance(const struct state *s, struct bonus *b, const struct bonus_c
     return true;
 }
 
-static int64_t cash_of(const struct bonus *b)
+static int64_t cash_of(const struct state *s, const struct bonus *b)
 {
-    return bonus_cash(b->state, b->value_minor, b->terms.max_conversion.digits);
+    return bonus_cash(b->state, b->value_minor,
+                      MUTANT(s, MUTANT_SKIP_CAP) ? 0 : b->terms.max_conversion.digits);
 }
 
 static void note(struct record *r, const struct bonus *b, const struct bonus_change *c,
@@ -92,14 +93,15 @@ int bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verd
     struct bonus_plan *p = &m->bonus;
     struct bonus *b = &p->bonus;
     const struct account own = account_of(m, ACCOUNT_BONUS);
-    const int64_t funds_before = bonus_funds(b->state, b->value_minor), cash_before = cash_of(b);
+    const int64_t funds_before = bonus_funds(b->state, b->value_minor),
+                  cash_before = cash_of(m->state, b);
 
     if (*verdict != VERDICT_APPLIED || is_empty(c)) {
         return 0;
     }
     bool fits = advance(m->state, b, c);
 
-    p->to_player_minor = c->staked - c->won + cash_of(b) - cash_before;
+    p->to_player_minor = c->staked - c->won + cash_of(m->state, b) - cash_before;
     p->from_house_minor = p->to_player_minor + bonus_funds(b->state, b->value_minor) - funds_before;
     if (!fits || MAX(p->to_player_minor, -p->to_player_minor) > INT64_MAX ||
         MAX(p->from_house_minor, -p->from_house_minor) > INT64_MAX) {
@@ -108,7 +110,7 @@ int bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verd
     }
     int64_t paid = (int64_t)MAX(p->to_player_minor, 0), returned = MIN(paid, p->returned_minor);
 
-    note(&m->record, b, c, cash_of(b) - cash_before);
+    note(&m->record, b, c, cash_of(m->state, b) - cash_before);
     p->loss_minor = (int64_t)(c->won - c->staked);
     if (m->record.type != COMMAND_BET) { /* a bet may not spend the cash that it converts */
         p->covered_minor = paid - returned;

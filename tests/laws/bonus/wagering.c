@@ -198,7 +198,7 @@ static void undo_grant(struct trial *t)
 
 const struct law law_wagering = {
     "bonus funds must be wagered",
-    MUTANT_KEEP_SPLIT,
+    {MUTANT_KEEP_SPLIT, MUTANT_SKIP_CAP},
     {PROPERTY(cash_within_bounds), PROPERTY(no_cash_from_bonus_alone), PROPERTY(undo_grant),
      PROPERTY(reused_round)},
 };
