@@ -4952,6 +4952,7 @@ components:
               outcome: {type: string}
               currency: {type: string}
               amount: {type: string}
+              cash: {type: string, description: "Of a bet, win or settle with a bonus part: its cash part as the stray last split it, without a conversion. Negative for a bet, and 0 for a settle or after a rollback."}
         adopted: {type: integer, description: Entries that this request booked at the owner.}
         known: {type: integer, description: Entries that the owner had already.}
         decided: {type: integer, description: Decisions that this request booked.}

@@ -266,6 +266,9 @@ static void write_difference(const struct merge *m, const struct merge_item *ite
         writer_put_string(w, "outcome", verdict_code(r->verdict));
         writer_put_text(w, "currency", r->currency);
         render_put_money(w, "amount", r->requested_minor, r->scale);
+        if (merge_plays_with_bonus(&item->record, r)) {
+            render_put_money(w, "cash", merge_cash_part(&item->record, r), r->scale);
+        }
     } else {
         writer_put_string(w, "type", item->kind == MERGE_GRANT ? "grant" : "reference");
         writer_put_text(w, "principal", item->provider);

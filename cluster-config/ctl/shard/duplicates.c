@@ -135,8 +135,9 @@ int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
 
 static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
 {
-    static const char *const columns[] = {"entry", "shard",   "seq",      "type",   "principal",
-                                          "id",    "outcome", "currency", "amount", NULL};
+    static const char *const columns[] = {"entry",     "shard", "seq",     "type",
+                                          "principal", "id",    "outcome", "currency",
+                                          "amount",    "?cash", NULL};
     json_t *differences = json_object_get(total, "differences");
     bool differs = json_array_size(differences) > 0;
     int rc = ctl->options.json ? ctl_show_json(total)

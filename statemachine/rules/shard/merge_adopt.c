@@ -248,14 +248,6 @@ static bool has_effect(const struct adoptee *a)
            (verdict == VERDICT_UNKNOWN_ROUND && a->record->type == COMMAND_ROUND_CLOSE);
 }
 
-/* The owner lacks the stray's bonus, so it would book these in cash. An undo follows what the owner
- * has made of its original. */
-bool merge_plays_with_bonus(const struct record *r)
-{
-    return (r->type == COMMAND_BET || r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) &&
-           (r->bonus.amount_minor != 0 || bonus_paid_to_player(r) != 0);
-}
-
 /* Returns an enum adoption_result, or -1. */
 static int adopt_record(struct adoptee *a)
 {
@@ -286,7 +278,7 @@ static int adopt_record(struct adoptee *a)
     if (rc == 0 && !a->is_distinct && (rc = merge_find_other_report(a, &own)) == 1) {
         return ADOPTION_DIFFERS;
     }
-    if (rc == 0 && merge_plays_with_bonus(r)) {
+    if (rc == 0 && merge_plays_with_bonus(a->context, r)) {
         return ADOPTION_DIFFERS;
     }
     if (rc == 0 && verdict_is_success(r->verdict)) {

@@ -149,8 +149,8 @@ static void take_over_bonus_part(struct adoptee *a, const struct entry_ref *own,
     bool stands = has_outcome ? minor != 0 && !verdict_is_success(own->record.verdict)
                               : !a->context->reversed && own->transaction.rolled_by == 0;
 
-    if (stands && merge_plays_with_bonus(r) && merge_takes_amount(r) && minor != INT64_MIN &&
-        !money_add(whole_amount(r), -minor, &a->bonus_minor)) {
+    if (stands && merge_plays_with_bonus(a->context, r) && merge_takes_amount(r) &&
+        minor != INT64_MIN && !money_add(whole_amount(r), -minor, &a->bonus_minor)) {
         a->bonus_minor = 0;
     }
 }

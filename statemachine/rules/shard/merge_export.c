@@ -5,6 +5,7 @@
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/bonus/state_bonus.h"
 #include "statemachine/state/index.h"
 #include "statemachine/state/lifecycle.h"
 #include "statemachine/store/scan.h"
@@ -197,6 +198,16 @@ static int describe_replacement(const struct export *x, const struct record *r,
     return rc < 0 ? -1 : 0;
 }
 
+/* The reversal of a stake may have split a win again since its record. */
+static int describe_play(const struct export *x, const struct record *r, struct merge_record *m)
+{
+    struct share share;
+    int rc = state_share(x->state, r->seq, &share, x->fault);
+
+    m->bonus_minor = rc == 1 ? share_part(&share, r->amount_minor) : r->bonus.amount_minor;
+    return rc < 0 ? -1 : 1;
+}
+
 /* Returns 1, or 0 if a later command has to continue indexing a payment of level 2, or -1. */
 static int describe(struct export *x, const struct record *r, const struct transaction *row,
                     struct merge_record *m)
@@ -217,6 +228,10 @@ static int describe(struct export *x, const struct record *r, const struct trans
         return -1;
     }
     switch (r->verdict == VERDICT_APPLIED ? r->type : COMMAND_BET) {
+    case COMMAND_BET:
+    case COMMAND_WIN:
+    case COMMAND_SETTLE:
+        return describe_play(x, r, m);
     case COMMAND_DEPOSIT:
         return describe_deposit(x, r, m);
     case COMMAND_REFUND:

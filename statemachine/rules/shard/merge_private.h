@@ -33,8 +33,6 @@ int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen);
  * that id. 1, 0 or -1. */
 int merge_find_own(struct adoptee *a, struct entry_ref *own);
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
-/* Whether the stray's bonus has a part in this bet, win or settle. */
-bool merge_plays_with_bonus(const struct record *r);
 /* Takes the record's id by a rejection, unless it is taken or only staff can send it. */
 int merge_reject(struct adoptee *a);
 

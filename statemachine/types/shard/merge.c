@@ -92,6 +92,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     bytes_append_u64(out, (uint64_t)m->fee_minor);
     bytes_append_u64(out, (uint64_t)m->lost_minor);
     bytes_append_u64(out, (uint64_t)m->payment_minor);
+    bytes_append_u64(out, (uint64_t)m->bonus_minor);
     text_append(out, m->offset);
     text_append(out, m->payment);
     blob_append(out, m->capture);
@@ -129,6 +130,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.fee_minor = amount_take(in);
     m.lost_minor = amount_take(in);
     m.payment_minor = amount_take(in);
+    m.bonus_minor = amount_take(in);
     m.offset = text_take_id(in);
     m.payment = text_take_long_id(in);
     m.capture = blob_take(in);
@@ -197,6 +199,19 @@ bool merge_takes_amount(const struct record *r)
     return r->type != COMMAND_ROLLBACK && r->type != COMMAND_REVERSAL &&
            r->type != COMMAND_ROUND_VOID && r->type != COMMAND_SETTLE &&
            r->type != COMMAND_BONUS_GRANT;
+}
+
+bool merge_plays_with_bonus(const struct merge_record *m, const struct record *r)
+{
+    return (r->type == COMMAND_BET || r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) &&
+           (m->bonus_minor != 0 || r->bonus.amount_minor != 0 || bonus_paid_to_player(r) != 0);
+}
+
+int64_t merge_cash_part(const struct merge_record *m, const struct record *r)
+{
+    int64_t minor = m->reversed || !merge_takes_amount(r) ? 0 : r->requested_minor - m->bonus_minor;
+
+    return r->type == COMMAND_BET ? -minor : minor;
 }
 
 static void check_items(struct cursor *in, struct slice player)

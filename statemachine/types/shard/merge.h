@@ -82,6 +82,7 @@ struct merge_record {
     bool replaced;       /* an entry by staff that a gateway's event has replaced, or its undo */
     struct slice offset; /* the category of its offset; empty without a provider or gateway */
     uint64_t hold_expires_ms; /* of a withdrawal */
+    int64_t bonus_minor; /* the bonus part of a bet, or of a win or settle as it was last split */
 
     struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
     struct slice capture; /* of a deposit: encoded, or empty */
@@ -119,6 +120,11 @@ void merge_item_digest(const struct merge_item *item, uint8_t out[static MERGE_D
 /* Whether a decision about the record may move money. One about an undo or a settle may not,
  * because the same effect can come again under another id. */
 bool merge_takes_amount(const struct record *r);
+/* Whether the stray's bonus has or had a part in this bet, win or settle. The owner would book it
+ * in cash, so staff decide. An undo follows what the owner has made of its original. */
+bool merge_plays_with_bonus(const struct merge_record *m, const struct record *r);
+/* What such a bet or win has given the player in cash, apart from a conversion. */
+int64_t merge_cash_part(const struct merge_record *m, const struct record *r);
 bool merge_command_valid(const struct command *c);
 
 #endif

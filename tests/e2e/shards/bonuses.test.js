@@ -122,11 +122,27 @@ test("a merge turns none of a stray's bonus funds into cash", async () => {
   await play('bets', 'd4', 'dan', '10', { round: 'cash' });
   for (const id of ['d5', 'd6', 'd7']) await play('bets', id, 'dan', '5', { round: id });
   await play('rollbacks', 'undo7', 'dan', undefined, { original: 'd7', round: undefined });
+
+  // Rollbacks split Eve's wins again: e3 loses its cash part, and e7, which was all cash, gets a bonus part.
+  const undo = (original) => play('rollbacks', `undo-${original}`, 'eve', undefined, { original, round: undefined });
+  await site.addPlayer('eve', 's3', '2');
+  await grant('e0', 'eve', { amount: '10', wagering: 1, max_conversion: '100' });
+  for (const id of ['e1', 'e2']) await play('bets', id, 'eve', '2');
+  await play('wins', 'e3', 'eve', '40');
+  await undo('e1');
+  for (const id of ['e5', 'e6']) await play('bets', id, 'eve', '2', { round: 'q' });
+  await undo('e6');
+  await play('wins', 'e7', 'eve', '6', { round: 'q' });
+  await undo('e5');
+  assert.deepEqual(numbers(await balance('eve'), 'balance', 'bonus_balance'), [5, 51]);
+  await play('bets', 'e8', 'eve', '15', { round: 'last' });
+  await undo('e8');
+  assert.deepEqual(numbers(await balance('eve'), 'balance'), [56]);
   const file = await site.backUp('s3');
 
   for (const shard of ['home', 's3']) await site.restore(shard, empty[shard]);
   await site.repair();
-  await home.ok('platform', 'POST', '/v1/players', { id: 'dan', shard: 'home' });
+  for (const id of ['dan', 'eve']) await home.ok('platform', 'POST', '/v1/players', { id, shard: 'home' });
   await site.restore('s3', file);
   await site.repair();
   const { code, stdout } = await site.merge('dan');
@@ -153,5 +169,19 @@ test("a merge turns none of a stray's bonus funds into cash", async () => {
   await play('wins', 'd9', 'dan', '100', { round: undefined, bet: 'd5' });
   await play('wins', 'd10', 'dan', '7', { round: 'cash' });
   assert.deepEqual(numbers(await balance('dan'), 'balance', 'available'), [207, 7]);
+});
+
+test('the listed cash and the conversions add up to what the stray had', async () => {
+  const { stdout } = await site.merge('eve');
+  const rows = [...stdout.matchAll(/^([0-9a-f]{12}) .* (e\d) .* EUR +\S+ *(-?[\d.]*)/gm)];
+  const cash = rows.map(([, entry, id, text]) => ({ entry, id, amount: Number(text) || 0 }));
+  assert.deepEqual(cash.map(({ id, amount }) => `${id}=${amount}`), ['e0=0', 'e2=0', 'e3=0', 'e6=0', 'e7=3', 'e8=0'], stdout);
+  const decisions = cash.flatMap(({ entry, amount }) => ['--decide', `${entry}=${amount}`]);
+  await home.ctlOk('shard', 'merge', 'eve', '--reason', 'restore', '--timeout', '90s', ...decisions);
+
+  const entries = (await site.ledger('s3')).filter((entry) => entry.bonus === 'e0');
+  const converted = entries.reduce((sum, entry) => sum + Number(entry.bonus_converted), 0);
+  await home.ok('platform', 'POST', '/v1/corrections', { id: 'e9', player: 'eve', currency: 'EUR', amount: `${converted}`, reason: 'converted on the stray' });
+  assert.deepEqual(numbers(await balance('eve'), 'balance', 'debt'), [56, 0]);
   await home.ctlOk('verify');
 });
