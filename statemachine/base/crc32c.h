@@ -1,7 +1,7 @@
 /* CRC32C (Castagnoli) of everything that rests on disk or travels to a peer.
  *
- * Guarantees the usual CRC32C: crc32c(0, "123456789", 9) is 0xe3069283. How: isa-l, which uses the
- * processor's instruction where there is one. Its own function leaves both inversions to the
+ * Guarantees the usual CRC32C: crc32c(0, "123456789", 9) is 0xe3069283. How: isa-l, or for short
+ * inputs the processor's instruction. isa-l's function leaves both inversions to the
  * caller; doing them here keeps that detail in one place. Pure; any thread. */
 #ifndef FLORIN_CRC32C_H
 #define FLORIN_CRC32C_H
