@@ -6,8 +6,8 @@
 #include "consensus/replica/entry.h"
 #include "consensus/histogram.h"
 
-/* Entries in one go; then the loop looks after its peers before the next ones. */
-enum { APPLY_BUDGET = 32 };
+/* Entries, or commands, in one go; then the loop looks after its peers before the next ones. */
+enum { APPLY_BUDGET = 32, APPLY_BUDGET_COMMANDS = 2048 };
 
 /* Runs one command; the outcome lands in the waiting work's `out` as a frame, without a copy. */
 static int apply_command(struct replica *r, uint64_t index, uint64_t time_ms, struct slice command,
@@ -139,6 +139,7 @@ int replica_apply(struct replica *r, bool *again, struct fault *fault)
     uint64_t limit = driver_applicable(r->driver);
     struct log_entry e;
     int budget = APPLY_BUDGET;
+    uint64_t commands_before = r->counters.commands_applied;
 
     if (MUTANT(&r->options.driver, MUTANT_APPLY_BY_COMMIT) && limit < r->applied) {
         r->applied = limit;
@@ -147,7 +148,8 @@ int replica_apply(struct replica *r, bool *again, struct fault *fault)
         if (!fsm->ready(fsm->impl)) {
             return 0; /* the end of the checkpoint pumps again */
         }
-        if (budget-- == 0) {
+        if (budget-- == 0 ||
+            r->counters.commands_applied - commands_before >= APPLY_BUDGET_COMMANDS) {
             *again = true;
             return 0;
         }
