@@ -39,6 +39,13 @@ void state_expect(const struct state *s, const struct command *c, struct command
     if (keys->purse.len > 0) {
         layers_prefetch(&s->layers, &keys->purse);
     }
+    if (c->round.len > 0 && keys->transaction.len > 0) {
+        struct layers_key round;
+
+        layers_key(&s->layers, TABLE_ROUND,
+                   round_key(c->principal, c->player, c->round, round.text).len, &round);
+        layers_prefetch(&s->layers, &round);
+    }
 }
 
 void state_expect_entries(const struct state *s, const struct command_keys *keys)

@@ -21,6 +21,7 @@ static void load_digits(struct item *items, size_t n, size_t offset)
         struct slice key = change_key(items[i].entry);
         uint64_t digits = 0;
 
+        __builtin_prefetch(items[MIN(i + PREFETCH_AHEAD, n - 1)].entry);
         if (key.len >= offset + sizeof digits) {
             memcpy(&digits, key.base + offset, sizeof digits);
         } else if (key.len > offset) {

@@ -2,8 +2,10 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 enum { CARRIED_AT_LEAST = 64 }; /* with each entry: some 30 us */
+enum { CARRY_GROUP = 32 };
 
 int layers_open(struct layers *l, struct store store,
                 const uint8_t hash_key[CHANGES_HASH_KEY_BYTES], size_t filter_bytes,
@@ -274,25 +276,44 @@ void layers_drop(struct layers *l)
     changes_clear(l->drafts[--l->drafting]);
 }
 
+/* The next `n` records of a table's list. All are hashed and prefetched before the first is put,
+ * so that their cache misses overlap. */
+static void carry_group(struct layers *l, struct change *const *list, size_t n)
+{
+    uint64_t hashes[CARRY_GROUP];
+
+    for (size_t i = 0; i < n; i++) {
+        __builtin_prefetch(list[i]);
+    }
+    for (size_t i = 0; i < n; i++) {
+        hashes[i] = changes_hash(l->hash_key, l->carried.table, change_key(list[i]));
+        resident_prefetch(l->resident, hashes[i]);
+    }
+    for (size_t i = 0; i < n; i++) {
+        resident_prefetch_record(l->resident, hashes[i]);
+    }
+    for (size_t i = 0; i < n; i++) {
+        resident_put(l->resident, l->carried.table, change_key(list[i]), hashes[i],
+                     change_value(list[i]));
+    }
+    l->carried.at += n;
+    l->carried.n += n;
+}
+
 /* ... until so many of the other set's records were carried over. All that are newer in the active
  * set come later, and until then that is asked first. */
 static void carry(struct layers *l, size_t until)
 {
     while (l->carried.n < until && l->carried.table < TABLE_COUNT) {
-        enum store_table table = l->carried.table;
         size_t n;
-        struct change *const *list = changes_of(l->other, table, &n);
+        struct change *const *list = changes_of(l->other, l->carried.table, &n);
 
-        if (!stays(l, table) || l->carried.at == n) {
+        if (!stays(l, l->carried.table) || l->carried.at == n) {
             l->carried.table++;
             l->carried.at = 0;
-            continue;
+        } else {
+            carry_group(l, list + l->carried.at, MIN(n - l->carried.at, CARRY_GROUP));
         }
-        const struct change *c = list[l->carried.at++];
-        uint64_t hash = changes_hash(l->hash_key, table, change_key(c));
-
-        resident_put(l->resident, table, change_key(c), hash, change_value(c));
-        l->carried.n++;
     }
 }
 
