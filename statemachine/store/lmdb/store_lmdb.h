@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "statemachine/store/lmdb/read_ahead.h"
 #include "statemachine/store/store.h"
 
 enum {
@@ -30,7 +31,8 @@ enum {
 
 /* One of LMDB's trees, as one reader sees it. */
 struct store_tree {
-    uint64_t last_seq; /* ledger only: the record last asked for */
+    uint64_t last_seq;       /* ledger only: the record last asked for */
+    struct read_ahead ahead; /* ledger only */
     MDB_dbi dbi;
     MDB_cursor *cursor; /* made when first needed; bound to the reader's transaction */
     bool stale;         /* the cursor is from before the last renew */
@@ -196,6 +198,18 @@ static inline MDB_val store_lmdb_val(struct slice s)
 static inline struct slice store_lmdb_slice(MDB_val v)
 {
     return (struct slice){v.mv_data, v.mv_size};
+}
+
+/* Sorted writes lie anywhere in memory. Call before putting the first of `n`. */
+static inline void store_lmdb_prefetch(const struct store_write *writes, size_t n)
+{
+    enum { AHEAD = 8 }; /* puts that a cache miss lasts */
+
+    if (n > AHEAD) {
+        __builtin_prefetch(writes[AHEAD].key.base);
+        __builtin_prefetch(writes[AHEAD].value.base);
+        __builtin_prefetch(writes[AHEAD].value.base + writes[AHEAD].value.len);
+    }
 }
 
 /* The fault for LMDB's error `rc`; -1, or STORE_NO_ROOM. */

@@ -55,6 +55,7 @@ static int put_records(const struct store_work *w, const struct store_write *wri
         return store_work_fault(w, rc);
     }
     for (i = 0; i < n && rc == 0; i++) {
+        store_lmdb_prefetch(writes + i, n - i);
         rc = store_lmdb_put_nth(cursor, w->table, run->number, run->written + i, writes[i].key,
                                 writes[i].value, MDB_APPEND);
     }

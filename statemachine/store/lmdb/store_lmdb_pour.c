@@ -4,8 +4,6 @@
 
 #include "statemachine/store/changes.h"
 
-enum { WRITES_AHEAD = 8 }; /* reads that memory takes to come */
-
 static int lmdb_fault(const struct store_pour *p, int rc)
 {
     return store_lmdb_fault(p->s, store_lmdb_names[p->table], rc, p->fault);
@@ -56,6 +54,7 @@ static int load(struct store_pour *p, struct store_source *from, MDB_cursor_op o
     if (rc != 0) {
         return rc == MDB_NOTFOUND ? 0 : lmdb_fault(p, rc);
     }
+    read_ahead(&from->ahead, k.mv_data);
     from->key = store_lmdb_slice(k);
     if (store_lmdb_take(p->s, p->table, from->run, k, v, &from->value, p->fault) != 0) {
         return -1;
@@ -75,10 +74,7 @@ static int next(struct store_pour *p, struct store_source *from)
     if (!from->more) {
         return 0;
     }
-    if (from->n_writes > WRITES_AHEAD) { /* what is in the order of keys lies anywhere in memory */
-        __builtin_prefetch(write[WRITES_AHEAD].key.base);
-        __builtin_prefetch(write[WRITES_AHEAD].value.base);
-    }
+    store_lmdb_prefetch(write, from->n_writes);
     from->key = write->key;
     from->value = write->value;
     from->writes++;

@@ -8,6 +8,7 @@
 
 struct store_source {
     MDB_cursor *cursor; /* of a run; NULL: the commit's writes */
+    struct read_ahead ahead;
     uint64_t run;
     bool counted;  /* its records are numbered: */
     uint64_t done; /* so many of them are done with */

@@ -6,8 +6,6 @@
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_lmdb.h"
 
-enum { WRITES_AHEAD = 8 }; /* puts that memory takes to come */
-
 int store_tree_bind(struct store_lmdb *s, struct store_tree *t)
 {
     int rc = 0;
@@ -67,8 +65,11 @@ static bool step_to(struct store_tree *t, struct slice key, MDB_val *found, MDB_
     }
     memcpy(&seq, key.base, sizeof seq);
     t->last_seq = be64toh(seq);
-    return t->last_seq == previous + 1 && mdb_cursor_get(t->cursor, found, value, MDB_NEXT) == 0 &&
-           slice_equal(store_lmdb_slice(*found), key);
+    if (t->last_seq != previous + 1 || mdb_cursor_get(t->cursor, found, value, MDB_NEXT) != 0) {
+        return false;
+    }
+    read_ahead(&t->ahead, found->mv_data);
+    return slice_equal(store_lmdb_slice(*found), key);
 }
 
 int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_tree *t,
@@ -125,13 +126,6 @@ int store_tree_get(struct store_lmdb *s, enum store_table table, struct store_tr
     return rc;
 }
 
-/* What is written in the order of keys lies anywhere in memory. */
-static void prefetch_write(const struct store_write *w)
-{
-    __builtin_prefetch(w->key.base);
-    __builtin_prefetch(w->value.base);
-}
-
 /* What only grows at its end. Appending fills its pages to the last byte, and LMDB refuses a record
  * that is not above all others. */
 static bool is_appended(enum store_table table, size_t nth_of_commit)
@@ -153,9 +147,7 @@ int store_tree_put(struct store_lmdb *s, MDB_txn *txn, const struct store_write 
         return store_lmdb_fault(s, store_lmdb_names[table], rc, fault);
     }
     for (i = 0; rc == 0 && i < n; i++) {
-        if (i + WRITES_AHEAD < n) {
-            prefetch_write(&writes[i + WRITES_AHEAD]);
-        }
+        store_lmdb_prefetch(writes + i, n - i);
         rc = store_lmdb_put(cursor, table, 0, writes[i].key, writes[i].value,
                             is_appended(table, i) ? MDB_APPEND : 0);
     }
