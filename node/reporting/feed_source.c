@@ -35,15 +35,14 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
 }
 
 static int scan_view(const struct feed_source *source, const struct machine *machine,
-                     struct feed_scan scan, struct fault *fault)
+                     const struct feed_scan *scan, struct fault *fault)
 {
     struct machine *view;
     int rc = machine_view(machine, &view, fault);
 
-    scan.cancelled = &source->detaching;
-    if (rc == 0 && machine_sequence(view) >= scan.seq &&
+    if (rc == 0 && machine_sequence(view) >= scan->seq &&
         machine_clock_epoch(view) == source->clock_epoch) {
-        rc = machine_feed(view, &scan, fault) == 0 ? 1 : -1;
+        rc = machine_feed(view, scan, fault) == 0 ? 1 : -1;
     }
     machine_close(view);
     return rc;
@@ -58,7 +57,7 @@ int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_sc
     source->n_views++;
     pthread_mutex_unlock(&source->lock);
 
-    int rc = machine == NULL ? 0 : scan_view(source, machine, *scan, fault);
+    int rc = machine == NULL ? 0 : scan_view(source, machine, scan, fault);
 
     pthread_mutex_lock(&source->lock);
     source->n_views--;

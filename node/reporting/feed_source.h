@@ -20,7 +20,7 @@ struct feed_source {
     pthread_cond_t idle;
     const struct machine *machine; /* NULL while it is being replaced */
     unsigned n_views;
-    atomic_bool detaching; /* cancels the scans of views */
+    atomic_bool detaching; /* the main loop waits for the scans of views to end */
 };
 
 void feed_source_init(struct feed_source *source, struct gate *gate);
@@ -31,7 +31,7 @@ void feed_source_release(struct feed_source *source);
 void feed_source_attach(struct feed_source *source, const struct machine *machine);
 
 /* Visits 1 to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
- * visitor must be brief, because the main loop may be waiting for it. */
+ * visitor must be brief, and a long scan must not proceed while the source is `detaching`. */
 int feed_source_scan(struct feed_source *source, const struct feed_scan *scan, struct fault *fault);
 
 /* The same, but 0 if the last checkpoint lacks the first entry. It costs the main loop nothing. */

@@ -5,7 +5,9 @@
  * 3. Index the rest and commit when a request waits, the batch is full, or BATCH_EVERY_MS has
  * passed.
  * 4. After an error, wait for the readers, close the database, delete it if it is invalid, and
- *    start again with exponential backoff. */
+ *    start again with exponential backoff.
+ *
+ * Only this thread changes the model's committed_seq, so it reads that without the lock. */
 #define _GNU_SOURCE /* pthread_setname_np */
 
 #include <inttypes.h>
@@ -13,6 +15,7 @@
 
 #include "api/codec/time.h"
 #include "consensus/os/background.h"
+#include "consensus/os/pace.h"
 #include "node/os/folders.h"
 #include "node/reporting/indexer.h"
 #include "node/reporting/read_model_private.h"
@@ -24,6 +27,7 @@ enum {
     PAGE_ENTRIES_MIN = 100,
     AHEAD_ENTRIES_MIN = 2000,
     LOGGED_LAG_ENTRIES = 400000,
+    STEPS_PER_YIELD = 16, /* a step is as short as a comparison, or as long as a disk read */
     BATCH_EVERY_MS = 30000,
     PROGRESS_EVERY_MS = 10000,
     IDLE_POLL_MS = 1000,
@@ -38,8 +42,10 @@ struct follower {
     struct rollup *rollup;
     struct bytes buffer;
     struct fault fault;
+    struct pace pace;
+    unsigned n_steps;
+    unsigned retry_ms; /* 0 until an attempt has failed */
     uint64_t batch_due_us, progress_due_us;
-    unsigned retry_ms;    /* 0 until an attempt has failed */
     uint64_t reduced_seq; /* the position at the last rollup_make_room */
     uint32_t page_entries;
     bool page_cut;    /* the rollup had no room for the next entry */
@@ -130,6 +136,34 @@ static void publish_progress(struct follower *f)
     }
 }
 
+/* Rests by the node's rule, unless a request waits for no more than the end of a batch. */
+static void yield(void *follower)
+{
+    struct follower *f = follower;
+
+    if (++f->n_steps % STEPS_PER_YIELD != 0) {
+        return;
+    }
+    uint64_t wanted = f->model->wanted_seq;
+    bool urgent =
+        wanted > f->model->committed_seq && wanted <= database_position(f->db)->seq + BATCH_ENTRIES;
+
+    if (!urgent && !f->model->stopping) {
+        pace_yield(&f->pace);
+    }
+}
+
+static bool proceed(void *follower)
+{
+    struct follower *f = follower;
+
+    if (f->model->source.detaching) {
+        return false;
+    }
+    yield(f);
+    return true;
+}
+
 static bool index_entry(void *follower, const struct feed_entry *entry)
 {
     struct follower *f = follower;
@@ -142,7 +176,7 @@ static bool index_entry(void *follower, const struct feed_entry *entry)
 static int index_page(struct follower *f, bool from_checkpoint_only)
 {
     const struct database_position *position = database_position(f->db);
-    const struct feed_scan scan = {position->seq + 1, f->page_entries, index_entry, .context = f};
+    const struct feed_scan scan = {position->seq + 1, f->page_entries, index_entry, f, proceed};
     struct feed_source *source = &f->model->source;
 
     f->page_cut = false;
@@ -161,7 +195,6 @@ static int index_page(struct follower *f, bool from_checkpoint_only)
     return rc < 0 || database_check(f->db, &f->fault) != 0 ? -1 : rc;
 }
 
-/* Only this thread changes committed_seq. */
 static bool batch_is_full(const struct follower *f)
 {
     return database_position(f->db)->seq - f->model->committed_seq >= BATCH_ENTRIES;
@@ -240,6 +273,7 @@ static int follow(struct follower *f)
         return -1;
     }
     f->db = database_open(model->directory, DATABASE_WRITE);
+    database_set_yield(f->db, yield, f);
     f->rollup = rollup_new(f->db);
     f->batch_due_us = f->reduced_seq = 0;
     if (database_position(f->db)->seq == 0) {
@@ -252,6 +286,7 @@ static int follow(struct follower *f)
     for (int rc = 0; !model->stopping;) {
         int due = await_batch(f, rc == 0);
 
+        f->pace = pace_begin(model->pressure);
         database_check_file(f->db);
         if (database_position(f->db)->clock_epoch != model->source.clock_epoch) {
             database_invalidate(f->db, "the ledger's clock was reset");

@@ -22,7 +22,7 @@ struct read_model {
     struct reports_status status;
     bool readable; /* the database is open and belongs to this ledger */
     uint64_t committed_seq, committed_epoch;
-    uint64_t wanted_seq; /* the highest seq that a request has waited for */
+    atomic_uint_fast64_t wanted_seq; /* the highest that a request has waited for; read unlocked */
     unsigned n_readers, n_waiters;
     bool reader_failed; /* the follower is to reopen the database */
     bool invalid;       /* and to delete it first */

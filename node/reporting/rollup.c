@@ -164,7 +164,8 @@ static void reduce_events(struct rollup *rollup, size_t kept_max)
 void rollup_flush(struct rollup *rollup)
 {
     reduce_events(rollup, 0);
-    qsort(rollup->pending, rollup->n_pending, sizeof(struct pending *), compare_keys);
+    database_sort(rollup->db, rollup->pending, rollup->n_pending, sizeof(struct pending *),
+                  compare_keys);
     for (size_t i = 0; i < rollup->n_pending; i++) {
         write_pending(rollup, rollup->pending[i], &(struct sums){0});
     }

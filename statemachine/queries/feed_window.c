@@ -140,7 +140,7 @@ static int read_rows(struct feed_window *w, const struct changes *rounds,
     struct store_write *sorted = changes_sorted(rounds, &n);
     int rc = 0;
 
-    for (size_t i = 0; i < n && rc >= 0 && !feed_scan_cancelled(scan); i++) {
+    for (size_t i = 0; i < n && rc >= 0 && feed_scan_proceeds(scan); i++) {
         struct feed_slot *slot = &w->slots[load_le32((const uint8_t *)sorted[i].value.base)];
 
         rc = read_segment(w->state, slot->player, &slot->segment, fault);
@@ -177,13 +177,13 @@ int feed_window_load(struct feed_window *w, const struct state *s, const struct 
     if (w->slots == NULL) {
         abort();
     }
-    while (rc == 0 && w->n_slots < n && !feed_scan_cancelled(scan)) {
+    while (rc == 0 && w->n_slots < n && feed_scan_proceeds(scan)) {
         rc = add_slot(w, rounds, fault);
     }
     if (rc == 0) {
         rc = read_rows(w, rounds, scan, fault);
     }
-    if (feed_scan_cancelled(scan)) {
+    if (!feed_scan_proceeds(scan)) {
         w->n_slots = 0;
     }
     changes_free(rounds);

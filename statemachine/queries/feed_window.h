@@ -20,7 +20,7 @@ struct feed_window {
     struct feed_slot *slots;
 };
 
-/* Covers the scan's records, or none if it is cancelled. 0 or -1; release the window either way. */
+/* Covers the scan's records, or none if it is ended. 0 or -1; release the window either way. */
 int feed_window_load(struct feed_window *w, const struct state *s, const struct feed_scan *scan,
                      struct fault *fault);
 void feed_window_release(struct feed_window *w);

@@ -215,7 +215,7 @@ int machine_feed(const struct machine *m, const struct feed_scan *scan, struct f
 
         feed_window_prefetch(&window, seq + PREFETCH_AHEAD);
         rc = read_entry(&window, seq, &entry, fault);
-        if (rc == 0 && (!scan->visit(scan->context, &entry) || feed_scan_cancelled(scan))) {
+        if (rc == 0 && (!scan->visit(scan->context, &entry) || !feed_scan_proceeds(scan))) {
             break;
         }
     }

@@ -5,8 +5,6 @@
 #ifndef FLORIN_FEED_H
 #define FLORIN_FEED_H
 
-#include <stdatomic.h>
-
 #include "statemachine/types/record.h"
 
 /* What an entry does to the stakes that wait for a result in its round. */
@@ -71,12 +69,14 @@ struct feed_scan {
     uint32_t limit;
     feed_visitor *visit;
     void *context;
-    const atomic_bool *cancelled; /* may be NULL; another thread sets it to end the scan early */
+    /* May be NULL. A scan calls it before each step, also while it prepares its entries. It may
+     * rest. Once it returns false it must keep doing so, and the scan ends. */
+    bool (*proceed)(void *context);
 };
 
-static inline bool feed_scan_cancelled(const struct feed_scan *scan)
+static inline bool feed_scan_proceeds(const struct feed_scan *scan)
 {
-    return scan->cancelled != NULL && *scan->cancelled;
+    return scan->proceed == NULL || scan->proceed(scan->context);
 }
 
 /* A visitor that encodes the entry at the end of `out`, a struct bytes. */

@@ -14,6 +14,7 @@ enum {
 struct overrides {
     sqlite3_io_methods methods;
     const sqlite3_io_methods *base;
+    const struct checksum_vfs *vfs;
     int unsynced_bytes;
 };
 
@@ -46,6 +47,8 @@ static int read_page(sqlite3_file *file, void *page, int len, sqlite3_int64 offs
 static int write_in_parts(sqlite3_file *file, const void *data, int len, sqlite3_int64 offset)
 {
     struct overrides *overrides = (struct overrides *)file->pMethods;
+
+    checksum_vfs_yield(overrides->vfs);
     int rc = overrides->base->xWrite(file, data, len, offset);
 
     overrides->unsynced_bytes += len;
@@ -77,7 +80,8 @@ static int open_file(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, int
     if (rc == SQLITE_OK && (flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_WAL))) {
         struct overrides *overrides = (struct overrides *)((char *)file + base->szOsFile);
 
-        *overrides = (struct overrides){*file->pMethods, file->pMethods, 0};
+        *overrides =
+            (struct overrides){*file->pMethods, file->pMethods, (struct checksum_vfs *)vfs, 0};
         if (flags & SQLITE_OPEN_MAIN_DB) {
             overrides->methods.xRead = read_page;
             overrides->methods.xWrite = write_page;

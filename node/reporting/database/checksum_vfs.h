@@ -8,6 +8,7 @@
 #define FLORIN_CHECKSUM_VFS_H
 
 #include <sqlite3.h>
+#include <stddef.h>
 
 enum { CHECKSUM_PAGE_BYTES = 4096, CHECKSUM_RESERVED_BYTES = 4 };
 
@@ -15,7 +16,16 @@ struct checksum_vfs {
     sqlite3_vfs vfs;
     sqlite3_vfs *base;
     char name[32];
+    void (*yield)(void *context); /* may be NULL; called before each write */
+    void *yield_context;
 };
+
+static inline void checksum_vfs_yield(const struct checksum_vfs *vfs)
+{
+    if (vfs->yield != NULL) {
+        vfs->yield(vfs->yield_context);
+    }
+}
 
 /* Registers the VFS under a unique `name`. Call sqlite3_vfs_unregister before freeing it. Any
  * thread. Returns an SQLite result code. */

@@ -1,4 +1,6 @@
 /* Connections, the schema and transactions. */
+#define _GNU_SOURCE /* qsort_r */
+
 #include <assert.h>
 #include <limits.h>
 #include <stdio.h>
@@ -141,6 +143,7 @@ sqlite3_stmt *sql_bind(struct database *db, const char *sql, const char *types, 
 
 bool sql_step(struct database *db, sqlite3_stmt *statement)
 {
+    checksum_vfs_yield(&db->vfs);
     int rc = db->error == SQLITE_OK ? sqlite3_step(statement) : db->error;
 
     return succeeded(db, rc) && rc == SQLITE_ROW;
@@ -193,6 +196,31 @@ void database_commit(struct database *db)
     /* The checkpoint moves pages to the main file, where their checksums are verified. It does not
      * wait for readers. */
     execute(db, "COMMIT; PRAGMA wal_checkpoint(TRUNCATE); BEGIN");
+}
+
+void database_set_yield(struct database *db, void (*yield)(void *context), void *context)
+{
+    db->vfs.yield = yield;
+    db->vfs.yield_context = context;
+}
+
+struct sort {
+    const struct checksum_vfs *vfs;
+    int (*compare)(const void *, const void *);
+};
+
+static int yield_and_compare(const void *left, const void *right, void *context)
+{
+    const struct sort *sort = context;
+
+    checksum_vfs_yield(sort->vfs);
+    return sort->compare(left, right);
+}
+
+void database_sort(struct database *db, void *items, size_t n, size_t size,
+                   int (*compare)(const void *, const void *))
+{
+    qsort_r(items, n, size, yield_and_compare, &(struct sort){&db->vfs, compare});
 }
 
 static void prepare_writer(struct database *db)

@@ -48,6 +48,13 @@ struct database_position *database_position(struct database *db);
 
 void database_commit(struct database *db);
 
+/* Has `yield` called for each row, page write and comparison of a sort. It may sleep. */
+void database_set_yield(struct database *db, void (*yield)(void *context), void *context);
+
+/* qsort that yields. */
+void database_sort(struct database *db, void *items, size_t n, size_t size,
+                   int (*compare)(const void *, const void *));
+
 /* Any thread. Before a removal, close every connection. */
 uint64_t database_size(const char *directory);
 void database_remove(const char *directory);

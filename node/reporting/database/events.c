@@ -1,6 +1,4 @@
 /* Exceptions and open bets. Rows refer to the ledger by seq instead of repeating its ids. */
-#include <stdlib.h>
-
 #include "node/reporting/database/sql.h"
 
 void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
@@ -152,7 +150,7 @@ size_t open_bets_update(struct database *db, struct round_event *events, size_t 
     int64_t newest_open_ms = newest_opening_ms(db, 0), newest_closed_ms = newest_opening_ms(db, 1);
     size_t n_bets = 0; /* the bets to insert collect at the front */
 
-    qsort(events, n, sizeof *events, compare_events);
+    database_sort(db, events, n, sizeof *events, compare_events);
     for (size_t i = 0; i < n;) {
         const struct round_id round = events[i].round;
         size_t n_of_round = 0;

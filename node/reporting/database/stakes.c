@@ -1,7 +1,5 @@
 /* The bets whose stakes are open. A result or a close says nothing of the stakes that it ends, so
  * each has a row until then. Most end within one batch, and never reach SQLite. */
-#include <stdlib.h>
-
 #include "node/reporting/database/sql.h"
 
 struct update {
@@ -75,7 +73,7 @@ size_t stakes_update(struct database *db, struct stake_event *events, size_t n, 
     size_t n_bets = 0; /* the bets to store collect at the front */
 
     sqlite3_reset(row);
-    qsort(events, n, sizeof *events, compare_events);
+    database_sort(db, events, n, sizeof *events, compare_events);
     for (size_t i = 0; i < n;) {
         const struct round_id round = events[i].round;
         size_t n_of_round = 0;

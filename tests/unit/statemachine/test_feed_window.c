@@ -85,15 +85,19 @@ static bool count(void *n, const struct feed_entry *entry)
     return true;
 }
 
-static void test_a_cancelled_scan_visits_one_entry(void **state)
+static bool refuse(void *n)
+{
+    (void)n;
+    return false;
+}
+
+static void test_an_ended_scan_visits_one_entry(void **state)
 {
     struct fixture *f = *state;
-    const atomic_bool cancelled = true;
     unsigned n = 0;
 
     assert_int_equal(
-        machine_feed(f->machine, &(struct feed_scan){1, PLAYERS, count, &n, &cancelled}, &f->fault),
-        0);
+        machine_feed(f->machine, &(struct feed_scan){1, PLAYERS, count, &n, refuse}, &f->fault), 0);
     assert_int_equal(n, 1);
 }
 
@@ -101,7 +105,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_any_window_gives_the_same_entries, setup, teardown),
-        cmocka_unit_test_setup_teardown(test_a_cancelled_scan_visits_one_entry, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_an_ended_scan_visits_one_entry, setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
