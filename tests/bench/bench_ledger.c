@@ -18,12 +18,13 @@
 #include "tests/bench/pauses.h"
 #include "tests/bench/settle.h"
 #include "tests/bench/steady.h"
+#include "tests/bench/table_sizes.h"
 #include "tests/bench/usage.h"
 
 enum { NODES = 3, CONNECTIONS = 8, BATCH = 1024, STEADY_PER_S = 200, QUIET_S = 15 };
 
 /* The ledger grows in tenths. Latency counts once this many of them are in it. */
-enum { PARTS = 10, PARTS_BEFORE_LATENCY = 4 };
+enum { PARTS = 10, PARTS_BEFORE_LATENCY = 5 };
 
 static const char *const threads[] = {"florind", "checkpointer", "reports", "civetweb-worker"};
 enum { THREADS = sizeof threads / sizeof threads[0] };
@@ -73,13 +74,13 @@ static void send_part(struct bench *b, int part)
     for (int i = 0; i < NODES; i++) {
         ports[i] = c->nodes[i].http_port;
     }
-    if (load_run(&load, &r) != 0 || r.failed > 0 || r.done != r.requests * BATCH) {
+    if (load_run(&load, &r) != 0 || r.done != r.requests * BATCH) {
         cluster_die(c, "part %d of the load failed", part + 1);
     }
     struct pauses pauses = pauses_end(watch);
 
     b->entries += r.done;
-    b->refused += r.overloaded;
+    b->refused += r.overloaded + r.failed;
     b->seconds += r.seconds;
     if (part >= PARTS_BEFORE_LATENCY) {
         latencies_merge(&b->latencies, &r.ok);
@@ -117,7 +118,7 @@ static void note_load(struct bench *b)
     }
     note(b, "saturated: median ms", (double)latencies_at(&b->latencies, 0.5) / 1000);
     note(b, "saturated: p99 ms", (double)latencies_at(&b->latencies, 0.99) / 1000);
-    note(b, "saturated: batches refused", (double)b->refused);
+    note(b, "saturated: batches refused or timed out", (double)b->refused);
 }
 
 static void time_command(struct bench *b, const char *name, const char *const *words)
@@ -154,7 +155,7 @@ int main(int argc, char **argv)
     static struct bench b = {.cluster.config = ""};
     static const char *const verify[] = {"verify", NULL};
     long players = argc > 2 ? atol(argv[2]) : 100000;
-    long entries = argc > 3 ? atol(argv[3]) : 5000000;
+    long entries = argc > 3 ? atol(argv[3]) : 4000000;
     bool all = argc <= 4;
     char florind[400], florinctl[400];
 
@@ -186,6 +187,7 @@ int main(int argc, char **argv)
     if (all) {
         time_command(&b, "verify: s", verify);
         measure_backup(&b);
+        table_sizes_print(&b.cluster, b.entries);
     }
     mkdir("tests/bench/results", 0755);
     json_dump_file(b.figures, "tests/bench/results/ledger.json", JSON_INDENT(1));

@@ -1,5 +1,6 @@
 /* A large ledger: how much disk and memory it takes, how long a node needs to be ready with it, and
- * what clients notice of checkpoints and of a state that is streamed to another node.
+ * what clients notice of checkpoints, of a report rebuild and of a state that is streamed to
+ * another node.
  *
  * It is put under two of three nodes as a snapshot; the third one has nothing, as if it had been
  * away since the beginning.
@@ -114,6 +115,30 @@ static void wait_checkpoints(struct bench *b, int n)
     }
 }
 
+/* Until both nodes have indexed `seq`. It asks for no report, which would hurry them. */
+static void wait_reports(struct bench *b, long seq)
+{
+    static const char name[] = "\nflorin_reports_seq ";
+    uint64_t began = test_now_us();
+    char url[URL_MAX];
+
+    for (int i = 0; i < NEW;) {
+        cluster_url(&b->cluster, i, url, "/metrics");
+        if (http_call(&b->http, "GET", url, NULL, NULL, NULL) != 200 ||
+            seconds_since(began) > LIMIT_S) {
+            cluster_die(&b->cluster, "node %d did not rebuild its reports", i + 1);
+        }
+        const char *indexed = strstr(b->http.body, name);
+
+        if (indexed == NULL || atol(indexed + sizeof name - 1) >= seq) {
+            i++;
+        } else {
+            sleep(1);
+        }
+    }
+    printf("%-44s %.0f s more\n", "the reports were rebuilt after", seconds_since(began));
+}
+
 /* Its data folder goes elsewhere, and is only known by its name here. */
 static void move_out(struct bench *b, const char *folder)
 {
@@ -195,9 +220,12 @@ static void measure(struct bench *b)
     wait_checkpoints(b, 1);
     steady_end(phase, "  two nodes, from a cold start");
     phase = phase_start(b);
+    wait_reports(b, b->players + b->transactions);
+    steady_end(phase, "  while the reports are rebuilt");
+    phase = phase_start(b);
     sleep((unsigned)b->seconds);
     wait_checkpoints(b, 1);
-    steady_end(phase, "  with checkpoints");
+    steady_end(phase, "  quiet, with checkpoints");
     phase = phase_start(b);
     bring_in(b);
     steady_end(phase, "  while the state is streamed");

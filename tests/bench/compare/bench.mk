@@ -1,13 +1,17 @@
-.PHONY: bench-compare bench-profile
+.PHONY: bench-compare bench-ledger bench-profile
 
-bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http ## bet rate and CPU time against another commit: BASE=REV PAIRS=5 SECONDS=5 N=players
+bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http $(BUILD)/tests/bench/bench_ledger ## compare with another commit: BASE=REV PAIRS=5 SECONDS=5 N=players LEDGER_PAIRS=3 T=entries
 	$(if $(BASE),,$(error name the commit to compare with, such as BASE=1e3017b))
 	@set -e; commit=$$(git rev-parse --quiet --verify '$(BASE)^{commit}') || \
 	    { echo 'BASE=$(BASE) is not a commit: choose one from git log' >&2; exit 1; }; \
 	base=$(BUILD)/compare/$$commit; \
 	mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
-	env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind >/dev/null; \
-	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build/florind $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000)
+	env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind build/florinctl >/dev/null; \
+	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000) \
+	    $(or $(LEDGER_PAIRS),3) $(or $(T),4000000)
+
+bench-ledger: $(BINARIES) $(BUILD)/tests/bench/bench_ledger ## grow a ledger at full speed, then verify it and back it up: N=players T=entries
+	@$(BUILD)/tests/bench/bench_ledger $(BUILD) $(or $(N),100000) $(or $(T),4000000)
 
 bench-profile: LOAD ?= 1,024, JSON
 bench-profile: $(BINARIES) $(BUILD)/tests/bench/bench_http ## CPU by thread and function (as root: installs perf): LOAD='bets, 64' SECONDS=10 N=players

@@ -1,6 +1,7 @@
-// Runs bench_http against two binaries in alternating order, and prints the ratios within pairs.
+// Runs bench_http and bench_ledger against two builds in alternating order, and prints the ratios
+// within pairs.
 //
-//   node tests/bench/compare/pairs.js BASE_FLORIND PAIRS SECONDS PLAYERS
+//   node tests/bench/compare/pairs.js BASE_BUILD PAIRS SECONDS PLAYERS LEDGER_PAIRS ENTRIES
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,38 +12,52 @@ import { median } from '../reports/support.js';
 
 const LOADS = 'bets, 1 connection|bets, 64|bets, 256|batches of 1,024, JSON';
 const MEASURES = { per_second: 'bets/s', cpu_us: 'CPU µs/bet', p50_us: 'median µs' };
+const LEDGER_PLAYERS = '100000';
 
-const [base, count, seconds, players] = process.argv.slice(2);
-const binaries = { base, current: join(BUILD, 'florind') };
+const [base, httpPairs, seconds, players, ledgerPairs, entries] = process.argv.slice(2);
+const builds = { base, current: BUILD };
 
-async function measure(binary) {
-  const bench = await run(join(BUILD, 'tests/bench/bench_http'), [binary, seconds, players, LOADS]);
-  assert.equal(bench.code, 0, bench.stderr);
-  const loads = JSON.parse(readFileSync('tests/bench/results/http.json', 'utf8'));
-  assert.ok(loads.every((load) => load.failed === 0), bench.stdout);
-  return loads;
+async function results(program, args, file) {
+  const bench = await run(join(BUILD, 'tests/bench', program), args);
+  assert.equal(bench.code, 0, bench.stdout + bench.stderr);
+  return JSON.parse(readFileSync(join('tests/bench/results', file), 'utf8'));
 }
 
-const pairs = [];
-for (let i = 0; i < Number(count); i++) {
-  const pair = {};
-  for (const side of i % 2 ? ['current', 'base'] : ['base', 'current']) {
-    pair[side] = await measure(binaries[side]);
+async function emptyLedger(build) {
+  const loads = await results('bench_http', [join(build, 'florind'), seconds, players, LOADS], 'http.json');
+  assert.deepEqual(loads.filter((load) => load.failed > 0), []);
+  return Object.fromEntries(loads.flatMap((load) =>
+    Object.entries(MEASURES).map(([field, unit]) => [`${load.load}: ${unit}`, load[field]])));
+}
+
+const growingLedger = (build) => results('bench_ledger', [build, LEDGER_PLAYERS, entries], 'ledger.json');
+
+const rounded = (figure) => (figure < 1000 ? +figure.toPrecision(3) : Math.round(figure));
+
+async function compare(measure, count) {
+  const pairs = [];
+  for (let i = 0; i < count; i++) {
+    const pair = {};
+    for (const side of i % 2 ? ['current', 'base'] : ['base', 'current']) {
+      pair[side] = await measure(builds[side]);
+    }
+    pairs.push(pair);
   }
-  pairs.push(pair);
-}
-
-const rows = {};
-for (const [i, { load }] of pairs[0].base.entries()) {
-  for (const [field, unit] of Object.entries(MEASURES)) {
-    const ratios = pairs.map((pair) => +(pair.current[i][field] / pair.base[i][field]).toFixed(2));
-    rows[`${load}: ${unit}`] = {
-      base: Math.round(median(pairs.map((pair) => pair.base[i][field]))),
-      current: Math.round(median(pairs.map((pair) => pair.current[i][field]))),
-      'median ratio': median(ratios),
-      min: Math.min(...ratios),
-      max: Math.max(...ratios),
+  const rows = {};
+  for (const name of Object.keys(pairs[0].base)) {
+    const ratios = pairs.map((pair) => +(pair.current[name] / pair.base[name]).toFixed(2));
+    rows[name] = {
+      base: rounded(median(pairs.map((pair) => pair.base[name]))),
+      current: rounded(median(pairs.map((pair) => pair.current[name]))),
+      ...(ratios.every(Number.isFinite) &&
+        { 'median ratio': median(ratios), min: Math.min(...ratios), max: Math.max(...ratios) }),
     };
   }
+  console.table(rows);
 }
-console.table(rows);
+
+for (const [measure, count] of [[emptyLedger, httpPairs], [growingLedger, ledgerPairs]]) {
+  if (Number(count) > 0) {
+    await compare(measure, Number(count));
+  }
+}
