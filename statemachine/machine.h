@@ -175,7 +175,8 @@ bool machine_knows_ids(const struct machine *m);
 int machine_invariants(const struct machine *m, struct fault *fault);
 
 /* The same from the ground up, over all accounts and the whole ledger: recomputes the chain, every
- * balance and every sum. For tests and verification; its time grows with the state. */
+ * balance and every sum. For tests and verification; its time grows with the state. The key of
+ * its checksums is the hash key of the machine's options. */
 int machine_audit(struct machine *m, struct fault *fault);
 
 /* What a currency's accounts hold together; house is all that is none of the others. */
@@ -189,9 +190,14 @@ struct audit_total {
 
 /* What an audit found; and how it is watched. Zero it before, release it after. */
 struct audit_report {
-    /* Asked now and then, with how far it is through the ledger; false stops it (-1). Or NULL. */
-    bool (*go_on)(void *context, uint64_t seq, uint64_t last_seq);
+    /* Asked now and then, with an estimate of how far it is; false stops it (-1). Or NULL. */
+    bool (*go_on)(void *context, unsigned percent);
     void *context;
+    /* Of its checksums. Random, so that whoever wrote the state cannot make them match. */
+    uint8_t key[16];
+    /* Looks up every id, which is slow. The audit sets it and starts again if a checksum differs.
+     */
+    bool by_lookup;
 
     uint64_t records, actions, players, balances;
     struct audit_total *totals; /* by currency; filled on 0 */

@@ -200,10 +200,9 @@ enum vault_result vault_have_checkpoint(struct node_vault *v, bool *outdated, st
 
 /* ---- an audit ---- */
 
-static bool audit_may_go_on(void *context, uint64_t seq, uint64_t last_seq)
+static bool audit_may_go_on(void *context, unsigned percent)
 {
-    (void)seq;
-    (void)last_seq;
+    (void)percent;
     return !vault_asked_to_leave(context);
 }
 
@@ -224,6 +223,7 @@ static enum vault_result audit(void *impl, struct audit_report *report, struct b
     }
     if (result == VAULT_OK) {
         *report = (struct audit_report){.go_on = audit_may_go_on, .context = v};
+        randombytes_buf(report->key, sizeof report->key);
         backup_seal_of(view, seal);
         seal->node_id = v->options.node_id;
         if (machine_audit_report(view, report, fault) != 0) {

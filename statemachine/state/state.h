@@ -531,9 +531,6 @@ int64_t purse_used(const struct purse *p, enum limit_kind kind, enum limit_perio
 /* The number of the day's period; days count from 1970-01-01. */
 uint32_t period_of_day(enum limit_period period, uint32_t day);
 
-/* Whether the filter of seen ids lets this key's look-up through, as it must for what is there. */
-bool state_id_seen(const struct state *s, enum store_table table, struct slice key);
-
 void transaction_key(const struct state *s, struct id_space ids, struct slice id,
                      struct layers_key *key);
 int state_transaction_at(const struct state *s, struct layers_key *key, struct transaction *t,

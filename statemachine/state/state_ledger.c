@@ -131,11 +131,6 @@ struct slice id_key(struct id_space ids, struct slice id, char out[static STORE_
     return (struct slice){out, len + id.len};
 }
 
-bool state_id_seen(const struct state *s, enum store_table table, struct slice key)
-{
-    return !seen_never(&s->layers.seen, table, changes_hash(s->layers.hash_key, table, key));
-}
-
 int transaction_decode(struct slice key, struct slice value, struct id_space *ids, struct slice *id,
                        struct transaction *t, struct fault *fault)
 {

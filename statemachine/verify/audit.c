@@ -2,24 +2,65 @@
  *
  * The audit believes only the ledger: it replays every posting from the first record on into books
  * of its own and recomputes the chain (audit_ledger.c), goes through the actions (audit_actions.c),
- * and then holds every stored balance, player and transaction against all that (audit_tables.c).
- * Memory: one entry for each account and player. */
+ * and then holds every stored balance, player and transaction against all that (audit_tables.c,
+ * audit_ids.c). Tables that grow with the ledger are read in order and compared by an audit_sum.
+ *
+ * Memory: one entry for each account, player, bonus, settle and refunded payment, and at most
+ * 48 MiB beside them. */
 #include "statemachine/verify/audit_private.h"
 
+#include <assert.h>
+#include <sodium.h>
 #include <stdlib.h>
 
-/* So often the caller is asked whether to go on. */
-enum { LOOK_EVERY = 4096 };
+#include "statemachine/base/huge.h"
 
-int audit_go_on(struct audit_watch *w, uint64_t seq, struct fault *fault)
+enum {
+    LOOK_EVERY = 4096, /* so often the caller is asked whether to go on */
+    RECENT_BETS_MAX = 1 << 20,
+    MARKS_BYTES_MAX = 32 << 20,
+};
+
+int audit_go_on(struct audit_watch *w, struct fault *fault)
 {
     const struct audit_report *r = w->report;
 
-    if (++w->looked % LOOK_EVERY == 0 && r->go_on != NULL &&
-        !r->go_on(r->context, seq, w->last_seq)) {
-        return fault_set(fault, "audit: it was stopped");
+    if (++w->looked % LOOK_EVERY != 0 || r->go_on == NULL) {
+        return 0;
     }
-    return 0;
+    /* The number of rows is not known in advance, so they add to the total as they come. */
+    uint64_t percent = 100 * (w->looked + w->work_done) / (w->looked + w->work);
+
+    return r->go_on(r->context, percent < 99 ? (unsigned)percent : 99)
+               ? 0
+               : fault_set(fault, "audit: it was stopped");
+}
+
+audit_sum audit_hash(const struct audit *a, struct slice item)
+{
+    audit_sum hash;
+
+    crypto_shorthash_siphashx24((uint8_t *)&hash, (const uint8_t *)item.base, item.len,
+                                a->watch.report->key);
+    return hash;
+}
+
+audit_sum audit_hash_names(const struct audit *a, const struct slice names[static 4],
+                           uint64_t number)
+{
+    uint8_t item[sizeof number + 4 * (2 + STORE_KEY_MAX)];
+    size_t len = sizeof number;
+
+    store_le64(item, number);
+    for (int i = 0; i < 4; i++) {
+        assert(names[i].len <= STORE_KEY_MAX);
+        store_le16(item + len, (uint16_t)names[i].len);
+        if (names[i].len > 0) {
+            memcpy(item + len + 2, names[i].base, names[i].len);
+        }
+        len += 2 + names[i].len;
+    }
+    return audit_hash(a, (struct slice){(const char *)item, len});
 }
 
 static int compare_sums(const void *left, const void *right)
@@ -94,29 +135,51 @@ static int make_filter(struct layers *l, struct fault *fault)
                : 0;
 }
 
-int machine_audit_report(struct machine *m, struct audit_report *report, struct fault *fault)
+/* The first power of two that is at least `wanted`, up to `most`. */
+static size_t size_for(uint64_t wanted, size_t most)
 {
-    struct audit a = {.state = &m->state, .watch = {report, m->state.seq, 0}};
-    int rc;
+    size_t size = 1;
 
-    a.books = changes_new();
-    report->records = m->state.seq;
-    report->actions = m->state.actions.number;
-    rc = machine_invariants(m, fault);
-    if (rc == 0) {
-        rc = make_filter(&m->state.layers, fault);
+    while (size < wanted && size < most) {
+        size *= 2;
     }
-    if (rc == 0) {
-        rc = audit_index_begin(&a, fault);
+    return size;
+}
+
+/* 0, -1 or AUDIT_SUM_DIFFERS. */
+static int audit_all(struct state *s, struct audit_report *report, struct fault *fault)
+{
+    struct audit a = {
+        .state = s,
+        .watch = {.report = report, .work = s->seq * (AUDIT_RECORD_WORK + AUDIT_ID_WORK)},
+        .books = changes_new(),
+        .n_bets = size_for(s->seq, RECENT_BETS_MAX),
+        .marks_bytes = size_for(s->seq / 8 + 1, MARKS_BYTES_MAX),
+        .by_lookup = report->by_lookup,
+    };
+
+    a.bets = calloc(a.n_bets, sizeof *a.bets);
+    a.marks = calloc(a.marks_bytes, 1);
+    if (a.bets == NULL || a.marks == NULL) {
+        abort();
     }
+    huge_advise(a.bets, a.n_bets * sizeof *a.bets);
+    int rc = audit_index_begin(&a, fault);
+
     if (rc == 0) {
         rc = audit_ledger(&a, fault);
+    }
+    if (rc == 0 && a.currencies_sum != 0) {
+        rc = AUDIT_SUM_DIFFERS;
     }
     if (rc == 0) {
         rc = audit_actions(&a, fault);
     }
     if (rc == 0) {
         rc = audit_tables(&a, fault);
+    }
+    if (rc == 0) {
+        rc = audit_ids(&a, fault);
     }
     if (rc == 0) {
         rc = audit_bonuses(&a, fault);
@@ -133,14 +196,34 @@ int machine_audit_report(struct machine *m, struct audit_report *report, struct 
     if (rc == 0) {
         rc = report_totals(&a, fault);
     }
+    free(a.bets);
+    free(a.marks);
     free(a.sums);
     changes_free(a.books);
+    return rc;
+}
+
+int machine_audit_report(struct machine *m, struct audit_report *report, struct fault *fault)
+{
+    report->records = m->state.seq;
+    report->actions = m->state.actions.number;
+    if (machine_invariants(m, fault) != 0 || make_filter(&m->state.layers, fault) != 0) {
+        return -1;
+    }
+    int rc = audit_all(&m->state, report, fault);
+
+    if (rc == AUDIT_SUM_DIFFERS) {
+        report->by_lookup = true;
+        rc = audit_all(&m->state, report, fault);
+    }
     return rc;
 }
 
 int machine_audit(struct machine *m, struct fault *fault)
 {
     struct audit_report report = {0};
+
+    memcpy(report.key, m->options.hash_key, sizeof report.key);
     int rc = machine_audit_report(m, &report, fault);
 
     audit_report_release(&report);

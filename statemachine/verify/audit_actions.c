@@ -92,8 +92,7 @@ int audit_actions(struct audit *a, struct fault *fault)
     int rc;
 
     for (number = 1; number <= s->actions.number; number++) {
-        if (audit_action(a, number, &head, &found, fault) != 0 ||
-            audit_go_on(watch, s->seq, fault) != 0) {
+        if (audit_action(a, number, &head, &found, fault) != 0 || audit_go_on(watch, fault) != 0) {
             return -1;
         }
     }
@@ -116,7 +115,7 @@ int audit_actions(struct audit *a, struct fault *fault)
             break;
         }
         number++;
-        if (audit_go_on(watch, s->seq, fault) != 0) {
+        if (audit_go_on(watch, fault) != 0) {
             rc = -1;
             break;
         }

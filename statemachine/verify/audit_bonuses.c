@@ -86,8 +86,7 @@ static int count_queued(struct audit *a, uint64_t *n, struct fault *fault)
     int rc;
 
     for (uint64_t at = 1; (rc = state_expiry_at(a->state, at, &item, fault)) == 1; at++) {
-        if (state_bonus(a->state, item.seq, &b, fault) != 0 ||
-            audit_go_on(&a->watch, a->state->seq, fault) != 0) {
+        if (state_bonus(a->state, item.seq, &b, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
             return -1;
         }
         *n += b.state == BONUS_ACTIVE && b.expires_at_ms == item.at_ms;

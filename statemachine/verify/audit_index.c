@@ -1,23 +1,21 @@
 /* Verifies the secondary indexes and the bets' counts, as far as they are backfilled.
  *
- * Both grow with the ledger, so they are compared as multiset hashes: add the keyed hash of each
- * stored entry, and subtract that of each expected one. The currency index depends on when the
- * backfill ran, so it is checked by lookups instead. For that, the books' TABLE_INDEX holds each
- * player's INDEX_ONE_CURRENCY position. */
+ * Both are compared as multiset hashes. The currency index has a sum of its own, for the entries
+ * that a player must have. The backfill can leave earlier ones too, which are looked up. */
 #include "statemachine/verify/audit_private.h"
 
 #include "statemachine/state/settlement.h"
 
-static uint64_t hash_of(const struct audit *a, const void *data, size_t len)
+static audit_sum hash_of_seq(const struct audit *a, uint64_t seq)
 {
-    return changes_hash(a->state->layers.hash_key, TABLE_INDEX, (struct slice){data, len});
+    return audit_hash(a, (struct slice){(const char *)&seq, sizeof seq});
 }
 
 static void expect(void *audit, struct slice key)
 {
     struct audit *a = audit;
 
-    a->index_sum -= hash_of(a, key.base, key.len);
+    a->index_sum -= audit_hash(a, key);
 }
 
 static int mismatch(struct fault *fault)
@@ -31,17 +29,24 @@ static int check_currency_entry(struct audit *a, struct slice key, struct fault 
 {
     enum index_kind kind = (uint8_t)key.base[0];
     uint64_t seq = index_position(key);
+    const struct slice name = {key.base + 1, INDEX_NAME_BYTES - 1};
     struct index_key proper;
     struct record r;
 
     if (seq == 0 || seq > a->state->seq) {
         return mismatch(fault);
     }
+    if (kind == INDEX_CURRENCY && !a->by_lookup && seq > a->backfill.records_left &&
+        seq > audit_book(a, TABLE_REFERENCE, name)) {
+        a->currencies_sum += audit_hash(a, key);
+        return 0;
+    }
     if (state_record(a->state, seq, &r, fault) != 0) {
         return -1;
     }
     if (kind == INDEX_ONE_CURRENCY) {
         audit_book_put(a, TABLE_INDEX, r.player, seq);
+        audit_book_put(a, TABLE_REFERENCE, name, seq);
     }
     proper = index_key(kind, r.player, slice_of(NULL), seq);
     return memcmp(proper.bytes, key.base, INDEX_NAME_BYTES) == 0 ? 0 : mismatch(fault);
@@ -60,7 +65,21 @@ static int add_stored(struct audit *a, struct slice key, struct slice value, str
     if (kind == INDEX_CURRENCY || kind == INDEX_ONE_CURRENCY) {
         return check_currency_entry(a, key, fault);
     }
-    a->index_sum += hash_of(a, key.base, key.len);
+    a->index_sum += audit_hash(a, key);
+    return 0;
+}
+
+static int note_currencies(struct audit *a, struct slice key, struct slice value,
+                           struct fault *fault)
+{
+    struct player p;
+
+    if (player_decode(value, &p, fault) != 0) {
+        return -1;
+    }
+    if (p.n_held > 1) {
+        audit_book_put(a, TABLE_CURRENCY, key, p.n_held);
+    }
     return 0;
 }
 
@@ -68,25 +87,30 @@ int audit_index_begin(struct audit *a, struct fault *fault)
 {
     uint64_t n;
 
-    if (index_progress(a->state, &a->backfill, fault) != 0) {
+    if (index_progress(a->state, &a->backfill, fault) != 0 ||
+        audit_each(a, TABLE_PLAYER, note_currencies, &n, fault) != 0) {
         return -1;
     }
     return audit_each(a, TABLE_INDEX, add_stored, &n, fault);
 }
 
-static int check_currency_indexed(const struct audit *a, const struct record *r,
-                                  struct fault *fault)
+static int check_currency_indexed(struct audit *a, const struct record *r, struct fault *fault)
 {
-    struct index_key key = index_key(INDEX_CURRENCY, r->player, r->currency, r->seq);
     struct slice value;
-    struct player p;
-    int rc = state_player(a->state, r->player, &p, fault);
 
-    if (rc != 1 || p.n_held < 2 || r->seq <= (uint64_t)audit_book(a, TABLE_INDEX, r->player)) {
-        return rc < 0 ? -1 : 0;
+    if (audit_book(a, TABLE_CURRENCY, r->player) == 0 ||
+        r->seq <= audit_book(a, TABLE_INDEX, r->player)) {
+        return 0;
     }
-    rc = layers_get(&a->state->layers, TABLE_INDEX, (struct slice){key.bytes, sizeof key.bytes},
-                    &value, fault);
+    const struct index_key entry = index_key(INDEX_CURRENCY, r->player, r->currency, r->seq);
+    const struct slice key = {entry.bytes, sizeof entry.bytes};
+
+    if (!a->by_lookup) {
+        a->currencies_sum -= audit_hash(a, key);
+        return 0;
+    }
+    int rc = layers_get(&a->state->layers, TABLE_INDEX, key, &value, fault);
+
     if (rc == 0) {
         return audit_wrong(fault, r->seq, "it is missing from the currency index");
     }
@@ -111,31 +135,71 @@ static int expect_repeat(struct audit *a, struct id_space ids, const struct reco
     }
     if (rc == 1 && bet.record.type == COMMAND_BET && bet.transaction.rolled_by != r->seq &&
         own.rolled_by == 0) {
-        a->repeats_sum -= hash_of(a, &bet.record.seq, sizeof bet.record.seq);
+        a->repeats_sum -= hash_of_seq(a, bet.record.seq);
     }
     return 0;
 }
 
-int audit_index_record(struct audit *a, struct record *r, struct fault *fault)
+static struct audit_bet *recent_bet(const struct audit *a, audit_sum hash)
 {
-    struct id_space ids;
-    struct entry_ref bet;
-    int rc;
+    return &a->bets[(size_t)(hash >> 64) & (a->n_bets - 1)];
+}
 
+audit_sum audit_bet_hash(const struct audit *a, const struct record *r)
+{
+    const struct slice names[] = {r->principal, r->player, r->type == COMMAND_BET ? r->id : r->bet,
+                                  r->currency};
+    audit_sum hash = audit_hash_names(a, names, 0);
+
+    __builtin_prefetch(recent_bet(a, hash));
+    return hash;
+}
+
+/* Adds `change` to the count of the bet that `r` settles, if it is such a win. */
+static int count_win(struct audit *a, struct id_space ids, const struct record *r,
+                     audit_sum bet_hash, int change, struct fault *fault)
+{
+    const struct audit_bet *recent = recent_bet(a, bet_hash);
+    struct entry_ref bet;
+
+    if (r->type != COMMAND_WIN || r->verdict != VERDICT_APPLIED || r->bet.len == 0 ||
+        r->seq <= a->backfill.records_left) {
+        return 0;
+    }
+    if (recent->hash == (uint64_t)bet_hash && recent->seq < r->seq) {
+        a->wins_sum += (audit_sum)change * hash_of_seq(a, recent->seq);
+        return 0;
+    }
+    int rc = settlement_find_bet(a->state, ids, r, &bet, fault);
+
+    if (rc == 1) {
+        a->wins_sum += (audit_sum)change * hash_of_seq(a, bet.record.seq);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+int audit_index_record(struct audit *a, struct id_space ids, struct record *r, audit_sum bet_hash,
+                       struct fault *fault)
+{
     index_person_keys(a->state, r, (struct index_sink){expect, a});
     if (r->seq <= a->backfill.records_left || r->player.len == 0) {
         return 0;
     }
-    if (state_id_space(a->state, r->principal, r->player, &ids, fault) != 0 ||
-        index_inherit_round(a->state, r, fault) != 0 || expect_repeat(a, ids, r, fault) != 0) {
+    if (r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED) {
+        *recent_bet(a, bet_hash) = (struct audit_bet){(uint64_t)bet_hash, r->seq};
+    }
+    if (index_inherit_round(a->state, r, fault) != 0 || expect_repeat(a, ids, r, fault) != 0 ||
+        count_win(a, ids, r, bet_hash, -1, fault) != 0) {
         return -1;
     }
     index_record_keys(r, ids, (struct index_sink){expect, a});
-    rc = settlement_of_record(a->state, ids, r, &bet, fault);
-    if (rc == 1) {
-        a->wins_sum -= hash_of(a, &bet.record.seq, sizeof bet.record.seq);
-    }
-    return rc < 0 ? -1 : check_currency_indexed(a, r, fault);
+    return check_currency_indexed(a, r, fault);
+}
+
+int audit_index_reversed(struct audit *a, struct id_space ids, const struct record *r,
+                         struct fault *fault)
+{
+    return count_win(a, ids, r, audit_bet_hash(a, r), 1, fault);
 }
 
 void audit_index_action(struct audit *a, const struct action *action)
@@ -152,7 +216,7 @@ void audit_index_session(struct audit *a, const struct session_info *session)
 
 void audit_index_row(struct audit *a, const struct transaction *t)
 {
-    uint64_t hash = hash_of(a, &t->seq, sizeof t->seq);
+    audit_sum hash = t->wins == 0 && t->repeats == 0 ? 0 : hash_of_seq(a, t->seq);
 
     a->wins_sum += t->wins * hash;
     a->repeats_sum += t->repeats * hash;

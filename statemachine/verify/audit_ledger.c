@@ -7,26 +7,55 @@ int audit_wrong(struct fault *fault, uint64_t seq, const char *what)
     return fault_set(fault, "audit: ledger record %llu: %s", (unsigned long long)seq, what);
 }
 
-wide_sum audit_book(const struct audit *a, enum store_table table, struct slice key)
+static wide_sum load_wide(const uint8_t *place)
 {
-    uint64_t hash = changes_hash(a->state->layers.hash_key, table, key);
-    const struct change *c = changes_get(a->books, table, key, hash);
-    struct cursor in;
+    struct cursor in = cursor_of(place, sizeof(wide_sum));
 
-    if (c == NULL) {
-        return 0;
-    }
-    in = cursor_of(c->value, c->value_len);
     return cursor_wide(&in);
 }
 
-void audit_book_put(struct audit *a, enum store_table table, struct slice key, wide_sum number)
+wide_sum audit_book(const struct audit *a, enum store_table table, struct slice key)
 {
-    uint8_t le[sizeof number];
+    size_t n;
 
-    store_wide(le, number);
-    changes_put(a->books, table, key, changes_hash(a->state->layers.hash_key, table, key),
-                (struct slice){(const char *)le, sizeof le});
+    changes_of(a->books, table, &n);
+    if (n == 0) {
+        return 0;
+    }
+    uint64_t hash = changes_hash(a->state->layers.hash_key, table, key);
+    const struct change *c = changes_get(a->books, table, key, hash);
+
+    return c == NULL ? 0 : load_wide(c->value);
+}
+
+static uint8_t *book_place(struct audit *a, enum store_table table, struct slice key)
+{
+    static const char zero[sizeof(wide_sum)];
+    uint64_t hash = changes_hash(a->state->layers.hash_key, table, key);
+    struct change *c = changes_get(a->books, table, key, hash);
+
+    if (c == NULL) {
+        c = changes_put(a->books, table, key, hash, (struct slice){zero, sizeof zero});
+    }
+    return c->value;
+}
+
+wide_sum audit_book_put(struct audit *a, enum store_table table, struct slice key, wide_sum number)
+{
+    uint8_t *place = book_place(a, table, key);
+    wide_sum before = load_wide(place);
+
+    store_wide(place, number);
+    return before;
+}
+
+wide_sum audit_book_add(struct audit *a, enum store_table table, struct slice key, wide_sum change)
+{
+    uint8_t *place = book_place(a, table, key);
+    wide_sum sum = load_wide(place) + change;
+
+    store_wide(place, sum);
+    return sum;
 }
 
 /* One side of a posting: what the record says of the balance after must be what we come to. */
@@ -35,7 +64,7 @@ static int move(struct audit *a, const struct record *r, struct account account,
 {
     char buffer[STORE_KEY_MAX];
     struct slice key = balance_key(account, r->currency, buffer);
-    wide_sum balance = audit_book(a, TABLE_BALANCE, key) + change;
+    wide_sum balance = audit_book_add(a, TABLE_BALANCE, key, change);
 
     if (balance != stated) {
         return audit_wrong(fault, r->seq,
@@ -44,7 +73,6 @@ static int move(struct audit *a, const struct record *r, struct account account,
     if ((account.kind == ACCOUNT_PLAYER || account.kind == ACCOUNT_BONUS) && balance < 0) {
         return audit_wrong(fault, r->seq, "a player is below zero");
     }
-    audit_book_put(a, TABLE_BALANCE, key, balance);
     return 0;
 }
 
@@ -82,11 +110,31 @@ static int audit_postings(struct audit *a, const struct record *r, struct fault 
     return 0;
 }
 
+enum { PLAYER_BOOKS = 3 };
+
+/* Starts loading the slots of the books that every record of a player needs. */
+static void prefetch_books(const struct audit *a, const struct record *r,
+                           uint64_t hashes[static PLAYER_BOOKS])
+{
+    const struct account own = {ACCOUNT_PLAYER, r->player}, debt = {ACCOUNT_DEBT, r->player};
+    const uint8_t *hash_key = a->state->layers.hash_key;
+    char key[STORE_KEY_MAX];
+
+    hashes[0] = changes_hash(hash_key, TABLE_PLAYER, r->player);
+    hashes[1] = changes_hash(hash_key, TABLE_BALANCE, balance_key(own, r->currency, key));
+    hashes[2] = changes_hash(hash_key, TABLE_BALANCE, balance_key(debt, r->currency, key));
+    for (int i = 0; i < PLAYER_BOOKS; i++) {
+        changes_prefetch(a->books, hashes[i]);
+    }
+}
+
 static int audit_record(struct audit *a, uint64_t seq, struct fault *fault)
 {
     struct slice sealed;
+    struct id_space ids;
     struct record r;
     uint8_t hash[HASH_BYTES];
+    uint64_t books[PLAYER_BOOKS];
     int rc = state_sealed(a->state, seq, &sealed, fault);
 
     if (rc < 0) {
@@ -98,17 +146,26 @@ static int audit_record(struct audit *a, uint64_t seq, struct fault *fault)
     if (record_unseal(sealed.base, sealed.len, &r, fault) != 0) {
         return audit_wrong(fault, seq, "it can't be read");
     }
+    /* The replay mostly waits for memory, so the chain is hashed while that loads. */
+    audit_prefetch_next(sealed.base, sealed.len);
+    prefetch_books(a, &r, books);
+    const audit_sum bet = audit_bet_hash(a, &r);
+
     record_hash(a->chain, sealed.base, sealed.len - 2 * HASH_BYTES, hash);
+    for (int i = 0; i < PLAYER_BOOKS; i++) {
+        changes_prefetch_entry(a->books, books[i]);
+    }
     if (r.seq != seq || memcmp(r.prev_hash, a->chain, HASH_BYTES) != 0 ||
         memcmp(r.hash, hash, HASH_BYTES) != 0) {
         return audit_wrong(fault, seq, "the hash chain is broken here: it was changed afterwards");
     }
     memcpy(a->chain, hash, HASH_BYTES);
-    if (r.previous != (uint64_t)audit_book(a, TABLE_PLAYER, r.player)) {
-        return audit_wrong(fault, seq, "its link is not the player's record before it");
+    if (state_id_space(a->state, r.principal, r.player, &ids, fault) != 0) {
+        return -1;
     }
-    if (r.player.len > 0) {
-        audit_book_put(a, TABLE_PLAYER, r.player, seq);
+    audit_ids_record(a, ids, &r);
+    if (r.previous != (r.player.len == 0 ? 0 : audit_book_put(a, TABLE_PLAYER, r.player, seq))) {
+        return audit_wrong(fault, seq, "its link is not the player's record before it");
     }
     a->n_woven += r.action != 0 ? 1 : 0;
     if (r.verdict == VERDICT_APPLIED) {
@@ -120,7 +177,8 @@ static int audit_record(struct audit *a, uint64_t seq, struct fault *fault)
         audit_links_of_record(a, &r, fault) != 0) {
         return -1;
     }
-    return audit_index_record(a, &r, fault);
+    audit_advance(&a->watch, AUDIT_RECORD_WORK);
+    return audit_index_record(a, ids, &r, bet, fault);
 }
 
 int audit_ledger(struct audit *a, struct fault *fault)
@@ -128,7 +186,7 @@ int audit_ledger(struct audit *a, struct fault *fault)
     uint64_t seq;
 
     for (seq = 1; seq <= a->state->seq; seq++) {
-        if (audit_record(a, seq, fault) != 0 || audit_go_on(&a->watch, seq, fault) != 0) {
+        if (audit_record(a, seq, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
             return -1;
         }
     }

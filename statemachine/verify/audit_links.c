@@ -4,14 +4,16 @@
 #include "statemachine/state/provisional.h"
 #include "statemachine/types/dialect/payment.h"
 
-static void add(struct audit *a, enum store_table table, struct slice key, int64_t change)
-{
-    audit_book_put(a, table, key, audit_book(a, table, key) + change);
-}
-
 static struct slice seq_key(const uint64_t *seq)
 {
     return (struct slice){(const char *)seq, sizeof *seq};
+}
+
+/* Books an amount that the row of record `seq` must agree with. */
+static void add_to_row(struct audit *a, uint64_t seq, int64_t change)
+{
+    audit_book_add(a, TABLE_TRANSACTION, seq_key(&seq), change);
+    audit_ids_mark(a, seq);
 }
 
 static bool reverses(const struct record *r)
@@ -59,7 +61,7 @@ static int add_provisional(struct audit *a, const struct record *r, struct fault
     struct record settle;
 
     if (r->type == COMMAND_SETTLE) {
-        add(a, TABLE_TRANSACTION, seq_key(&r->seq), r->amount_minor);
+        add_to_row(a, r->seq, r->amount_minor);
     }
     if (moved == 0 && (r->type != COMMAND_ROLLBACK || r->actor.len == 0)) {
         return 0;
@@ -75,10 +77,10 @@ static int add_provisional(struct audit *a, const struct record *r, struct fault
     if (state_record(a->state, t.settle_seq, &settle, fault) != 0) {
         return -1;
     }
-    add(a, TABLE_TRANSACTION, seq_key(&t.settle_seq),
-        slice_equal(r->original, settle.id) ? -r->requested_minor
-        : r->type == COMMAND_WIN            ? -moved
-                                            : moved);
+    add_to_row(a, t.settle_seq,
+               slice_equal(r->original, settle.id) ? -r->requested_minor
+               : r->type == COMMAND_WIN            ? -moved
+                                                   : moved);
     return 0;
 }
 
@@ -109,7 +111,7 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
         int rc = state_transaction(a->state, (struct id_space){.principal = r->principal},
                                    counted_by(r), &t, fault);
 
-        add(a, TABLE_TRANSACTION, seq_key(&t.seq), r->requested_minor);
+        add_to_row(a, t.seq, r->requested_minor);
         return rc < 0 ? -1 : 0;
     }
     if (r->verdict != VERDICT_APPLIED ||
@@ -123,17 +125,22 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
         return 0;
     }
     if (takes_back) {
-        add(a, TABLE_TRANSACTION, seq_key(&t.deposit_seq), r->requested_minor - t.taken_minor);
+        add_to_row(a, t.deposit_seq, r->requested_minor - t.taken_minor);
         return 0;
     }
     if (r->held) {
         int64_t held_minor = 0;
         int rc = state_held_minor(a->state, r, &t, &held_minor, fault);
 
-        add(a, TABLE_HOLD, balance_key(r->credit, r->currency, buffer), held_minor);
+        audit_book_add(a, TABLE_HOLD, balance_key(r->credit, r->currency, buffer), held_minor);
         return rc;
     }
     return check_original(a, r, fault);
+}
+
+bool audit_row_has_links(const struct transaction *t)
+{
+    return t->rolled_by != 0 || t->taken_minor != 0 || t->deposit_seq != 0 || t->released_by != 0;
 }
 
 int audit_links_of_row(const struct audit *a, const struct record *r, const struct transaction *t,

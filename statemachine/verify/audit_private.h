@@ -5,15 +5,32 @@
 #include "statemachine/machine_private.h"
 #include "statemachine/state/index.h"
 
-/* Who watches an audit. */
+/* Who watches an audit. Work is counted in rows of a table scan. */
 struct audit_watch {
     struct audit_report *report;
-    uint64_t last_seq;
-    uint64_t looked; /* records and rows since the start */
+    uint64_t looked;          /* records and rows since the start */
+    uint64_t work, work_done; /* what records and their ids take beyond that */
 };
 
+enum { AUDIT_RECORD_WORK = 7, AUDIT_ID_WORK = 2 };
+
 /* One more record or row is done: 0, or -1 because the watcher wants no more. */
-int audit_go_on(struct audit_watch *w, uint64_t seq, struct fault *fault);
+int audit_go_on(struct audit_watch *w, struct fault *fault);
+
+static inline void audit_advance(struct audit_watch *w, unsigned work)
+{
+    w->work_done += work;
+}
+
+/* A multiset hash: add the keyed hash of each stored item, and subtract that of each item that the
+ * ledger implies. It ends at zero if they are the same, in any order. Without the key, the chance
+ * to make different ones end there is at most 2^-64. */
+typedef unsigned __int128 audit_sum;
+
+/* An applied bet. One half of its audit_bet_hash is here, and the other chooses its place. */
+struct audit_bet {
+    uint64_t hash, seq;
+};
 
 /* What a currency's accounts hold, by kind. */
 struct audit_sums {
@@ -24,10 +41,15 @@ struct audit_sums {
 struct audit {
     struct state *state;
     struct audit_watch watch;
-    struct changes *books;   /* TABLE_BALANCE: account and currency -> i128; TABLE_PLAYER: last seq;
-                                TABLE_HOLD: as a balance, wins under review; TABLE_TRANSACTION: seq of
-                                a deposit, what was taken back; TABLE_BONUS: player and id, a struct
-                                bonus_tally */
+    /* TABLE_BALANCE      account, currency: the balance
+     * TABLE_PLAYER       player: the last seq
+     * TABLE_HOLD         as a balance: wins under review
+     * TABLE_TRANSACTION  seq of a deposit or settle: what was taken back, or is left
+     * TABLE_BONUS        player, id: a struct bonus_tally
+     * TABLE_CURRENCY     player: the number of currencies, if it is above one
+     * TABLE_INDEX        player: the position of INDEX_ONE_CURRENCY
+     * TABLE_REFERENCE    the same, by the index's hash of the player */
+    struct changes *books;
     struct audit_sums *sums; /* of the stored balances, in the order of the currencies' codes */
     size_t n_sums;
     uint8_t chain[HASH_BYTES];
@@ -40,9 +62,35 @@ struct audit {
         n_bonus_purses; /* stored; and purses with an active one */
 
     struct index_progress backfill;
-    /* Checksums of what is stored less what the ledger implies: zero at the end. */
-    uint64_t index_sum, wins_sum, repeats_sum;
+    audit_sum ids_sum, index_sum, currencies_sum, wins_sum, repeats_sum;
+
+    /* Both sizes are powers of two. An entry that shares its place only costs a lookup. */
+    struct audit_bet *bets; /* the recent ones, so that a win rarely looks up its bet */
+    size_t n_bets;
+    uint8_t *marks; /* a bit for each seq whose rows are checked against the record */
+    size_t marks_bytes;
+
+    bool unseen;    /* the filter of seen ids lacks the row that audit_each is passing */
+    bool by_lookup; /* checks each id and currency entry by itself, to name the wrong one */
 };
+
+/* A result beside 0 and -1: the audit must be repeated by_lookup. */
+enum { AUDIT_SUM_DIFFERS = 1 };
+
+audit_sum audit_hash(const struct audit *a, struct slice item);
+/* Each name has at most STORE_KEY_MAX bytes. */
+audit_sum audit_hash_names(const struct audit *a, const struct slice names[static 4],
+                           uint64_t number);
+
+/* LMDB fills a page from its end, so the next row of a scan usually lies right below this one. */
+static inline void audit_prefetch_next(const void *row, size_t len)
+{
+    enum { CACHE_LINE = 64 };
+
+    for (size_t back = CACHE_LINE; back <= len + 2 * CACHE_LINE; back += CACHE_LINE) {
+        __builtin_prefetch((const void *)((uintptr_t)row - back));
+    }
+}
 
 /* The fault of this record; -1. */
 int audit_wrong(struct fault *fault, uint64_t seq, const char *what);
@@ -51,24 +99,41 @@ int audit_wrong(struct fault *fault, uint64_t seq, const char *what);
  */
 wide_sum audit_book(const struct audit *a, enum store_table table, struct slice key);
 
-void audit_book_put(struct audit *a, enum store_table table, struct slice key, wide_sum number);
+/* Put returns the number that it replaces, and add the new one. */
+wide_sum audit_book_put(struct audit *a, enum store_table table, struct slice key, wide_sum number);
+wide_sum audit_book_add(struct audit *a, enum store_table table, struct slice key, wide_sum change);
 
 /* Links between transactions: that a record's effects are in the rows, while the ledger is
  * replayed; and afterwards, that the row `t` of record `r` claims nothing more. */
 int audit_links_of_record(struct audit *a, const struct record *r, struct fault *fault);
 int audit_links_of_row(const struct audit *a, const struct record *r, const struct transaction *t,
                        struct fault *fault);
+/* False if the row has no field that is checked against a record. */
+bool audit_row_has_links(const struct transaction *t);
 
-/* Calls `each` for all of one table; *n counts them. */
+/* The idempotency table: pass every record, and mark each seq for which audit_links_of_row expects
+ * something of a row without links. audit_ids then returns 0, -1 or AUDIT_SUM_DIFFERS. */
+void audit_ids_record(struct audit *a, struct id_space ids, const struct record *r);
+void audit_ids_mark(struct audit *a, uint64_t seq);
+int audit_ids(struct audit *a, struct fault *fault);
+
+/* Calls `each` for all of one table; *n counts them. `each` may put only into the books. */
 int audit_each(struct audit *a, enum store_table table,
                int (*each)(struct audit *a, struct slice key, struct slice value,
                            struct fault *fault),
                uint64_t *n, struct fault *fault);
 
+/* Of `r` if it is a bet, or else of the bet that it names. Starts loading its place in `bets`. */
+audit_sum audit_bet_hash(const struct audit *a, const struct record *r);
+
 /* The secondary indexes and the bets' win counts: begin, pass every record, session and
  * transaction row, and end. */
 int audit_index_begin(struct audit *a, struct fault *fault);
-int audit_index_record(struct audit *a, struct record *r, struct fault *fault);
+int audit_index_record(struct audit *a, struct id_space ids, struct record *r, audit_sum bet_hash,
+                       struct fault *fault);
+/* Pass a record again if its row says that it was reversed. */
+int audit_index_reversed(struct audit *a, struct id_space ids, const struct record *r,
+                         struct fault *fault);
 void audit_index_action(struct audit *a, const struct action *action);
 void audit_index_session(struct audit *a, const struct session_info *session);
 void audit_index_row(struct audit *a, const struct transaction *t);

@@ -16,7 +16,7 @@ static int audit_reconciliation(struct audit *a, const struct reconciliation *r,
     crypto_generichash_init(&hash, NULL, 0, HASH_BYTES);
     for (unsigned number = 1; number <= r->n_differences; number++) {
         if (state_difference(a->state, r->id, number, &d, fault) != 0 ||
-            audit_go_on(&a->watch, a->state->seq, fault) != 0) {
+            audit_go_on(&a->watch, fault) != 0) {
             return -1;
         }
         store_le32(len, (uint32_t)d.fields.len);

@@ -1,4 +1,4 @@
-/* The tables: each stored balance, player, id, withdrawal, session and round, held against what the
+/* The tables: each stored balance, player, withdrawal, session and round, held against what the
  * ledger says. */
 #include "statemachine/verify/audit_private.h"
 
@@ -6,23 +6,40 @@
 
 #include "statemachine/store/scan.h"
 
+/* Rows that wait for the filter's cache lines. */
+enum { ROWS_AHEAD = 16 };
+
 int audit_each(struct audit *a, enum store_table table,
                int (*each)(struct audit *a, struct slice key, struct slice value,
                            struct fault *fault),
                uint64_t *n, struct fault *fault)
 {
+    const struct layers *l = &a->state->layers;
+    struct {
+        struct slice key, value;
+        uint64_t hash;
+    } rows[ROWS_AHEAD], *row;
     struct scan scan;
-    struct slice key, value;
-    int rc;
+    uint64_t n_read = 0;
+    int rc = 1;
 
-    *n = 0;
-    scan_open(&scan, &a->state->layers, table);
-    while ((rc = scan_next(&scan, &key, &value, fault)) == 1) {
-        if (each(a, key, value, fault) != 0 || audit_go_on(&a->watch, a->state->seq, fault) != 0) {
-            rc = -1;
-            break;
+    scan_open(&scan, l, table);
+    for (*n = 0; rc == 1 || (rc == 0 && *n < n_read);) {
+        if (rc == 1 && n_read - *n < ROWS_AHEAD) {
+            row = &rows[n_read % ROWS_AHEAD];
+            if ((rc = scan_next(&scan, &row->key, &row->value, fault)) == 1) {
+                row->hash = seen_has_filter(table) ? changes_hash(l->hash_key, table, row->key) : 0;
+                seen_prefetch(&l->seen, table, row->hash);
+                audit_prefetch_next(row->key.base, row->key.len + row->value.len);
+                n_read++;
+            }
+            continue;
         }
-        (*n)++;
+        row = &rows[(*n)++ % ROWS_AHEAD];
+        a->unseen = seen_never(&l->seen, table, row->hash);
+        if (each(a, row->key, row->value, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
+            rc = -1;
+        }
     }
     scan_close(&scan);
     return rc;
@@ -134,37 +151,6 @@ static int audit_player(struct audit *a, struct slice key, struct slice value, s
     return 0;
 }
 
-static bool belongs(const struct record *r, const struct id_space *ids)
-{
-    return slice_equal(r->principal, ids->principal) &&
-           (ids->player.len == 0 || slice_equal(r->player, ids->player));
-}
-
-/* The id of an atomic call: of all its items' records, or of the one that refused it. */
-static int audit_call(const struct audit *a, const struct id_space *ids,
-                      const struct transaction *t, struct fault *fault)
-{
-    struct record r;
-    uint64_t seq = t->seq;
-    bool applied;
-
-    do {
-        if (state_record(a->state, seq, &r, fault) != 0) {
-            return -1;
-        }
-        applied = verdict_is_success(r.verdict);
-        if (!belongs(&r, ids) || (applied ? seq > t->rolled_by : seq != t->seq)) {
-            return audit_wrong(fault, seq, "the idempotency table names it for another id");
-        }
-    } while (applied && seq++ < t->rolled_by);
-    return 0;
-}
-
-static bool ends_with(struct slice text, struct slice end)
-{
-    return text.len > end.len && memcmp(text.base + text.len - end.len, end.base, end.len) == 0;
-}
-
 static int audit_hold(struct audit *a, struct slice key, struct slice value, struct fault *fault)
 {
     struct record r;
@@ -216,67 +202,16 @@ static int audit_round(struct audit *a, struct slice key, struct slice value, st
 {
     struct round round;
 
+    (void)key;
     if (round_decode(value, &round, fault) != 0) {
         return -1;
     }
-    if (!state_id_seen(a->state, TABLE_ROUND, key)) {
+    if (a->unseen) {
         return fault_set(fault, "audit: the filter of seen ids does not know a round");
     }
     return round.closed_by <= a->state->seq
                ? 0
                : fault_set(fault, "audit: a round was closed by a record that is not there");
-}
-
-static int audit_transaction(struct audit *a, struct slice key, struct slice value,
-                             struct fault *fault)
-{
-    struct id_space ids, proper;
-    struct slice id;
-    char place[RECORD_ID_MAX];
-    struct transaction t;
-    struct record r;
-
-    if (transaction_decode(key, value, &ids, &id, &t, fault) != 0 ||
-        state_id_space(a->state, ids.principal, slice_of("any"), &proper, fault) != 0) {
-        return -1;
-    }
-    if (!state_id_seen(a->state, TABLE_TRANSACTION, key)) {
-        return fault_set(fault, "audit: the filter of seen ids does not know '%.*s'", (int)id.len,
-                         id.base);
-    }
-    if (t.seq != 0 && state_record(a->state, t.seq, &r, fault) != 0) {
-        return -1;
-    }
-    if ((ids.player.len > 0) != (proper.player.len > 0 && (t.seq == 0 || r.player.len > 0))) {
-        return fault_set(fault, "audit: id %.*s is not where the ids of %.*s are unique",
-                         (int)id.len, id.base, (int)ids.principal.len, ids.principal.base);
-    }
-    if (ids.derived && ends_with(id, slice_of("/items"))) {
-        return audit_call(a, &ids, &t, fault);
-    }
-    if (t.seq != 0) {
-        if (!slice_equal(transaction_place(&r, place), id) && !ids.derived) {
-            return audit_call(a, &ids, &t, fault);
-        }
-        if (!belongs(&r, &ids) || !slice_equal(transaction_place(&r, place), id)) {
-            return audit_wrong(fault, t.seq, "the idempotency table names it for another id");
-        }
-        if (audit_links_of_row(a, &r, &t, fault) != 0) {
-            return -1;
-        }
-        audit_index_row(a, &t);
-        a->n_transactions++;
-    }
-    if (t.rolled_by != 0) {
-        if (state_record(a->state, t.rolled_by, &r, fault) != 0) {
-            return -1;
-        }
-        if ((r.type != COMMAND_ROLLBACK && r.type != COMMAND_REVERSAL) || !belongs(&r, &ids) ||
-            !slice_equal(r.original, id)) {
-            return audit_wrong(fault, t.rolled_by, "it is said to roll back what it does not name");
-        }
-    }
-    return 0;
 }
 
 int audit_tables(struct audit *a, struct fault *fault)
@@ -294,20 +229,13 @@ int audit_tables(struct audit *a, struct fault *fault)
                          (unsigned long long)r->balances, n_books);
     }
     if (audit_each(a, TABLE_PLAYER, audit_player, &r->players, fault) != 0 ||
-        audit_each(a, TABLE_TRANSACTION, audit_transaction, &n, fault) != 0) {
-        return -1;
-    }
-    if (audit_each(a, TABLE_HOLD, audit_hold, &a->n_holds, fault) != 0 ||
+        audit_each(a, TABLE_HOLD, audit_hold, &a->n_holds, fault) != 0 ||
         audit_each(a, TABLE_SESSION, audit_session, &n, fault) != 0 ||
         audit_each(a, TABLE_ROUND, audit_round, &n, fault) != 0) {
         return -1;
     }
     if (a->n_holds != a->n_withdrawals || a->n_closed != a->n_ends || a->n_open != a->n_active) {
         return fault_set(fault, "audit: the holds are not what the ledger's withdrawals make");
-    }
-    if (a->n_transactions != a->state->seq) {
-        return fault_set(fault, "audit: %llu ids were decided, the ledger has %llu records",
-                         (unsigned long long)a->n_transactions, (unsigned long long)a->state->seq);
     }
     return 0;
 }

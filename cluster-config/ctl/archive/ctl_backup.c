@@ -157,9 +157,9 @@ int ctl_show_verified(struct ctl *ctl, const json_t *o, const char *what)
     return breaks == NULL ? rc : ctl_fail(CTL_REFUSED, "%s%s", what, breaks);
 }
 
-static bool show_progress(void *context, uint64_t seq, uint64_t last_seq)
+static bool show_progress(void *context, unsigned percent)
 {
-    progress(context, seq, last_seq);
+    progress(context, percent, 100);
     return true;
 }
 
@@ -167,6 +167,8 @@ int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *f
                     struct fault *fault)
 {
     struct audit_report report = {.go_on = show_progress};
+
+    randombytes_buf(report.key, sizeof report.key);
     int rv = machine_audit_report(m, &report, fault);
 
     if (rv == 0) {

@@ -218,10 +218,9 @@ static void a_view_shows_one_checkpoint_for_good(void **state)
     machine_close(view);
 }
 
-static bool not_further(void *context, uint64_t seq, uint64_t last_seq)
+static bool not_further(void *context, unsigned percent)
 {
-    (void)last_seq;
-    *(uint64_t *)context = seq;
+    *(uint64_t *)context = percent;
     return false;
 }
 
@@ -240,7 +239,7 @@ static void an_audit_can_be_stopped(void **state)
     }
     assert_int_equal(machine_audit_report(f->machine, &report, &w->fault), -1);
     assert_non_null(strstr(w->fault.text, "stopped"));
-    assert_in_range(seen, 1, 5000);
+    assert_in_range(seen, 1, 99);
     audit_report_release(&report);
 }
 
