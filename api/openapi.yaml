@@ -4769,6 +4769,7 @@ components:
         highest_member_id: {type: integer, description: "A new member needs a higher id."}
         change_under_way: {type: boolean}
         copies: {type: array, items: {$ref: "#/components/schemas/Copy"}}
+        verify_percent: {type: integer, minimum: 0, maximum: 99, description: "An estimate of how far this node's verification is. Absent unless one is running."}
         formats: {$ref: "#/components/schemas/Formats"}
         shard: {$ref: "#/components/schemas/ShardId"}
     ShardId: {type: string, example: home, description: A shard. Responses have it only in a sharded deployment.}

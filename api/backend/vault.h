@@ -37,6 +37,8 @@ struct vault {
      * cluster and digest are left empty); the caller releases the report after VAULT_OK. */
     enum vault_result (*audit)(void *impl, struct audit_report *report, struct backup_seal *seal,
                                struct fault *fault);
+    /* How far the running audit is, or -1 without one. Does not wait. The function may be NULL. */
+    int (*audit_percent)(void *impl);
 };
 
 #endif

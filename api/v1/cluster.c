@@ -118,6 +118,15 @@ static void write_copies(struct writer *w, const struct cluster_status *s)
     writer_close_list(w);
 }
 
+static void write_verification(struct writer *w, const struct vault *vault)
+{
+    int done = vault->audit_percent == NULL ? -1 : vault->audit_percent(vault->impl);
+
+    if (done >= 0) {
+        writer_put_u64(w, "verify_percent", (uint64_t)done);
+    }
+}
+
 static void write_formats(struct writer *w, const struct status_formats *f)
 {
     writer_key(w, "formats");
@@ -177,6 +186,7 @@ int handle_cluster(struct exchange *x)
     writer_put_u64(w, "highest_member_id", s.highest_member_id);
     writer_put_bool(w, "change_under_way", s.change_index != 0);
     write_copies(w, &s);
+    write_verification(w, &x->api->vault);
     write_formats(w, &s.formats);
     writer_close_map(w);
     return 0;

@@ -200,10 +200,27 @@ enum vault_result vault_have_checkpoint(struct node_vault *v, bool *outdated, st
 
 /* ---- an audit ---- */
 
+static void set_audit_percent(struct node_vault *v, unsigned percent)
+{
+    pthread_mutex_lock(&v->lock);
+    v->audit_percent = percent;
+    pthread_mutex_unlock(&v->lock);
+}
+
 static bool audit_may_go_on(void *context, unsigned percent)
 {
-    (void)percent;
+    set_audit_percent(context, percent);
     return !vault_asked_to_leave(context);
+}
+
+static int audit_percent(void *impl)
+{
+    struct node_vault *v = impl;
+
+    pthread_mutex_lock(&v->lock);
+    int percent = v->auditing ? (int)v->audit_percent : -1;
+    pthread_mutex_unlock(&v->lock);
+    return percent;
 }
 
 static enum vault_result audit(void *impl, struct audit_report *report, struct backup_seal *seal,
@@ -217,6 +234,7 @@ static enum vault_result audit(void *impl, struct audit_report *report, struct b
     if (result != VAULT_OK) {
         return result;
     }
+    set_audit_percent(v, 0);
     result = vault_have_checkpoint(v, &seal->outdated, fault);
     if (result == VAULT_OK && machine_view(machine, &view, fault) != 0) {
         result = VAULT_BROKEN;
@@ -250,5 +268,6 @@ void vault_bind(struct node_vault *v, struct vault *vault)
         .backup_read = vault_read_backup,
         .backup_end = vault_end_backup,
         .audit = audit,
+        .audit_percent = audit_percent,
     };
 }

@@ -36,6 +36,7 @@ struct node_vault {
     bool closing;
     unsigned users;
     bool backing_up, auditing;
+    unsigned audit_percent;
     /* Wishes for a checkpoint are numbered: the last one, and those that the last checkpoint to
      * begin, and to end, came after. */
     uint64_t wished, begun, granted;

@@ -23,6 +23,10 @@ struct ctl_request {
     FILE *csv;                   /* a seekable body instead, or NULL */
     uint64_t csv_bytes;          /* its size */
     const struct ctl_sink *sink; /* NULL: the response stays in memory */
+    /* Called at least about once a second until the response is complete; or NULL. It may make
+     * requests only with a ctl_http of its own. */
+    void (*waiting)(void *context, unsigned endpoint);
+    void *context;
 };
 
 struct ctl_reply {

@@ -26,6 +26,7 @@ struct transfer {
     struct ctl_http *http;
     const struct ctl_request *request;
     uint64_t saved_bytes, flushed_bytes;
+    unsigned endpoint;
     int file_error; /* an errno */
     bool reached;   /* there was a connection, so the request may have been sent */
 };
@@ -169,6 +170,19 @@ static int reached(void *context, char *to_ip, char *from_ip, int to_port, int f
     return CURL_PREREQFUNC_OK;
 }
 
+static int waiting(void *context, curl_off_t down_all, curl_off_t down, curl_off_t up_all,
+                   curl_off_t up)
+{
+    const struct transfer *t = context;
+
+    (void)down_all;
+    (void)down;
+    (void)up_all;
+    (void)up;
+    t->request->waiting(t->request->context, t->endpoint);
+    return 0;
+}
+
 /* Whether the route works on one cluster, and so takes the selected shard. */
 static bool takes_shard(const char *path)
 {
@@ -234,6 +248,10 @@ static bool set_up(struct transfer *t, uint64_t timeout_ms, struct curl_slist *h
            curl_easy_setopt(c, CURLOPT_HTTPHEADER, headers) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_PREREQFUNCTION, reached) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_PREREQDATA, &t->reached) == CURLE_OK &&
+           curl_easy_setopt(c, CURLOPT_XFERINFOFUNCTION, waiting) == CURLE_OK &&
+           curl_easy_setopt(c, CURLOPT_XFERINFODATA, t) == CURLE_OK &&
+           curl_easy_setopt(c, CURLOPT_NOPROGRESS, (long)(t->request->waiting == NULL)) ==
+               CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, take) == CURLE_OK &&
            curl_easy_setopt(c, CURLOPT_WRITEDATA, t) == CURLE_OK;
 }
@@ -288,7 +306,7 @@ enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_r
                           uint64_t timeout_ms, struct ctl_reply *reply, struct fault *fault)
 {
     struct ctl_http *h = ctl->http;
-    struct transfer t = {.http = h, .request = request};
+    struct transfer t = {.http = h, .request = request, .endpoint = endpoint};
     struct curl_slist *headers = headers_make(ctl, request->csv != NULL, timeout_ms);
 
     bytes_clear(&h->answer);

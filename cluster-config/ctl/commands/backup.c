@@ -4,8 +4,9 @@
 
 #include "cluster-config/ctl/archive/ctl_backup.h"
 #include "cluster-config/ctl/archive/verify.h"
+#include "cluster-config/ctl/client/path.h"
 
-enum { AUDIT_MS_MAX = 24 * 3600 * 1000 };
+enum { AUDIT_MS_MAX = 24 * 3600 * 1000, POLL_MS = 1000 };
 
 static void warn_if_outdated(const json_t *result)
 {
@@ -89,6 +90,41 @@ static bool any_response(struct ctl_retry *r, const struct ctl_reply *reply, str
     return true;
 }
 
+struct watch {
+    struct ctl ctl; /* with a connection of its own */
+    struct ctl_progress line;
+    uint64_t began_ms, polled_ms;
+};
+
+/* Behind a proxy another node may answer, and then only the time is shown. */
+static void show_node_progress(void *context, unsigned endpoint)
+{
+    struct watch *w = context;
+    char path[CTL_PATH_MAX] = "/v1/cluster";
+    struct ctl_reply reply = {0};
+    struct fault ignored;
+
+    if (ctl_now_ms() - w->polled_ms < POLL_MS / 2) {
+        return;
+    }
+    if (w->ctl.shard != NULL) {
+        ctl_path_add(path, sizeof path, "shard", w->ctl.shard);
+    }
+    ctl_http_try(&w->ctl, endpoint, &(struct ctl_request){.method = "GET", .path = path}, POLL_MS,
+                 &reply, &ignored);
+    w->polled_ms = ctl_now_ms();
+
+    const json_t *percent = json_object_get(reply.body, "verify_percent");
+    unsigned seconds = (unsigned)((w->polled_ms - w->began_ms) / 1000);
+
+    if (percent != NULL) {
+        ctl_progress(&w->line, "verifying: %u s, %d %%", seconds, (int)json_integer_value(percent));
+    } else {
+        ctl_progress(&w->line, "verifying: %u s", seconds);
+    }
+    ctl_reply_release(&reply);
+}
+
 /* A node takes as long as its ledger is long, so it is asked once, and waited for. */
 static int verify_node(struct ctl *ctl)
 {
@@ -98,9 +134,21 @@ static int verify_node(struct ctl *ctl)
                                   .body = "{}"};
     struct ctl_reply reply = {0};
     struct ctl_retry r = {.is_final = any_response, .attempt_ms = AUDIT_MS_MAX, .once = true};
+    struct watch watch = {.ctl = *ctl, .began_ms = ctl_now_ms(), .polled_ms = ctl_now_ms()};
     int rc;
 
-    if (!ctl_retry(ctl, &request, &r, &reply)) {
+    watch.ctl.http = NULL;
+    if (isatty(STDERR_FILENO) == 1 && ctl_http_open(&watch.ctl) == CTL_OK) {
+        request.waiting = show_node_progress;
+        request.context = &watch;
+    }
+    bool answered = ctl_retry(ctl, &request, &r, &reply);
+
+    if (watch.line.said_ms != 0) {
+        fputs("\r\033[K", stderr);
+    }
+    ctl_http_close(&watch.ctl);
+    if (!answered) {
         return ctl_fail(CTL_UNAVAILABLE, "no node audited: %s", r.fault.text);
     }
     if (reply.status == 200) {

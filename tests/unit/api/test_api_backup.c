@@ -66,6 +66,11 @@ static enum vault_result fake_audit(void *impl, struct audit_report *report,
     return f->result;
 }
 
+static int fake_percent(void *impl)
+{
+    return ((struct fake *)impl)->result == VAULT_BUSY ? 42 : -1;
+}
+
 struct served {
     struct rig *rig;
     struct fake fake;
@@ -74,7 +79,12 @@ struct served {
 static int open_served(void **state)
 {
     struct served *s = calloc(1, sizeof *s);
-    const struct vault vault = {&s->fake, fake_begin, NULL, fake_read, fake_end, fake_audit};
+    const struct vault vault = {.impl = &s->fake,
+                                .backup_begin = fake_begin,
+                                .backup_read = fake_read,
+                                .backup_end = fake_end,
+                                .audit = fake_audit,
+                                .audit_percent = fake_percent};
     void *rig;
     int rv = rig_open_with(&rig, &vault);
 
@@ -249,6 +259,18 @@ static void audits_come_one_by_one(void **state)
     assert_status(r, 200);
 }
 
+static void the_status_has_an_audits_progress(void **state)
+{
+    struct served *s = *state;
+
+    rig_get(s->rig, "/v1/cluster");
+    assert_status(s->rig, 200);
+    assert_false(rig_has(s->rig, "verify_percent"));
+    s->fake.result = VAULT_BUSY;
+    rig_get(s->rig, "/v1/cluster");
+    assert_int_equal(rig_number(s->rig, "verify_percent"), 42);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -259,6 +281,7 @@ int main(void)
         cmocka_unit_test_setup(without_a_leader_only_what_is_here, reset),
         cmocka_unit_test_setup(an_audit_tells_what_it_found, reset),
         cmocka_unit_test_setup(audits_come_one_by_one, reset),
+        cmocka_unit_test_setup(the_status_has_an_audits_progress, reset),
     };
 
     return cmocka_run_group_tests(tests, open_served, close_served);

@@ -385,6 +385,7 @@ static void audits_beside_checkpoints(void **state)
         assert_true(seal.seq >= before);
         assert_int_equal(report.records, seal.seq);
         assert_int_equal(report.n_totals, 1);
+        assert_int_equal(w->vault.audit_percent(w->vault.impl), -1);
         audit_report_release(&report);
     }
 }
