@@ -28,6 +28,7 @@ static int step(struct store_lmdb *s, enum store_table table, struct store_tree 
     if (rc != 0) {
         return store_lmdb_fault(s, "search", rc, fault);
     }
+    read_ahead(&t->ahead, k.mv_data);
     if (store_tree_take(s, table, t, k, v, &place->value, fault) != 0) {
         return -1;
     }
