@@ -207,10 +207,18 @@ static void set_audit_percent(struct node_vault *v, unsigned percent)
     pthread_mutex_unlock(&v->lock);
 }
 
+struct audit_pace {
+    struct node_vault *vault;
+    struct pace pace;
+};
+
 static bool audit_may_go_on(void *context, unsigned percent)
 {
-    set_audit_percent(context, percent);
-    return !vault_asked_to_leave(context);
+    struct audit_pace *p = context;
+
+    set_audit_percent(p->vault, percent);
+    pace_yield(&p->pace);
+    return !vault_asked_to_leave(p->vault);
 }
 
 static int audit_percent(void *impl)
@@ -240,7 +248,9 @@ static enum vault_result audit(void *impl, struct audit_report *report, struct b
         result = VAULT_BROKEN;
     }
     if (result == VAULT_OK) {
-        *report = (struct audit_report){.go_on = audit_may_go_on, .context = v};
+        struct audit_pace pace = {v, pace_begin(v->options.pressure)};
+
+        *report = (struct audit_report){.go_on = audit_may_go_on, .context = &pace};
         randombytes_buf(report->key, sizeof report->key);
         backup_seal_of(view, seal);
         seal->node_id = v->options.node_id;

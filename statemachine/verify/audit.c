@@ -16,7 +16,7 @@
 #include "statemachine/base/huge.h"
 
 enum {
-    LOOK_EVERY = 4096, /* so often the caller is asked whether to go on */
+    LOOK_EVERY = 256, /* so often the caller is asked whether to go on: within a millisecond */
     RECENT_BETS_MAX = 1 << 20,
     MARKS_BYTES_MAX = 32 << 20,
 };
@@ -103,11 +103,11 @@ static int report_totals(const struct audit *a, struct fault *fault)
         struct audit_total *t = &r->totals[r->n_totals++];
         struct currency *currency;
 
+        memcpy(t->currency, s->currency, sizeof t->currency);
         if (state_currency(a->state, slice_of(s->currency), &currency, fault) != 1) {
             return fault_set(fault, "audit: there are balances in %s, which does not exist",
                              s->currency);
         }
-        memcpy(t->currency, s->currency, sizeof t->currency);
         t->scale = currency->scale;
         t->debts_minor = s->of[ACCOUNT_DEBT];
         t->bonuses_minor = s->of[ACCOUNT_BONUS];

@@ -159,14 +159,20 @@ int ctl_show_verified(struct ctl *ctl, const json_t *o, const char *what)
 
 static bool show_progress(void *context, unsigned percent)
 {
-    progress(context, percent, 100);
+    unsigned *shown = context;
+
+    if (percent != *shown) {
+        *shown = percent;
+        progress(NULL, percent, 100);
+    }
     return true;
 }
 
 int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *found,
                     struct fault *fault)
 {
-    struct audit_report report = {.go_on = show_progress};
+    unsigned shown = 100;
+    struct audit_report report = {.go_on = show_progress, .context = &shown};
 
     randombytes_buf(report.key, sizeof report.key);
     int rv = machine_audit_report(m, &report, fault);
