@@ -21,7 +21,7 @@ struct trial {
 static unsigned below(uint64_t *random, size_t bound)
 {
     *random = *random * UINT64_C(6364136223846793005) + 1;
-    return (unsigned)((*random >> 33) % bound);
+    return (unsigned)((*random >> 32) * bound >> 32);
 }
 
 /* The step decides the provider, player and currency, so a later command can name its id. */
@@ -149,6 +149,7 @@ static void pick(struct trial *t, uint64_t *random, struct slice *key, struct sl
     struct scan scan;
     size_t n = 0;
 
+    *key = *value = slice_of("");
     scan_open(&scan, t->layers, t->table);
     while (scan_next(&scan, &k, &v, &fault) == 1) {
         if (k.len > 1 && below(random, ++n) == 0) {
@@ -232,7 +233,7 @@ static void a_changed_row_is_found(void **state)
 
     for (unsigned i = 0; i < TRIALS; i++) {
         struct slice key, value;
-        char changed[256];
+        char changed[256] = "";
         struct trial t;
 
         trial_begin(&t, f, TABLE_TRANSACTION);
@@ -241,7 +242,7 @@ static void a_changed_row_is_found(void **state)
         size_t at = i % 2 == 0 ? 0 : below(&random, value.len);
 
         memcpy(changed, value.base, value.len);
-        changed[at] ^= (char)(1 << below(&random, 8));
+        changed[at] = (char)(changed[at] ^ 1 << below(&random, 8));
         layers_put(t.layers, t.table, key, (struct slice){changed, value.len});
         assert_true(trial_end(&t, &f->fault) == -1 || !needed || at >= ORIGIN_AT);
     }
