@@ -7,9 +7,13 @@
 
 void pressure_note(struct pressure *p, uint64_t took_us, uint64_t now_us)
 {
-    if (p != NULL && took_us > PRESSURE_FROM_US) {
-        p->until_us = now_us + PRESSURE_MS * UINT64_C(1000);
+    if (p == NULL) {
+        return;
     }
+    if (took_us > PRESSURE_FROM_US) {
+        p->slow_until_us = now_us + PRESSURE_MS * UINT64_C(1000);
+    }
+    p->until_us = MIN(p->slow_until_us, now_us + PRESSURE_IDLE_MS * UINT64_C(1000));
 }
 
 bool pressure_is_on(const struct pressure *p, uint64_t now_us)

@@ -2,10 +2,11 @@
  * to bets.
  *
  * A node is under pressure for PRESSURE_MS after a log write or a commit that took longer than
- * PRESSURE_FROM_US. Under pressure, each kind of background work gets a quarter of the time: it
- * rests after every millisecond or so. Otherwise it runs at full speed, so that a large machine
- * does not pay for a small one. Priorities alone are not enough: they do not apply to the disk, and
- * a worker that wakes up does not preempt a running thread. */
+ * PRESSURE_FROM_US, unless it has then been idle for PRESSURE_IDLE_MS. Under pressure, each kind of
+ * background work gets a quarter of the time: it rests after every millisecond or so. Otherwise it
+ * runs at full speed, so that a large machine does not pay for a small one. Priorities alone are
+ * not enough: they do not apply to the disk, and a worker that wakes up does not preempt a running
+ * thread. */
 #ifndef FLORIN_PACE_H
 #define FLORIN_PACE_H
 
@@ -16,6 +17,7 @@
 enum {
     PRESSURE_FROM_US = 3000, /* a commit takes 1 to 2 ms on an idle machine with an SSD */
     PRESSURE_MS = 5000,
+    PRESSURE_IDLE_MS = 500,
     PACE_SLOWDOWN = 4,
     PACE_STEP_US = 1000,
     PACE_REST_MAX_US = 100000, /* so that a thread notices in time that it is to stop */
@@ -24,6 +26,7 @@ enum {
 /* One for each node. Starts zeroed. Any thread. Times are those of monotonic_us. */
 struct pressure {
     atomic_uint_fast64_t until_us;
+    atomic_uint_fast64_t slow_until_us; /* the latest that quick writes can extend it to */
 };
 
 /* Both accept NULL, which is never under pressure. */
