@@ -32,6 +32,7 @@ struct effect {
     const struct record *record;
     const struct feed_context *context;
     int64_t at_ms;
+    uint64_t player_hash; /* of the provider and the player */
     struct sums change;
     uint64_t changed; /* MEASURE_BITs */
 };
@@ -190,18 +191,26 @@ static void track_holds(struct effect *e)
     add(e, SUM_PENDING_WITHDRAWALS, withdrawal ? change_minor : 0);
 }
 
-/* Of a round or bet. A collision could only hide a stuck round, so 64 bits are enough. */
-static int64_t hash_name(const struct record *r, struct slice name)
+static uint64_t hash_after(uint64_t seed, struct slice text)
 {
-    const struct slice parts[] = {record_provider(r), r->player, name};
     uint8_t key[crypto_shorthash_KEYBYTES] = {0};
     uint8_t hash[crypto_shorthash_BYTES];
 
-    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
-        crypto_shorthash(hash, (const uint8_t *)parts[i].base, parts[i].len, key);
-        memcpy(key, hash, sizeof hash);
-    }
-    return (int64_t)load_le64(hash);
+    store_le64(key, seed);
+    crypto_shorthash(hash, (const uint8_t *)text.base, text.len, key);
+    return load_le64(hash);
+}
+
+/* Of a round or bet. A collision could only hide a stuck round, so 64 bits are enough. */
+static int64_t hash_name(const struct effect *e, struct slice name)
+{
+    return (int64_t)hash_after(e->player_hash, name);
+}
+
+static bool had_early_win(const struct effect *e)
+{
+    return database_position(e->db)->has_early_wins &&
+           early_win_exists(e->db, hash_name(e, e->record->id), e->record->currency);
 }
 
 static void track_round(struct effect *e, struct feed_round effect)
@@ -211,9 +220,9 @@ static void track_round(struct effect *e, struct feed_round effect)
     if (effect.opened_ms == 0) {
         return;
     }
-    const struct round_id round = {(int64_t)effect.opened_ms, hash_name(r, effect.name)};
+    const struct round_id round = {(int64_t)effect.opened_ms, hash_name(e, effect.name)};
 
-    if (effect.change == STAKE_ADDED && early_win_exists(e->db, hash_name(r, r->id), r->currency)) {
+    if (effect.change == STAKE_ADDED && had_early_win(e)) {
         effect.change = STAKES_KEPT;
     }
     effect.name = slice_of(""); /* the event outlives the entry */
@@ -228,9 +237,9 @@ static void track_stake(struct effect *e, struct feed_stake effect)
     if (effect.opened_ms == 0) {
         return;
     }
-    const struct round_id round = {(int64_t)effect.opened_ms, hash_name(r, effect.round)};
+    const struct round_id round = {(int64_t)effect.opened_ms, hash_name(e, effect.round)};
 
-    if (r->type == COMMAND_BET && early_win_exists(e->db, hash_name(r, r->id), r->currency)) {
+    if (r->type == COMMAND_BET && had_early_win(e)) {
         effect.change = STAKES_SETTLED;
     }
     effect.round = none;
@@ -347,8 +356,9 @@ bool indexer_add(struct database *db, struct rollup *rollup, const struct feed_e
     } else if (r->verdict == VERDICT_TOMBSTONE && !r->adopted) {
         flag(&effect, EXCEPTION_TOMBSTONE, 0);
     }
+    effect.player_hash = hash_after(hash_after(0, record_provider(r)), r->player);
     if (entry->context.early_win) {
-        early_win_add(db, hash_name(r, r->bet), r->currency);
+        early_win_add(db, hash_name(&effect, r->bet), r->currency);
     }
     track_round(&effect, entry->context.in_round);
     track_round(&effect, entry->context.in_bets_round);

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/base/huge.h"
+
 enum { PENDING_MAX = 1 << 18, SLOTS = 2 * PENDING_MAX, EVENTS_MAX = 1 << 16 };
 /* A batch changes few measures of a player, and there are few series of other kinds. */
 enum { PLAYER_TERMS = 7, OTHER_TERMS = SUM_OPENING };
@@ -55,6 +57,8 @@ struct rollup *rollup_new(struct database *db)
     if (rollup == NULL) {
         abort();
     }
+    huge_advise(rollup->slots, sizeof rollup->slots);
+    huge_advise(rollup->arena, sizeof rollup->arena);
     rollup->db = db;
     crypto_shorthash_keygen(rollup->hash_key);
     return rollup;
@@ -120,10 +124,20 @@ bool rollup_reserve(struct rollup *rollup, int64_t bucket, size_t n_series)
            rollup->n_stake_events + 2 <= EVENTS_MAX;
 }
 
+/* Whether an event makes the one before it void, which then need not be sorted. */
+static bool supersedes(enum stakes_change change, struct round_id round, struct round_id before)
+{
+    return change == STAKES_SETTLED && round_id_compare(round, before) == 0;
+}
+
 void rollup_add_round_event(struct rollup *rollup, const struct round_event *event)
 {
-    assert(rollup->n_round_events < EVENTS_MAX);
-    rollup->round_events[rollup->n_round_events++] = *event;
+    size_t n = rollup->n_round_events;
+
+    assert(n < EVENTS_MAX);
+    n -= n > 0 && supersedes(event->effect.change, event->round, rollup->round_events[n - 1].round);
+    rollup->round_events[n] = *event;
+    rollup->n_round_events = n + 1;
 }
 
 static void change_stakes(void *context, const struct series_key *series, int64_t change_minor)
@@ -247,10 +261,14 @@ static struct pending *pending_of(struct rollup *rollup, const struct series_key
 
 void rollup_add_stake_event(struct rollup *rollup, struct stake_event event)
 {
-    assert(rollup->n_stake_events < EVENTS_MAX);
+    size_t n = rollup->n_stake_events;
+
+    assert(n < EVENTS_MAX);
+    n -= n > 0 && supersedes(event.effect.change, event.round, rollup->stake_events[n - 1].round);
     event.order = rollup->n_stakes_seen++;
     event.series = key_of(pending_of(rollup, &event.series));
-    rollup->stake_events[rollup->n_stake_events++] = event;
+    rollup->stake_events[n] = event;
+    rollup->n_stake_events = n + 1;
 }
 
 /* Returns false, and does nothing, if the sum does not fit. */

@@ -169,8 +169,8 @@ static void execute(struct database *db, const char *sql)
 static void read_position(struct database *db)
 {
     sqlite3_stmt *row = sql_bind(db,
-                                 "SELECT seq, hash, first_ms, last_ms, n_series, clock_epoch FROM "
-                                 "position WHERE version = ?",
+                                 "SELECT seq, hash, first_ms, last_ms, n_series, clock_epoch, "
+                                 "EXISTS (SELECT 1 FROM early_win) FROM position WHERE version = ?",
                                  "i", (int64_t)SCHEMA_VERSION);
 
     if (!sql_step(db, row) || sql_slice(row, 1).len != HASH_BYTES) {
@@ -183,6 +183,7 @@ static void read_position(struct database *db)
     db->position.last_ms = sqlite3_column_int64(row, 3);
     db->position.n_series = sqlite3_column_int64(row, 4);
     db->position.clock_epoch = (uint64_t)sqlite3_column_int64(row, 5);
+    db->position.has_early_wins = sqlite3_column_int(row, 6) != 0;
 }
 
 void database_commit(struct database *db)

@@ -25,6 +25,7 @@ struct database_position {
     int64_t first_ms, last_ms; /* the span of ledger time */
     int64_t n_series;
     uint64_t clock_epoch; /* machine_clock_epoch when the entries were indexed */
+    bool has_early_wins;  /* false spares each bet a lookup */
 };
 
 enum database_mode { DATABASE_READ, DATABASE_WRITE };

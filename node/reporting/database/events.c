@@ -41,6 +41,7 @@ void exception_adjust(struct database *db, enum exception_kind kind, uint64_t se
 void early_win_add(struct database *db, int64_t bet_hash, struct slice currency)
 {
     SQL_RUN(db, "INSERT OR IGNORE INTO early_win VALUES (?, ?)", "ib", bet_hash, currency);
+    database_position(db)->has_early_wins = true;
 }
 
 bool early_win_exists(struct database *db, int64_t bet_hash, struct slice currency)
