@@ -141,7 +141,7 @@ static void nothing_is_wanted_while_all_is_read(void **state)
     struct fixture *f = *state;
     struct prefetch *p = prefetch_new(waits);
     bool recalling = false;
-    struct binding binding = {&f->machine, p, &recalling};
+    struct binding binding = {.machine = &f->machine, .prefetch = p, .recalling = &recalling};
     struct fsm fsm;
 
     binding_init(&fsm, &binding);
