@@ -5,6 +5,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "consensus/os/monotonic.h"
 #include "consensus/replica/entry.h"
 #include "consensus/raft/message.h"
 #include "node/runtime/certificates.h"
@@ -102,7 +103,7 @@ void node_more_status(void *node, struct cluster_status *status)
     status->checkpoints = n->checkpoints;
     status->checkpoint_last_us = n->checkpoint_last_us;
     status->checkpoint_total_us = n->checkpoint_total_us;
-    status->throttled_us = n->binding.throttle.rested_us;
+    status->throttled_us = throttle_rested_us(&n->binding.throttle, monotonic_us());
     status->changes_bytes = machine_changes_bytes(n->machine);
     status->reading_ids = machine_is_reading(n->machine);
     status->players_missed = machine_players_missed(n->machine);
@@ -204,6 +205,7 @@ static void end_checkpoint(struct node *n)
     install_settled(n);
     vault_checkpoint_ended(n->vault);
     prefetch_renew(n->prefetch);
+    throttle_release(&n->binding.throttle, monotonic_us());
     n->checkpoints++;
     n->checkpoint_last_us = us;
     n->checkpoint_total_us += us;

@@ -20,5 +20,16 @@ void throttle_applied(struct throttle *t, const struct throttle_entry *entry)
         (uint64_t)MIN(factor * (double)(entry->ended_us - entry->began_us), THROTTLE_REST_MAX_US);
 
     t->resume_us = MAX(t->resume_us, entry->ended_us) + rest_us;
-    t->rested_us += rest_us;
+    t->rests_us += rest_us;
+}
+
+uint64_t throttle_rested_us(const struct throttle *t, uint64_t now_us)
+{
+    return t->rests_us - (MAX(t->resume_us, now_us) - now_us);
+}
+
+void throttle_release(struct throttle *t, uint64_t now_us)
+{
+    t->rests_us = throttle_rested_us(t, now_us);
+    t->resume_us = 0;
 }

@@ -18,7 +18,7 @@ struct throttle {
     uint64_t from_bytes; /* an active memtable above this size is a backlog */
     uint64_t hard_bytes; /* the limit of both memtables together */
     uint64_t resume_us;
-    uint64_t rested_us; /* the sum of all rests */
+    uint64_t rests_us; /* the sum of all rests, with the one that ends at resume_us */
 };
 
 struct throttle_entry {
@@ -27,6 +27,12 @@ struct throttle_entry {
 };
 
 void throttle_applied(struct throttle *t, const struct throttle_entry *entry);
+
+/* A checkpoint has ended, and with it the backlog that the current rest was for. */
+void throttle_release(struct throttle *t, uint64_t now_us);
+
+/* How long apply has rested so far. It never decreases. */
+uint64_t throttle_rested_us(const struct throttle *t, uint64_t now_us);
 
 /* Timers count milliseconds, so shorter rests add up before apply pauses. */
 static inline bool throttle_holds(const struct throttle *t, uint64_t now_us)

@@ -66,11 +66,27 @@ static void slow_checkpoints_slow_the_writer_without_a_stall(void **state)
     }
 }
 
+static void a_rest_ends_with_its_checkpoint(void **state)
+{
+    struct throttle t = {.from_bytes = FROM, .hard_bytes = HARD};
+    const struct throttle_entry nearly_full = {0, ENTRY_US, HARD / 2, HARD / 2 - MIB};
+
+    (void)state;
+    throttle_applied(&t, &nearly_full);
+    assert_true(throttle_holds(&t, THROTTLE_REST_MAX_US));
+    assert_int_equal(throttle_rested_us(&t, ENTRY_US + 300), 300);
+
+    throttle_release(&t, ENTRY_US + 500);
+    assert_false(throttle_holds(&t, ENTRY_US + 500));
+    assert_int_equal(throttle_rested_us(&t, THROTTLE_REST_MAX_US), 500);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_writer_that_checkpoints_keep_up_with_never_waits),
         cmocka_unit_test(slow_checkpoints_slow_the_writer_without_a_stall),
+        cmocka_unit_test(a_rest_ends_with_its_checkpoint),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
