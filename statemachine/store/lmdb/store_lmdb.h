@@ -32,7 +32,7 @@ enum {
 /* One of LMDB's trees, as one reader sees it. */
 struct store_tree {
     uint64_t last_seq;       /* ledger only: the record last asked for */
-    struct read_ahead ahead; /* ledger only */
+    struct read_ahead ahead; /* for steps of `cursor` */
     MDB_dbi dbi;
     MDB_cursor *cursor; /* made when first needed; bound to the reader's transaction */
     bool stale;         /* the cursor is from before the last renew */
