@@ -349,7 +349,7 @@ CHOSEN_TESTS := $(filter $(BUILD)/tests/unit/$(firstword $(subst /, ,$(DIR:tests
 SLOW_TESTS   := %/test_store_scrub %/test_log_crash # started first
 
 # Four at once: most of their time they wait.
-unit: $(CHOSEN_TESTS) ## the unit tests, or those of DIR=
+unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of DIR=
 	$(if $^,,$(error DIR=$(DIR) has no unit tests; name a top folder, such as api))
 	@TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
 	    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
@@ -402,7 +402,8 @@ jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
 tsan: ## unit tests and the shard, report, dialect, launch and archive end-to-end tests under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
 	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
-	@$(MAKE) --no-print-directory BUILD=$(BUILD)/tsan SANITIZE=thread unit
+	@# The slow tests have no concurrent threads.
+	@$(MAKE) --no-print-directory BUILD=$(BUILD)/tsan SANITIZE=thread unit SKIP_TESTS='$(SLOW_TESTS)'
 	@$(MAKE) --no-print-directory -j$(JOBS) e2e-sanitized NODE_BUILD=tsan
 
 cluster-test: $(BINARIES) $(CLUSTER_TESTS) $(POWER) ## kill, restart and replace real nodes under load

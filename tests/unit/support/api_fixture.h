@@ -132,6 +132,14 @@ static inline size_t rig_collect(char *data, size_t size, size_t n, void *into)
     return size * n;
 }
 
+/* A test sets and reads the backend's fields between requests. The socket orders that with the
+ * server's threads, but ThreadSanitizer sees only the lock. */
+static inline void rig_fence(struct rig *r)
+{
+    pthread_mutex_lock(&r->backend.lock);
+    pthread_mutex_unlock(&r->backend.lock);
+}
+
 /* Sends and takes the answer apart. body NULL: none. */
 static inline void rig_send(struct rig *r, const char *method, const char *path, const void *body,
                             size_t len)
@@ -176,7 +184,9 @@ static inline void rig_send(struct rig *r, const char *method, const char *path,
         curl_easy_setopt(r->curl, CURLOPT_POSTFIELDSIZE, (long)len);
         curl_easy_setopt(r->curl, CURLOPT_POSTFIELDS, body);
     }
+    rig_fence(r);
     assert_int_equal(curl_easy_perform(r->curl), CURLE_OK);
+    rig_fence(r);
     curl_easy_getinfo(r->curl, CURLINFO_RESPONSE_CODE, &r->status);
     curl_slist_free_all(headers);
     bytes_append_u8(&r->head, 0);

@@ -79,12 +79,12 @@ static inline void answer(struct node *n, int fd)
         if (n->requests++ == 0) {
             snprintf(n->first, sizeof n->first, "%s", request);
         }
+        const struct reply_line line = n->script[i];
         pthread_mutex_unlock(&n->lock);
-        const struct reply_line *line = &n->script[i];
-        if (line->status == VANISH) {
+        if (line.status == VANISH) {
             shutdown(n->listener, SHUT_RDWR);
         }
-        if (line->status == HANG_UP || line->status == VANISH) {
+        if (line.status == HANG_UP || line.status == VANISH) {
             return;
         }
         if (n->meanwhile != NULL) {
@@ -92,11 +92,11 @@ static inline void answer(struct node *n, int fd)
             n->meanwhile(n->context);
             pthread_mutex_unlock(&n->lock);
         }
-        struct slice body = line->status == 200 && n->file != NULL
+        struct slice body = line.status == 200 && n->file != NULL
                                 ? (struct slice){(const char *)n->file->base, n->file->len}
-                                : slice_of(line->body);
+                                : slice_of(line.body);
         int len = snprintf(head, sizeof head, "HTTP/1.1 %d X\r\nContent-Length: %zu\r\n\r\n",
-                           line->status, body.len);
+                           line.status, body.len);
         struct iovec parts[] = {{head, (size_t)len}, {(char *)body.base, body.len}};
         if (writev(fd, parts, 2) != len + (ssize_t)body.len) {
             return;
@@ -170,8 +170,10 @@ struct rig {
 #define SCRIPT(node, ...)                                                                          \
     do {                                                                                           \
         static const struct reply_line lines[] = {__VA_ARGS__};                                    \
+        pthread_mutex_lock(&(node)->lock);                                                         \
         (node)->n_script = sizeof lines / sizeof lines[0];                                         \
         memcpy((node)->script, lines, sizeof lines);                                               \
+        pthread_mutex_unlock(&(node)->lock);                                                       \
     } while (0)
 
 static inline void rig_open(struct rig *r)
