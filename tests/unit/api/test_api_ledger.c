@@ -92,6 +92,7 @@ static void a_batch_has_at_most_8192(void **state)
     rig_send(r, "POST", "/v1/batches", body.base, body.len);
     assert_problem(r, 413, "too_large");
     memcpy(body.base + body.len - 5, "]}   ", 5);
+    r->headers = "Florin-Timeout-Ms: 30000"; /* sanitizers make this take seconds */
     rig_send(r, "POST", "/v1/batches", body.base, body.len);
     assert_status(r, 200);
     assert_int_equal(json_array_size(json_object_get(r->json, "results")), 8192);
@@ -129,6 +130,7 @@ static void a_batch_counts_the_items_of_atomics(void **state)
     assert_problem(r, 413, "too_large");
     memcpy(body.base + body.len - 5, "]}   ", 5);
     rig_send(r, "POST", "/v1/batches", body.base, body.len);
+    r->headers = NULL;
     assert_status(r, 200);
     assert_int_equal(json_array_size(json_object_get(result(r, 127), "transactions")), 64);
     bytes_release(&body);

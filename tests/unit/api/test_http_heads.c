@@ -353,7 +353,7 @@ int main(void)
         cmocka_unit_test(a_blank_head_does_not_replay_an_earlier_request),
         cmocka_unit_test(a_trailer_ends_the_connection),
         cmocka_unit_test(a_head_of_over_16_kib_is_too_large),
-        cmocka_unit_test(chunks_end_where_they_end),
+        cmocka_unit_test_setup_teardown(chunks_end_where_they_end, rig_open_patient, rig_close),
         cmocka_unit_test(odd_chunks_are_refused),
         cmocka_unit_test(a_whole_address_is_a_path),
         cmocka_unit_test(who_waited_for_a_word_goes_on),

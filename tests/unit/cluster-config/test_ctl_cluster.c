@@ -235,9 +235,11 @@ static void view(struct rig *r, struct ctl_view *v, const char *role, const char
 {
     static char body[1024];
 
+    pthread_mutex_lock(&r->a.lock);
     snprintf(body, sizeof body, LEADER, role, connected, copies);
     r->a.script[0] = (struct reply_line){200, body};
     r->a.n_script = 1;
+    pthread_mutex_unlock(&r->a.lock);
     ctl_view_take(&r->ctl, v);
 }
 

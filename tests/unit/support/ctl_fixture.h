@@ -87,10 +87,9 @@ static inline void answer(struct node *n, int fd)
         if (line.status == HANG_UP || line.status == VANISH) {
             return;
         }
+        pthread_mutex_lock(&n->lock); /* until it is sent: the test may then reuse the body */
         if (n->meanwhile != NULL) {
-            pthread_mutex_lock(&n->lock);
             n->meanwhile(n->context);
-            pthread_mutex_unlock(&n->lock);
         }
         struct slice body = line.status == 200 && n->file != NULL
                                 ? (struct slice){(const char *)n->file->base, n->file->len}
@@ -98,7 +97,9 @@ static inline void answer(struct node *n, int fd)
         int len = snprintf(head, sizeof head, "HTTP/1.1 %d X\r\nContent-Length: %zu\r\n\r\n",
                            line.status, body.len);
         struct iovec parts[] = {{head, (size_t)len}, {(char *)body.base, body.len}};
-        if (writev(fd, parts, 2) != len + (ssize_t)body.len) {
+        ssize_t sent = writev(fd, parts, 2);
+        pthread_mutex_unlock(&n->lock);
+        if (sent != len + (ssize_t)body.len) {
             return;
         }
     }
