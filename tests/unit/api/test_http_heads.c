@@ -1,4 +1,6 @@
 /* Heads and bodies that two readers of HTTP could read in two ways: one is read, or none. */
+#include <civetweb.h>
+
 #include "tests/unit/support/wire_fixture.h"
 
 #define HIDDEN "GET /healthz HTTP/1.1\r\nHost: hidden\r\n\r\n"
@@ -255,8 +257,7 @@ static void chunks_end_where_they_end(void **state)
 /* What some take for the end, and others not: nothing has happened then. */
 static void odd_chunks_are_refused(void **state)
 {
-    static const char *const ends[] = {"0;a=b\r\n\r\n", "0\n\n",       "0x0\r\n\r\n",
-                                       "\r\n",          "0\r\r\n\r\n", "-0\r\n\r\n"};
+    static const char *const ends[] = {"0\n\n", "0x0\r\n\r\n", "\r\n", "0\r\r\n\r\n", "-0\r\n\r\n"};
     struct rig *r = rig_of(state);
     char text[1000];
     size_t i;
@@ -273,24 +274,32 @@ static void odd_chunks_are_refused(void **state)
     assert_problem(r, 404, "unknown_transaction");
 }
 
-/* The body is complete at the last chunk. Nothing after a trailer is read as a request. */
-static void a_trailer_ends_the_connection(void **state)
+/* CivetWeb 1.16 skips an extension or a trailer, and serves the request behind it. 1.15 ends the
+ * connection instead. Neither reads a part of one as a request. */
+static void nothing_hides_in_an_extension_or_a_trailer(void **state)
 {
-    static const char *const trailers[] = {"X: y\r\n\r\n", "GET", "XX", ""};
+    static const struct {
+        const char *text;
+        bool is_complete;
+    } ends[] = {{"0;a=b\r\n\r\n", true},
+                {"0\r\nX: y\r\n\r\n", true},
+                {"0\r\nGET", false},
+                {"0\r\nXX", false},
+                {"0\r\n", false}};
+    const bool skips = strcmp(mg_version(), "1.15") != 0;
     char text[1000];
     struct bytes b;
 
     bytes_init(&b);
-    for (size_t i = 0; i < sizeof trailers / sizeof *trailers; i++) {
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
         int fd = rig_dial(rig_of(state));
 
-        snprintf(
-            text, sizeof text,
-            "GET /healthz HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n%s" HIDDEN,
-            trailers[i]);
+        snprintf(text, sizeof text,
+                 "GET /healthz HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n%s" HIDDEN,
+                 ends[i].text);
         say(fd, text);
         hear(fd, NULL, &b);
-        assert_int_equal(answers(&b), 1);
+        assert_int_equal(answers(&b), 1 + (skips && ends[i].is_complete));
         close(fd);
     }
     bytes_release(&b);
@@ -351,7 +360,7 @@ int main(void)
         cmocka_unit_test(lines_end_with_both_characters),
         cmocka_unit_test(a_request_without_headers_is_the_last),
         cmocka_unit_test(a_blank_head_does_not_replay_an_earlier_request),
-        cmocka_unit_test(a_trailer_ends_the_connection),
+        cmocka_unit_test(nothing_hides_in_an_extension_or_a_trailer),
         cmocka_unit_test(a_head_of_over_16_kib_is_too_large),
         cmocka_unit_test_setup_teardown(chunks_end_where_they_end, rig_open_patient, rig_close),
         cmocka_unit_test(odd_chunks_are_refused),

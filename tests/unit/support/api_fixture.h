@@ -155,6 +155,9 @@ static inline void rig_send(struct rig *r, const char *method, const char *path,
     curl_easy_reset(r->curl);
     snprintf(url, sizeof url, "http://127.0.0.1:%u%s", api_server_port(r->server), path);
     curl_easy_setopt(r->curl, CURLOPT_URL, url);
+    if (url[strlen(url) - 1] == '?') { /* newer versions of libcurl drop an empty query */
+        curl_easy_setopt(r->curl, CURLOPT_REQUEST_TARGET, path);
+    }
     curl_easy_setopt(r->curl, CURLOPT_CUSTOMREQUEST, method);
     curl_easy_setopt(r->curl, CURLOPT_NOPROXY, "*");
     curl_easy_setopt(r->curl, CURLOPT_TIMEOUT, 60L);
