@@ -47,7 +47,8 @@ int store_lmdb_fault(const struct store_lmdb *s, const char *what, int rc, struc
         fault_set(fault, "store %s: %s: the disk is full: free some space", s->folder, what);
         return STORE_NO_ROOM;
     }
-    if (rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_INVALID ||
+    /* MDB_BAD_TXN: an earlier read, such as a prefetch that ignores errors, has met the damage. */
+    if (rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_INVALID || rc == MDB_BAD_TXN ||
         rc == MDB_CURSOR_FULL || rc == MDB_BAD_VALSIZE) {
         return store_lmdb_damage(s, what, mdb_strerror(rc), fault);
     }

@@ -291,9 +291,21 @@ static void test_unknown_run(void **state)
     expect_commit_refused(w, "table transaction: a run that nothing knows");
 }
 
+static void a_transaction_that_has_met_damage_names_the_file(void **state)
+{
+    struct world *w = *state;
+
+    open_store(w);
+    assert_int_equal(store_lmdb_fault(w->store.impl, "search", MDB_BAD_TXN, &w->fault), -1);
+    assert_non_null(strstr(w->fault.text, "data.mdb is damaged"));
+    w->store.close(w->store.impl);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(a_transaction_that_has_met_damage_names_the_file, setup,
+                                        teardown),
         cmocka_unit_test_setup_teardown(test_record_damaged, setup, teardown),
         cmocka_unit_test_setup_teardown(test_search_after_damage, setup, teardown),
         cmocka_unit_test_setup_teardown(test_record_hidden, setup, teardown),
