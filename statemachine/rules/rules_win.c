@@ -2,6 +2,7 @@
 #include "statemachine/rules/bonus/rules_bonus.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/rules/staff/settle.h"
+#include "statemachine/state/provisional.h"
 #include "statemachine/state/related.h"
 #include "statemachine/state/settlement.h"
 #include "statemachine/rules/shard/decided.h"
@@ -143,19 +144,24 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    int in_doubt = settle_may_concern(m) ? settle_replace(m, verdict, fault) : 0;
-
-    if (in_doubt == 0) {
-        in_doubt =
-            r->type == COMMAND_SETTLE ? m->command->needs_review : settle_doubts_credit(m, fault);
+    if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
+        return -1;
     }
+    int match = r->type == COMMAND_SETTLE ? CREDIT_MATCHED : settle_match_credit(m, fault);
+    int in_doubt = r->type == COMMAND_SETTLE ? m->command->needs_review : match == CREDIT_IN_DOUBT;
+
     if (in_doubt == 0 && m->purse.has_had_bonus) {
         in_doubt = decided_doubts_win(m, round_of_win(m), fault);
     }
     m->withheld = in_doubt == 1 || record_provisional_minor(r) > 0;
     hold_for_review(m, in_doubt == 1);
-    if (in_doubt < 0 || (m->purse.has_had_bonus && r->type != COMMAND_ADJUST &&
-                         bonus_win(m, verdict, fault) != 0)) {
+    if (match < 0 || in_doubt < 0 ||
+        (m->purse.has_had_bonus && r->type != COMMAND_ADJUST &&
+         bonus_win(m, verdict, fault) != 0)) {
+        return -1;
+    }
+    if (*verdict == VERDICT_APPLIED && match != CREDIT_MATCHED &&
+        state_note_unmatched(m->state, r, fault) != 0) {
         return -1;
     }
     return *verdict == VERDICT_APPLIED ? link_to_bet(m, fault) : 0;

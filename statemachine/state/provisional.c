@@ -53,31 +53,54 @@ static struct slice open_key(const struct record *r, char out[static STORE_KEY_M
     return (struct slice){out, put_key_text(out, len, r->currency)};
 }
 
-int state_open_settles(const struct state *s, const struct record *r, uint64_t *n,
-                       struct fault *fault)
+int state_settles(const struct state *s, const struct record *r, struct settles *settles,
+                  struct fault *fault)
 {
     char key[STORE_KEY_MAX];
     struct slice value;
     int rc = layers_get(&s->layers, TABLE_REFERENCE, open_key(r, key), &value, fault);
 
-    if (rc == 1 && value.len != sizeof *n) {
-        return state_damaged(fault, "settles of", r->player);
+    *settles = (struct settles){0};
+    if (rc < 1) {
+        return rc;
     }
-    *n = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
-    return rc < 0 ? -1 : 0;
+    struct cursor in = cursor_of(value.base, value.len);
+
+    settles->n_open = cursor_u64(&in);
+    settles->unmatched_seq = cursor_u64(&in);
+    return in.failed || in.left > 0 ? state_damaged(fault, "settles of", r->player) : 1;
+}
+
+static void put_settles(struct state *s, const struct record *r, struct settles settles)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, settles.n_open);
+    bytes_append_u64(&s->value, settles.unmatched_seq);
+    state_put(s, TABLE_REFERENCE, open_key(r, key));
 }
 
 int state_count_open_settle(struct state *s, const struct record *r, int change,
                             struct fault *fault)
 {
-    char key[STORE_KEY_MAX];
-    uint64_t n = 0;
+    struct settles settles;
 
-    if (state_open_settles(s, r, &n, fault) != 0) {
+    if (state_settles(s, r, &settles, fault) < 0) {
         return -1;
     }
-    bytes_clear(&s->value);
-    bytes_append_u64(&s->value, n + (uint64_t)change);
-    state_put(s, TABLE_REFERENCE, open_key(r, key));
+    settles.n_open += (uint64_t)change;
+    put_settles(s, r, settles);
     return 0;
+}
+
+int state_note_unmatched(struct state *s, const struct record *r, struct fault *fault)
+{
+    struct settles settles;
+    int rc = state_settles(s, r, &settles, fault);
+
+    if (rc == 1) {
+        put_settles(s, r, (struct settles){settles.n_open, s->seq + 1});
+    }
+    return rc < 0 ? -1 : 0;
 }

@@ -5,6 +5,9 @@
  * their amount. The player therefore has the larger of the two, whatever the order of those wins
  * and their rollbacks. A round has one settle at a time.
  *
+ * A credit that cannot be matched with a settle may repeat a win that has replaced it. That win
+ * then counts as replacing it for good, so that its rollback does not pay the same money twice.
+ *
  * Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_PROVISIONAL_H
 #define FLORIN_PROVISIONAL_H
@@ -30,11 +33,18 @@ int state_settle(const struct state *s, uint64_t seq, struct settle *settle, str
 int state_held_minor(const struct state *s, const struct record *r, const struct transaction *row,
                      int64_t *minor, struct fault *fault);
 
-/* The number of settles that are not yet replaced or voided, of r's provider, player and currency.
- */
-int state_open_settles(const struct state *s, const struct record *r, uint64_t *n,
-                       struct fault *fault);
+/* The settles of one provider, player and currency. */
+struct settles {
+    uint64_t n_open;        /* not yet replaced or voided */
+    uint64_t unmatched_seq; /* the newest credit that could not be matched with them, or 0 */
+};
+
+/* These take the provider, player and currency from r. The getter returns 1, 0 or -1. */
+int state_settles(const struct state *s, const struct record *r, struct settles *settles,
+                  struct fault *fault);
 int state_count_open_settle(struct state *s, const struct record *r, int change,
                             struct fault *fault);
+/* Notes that the next record, r, is such a credit. Writes nothing before the first settle. */
+int state_note_unmatched(struct state *s, const struct record *r, struct fault *fault);
 
 #endif

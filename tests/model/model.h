@@ -154,6 +154,7 @@ struct m_note {
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     bool is_fee;
     bool withheld;       /* a credit that met a settle */
+    bool unmatched;      /* a credit that may be the money of a settle which it did not follow */
     int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
     int64_t prepaid_minor; /* of such a win: what the settle had made available */
@@ -430,7 +431,7 @@ struct deed {
     int64_t review_minor; /* change of the player's held wins */
     uint64_t settle_seq;  /* these two as in m_note */
     int64_t prepaid_minor;
-    bool withheld;
+    bool withheld, unmatched;
     bool is_held; /* with settle_seq, where review_minor does not tell */
     struct reached_limit limit;
     struct m_shift bonus;

@@ -307,6 +307,7 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->basis = d->basis;
     note->settle_seq = d->settle_seq;
     note->withheld = d->withheld;
+    note->unmatched = d->unmatched;
     note->prepaid_minor = d->prepaid_minor;
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }

@@ -141,7 +141,7 @@ int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
     int follows = m->purse.has_had_bonus ? bonus_may_follow(m, best.seq, fault) : 1;
 
     if (follows < 1) {
-        return follows < 0 ? -1 : provisional_left(best) > 0;
+        return follows;
     }
     int64_t replaced = MIN(win->amount_minor, provisional_left(best));
 
@@ -208,15 +208,32 @@ static int measure_void(struct money *m, const struct settle *settle, struct und
     return add_repaid(m->state, &settle->entry, left, &u->claim.repaid_minor, fault);
 }
 
+/* What the reversal of a win takes from the wins that count against its settle: nothing if an
+ * unmatched credit has followed it (provisional.h). Returns that amount, or -1. */
+static int64_t withdrawn_minor(const struct money *m, struct fault *fault)
+{
+    const struct record *win = &m->original.record;
+    struct settles settles;
+
+    if (state_settles(m->state, win, &settles, fault) < 0) {
+        return -1;
+    }
+    return settles.unmatched_seq > win->seq ? 0 : win->amount_minor;
+}
+
 static int measure_rollback(const struct money *m, const struct settle *settle, struct undoing *u,
                             struct fault *fault)
 {
     const struct entry_ref *win = &m->original;
     int64_t amount = win->record.amount_minor, added = amount - win->transaction.prepaid_minor;
     int64_t own_held = entry_is_held(win) ? added : 0;
+    int64_t withdrawn = withdrawn_minor(m, fault);
     struct provisional after = settle->provisional;
 
-    after.won_minor -= after.seq != 0 ? amount : 0;
+    if (withdrawn < 0) {
+        return -1;
+    }
+    after.won_minor -= after.seq != 0 ? withdrawn : 0;
     u->restored_minor = provisional_left(after) - provisional_left(settle->provisional);
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
@@ -288,8 +305,15 @@ int settle_count(struct money *m, struct fault *fault)
     }
     if (m->reverses && m->original.record.type == COMMAND_SETTLE) {
         *p = (struct provisional){.seq = p->seq};
+    } else if (m->reverses) {
+        int64_t withdrawn = withdrawn_minor(m, fault);
+
+        if (withdrawn < 0) {
+            return -1;
+        }
+        p->won_minor -= withdrawn;
     } else {
-        p->won_minor += m->reverses ? -r->requested_minor : r->requested_minor;
+        p->won_minor += r->requested_minor;
     }
     if (!slice_equal(r->round, settle.entry.record.round)) {
         settle.round.changed_by = r->seq;

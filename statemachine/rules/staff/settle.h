@@ -13,13 +13,18 @@ static inline bool settle_may_concern(const struct money *m)
     return m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0);
 }
 
-/* After a win has been planned: plans the return of what it replaces. Returns 1 if the win needs a
- * review, because a bonus keeps it from following an unreplaced settle; else 0. */
+/* After a win has been planned: plans the return of what it replaces. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
-/* After settle_replace, for a win or a positive adjustment: 1 if what it adds may be money that an
- * unreplaced settle has paid; else 0. */
-int settle_doubts_credit(const struct money *m, struct fault *fault);
+/* Whether a win or positive adjustment may be the money of a settle that it does not follow. */
+enum credit_match {
+    CREDIT_MATCHED,
+    CREDIT_UNMATCHED, /* it may, but no such settle is unreplaced */
+    CREDIT_IN_DOUBT,  /* it may, and needs a review */
+};
+
+/* After settle_replace. Returns an enum credit_match, or -1. */
+int settle_match_credit(const struct money *m, struct fault *fault);
 
 /* For a new settle: 1 if its win may have been paid outside the round, whose first record is
  * `opened_by`, or if that is too long ago to tell; else 0. */

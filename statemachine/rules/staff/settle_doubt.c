@@ -2,6 +2,8 @@
  * two comes second is held for review. */
 #include "statemachine/rules/staff/settle.h"
 
+#include <sys/param.h>
+
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/settlement.h"
 
@@ -31,34 +33,45 @@ static int find_round(const struct state *s, const struct record *r, struct roun
     return rc == 1 ? slice_equal(round->currency, r->currency) : rc;
 }
 
-int settle_doubts_credit(const struct money *m, struct fault *fault)
+/* For a round that the credit or its bet names. */
+static enum credit_match match_round(const struct money *m, const struct round *round)
+{
+    if (round == NULL || round->provisional.amount_minor == 0 ||
+        round->provisional.seq == m->transaction.settle_seq) {
+        return CREDIT_MATCHED;
+    }
+    return provisional_left(round->provisional) > 0 ? CREDIT_IN_DOUBT : CREDIT_UNMATCHED;
+}
+
+int settle_match_credit(const struct money *m, struct fault *fault)
 {
     const struct record *r = &m->record;
     const struct round *round =
         m->has_round && slice_equal(m->round.currency, r->currency) ? &m->round : NULL;
-    struct round of_adjustment;
-    uint64_t n_open = 0;
+    enum credit_match match = CREDIT_MATCHED;
+    struct settles settles;
+    struct round other;
 
     if (m->state->level < FEATURE_LEVEL_3 || r->amount_minor == 0) {
-        return 0;
+        return CREDIT_MATCHED;
     }
-    if (r->type == COMMAND_ADJUST) {
-        int rc = find_round(m->state, r, &of_adjustment, fault);
+    if (r->type == COMMAND_ADJUST || m->bet_in_other_round) {
+        int rc = find_round(m->state, m->has_bet ? &m->original.record : r, &other, fault);
 
         if (rc < 0) {
             return -1;
         }
-        round = rc == 1 ? &of_adjustment : NULL;
+        match = match_round(m, rc == 1 ? &other : NULL);
+        round = m->has_bet ? round : rc == 1 ? &other : NULL;
     }
-    if (round != NULL && provisional_left(round->provisional) > 0 &&
-        round->provisional.seq != m->transaction.settle_seq) {
-        return 1;
+    if (is_attributed(r, m->has_bet, round)) {
+        return (int)MAX(match, match_round(m, round));
     }
-    if (!is_attributed(r, m->has_bet, round) &&
-        state_open_settles(m->state, r, &n_open, fault) != 0) {
+    if (state_settles(m->state, r, &settles, fault) < 0) {
         return -1;
     }
-    return n_open > (record_provisional_minor(r) > 0 ? 1 : 0);
+    return settles.n_open > (record_provisional_minor(r) > 0 ? 1 : 0) ? CREDIT_IN_DOUBT
+                                                                      : CREDIT_UNMATCHED;
 }
 
 static bool is_credit(const struct record *r, const struct record *settle)

@@ -208,7 +208,8 @@ static struct range widen(struct range r, int64_t minor)
 }
 
 /* How much of a win or settle the player has received. Which of them is held decides that in a
- * round with a settle, so any amount is allowed there. A free spin may leave a settle alone. */
+ * round with a settle, so any amount is allowed there. A free spin may leave a settle alone, and
+ * a rollback may not restore it. */
 static struct range received(struct bounds *b, const struct entry *win)
 {
     struct range got = {win->amount, win->amount};
@@ -220,10 +221,10 @@ static struct range received(struct bounds *b, const struct entry *win)
         }
         settled |= e->type == COMMAND_SETTLE;
         held |= e->held;
-        if (win->type == COMMAND_SETTLE && e > win && e->type == COMMAND_WIN && e->stands &&
+        if (win->type == COMMAND_SETTLE && e > win && e->type == COMMAND_WIN &&
             (e->promo || e->bonus != NULL || e->leg < win->seq)) {
             got.low = MAX(got.low - e->amount, 0);
-            got.high = MAX(got.high - (e->bonus == NULL ? e->amount : 0), 0);
+            got.high = MAX(got.high - (e->stands && e->bonus == NULL ? e->amount : 0), 0);
         }
     }
     if (settled && held) {

@@ -196,7 +196,30 @@ static void play(struct trial *t, struct casino *c)
     }
 }
 
-/* Sends a missing win, or rolls back a win or a second stake. */
+/* Sends the win of a settled game again under a new id, and then rolls back the first. Without its
+ * bet, it is split like the last game and becomes that game's win. */
+static void repeat(struct trial *t, struct casino *c, struct game *g)
+{
+    struct game *last = &c->games[c->n_games - 1];
+    struct record r;
+
+    if (g == last || last->win_id != 0 || last->is_spin || last->is_promo || advanced(t, c) != 0 ||
+        !book(t, expand(t, "win w& game ann @ %u round r", g->prize), &r)) {
+        return;
+    }
+    last->prize = g->prize;
+    last->win_id = t->n_events;
+    sometimes(t, g < c->games + c->n_settled && last->bonus != 0, "a settled win is repeated");
+    if (r.held) {
+        deliver(t, release(t, expand(t, "w&").chars));
+    }
+    if (book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r)) {
+        g->win_id = 0;
+    }
+    expect(t, advanced(t, c) == 0, "a repeated win and its settle are not both paid");
+}
+
+/* Sends a missing win, repeats one, or rolls back a win or a second stake. */
 static void revise(struct trial *t, struct casino *c)
 {
     unsigned back = chance_below(&t->chance, MIN(c->n_games, 4));
@@ -207,6 +230,8 @@ static void revise(struct trial *t, struct casino *c)
         if (book(t, expand(t, "rollback u& game ann @ of b%u", g->stakes[1].id), &r)) {
             g->stakes[1] = (struct stake){0};
         }
+    } else if (g->win_id != 0 && one_in(t, 2)) {
+        repeat(t, c, g);
     } else if (g->win_id != 0) {
         g->win_id =
             book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;

@@ -19,14 +19,33 @@ static const struct record *standing_settle(struct model *m, const struct comman
     return NULL;
 }
 
+/* A win does unless it was reversed before any unmatched credit, or is `without` and about to be.
+ */
+static bool counts_against_settle(struct model *m, const struct record *win,
+                                  const struct record *without)
+{
+    uint64_t reversed_by = win == without ? UINT64_MAX : transaction_of(m, win)->rolled_by;
+
+    for (const struct record *r = newest_of(m, win->player); reversed_by != 0 && r != win;
+         r = older_than(m, r)) {
+        if (r->seq < reversed_by && r->verdict == VERDICT_APPLIED &&
+            m->notes[r->seq - 1].unmatched && slice_equal(r->principal, win->principal) &&
+            slice_equal(r->currency, win->currency)) {
+            return true;
+        }
+    }
+    return reversed_by == 0;
+}
+
 int64_t model_unreplaced(struct model *m, const struct record *settle, const struct record *without)
 {
     int64_t left = settle != NULL && model_stands(m, settle) ? settle->amount_minor : 0;
 
     for (const struct record *r = left == 0 ? NULL : newest_of(m, settle->player);
          left > 0 && r->seq > settle->seq; r = older_than(m, r)) {
-        if (r != without && r->type == COMMAND_WIN && model_stands(m, r) &&
-            m->notes[r->seq - 1].settle_seq == settle->seq) {
+        if (r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED &&
+            m->notes[r->seq - 1].settle_seq == settle->seq &&
+            counts_against_settle(m, r, without)) {
             left -= smaller(left, r->amount_minor);
         }
     }
@@ -161,8 +180,7 @@ static bool may_have_been_paid(struct model *m, const struct command *c, uint64_
     return false;
 }
 
-/* Whether an unreplaced settle other than `replaced` may have paid this credit. */
-static bool is_in_doubt(struct model *m, const struct command *c, const struct record *replaced)
+static bool is_stray(struct model *m, const struct command *c)
 {
     const struct record credit = {.principal = c->principal,
                                   .player = c->player,
@@ -170,7 +188,14 @@ static bool is_in_doubt(struct model *m, const struct command *c, const struct r
                                   .round = c->round,
                                   .bet = c->bet,
                                   .win_kind = c->win_kind};
-    bool stray = belongs_to_no_play(m, &credit, model_named_bet(m, c) != NULL);
+
+    return belongs_to_no_play(m, &credit, model_named_bet(m, c) != NULL);
+}
+
+/* Whether an unreplaced settle other than `replaced` may have paid this credit. */
+static bool is_in_doubt(struct model *m, const struct command *c, const struct record *replaced)
+{
+    bool stray = is_stray(m, c);
 
     for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
          r = older_than(m, r)) {
@@ -268,8 +293,9 @@ enum verdict model_replace(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
-    const struct record *settle = bet == NULL ? NULL : standing_settle(m, c, bet->round);
+    const struct record *of_bet = bet == NULL ? NULL : standing_settle(m, c, bet->round);
     const struct record *of_own_round = standing_settle(m, c, c->round);
+    const struct record *settle = of_bet;
 
     if (c->type == COMMAND_WIN && of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
         settle = of_own_round;
@@ -278,6 +304,9 @@ enum verdict model_replace(struct model *m, struct deed *d)
     bool may_be_missing = kept_apart && model_unreplaced(m, settle, NULL) > 0;
 
     settle = kept_apart ? NULL : settle;
+    d->unmatched = m->level_3 && d->asked > 0 &&
+                   (is_stray(m, c) || (of_bet != NULL && of_bet != settle) ||
+                    (of_own_round != NULL && of_own_round != settle));
     if (d->asked > 0 && (may_be_missing || is_in_doubt(m, c, settle))) {
         d->review_minor = d->asked;
         d->withheld = true;
