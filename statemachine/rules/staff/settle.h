@@ -27,7 +27,8 @@ enum credit_match {
 int settle_match_credit(const struct money *m, struct fault *fault);
 
 /* For a new settle: 1 if its win may have been paid outside the round, whose first record is
- * `opened_by`, or if that is too long ago to tell; else 0. */
+ * `opened_by`, if that is too long ago to tell, or if the round's bets would split it differently
+ * between cash and a bonus; else 0. */
 int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault);
 
 /* Plans the reversal of m->original, a settle or a win that followed one. */

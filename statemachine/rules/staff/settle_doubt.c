@@ -1,5 +1,5 @@
 /* A win that cannot be matched with a settle may still be the one that it paid. Whichever of the
- * two comes second is held for review. */
+ * two comes second is held for review. So is a settle whose split depends on the bet it is for. */
 #include "statemachine/rules/staff/settle.h"
 
 #include <sys/param.h>
@@ -105,9 +105,41 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     return rc < 0 ? -1 : after_opening && !is_attributed(credit, false, rc == 1 ? &round : NULL);
 }
 
+/* The bets of a round that have been seen so far. */
+struct bets {
+    struct stakes stake; /* the last that was not zero */
+    bool has_zero;
+    bool differ; /* in the share that bonus funds have paid */
+};
+
+static void add_bet(struct bets *bets, const struct record *r, const struct record *settle)
+{
+    if (r->type != COMMAND_BET || r->verdict != VERDICT_APPLIED ||
+        !slice_equal(r->round, settle->round) || !slice_equal(r->principal, settle->principal) ||
+        !slice_equal(r->currency, settle->currency)) {
+        return;
+    }
+    if (r->amount_minor == 0) {
+        bets->has_zero = true;
+        return;
+    }
+    bets->differ |= (wide_sum)r->bonus.amount_minor * bets->stake.all_minor !=
+                    (wide_sum)bets->stake.bonus_minor * r->amount_minor;
+    bets->stake = (struct stakes){r->amount_minor, r->bonus.amount_minor};
+}
+
+static bool is_split_in_doubt(const struct money *m, const struct bets *bets)
+{
+    bool has_spins =
+        m->purse.has_had_bonus && !state_is_past(m->state, m->purse.bonus.spins_until_ms);
+
+    return bets->differ || (has_spins && (bets->has_zero || bets->stake.all_minor == 0));
+}
+
 int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault)
 {
     struct record r = {.previous = m->player.last_seq};
+    struct bets bets = {0};
     unsigned n_before = 0;
     int rc = 0;
 
@@ -119,7 +151,8 @@ int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *
             return -1;
         }
         n_before += r.seq < opened_by;
+        add_bet(&bets, &r, &m->record);
         rc = is_credit(&r, &m->record) ? may_be_result(m, &r, r.seq > opened_by, fault) : 0;
     }
-    return rc;
+    return rc != 0 ? rc : is_split_in_doubt(m, &bets);
 }

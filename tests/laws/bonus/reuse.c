@@ -125,6 +125,14 @@ static void settle(struct trial *t, struct casino *c, unsigned amount)
              &r)) {
         c->settle_id = t->n_events;
         c->n_settled = c->n_games;
+        for (const struct game *g = c->games; !r.held && g < c->games + c->n_games; g++) {
+            struct game settled = *g;
+
+            settled.prize = amount;
+            expect(t, g->is_promo || r.bonus.amount_minor == bonus_prize(t, &settled),
+                   "a settle is held unless its split fits every game that it may be for");
+        }
+        sometimes(t, !r.held && r.bonus.amount_minor > 0, "a settle pays bonus funds at once");
         deliver(t, release(t, expand(t, "m&:settle").chars));
     }
 }
@@ -163,6 +171,28 @@ static void pay(struct trial *t, struct casino *c, struct game *g)
     }
 }
 
+/* Sends the win of the settled game again under a new id, and then rolls back the first. Without
+ * its bet, it is split like the last game and becomes that game's win. Returns whether it did. */
+static bool repeat(struct trial *t, struct casino *c)
+{
+    struct game *last = &c->games[c->n_games - 1], *g = &c->games[MAX(c->n_settled, 1) - 1];
+    struct record r;
+
+    if (g->win_id == 0 || last->is_spin || last->is_promo || advanced(t, c) != 0 ||
+        !book(t, expand(t, "win w& game ann @ %u round r", g->prize), &r)) {
+        return false;
+    }
+    last->prize = g->prize;
+    last->win_id = t->n_events;
+    sometimes(t, c->n_settled > 0 && last->bonus != 0, "a settled win is repeated in bonus play");
+    if (r.held) {
+        deliver(t, release(t, expand(t, "w&").chars));
+    }
+    g->win_id = book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;
+    expect(t, advanced(t, c) == 0, "a repeated win and its settle are not both paid");
+    return true;
+}
+
 static void play(struct trial *t, struct casino *c)
 {
     struct game *g = &c->games[c->n_games];
@@ -188,6 +218,9 @@ static void play(struct trial *t, struct casino *c)
     c->n_games++;
     c->spins = g->is_spin ? c->spins : 0;
     submit(t, "close c& game ann r");
+    if (one_in(t, 4) && repeat(t, c)) {
+        return;
+    }
     if (one_in(t, 3)) {
         settle(t, c, one_in(t, 2) ? g->prize : any_amount(t));
     }
@@ -196,30 +229,7 @@ static void play(struct trial *t, struct casino *c)
     }
 }
 
-/* Sends the win of a settled game again under a new id, and then rolls back the first. Without its
- * bet, it is split like the last game and becomes that game's win. */
-static void repeat(struct trial *t, struct casino *c, struct game *g)
-{
-    struct game *last = &c->games[c->n_games - 1];
-    struct record r;
-
-    if (g == last || last->win_id != 0 || last->is_spin || last->is_promo || advanced(t, c) != 0 ||
-        !book(t, expand(t, "win w& game ann @ %u round r", g->prize), &r)) {
-        return;
-    }
-    last->prize = g->prize;
-    last->win_id = t->n_events;
-    sometimes(t, g < c->games + c->n_settled && last->bonus != 0, "a settled win is repeated");
-    if (r.held) {
-        deliver(t, release(t, expand(t, "w&").chars));
-    }
-    if (book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r)) {
-        g->win_id = 0;
-    }
-    expect(t, advanced(t, c) == 0, "a repeated win and its settle are not both paid");
-}
-
-/* Sends a missing win, repeats one, or rolls back a win or a second stake. */
+/* Sends a missing win, or rolls back a win or a second stake. */
 static void revise(struct trial *t, struct casino *c)
 {
     unsigned back = chance_below(&t->chance, MIN(c->n_games, 4));
@@ -230,8 +240,6 @@ static void revise(struct trial *t, struct casino *c)
         if (book(t, expand(t, "rollback u& game ann @ of b%u", g->stakes[1].id), &r)) {
             g->stakes[1] = (struct stake){0};
         }
-    } else if (g->win_id != 0 && one_in(t, 2)) {
-        repeat(t, c, g);
     } else if (g->win_id != 0) {
         g->win_id =
             book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;

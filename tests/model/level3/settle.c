@@ -180,6 +180,33 @@ static bool may_have_been_paid(struct model *m, const struct command *c, uint64_
     return false;
 }
 
+static bool is_bet_of_round(const struct record *r, const struct command *c)
+{
+    return r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED &&
+           is_of_round(r, c->provider, c->round) && slice_equal(r->currency, c->currency);
+}
+
+/* Whether it matters to a bonus which bet of the round the settle is for. */
+static bool has_unlike_bets(struct model *m, const struct command *c)
+{
+    bool has_spins = model_spins_bonus(m, c->player, c->currency) != 0;
+    const struct record *stake = NULL;
+
+    for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
+        if (!is_bet_of_round(r, c)) {
+            continue;
+        }
+        stake = stake == NULL && r->amount_minor > 0 ? r : stake;
+        if (r->amount_minor == 0
+                ? has_spins
+                : (wide_sum)m->notes[r->seq - 1].bonus.part * stake->amount_minor !=
+                      (wide_sum)m->notes[stake->seq - 1].bonus.part * r->amount_minor) {
+            return true;
+        }
+    }
+    return has_spins && stake == NULL;
+}
+
 static bool is_stray(struct model *m, const struct command *c)
 {
     const struct record credit = {.principal = c->principal,
@@ -247,7 +274,8 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
             opened_by = r->seq;
         }
     }
-    if (model_above_max_win(m, d->c, d->asked) || may_have_been_paid(m, c, opened_by)) {
+    if (model_above_max_win(m, d->c, d->asked) || may_have_been_paid(m, c, opened_by) ||
+        has_unlike_bets(m, c)) {
         d->review_minor = d->asked;
     }
     verdict = model_guard(m, c, c->player, c->round);
