@@ -8,6 +8,7 @@
 #include "statemachine/state/bonus/state_bonus.h"
 #include "statemachine/state/index.h"
 #include "statemachine/state/lifecycle.h"
+#include "statemachine/state/provisional.h"
 #include "statemachine/store/scan.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/texts.h"
@@ -18,6 +19,7 @@ enum {
     SAMPLES_AHEAD = 3,                  /* of the index, so about 192 records */
     REFERENCES_PER_PAGE = 256,
     GRANTS_PER_PAGE = 4096, /* of all players */
+    SEARCHED_MAX = 10000,   /* records after a settle */
 };
 
 struct export
@@ -208,6 +210,49 @@ static int describe_play(const struct export *x, const struct record *r, struct 
     return rc < 0 ? -1 : 1;
 }
 
+/* Whether a bonus has a part in a later win of the settle's provider and currency, or that takes
+ * too long to tell. 1, 0 or -1. */
+static int precedes_bonus_win(const struct export *x, const struct record *settle)
+{
+    struct player player;
+
+    if (state_player(x->state, settle->player, &player, x->fault) != 1) {
+        return -1;
+    }
+    struct record r = {.previous = player.last_seq};
+
+    for (unsigned n = 0; n < SEARCHED_MAX && r.previous > settle->seq; n++) {
+        struct merge_record win = {0};
+
+        if (state_record(x->state, r.previous, &r, x->fault) != 0 ||
+            describe_play(x, &r, &win) < 0) {
+            return -1;
+        }
+        if (r.type == COMMAND_WIN && slice_equal(r.principal, settle->principal) &&
+            slice_equal(r.currency, settle->currency) && merge_plays_with_bonus(&win, &r)) {
+            return 1;
+        }
+    }
+    return r.previous > settle->seq;
+}
+
+/* A win that staff decide replaces nothing on the owner. If such a win may have replaced the
+ * settle, they therefore decide the settle too. */
+static int describe_settle(const struct export *x, const struct record *r, struct merge_record *m)
+{
+    struct settle settle;
+    struct purse purse;
+
+    if (describe_play(x, r, m) < 0 || state_settle(x->state, r->seq, &settle, x->fault) != 0 ||
+        state_purse(x->state, r->player, r->currency, &purse, x->fault) < 0) {
+        return -1;
+    }
+    int rc = purse.has_had_bonus && settle.provisional.won_minor > 0 ? precedes_bonus_win(x, r) : 0;
+
+    m->bonus_minor = rc == 1 ? r->amount_minor : m->bonus_minor;
+    return rc < 0 ? -1 : 1;
+}
+
 /* Returns 1, or 0 if a later command has to continue indexing a payment of level 2, or -1. */
 static int describe(struct export *x, const struct record *r, const struct transaction *row,
                     struct merge_record *m)
@@ -230,8 +275,9 @@ static int describe(struct export *x, const struct record *r, const struct trans
     switch (r->verdict == VERDICT_APPLIED ? r->type : COMMAND_BET) {
     case COMMAND_BET:
     case COMMAND_WIN:
-    case COMMAND_SETTLE:
         return describe_play(x, r, m);
+    case COMMAND_SETTLE:
+        return describe_settle(x, r, m);
     case COMMAND_DEPOSIT:
         return describe_deposit(x, r, m);
     case COMMAND_REFUND:

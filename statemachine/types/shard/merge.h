@@ -82,7 +82,9 @@ struct merge_record {
     bool replaced;       /* an entry by staff that a gateway's event has replaced, or its undo */
     struct slice offset; /* the category of its offset; empty without a provider or gateway */
     uint64_t hold_expires_ms; /* of a withdrawal */
-    int64_t bonus_minor; /* the bonus part of a bet, or of a win or settle as it was last split */
+    /* The bonus part of a bet, or of a win or settle as it was last split. All of a settle that a
+     * bonus's win may have replaced. */
+    int64_t bonus_minor;
 
     struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
     struct slice capture; /* of a deposit: encoded, or empty */

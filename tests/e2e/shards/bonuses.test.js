@@ -138,11 +138,20 @@ test("a merge turns none of a stray's bonus funds into cash", async () => {
   await play('bets', 'e8', 'eve', '15', { round: 'last' });
   await undo('e8');
   assert.deepEqual(numbers(await balance('eve'), 'balance'), [56]);
+
+  // A free spin replaces Fay's settle, which was cash.
+  await site.addPlayer('fay', 's3', '1');
+  await grant('f0', 'fay', { amount: '0', max_conversion: '100', free_spins: { provider: 'demo' } });
+  await play('bets', 'f1', 'fay', '0', { kind: 'freespin' });
+  await home.ok('platform', 'POST', '/v1/rounds/r/settle', { id: 'f2', provider: 'demo', player: 'fay', currency: 'EUR', amount: '7', reason: 'lost' });
+  await home.ctlOk('held-win', 'release', 'f2:settle', '--provider', 'demo', '--player', 'fay');
+  await play('wins', 'f3', 'fay', '7', { kind: 'freespin' });
+  assert.deepEqual(numbers(await balance('fay'), 'balance', 'bonus_balance'), [1, 7]);
   const file = await site.backUp('s3');
 
   for (const shard of ['home', 's3']) await site.restore(shard, empty[shard]);
   await site.repair();
-  for (const id of ['dan', 'eve']) await home.ok('platform', 'POST', '/v1/players', { id, shard: 'home' });
+  for (const id of ['dan', 'eve', 'fay']) await home.ok('platform', 'POST', '/v1/players', { id, shard: 'home' });
   await site.restore('s3', file);
   await site.repair();
   const { code, stdout } = await site.merge('dan');
@@ -169,6 +178,13 @@ test("a merge turns none of a stray's bonus funds into cash", async () => {
   await play('wins', 'd9', 'dan', '100', { round: undefined, bet: 'd5' });
   await play('wins', 'd10', 'dan', '7', { round: 'cash' });
   assert.deepEqual(numbers(await balance('dan'), 'balance', 'available'), [207, 7]);
+});
+
+test('a merge does not pay a settle that a bonus win has replaced', async () => {
+  const { stdout } = await site.merge('fay');
+  const decisions = [...stdout.matchAll(/^([0-9a-f]{12}) /gm)].flatMap(([, entry]) => ['--decide', `${entry}=0`]);
+  await home.ctlOk('shard', 'merge', 'fay', '--reason', 'restore', '--timeout', '90s', ...decisions);
+  assert.deepEqual(numbers(await balance('fay'), 'balance', 'debt'), [1, 0]);
 });
 
 test('the listed cash and the conversions add up to what the stray had', async () => {
