@@ -210,23 +210,22 @@ int bonus_release(struct money *m, enum verdict *verdict, struct fault *fault)
 int bonus_undo_win(struct money *m, int64_t restored_minor, enum verdict *verdict,
                    struct fault *fault)
 {
+    const struct entry_ref *win = &m->original;
+    const int64_t gained =
+        win->record.held ? 0 : win->record.amount_minor - win->transaction.prepaid_minor;
     struct bonus_change change = {0};
     struct share share;
-    int rc = state_share(m->state, m->original.record.seq, &share, fault);
+    int rc = state_share(m->state, win->record.seq, &share, fault);
 
     bonus_begin(m);
     if (rc == 1) {
-        const struct entry_ref *win = &m->original;
-        int64_t gained =
-            win->record.held ? 0 : win->record.amount_minor - win->transaction.prepaid_minor;
-
         change.amount_minor = share_part(&share, m->record.requested_minor);
-        rc = money_repaid(m->state, &win->record, gained, &m->bonus.repaid_minor, fault) != 0
-                 ? -1
-                 : pay(m, share, -share.paid_minor, &change, fault);
+        rc = pay(m, share, -share.paid_minor, &change, fault);
     }
+    /* A win without a share has moved bonus funds too if it replaced a settle that had one. */
     if (rc < 0 ||
-        pay_settle(m, m->original.transaction.settle_seq, restored_minor, &change, fault) != 0) {
+        money_repaid(m->state, &win->record, gained, &m->bonus.repaid_minor, fault) != 0 ||
+        pay_settle(m, win->transaction.settle_seq, restored_minor, &change, fault) != 0) {
         return -1;
     }
     return bonus_plan(m, &change, verdict, fault);

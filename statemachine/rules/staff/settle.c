@@ -227,6 +227,7 @@ static int measure_rollback(const struct money *m, const struct settle *settle, 
     const struct entry_ref *win = &m->original;
     int64_t amount = win->record.amount_minor, added = amount - win->transaction.prepaid_minor;
     int64_t own_held = entry_is_held(win) ? added : 0;
+    int64_t gained = win->record.held ? 0 : added, repaid;
     int64_t withdrawn = withdrawn_minor(m, fault);
     struct provisional after = settle->provisional;
 
@@ -237,6 +238,12 @@ static int measure_rollback(const struct money *m, const struct settle *settle, 
     u->restored_minor = provisional_left(after) - provisional_left(settle->provisional);
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
+
+    /* A win that turned the settle's bonus funds into cash may have repaid more than it added. */
+    if (money_repaid(m->state, &win->record, gained, &repaid, fault) != 0) {
+        return -1;
+    }
+    u->claim.repaid_minor = MAX(repaid - gained, 0);
 
     /* What is owed beyond the win's own part reached the player with the settle. */
     int64_t own = MIN(MAX(u->claim.owed_minor, 0), added - own_held);

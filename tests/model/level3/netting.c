@@ -19,7 +19,7 @@ enum verdict model_take_credit(struct model *m, struct deed *d, const struct rec
     int64_t cash = minor + note->bonus_paid_minor,
             repaid = cash - smaller(cash, note->available_minor);
 
-    return model_take(m, d, (struct m_claim){credit->seq, minor, repaid, 0});
+    return model_take(m, d, (struct m_claim){credit->seq, minor, repaid, 0, 0});
 }
 
 /* The house's part of what the player lacks, or -1 if the policy rejects that. */
@@ -64,7 +64,7 @@ enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim)
 
     claim.covered_minor += from_bonus;
     claim.owed_minor -= from_bonus;
-    claim.repaid_minor = smaller(claim.repaid_minor, claim.owed_minor);
+    claim.repaid_minor = smaller(claim.repaid_minor, claim.owed_minor) + claim.freed_minor;
     int64_t minor = claim.owed_minor;
     int64_t paid = smaller(minor, model_available(m, c->player, d->currency));
     int64_t lost = house_part(m, d, claim, minor - paid);

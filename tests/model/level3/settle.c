@@ -387,6 +387,8 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
                       : smaller(owed, original->amount_minor - note->prepaid_minor);
     int64_t repaid =
         smaller(own, repaid_by(m, original)) + smaller(owed - own, repaid_by(m, settle));
+    int64_t gained = original->held ? 0 : original->amount_minor - note->prepaid_minor;
+    int64_t freed = model_repaid_by(m, original) - smaller(model_repaid_by(m, original), gained);
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
 
     if (voids && model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
@@ -395,5 +397,6 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
 
     return verdict != VERDICT_APPLIED
                ? verdict
-               : model_take(m, d, (struct m_claim){original->seq, owed, repaid, d->asked - owed});
+               : model_take(m, d,
+                            (struct m_claim){original->seq, owed, repaid, d->asked - owed, freed});
 }
