@@ -3,6 +3,7 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/state/index.h"
+#include "statemachine/state/provisional.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/store/scan.h"
 
@@ -39,12 +40,14 @@ static int release_win(struct retirement *r, uint64_t seq)
 {
     char provider[ID_MAX], id[ID_MAX];
     struct entry_ref win;
+    int64_t held_minor;
 
     if (state_record(r->state, seq, &win.record, r->fault) != 0 ||
-        state_transaction_of(r->state, &win.record, &win.transaction, r->fault) != 1) {
+        state_transaction_of(r->state, &win.record, &win.transaction, r->fault) != 1 ||
+        state_held_minor(r->state, &win.record, &win.transaction, &held_minor, r->fault) != 0) {
         return -1;
     }
-    if (!slice_equal(win.record.player, r->command->player) || !entry_is_held(&win) ||
+    if (!slice_equal(win.record.player, r->command->player) || held_minor == 0 ||
         win.transaction.rolled_by != 0) {
         return 0;
     }
