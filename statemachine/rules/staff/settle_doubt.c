@@ -130,8 +130,10 @@ static void add_bet(struct bets *bets, const struct record *r, const struct reco
 
 static bool is_split_in_doubt(const struct money *m, const struct bets *bets)
 {
-    bool has_spins =
-        m->purse.has_had_bonus && !state_is_past(m->state, m->purse.bonus.spins_until_ms);
+    /* The shard that paid an adopted settle has judged it by its own spins. */
+    bool has_spins = m->state->adoption == NULL && m->purse.has_had_bonus &&
+                     m->purse.bonus.spins_seq != 0 &&
+                     !state_is_past(m->state, m->purse.bonus.spins_until_ms);
 
     return bets->differ || (has_spins && (bets->has_zero || bets->stake.all_minor == 0));
 }

@@ -189,7 +189,7 @@ static bool is_bet_of_round(const struct record *r, const struct command *c)
 /* Whether it matters to a bonus which bet of the round the settle is for. */
 static bool has_unlike_bets(struct model *m, const struct command *c)
 {
-    bool has_spins = model_spins_bonus(m, c->player, c->currency) != 0;
+    bool has_spins = !m->call.adopts && model_spins_bonus(m, c->player, c->currency) != 0;
     const struct record *stake = NULL;
 
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
