@@ -399,6 +399,7 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
+tsan: export TSAN_OPTIONS += suppressions=$(CURDIR)/tests/tsan.supp
 tsan: ## unit tests and the shard, report, dialect, launch and archive end-to-end tests under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
 	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
