@@ -196,7 +196,7 @@ static bool has_unlike_bets(struct model *m, const struct command *c)
         if (!is_bet_of_round(r, c)) {
             continue;
         }
-        stake = stake == NULL && r->amount_minor > 0 ? r : stake;
+        stake = stake == NULL && r->amount_minor != 0 ? r : stake;
         if (r->amount_minor == 0
                 ? has_spins
                 : (wide_sum)m->notes[r->seq - 1].bonus.part * stake->amount_minor !=
