@@ -154,8 +154,8 @@ int main(int argc, char **argv)
 {
     static struct bench b = {.cluster.config = ""};
     static const char *const verify[] = {"verify", NULL};
-    long players = argc > 2 ? atol(argv[2]) : 100000;
-    long entries = argc > 3 ? atol(argv[3]) : 4000000;
+    long players = argc > 2 ? strtol(argv[2], NULL, 10) : 100000;
+    long entries = argc > 3 ? strtol(argv[3], NULL, 10) : 4000000;
     bool all = argc <= 4;
     char florind[400], florinctl[400];
 

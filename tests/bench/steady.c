@@ -70,7 +70,7 @@ struct steady_figures steady_end(struct steady *s, const char *name)
            "not 200\n",
            name, f.median_ms, f.p99_ms, f.p999_ms, f.max_ms, (unsigned long long)l->n,
            (unsigned long long)latencies_above(l, 50000),
-           (unsigned long long)(s->result.failed + s->result.overloaded));
+           (unsigned long long)s->result.failed + s->result.overloaded);
     printf("%-44s %u times over 10 ms, %.0f ms in all, the longest %.1f%s\n",
            "    the machine paused", pauses.n, pauses.total_ms, pauses.longest_ms,
            pauses.sure ? "" : " (or was busy: no right to SCHED_FIFO)");
