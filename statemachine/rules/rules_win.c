@@ -125,7 +125,7 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     bool only_one = m->command->settles_round && win_settles(r);
     int settled = only_one && m->has_round ? round_is_settled(m, fault) : 0;
 
-    if (settled == 0 && (only_one || r->type == COMMAND_SETTLE)) {
+    if (settled == 0 && (only_one || (r->type == COMMAND_SETTLE && !settle_is_rebooked(m)))) {
         settled = decided_win_in_round(m, round_of_win(m), fault);
     }
     *verdict = settled == 1 ? VERDICT_ALREADY_SETTLED : VERDICT_APPLIED;

@@ -433,7 +433,7 @@ const struct law law_delivery = {
      PROPERTY(events_after_assignment), PROPERTY(events_after_staff_refund),
      PROPERTY(reports_of_a_staff_payment), PROPERTY(events_of_a_partial_capture),
      PROPERTY(events_of_a_withdrawal), PROPERTY(events_across_shards), PROPERTY(merged_history),
-     PROPERTY(merged_disagreement), PROPERTY(merged_decision), PROPERTY(merged_payment),
-     PROPERTY(merged_replacement), PROPERTY(events_after_a_mistake), PROPERTY(lost_tail),
-     PROPERTY(events_after_settle), PROPERTY(events_of_a_capped_payment)},
+     PROPERTY(merged_disagreement), PROPERTY(merged_decision), PROPERTY(merged_settle),
+     PROPERTY(merged_payment), PROPERTY(merged_replacement), PROPERTY(events_after_a_mistake),
+     PROPERTY(lost_tail), PROPERTY(events_after_settle), PROPERTY(events_of_a_capped_payment)},
 };

@@ -166,6 +166,14 @@ static void note_bonus_stake(const struct adoptee *a)
     }
 }
 
+static bool pays_win(const struct record *r, struct decided decided)
+{
+    bool is_credit =
+        r->type == COMMAND_WIN || (r->type == COMMAND_ADJUST && r->credit.kind == ACCOUNT_PLAYER);
+
+    return is_credit && (decided.minor > 0 || decided.bonus_minor > 0);
+}
+
 /* Books the correction, and notes it with the transaction that now has the id. */
 static int correct(struct adoptee *a, const struct command *c, struct slice item, int64_t minor)
 {
@@ -204,7 +212,10 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     }
     state_put_decided(a->state, name, decided);
     note_bonus_stake(a);
-    return move_cap(a, minor) != 0 || (decided_stands(decided) && replace_win(a, 1) != 0) ? -1 : 1;
+    if (move_cap(a, minor) != 0 || (decided_stands(decided) && replace_win(a, 1) != 0)) {
+        return -1;
+    }
+    return pays_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
 }
 
 /* A decision that takes a payout replaces the owner's withdrawal, if that is still pending. */

@@ -39,6 +39,9 @@ int merge_reject(struct adoptee *a);
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault);
+/* After `staff` have decided to pay a win: holds the owner's settles that may stand for it. Returns
+ * 1, or 0 if the rules reject that, or -1. */
+int merge_hold_settles(const struct adoptee *a, const struct command *staff);
 /* Changes a standing decision to `minor`. Returns 1, or 0 if the correction is rejected, or -1. */
 int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, uint64_t origin,
                           struct fault *fault);

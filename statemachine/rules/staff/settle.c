@@ -62,8 +62,9 @@ static int check(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict == VERDICT_APPLIED && m->round.provisional.amount_minor != 0) {
         *verdict = VERDICT_SETTLE_STANDS;
     }
-    return *verdict == VERDICT_APPLIED ? round_guard_check(m->state, m->command, verdict, fault)
-                                       : 0;
+    return *verdict == VERDICT_APPLIED && !settle_is_rebooked(m)
+               ? round_guard_check(m->state, m->command, verdict, fault)
+               : 0;
 }
 
 /* The record is the provider's, so that staff release and void it like any win. Its id has a

@@ -13,6 +13,14 @@ static inline bool settle_may_concern(const struct money *m)
     return m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0);
 }
 
+/* Whether a merge is booking a settle of this shard again, to hold it (shard/merge_settle.c). The
+ * wins that its round has had since do not stop it. */
+static inline bool settle_is_rebooked(const struct money *m)
+{
+    return m->record.type == COMMAND_SETTLE && m->state->adoption != NULL &&
+           !money_is_counted_elsewhere(m);
+}
+
 /* After a win has been planned: plans the return of what it replaces. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
@@ -25,6 +33,11 @@ enum credit_match {
 
 /* After settle_replace. Returns an enum credit_match, or -1. */
 int settle_match_credit(const struct money *m, struct fault *fault);
+
+/* Whether a credit belongs to a known bet or a staked round, or is a prize: 1, 0 or -1. Any other
+ * may be the money of any settle. */
+int settle_attributes(const struct state *s, const struct record *credit, bool has_bet,
+                      struct fault *fault);
 
 /* For a new settle: 1 if its win may have been paid outside the round, whose first record is
  * `opened_by`, if that is too long ago to tell, or if the round's bets would split it differently

@@ -33,6 +33,15 @@ static int find_round(const struct state *s, const struct record *r, struct roun
     return rc == 1 ? slice_equal(round->currency, r->currency) : rc;
 }
 
+int settle_attributes(const struct state *s, const struct record *credit, bool has_bet,
+                      struct fault *fault)
+{
+    struct round round;
+    int rc = find_round(s, credit, &round, fault);
+
+    return rc < 0 ? -1 : is_attributed(credit, has_bet, rc == 1 ? &round : NULL);
+}
+
 /* For a round that the credit or its bet names. */
 static enum credit_match match_round(const struct money *m, const struct round *round)
 {
@@ -88,7 +97,6 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     bool in_round = slice_equal(credit->round, m->record.round);
     struct transaction row = {0};
     struct entry_ref bet;
-    struct round round;
 
     if (state_transaction_of(m->state, credit, &row, fault) < 0) {
         return -1;
@@ -101,8 +109,8 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     if (rc != 0) {
         return rc < 0 ? -1 : slice_equal(bet.record.round, m->record.round);
     }
-    rc = find_round(m->state, credit, &round, fault);
-    return rc < 0 ? -1 : after_opening && !is_attributed(credit, false, rc == 1 ? &round : NULL);
+    rc = settle_attributes(m->state, credit, false, fault);
+    return rc < 0 ? -1 : after_opening && rc == 0;
 }
 
 /* The bets of a round that have been seen so far. */

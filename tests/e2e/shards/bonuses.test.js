@@ -147,11 +147,19 @@ test("a merge turns none of a stray's bonus funds into cash", async () => {
   await home.ctlOk('held-win', 'release', 'f2:settle', '--provider', 'demo', '--player', 'fay');
   await play('wins', 'f3', 'fay', '7', { kind: 'freespin' });
   assert.deepEqual(numbers(await balance('fay'), 'balance', 'bonus_balance'), [1, 7]);
+
+  // Gus wins from a bonus stake. The owner will have a settle for that win.
+  await site.addPlayer('gus', 's3', '4');
+  await grant('g0', 'gus');
+  await play('bets', 'g1', 'gus', '10');
+  await play('wins', 'g2', 'gus', '25');
   const file = await site.backUp('s3');
 
   for (const shard of ['home', 's3']) await site.restore(shard, empty[shard]);
   await site.repair();
-  for (const id of ['dan', 'eve', 'fay']) await home.ok('platform', 'POST', '/v1/players', { id, shard: 'home' });
+  for (const id of ['dan', 'eve', 'fay', 'gus']) await home.ok('platform', 'POST', '/v1/players', { id, shard: 'home' });
+  await play('bets', 'g3', 'gus', '0', { kind: 'freespin' });
+  await home.ok('platform', 'POST', '/v1/rounds/r/settle', { id: 'g4', provider: 'demo', player: 'gus', currency: 'EUR', amount: '25', reason: 'lost' });
   await site.restore('s3', file);
   await site.repair();
   const { code, stdout } = await site.merge('dan');
@@ -185,6 +193,18 @@ test('a merge does not pay a settle that a bonus win has replaced', async () => 
   const decisions = [...stdout.matchAll(/^([0-9a-f]{12}) /gm)].flatMap(([, entry]) => ['--decide', `${entry}=0`]);
   await home.ctlOk('shard', 'merge', 'fay', '--reason', 'restore', '--timeout', '90s', ...decisions);
   assert.deepEqual(numbers(await balance('fay'), 'balance', 'debt'), [1, 0]);
+});
+
+test("a decided win holds the owner's settle for it", async () => {
+  const { stdout } = await site.merge('gus');
+  const decisions = [...stdout.matchAll(/^([0-9a-f]{12}) /gm)].flatMap(([, entry], i) => ['--decide', `${entry}=${[0, -4, 10][i]}`]);
+  await home.ctlOk('shard', 'merge', 'gus', '--reason', 'restore', '--timeout', '90s', ...decisions);
+  assert.deepEqual(numbers(await balance('gus'), 'balance', 'available', 'debt'), [35, 10, 0]);
+
+  const held = (await site.ledger('home')).findLast(({ player, type }) => player === 'gus' && type === 'settle');
+  assert.match(held.id, /^merge:held:\d+:settle$/);
+  await home.ctlOk('transaction', 'void', held.id, '--provider', 'demo', '--player', 'gus', '--reason', 'decided');
+  assert.deepEqual(numbers(await balance('gus'), 'balance', 'available', 'debt'), [10, 10, 0]);
 });
 
 test('the listed cash and the conversions add up to what the stray had', async () => {

@@ -1,0 +1,92 @@
+/* A decision in a merge pays a win that staff may have settled on the owner. */
+#include <sys/param.h>
+
+#include "statemachine/machine_private.h"
+#include "tests/laws/merge/split.h"
+
+/* Voids or releases the settle that now stands in round r. */
+static bool review(struct split *s, const char *command)
+{
+    struct fixture *f = &s->copies[OWNER]->run.memory;
+    const struct state *state = &f->machine->state;
+    struct record settle;
+    struct round round;
+
+    return state_round(state, slice_of("third"), slice_of("ann"), slice_of("r"), &round,
+                       &f->fault) == 1 &&
+           state_record(state, round.provisional.seq, &settle, &f->fault) == 0 &&
+           send_to(s, OWNER,
+                   expand(s->t, "do office %s provider=third player=ann original=%.*s", command,
+                          (int)settle.id.len, settle.id.base)) == VERDICT_APPLIED;
+}
+
+/* Leaves the stray with a win x of 7 that the owner has barred, and the owner with a settle.
+ * Returns the whole units of it that no win has replaced, or -1. */
+static int disagree(struct split *s)
+{
+    struct trial *t = s->t;
+    int left = 1 + (int)chance_below(&t->chance, 12);
+
+    send_to(s, OWNER, expand(t, "policy provider third shortfall {debt|clamp|reject}"));
+    send_to(s, OWNER, expand(t, "rollback t third ann @ of x"));
+    if (send_to(s, OWNER,
+                expand(t,
+                       "do office settle id=m provider=third player=ann currency=@ amount=%d "
+                       "round=r reason=x",
+                       left)) != VERDICT_APPLIED) {
+        return -1;
+    }
+    if (one_in(t, 3) &&
+        send_to(s, OWNER, expand(t, "win y third ann @ 3 bet b")) == VERDICT_APPLIED) {
+        left = MAX(left - 3, 0);
+    }
+    if (one_in(t, 2)) {
+        long long units = books_now(s->copies[OWNER]).of[AVAILABLE] / minor_per_unit(t);
+
+        send_to(s, OWNER, expand(t, "bet all third ann @ %lld", units));
+    }
+    struct text win = expand(t, "win x third ann @ 7 {bet b|round r|bet b round q|round q|}");
+
+    return send_to(s, STRAY, win) == VERDICT_APPLIED ? left : -1;
+}
+
+void merged_settle(struct trial *t)
+{
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    const int64_t left = (open_alike(&s) ? disagree(&s) : -1) * minor_per_unit(t);
+
+    if (left >= 0) {
+        merge(&s);
+    }
+    if (sometimes(t, s.results[ADOPTION_DIFFERS] == 1, "staff decide a win beside a settle")) {
+        struct trial *owner = s.copies[OWNER];
+        const struct books before = books_now(owner);
+        const wide_sum adjusted = adjustments(owner);
+        int64_t won = 7 * minor_per_unit(t);
+
+        send_decision(&s, won);
+        expect(t, rise(owner, &before, HELD_WINS) == left && rise(owner, &before, NET) == won,
+               "a settle is held beside a decided win that may be its own");
+        sometimes(t, rise(owner, &before, DEBT) > 0, "holding a spent settle leaves debt");
+        expect_repeatable(&s);
+        if (one_in(t, 2)) {
+            send_to(&s, OWNER, expand(t, "policy provider third shortfall debt"));
+            send_to(&s, OWNER, expand(t, "rollback u third ann @ of x"));
+            won = 0;
+        }
+        bool releases = one_in(t, 2);
+
+        expect(t, left == 0 || review(&s, releases ? "win_release" : "void reason=x"),
+               "staff can release or void the held settle");
+        won -= releases ? 0 : left;
+        expect(t, rise(owner, &before, NET) == won && rise(owner, &before, HELD_WINS) == 0,
+               "the player has the win and the settle as staff have found them");
+        expect(t, rise(owner, &before, SHORTFALL) == 0 && adjustments(owner) == adjusted,
+               "the provider, not the house, has the other side of both");
+    }
+    close_copies(&s);
+}
