@@ -3,7 +3,8 @@
  *
  * The provider's later wins of the round are paid in full, and return the provisional win up to
  * their amount. The player therefore has the larger of the two, whatever the order of those wins
- * and their rollbacks. A round has one settle at a time.
+ * and their rollbacks. Wins of a play that began after the settle return nothing. A round has one
+ * settle at a time.
  *
  * A credit that cannot be matched with a settle may repeat a win that has replaced it. That win
  * then counts as replacing it for good, so that its rollback does not pay the same money twice.

@@ -125,6 +125,14 @@ static int consider_round(const struct money *m, struct slice name, struct provi
     return rc < 0 ? -1 : 0;
 }
 
+/* Whether the win may be for a play that began after the settle, under a reused round id. A round
+ * from below level 3 has no legs, so only its reopening shows that. */
+static bool may_be_of_later_play(const struct money *m, uint64_t settle_seq)
+{
+    return (m->has_bet ? m->original.record.seq : MAX(m->round.leg.since, m->round.reopened_by)) >
+           settle_seq;
+}
+
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     struct record *win = &m->record;
@@ -136,7 +144,7 @@ int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
         consider_round(m, win->round, &best, fault) != 0) {
         return -1;
     }
-    if (best.seq == 0) {
+    if (best.seq == 0 || may_be_of_later_play(m, best.seq)) {
         return 0;
     }
     int follows = m->purse.has_had_bonus ? bonus_may_follow(m, best.seq, fault) : 1;

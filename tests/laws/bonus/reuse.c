@@ -163,6 +163,7 @@ static void pay(struct trial *t, struct casino *c, struct game *g)
            "what a settle may have paid is not paid again without a review");
     expect(t, !is_later || rise(t, &before, NET) >= rise(t, &before, HELD_WINS),
            "the win of a later game takes no cash that a settle has paid");
+    expect(t, !is_later || advanced(t, c) == left, "the win of a later game replaces no settle");
     sometimes(t, r.held && left > 0 && g->is_spin, "a free spin is held beside a settle");
     sometimes(t, left > 0 && advanced(t, c) < left && g->bonus != 0,
               "a bonus win replaces a settle");

@@ -317,6 +317,16 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
 
 /* --- replacing and undoing --- */
 
+static bool is_of_later_play(struct model *m, const struct command *win,
+                             const struct record *settle)
+{
+    const struct m_round *round = model_round(m, win->principal, win->player, settle->round);
+    const struct record *bet = model_named_bet(m, win);
+
+    return bet != NULL ? bet->seq > settle->seq
+                       : round->leg_since > settle->seq || round->reopened_by > settle->seq;
+}
+
 enum verdict model_replace(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -328,7 +338,8 @@ enum verdict model_replace(struct model *m, struct deed *d)
     if (c->type == COMMAND_WIN && of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
         settle = of_own_round;
     }
-    bool kept_apart = settle != NULL && !model_may_follow(m, d, settle);
+    bool kept_apart =
+        settle != NULL && (is_of_later_play(m, c, settle) || !model_may_follow(m, d, settle));
     bool may_be_missing = kept_apart && model_unreplaced(m, settle, NULL) > 0;
 
     settle = kept_apart ? NULL : settle;
