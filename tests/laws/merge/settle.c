@@ -22,19 +22,28 @@ static bool review(struct split *s, const char *command)
 
 /* Leaves the stray with a win x of 7 that the owner has barred, and the owner with a settle.
  * Returns the whole units of it that no win has replaced, or -1. */
-static int disagree(struct split *s)
+static int disagree(struct split *s, bool has_bonus)
 {
     struct trial *t = s->t;
     int left = 1 + (int)chance_below(&t->chance, 12);
 
     send_to(s, OWNER, expand(t, "policy provider third shortfall {debt|clamp|reject}"));
     send_to(s, OWNER, expand(t, "rollback t third ann @ of x"));
+    if (has_bonus) { /* the settle is then held, and has a bonus part */
+        s->copies[OWNER]->has_bonuses = true;
+        send_to(s, OWNER, expand(t, "win lost third ann @ 0 round r"));
+        send_to(s, OWNER, expand(t, "bonus g office ann @ 12 wagering {1|10} spend bonus_first"));
+        send_to(s, OWNER, expand(t, "bet c third ann @ 10 round r"));
+    }
     if (send_to(s, OWNER,
                 expand(t,
                        "do office settle id=m provider=third player=ann currency=@ amount=%d "
                        "round=r reason=x",
                        left)) != VERDICT_APPLIED) {
         return -1;
+    }
+    if (!one_in(t, 3)) {
+        review(s, "win_release");
     }
     if (one_in(t, 3) &&
         send_to(s, OWNER, expand(t, "win y third ann @ 3 bet b")) == VERDICT_APPLIED) {
@@ -57,7 +66,9 @@ void merged_settle(struct trial *t)
     if (t->plan->level < FEATURE_LEVEL_3) {
         return;
     }
-    const int64_t left = (open_alike(&s) ? disagree(&s) : -1) * minor_per_unit(t);
+    const bool ready = open_alike(&s), has_bonus = one_in(t, 3);
+    const int64_t others_held = books_now(s.copies[OWNER]).of[HELD_WINS];
+    const int64_t left = (ready ? disagree(&s, has_bonus) : -1) * minor_per_unit(t);
 
     if (left >= 0) {
         merge(&s);
@@ -69,9 +80,12 @@ void merged_settle(struct trial *t)
         int64_t won = 7 * minor_per_unit(t);
 
         send_decision(&s, won);
-        expect(t, rise(owner, &before, HELD_WINS) == left && rise(owner, &before, NET) == won,
+        expect(t,
+               books_now(owner).of[HELD_WINS] == others_held + left &&
+                   rise(owner, &before, WORTH) == won,
                "a settle is held beside a decided win that may be its own");
         sometimes(t, rise(owner, &before, DEBT) > 0, "holding a spent settle leaves debt");
+        sometimes(t, rise(owner, &before, BONUS_VALUE) < 0, "a settle's bonus part is held again");
         expect_repeatable(&s);
         if (one_in(t, 2)) {
             send_to(&s, OWNER, expand(t, "policy provider third shortfall debt"));
@@ -83,9 +97,12 @@ void merged_settle(struct trial *t)
         expect(t, left == 0 || review(&s, releases ? "win_release" : "void reason=x"),
                "staff can release or void the held settle");
         won -= releases ? 0 : left;
-        expect(t, rise(owner, &before, NET) == won && rise(owner, &before, HELD_WINS) == 0,
+        expect(t,
+               books_now(owner).of[HELD_WINS] == others_held && rise(owner, &before, WORTH) == won,
                "the player has the win and the settle as staff have found them");
-        expect(t, rise(owner, &before, SHORTFALL) == 0 && adjustments(owner) == adjusted,
+        expect(t,
+               rise(owner, &before, SHORTFALL) == 0 &&
+                   (has_bonus || adjustments(owner) == adjusted),
                "the provider, not the house, has the other side of both");
     }
     close_copies(&s);
