@@ -132,5 +132,9 @@ int merge_hold_settles(const struct adoptee *a, const struct command *staff)
     int rc = attributed < 0 ? -1 : hold_in_round(a, staff, win.round);
 
     rc = rc == 1 ? hold_in_round(a, staff, of_bet) : rc;
-    return rc == 1 && attributed == 0 ? hold_all(a, staff) : rc;
+    if (rc != 1 || attributed == 1) {
+        return rc;
+    }
+    /* A settle that is replaced now must not come back with the rollback of its win. */
+    return state_note_unmatched(a->state, a->record, a->fault) != 0 ? -1 : hold_all(a, staff);
 }

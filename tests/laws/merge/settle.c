@@ -104,6 +104,12 @@ void merged_settle(struct trial *t)
                rise(owner, &before, SHORTFALL) == 0 &&
                    (has_bonus || adjustments(owner) == adjusted),
                "the provider, not the house, has the other side of both");
+        send_to(&s, OWNER, expand(t, "policy provider third shortfall debt"));
+        if (send_to(&s, OWNER, expand(t, "rollback v third ann @ of y")) == VERDICT_APPLIED) {
+            sometimes(t, left == 0, "the win that had replaced the settle is rolled back");
+            expect(t, rise(owner, &before, WORTH) == won - 3 * minor_per_unit(t),
+                   "the rollback of an earlier win restores no settle beside the decision");
+        }
     }
     close_copies(&s);
 }
