@@ -256,16 +256,11 @@ static int measure_rollback(const struct money *m, const struct settle *settle, 
 
     /* What is owed beyond the win's own part reached the player with the settle. */
     int64_t own = MIN(MAX(u->claim.owed_minor, 0), added - own_held);
-    int64_t whole = settle->entry.record.amount_minor, by_settle = 0;
-    int64_t of_settle = MIN(MAX(u->claim.owed_minor - own, 0), whole);
 
-    if (add_repaid(m->state, win, own, &u->claim.repaid_minor, fault) != 0 ||
-        add_repaid(m->state, &settle->entry, whole, &by_settle, fault) != 0) {
-        return -1;
-    }
-    /* Several wins may have replaced the settle, so each brings back its share of that debt. */
-    u->claim.repaid_minor += (int64_t)((wide_sum)by_settle * of_settle / whole);
-    return 0;
+    return add_repaid(m->state, win, own, &u->claim.repaid_minor, fault) != 0
+               ? -1
+               : add_repaid(m->state, &settle->entry, u->claim.owed_minor - own,
+                            &u->claim.repaid_minor, fault);
 }
 
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault)

@@ -396,10 +396,8 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
     int64_t own = voids || model_win_is_held(m, original)
                       ? 0
                       : smaller(owed, original->amount_minor - note->prepaid_minor);
-    wide_sum share = (wide_sum)repaid_by(m, settle) * smaller(owed - own, settle->amount_minor);
     int64_t repaid =
-        voids ? smaller(owed, repaid_by(m, settle))
-              : smaller(own, repaid_by(m, original)) + (int64_t)(share / settle->amount_minor);
+        smaller(own, repaid_by(m, original)) + smaller(owed - own, repaid_by(m, settle));
     int64_t gained = original->held ? 0 : original->amount_minor - note->prepaid_minor;
     int64_t freed = model_repaid_by(m, original) - smaller(model_repaid_by(m, original), gained);
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
