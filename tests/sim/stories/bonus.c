@@ -190,7 +190,7 @@ static enum verdict decide(struct turn *t, unsigned number)
         return story_create(t, PLAYER);
     }
     if (type == COMMAND_BONUS_END) {
-        verdict = forfeit(t->story);
+        verdict = t->bonus_is_due ? VERDICT_INVALID_STATE : forfeit(t->story);
     } else if (type != COMMAND_BONUS_EXPIRE) {
         verdict = slots[m.slot].decided ? slots[m.slot].verdict : decide_once(t, m);
         slots[m.slot].verdict = verdict;

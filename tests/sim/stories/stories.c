@@ -320,9 +320,16 @@ void stories_expire(struct world *w, struct node *n, uint64_t index, uint64_t at
     }
 }
 
-static void check_play(struct world *w, const struct request *r, const struct command *c,
-                       const struct outcome *o, const struct position *p)
+static int64_t shown_bonus(const struct turn *t)
 {
+    return t->bonus_is_due ? 0 : t->position.bonus_minor;
+}
+
+static void check_play(struct world *w, const struct request *r, const struct turn *t)
+{
+    const struct command *c = t->command;
+    const struct outcome *o = t->outcome;
+    const struct position *p = &t->position;
     struct cursor steps = cursor_of(c->payload.base + 1, c->payload.len - 1);
     struct cursor results = cursor_of(o->payload.base, o->payload.len);
 
@@ -332,7 +339,7 @@ static void check_play(struct world *w, const struct request *r, const struct co
     struct wallet wallet = wallet_take(&results);
 
     if (wallet.available_minor != position_available(p) || results.failed ||
-        wallet.bonus_minor != (p->net_minor < 0 ? 0 : p->bonus_minor)) {
+        wallet.bonus_minor != (p->net_minor < 0 ? 0 : shown_bonus(t))) {
         fail(w, r, "the play reports a wrong balance");
     }
     while (o->verdict == VERDICT_APPLIED && steps.left > 0) {
@@ -351,14 +358,6 @@ static bool lacks_claim(const struct turn *t, const struct command *c)
            !t->story->slots[0].decided && !t->story->opened;
 }
 
-/* A closed cluster books no expiry, but shows no funds of a bonus that is due. */
-static int64_t shown_bonus(const struct world *w, const struct turn *t)
-{
-    bool is_due = t->story->expires_at_ms <= t->outcome->at_ms;
-
-    return w->check->phase == CLUSTER_CLOSED && is_due ? 0 : t->position.bonus_minor;
-}
-
 static void check_command(struct world *w, struct node *n, const struct request *r,
                           const struct command *c, const struct outcome *o)
 {
@@ -371,7 +370,9 @@ static void check_command(struct world *w, struct node *n, const struct request 
                      w->stories->map_origin == c->origin,
                      w->check->restore,
                      c,
-                     o};
+                     o,
+                     w->check->phase != CLUSTER_RESEND && s->bonus == BONUS_ACTIVE &&
+                         s->expires_at_ms <= o->at_ms};
     /* These wait for the index of what was recorded at level 1. */
     bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
                  o->verdict == VERDICT_INDEXING;
@@ -394,9 +395,9 @@ static void check_command(struct world *w, struct node *n, const struct request 
         fail(w, r, fault.text);
     }
     if (c->type == COMMAND_PLAY) {
-        check_play(w, r, c, o, &t.position);
+        check_play(w, r, &t);
     } else if (o->has_funds && (o->funds.available_minor != position_available(&t.position) ||
-                                o->funds.bonus.funds_minor != shown_bonus(w, &t))) {
+                                o->funds.bonus.funds_minor != shown_bonus(&t))) {
         fail(w, r, "it reports a wrong balance");
     }
     if (c->type == COMMAND_CLAIM && t.sharded) {

@@ -55,6 +55,9 @@ struct turn {
     uint64_t restore;           /* differs after each restore */
     const struct command *command;
     const struct outcome *outcome; /* for its time and the ids that the ledger chooses */
+    /* No expiry is booked while the cluster is closed, or in the log entry that opens it. Such a
+     * bonus shows no funds and cannot be forfeited. */
+    bool bonus_is_due;
 };
 
 struct story_kind {
