@@ -49,7 +49,7 @@ static void expect_parts(int flags)
 {
     static const char page[CHECKSUM_PAGE_BYTES];
     sqlite3_vfs fake = {.szOsFile = sizeof(struct fake_file), .xOpen = fake_open};
-    struct checksum_vfs vfs;
+    struct checksum_vfs vfs = {0};
 
     assert_int_equal(checksum_vfs_register(&vfs), SQLITE_OK);
     sqlite3_vfs_unregister(&vfs.vfs);
