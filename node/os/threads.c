@@ -5,6 +5,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 enum {
@@ -15,6 +16,8 @@ enum {
     LATE_THREADS = 24,
     HTTP_THREADS_MIN = 2,
     WORKER_STACK_BYTES = 1 << 20,
+    /* Address space that malloc arenas and report indexing take while the workers start. */
+    LATE_HEAP_BYTES = 384 << 20,
 };
 
 #define RAISE_THE_LIMIT                                                                            \
@@ -108,9 +111,13 @@ int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault)
 int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct fault *fault)
 {
     unsigned wanted = *http_threads == 0 ? HTTP_THREADS_AUTO_MAX : *http_threads;
+    void *heap = mmap(NULL, LATE_HEAP_BYTES, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     unsigned available = threads_available(wanted + LATE_THREADS);
     unsigned room;
 
+    if (heap != MAP_FAILED) {
+        munmap(heap, LATE_HEAP_BYTES);
+    }
     if (available < LATE_THREADS + HTTP_THREADS_MIN) {
         return too_few_threads(available, LATE_THREADS + HTTP_THREADS_MIN, fault);
     }
