@@ -1,12 +1,14 @@
 /* Grows a ledger on three nodes with the load of a casino (LOAD_ROUNDS), as fast as they accept it.
  * Measures the rate, the CPU time by thread, the latency at saturation, `florinctl verify`, and the
- * latency of bets during a backup. Prints the figures and writes tests/bench/results/ledger.json.
+ * latency of bets during a backup. Prints the figures and writes tests/bench/results/ledger.json,
+ * where null stands for infinity.
  *
  * usage: bench_ledger BUILD [PLAYERS [ENTRIES [load]]]
  *   BUILD  the folder with florind and florinctl
  *   load   skip verification and the backup
  * With KEEP set, the cluster's folder is kept. */
 #include <errno.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +45,7 @@ struct bench {
 static void note(struct bench *b, const char *name, double value)
 {
     printf("%-44s %.*f\n", name, value < 1000 ? 2 : 0, value);
-    json_object_set_new(b->figures, name, json_real(value));
+    json_object_set_new(b->figures, name, isinf(value) ? json_null() : json_real(value));
 }
 
 /* Adds the nodes' CPU time so far: -1 before the work and 1 after it leave the difference. */

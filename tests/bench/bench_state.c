@@ -130,7 +130,9 @@ static void wait_reports(struct bench *b, long seq)
         }
         const char *indexed = strstr(b->http.body, name);
 
-        if (indexed == NULL || atol(indexed + sizeof name - 1) >= seq) {
+        if (indexed == NULL) {
+            cluster_die(&b->cluster, "node %d has no metric florin_reports_seq", i + 1);
+        } else if (atol(indexed + sizeof name - 1) >= seq) {
             i++;
         } else {
             sleep(1);

@@ -1,18 +1,16 @@
 #include "tests/bench/settle.h"
 
-#include <stdio.h>
 #include <unistd.h>
 
 #include "tests/bench/usage.h"
 
-/* At rest: less than so much of a processor in so long; or not at all, for 20 s. */
+/* At rest: less than so much of a processor in so long. */
 #define REST_CORES 0.05
-enum { REST_LOOK_MS = 500, REST_LOOKS_MAX = 40, INDEXING_US_MAX = 600000000 };
+enum { REST_LOOK_MS = 500, WAIT_S = 600 };
 
 /* Nodes defer indexing until a report needs it. Version 0.1.0 has no reports and answers 404. */
-static void index_reports(struct cluster *c)
+static void index_reports(struct cluster *c, uint64_t deadline_us)
 {
-    uint64_t deadline_us = test_now_us() + INDEXING_US_MAX;
     char url[URL_MAX];
     struct http http;
 
@@ -34,16 +32,16 @@ static void index_reports(struct cluster *c)
 
 void settle(struct cluster *c)
 {
+    uint64_t deadline_us = test_now_us() + WAIT_S * UINT64_C(1000000);
     double before, part;
-    int looks = 0;
 
-    index_reports(c);
+    index_reports(c, deadline_us);
     do {
         before = usage_of(c).cpu_s;
         usleep(REST_LOOK_MS * 1000);
         part = (usage_of(c).cpu_s - before) * 1000 / REST_LOOK_MS;
-    } while (part > REST_CORES && ++looks < REST_LOOKS_MAX);
+    } while (part > REST_CORES && test_now_us() < deadline_us);
     if (part > REST_CORES) {
-        printf("the nodes do not come to rest: %.2f of a processor\n", part);
+        cluster_die(c, "the nodes still use %.2f cores %d s after the load", part, WAIT_S);
     }
 }

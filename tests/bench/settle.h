@@ -4,7 +4,8 @@
 
 #include "tests/cluster/cluster.h"
 
-/* Returns when every node has indexed its reports and is idle. All nodes must be running. */
+/* Returns when every node has indexed its reports and is idle, or ends the benchmark after ten
+ * minutes. All nodes must be running. */
 void settle(struct cluster *c);
 
 #endif

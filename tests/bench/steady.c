@@ -1,5 +1,6 @@
 #include "tests/bench/steady.h"
 
+#include <math.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -54,6 +55,15 @@ struct steady *steady_start(const struct cluster *c, int nodes, int per_second, 
     return s;
 }
 
+/* The latency that `part` of all bets had at most, of which `missed` were not booked. */
+static double percentile_ms(const struct latencies *booked, uint64_t missed, double part)
+{
+    double rank = part * (double)(booked->n + missed);
+
+    return rank < (double)booked->n ? (double)latencies_at(booked, rank / (double)booked->n) / 1000
+                                    : INFINITY;
+}
+
 struct steady_figures steady_end(struct steady *s, const char *name)
 {
     const struct latencies *l = &s->result.ok;
@@ -61,16 +71,19 @@ struct steady_figures steady_end(struct steady *s, const char *name)
     s->stop = true;
     pthread_join(s->thread, NULL);
     struct pauses pauses = pauses_end(s->watch);
-    struct steady_figures f = {.median_ms = (double)latencies_at(l, 0.5) / 1000,
-                               .p99_ms = (double)latencies_at(l, 0.99) / 1000,
-                               .p999_ms = (double)latencies_at(l, 0.999) / 1000,
-                               .max_ms = (double)l->max_us / 1000};
+    uint64_t missed = s->result.failed + s->result.overloaded + s->result.unsent;
+    struct steady_figures f = {.median_ms = percentile_ms(l, missed, 0.5),
+                               .p99_ms = percentile_ms(l, missed, 0.99),
+                               .p999_ms = percentile_ms(l, missed, 0.999),
+                               .max_ms = missed > 0 ? INFINITY : (double)l->max_us / 1000};
 
-    printf("%-44s p50 %.1f  p99 %.1f  p99.9 %.1f  max %.1f ms; %llu bets, %llu over 50 ms, %llu "
-           "not 200\n",
-           name, f.median_ms, f.p99_ms, f.p999_ms, f.max_ms, (unsigned long long)l->n,
-           (unsigned long long)latencies_above(l, 50000),
-           (unsigned long long)s->result.failed + s->result.overloaded);
+    printf("%-44s p50 %.1f  p99 %.1f  p99.9 %.1f  max %.1f ms; %llu bets, %llu over 50 ms\n", name,
+           f.median_ms, f.p99_ms, f.p999_ms, f.max_ms, (unsigned long long)l->n + missed,
+           (unsigned long long)latencies_above(l, 50000) + missed);
+    if (missed > 0) {
+        fprintf(stderr, "WARNING: %s: %llu bets were not booked, and count as infinitely slow\n",
+                name, (unsigned long long)missed);
+    }
     printf("%-44s %u times over 10 ms, %.0f ms in all, the longest %.1f%s\n",
            "    the machine paused", pauses.n, pauses.total_ms, pauses.longest_ms,
            pauses.sure ? "" : " (or was busy: no right to SCHED_FIFO)");

@@ -17,20 +17,23 @@ const LEDGER_PLAYERS = '100000';
 const [base, httpPairs, seconds, players, ledgerPairs, entries] = process.argv.slice(2);
 const builds = { base, current: BUILD };
 
-async function results(program, args, file) {
+async function results(build, program, args, file) {
   const bench = await run(join(BUILD, 'tests/bench', program), args);
   assert.equal(bench.code, 0, bench.stdout + bench.stderr);
-  return JSON.parse(readFileSync(join('tests/bench/results', file), 'utf8'));
+  if (bench.stderr) {
+    console.error(`${program} on ${build}:\n${bench.stderr}`);
+  }
+  return JSON.parse(readFileSync(join('tests/bench/results', file), 'utf8'), (_, value) => value ?? Infinity);
 }
 
 async function emptyLedger(build) {
-  const loads = await results('bench_http', [join(build, 'florind'), seconds, players, LOADS], 'http.json');
+  const loads = await results(build, 'bench_http', [join(build, 'florind'), seconds, players, LOADS], 'http.json');
   assert.deepEqual(loads.filter((load) => load.failed > 0), []);
   return Object.fromEntries(loads.flatMap((load) =>
     Object.entries(MEASURES).map(([field, unit]) => [`${load.load}: ${unit}`, load[field]])));
 }
 
-const growingLedger = (build) => results('bench_ledger', [build, LEDGER_PLAYERS, entries], 'ledger.json');
+const growingLedger = (build) => results(build, 'bench_ledger', [build, LEDGER_PLAYERS, entries], 'ledger.json');
 
 const rounded = (figure) => (figure < 1000 ? +figure.toPrecision(3) : Math.round(figure));
 

@@ -449,6 +449,11 @@ int load_run(const struct load *load, struct load_result *result)
         serve(&g, now_ns() + 10000000);
     }
     result->failed += (uint64_t)busy_connections(&g); /* no answer in time */
+    if (load->stop != NULL) {
+        uint64_t due = (uint64_t)((double)(g.end_ns - g.begin_ns) / 1e9 * load->rate_per_s);
+
+        result->unsent += due > g.issued ? due - g.issued : 0;
+    }
     result->seconds = (double)(g.last_ns - g.begin_ns) / 1e9;
     for (i = 0; i < load->connections; i++) {
         close_connection(&g.connections[i]);

@@ -65,7 +65,7 @@ struct load_result {
     uint64_t without_wait;        /* ... of these, without a Retry-After */
     uint64_t failed;              /* any other answer, or none */
     uint64_t repeated;            /* sent again, as the connection had ended when it was sent */
-    uint64_t unsent;              /* given up before they were sent */
+    uint64_t unsent;              /* given up, or overdue at `stop`, before they were sent */
     uint64_t reconnects;          /* the server had ended the connection with an answer */
     double seconds;               /* from the first request to the last answer */
     struct latencies ok, refused; /* since they were due; of refused ones, since they were sent */
