@@ -112,12 +112,17 @@ int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct f
 {
     unsigned wanted = *http_threads == 0 ? HTTP_THREADS_AUTO_MAX : *http_threads;
     void *heap = mmap(NULL, LATE_HEAP_BYTES, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    unsigned available = threads_available(wanted + LATE_THREADS);
-    unsigned room;
+    unsigned available, room;
 
-    if (heap != MAP_FAILED) {
-        munmap(heap, LATE_HEAP_BYTES);
+    if (heap == MAP_FAILED) {
+        return fault_set(
+            fault,
+            "too little address space: less than %d MiB is left for the heap; raise "
+            "the limit (LimitAS of the service, or ulimit -v) or lower store_map_bytes",
+            LATE_HEAP_BYTES >> 20);
     }
+    available = threads_available(wanted + LATE_THREADS);
+    munmap(heap, LATE_HEAP_BYTES);
     if (available < LATE_THREADS + HTTP_THREADS_MIN) {
         return too_few_threads(available, LATE_THREADS + HTTP_THREADS_MIN, fault);
     }
