@@ -47,8 +47,13 @@ int store_lmdb_fault(const struct store_lmdb *s, const char *what, int rc, struc
         fault_set(fault, "store %s: %s: the disk is full: free some space", s->folder, what);
         return STORE_NO_ROOM;
     }
-    /* MDB_BAD_TXN: an earlier read, such as a prefetch that ignores errors, has met the damage. */
-    if (rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_INVALID || rc == MDB_BAD_TXN ||
+    /* Every failed write aborts its transaction and is reported itself, so this follows a read that
+     * met damage. LMDB drops such an error when it opens a cursor, even in a write transaction, and
+     * so do a prefetch and a step through the ledger. */
+    if (rc == MDB_BAD_TXN) {
+        return store_lmdb_damage(s, what, "an earlier read in this transaction failed", fault);
+    }
+    if (rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_INVALID ||
         rc == MDB_CURSOR_FULL || rc == MDB_BAD_VALSIZE) {
         return store_lmdb_damage(s, what, mdb_strerror(rc), fault);
     }

@@ -291,14 +291,43 @@ static void test_unknown_run(void **state)
     expect_commit_refused(w, "table transaction: a run that nothing knows");
 }
 
+/* LMDB looks a table up when a cursor is opened, and does not report that this has failed. */
 static void a_transaction_that_has_met_damage_names_the_file(void **state)
 {
+    const struct store_write write = {TABLE_PLAYER, slice_of("ann"), slice_of("value")};
     struct world *w = *state;
+    MDB_val name = text_val(store_lmdb_names[TABLE_PLAYER]), tree;
+    uint8_t page[PAGE_BYTES] = {0};
+    MDB_txn *txn;
 
     open_store(w);
-    assert_int_equal(store_lmdb_fault(w->store.impl, "search", MDB_BAD_TXN, &w->fault), -1);
+    struct store_lmdb *s = w->store.impl;
+
+    /* The page that lists the table keeps only its number. */
+    assert_int_equal(mdb_get(s->read, s->unnamed, &name, &tree), 0);
+    memcpy(page, (void *)((uintptr_t)tree.mv_data & ~(uintptr_t)(PAGE_BYTES - 1)), sizeof(size_t));
+    write_page(w, page);
+    assert_int_equal(mdb_txn_begin(s->env, NULL, 0, &txn), 0);
+    assert_int_equal(store_tree_put(s, txn, &write, 1, &w->fault), -1);
     assert_non_null(strstr(w->fault.text, "data.mdb is damaged"));
+    assert_non_null(strstr(w->fault.text, "an earlier read"));
+    mdb_txn_abort(txn);
+    w->store.close(s);
+}
+
+/* The write after the one that fails would get MDB_BAD_TXN. */
+static void a_failed_write_is_not_reported_as_damage(void **state)
+{
+    struct world *w = *state;
+    char *zeros = calloc(1, RUNS_MAP_BYTES);
+    const struct store_write writes[] = {{TABLE_PLAYER, slice_of("ann"), {zeros, RUNS_MAP_BYTES}},
+                                         {TABLE_PLAYER, slice_of("bob"), slice_of("value")}};
+
+    open_store(w);
+    assert_int_equal(w->store.commit(w->store.impl, writes, 2, &w->fault), STORE_NO_ROOM);
+    assert_true(store_lmdb_map_is_full(&w->fault));
     w->store.close(w->store.impl);
+    free(zeros);
 }
 
 int main(void)
@@ -306,6 +335,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_transaction_that_has_met_damage_names_the_file, setup,
                                         teardown),
+        cmocka_unit_test_setup_teardown(a_failed_write_is_not_reported_as_damage, setup, teardown),
         cmocka_unit_test_setup_teardown(test_record_damaged, setup, teardown),
         cmocka_unit_test_setup_teardown(test_search_after_damage, setup, teardown),
         cmocka_unit_test_setup_teardown(test_record_hidden, setup, teardown),
