@@ -55,8 +55,9 @@ struct turn {
     uint64_t restore;           /* differs after each restore */
     const struct command *command;
     const struct outcome *outcome; /* for its time and the ids that the ledger chooses */
-    /* No expiry is booked while the cluster is closed, or in the log entry that opens it. Such a
-     * bonus shows no funds and cannot be forfeited. */
+    /* The bonus is past its expiry but still active, for example because the cluster was closed
+     * when the log entry began. It shows no funds and cannot be forfeited. Never set in the resend
+     * phase, where a resent command may precede the expiry. */
     bool bonus_is_due;
 };
 
