@@ -155,10 +155,15 @@ $(ROOMS_ARCHIVE) $(SIM_ARCHIVE) $(CHECKER_ARCHIVE):
 
 TEST_ARCHIVES := $(CHECKER_ARCHIVE) $(SIM_ARCHIVE) $(ROOMS_ARCHIVE)
 
-$(UNIT_TESTS): %: %.o $(UNIT_PARTS) $(TEST_ARCHIVES)
+# The simulator's archive has functions with the same names as a real node's.
+NODE_TEST := $(BUILD)/tests/unit/node/test_node_loop
+$(filter-out $(NODE_TEST),$(UNIT_TESTS)): %: %.o $(UNIT_PARTS) $(TEST_ARCHIVES)
+$(NODE_TEST): %: %.o $(ROOMS_ARCHIVE)
+$(UNIT_TESTS):
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -lcmocka -o $@
 
 $(BUILD)/tests/unit/api/test_api_openapi: LIBS += -lyaml
+$(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield
 
 $(SCENARIOS): $(call objects,tests/scenarios) $(TEST_ARCHIVES)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@

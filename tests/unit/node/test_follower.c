@@ -1,0 +1,119 @@
+/* When the report indexer offers to rest. The offers are counted, and it never sleeps;
+ * test_pace.c checks how long a rest is. */
+#include "tests/unit/support/machine_fixture.h"
+
+#include "consensus/gate/gate.h"
+#include "node/reporting/database/database.h"
+#include "node/reporting/read_model.h"
+
+enum { PLAYERS_ADDED = 300, PATIENCE_MS = 600000 };
+
+static struct pressure pressure;
+static const struct reports *reports;
+static atomic_uint_fast64_t last_seq; /* 0 while offers do not count */
+static atomic_uint offers_reading, offers_writing;
+
+/* The linker calls this in place of pace_yield. */
+void count_offer(struct pace *pace) __asm__("__wrap_pace_yield");
+
+void count_offer(struct pace *pace)
+{
+    if (last_seq == 0 || pace->pressure != &pressure) {
+        return;
+    }
+    if (reports->status(reports->impl).seq < last_seq) {
+        offers_reading++;
+    } else {
+        offers_writing++;
+    }
+}
+
+/* Returns the last committed entry, or 0 if `seq` is not committed in time. */
+static uint64_t ask_for(uint64_t seq, unsigned timeout_ms)
+{
+    struct report_snapshot *snapshot;
+    struct fault fault;
+    enum reports_result result = reports->open(reports->impl, &seq, timeout_ms, &snapshot, &fault);
+
+    if (result == REPORTS_BEHIND) {
+        return 0;
+    }
+    assert_int_equal(result, REPORTS_OK);
+    reports->close(snapshot);
+    return seq;
+}
+
+/* Indexes the ledger after a request has asked for `wanted_seq`. */
+static void index_ledger(struct fixture *f, uint64_t wanted_seq)
+{
+    char directory[256];
+    struct gate *gate = gate_new(&(struct gate_options){0});
+
+    fixture_folder(directory);
+    struct read_model *model = read_model_start(&(struct read_model_options){
+        .directory = directory, .gate = gate, .machine = f->machine, .pressure = &pressure});
+
+    reports = read_model_backend(model);
+    ask_for(0, PATIENCE_MS);
+    ask_for(wanted_seq, 0);
+    offers_reading = offers_writing = 0;
+    last_seq = machine_sequence(f->machine);
+    gate_publish(gate, &(struct gate_view){.applied_seq = last_seq});
+    while (ask_for(0, PATIENCE_MS) < last_seq) {
+        usleep(1000);
+    }
+    read_model_stop(model);
+    read_model_free(model);
+    last_seq = 0;
+    gate_free(gate);
+    database_remove(directory);
+    fixture_remove(directory);
+}
+
+static int setup_ledger(void **state)
+{
+    char name[16];
+
+    assert_int_equal(setup(state), 0);
+    for (unsigned i = 0; i < PLAYERS_ADDED; i++) {
+        snprintf(name, sizeof name, "p%u", i);
+        struct command deposit = money(COMMAND_DEPOSIT, "bank", name, name, "EUR", 1);
+
+        deposit.gateway = deposit.principal;
+        apply(*state, create(COMMAND_PLAYER_CREATE, name));
+        apply(*state, deposit);
+    }
+    return fixture_checkpoint(*state);
+}
+
+static void it_yields_while_it_reads_and_while_it_writes(void **state)
+{
+    index_ledger(*state, 0);
+    assert_true(offers_reading >= PLAYERS_ADDED / 16);
+    assert_true(offers_writing > 0);
+}
+
+static void it_does_not_yield_while_a_request_waits_for_this_batch(void **state)
+{
+    struct fixture *f = *state;
+
+    index_ledger(f, machine_sequence(f->machine));
+    assert_int_equal(offers_reading + offers_writing, 0);
+}
+
+static void a_request_does_not_hurry_a_long_rebuild(void **state)
+{
+    index_ledger(*state, 100000000);
+    assert_true(offers_reading > 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(it_yields_while_it_reads_and_while_it_writes),
+        cmocka_unit_test(it_does_not_yield_while_a_request_waits_for_this_batch),
+        cmocka_unit_test(a_request_does_not_hurry_a_long_rebuild),
+    };
+
+    return cmocka_run_group_tests(tests, setup_ledger, teardown);
+}
