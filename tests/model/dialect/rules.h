@@ -41,18 +41,19 @@ enum verdict model_capped_event(struct model *m, const struct command *c, struct
 void model_kept_retried(struct model *m, const struct command *c);
 struct kept_event *model_kept(struct model *m, uint64_t number);
 
-/* payment_event.c: any payment event, after undoing what staff have booked wrongly under its id. */
+/* amend.c: any payment event, after undoing what staff have booked wrongly under its id. */
 void model_gateway_event(struct model *m, const struct command *c, struct outcome *o);
 
 /* capture.c: any payment event, followed by the release that it reveals. */
 void model_capture_event(struct model *m, const struct command *c, struct outcome *o);
 
-/* payment_event.c; ignores capture hints. */
+/* amend.c; ignores capture hints. */
 void model_payment_event(struct model *m, const struct command *c, struct outcome *o);
 /* What is not reversed of a refund or chargeback. *first_minor is its amount; -1 if unknown. */
 wide_sum model_still_taken(struct model *m, const struct command *c, struct slice id,
                            int64_t *first_minor);
-/* Books the difference that gives the payment this share, for the handover `c`. */
+
+/* payment_event.c: books the difference that gives the payment this share, for the handover `c`. */
 void model_transfer(struct model *m, const struct command *c, struct unallocated *payment,
                     int64_t share_minor, struct slice metadata);
 /* The payment's share of house:unallocated in minor units, summed from the ledger. */
