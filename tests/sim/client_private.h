@@ -91,9 +91,12 @@ struct clients {
     uint64_t n_sessions, cap_sessions;
 };
 
-/* client_intent.c: fills the ticket; looks at its outcomes. */
+/* client_intent.c: fills the ticket. */
 void intents_ask(struct world *w, struct client *c);
 void intents_setup(struct world *w, struct client *c);
+void count_attempt(struct clients *all, const struct attempt *a, bool ended, bool counts);
+
+/* client_answer.c: looks at its outcomes. */
 void intents_answered(struct world *w, struct client *c);
 void intents_unanswered(struct world *w, struct client *c, enum ticket_result result);
 
