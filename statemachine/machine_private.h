@@ -30,6 +30,10 @@ struct machine {
     struct bytes records; /* of the answer that is being made; or its rounds */
 };
 
+/* dispatch.c: decides and books one command. 0, or -1 if the machine is broken. */
+int machine_decide(struct state *s, const struct command *c, struct decision *d,
+                   struct fault *fault);
+
 /* queries_approval.c */
 int query_approvals(struct machine *m, const struct query *q, struct answer *a,
                     struct fault *fault);
