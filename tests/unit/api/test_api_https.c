@@ -234,7 +234,7 @@ static void nobody_else_speaks_at_the_inner_port(void **state)
         ssize_t n;
 
         assert_int_equal(send(fd, requests[i], strlen(requests[i]), 0), strlen(requests[i]));
-        while ((n = recv(fd, answer + len, sizeof answer - 1 - len, 0)) > 0) {
+        while ((n = UNINTERRUPTED(recv(fd, answer + len, sizeof answer - 1 - len, 0))) > 0) {
             len += (size_t)n;
         }
         answer[len] = '\0';

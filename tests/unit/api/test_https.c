@@ -96,7 +96,7 @@ static void a_client_that_stops_reading_times_out(void **state)
     s->answer_ms = 200;
     open_scene_with(s, 60000, 60000);
     c = enter(s);
-    while (SSL_write(c.ssl, data, sizeof data) > 0) { /* the echo is never read */
+    while (UNINTERRUPTED(SSL_write(c.ssl, data, sizeof data)) > 0) { /* the echo is never read */
     }
     assert_true(errno == ECONNRESET || errno == EPIPE);
     client_close(&c);

@@ -43,7 +43,7 @@ static void plain_http_gets_an_answer_in_plain(void **state)
     ssize_t n;
 
     send_all(fd, "GET / HTTP/1.1\r\nHost: x\r\n\r\n", 27);
-    while ((n = recv(fd, answer + len, sizeof answer - 1 - len, 0)) > 0) {
+    while ((n = UNINTERRUPTED(recv(fd, answer + len, sizeof answer - 1 - len, 0))) > 0) {
         len += (size_t)n;
     }
     assert_memory_equal(answer, "HTTP/1.1 400 ", 13);
@@ -67,7 +67,7 @@ static int shake(struct scene *s, int version, const char *protocols, size_t len
         SSL_set_alpn_protos(c.ssl, (const unsigned char *)protocols, (unsigned)len);
     }
     ERR_clear_error();
-    if (SSL_connect(c.ssl) == 1) {
+    if (UNINTERRUPTED(SSL_connect(c.ssl)) == 1) {
         const unsigned char *chosen;
         unsigned chosen_len;
 
@@ -98,7 +98,7 @@ static void ciphers_without_forward_secrecy_are_refused(void **state)
 
     SSL_set_max_proto_version(c.ssl, TLS1_2_VERSION);
     SSL_set_cipher_list(c.ssl, "ECDHE+AES:!AESGCM:!AESCCM"); /* CBC */
-    assert_int_equal(SSL_connect(c.ssl), -1);
+    assert_int_equal(UNINTERRUPTED(SSL_connect(c.ssl)), -1);
     client_close(&c);
 }
 
@@ -245,7 +245,7 @@ static void a_ticket_spares_the_next_handshake(void **state)
     client_close(&c);
     c = client_begin(&s->papers, NULL, https_port(s->https));
     SSL_set_session(c.ssl, session);
-    assert_int_equal(SSL_connect(c.ssl), 1);
+    assert_int_equal(UNINTERRUPTED(SSL_connect(c.ssl)), 1);
     assert_int_equal(SSL_session_reused(c.ssl), 1);
     client_close(&c);
     SSL_SESSION_free(session);

@@ -155,7 +155,7 @@ static void half_a_new_key_costs_no_processor(void **state)
     SSL_set_app_data(c.ssl, secret);
     SSL_CTX_set_keylog_callback(c.context, keep_secret);
     assert_int_equal(SSL_set_ciphersuites(c.ssl, "TLS_AES_128_GCM_SHA256"), 1);
-    assert_int_equal(SSL_connect(c.ssl), 1);
+    assert_int_equal(UNINTERRUPTED(SSL_connect(c.ssl)), 1);
     atomic_store(&s->manner, HOLD);
     client_say(&c, "x", 1);
     while (atomic_load(&s->held) == 0) {

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <poll.h>
@@ -87,6 +88,19 @@ struct tls_client {
     SSL *ssl;
 };
 
+/* Repeats a call that failed with EINTR. Linux never restarts one on a socket with a timeout, and
+ * no signal is needed: after uv_loop_close, the teardown of libuv's io_uring interrupts the thread
+ * that created the loop, by then in the next test. */
+#define UNINTERRUPTED(call)                                                                        \
+    ({                                                                                             \
+        ssize_t result_;                                                                           \
+        do {                                                                                       \
+            errno = 0;                                                                             \
+            result_ = (call);                                                                      \
+        } while (result_ < 0 && errno == EINTR);                                                   \
+        result_;                                                                                   \
+    })
+
 /* A plain connection, from this address of loopback when it is not NULL. */
 static inline int dial_from(const char *from, unsigned port)
 {
@@ -131,7 +145,7 @@ static inline struct tls_client client_open(const struct papers *p, const char *
 {
     struct tls_client c = client_begin(p, from, port);
 
-    if (SSL_connect(c.ssl) != 1) {
+    if (UNINTERRUPTED(SSL_connect(c.ssl)) != 1) {
         fail_msg("no handshake: %s", ERR_reason_error_string(ERR_peek_error()));
     }
     return c;
@@ -146,20 +160,18 @@ static inline void client_close(struct tls_client *c)
 
 static inline void client_say(struct tls_client *c, const void *data, size_t len)
 {
-    size_t n = 0;
-
-    assert_int_equal(SSL_write_ex(c->ssl, data, len, &n), 1);
-    assert_int_equal(n, len);
+    assert_int_equal(UNINTERRUPTED(SSL_write(c->ssl, data, (int)len)), len);
 }
 
 /* The next bytes, at most `len`; 0 after an orderly goodbye, -1 when it ended otherwise. */
 static inline ssize_t client_hear(struct tls_client *c, void *data, size_t len)
 {
-    size_t n = 0;
+    ssize_t n;
 
     ERR_clear_error();
-    if (SSL_read_ex(c->ssl, data, len, &n) == 1) {
-        return (ssize_t)n;
+    n = UNINTERRUPTED(SSL_read(c->ssl, data, (int)len));
+    if (n > 0) {
+        return n;
     }
     return SSL_get_error(c->ssl, 0) == SSL_ERROR_ZERO_RETURN ? 0 : -1;
 }

@@ -51,7 +51,7 @@ static inline char pattern(size_t at)
 static inline void send_all(int fd, const char *data, size_t len)
 {
     while (len > 0) {
-        ssize_t n = send(fd, data, len, MSG_NOSIGNAL);
+        ssize_t n = UNINTERRUPTED(send(fd, data, len, MSG_NOSIGNAL));
 
         if (n <= 0) {
             return;
