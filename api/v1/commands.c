@@ -56,8 +56,8 @@ static const struct body bodies[] = {
     [COMMAND_WIN_RELEASE] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), MAY(reason, REASON)),
     [COMMAND_VOID] = BODY(NEEDS(provider, ID), MAY(player, LONG_ID), NEEDS(reason, REASON), IF_SEQ),
     [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON), IF_SEQ),
-    [COMMAND_SETTLE] =
-        BODY(MONEY, NEEDS(provider, ID), NEEDS(amount, AMOUNT), NEEDS(reason, REASON), IF_SEQ),
+    [COMMAND_SETTLE] = BODY(MONEY, NEEDS(provider, ID), NEEDS(amount, AMOUNT),
+                            NEEDS(reason, REASON), MAY(bet, LONG_ID), IF_SEQ),
 };
 
 static const struct body batched_round_close = BODY(WHO, NEEDS(round, LONG_ID));

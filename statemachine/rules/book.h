@@ -43,7 +43,7 @@ struct money {
     bool tombstoned; /* its id was reversed before it arrived */
     bool session_over;
     bool session_in_other_currency;
-    bool has_bet;            /* a win: `original` is the applied bet that it names */
+    bool has_bet;            /* a win or settle: `original` is the applied bet that it names */
     bool bet_voided;         /* ... whose round staff have voided */
     bool bet_in_other_round; /* ... whose round is not the one that the win names */
     bool has_round;
@@ -55,12 +55,13 @@ struct money {
     char derived_id[RECORD_ID_MAX];
     struct planned planned[PLANNED_MAX];
     int n_planned;
-    bool holds_changed;     /* in the purse */
-    bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
-    bool withheld;          /* see struct decision */
-    int64_t borrowed_minor; /* new debt */
-    int64_t lost_minor;     /* with a settle_seq: the net that counts towards the loss limit */
-    struct outside taken;   /* state.adoption's, with this record; unset without one */
+    bool holds_changed;         /* in the purse */
+    bool reverses;              /* a rollback that takes effect; `original` is the bet or win */
+    bool withheld;              /* see struct decision */
+    int64_t borrowed_minor;     /* new debt */
+    int64_t lost_minor;         /* with a settle_seq: the net that counts towards the loss limit */
+    int64_t settle_taken_minor; /* of a reversal with a settle_seq: the new settle.taken_minor */
+    struct outside taken;       /* state.adoption's, with this record; unset without one */
     struct bonus_plan bonus;
 };
 
@@ -131,7 +132,7 @@ int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct faul
 struct claim_back {
     uint64_t seq;         /* of the credit */
     int64_t owed_minor;   /* the rest of the record's requested amount is covered otherwise */
-    int64_t repaid_minor; /* of that, what had repaid debt */
+    int64_t repaid_minor; /* debt that may be owed again; below 0 only to offset another step */
     int64_t house_minor;  /* of the rest, what house:shortfall returns */
 };
 

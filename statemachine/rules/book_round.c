@@ -73,6 +73,7 @@ static void add_bet(struct money *m)
     if (leg->first_bet == 0) {
         leg->first_bet = seq;
     }
+    round->provisional.takes_unnamed = false;
     add_stake(round, &m->record);
 }
 
@@ -120,11 +121,31 @@ static int count_rollback(struct money *m, struct fault *fault)
         !counts_as_win(m->state, original)) {
         return 0;
     }
-    rc = settlement_find_bet(m->state, m->ids, original, &bet, fault);
+    rc = original->type == COMMAND_WIN
+             ? settlement_find_bet(m->state, m->ids, original, &bet, fault)
+             : 0;
     if (rc == 1 && bet.record.seq > original->seq) {
         rc = count_rollback_in(m, &bet.record, fault);
     }
     return rc < 0 ? -1 : count_rollback_in(m, original, fault);
+}
+
+/* A round from below level 3 has no legs, so each of its bets may be a play of its own. */
+static struct provisional begin_provisional(const struct money *m)
+{
+    const struct round *round = &m->round;
+    const struct record *bet = &m->original.record;
+    struct provisional p = {.seq = m->record.seq, .amount_minor = m->record.amount_minor};
+    bool has_legs = round->leg.since != 0;
+
+    if (m->record.bet.len == 0) {
+        p.takes_any_bet = p.takes_unnamed =
+            has_legs ? round->bets == round->leg.bets : round->bets <= 1;
+    } else if (m->has_bet) {
+        p.takes_unnamed =
+            has_legs ? in_leg(round, bet->seq) && round->leg.bets == 1 : round->bets <= 1;
+    }
+    return p;
 }
 
 int money_count_round(struct money *m, struct fault *fault)
@@ -147,7 +168,7 @@ int money_count_round(struct money *m, struct fault *fault)
         m->round.wins++;
         m->round.leg.wins++;
     } else if (r->type == COMMAND_SETTLE) { /* not in `wins`, which would bar the provider's */
-        m->round.provisional = (struct provisional){.seq = r->seq, .amount_minor = r->amount_minor};
+        m->round.provisional = begin_provisional(m);
         m->round.leg.wins++;
     } else if (m->has_round) {
         return 0;

@@ -101,7 +101,7 @@ int money_take_back(struct money *m, const struct claim_back *claim, enum verdic
     if (netting != NULL && claim->seq < netting->first_seq) {
         netting_measure(netting, r->currency, -claim->repaid_minor);
     }
-    int64_t uncovered = money_uncovered(m, missing, claim->repaid_minor, verdict);
+    int64_t uncovered = money_uncovered(m, missing, MAX(claim->repaid_minor, 0), verdict);
 
     r->amount_minor = r->requested_minor - claim->house_minor - forgiven - missing;
     m->borrowed_minor = missing - uncovered;

@@ -108,7 +108,8 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
     }
     m->reverses = true;
     mark_original(m);
-    return settlement_remove_win(m->state, m->ids, original, fault);
+    return original->type == COMMAND_WIN ? settlement_remove_win(m->state, m->ids, original, fault)
+                                         : 0;
 }
 
 /* The original is a call's id, and this the record of its first item, or of the one that refused.

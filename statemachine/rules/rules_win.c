@@ -39,7 +39,8 @@ static int check_bet(const struct money *m, enum verdict *verdict, struct fault 
     struct bet_standing bet = {0};
     struct round round = {.voided = false};
 
-    if (r->bet.len == 0 || (m->has_bet && settlement == SETTLEMENT_UNCHECKED)) {
+    if (r->bet.len == 0 || r->type == COMMAND_SETTLE ||
+        (m->has_bet && settlement == SETTLEMENT_UNCHECKED)) {
         return 0;
     }
     if (m->has_bet) {
@@ -147,7 +148,8 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
         return -1;
     }
-    int match = r->type == COMMAND_SETTLE ? CREDIT_MATCHED : settle_match_credit(m, fault);
+    int match = r->type != COMMAND_SETTLE && m->purse.has_had_settle ? settle_match_credit(m, fault)
+                                                                     : CREDIT_MATCHED;
     int in_doubt = r->type == COMMAND_SETTLE ? m->command->needs_review : match == CREDIT_IN_DOUBT;
 
     if (in_doubt == 0 && m->purse.has_had_bonus) {
@@ -164,5 +166,6 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
         state_note_unmatched(m->state, r, fault) != 0) {
         return -1;
     }
-    return *verdict == VERDICT_APPLIED ? link_to_bet(m, fault) : 0;
+    /* A settle is not its bet's result: under `once`, that would bar the provider's. */
+    return *verdict == VERDICT_APPLIED && r->type != COMMAND_SETTLE ? link_to_bet(m, fault) : 0;
 }

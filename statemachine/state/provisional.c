@@ -1,6 +1,61 @@
 #include "statemachine/state/provisional.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/param.h>
+
 #include "statemachine/state/state_private.h"
+
+enum row_kind { ROW_OF_AMOUNT = '=', ROW_OF_SEQ = '#' };
+
+/* A key of early wins (settlement.c) for a bet that cannot exist: no id begins with a space. */
+static struct slice row_key(const struct record *r, enum row_kind kind, uint64_t number,
+                            char out[static STORE_KEY_MAX])
+{
+    char name[sizeof " #18446744073709551615"];
+
+    snprintf(name, sizeof name, " %c%" PRIu64, kind, number);
+    size_t len = round_key(r->principal, r->player, slice_of(name), out).len;
+
+    return (struct slice){out, put_key_text(out, len, r->currency)};
+}
+
+/* 1, 0 or -1. */
+static int get_link(const struct state *s, struct settle *settle, struct fault *fault)
+{
+    const struct record *r = &settle->entry.record;
+    char key[STORE_KEY_MAX];
+    struct slice value;
+    int rc =
+        layers_get(&s->layers, TABLE_REFERENCE, row_key(r, ROW_OF_SEQ, r->seq, key), &value, fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    struct cursor in = cursor_of(value.base, value.len);
+
+    settle->previous_seq = cursor_u64(&in);
+    settle->taken_minor = (int64_t)cursor_u64(&in);
+    return !in.failed && in.left == 0 && settle->previous_seq < r->seq;
+}
+
+static void put_link(struct state *s, const struct record *r, uint64_t seq, uint64_t previous_seq,
+                     int64_t taken_minor)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, previous_seq);
+    bytes_append_u64(&s->value, (uint64_t)taken_minor);
+    state_put(s, TABLE_REFERENCE, row_key(r, ROW_OF_SEQ, seq, key));
+}
+
+void state_put_settle_taken(struct state *s, const struct settle *settle, int64_t taken_minor)
+{
+    const struct record *r = &settle->entry.record;
+
+    put_link(s, r, r->seq, settle->previous_seq, taken_minor);
+}
 
 int state_settle(const struct state *s, uint64_t seq, struct settle *settle, struct fault *fault)
 {
@@ -15,6 +70,9 @@ int state_settle(const struct state *s, uint64_t seq, struct settle *settle, str
 
     if (rc == 1) {
         rc = state_round(s, r->principal, r->player, r->round, &settle->round, fault);
+    }
+    if (rc == 1) {
+        rc = get_link(s, settle, fault);
     }
     if (rc < 0) {
         return -1;
@@ -45,20 +103,13 @@ int state_held_minor(const struct state *s, const struct record *r, const struct
     return 0;
 }
 
-/* A key of early wins (settlement.c) for a bet that cannot exist: no id is a space. */
-static struct slice open_key(const struct record *r, char out[static STORE_KEY_MAX])
-{
-    size_t len = round_key(r->principal, r->player, slice_of(" "), out).len;
-
-    return (struct slice){out, put_key_text(out, len, r->currency)};
-}
-
-int state_settles(const struct state *s, const struct record *r, struct settles *settles,
-                  struct fault *fault)
+int state_settles(const struct state *s, const struct record *r, int64_t amount_minor,
+                  struct settles *settles, struct fault *fault)
 {
     char key[STORE_KEY_MAX];
     struct slice value;
-    int rc = layers_get(&s->layers, TABLE_REFERENCE, open_key(r, key), &value, fault);
+    int rc = layers_get(&s->layers, TABLE_REFERENCE,
+                        row_key(r, ROW_OF_AMOUNT, (uint64_t)amount_minor, key), &value, fault);
 
     *settles = (struct settles){0};
     if (rc < 1) {
@@ -66,41 +117,66 @@ int state_settles(const struct state *s, const struct record *r, struct settles 
     }
     struct cursor in = cursor_of(value.base, value.len);
 
+    settles->n_standing = cursor_u64(&in);
     settles->n_open = cursor_u64(&in);
+    settles->last_seq = cursor_u64(&in);
     settles->unmatched_seq = cursor_u64(&in);
     return in.failed || in.left > 0 ? state_damaged(fault, "settles of", r->player) : 1;
 }
 
-static void put_settles(struct state *s, const struct record *r, struct settles settles)
+static void put_settles(struct state *s, const struct record *r, int64_t amount_minor,
+                        struct settles settles)
 {
     char key[STORE_KEY_MAX];
 
     bytes_clear(&s->value);
+    bytes_append_u64(&s->value, settles.n_standing);
     bytes_append_u64(&s->value, settles.n_open);
+    bytes_append_u64(&s->value, settles.last_seq);
     bytes_append_u64(&s->value, settles.unmatched_seq);
-    state_put(s, TABLE_REFERENCE, open_key(r, key));
+    state_put(s, TABLE_REFERENCE, row_key(r, ROW_OF_AMOUNT, (uint64_t)amount_minor, key));
 }
 
-int state_count_open_settle(struct state *s, const struct record *r, int change,
-                            struct fault *fault)
+int state_recount_settle(struct state *s, const struct record *settle, struct provisional before,
+                         struct provisional after, struct fault *fault)
 {
+    const int64_t rows[] = {SETTLES_ALL, settle->amount_minor};
+
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct settles settles;
+
+        if (state_settles(s, settle, rows[i], &settles, fault) < 0) {
+            return -1;
+        }
+        settles.n_standing += (uint64_t)((after.amount_minor > 0) - (before.amount_minor > 0));
+        settles.n_open +=
+            (uint64_t)((provisional_left(after) > 0) - (provisional_left(before) > 0));
+        settles.last_seq = MAX(settles.last_seq, after.seq);
+        put_settles(s, settle, rows[i], settles);
+    }
+    return 0;
+}
+
+int state_add_settle(struct state *s, const struct record *r, struct fault *fault)
+{
+    const struct provisional paid = {.seq = s->seq + 1, .amount_minor = r->amount_minor};
     struct settles settles;
 
-    if (state_settles(s, r, &settles, fault) < 0) {
+    if (state_settles(s, r, SETTLES_ALL, &settles, fault) < 0) {
         return -1;
     }
-    settles.n_open += (uint64_t)change;
-    put_settles(s, r, settles);
-    return 0;
+    put_link(s, r, paid.seq, settles.last_seq, 0);
+    return state_recount_settle(s, r, (struct provisional){0}, paid, fault);
 }
 
 int state_note_unmatched(struct state *s, const struct record *r, struct fault *fault)
 {
     struct settles settles;
-    int rc = state_settles(s, r, &settles, fault);
+    int rc = state_settles(s, r, SETTLES_ALL, &settles, fault);
 
     if (rc == 1) {
-        put_settles(s, r, (struct settles){settles.n_open, s->seq + 1});
+        settles.unmatched_seq = s->seq + 1;
+        put_settles(s, r, SETTLES_ALL, settles);
     }
     return rc < 0 ? -1 : 0;
 }

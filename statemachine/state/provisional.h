@@ -1,10 +1,10 @@
 /* Provisional wins: what staff have paid with a settle, in place of a win that is missing (level
  * 3).
  *
- * The provider's later wins of the round are paid in full, and return the provisional win up to
+ * A settle is for the bet that it names, or else for its round if that has had only one play. The
+ * provider's later wins for that bet or play are paid in full, and return the provisional win up to
  * their amount. The player therefore has the larger of the two, whatever the order of those wins
- * and their rollbacks. Wins of a play that began after the settle return nothing. A round has one
- * settle at a time.
+ * and their rollbacks. Other wins return nothing. A round has one settle at a time.
  *
  * A credit that cannot be matched with a settle may repeat a win that has replaced it. That win
  * then counts as replacing it for good, so that its rollback does not pay the same money twice.
@@ -26,9 +26,13 @@ struct settle {
     struct entry_ref entry;
     struct round round;
     struct provisional provisional; /* zero once the settle is voided */
+    uint64_t previous_seq;          /* of the same provider, player and currency; 0: none */
+    /* What reversals have taken back of it. Negative if they have restored more than it paid. */
+    int64_t taken_minor;
 };
 
 int state_settle(const struct state *s, uint64_t seq, struct settle *settle, struct fault *fault);
+void state_put_settle_taken(struct state *s, const struct settle *settle, int64_t taken_minor);
 
 /* What is under review of an applied entry that has not been reversed. */
 int state_held_minor(const struct state *s, const struct record *r, const struct transaction *row,
@@ -36,15 +40,23 @@ int state_held_minor(const struct state *s, const struct record *r, const struct
 
 /* The settles of one provider, player and currency. */
 struct settles {
+    uint64_t n_standing;    /* not voided */
     uint64_t n_open;        /* not yet replaced or voided */
+    uint64_t last_seq;      /* the newest */
     uint64_t unmatched_seq; /* the newest credit that could not be matched with them, or 0 */
 };
 
-/* These take the provider, player and currency from r. The getter returns 1, 0 or -1. */
-int state_settles(const struct state *s, const struct record *r, struct settles *settles,
-                  struct fault *fault);
-int state_count_open_settle(struct state *s, const struct record *r, int change,
-                            struct fault *fault);
+#define SETTLES_ALL INT64_C(0)
+
+/* These take the provider, player and currency from r. The getter counts the settles of one amount,
+ * or SETTLES_ALL; only the latter has an unmatched_seq. It returns 1, 0 or -1. */
+int state_settles(const struct state *s, const struct record *r, int64_t amount_minor,
+                  struct settles *settles, struct fault *fault);
+/* Enters the next record, r, as an open settle. */
+int state_add_settle(struct state *s, const struct record *r, struct fault *fault);
+/* Counts a settle that was `before`, and is now `after`. */
+int state_recount_settle(struct state *s, const struct record *settle, struct provisional before,
+                         struct provisional after, struct fault *fault);
 /* Notes that the next record, r, is such a credit. Writes nothing before the first settle. */
 int state_note_unmatched(struct state *s, const struct record *r, struct fault *fault);
 

@@ -198,6 +198,7 @@ struct purse {
     int64_t review_minor; /* the part of the balance that is held wins */
     bool migrated;        /* it has had its opening balance */
     bool has_had_bonus;   /* otherwise `bonus` is unset */
+    bool has_had_settle;  /* false spares each win a lookup (provisional.h) */
     uint32_t day;         /* the player's day that `used` was brought up to */
     int64_t used[LIMIT_KINDS_LEVEL_1][LIMIT_PERIODS]; /* a loss may be below zero: a profit */
     int64_t paid_out[LIMIT_PERIODS]; /* level 3: confirmed withdrawals, and refunds that stand */
@@ -237,6 +238,8 @@ struct provisional {
     uint64_t seq;         /* 0: there has been none */
     int64_t amount_minor; /* 0 once it is voided */
     wide_sum won_minor;   /* the provider's later wins, less those rolled back */
+    bool takes_any_bet;   /* a win for any earlier bet of the round counts, not only for its own */
+    bool takes_unnamed;   /* so does a win of the round that names no bet */
 };
 
 struct round {

@@ -107,7 +107,8 @@ enum {
     PURSE_BYTES = 8 + 4 + USED_BYTES + 1, /* and the holds */
 };
 
-enum { END_MIGRATED = 1, END_BONUS = 2 }; /* in a last byte, which makes the length odd */
+/* In a last byte, which makes the length odd. */
+enum { END_MIGRATED = 1, END_BONUS = 2, END_SETTLE = 4 };
 
 static int bad_purse(struct fault *fault)
 {
@@ -120,7 +121,8 @@ static size_t decode_end(const uint8_t *flags, size_t len, struct purse *p)
 {
     p->migrated = (*flags & END_MIGRATED) != 0;
     p->has_had_bonus = (*flags & END_BONUS) != 0;
-    if (*flags == 0 || *flags > (END_MIGRATED | END_BONUS) ||
+    p->has_had_settle = (*flags & END_SETTLE) != 0;
+    if (*flags == 0 || *flags > (END_MIGRATED | END_BONUS | END_SETTLE) ||
         (p->has_had_bonus && len < BONUS_BYTES)) {
         return 0;
     }
@@ -143,7 +145,8 @@ static void encode_end(const struct purse *p, struct bytes *out)
         bytes_append_u64(out, p->bonus.spins_seq);
         bytes_append_u64(out, p->bonus.spins_until_ms);
     }
-    bytes_append_u8(out, (p->migrated ? END_MIGRATED : 0) | (p->has_had_bonus ? END_BONUS : 0));
+    bytes_append_u8(out, (p->migrated ? END_MIGRATED : 0) | (p->has_had_bonus ? END_BONUS : 0) |
+                             (p->has_had_settle ? END_SETTLE : 0));
 }
 
 static int decode_holds(const uint8_t *at, size_t len, struct purse *p, struct fault *fault)
@@ -189,7 +192,7 @@ int purse_decode(struct slice value, struct purse *p, struct fault *fault)
     }
     p->balance_minor = (int64_t)load_le64(at);
     p->debt_minor = p->review_minor = 0;
-    p->migrated = p->has_had_bonus = false;
+    p->migrated = p->has_had_bonus = p->has_had_settle = false;
     memset(p->counted_from, 0, sizeof p->counted_from);
     memset(p->paid_out, 0, sizeof p->paid_out);
     if (value.len == 8) {
@@ -250,7 +253,7 @@ static void encode_purse(const struct purse *p, struct bytes *out)
     for (period = 0; paid_out && period < LIMIT_PERIODS; period++) {
         bytes_append_u64(out, (uint64_t)p->paid_out[period]);
     }
-    if (p->migrated || p->has_had_bonus) {
+    if (p->migrated || p->has_had_bonus || p->has_had_settle) {
         encode_end(p, out);
     }
 }
@@ -315,7 +318,7 @@ int state_purse_at(const struct state *s, struct layers_key *key, const struct p
     }
     if (rc == 0) {
         p->balance_minor = p->debt_minor = p->review_minor = 0;
-        p->migrated = p->has_had_bonus = false;
+        p->migrated = p->has_had_bonus = p->has_had_settle = false;
         p->n_holds = 0;
         memset(p->used, 0, sizeof p->used);
         memset(p->counted_from, 0, sizeof p->counted_from);

@@ -145,6 +145,8 @@ static void take_optional(struct cursor *in, struct round *r)
         r->provisional.seq = cursor_u64(in);
         r->provisional.amount_minor = (int64_t)cursor_u64(in);
         r->provisional.won_minor = cursor_wide(in);
+        r->provisional.takes_any_bet = cursor_u8(in) != 0;
+        r->provisional.takes_unnamed = cursor_u8(in) != 0;
     }
     r->bonus_leg = flags & ROW_BONUS_LEG ? cursor_u64(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(r));
@@ -180,6 +182,8 @@ static void append_optional(const struct round *r, struct bytes *out)
         bytes_append_u64(out, r->provisional.seq);
         bytes_append_u64(out, (uint64_t)r->provisional.amount_minor);
         bytes_append(out, won, sizeof won);
+        bytes_append_u8(out, r->provisional.takes_any_bet);
+        bytes_append_u8(out, r->provisional.takes_unnamed);
     }
     if (flags & ROW_BONUS_LEG) {
         bytes_append_u64(out, r->bonus_leg);

@@ -34,10 +34,14 @@ void merged_settle(struct trial *t);
 void merged_payment(struct trial *t);
 void merged_replacement(struct trial *t);
 void lost_tail(struct trial *t);
-/* settle.c: properties of law_undo, law_owed and law_delivery. */
+/* settle.c: properties of law_undo, law_netting, law_owed and law_delivery. */
 void undo_settle(struct trial *t);
+void undo_replaced_settle(struct trial *t);
+void list_after_settle(struct trial *t);
 void wins_after_settle(struct trial *t);
 void events_after_settle(struct trial *t);
+/* missing.c: a property of law_owed. */
+void missing_wins(struct trial *t);
 /* bonus/reuse.c: a property of law_wagering. */
 void reused_round(struct trial *t);
 

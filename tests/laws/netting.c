@@ -170,5 +170,6 @@ static void void_equals_lists(struct trial *t)
 const struct law law_netting = {
     "an operation is netted first",
     {MUTANT_SKIP_NETTING},
-    {PROPERTY(list_in_any_order), PROPERTY(only_the_net_can_be_short), PROPERTY(void_equals_lists)},
+    {PROPERTY(list_in_any_order), PROPERTY(only_the_net_can_be_short), PROPERTY(void_equals_lists),
+     PROPERTY(list_after_settle)},
 };

@@ -15,11 +15,16 @@ static int64_t settle(struct trial *t, struct books *before)
     }
     optional(t, "{close c game ann r||}");
     history(t, 3);
+    if (one_in(t, 2)) {
+        t->n_events++;
+        run_into_debt(t);
+    }
     upgrade(t);
     *before = books_now(t);
-    bool paid = submit(
-        t, "do office settle id=m provider=game player=ann currency=@ amount=%u round=r reason=x",
-        amount);
+    bool paid = submit(t,
+                       "do office settle id=m provider=game player=ann currency=@ amount=%u "
+                       "round=r reason=x {bet=b|}",
+                       amount);
 
     expect(t, paid, "a missing win can be paid, whatever the player's status");
     return paid ? amount * minor_per_unit(t) : 0;
@@ -30,9 +35,14 @@ static struct text late_win(struct trial *t, const char *id, unsigned amount)
     /* Exception: under `once`, a bet takes one win. */
     bool names_bet = policy_of(t, "game").settlement != SETTLEMENT_ONCE || id[1] == '0';
 
-    return names_bet && one_in(t, 2)
-               ? win(t, any_route(t), id, amount, "{round r|round q|}", "bet b")
-               : win(t, any_route(t), id, amount, "round r", "");
+    struct text line;
+
+    do { /* Exception: a promo replaces no settle. */
+        line = names_bet && one_in(t, 2)
+                   ? win(t, any_route(t), id, amount, "{round r|round q|}", "bet b")
+                   : win(t, any_route(t), id, amount, "round r", "");
+    } while (strstr(line.chars, "promo") != NULL);
+    return line;
 }
 
 static void release_and_spend(struct trial *t)
@@ -70,6 +80,81 @@ void undo_settle(struct trial *t)
     }
     expect(t, deliver(t, staff_void(t, "m:settle")), "the settle can be voided");
     expect_books(t, &before, EVERYTHING);
+}
+
+/* Laws 1 and 2: the wins that have replaced a settle bring back the debt that it repaid, once. */
+void undo_replaced_settle(struct trial *t)
+{
+    struct text wins[WINS_MAX];
+    struct books before;
+    int64_t left = settle(t, &before) / minor_per_unit(t);
+    unsigned n = 0;
+
+    if (left == 0) {
+        return;
+    }
+    submit(t, "policy provider game shortfall clamp");
+    deliver(t, release(t, "m:settle"));
+    const int64_t repaid = -rise(t, &before, DEBT);
+
+    for (; left > 0; n++) {
+        unsigned amount = any_amount(t);
+
+        amount = n == WINS_MAX - 1 || amount > left ? (unsigned)left : amount;
+        wins[n] = expand(t, "w%u", n);
+        deliver(t, late_win(t, wins[n].chars, amount));
+        left -= amount;
+    }
+    if (one_in(t, 2)) {
+        spend(t);
+    }
+    /* After either, a rollback restores nothing. */
+    deliver(t, one_in(t, 2) ? staff_void(t, "m:settle")
+                            : expand(t, "win stray game ann @ 1 kind promo"));
+    deliver(t, rollback(t, NATIVE, "unstray", "stray"));
+    const struct books spent = books_now(t);
+
+    shuffle(t, wins, n);
+    if (one_in(t, 2)) {
+        deliver(t, rollback_list(t, one_in(t, 2) ? ATOMIC : PLAY, wins, n));
+    }
+    for (unsigned i = 0; i < n; i++) {
+        deliver(t, rollback(t, any_route(t), expand(t, "u%u", i).chars, wins[i].chars));
+    }
+    /* Exception: a stake may have converted a bonus, whose cash repays debt too. */
+    expect(t, t->has_bonuses || rise(t, &spent, DEBT) == repaid,
+           "the debt that a settle repaid comes back once");
+    sometimes(t, n > 1 && repaid > 0 && rise(t, &spent, SHORTFALL) != 0,
+              "a settle that repaid debt is spent, and replaced by several wins");
+}
+
+/* Law 2, for wins that may exceed their settle. */
+void list_after_settle(struct trial *t)
+{
+    struct text wins[WINS_MAX];
+    struct books before;
+
+    if (settle(t, &before) == 0) {
+        return;
+    }
+    submit(t, "policy provider game shortfall {clamp|reject}");
+    for (unsigned i = 0; i < WINS_MAX; i++) {
+        wins[i] = expand(t, "w%u", i);
+        release_and_spend(t);
+        deliver(t, late_win(t, wins[i].chars, any_amount(t)));
+    }
+    release_and_spend(t);
+    optional(t, "{%s|}", staff_void(t, "m:settle").chars);
+    const unsigned n = 2 + chance_below(&t->chance, WINS_MAX - 1), start = t->n_lines;
+
+    shuffle(t, wins, WINS_MAX);
+    deliver(t, rollback_list(t, ATOMIC, wins, n));
+    const struct books after = books_now(t);
+
+    forget(t, start, t->n_lines);
+    shuffle(t, wins, n);
+    deliver(t, rollback_list(t, ATOMIC, wins, n));
+    expect_books(t, &after, EVERYTHING & ~(USAGE(STAKED) | USAGE(LOST)));
 }
 
 /* Laws 1, 2, 4 and 5: each later win succeeds, adds only its excess, and can be undone. */

@@ -232,5 +232,6 @@ const struct law law_undo = {
     {MUTANT_FORGIVE_DEBT},
     {PROPERTY(undo_bet), PROPERTY(undo_win), PROPERTY(undo_round), PROPERTY(undo_refund_of_bet),
      PROPERTY(undo_withdrawal), PROPERTY(undo_by_opposite), PROPERTY(undo_deposit),
-     PROPERTY(undo_chargeback), PROPERTY(undo_staff_refund), PROPERTY(undo_settle)},
+     PROPERTY(undo_chargeback), PROPERTY(undo_staff_refund), PROPERTY(undo_settle),
+     PROPERTY(undo_replaced_settle)},
 };

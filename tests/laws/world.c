@@ -50,7 +50,7 @@ void spend(struct trial *t)
 }
 
 /* A withdrawal that expires leaves money beside the debt. */
-static void run_into_debt(struct trial *t)
+void run_into_debt(struct trial *t)
 {
     unsigned id = t->n_events;
 

@@ -17,6 +17,8 @@ void history(struct trial *t, unsigned most);
 void restrict_player(struct trial *t);
 /* The player loses most of what is available at another provider. */
 void spend(struct trial *t);
+/* The player spends a deposit that is then charged back. */
+void run_into_debt(struct trial *t);
 void swap_currencies(struct trial *t);
 int64_t minor_per_unit(const struct trial *t); /* of the trial's currency */
 

@@ -158,8 +158,10 @@ struct m_note {
     int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
     int64_t prepaid_minor; /* of such a win: what the settle had made available */
-    int64_t lost_minor;    /* how much such a record lowered the player's unheld money */
-    bool is_transfer;      /* between shards */
+    int64_t taken_minor;   /* of such a reversal: what it took of the settle's money */
+    bool is_sole_play;  /* of a settle: no other play of its round could send a win without a bet */
+    int64_t lost_minor; /* how much such a record lowered the player's unheld money */
+    bool is_transfer;   /* between shards */
     struct m_shift bonus;
     int64_t bonus_paid_minor; /* the net from the bonus to the player's cash */
     struct m_basis basis;
@@ -429,9 +431,9 @@ struct deed {
     bool reinstates;
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */
-    uint64_t settle_seq;  /* these two as in m_note */
-    int64_t prepaid_minor;
-    bool withheld, unmatched;
+    uint64_t settle_seq;  /* these as in m_note */
+    int64_t prepaid_minor, taken_minor;
+    bool withheld, unmatched, is_sole_play;
     bool is_held; /* with settle_seq, where review_minor does not tell */
     struct reached_limit limit;
     struct m_shift bonus;

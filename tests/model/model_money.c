@@ -309,6 +309,8 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->withheld = d->withheld;
     note->unmatched = d->unmatched;
     note->prepaid_minor = d->prepaid_minor;
+    note->taken_minor = d->taken_minor;
+    note->is_sole_play = d->is_sole_play;
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }
 

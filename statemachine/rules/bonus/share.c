@@ -4,8 +4,6 @@
  * that amount, and the bonus moves by the difference in its part.
  *
  * A settle never decides how a win is split. The split decides whether the win follows it. */
-#include <sys/param.h>
-
 #include "statemachine/rules/bonus/rules_bonus.h"
 
 /* Adds the share to the plan, with `more_minor` paid. */
@@ -46,8 +44,9 @@ static int pay_settle(struct money *m, uint64_t seq, int64_t more_minor,
 /* Whose money a new win or settle is. */
 struct basis {
     struct share share; /* its fallback is zero if the win is all cash and stays so */
-    uint64_t since;     /* the seq at which its leg or free spin began; 0 without a bonus */
-    uint64_t doubted;   /* a bonus that may be owed some of its cash part, or 0 */
+    uint64_t
+        since; /* the seq at which its leg began or its spins were granted; 0 without a bonus */
+    uint64_t doubted; /* a bonus that may be owed some of its cash part, or 0 */
 };
 
 /* The round of the win's bet, else its own. */
@@ -131,7 +130,7 @@ static int find_basis(struct money *m, struct basis *basis, struct fault *fault)
     }
     if (is_spin && !is_staked && leg.first_bet < p->spins_seq) {
         *share = (struct share){share->seq, p->spins_seq, .fallback = {1, 1}, .is_free_spin = true};
-        basis->since = MAX(p->spins_seq, round.leg.since);
+        basis->since = p->spins_seq;
     } else if (leg.first_bet != 0) {
         split_by_leg(m, leg, names_stake, share);
         basis->since = leg.first_bet;

@@ -10,8 +10,6 @@
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/settlement.h"
 
-enum { SEARCHED_MAX = 10000 }; /* records of a player; bounds the time of one apply */
-
 /* Returns 1, or 0 if the rule rejects the command, or -1. */
 static int run(const struct adoptee *a, rule_fn *rule, const struct command *c)
 {
@@ -32,7 +30,7 @@ static int hold(const struct adoptee *a, const struct command *staff, const stru
 {
     const struct record *r = &settle->entry.record;
     const struct decimal left = {provisional_left(settle->provisional), r->scale};
-    char original[RECORD_ID_MAX], round[ID_MAX], id[ID_MAX + 1];
+    char original[RECORD_ID_MAX], round[ID_MAX], bet[ID_MAX], id[ID_MAX + 1];
     const struct command common = {
         .origin = staff->origin,
         .principal = staff->principal,
@@ -47,6 +45,7 @@ static int hold(const struct adoptee *a, const struct command *staff, const stru
     take_back.original = (struct slice){original, r->id.len};
     again.type = COMMAND_SETTLE;
     again.round = id_copy(r->round, round);
+    again.bet = id_copy(r->bet, bet);
     again.currency = a->record->currency;
     again.amount = left;
     int rc = run(a, rules_void, &take_back);
@@ -76,35 +75,28 @@ static int hold_in_round(const struct adoptee *a, const struct command *staff, s
                : hold(a, staff, &settle);
 }
 
-/* Holds each available settle of the win's provider and currency. */
-static int hold_all(const struct adoptee *a, const struct command *staff)
+/* Holds each available settle of the win's provider and currency that has this amount, or
+ * SETTLES_ALL. Its work grows only with the settles that staff have paid to this player. */
+static int hold_all(const struct adoptee *a, const struct command *staff, int64_t amount_minor)
 {
-    const struct record *win = a->record;
     struct settles settles;
-    struct player player;
-    int rc = 1;
+    struct settle settle;
+    int rc = state_settles(a->state, a->record, amount_minor, &settles, a->fault);
 
-    if (state_settles(a->state, win, &settles, a->fault) < 0 ||
-        state_player(a->state, win->player, &player, a->fault) != 1) {
+    if (rc < 1) {
+        return rc < 0 ? -1 : 1;
+    }
+    /* A settle that is replaced now must not come back with the rollback of its win. */
+    if (state_note_unmatched(a->state, a->record, a->fault) != 0) {
         return -1;
     }
-    struct record r = {.previous = player.last_seq};
-
-    for (unsigned n = 0; rc == 1 && settles.n_open > 0 && r.previous != 0 && n < SEARCHED_MAX;
-         n++) {
-        struct settle settle;
-
-        if (state_record(a->state, r.previous, &r, a->fault) != 0) {
+    for (uint64_t seq = settles.last_seq; rc == 1 && settles.n_open > 0 && seq != 0;
+         seq = settle.previous_seq) {
+        if (state_settle(a->state, seq, &settle, a->fault) != 0) {
             return -1;
         }
-        if (r.type != COMMAND_SETTLE || !slice_equal(r.principal, win->principal) ||
-            !slice_equal(r.currency, win->currency)) {
-            continue;
-        }
-        if (state_settle(a->state, r.seq, &settle, a->fault) != 0) {
-            return -1;
-        }
-        if (provisional_left(settle.provisional) > 0) {
+        if (provisional_left(settle.provisional) > 0 &&
+            (amount_minor == SETTLES_ALL || amount_minor == settle.entry.record.amount_minor)) {
             settles.n_open--;
             rc = entry_is_held(&settle.entry) ? 1 : hold(a, staff, &settle);
         }
@@ -132,9 +124,5 @@ int merge_hold_settles(const struct adoptee *a, const struct command *staff)
     int rc = attributed < 0 ? -1 : hold_in_round(a, staff, win.round);
 
     rc = rc == 1 ? hold_in_round(a, staff, of_bet) : rc;
-    if (rc != 1 || attributed == 1) {
-        return rc;
-    }
-    /* A settle that is replaced now must not come back with the rollback of its win. */
-    return state_note_unmatched(a->state, a->record, a->fault) != 0 ? -1 : hold_all(a, staff);
+    return rc == 1 ? hold_all(a, staff, attributed == 1 ? win.requested_minor : SETTLES_ALL) : rc;
 }

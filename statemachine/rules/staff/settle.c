@@ -7,6 +7,7 @@
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/related.h"
+#include "statemachine/state/settlement.h"
 
 /* ---- Paying ---- */
 
@@ -30,7 +31,19 @@ static int find_names(struct money *m, enum verdict *verdict, struct fault *faul
     if (*verdict == VERDICT_APPLIED && !m->has_round) {
         *verdict = VERDICT_UNKNOWN_ROUND;
     }
-    return 0;
+    int rc = *verdict == VERDICT_APPLIED
+                 ? settlement_find_bet(m->state, m->ids, r, &m->original, fault)
+                 : 0;
+
+    m->has_bet = rc == 1 && slice_equal(m->original.record.round, c->round);
+    return rc < 0 ? -1 : 0;
+}
+
+/* A merge books a settle whatever has become of its bet. */
+static bool has_invalid_bet(const struct money *m)
+{
+    return m->record.bet.len > 0 && m->state->adoption == NULL &&
+           (!m->has_bet || m->original.transaction.rolled_by != 0);
 }
 
 /* Reports count the settle under the game of its round's first record. Returns whether the settle
@@ -58,6 +71,9 @@ static int check(struct money *m, enum verdict *verdict, struct fault *fault)
         *verdict = VERDICT_CURRENCY_MISMATCH;
     } else if (rules_eligible(m, verdict, fault) != 0) {
         return -1;
+    }
+    if (*verdict == VERDICT_APPLIED && has_invalid_bet(m)) {
+        *verdict = VERDICT_INVALID_BET;
     }
     if (*verdict == VERDICT_APPLIED && m->round.provisional.amount_minor != 0) {
         *verdict = VERDICT_SETTLE_STANDS;
@@ -98,9 +114,8 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
         return -1;
     }
     if (verdict == VERDICT_APPLIED) {
-        return state_count_open_settle(s, &m.record, 1, fault) != 0
-                   ? -1
-                   : money_book(&m, verdict, d, fault);
+        m.purse.has_had_settle = true;
+        return state_add_settle(s, &m.record, fault) != 0 ? -1 : money_book(&m, verdict, d, fault);
     }
     d->verdict = verdict;
     return 0;
@@ -108,88 +123,130 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
 
 /* ---- Replacing ---- */
 
-/* Takes the settle of this round unless *best has something left to replace. */
-static int consider_round(const struct money *m, struct slice name, struct provisional *best,
-                          struct fault *fault)
+/* Finds the settle of the round of the win's bet, or else of its own round. 1, 0 or -1. */
+static int find_settle(const struct money *m, struct settle *settle, struct fault *fault)
 {
     const struct record *win = &m->record;
+    struct slice name = m->has_bet ? m->original.record.round : win->round;
     struct round round;
-    int rc = name.len == 0 || provisional_left(*best) > 0
-                 ? 0
-                 : state_round(m->state, win->principal, win->player, name, &round, fault);
+    int rc =
+        name.len == 0 ? 0 : state_round(m->state, win->principal, win->player, name, &round, fault);
 
-    if (rc == 1 && round.provisional.amount_minor != 0 &&
-        slice_equal(round.currency, win->currency)) {
-        *best = round.provisional;
+    if (rc < 1 || round.provisional.amount_minor == 0 ||
+        !slice_equal(round.currency, win->currency)) {
+        return rc < 0 ? -1 : 0;
     }
-    return rc < 0 ? -1 : 0;
+    return state_settle(m->state, round.provisional.seq, settle, fault) != 0 ? -1 : 1;
 }
 
-/* Whether the win may be for a play that began after the settle, under a reused round id. A round
- * from below level 3 has no legs, so only its reopening shows that. */
-static bool may_be_of_later_play(const struct money *m, uint64_t settle_seq)
+/* Whether the win is for what the settle has paid. A prize may come on top of any play. */
+static bool is_for(const struct money *m, const struct settle *settle)
 {
-    return (m->has_bet ? m->original.record.seq : MAX(m->round.leg.since, m->round.reopened_by)) >
-           settle_seq;
+    const struct record *win = &m->record;
+    const struct provisional *p = &settle->provisional;
+
+    if (win->win_kind == WIN_PROMO) {
+        return false;
+    }
+    if (win->bet.len == 0) {
+        return p->takes_unnamed;
+    }
+    return m->has_bet && (p->takes_any_bet ? m->original.record.seq < p->seq
+                                           : slice_equal(win->bet, settle->entry.record.bet));
+}
+
+/* Whether the win has the amount of another settle, and so may be the money of that one. That does
+ * no harm if it takes the place of an equal, available settle. 1, 0 or -1. */
+static int fits_another(const struct money *m, const struct settle *settle, struct fault *fault)
+{
+    const int64_t amount = m->record.amount_minor;
+    const struct provisional *p = &settle->provisional;
+    const bool fits_own = amount == p->amount_minor;
+    struct settles equal;
+
+    if (amount == 0 || (fits_own && p->won_minor == 0 && !entry_is_held(&settle->entry))) {
+        return 0;
+    }
+    return state_settles(m->state, &m->record, amount, &equal, fault) < 0
+               ? -1
+               : equal.n_standing > fits_own;
 }
 
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     struct record *win = &m->record;
-    struct provisional best = {0};
     struct settle settle;
+    int rc = find_settle(m, &settle, fault);
 
-    if (consider_round(m, m->has_bet ? m->original.record.round : slice_of(""), &best, fault) !=
-            0 ||
-        consider_round(m, win->round, &best, fault) != 0) {
-        return -1;
+    if (rc < 1 || !is_for(m, &settle) || (rc = fits_another(m, &settle, fault)) != 0) {
+        return rc < 0 ? -1 : 0;
     }
-    if (best.seq == 0 || may_be_of_later_play(m, best.seq)) {
-        return 0;
+    if (m->purse.has_had_bonus && (rc = bonus_may_follow(m, settle.provisional.seq, fault)) < 1) {
+        return rc;
     }
-    int follows = m->purse.has_had_bonus ? bonus_may_follow(m, best.seq, fault) : 1;
+    int64_t replaced = MIN(win->amount_minor, provisional_left(settle.provisional));
 
-    if (follows < 1) {
-        return follows;
-    }
-    int64_t replaced = MIN(win->amount_minor, provisional_left(best));
-
-    if (state_settle(m->state, best.seq, &settle, fault) != 0 ||
-        money_plan(m, win->credit, win->debit, replaced, verdict, fault) != 0) {
-        return -1;
-    }
-    m->transaction.settle_seq = best.seq;
+    m->transaction.settle_seq = settle.provisional.seq;
     if (entry_is_held(&settle.entry)) {
         m->purse.review_minor -= replaced;
     } else {
         m->transaction.prepaid_minor = replaced;
     }
-    return 0;
+    return money_plan(m, win->credit, win->debit, replaced, verdict, fault);
 }
 
 /* ---- Undoing ---- */
 
-/* Adds the debt that an entry repaid when it became available, up to `most_minor`. */
-static int add_repaid(const struct state *s, const struct entry_ref *entry, int64_t most_minor,
-                      int64_t *repaid_minor, struct fault *fault)
+/* What an entry paid when it became available. All zero while it is held. */
+struct payout {
+    int64_t amount_minor;
+    wide_sum cash_minor;  /* the amount less its bonus part */
+    int64_t repaid_minor; /* of debt */
+};
+
+static int find_payout(const struct state *s, const struct entry_ref *entry, struct payout *payout,
+                       struct fault *fault)
 {
     const struct transaction *row = &entry->transaction;
-    int64_t paid = entry->record.amount_minor - row->prepaid_minor, repaid;
     struct record credit = entry->record;
 
-    if (entry_is_held(entry) || most_minor <= 0) {
+    *payout = (struct payout){0};
+    if (entry_is_held(entry)) {
         return 0;
     }
-    if (row->released_by != 0) {
-        if (state_record(s, row->released_by, &credit, fault) != 0) {
-            return -1;
-        }
-        paid = credit.requested_minor;
-    }
-    if (money_repaid(s, &credit, paid, &repaid, fault) != 0) {
+    if (row->released_by != 0 && state_record(s, row->released_by, &credit, fault) != 0) {
         return -1;
     }
-    *repaid_minor += MIN(repaid, most_minor);
+    payout->amount_minor =
+        row->released_by != 0 ? credit.requested_minor : credit.amount_minor - row->prepaid_minor;
+    payout->cash_minor = (wide_sum)payout->amount_minor + bonus_paid_to_player(&credit);
+    return money_repaid(s, &credit, payout->amount_minor, &payout->repaid_minor, fault);
+}
+
+/* The debt that is owed again once `taken_minor` of a payout is gone. What it repaid goes last. */
+static int64_t debt_after(const struct payout *p, int64_t taken_minor)
+{
+    if (taken_minor <= 0 || taken_minor >= p->amount_minor) {
+        return taken_minor <= 0 ? 0 : p->repaid_minor;
+    }
+    wide_sum kept = p->cash_minor * (p->amount_minor - taken_minor) / p->amount_minor;
+
+    return (int64_t)MAX(p->repaid_minor - MAX(kept, 0), 0);
+}
+
+/* Several reversals may each take a part of a settle. Together they bring back its repayment once.
+ */
+static int take_from_settle(struct money *m, const struct settle *settle, int64_t minor,
+                            struct claim_back *claim, struct fault *fault)
+{
+    struct payout payout;
+
+    if (find_payout(m->state, &settle->entry, &payout, fault) != 0) {
+        return -1;
+    }
+    m->settle_taken_minor = settle->taken_minor + minor;
+    claim->repaid_minor +=
+        debt_after(&payout, m->settle_taken_minor) - debt_after(&payout, settle->taken_minor);
     return 0;
 }
 
@@ -208,13 +265,14 @@ static int measure_void(struct money *m, const struct settle *settle, struct und
     m->record.requested_minor = left;
     u->held_minor = entry_is_held(&settle->entry) ? left : 0;
     u->claim.owed_minor = left - u->held_minor;
-
+    if (take_from_settle(m, settle, u->claim.owed_minor, &u->claim, fault) != 0) {
+        return -1;
+    }
     /* If the house wrote it off, the win or a new settle would pay it again, so it becomes debt. */
     if (m->principal.policy.shortfall == SHORTFALL_CLAMP) {
         u->claim.repaid_minor = u->claim.owed_minor;
-        return 0;
     }
-    return add_repaid(m->state, &settle->entry, left, &u->claim.repaid_minor, fault);
+    return 0;
 }
 
 /* What the reversal of a win takes from the wins that count against its settle: nothing if an
@@ -224,21 +282,21 @@ static int64_t withdrawn_minor(const struct money *m, struct fault *fault)
     const struct record *win = &m->original.record;
     struct settles settles;
 
-    if (state_settles(m->state, win, &settles, fault) < 0) {
+    if (state_settles(m->state, win, SETTLES_ALL, &settles, fault) < 0) {
         return -1;
     }
     return settles.unmatched_seq > win->seq ? 0 : win->amount_minor;
 }
 
-static int measure_rollback(const struct money *m, const struct settle *settle, struct undoing *u,
+static int measure_rollback(struct money *m, const struct settle *settle, struct undoing *u,
                             struct fault *fault)
 {
     const struct entry_ref *win = &m->original;
     int64_t amount = win->record.amount_minor, added = amount - win->transaction.prepaid_minor;
     int64_t own_held = entry_is_held(win) ? added : 0;
-    int64_t gained = win->record.held ? 0 : added, repaid;
     int64_t withdrawn = withdrawn_minor(m, fault);
     struct provisional after = settle->provisional;
+    struct payout own;
 
     if (withdrawn < 0) {
         return -1;
@@ -248,19 +306,16 @@ static int measure_rollback(const struct money *m, const struct settle *settle, 
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
 
-    /* A win that turned the settle's bonus funds into cash may have repaid more than it added. */
-    if (money_repaid(m->state, &win->record, gained, &repaid, fault) != 0) {
+    /* Even a held win repays debt if it turns the settle's bonus funds into cash. */
+    if (find_payout(m->state, win, &own, fault) != 0 ||
+        (win->record.held &&
+         money_repaid(m->state, &win->record, 0, &u->claim.repaid_minor, fault) != 0)) {
         return -1;
     }
-    u->claim.repaid_minor = MAX(repaid - gained, 0);
+    u->claim.repaid_minor += own.repaid_minor;
 
     /* What is owed beyond the win's own part reached the player with the settle. */
-    int64_t own = MIN(MAX(u->claim.owed_minor, 0), added - own_held);
-
-    return add_repaid(m->state, win, own, &u->claim.repaid_minor, fault) != 0
-               ? -1
-               : add_repaid(m->state, &settle->entry, u->claim.owed_minor - own,
-                            &u->claim.repaid_minor, fault);
+    return take_from_settle(m, settle, u->claim.owed_minor - (added - own_held), &u->claim, fault);
 }
 
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -316,6 +371,9 @@ int settle_count(struct money *m, struct fault *fault)
          state_settle(m->state, m->transaction.settle_seq, &settle, fault) != 0)) {
         return -1;
     }
+    if (m->reverses && m->transaction.settle_seq != 0) {
+        state_put_settle_taken(m->state, &settle, m->settle_taken_minor);
+    }
     if (settle.provisional.seq == 0) {
         return 0;
     }
@@ -335,7 +393,5 @@ int settle_count(struct money *m, struct fault *fault)
         settle.round.changed_by = r->seq;
     }
     state_put_round(m->state, r->principal, r->player, settle.entry.record.round, &settle.round);
-    int change = (provisional_left(*p) > 0) - (provisional_left(settle.provisional) > 0);
-
-    return change == 0 ? 0 : state_count_open_settle(m->state, r, change, fault);
+    return state_recount_settle(m->state, &settle.entry.record, settle.provisional, *p, fault);
 }

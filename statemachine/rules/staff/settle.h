@@ -34,14 +34,14 @@ enum credit_match {
 /* After settle_replace. Returns an enum credit_match, or -1. */
 int settle_match_credit(const struct money *m, struct fault *fault);
 
-/* Whether a credit belongs to a known bet or a staked round, or is a prize: 1, 0 or -1. Any other
- * may be the money of any settle. */
+/* Whether a credit belongs to a known bet or a staked round: 1, 0 or -1. If so, it may be the money
+ * of a settle of its own amount; otherwise, of any. */
 int settle_attributes(const struct state *s, const struct record *credit, bool has_bet,
                       struct fault *fault);
 
 /* For a new settle: 1 if its win may have been paid outside the round, whose first record is
- * `opened_by`, if that is too long ago to tell, or if the round's bets would split it differently
- * between cash and a bonus; else 0. */
+ * `opened_by`, or if that is too long ago to tell. Also 1 if it names no stake, and the round's
+ * bets would split it differently between cash and a bonus. Else 0. */
 int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault);
 
 /* Plans the reversal of m->original, a settle or a win that followed one. */

@@ -12,15 +12,14 @@ enum {
     OVERTAKEN_MAX = 100,  /* records of a player between a win and the bet that it overtook */
 };
 
-/* Whether a credit belongs to a known bet or a staked round, or is a prize. `round` is the one that
- * it names, or NULL. */
+/* Whether a credit belongs to a known bet or a staked round. `round` is the one that it names, or
+ * NULL. */
 static bool is_attributed(const struct record *credit, bool has_bet, const struct round *round)
 {
     if (credit->bet.len > 0) {
         return has_bet;
     }
-    return credit->win_kind == WIN_PROMO ||
-           (round != NULL && (round->bets > 0 || round->provisional.amount_minor != 0));
+    return round != NULL && (round->bets > 0 || round->provisional.amount_minor != 0);
 }
 
 /* 1, 0 or -1. */
@@ -61,7 +60,7 @@ int settle_match_credit(const struct money *m, struct fault *fault)
     struct settles settles;
     struct round other;
 
-    if (m->state->level < FEATURE_LEVEL_3 || r->amount_minor == 0) {
+    if (r->amount_minor == m->transaction.prepaid_minor) { /* it adds nothing */
         return CREDIT_MATCHED;
     }
     if (r->type == COMMAND_ADJUST || m->bet_in_other_round) {
@@ -73,14 +72,20 @@ int settle_match_credit(const struct money *m, struct fault *fault)
         match = match_round(m, rc == 1 ? &other : NULL);
         round = m->has_bet ? round : rc == 1 ? &other : NULL;
     }
-    if (is_attributed(r, m->has_bet, round)) {
-        return (int)MAX(match, match_round(m, round));
+    match = MAX(match, match_round(m, round));
+    if (m->transaction.settle_seq != 0) { /* settle_replace has compared the amounts */
+        return (int)match;
     }
-    if (state_settles(m->state, r, &settles, fault) < 0) {
+    /* A provider may send the missing win under another play. Only its amount shows that. */
+    int64_t amount = is_attributed(r, m->has_bet, round) ? r->amount_minor : SETTLES_ALL;
+
+    if (state_settles(m->state, r, amount, &settles, fault) < 0) {
         return -1;
     }
-    return settles.n_open > (record_provisional_minor(r) > 0 ? 1 : 0) ? CREDIT_IN_DOUBT
-                                                                      : CREDIT_UNMATCHED;
+    if (settles.n_standing == 0) {
+        return (int)match;
+    }
+    return settles.n_open > 0 ? CREDIT_IN_DOUBT : (int)MAX(match, CREDIT_UNMATCHED);
 }
 
 static bool is_credit(const struct record *r, const struct record *settle)
@@ -101,8 +106,14 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     if (state_transaction_of(m->state, credit, &row, fault) < 0) {
         return -1;
     }
-    if (row.rolled_by != 0 || in_round) {
-        return row.rolled_by == 0 && credit->type == COMMAND_ADJUST;
+    if (row.rolled_by != 0) {
+        return 0;
+    }
+    if (after_opening && credit->amount_minor == m->record.requested_minor) {
+        return 1;
+    }
+    if (in_round) {
+        return credit->type == COMMAND_ADJUST;
     }
     int rc = settlement_find_bet(m->state, m->ids, credit, &bet, fault);
 
@@ -148,6 +159,8 @@ static bool is_split_in_doubt(const struct money *m, const struct bets *bets)
 
 int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault)
 {
+    const bool names_stake = m->has_bet && m->original.record.amount_minor > 0;
+    const uint64_t since = names_stake ? m->original.record.seq : opened_by;
     struct record r = {.previous = m->player.last_seq};
     struct bets bets = {0};
     unsigned n_before = 0;
@@ -160,9 +173,9 @@ int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *
         if (state_record(m->state, r.previous, &r, fault) != 0) {
             return -1;
         }
-        n_before += r.seq < opened_by;
+        n_before += r.seq < since;
         add_bet(&bets, &r, &m->record);
-        rc = is_credit(&r, &m->record) ? may_be_result(m, &r, r.seq > opened_by, fault) : 0;
+        rc = is_credit(&r, &m->record) ? may_be_result(m, &r, r.seq > since, fault) : 0;
     }
-    return rc != 0 ? rc : is_split_in_doubt(m, &bets);
+    return rc != 0 || names_stake ? rc : is_split_in_doubt(m, &bets);
 }

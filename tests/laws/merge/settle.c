@@ -20,16 +20,45 @@ static bool review(struct split *s, const char *command)
                           (int)settle.id.len, settle.id.base)) == VERDICT_APPLIED;
 }
 
+/* Buries the owner's settle under a later one, or rarely under very many entries. */
+static void bury(struct split *s)
+{
+    enum { MANY = 10001 };
+
+    if (one_in(s->t, 3)) {
+        send_to(s, OWNER, expand(s->t, "bet e third ann @ 0 round e kind freespin"));
+        send_to(s, OWNER,
+                expand(s->t, "do office settle id=n provider=third player=ann currency=@ amount=20 "
+                             "round=e reason=x"));
+        send_to(
+            s, OWNER,
+            expand(s->t, "do office void provider=third player=ann original=n:settle reason=x"));
+    }
+    for (unsigned n = one_in(s->t, 100) ? MANY : 0; n > 0; n--) {
+        const struct text id = expand(s->t, "many%u", n);
+
+        send_command(s, OWNER,
+                     &(struct command){.type = COMMAND_WIN,
+                                       .principal = slice_of("third"),
+                                       .id = slice_of(id.chars),
+                                       .player = slice_of("ann"),
+                                       .currency = slice_of(s->t->currency)});
+        s->copies[OWNER]->n_lines--; /* too many to print */
+    }
+}
+
 /* Leaves the stray with a win x of 7 that the owner has barred, and the owner with a settle.
  * Returns the whole units of it that no win has replaced, or -1. */
 static int disagree(struct split *s, bool has_bonus)
 {
     struct trial *t = s->t;
-    int left = 1 + (int)chance_below(&t->chance, 12);
+    const bool is_misnamed = one_in(t, 4);
+    const char *bet = has_bonus ? "c" : "b";
+    int left = is_misnamed ? 7 : 1 + (int)chance_below(&t->chance, 12);
 
     send_to(s, OWNER, expand(t, "policy provider third shortfall {debt|clamp|reject}"));
     send_to(s, OWNER, expand(t, "rollback t third ann @ of x"));
-    if (has_bonus) { /* the settle is then held, and has a bonus part */
+    if (has_bonus) { /* the settle then has a bonus part */
         s->copies[OWNER]->has_bonuses = true;
         send_to(s, OWNER, expand(t, "win lost third ann @ 0 round r"));
         send_to(s, OWNER, expand(t, "bonus g office ann @ 12 wagering {1|10} spend bonus_first"));
@@ -38,15 +67,16 @@ static int disagree(struct split *s, bool has_bonus)
     if (send_to(s, OWNER,
                 expand(t,
                        "do office settle id=m provider=third player=ann currency=@ amount=%d "
-                       "round=r reason=x",
-                       left)) != VERDICT_APPLIED) {
+                       "round=r reason=x %s",
+                       left, has_bonus || one_in(t, 2) ? expand(t, "bet=%s", bet).chars : "")) !=
+        VERDICT_APPLIED) {
         return -1;
     }
     if (!one_in(t, 3)) {
         review(s, "win_release");
     }
     if (one_in(t, 3) &&
-        send_to(s, OWNER, expand(t, "win y third ann @ 3 bet b")) == VERDICT_APPLIED) {
+        send_to(s, OWNER, expand(t, "win y third ann @ 3 bet %s", bet)) == VERDICT_APPLIED) {
         left = MAX(left - 3, 0);
     }
     if (one_in(t, 2)) {
@@ -54,7 +84,15 @@ static int disagree(struct split *s, bool has_bonus)
 
         send_to(s, OWNER, expand(t, "bet all third ann @ %lld", units));
     }
-    struct text win = expand(t, "win x third ann @ 7 {bet b|round r|bet b round q|round q|}");
+    bury(s);
+    if (is_misnamed) {
+        send_to(s, STRAY, expand(t, "bet z third ann @ 0 round z kind freespin"));
+    }
+    struct text win =
+        expand(t, "win x third ann @ 7 %s",
+               expand(t, is_misnamed ? "{bet z|round z}"
+                                     : "{bet b|round r|bet b round q|round q|kind promo|}")
+                   .chars);
 
     return send_to(s, STRAY, win) == VERDICT_APPLIED ? left : -1;
 }

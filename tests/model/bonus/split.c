@@ -265,11 +265,7 @@ bool model_may_follow(struct model *m, const struct deed *d, const struct record
     }
     choose_basis(m, &win);
     if (win.basis.is_spin) {
-        const struct command *c = d->c;
-        const struct m_round *round = model_round(m, c->principal, c->player, round_of(m, c));
-
-        return paid->leg == 0 && win.basis.fixed.bonus < settle->seq &&
-               (!slice_equal(round->currency, c->currency) || round->leg_since <= settle->seq);
+        return paid->leg == 0 && win.basis.fixed.bonus < settle->seq;
     }
     return win.basis.leg == 0 || (win.basis.leg < settle->seq &&
                                   (paid->leg == 0 || paid->bonus_seq == win.basis.bonus_seq));

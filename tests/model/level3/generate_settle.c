@@ -11,6 +11,7 @@ void generator_settle(struct generator *g, struct command *c)
     c->currency = bet != NULL ? bet->currency : generator_currency(g);
     c->amount = generator_amount(g);
     c->id.len = c->id.len < SETTLE_ID_MAX ? c->id.len : SETTLE_ID_MAX;
+    c->bet = bet != NULL && generator_percent(g, 50) ? bet->id : c->bet;
     c->provider = c->principal;
     generator_by_staff(g, c);
 }
@@ -53,6 +54,12 @@ void generator_aim_at_settle(struct generator *g, struct command *c)
         c->player = settle->player;
         c->currency = settle->currency;
         c->round = generator_percent(g, 80) ? settle->round : c->round;
+        if (c->type == COMMAND_WIN && settle->bet.len > 0 && generator_percent(g, 50)) {
+            c->bet = generator_bytes(g, settle->bet.base, settle->bet.len);
+        }
+        if (c->type == COMMAND_WIN && generator_percent(g, 30)) {
+            c->amount = (struct decimal){settle->amount_minor, settle->scale};
+        }
     } else if (settle != NULL && (c->type == COMMAND_VOID || c->type == COMMAND_WIN_RELEASE)) {
         c->provider = settle->principal;
         c->player = settle->player;

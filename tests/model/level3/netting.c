@@ -30,7 +30,8 @@ static int64_t house_part(struct model *m, const struct deed *d, struct m_claim 
         m->call.has_waiver ? SHORTFALL_DEBT : model_principal(m, d->c->principal)->policy.shortfall;
     wide_sum *uncovered = &model_currency(m, d->currency)->uncovered_minor;
     int64_t repaid = claim.repaid_minor;
-    int64_t lost = policy == SHORTFALL_DEBT ? 0 : lacking - smaller(lacking, repaid);
+    int64_t lost =
+        policy == SHORTFALL_DEBT ? 0 : lacking - smaller(lacking, repaid > 0 ? repaid : 0);
 
     if (m->call.netting == NETTING_TRIAL) {
         *uncovered -= claim.credit_seq <= m->call.seq_before ? repaid : 0;
@@ -64,7 +65,7 @@ enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim)
 
     claim.covered_minor += from_bonus;
     claim.owed_minor -= from_bonus;
-    claim.repaid_minor = smaller(claim.repaid_minor, claim.owed_minor) + claim.freed_minor;
+    claim.repaid_minor = smaller(claim.repaid_minor, claim.owed_minor) + claim.settled_minor;
     int64_t minor = claim.owed_minor;
     int64_t paid = smaller(minor, model_available(m, c->player, d->currency));
     int64_t lost = house_part(m, d, claim, minor - paid);

@@ -55,8 +55,9 @@ static bool has_early_win(struct model *m, const struct record *bet)
 {
     for (const struct record *r = older_than(m, bet); r != NULL && !is_old(m, r->seq);
          r = older_than(m, r)) {
-        if (slice_equal(r->bet, bet->id) && slice_equal(r->principal, bet->principal) &&
-            slice_equal(r->currency, bet->currency) && model_stands(m, r)) {
+        if (r->type == COMMAND_WIN && slice_equal(r->bet, bet->id) &&
+            slice_equal(r->principal, bet->principal) && slice_equal(r->currency, bet->currency) &&
+            model_stands(m, r)) {
             return true;
         }
     }

@@ -60,7 +60,8 @@ struct m_claim {
     uint64_t credit_seq;
     int64_t owed_minor, repaid_minor;
     int64_t covered_minor; /* paid without available money */
-    int64_t freed_minor;   /* more repaid debt, from bonus funds that the credit turned into cash */
+    int64_t
+        settled_minor; /* repaid debt of a settle and its win, whatever is owed; may be negative */
 };
 enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim);
 /* Decides who pays what the deed's bonus takes from a player whose cash changes by `refund_minor`.

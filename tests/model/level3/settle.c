@@ -152,12 +152,12 @@ static bool belongs_to_no_play(struct model *m, const struct record *credit, boo
     if (credit->bet.len > 0) {
         return !has_bet;
     }
-    return credit->win_kind != WIN_PROMO &&
-           !(round->bets > 0 && slice_equal(round->currency, credit->currency)) &&
+    return !(round->bets > 0 && slice_equal(round->currency, credit->currency)) &&
            standing_settle(m, &names, credit->round) == NULL;
 }
 
-static bool may_have_been_paid(struct model *m, const struct command *c, uint64_t opened_by)
+static bool may_have_been_paid(struct model *m, const struct command *c, int64_t minor,
+                               uint64_t opened_by)
 {
     unsigned n_before = 0;
 
@@ -171,6 +171,9 @@ static bool may_have_been_paid(struct model *m, const struct command *c, uint64_
         }
         const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
 
+        if (r->seq > opened_by && r->amount_minor == minor) {
+            return true;
+        }
         if (slice_equal(r->round, c->round) ? r->type == COMMAND_ADJUST
             : bet != NULL                   ? slice_equal(bet->round, c->round)
                           : r->seq > opened_by && belongs_to_no_play(m, r, false)) {
@@ -219,20 +222,34 @@ static bool is_stray(struct model *m, const struct command *c)
     return belongs_to_no_play(m, &credit, model_named_bet(m, c) != NULL);
 }
 
-/* Whether an unreplaced settle other than `replaced` may have paid this credit. */
-static bool is_in_doubt(struct model *m, const struct command *c, const struct record *replaced)
+/* Whether a settle that the credit does not follow may have paid it, and whether such a settle is
+ * still unreplaced. */
+struct doubt {
+    bool unmatched, held;
+};
+
+static struct doubt doubt_of(struct model *m, const struct deed *d)
 {
+    const struct command *c = d->c;
+    const struct record *bet = model_named_bet(m, c);
     bool stray = is_stray(m, c);
+    struct doubt doubt = {0};
 
     for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
          r = older_than(m, r)) {
-        if (r != replaced && r->type == COMMAND_SETTLE && slice_equal(r->principal, c->principal) &&
-            slice_equal(r->currency, c->currency) && (stray || slice_equal(r->round, c->round)) &&
-            model_unreplaced(m, r, NULL) > 0) {
-            return true;
+        if (r->seq == d->settle_seq || r->type != COMMAND_SETTLE ||
+            !slice_equal(r->principal, c->principal) || !slice_equal(r->currency, c->currency)) {
+            continue;
+        }
+        bool in_round =
+            slice_equal(r->round, c->round) || (bet != NULL && slice_equal(r->round, bet->round));
+
+        if ((stray || r->amount_minor == d->asked || in_round) && model_stands(m, r)) {
+            doubt.unmatched = true;
+            doubt.held |= model_unreplaced(m, r, NULL) > 0;
         }
     }
-    return false;
+    return doubt;
 }
 
 bool model_lends_fee(struct model *m, const struct command *c)
@@ -247,8 +264,21 @@ bool model_lends_fee(struct model *m, const struct command *c)
 
 /* --- settling --- */
 
+static bool is_sole_play(struct model *m, const struct command *c, const struct record *bet)
+{
+    const struct m_round *round = model_round(m, c->provider, c->player, c->round);
+    struct m_leg leg = model_leg(m, c->provider, c->player, c->round);
+
+    if (round->leg_since == 0) {
+        return round->bets <= 1;
+    }
+    return bet == NULL ? leg.bets == round->bets : leg.bets == 1 && bet->seq >= round->leg_since;
+}
+
 static enum verdict decide(struct model *m, struct deed *d, const struct command *c)
 {
+    const struct record *bet = model_named_bet(m, d->c);
+    bool names_stake = bet != NULL && bet->amount_minor > 0;
     const struct m_round *round = model_round(m, c->provider, c->player, c->round);
     bool may_hold = model_allows_currency(model_player(m, c->player), c->currency) ||
                     model_account(m, player_account(c->player), c->currency)->used;
@@ -264,6 +294,10 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
     if (round->voided) {
         return VERDICT_ROUND_CLOSED;
     }
+    if (c->bet.len > 0 &&
+        (bet == NULL || !slice_equal(bet->round, c->round) || !model_stands(m, bet))) {
+        return VERDICT_INVALID_BET;
+    }
     if (standing_settle(m, c, c->round) != NULL) {
         return VERDICT_SETTLE_STANDS;
     }
@@ -274,10 +308,12 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
             opened_by = r->seq;
         }
     }
-    if (model_above_max_win(m, d->c, d->asked) || may_have_been_paid(m, c, opened_by) ||
-        has_unlike_bets(m, c)) {
+    if (model_above_max_win(m, d->c, d->asked) ||
+        may_have_been_paid(m, c, d->asked, names_stake ? bet->seq : opened_by) ||
+        (!names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
     }
+    d->is_sole_play = is_sole_play(m, c, bet);
     verdict = model_guard(m, c, c->player, c->round);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
 }
@@ -317,64 +353,93 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
 
 /* --- replacing and undoing --- */
 
-static bool is_of_later_play(struct model *m, const struct command *win,
-                             const struct record *settle)
+static bool is_for(struct model *m, const struct command *win, const struct record *settle)
 {
-    const struct m_round *round = model_round(m, win->principal, win->player, settle->round);
     const struct record *bet = model_named_bet(m, win);
+    bool sole = m->notes[settle->seq - 1].is_sole_play;
 
-    return bet != NULL ? bet->seq > settle->seq
-                       : round->leg_since > settle->seq || round->reopened_by > settle->seq;
+    if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO) {
+        return false;
+    }
+    if (win->bet.len > 0) {
+        return bet != NULL && bet->seq < settle->seq &&
+               (settle->bet.len > 0 ? slice_equal(settle->bet, win->bet) : sole);
+    }
+    for (const struct record *r = newest_of(m, win->player); r != settle; r = older_than(m, r)) {
+        sole &= r->type != COMMAND_BET || r->verdict != VERDICT_APPLIED ||
+                !is_of_round(r, settle->principal, settle->round);
+    }
+    return sole;
+}
+
+static bool fits_another(struct model *m, const struct deed *d, const struct record *settle)
+{
+    if (d->asked == settle->amount_minor && d->asked == model_unreplaced(m, settle, NULL) &&
+        !model_win_is_held(m, settle)) {
+        return false;
+    }
+    for (const struct record *r = newest_of(m, settle->player); r != NULL; r = older_than(m, r)) {
+        if (r != settle && r->type == COMMAND_SETTLE &&
+            slice_equal(r->principal, settle->principal) &&
+            slice_equal(r->currency, settle->currency) && r->amount_minor == d->asked &&
+            model_stands(m, r)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 enum verdict model_replace(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
-    const struct record *of_bet = bet == NULL ? NULL : standing_settle(m, c, bet->round);
-    const struct record *of_own_round = standing_settle(m, c, c->round);
-    const struct record *settle = of_bet;
+    const struct record *settle = standing_settle(m, c, bet != NULL ? bet->round : c->round);
+    bool follows = settle != NULL && is_for(m, c, settle) && !fits_another(m, d, settle) &&
+                   model_may_follow(m, d, settle);
+    int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
 
-    if (c->type == COMMAND_WIN && of_own_round != NULL && model_unreplaced(m, settle, NULL) == 0) {
-        settle = of_own_round;
-    }
-    bool kept_apart =
-        settle != NULL && (is_of_later_play(m, c, settle) || !model_may_follow(m, d, settle));
-    bool may_be_missing = kept_apart && model_unreplaced(m, settle, NULL) > 0;
+    d->settle_seq = follows ? settle->seq : 0;
+    d->prepaid_minor = follows && model_win_is_held(m, settle) ? 0 : replaced;
+    struct doubt doubt = d->asked > d->prepaid_minor ? doubt_of(m, d) : (struct doubt){0};
 
-    settle = kept_apart ? NULL : settle;
-    d->unmatched = m->level_3 && d->asked > 0 &&
-                   (is_stray(m, c) || (of_bet != NULL && of_bet != settle) ||
-                    (of_own_round != NULL && of_own_round != settle));
-    if (d->asked > 0 && (may_be_missing || is_in_doubt(m, c, settle))) {
-        d->review_minor = d->asked;
-        d->withheld = true;
-    }
-    if (settle == NULL) {
+    d->unmatched = doubt.unmatched;
+    d->withheld = doubt.held || replaced > 0;
+    d->review_minor = doubt.held ? d->asked : d->review_minor;
+    if (!follows) {
         return VERDICT_APPLIED;
     }
-    int64_t replaced = smaller(d->asked, model_unreplaced(m, settle, NULL));
-
-    d->withheld |= replaced > 0;
-    d->settle_seq = settle->seq;
-    d->prepaid_minor = model_win_is_held(m, settle) ? 0 : replaced;
     d->is_held = d->review_minor > d->prepaid_minor;
     d->review_minor = (d->is_held ? d->asked : d->prepaid_minor) - replaced;
     return model_move(m, d, d->credit, d->debit, replaced);
 }
 
-/* The debt that a win or settle repaid when it became available. */
-static int64_t repaid_by(struct model *m, const struct record *r)
+/* Of the debt that a win or settle repaid when it became available, what is owed again once
+ * `taken` of it is gone. */
+static int64_t debt_after(struct model *m, const struct record *r, int64_t taken)
 {
     uint64_t seq = r->held ? model_end(m, r, "release")->transaction.seq : r->seq;
 
-    if (seq == 0) {
+    if (seq == 0 || taken <= 0) {
         return 0;
     }
-    int64_t paid = m->records[seq - 1].requested_minor - m->notes[seq - 1].prepaid_minor +
-                   m->notes[seq - 1].bonus_paid_minor;
+    int64_t paid = m->records[seq - 1].requested_minor - m->notes[seq - 1].prepaid_minor;
+    int64_t cash = paid + m->notes[seq - 1].bonus_paid_minor;
+    int64_t kept =
+        taken >= paid || cash < 0 ? 0 : (int64_t)((wide_sum)cash * (paid - taken) / paid);
 
-    return paid - smaller(paid, m->notes[seq - 1].available_minor);
+    return cash - kept - smaller(cash - kept, m->notes[seq - 1].available_minor);
+}
+
+static int64_t taken_of(struct model *m, const struct record *settle)
+{
+    int64_t taken = 0;
+
+    for (const struct record *r = newest_of(m, settle->player); r != settle; r = older_than(m, r)) {
+        if (r->verdict == VERDICT_APPLIED && m->notes[r->seq - 1].settle_seq == settle->seq) {
+            taken += m->notes[r->seq - 1].taken_minor;
+        }
+    }
+    return taken;
 }
 
 enum verdict model_undo_settled(struct model *m, struct deed *d, const struct record *original)
@@ -391,23 +456,23 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
         (model_win_is_held(m, settle) ? restored : 0) - model_under_review(m, original);
 
     int64_t owed = d->asked - restored + d->review_minor;
+    int64_t own =
+        voids || model_win_is_held(m, original) ? 0 : original->amount_minor - note->prepaid_minor;
+    int64_t before = taken_of(m, settle);
 
+    d->taken_minor = owed - own;
     owed = owed > 0 ? owed : 0;
-    int64_t own = voids || model_win_is_held(m, original)
-                      ? 0
-                      : smaller(owed, original->amount_minor - note->prepaid_minor);
-    int64_t repaid =
-        smaller(own, repaid_by(m, original)) + smaller(owed - own, repaid_by(m, settle));
-    int64_t gained = original->held ? 0 : original->amount_minor - note->prepaid_minor;
-    int64_t freed = model_repaid_by(m, original) - smaller(model_repaid_by(m, original), gained);
+    int64_t repaid = debt_after(m, settle, before + d->taken_minor) - debt_after(m, settle, before);
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
 
-    if (voids && model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
+    if (!voids) {
+        repaid += debt_after(m, original, INT64_MAX) +
+                  (original->held ? model_repaid_by(m, original) : 0);
+    } else if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
         repaid = owed;
     }
-
     return verdict != VERDICT_APPLIED
                ? verdict
                : model_take(m, d,
-                            (struct m_claim){original->seq, owed, repaid, d->asked - owed, freed});
+                            (struct m_claim){original->seq, owed, 0, d->asked - owed, repaid});
 }

@@ -1,5 +1,5 @@
-/* A round whose win staff pay, before or after the provider's two partial wins arrive.
- * They are prizes, because another story's settle would hold a plain win that precedes its bet. */
+/* A round whose win staff pay, before or after the provider's two partial wins arrive. A player has
+ * one such story, because a settle may hold the wins of other rounds. */
 #include "tests/sim/stories/story.h"
 
 enum { BET, SETTLE, WIN, LAST_WIN, UNDO_WIN };
@@ -36,12 +36,13 @@ static void write_message(const struct story *s, unsigned number, struct command
         c->currency = slice_of("EUR");
         c->round = slice_of(s->name);
         bytes_append_u8(payload, 0);
-        story_write_step(s, m.slot, (struct play_step){.type = COMMAND_WIN, .kind = WIN_PROMO},
-                         payload);
+        story_write_step(s, m.slot, (struct play_step){.type = COMMAND_WIN}, payload);
     } else {
         story_write_money(s, m.slot, c);
         c->round = slice_of(s->name);
-        c->win_kind = m.type == COMMAND_WIN ? WIN_PROMO : WIN_PLAIN;
+        if (m.type == COMMAND_SETTLE || (m.type == COMMAND_WIN && s->variant)) {
+            c->bet = slice_of(s->ids[BET]);
+        }
     }
 }
 
@@ -87,8 +88,11 @@ static enum verdict pay(struct story *story, unsigned slot)
     if (s->decided) {
         return s->verdict;
     }
-    if (slot == SETTLE && (!story->opened || won_minor(story) > 0)) {
-        return story->opened ? VERDICT_STALE : VERDICT_UNKNOWN_ROUND;
+    if (slot == SETTLE && standing_minor(&story->slots[BET]) == 0) {
+        return story->opened ? VERDICT_INVALID_BET : VERDICT_UNKNOWN_ROUND;
+    }
+    if (slot == SETTLE && (won_minor(story) > 0 || story->slots[BET].overtaken)) {
+        return VERDICT_STALE;
     }
     s->decided = true;
     s->verdict = s->barred ? VERDICT_ROLLED_BACK : VERDICT_APPLIED;
@@ -125,8 +129,12 @@ static enum verdict act(struct story *s, struct message m)
 static enum verdict decide(struct turn *t, unsigned number)
 {
     if (messages[number].slot == BET) {
+        struct slot *bet = &t->story->slots[BET];
+
+        bet->overtaken |=
+            !bet->decided && t->story->variant && standing_minor(&t->story->slots[WIN]) > 0;
         t->story->opened |= story_transfer(t, BET, -1) == VERDICT_APPLIED;
-        return t->story->slots[BET].verdict;
+        return bet->verdict;
     }
     count(t, -1);
     enum verdict verdict = act(t->story, messages[number]);

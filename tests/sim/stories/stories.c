@@ -39,6 +39,7 @@ struct stories {
     uint64_t map_origin;                 /* of the request that made the cluster a shard, or 0 */
     uint64_t bonuses[SIM_BONUS_PLAYERS]; /* the numbers of these stories */
     uint32_t n_bonuses;
+    bool has_settle[SIM_PLAYERS];
     uint64_t index; /* of the newest command's log entry */
 };
 
@@ -150,6 +151,10 @@ static void begin_story(struct world *w, unsigned number)
         t.kind = &story_bonus;
         s->player = SIM_PLAYERS + w->stories->n_bonuses;
         w->stories->bonuses[w->stories->n_bonuses++] = number;
+    }
+    if (t.kind == &story_settle) {
+        t.kind = w->stories->has_settle[s->player] ? &story_round : t.kind;
+        w->stories->has_settle[s->player] = true;
     }
     s->variant = random_chance(&w->random, 500);
     snprintf(s->name, sizeof s->name, "story%u", number);

@@ -15,7 +15,8 @@ struct slot {
     enum verdict verdict;
     bool barred; /* its reversal came first */
     bool reversed;
-    bool moved; /* a rollback: it reversed its original */
+    bool overtaken; /* a bet: a win that names it stood when it arrived */
+    bool moved;     /* a rollback: it reversed its original */
     bool held, released, voided;
     bool hinted, ignores_hints; /* of a partial capture */
     bool from_house;            /* a refund or dispute of an unallocated payment */

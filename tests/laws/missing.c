@@ -1,0 +1,218 @@
+/* A provider whose wins come late, never, or under other names, and staff who settle them.
+ *
+ * The test is that provider, so it knows what the player has won. Florin cannot always know, and
+ * may hold money for review. What is available must never be more than the player has won, and the
+ * balance never less. */
+#include <assert.h>
+#include <sys/param.h>
+
+#include "statemachine/machine_private.h"
+#include "statemachine/rules/staff/round_guard.h"
+#include "tests/laws/laws.h"
+
+enum { STEPS = 16, BETS_MAX = 2 * STEPS };
+
+struct stake {
+    unsigned id, play;
+    struct text round;
+    unsigned prize;             /* in whole units */
+    unsigned win_id, settle_id; /* 0 until there is one */
+    bool is_misnamed;           /* its win */
+};
+
+struct casino {
+    struct stake stakes[BETS_MAX];
+    unsigned n_stakes, n_plays;
+    int64_t staked_minor, promos_minor;
+    struct books before;
+};
+
+static bool book(struct trial *t, struct text line)
+{
+    return deliver(t, line) && last_verdict(t) == VERDICT_APPLIED;
+}
+
+static struct stake *any_stake(struct trial *t, struct casino *c)
+{
+    return &c->stakes[chance_below(&t->chance, c->n_stakes)];
+}
+
+static bool in_one_round(const struct stake *a, const struct stake *b)
+{
+    return strcmp(a->round.chars, b->round.chars) == 0;
+}
+
+/* One or two bets, in a new round or in the one that the provider reuses. */
+static void play(struct trial *t, struct casino *c)
+{
+    const struct text round = expand(t, "{r|r&}");
+
+    c->n_plays++;
+    for (unsigned n = one_in(t, 3) ? 2 : 1; n > 0; n--) {
+        t->n_events++;
+        if (book(t, expand(t, "play game ann @ round %s : bet b& 1", round.chars))) {
+            c->stakes[c->n_stakes++] =
+                (struct stake){t->n_events, c->n_plays, round, .prize = any_amount(t)};
+            c->staked_minor += minor_per_unit(t);
+        }
+    }
+    book(t, expand(t, "close c& game ann %s", round.chars));
+}
+
+/* A win without a bet is for the last play of its round. */
+static struct text true_names(struct trial *t, const struct casino *c, const struct stake *s)
+{
+    bool is_last = true;
+
+    for (const struct stake *later = s; later < c->stakes + c->n_stakes; later++) {
+        is_last &= later->play == s->play || !in_one_round(later, s);
+    }
+    return is_last && one_in(t, 2) ? expand(t, "round %s", s->round.chars)
+                                   : expand(t, "bet b%u {round %s|}", s->id, s->round.chars);
+}
+
+/* A win that staff have settled may come under any other play. Others would then count as that
+ * play's result, so they get a round of their own. */
+static struct text false_names(struct trial *t, struct casino *c, const struct stake *s)
+{
+    if (s->settle_id != 0 && one_in(t, 2)) {
+        return true_names(t, c, any_stake(t, c));
+    }
+    if (one_in(t, 2) && book(t, expand(t, "play game ann @ round z& : bet z& 0"))) {
+        return expand(t, "{round z&|bet z&}");
+    }
+    return expand(t, "{kind promo|kind promo round %s|bet z&x round %s|}", s->round.chars,
+                  s->round.chars);
+}
+
+static bool send_win(struct trial *t, struct casino *c, struct stake *s, bool may_misname)
+{
+    const bool is_misnamed = may_misname && one_in(t, s->settle_id != 0 ? 2 : 6);
+    const struct text names = is_misnamed ? false_names(t, c, s) : true_names(t, c, s);
+
+    if (!book(t, expand(t, "win w& game ann @ %u %s", s->prize, names.chars))) {
+        return false;
+    }
+    s->win_id = t->n_events;
+    s->is_misnamed = is_misnamed;
+    sometimes(t, is_misnamed && s->settle_id != 0, "a settled win comes under other names");
+    return true;
+}
+
+/* The provider sends a settled win again under a new id, and rolls back the first. */
+static void repeat_win(struct trial *t, struct casino *c, struct stake *s)
+{
+    const unsigned first = s->win_id;
+
+    if (send_win(t, c, s, true)) {
+        expect(t, deliver(t, expand(t, "rollback u& game ann @ of w%u", first)),
+               "a win can be rolled back");
+    }
+}
+
+static unsigned long long last_seq(struct trial *t, const struct stake *s)
+{
+    const struct command close = {.type = COMMAND_ROUND_CLOSE,
+                                  .provider = slice_of("game"),
+                                  .player = slice_of("ann"),
+                                  .round = slice_of(s->round.chars)};
+    uint64_t seq;
+    int rc = round_guard_seq(&t->run.memory.machine->state, &close, &seq, &t->run.memory.fault);
+
+    assert(rc == 0);
+    return seq;
+}
+
+/* Staff miss a win that came under other names. They may leave out the bet, unless another bet of
+ * the same play still awaits its win. */
+static void settle(struct trial *t, struct casino *c, struct stake *s)
+{
+    bool needs_bet = false;
+
+    for (const struct stake *other = c->stakes; other < c->stakes + c->n_stakes; other++) {
+        needs_bet |= other != s && other->play == s->play && other->win_id == 0;
+    }
+    if (book(t, expand(t,
+                       "do office settle id=m& provider=game player=ann currency=@ amount=%u "
+                       "round=%s reason=x if_seq=%llu %s",
+                       s->prize, s->round.chars, last_seq(t, s),
+                       needs_bet || one_in(t, 2) ? expand(t, "bet=b%u", s->id).chars : ""))) {
+        s->settle_id = t->n_events;
+        sometimes(t, s->win_id != 0, "staff settle a win that has come under other names");
+    }
+}
+
+/* Staff release only what the provider's game log shows to be owed. */
+static void review(struct trial *t, const struct stake *s)
+{
+    if (s->settle_id == 0) {
+        book(t, release(t, expand(t, "w%u", s->win_id).chars));
+    } else if (s->win_id == 0) {
+        book(t, release(t, expand(t, "m%u:settle", s->settle_id).chars));
+    }
+}
+
+static int64_t won_minor(struct trial *t, const struct casino *c)
+{
+    int64_t minor = c->promos_minor;
+
+    for (const struct stake *s = c->stakes; s < c->stakes + c->n_stakes; s++) {
+        minor += s->win_id != 0 || s->settle_id != 0 ? s->prize * minor_per_unit(t) : 0;
+    }
+    return minor;
+}
+
+static int64_t paid_minor(struct trial *t, const struct casino *c)
+{
+    return c->staked_minor - rise(t, &c->before, PROVIDER);
+}
+
+static void step(struct trial *t, struct casino *c)
+{
+    if (c->n_stakes == 0 || one_in(t, 4)) {
+        play(t, c);
+        return;
+    }
+    struct stake *s = any_stake(t, c);
+    unsigned promo = any_amount(t);
+
+    if (one_in(t, 10)) {
+        if (book(t,
+                 expand(t, "win p& game ann @ %u kind promo {round %s|}", promo, s->round.chars))) {
+            c->promos_minor += promo * minor_per_unit(t);
+        }
+    } else if (one_in(t, 4)) {
+        review(t, s);
+    } else if (s->settle_id == 0 && (s->win_id == 0 ? one_in(t, 2) : s->is_misnamed)) {
+        settle(t, c, s);
+    } else if (s->win_id == 0) {
+        send_win(t, c, s, true);
+    } else if (s->settle_id != 0 && !s->is_misnamed) {
+        repeat_win(t, c, s);
+    }
+}
+
+void missing_wins(struct trial *t)
+{
+    struct casino c = {0};
+
+    upgrade(t);
+    submit(t, "policy provider game shortfall debt");
+    submit(t, "policy provider game settlement unchecked");
+    c.before = books_now(t);
+    for (unsigned i = 0; i < STEPS; i++) {
+        t->n_events++;
+        step(t, &c);
+        expect(t, paid_minor(t, &c) - rise(t, &c.before, HELD_WINS) <= won_minor(t, &c),
+               "no win is available twice");
+        expect(t, paid_minor(t, &c) >= won_minor(t, &c), "no other win uses up a settle");
+    }
+    for (struct stake *s = c.stakes; s < c.stakes + c.n_stakes; s++) {
+        t->n_events++;
+        if (s->settle_id != 0 && (s->win_id != 0 || send_win(t, &c, s, false))) {
+            expect(t, deliver(t, staff_void(t, expand(t, "m%u:settle", s->settle_id).chars)),
+                   "a settle can be voided");
+        }
+    }
+    expect(t, paid_minor(t, &c) == won_minor(t, &c), "the provider pays each win once");
+}
