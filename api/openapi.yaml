@@ -910,10 +910,11 @@ paths:
       summary: Pay a missing win
       description: |
         Pays a provisional win from the provider's account, and records it as the provider's entry
-        with the id plus `:settle`. The provider's later wins for the round or its bets succeed, and
-        replace it up to their amount. Returns 409 `stale` without `if_seq` if the round has paid a
-        win, and 409 `settle_stands` until an earlier settle of the round is voided. A rejection is
-        not recorded. Needs feature level 3.
+        with the id plus `:settle`. The provider's later wins for its `bet` succeed, and replace it up
+        to their amount. Without `bet`, so do the wins for the round or its bets, if the round has had
+        one play. Other wins that may be the same money are held for review. Returns 409 `stale`
+        without `if_seq` if the round has paid a win, and 409 `settle_stands` until an earlier settle
+        of the round is voided. A rejection is not recorded. Needs feature level 3.
       x-florin-roles: [platform]
       x-florin-scopes: [disputes]
       requestBody:
@@ -3201,6 +3202,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Amount"}
+        bet: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The bet whose win is missing. It must be an unreversed bet of this round, or the response is 422 `invalid_bet`."}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/Metadata"}
@@ -4434,6 +4436,7 @@ components:
             player: {type: string}
             original: {type: string}
             round: {type: string}
+            bet: {type: string}
             game: {type: string}
             provider: {type: string}
             gateway: {type: string}

@@ -25,14 +25,18 @@ static uint64_t join_pair(atomic_ulong *arrivals)
     return pair;
 }
 
-/* Staff pay the bet's win. The partner may send the same id, or the late win. */
+/* Staff pay the bet's win. The partner may send the same id, or the late win. The amount is whole,
+ * unlike any win's, so that no win of another round is held. */
 static void pay_missing_win(struct client *c, const struct op *bet)
 {
-    struct op settle = client_follow_up(c, bet, FN_SETTLE, 10);
+    struct op settle = client_follow_up(c, bet, FN_SETTLE, 0);
 
     if (chance_in(&c->chance, 1, 2)) {
         memcpy(settle.id, bet->id, sizeof settle.id);
         memcpy(settle.amount, "5", sizeof "5");
+    } else {
+        snprintf(settle.amount, sizeof settle.amount, "%u", 1 + chance_below(&c->chance, 10));
+        memcpy(settle.bet, bet->id, sizeof settle.bet);
     }
     memcpy(settle.round, bet->round, sizeof settle.round);
     client_settle(c, &settle);

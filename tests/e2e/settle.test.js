@@ -199,17 +199,34 @@ for (const [name, game] of Object.entries(GAMES)) {
   });
 }
 
-test('a win that comes as a promo or under another round is listed, and staff take the settle back', async () => {
+test('a win that comes as a promo or under another round is held, and staff take the settle back', async () => {
   for (const how of [{ kind: 'promo' }, { round: randomUUID() }]) {
     const r = await newRound();
     await r.play('bets', 'next', { amount: '10', round: how.round });
     const { body: settle } = await r.settle('50');
-    assert.equal(+(await r.play('wins', 'win', { amount: '50', ...how })).available, 180);
+    assert.equal(+(await r.play('wins', 'win', { amount: '50', ...how })).available, 130);
     const listed = async () => (await home.ctl('report', 'exceptions', '--kind', 'unmatched_settle')).stdout.includes(settle.id);
-    assert.deepEqual([await r.exceptions(), await listed()], [[['unmatched_settle', 50]], true]);
-    await home.ctlOk('transaction', 'void', settle.id, '--provider', 'demo', '--reason', 'paid twice');
+    assert.deepEqual([await r.exceptions(), await listed()], [[['held_win', 50], ['unmatched_settle', 50]], true]);
+    await home.ctlOk('held-win', 'release', r.id('win'), '--provider', 'demo');
+    await home.ctlOk('transaction', 'void', settle.id, '--provider', 'demo', '--reason', 'arrived');
     assert.deepEqual([await balance(home, r.player), await listed()], [130, false]);
   }
+});
+
+test('a settle that names its bet leaves the win of another bet alone', async () => {
+  const r = await newRound();
+  await r.play('bets', 'other', { amount: '10', round: r.round });
+  const settle = (bet) => home.ctl('round', 'settle', r.id('s'), r.round, 'EUR', '20', '--provider', 'demo',
+    '--player', r.player, '--reason', 'lost', '--bet', bet);
+  assert.match((await settle('unknown')).stderr, /invalid_bet/);
+  await settle(r.id('bet'));
+  assert.equal((await r.read()).transactions.at(-1).bet, r.id('bet'));
+
+  const other = await r.play('wins', 'w1', { amount: '20', bet: r.id('other') });
+  assert.deepEqual([other.held, other.replaces, +other.balance], [true, undefined, 120]);
+  await r.staff(`wins/${r.id('w1')}/release`);
+  const own = await r.play('wins', 'w2', { amount: '20', bet: r.id('bet') });
+  assert.deepEqual([+own.replaces, +own.available, await r.exceptions()], [20, 120, []]);
 });
 
 test('both verifiers accept the ledgers', async () => {

@@ -33,6 +33,7 @@ static void write_operation(struct exchange *x, const struct command *c,
     writer_put_given(w, "player", slice_of(charge->player));
     writer_put_given(w, "original", c->original);
     writer_put_given(w, "round", c->round);
+    writer_put_given(w, "bet", c->bet);
     writer_put_given(w, "game", c->game);
     writer_put_given(w, "provider", c->type == COMMAND_GRANT ? c->principal : c->provider);
     writer_put_given(w, "gateway", c->type == COMMAND_PAYMENT ? c->principal : c->gateway);

@@ -79,9 +79,9 @@ static int round_void(struct ctl *ctl, char **args, int n_args)
 static int round_settle(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
-    return post_about(
-        ctl, "/v1/rounds/", args[1], "/settle",
-        json_pack("{ss ss ss}", "id", args[0], "currency", args[2], "amount", args[3]));
+    return post_about(ctl, "/v1/rounds/", args[1], "/settle",
+                      json_pack("{ss ss ss ss*}", "id", args[0], "currency", args[2], "amount",
+                                args[3], "bet", ctl->options.bet));
 }
 
 #define TAKE_BACK "ID PLAYER CURRENCY GATEWAY DEPOSIT_ID [AMOUNT] [--reason TEXT] " METADATA_USAGE
@@ -114,8 +114,9 @@ const struct ctl_command ctl_back_office_commands[] = {
     {"round void", END_ROUND, 2, 2, CTL_PLATFORM, round_void,
      "Reverse all bets and wins of a round and close it. ID is a new transaction id, such as a "
      "ticket number."},
-    {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND, 4, 4, CTL_PLATFORM, round_settle,
+    {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND " [--bet ID]", 4, 4, CTL_PLATFORM,
+     round_settle,
      "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
-     "show`."},
+     "show`. Give --bet if the round has several bets."},
     {0},
 };

@@ -50,7 +50,7 @@ test('sign on, settle a missing win, have it approved, pay out and close the acc
   await anna.page.goto(`${anna.base}#/round?id=r1`);
   await idp.signOnInBrowser(anna.page, 'anna');
   await anna.loaded();
-  await anna.perform('Pay missing win', { Amount: '500', Reason: 'The provider confirms it' });
+  await anna.perform('Pay missing win', { Amount: '500', Bet: 'stake', Reason: 'The provider confirms it' });
   await anna.look('waiting');
   await anna.follow('Open the request', anna.dialog);
   await anna.see('This is your own request');
@@ -61,6 +61,7 @@ test('sign on, settle a missing win, have it approved, pay out and close the acc
   await boris.look('approvals');
   await boris.follow('Missing win');
   await boris.look('approval');
+  await boris.see(/Bet\s*stake/);
   const approve = await boris.prepare('Approve', { Reason: 'Checked' });
   await boris.see(/lena.*500\.00 EUR.*anna/, boris.dialog);
   await boris.navigate(() => approve.dblclick());

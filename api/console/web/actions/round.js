@@ -6,7 +6,7 @@ import { ApiError, get, path } from '../lib/api.js';
 import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
-import { amountField, reasonField } from '../ui/form.js';
+import { amountField, field, input, reasonField } from '../ui/form.js';
 
 /**
  * @param {{round?: string, provider?: string, player?: string}} name
@@ -80,11 +80,13 @@ export const settleRound = (round) => perform({
   movesMoney: true,
   fields: [
     amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
+    field('Bet', input('bet', { placeholder: 'Optional' }),
+      'The ID of the bet that won. Give it if the round has several bets.'),
     reasonField(),
   ],
-  prepare({ amount: typed, reason }) {
+  prepare({ amount: typed, bet, reason }) {
     const [amount, { currency }] = [parseAmount(typed), round];
-    return change(round, 'settle', { amount, currency, reason },
-      ['To pay', formatMoney(amount, currency)]);
+    return change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
+      ['Bet', bet || undefined], ['To pay', formatMoney(amount, currency)]);
   },
 });

@@ -76,8 +76,8 @@
  * @typedef {{at: string, source: string, type: string, outcome: string, subject?: string,
  *   id?: string, currency?: string, amount?: string, detail?: string}} Activity
  * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
- *   game?: string, provider?: string, gateway?: string, debit?: string, credit?: string,
- *   paid?: string, reason?: string, category?: string, metadata?: Params,
+ *   bet?: string, game?: string, provider?: string, gateway?: string, debit?: string,
+ *   credit?: string, paid?: string, reason?: string, category?: string, metadata?: Params,
  *   terms?: BonusTerms, bonus_amount?: string, currency?: string}} Operation
  * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
  *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,

@@ -89,7 +89,7 @@ function explanation(approval) {
 
 /** @param {Approval} approval */
 function requestFacts(approval) {
-  const { id, player, provider, gateway, original, round, game, reason } = approval.operation;
+  const { id, player, provider, gateway, original, round, bet, game, reason } = approval.operation;
   return facts([
     ['Player', playerLink(player)],
     ['Money moves', direction(approval)],
@@ -97,6 +97,7 @@ function requestFacts(approval) {
     ['Category', approval.operation.category],
     ['Reason', reason && h('bdi', {}, reason)],
     ['Round', roundLink(round, { provider, player })],
+    ['Bet', searchLink(bet, player)],
     ['Game', game],
     ['Concerns', searchLink(original, player)],
     ['Provider', idLink('provider', provider)],
