@@ -91,6 +91,7 @@ static unsigned differences(const struct command *a, const struct command *b)
            (slice_equal(a->currency, b->currency) ? 0 : CONFLICT_CURRENCY) |
            (same_amount ? 0 : CONFLICT_AMOUNT) | (same_round ? 0 : CONFLICT_ROUND) |
            (slice_equal(a->game, b->game) ? 0 : CONFLICT_GAME) |
+           (slice_equal(a->bet, b->bet) ? 0 : CONFLICT_BET) |
            (slice_equal(a->original, b->original) ? 0 : CONFLICT_ORIGINAL) |
            (slice_equal(a->gateway, b->gateway) ? 0 : CONFLICT_GATEWAY) |
            (slice_equal(a->category, b->category) ? 0 : CONFLICT_CATEGORY) |

@@ -209,6 +209,7 @@ static unsigned conflicts(const struct command *a, const struct command *b)
         {same_decimal(a->amount, b->amount) && a->negative == b->negative, CONFLICT_AMOUNT},
         {slice_equal(a->round, b->round) && slice_equal(a->provider, b->provider), CONFLICT_ROUND},
         {slice_equal(a->game, b->game), CONFLICT_GAME},
+        {slice_equal(a->bet, b->bet), CONFLICT_BET},
         {slice_equal(a->original, b->original), CONFLICT_ORIGINAL},
         {slice_equal(a->gateway, b->gateway), CONFLICT_GATEWAY},
         {slice_equal(a->category, b->category), CONFLICT_CATEGORY},
