@@ -22,6 +22,7 @@ static void add_stake(struct round *round, const struct record *bet)
     struct leg *leg = &round->leg;
 
     round->bets++;
+    round->provisional.takes_unnamed = false;
     if (in_leg(round, bet->seq)) {
         leg->bets++;
         leg->stake_minor += MIN(bet->amount_minor, INT64_MAX - leg->stake_minor);
@@ -73,7 +74,6 @@ static void add_bet(struct money *m)
     if (leg->first_bet == 0) {
         leg->first_bet = seq;
     }
-    round->provisional.takes_unnamed = false;
     add_stake(round, &m->record);
 }
 
@@ -103,6 +103,7 @@ static int count_rollback_in(struct money *m, const struct record *member, struc
             in_leg(&round, original->seq)) {
             reopen(&round, m->state, member->player);
         }
+        round.provisional.takes_any_bet = false; /* the settle may not have counted this one */
         add_stake(&round, original);
     } else {
         remove_stake(&round, original);
@@ -134,17 +135,12 @@ static int count_rollback(struct money *m, struct fault *fault)
 static struct provisional begin_provisional(const struct money *m)
 {
     const struct round *round = &m->round;
-    const struct record *bet = &m->original.record;
     struct provisional p = {.seq = m->record.seq, .amount_minor = m->record.amount_minor};
-    bool has_legs = round->leg.since != 0;
 
     if (m->record.bet.len == 0) {
-        p.takes_any_bet = p.takes_unnamed =
-            has_legs ? round->bets == round->leg.bets : round->bets <= 1;
-    } else if (m->has_bet) {
-        p.takes_unnamed =
-            has_legs ? in_leg(round, bet->seq) && round->leg.bets == 1 : round->bets <= 1;
+        p.takes_any_bet = round->leg.since != 0 ? round->bets == round->leg.bets : round->bets <= 1;
     }
+    p.takes_unnamed = p.takes_any_bet || (m->has_bet && round->bets <= 1);
     return p;
 }
 

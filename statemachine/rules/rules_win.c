@@ -145,25 +145,26 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     if (*verdict != VERDICT_APPLIED) {
         return 0;
     }
-    if (settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) {
+    struct unmatched unmatched = {.n = 0};
+
+    if ((settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) ||
+        (m->purse.has_had_settle && r->type != COMMAND_SETTLE &&
+         settle_match_credit(m, &unmatched, fault) != 0)) {
         return -1;
     }
-    int match = r->type != COMMAND_SETTLE && m->purse.has_had_settle ? settle_match_credit(m, fault)
-                                                                     : CREDIT_MATCHED;
-    int in_doubt = r->type == COMMAND_SETTLE ? m->command->needs_review : match == CREDIT_IN_DOUBT;
+    int in_doubt = r->type == COMMAND_SETTLE ? m->command->needs_review : unmatched.in_doubt;
 
     if (in_doubt == 0 && m->purse.has_had_bonus) {
         in_doubt = decided_doubts_win(m, round_of_win(m), fault);
     }
     m->withheld = in_doubt == 1 || record_provisional_minor(r) > 0;
     hold_for_review(m, in_doubt == 1);
-    if (match < 0 || in_doubt < 0 ||
-        (m->purse.has_had_bonus && r->type != COMMAND_ADJUST &&
-         bonus_win(m, verdict, fault) != 0)) {
+    if (in_doubt < 0 || (m->purse.has_had_bonus && r->type != COMMAND_ADJUST &&
+                         bonus_win(m, verdict, fault) != 0)) {
         return -1;
     }
-    if (*verdict == VERDICT_APPLIED && match != CREDIT_MATCHED &&
-        state_note_unmatched(m->state, r, fault) != 0) {
+    if (*verdict == VERDICT_APPLIED && unmatched.n > 0 &&
+        settle_note_unmatched(m, &unmatched, fault) != 0) {
         return -1;
     }
     /* A settle is not its bet's result: under `once`, that would bar the provider's. */

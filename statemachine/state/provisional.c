@@ -169,14 +169,15 @@ int state_add_settle(struct state *s, const struct record *r, struct fault *faul
     return state_recount_settle(s, r, (struct provisional){0}, paid, fault);
 }
 
-int state_note_unmatched(struct state *s, const struct record *r, struct fault *fault)
+int state_note_unmatched(struct state *s, const struct record *r, int64_t amount_minor,
+                         struct fault *fault)
 {
     struct settles settles;
-    int rc = state_settles(s, r, SETTLES_ALL, &settles, fault);
+    int rc = state_settles(s, r, amount_minor, &settles, fault);
 
     if (rc == 1) {
         settles.unmatched_seq = s->seq + 1;
-        put_settles(s, r, SETTLES_ALL, settles);
+        put_settles(s, r, amount_minor, settles);
     }
     return rc < 0 ? -1 : 0;
 }

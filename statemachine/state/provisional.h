@@ -49,7 +49,7 @@ struct settles {
 #define SETTLES_ALL INT64_C(0)
 
 /* These take the provider, player and currency from r. The getter counts the settles of one amount,
- * or SETTLES_ALL; only the latter has an unmatched_seq. It returns 1, 0 or -1. */
+ * or SETTLES_ALL. It returns 1, 0 or -1. */
 int state_settles(const struct state *s, const struct record *r, int64_t amount_minor,
                   struct settles *settles, struct fault *fault);
 /* Enters the next record, r, as an open settle. */
@@ -57,7 +57,9 @@ int state_add_settle(struct state *s, const struct record *r, struct fault *faul
 /* Counts a settle that was `before`, and is now `after`. */
 int state_recount_settle(struct state *s, const struct record *settle, struct provisional before,
                          struct provisional after, struct fault *fault);
-/* Notes that the next record, r, is such a credit. Writes nothing before the first settle. */
-int state_note_unmatched(struct state *s, const struct record *r, struct fault *fault);
+/* Notes that the next record, r, may be the money of these settles. Writes nothing if there are
+ * none. */
+int state_note_unmatched(struct state *s, const struct record *r, int64_t amount_minor,
+                         struct fault *fault);
 
 #endif

@@ -57,8 +57,8 @@ static const struct verdict_entry verdicts[] = {
      "The player needs a session with this provider.",
      "The provider's policy has require_session. Launch the game with POST /v1/sessions first."},
     {VERDICT_INVALID_BET, 422, "invalid_bet", "The win names an invalid bet.",
-     "It must be an applied, unreversed bet of this player and currency. Wait for the bet's "
-     "response, then send the win with a new id. A settle's bet must also be in its round."},
+     "It must be an applied, unreversed bet of this player and currency, and of a settle's round. "
+     "A provider waits for the bet's response, then sends the win with a new id."},
     {VERDICT_ALREADY_SETTLED, 409, "already_settled", "The bet is already settled.",
      "Under the policy settlement=once, a bet takes one win or one rollback. To change a result, "
      "roll back the win first."},

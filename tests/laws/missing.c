@@ -17,7 +17,7 @@ struct stake {
     struct text round;
     unsigned prize;             /* in whole units */
     unsigned win_id, settle_id; /* 0 until there is one */
-    bool is_misnamed;           /* its win */
+    bool is_misnamed, is_split; /* its win */
 };
 
 struct casino {
@@ -72,11 +72,18 @@ static struct text true_names(struct trial *t, const struct casino *c, const str
 }
 
 /* A win that staff have settled may come under any other play. Others would then count as that
- * play's result, so they get a round of their own. */
+ * play's result, so they get a round of their own. Exception: a repeat does not come under another
+ * settled play. With the rollback of the first, the provider would have moved its win there. */
 static struct text false_names(struct trial *t, struct casino *c, const struct stake *s)
 {
-    if (s->settle_id != 0 && one_in(t, 2)) {
-        return true_names(t, c, any_stake(t, c));
+    const struct stake *other = any_stake(t, c);
+    bool may_use = s->settle_id != 0 && one_in(t, 2);
+
+    for (const struct stake *each = c->stakes; each < c->stakes + c->n_stakes; each++) {
+        may_use &= s->win_id == 0 || each->settle_id == 0 || !in_one_round(each, other);
+    }
+    if (may_use) {
+        return true_names(t, c, other);
     }
     if (one_in(t, 2) && book(t, expand(t, "play game ann @ round z& : bet z& 0"))) {
         return expand(t, "{round z&|bet z&}");
@@ -89,10 +96,12 @@ static bool send_win(struct trial *t, struct casino *c, struct stake *s, bool ma
 {
     const bool is_misnamed = may_misname && one_in(t, s->settle_id != 0 ? 2 : 6);
     const struct text names = is_misnamed ? false_names(t, c, s) : true_names(t, c, s);
+    const unsigned part = is_misnamed || !one_in(t, 4) ? 0 : chance_below(&t->chance, s->prize);
 
-    if (!book(t, expand(t, "win w& game ann @ %u %s", s->prize, names.chars))) {
+    if (!book(t, expand(t, "win w& game ann @ %u %s", s->prize - part, names.chars))) {
         return false;
     }
+    s->is_split = part > 0 && book(t, expand(t, "win w&p game ann @ %u %s", part, names.chars));
     s->win_id = t->n_events;
     s->is_misnamed = is_misnamed;
     sometimes(t, is_misnamed && s->settle_id != 0, "a settled win comes under other names");
@@ -187,7 +196,7 @@ static void step(struct trial *t, struct casino *c)
         settle(t, c, s);
     } else if (s->win_id == 0) {
         send_win(t, c, s, true);
-    } else if (s->settle_id != 0 && !s->is_misnamed) {
+    } else if (s->settle_id != 0 && !s->is_misnamed && !s->is_split) {
         repeat_win(t, c, s);
     }
 }

@@ -142,6 +142,12 @@ struct m_basis {
     bool in_doubt;   /* of a bet: its leg is, from then on */
 };
 
+/* The settles whose money a credit may be, although it does not follow them. */
+struct m_unmatched {
+    bool is_stray;      /* all of them */
+    int64_t amounts[3]; /* those of these amounts */
+};
+
 /* What the model knows about a record besides its content. */
 struct m_note {
     int64_t available_minor; /* right after it */
@@ -153,8 +159,8 @@ struct m_note {
     bool inherited;          /* a record whose round or game is not the command's */
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     bool is_fee;
-    bool withheld;       /* a credit that met a settle */
-    bool unmatched;      /* a credit that may be the money of a settle which it did not follow */
+    bool withheld; /* a credit that met a settle */
+    struct m_unmatched unmatched;
     int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
     int64_t prepaid_minor; /* of such a win: what the settle had made available */
@@ -433,7 +439,8 @@ struct deed {
     int64_t review_minor; /* change of the player's held wins */
     uint64_t settle_seq;  /* these as in m_note */
     int64_t prepaid_minor, taken_minor;
-    bool withheld, unmatched, is_sole_play;
+    struct m_unmatched unmatched;
+    bool withheld, is_sole_play;
     bool is_held; /* with settle_seq, where review_minor does not tell */
     struct reached_limit limit;
     struct m_shift bonus;

@@ -87,7 +87,7 @@ static int hold_all(const struct adoptee *a, const struct command *staff, int64_
         return rc < 0 ? -1 : 1;
     }
     /* A settle that is replaced now must not come back with the rollback of its win. */
-    if (state_note_unmatched(a->state, a->record, a->fault) != 0) {
+    if (state_note_unmatched(a->state, a->record, amount_minor, a->fault) != 0) {
         return -1;
     }
     for (uint64_t seq = settles.last_seq; rc == 1 && settles.n_open > 0 && seq != 0;

@@ -46,8 +46,8 @@ static bool has_invalid_bet(const struct money *m)
            (!m->has_bet || m->original.transaction.rolled_by != 0);
 }
 
-/* Reports count the settle under the game of its round's first record. Returns whether the settle
- * needs a review: 1, 0 or -1. */
+/* Reports count the settle under the game of its bet, or else of its round's first record. Returns
+ * whether the settle needs a review: 1, 0 or -1. */
 static int read_round(struct money *m, struct fault *fault)
 {
     struct record *r = &m->record, first;
@@ -61,7 +61,7 @@ static int read_round(struct money *m, struct fault *fault)
     if (rc < 1) { /* a tombstone has closed the round, which has no entry */
         return rc < 0 ? -1 : settle_is_doubtful(m, 0, fault);
     }
-    r->game = first.game;
+    r->game = m->has_bet && m->original.record.game.len > 0 ? m->original.record.game : first.game;
     return settle_is_doubtful(m, first.seq, fault);
 }
 
@@ -156,7 +156,7 @@ static bool is_for(const struct money *m, const struct settle *settle)
 }
 
 /* Whether the win has the amount of another settle, and so may be the money of that one. That does
- * no harm if it takes the place of an equal, available settle. 1, 0 or -1. */
+ * no harm yet if it takes the place of an equal, available settle. 1, 0 or -1. */
 static int fits_another(const struct money *m, const struct settle *settle, struct fault *fault)
 {
     const int64_t amount = m->record.amount_minor;
@@ -277,15 +277,17 @@ static int measure_void(struct money *m, const struct settle *settle, struct und
 
 /* What the reversal of a win takes from the wins that count against its settle: nothing if an
  * unmatched credit has followed it (provisional.h). Returns that amount, or -1. */
-static int64_t withdrawn_minor(const struct money *m, struct fault *fault)
+static int64_t withdrawn_minor(const struct money *m, const struct settle *settle,
+                               struct fault *fault)
 {
     const struct record *win = &m->original.record;
-    struct settles settles;
+    struct settles all, equal;
 
-    if (state_settles(m->state, win, SETTLES_ALL, &settles, fault) < 0) {
+    if (state_settles(m->state, win, SETTLES_ALL, &all, fault) < 0 ||
+        state_settles(m->state, win, settle->entry.record.amount_minor, &equal, fault) < 0) {
         return -1;
     }
-    return settles.unmatched_seq > win->seq ? 0 : win->amount_minor;
+    return MAX(all.unmatched_seq, equal.unmatched_seq) > win->seq ? 0 : win->amount_minor;
 }
 
 static int measure_rollback(struct money *m, const struct settle *settle, struct undoing *u,
@@ -294,7 +296,7 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
     const struct entry_ref *win = &m->original;
     int64_t amount = win->record.amount_minor, added = amount - win->transaction.prepaid_minor;
     int64_t own_held = entry_is_held(win) ? added : 0;
-    int64_t withdrawn = withdrawn_minor(m, fault);
+    int64_t withdrawn = withdrawn_minor(m, settle, fault);
     struct provisional after = settle->provisional;
     struct payout own;
 
@@ -380,7 +382,7 @@ int settle_count(struct money *m, struct fault *fault)
     if (m->reverses && m->original.record.type == COMMAND_SETTLE) {
         *p = (struct provisional){.seq = p->seq};
     } else if (m->reverses) {
-        int64_t withdrawn = withdrawn_minor(m, fault);
+        int64_t withdrawn = withdrawn_minor(m, &settle, fault);
 
         if (withdrawn < 0) {
             return -1;

@@ -24,15 +24,18 @@ static inline bool settle_is_rebooked(const struct money *m)
 /* After a win has been planned: plans the return of what it replaces. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
-/* Whether a win or positive adjustment may be the money of a settle that it does not follow. */
-enum credit_match {
-    CREDIT_MATCHED,
-    CREDIT_UNMATCHED, /* it may, but no such settle is unreplaced */
-    CREDIT_IN_DOUBT,  /* it may, and needs a review */
+/* The settles whose money a win or positive adjustment may be, although it does not follow them. */
+struct unmatched {
+    int64_t amounts_minor[3]; /* of its round's, its bet's and any others; or SETTLES_ALL */
+    unsigned n;
+    bool in_doubt; /* one is unreplaced, so the credit needs a review */
 };
 
-/* After settle_replace. Returns an enum credit_match, or -1. */
-int settle_match_credit(const struct money *m, struct fault *fault);
+/* After settle_replace. Adds to *unmatched, which must be zero. */
+int settle_match_credit(const struct money *m, struct unmatched *unmatched, struct fault *fault);
+/* Once that credit is certain to be booked. */
+int settle_note_unmatched(const struct money *m, const struct unmatched *unmatched,
+                          struct fault *fault);
 
 /* Whether a credit belongs to a known bet or a staked round: 1, 0 or -1. If so, it may be the money
  * of a settle of its own amount; otherwise, of any. */

@@ -42,26 +42,42 @@ int settle_attributes(const struct state *s, const struct record *credit, bool h
 }
 
 /* For a round that the credit or its bet names. */
-static enum credit_match match_round(const struct money *m, const struct round *round)
+static void match_round(const struct money *m, const struct round *round, struct unmatched *u)
 {
-    if (round == NULL || round->provisional.amount_minor == 0 ||
-        round->provisional.seq == m->transaction.settle_seq) {
-        return CREDIT_MATCHED;
+    if (round != NULL && round->provisional.amount_minor != 0 &&
+        round->provisional.seq != m->transaction.settle_seq) {
+        u->amounts_minor[u->n++] = round->provisional.amount_minor;
+        u->in_doubt |= provisional_left(round->provisional) > 0;
     }
-    return provisional_left(round->provisional) > 0 ? CREDIT_IN_DOUBT : CREDIT_UNMATCHED;
 }
 
-int settle_match_credit(const struct money *m, struct fault *fault)
+/* For a win whose settle is already replaced. The win of an equal settle may have done that. */
+static int match_equals(const struct money *m, struct unmatched *u, struct fault *fault)
+{
+    struct settles equal;
+    struct record settle;
+
+    if (state_record(m->state, m->transaction.settle_seq, &settle, fault) != 0 ||
+        state_settles(m->state, &settle, settle.amount_minor, &equal, fault) < 0) {
+        return -1;
+    }
+    if (equal.n_standing > 1) {
+        u->amounts_minor[u->n++] = settle.amount_minor;
+        u->in_doubt |= equal.n_open > 0;
+    }
+    return 0;
+}
+
+int settle_match_credit(const struct money *m, struct unmatched *unmatched, struct fault *fault)
 {
     const struct record *r = &m->record;
     const struct round *round =
         m->has_round && slice_equal(m->round.currency, r->currency) ? &m->round : NULL;
-    enum credit_match match = CREDIT_MATCHED;
     struct settles settles;
     struct round other;
 
     if (r->amount_minor == m->transaction.prepaid_minor) { /* it adds nothing */
-        return CREDIT_MATCHED;
+        return 0;
     }
     if (r->type == COMMAND_ADJUST || m->bet_in_other_round) {
         int rc = find_round(m->state, m->has_bet ? &m->original.record : r, &other, fault);
@@ -69,12 +85,15 @@ int settle_match_credit(const struct money *m, struct fault *fault)
         if (rc < 0) {
             return -1;
         }
-        match = match_round(m, rc == 1 ? &other : NULL);
-        round = m->has_bet ? round : rc == 1 ? &other : NULL;
+        if (m->has_bet) {
+            match_round(m, rc == 1 ? &other : NULL, unmatched);
+        } else {
+            round = rc == 1 ? &other : NULL;
+        }
     }
-    match = MAX(match, match_round(m, round));
-    if (m->transaction.settle_seq != 0) { /* settle_replace has compared the amounts */
-        return (int)match;
+    match_round(m, round, unmatched);
+    if (m->transaction.settle_seq != 0) {
+        return record_provisional_minor(r) == 0 ? match_equals(m, unmatched, fault) : 0;
     }
     /* A provider may send the missing win under another play. Only its amount shows that. */
     int64_t amount = is_attributed(r, m->has_bet, round) ? r->amount_minor : SETTLES_ALL;
@@ -82,10 +101,20 @@ int settle_match_credit(const struct money *m, struct fault *fault)
     if (state_settles(m->state, r, amount, &settles, fault) < 0) {
         return -1;
     }
-    if (settles.n_standing == 0) {
-        return (int)match;
+    unmatched->amounts_minor[unmatched->n++] = amount;
+    unmatched->in_doubt |= settles.n_open > 0;
+    return 0;
+}
+
+int settle_note_unmatched(const struct money *m, const struct unmatched *unmatched,
+                          struct fault *fault)
+{
+    for (unsigned i = 0; i < unmatched->n; i++) {
+        if (state_note_unmatched(m->state, &m->record, unmatched->amounts_minor[i], fault) != 0) {
+            return -1;
+        }
     }
-    return settles.n_open > 0 ? CREDIT_IN_DOUBT : (int)MAX(match, CREDIT_UNMATCHED);
+    return 0;
 }
 
 static bool is_credit(const struct record *r, const struct record *settle)

@@ -19,6 +19,13 @@ static const struct record *standing_settle(struct model *m, const struct comman
     return NULL;
 }
 
+/* Whether the credit may be the money of this settle, which it does not follow. */
+static bool may_be_of(const struct m_unmatched *credit, const struct record *settle)
+{
+    return credit->is_stray || credit->amounts[0] == settle->amount_minor ||
+           credit->amounts[1] == settle->amount_minor || credit->amounts[2] == settle->amount_minor;
+}
+
 /* A win does unless it was reversed before any unmatched credit, or is `without` and about to be.
  */
 static bool counts_against_settle(struct model *m, const struct record *win,
@@ -29,8 +36,9 @@ static bool counts_against_settle(struct model *m, const struct record *win,
     for (const struct record *r = newest_of(m, win->player); reversed_by != 0 && r != win;
          r = older_than(m, r)) {
         if (r->seq < reversed_by && r->verdict == VERDICT_APPLIED &&
-            m->notes[r->seq - 1].unmatched && slice_equal(r->principal, win->principal) &&
-            slice_equal(r->currency, win->currency)) {
+            may_be_of(&m->notes[r->seq - 1].unmatched,
+                      &m->records[m->notes[win->seq - 1].settle_seq - 1]) &&
+            slice_equal(r->principal, win->principal) && slice_equal(r->currency, win->currency)) {
             return true;
         }
     }
@@ -222,34 +230,34 @@ static bool is_stray(struct model *m, const struct command *c)
     return belongs_to_no_play(m, &credit, model_named_bet(m, c) != NULL);
 }
 
-/* Whether a settle that the credit does not follow may have paid it, and whether such a settle is
- * still unreplaced. */
-struct doubt {
-    bool unmatched, held;
-};
-
-static struct doubt doubt_of(struct model *m, const struct deed *d)
+/* Sets d->unmatched. Returns whether an unreplaced settle may have paid the credit. */
+static bool note_doubts(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
-    bool stray = is_stray(m, c);
-    struct doubt doubt = {0};
+    const struct record *followed = d->settle_seq == 0 ? NULL : &m->records[d->settle_seq - 1];
+    int64_t amount = followed != NULL && model_unreplaced(m, followed, NULL) == 0
+                         ? followed->amount_minor
+                         : d->asked;
+    bool in_doubt = false;
 
+    d->unmatched.is_stray = is_stray(m, c);
     for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
          r = older_than(m, r)) {
-        if (r->seq == d->settle_seq || r->type != COMMAND_SETTLE ||
+        if (r->seq == d->settle_seq || r->type != COMMAND_SETTLE || !model_stands(m, r) ||
             !slice_equal(r->principal, c->principal) || !slice_equal(r->currency, c->currency)) {
             continue;
         }
-        bool in_round =
-            slice_equal(r->round, c->round) || (bet != NULL && slice_equal(r->round, bet->round));
+        const bool by[] = {r->amount_minor == amount, slice_equal(r->round, c->round),
+                           bet != NULL && slice_equal(r->round, bet->round)};
 
-        if ((stray || r->amount_minor == d->asked || in_round) && model_stands(m, r)) {
-            doubt.unmatched = true;
-            doubt.held |= model_unreplaced(m, r, NULL) > 0;
+        for (unsigned i = 0; i < 3; i++) {
+            d->unmatched.amounts[i] = by[i] ? r->amount_minor : d->unmatched.amounts[i];
         }
+        in_doubt |=
+            (d->unmatched.is_stray || by[0] || by[1] || by[2]) && model_unreplaced(m, r, NULL) > 0;
     }
-    return doubt;
+    return in_doubt;
 }
 
 bool model_lends_fee(struct model *m, const struct command *c)
@@ -269,10 +277,7 @@ static bool is_sole_play(struct model *m, const struct command *c, const struct 
     const struct m_round *round = model_round(m, c->provider, c->player, c->round);
     struct m_leg leg = model_leg(m, c->provider, c->player, c->round);
 
-    if (round->leg_since == 0) {
-        return round->bets <= 1;
-    }
-    return bet == NULL ? leg.bets == round->bets : leg.bets == 1 && bet->seq >= round->leg_since;
+    return round->leg_since == 0 || bet != NULL ? round->bets <= 1 : leg.bets == round->bets;
 }
 
 static enum verdict decide(struct model *m, struct deed *d, const struct command *c)
@@ -308,6 +313,7 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
             opened_by = r->seq;
         }
     }
+    d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
     if (model_above_max_win(m, d->c, d->asked) ||
         may_have_been_paid(m, c, d->asked, names_stake ? bet->seq : opened_by) ||
         (!names_stake && has_unlike_bets(m, c))) {
@@ -361,15 +367,20 @@ static bool is_for(struct model *m, const struct command *win, const struct reco
     if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO) {
         return false;
     }
-    if (win->bet.len > 0) {
-        return bet != NULL && bet->seq < settle->seq &&
-               (settle->bet.len > 0 ? slice_equal(settle->bet, win->bet) : sole);
-    }
     for (const struct record *r = newest_of(m, win->player); r != settle; r = older_than(m, r)) {
-        sole &= r->type != COMMAND_BET || r->verdict != VERDICT_APPLIED ||
-                !is_of_round(r, settle->principal, settle->round);
+        const struct record *stake =
+            r->reinstates ? &m->records[m->notes[r->seq - 1].subject_seq - 1] : r;
+
+        if (r->verdict == VERDICT_APPLIED && stake->type == COMMAND_BET &&
+            is_of_round(stake, settle->principal, settle->round)) {
+            sole &= win->bet.len > 0 && !r->reinstates;
+        }
     }
-    return sole;
+    if (win->bet.len == 0) {
+        return sole;
+    }
+    return bet != NULL && bet->seq < settle->seq &&
+           (settle->bet.len > 0 ? slice_equal(settle->bet, win->bet) : sole);
 }
 
 static bool fits_another(struct model *m, const struct deed *d, const struct record *settle)
@@ -400,11 +411,10 @@ enum verdict model_replace(struct model *m, struct deed *d)
 
     d->settle_seq = follows ? settle->seq : 0;
     d->prepaid_minor = follows && model_win_is_held(m, settle) ? 0 : replaced;
-    struct doubt doubt = d->asked > d->prepaid_minor ? doubt_of(m, d) : (struct doubt){0};
+    bool in_doubt = d->asked > d->prepaid_minor && note_doubts(m, d);
 
-    d->unmatched = doubt.unmatched;
-    d->withheld = doubt.held || replaced > 0;
-    d->review_minor = doubt.held ? d->asked : d->review_minor;
+    d->withheld = in_doubt || replaced > 0;
+    d->review_minor = in_doubt ? d->asked : d->review_minor;
     if (!follows) {
         return VERDICT_APPLIED;
     }
