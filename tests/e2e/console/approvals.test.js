@@ -69,7 +69,7 @@ test('sign on, settle a missing win, have it approved, pay out and close the acc
   await play('wins', 'late', 'lena', '500', 'r1');
   assert.equal(await balanceOf('lena'), 500);
   await anna.open('round', { id: 'r1' });
-  await anna.see(/By anna, approved by boris.*was not paid again/, anna.card('Timeline'));
+  await anna.see(/For bet stake.*By anna, approved by boris.*was not paid again/, anna.card('Timeline'));
   await anna.look('round');
 
   await anna.follow('lena');

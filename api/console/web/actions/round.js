@@ -6,7 +6,7 @@ import { ApiError, get, path } from '../lib/api.js';
 import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
-import { amountField, field, input, reasonField } from '../ui/form.js';
+import { amountField, field, input, reasonField, select } from '../ui/form.js';
 
 /**
  * @param {{round?: string, provider?: string, player?: string}} name
@@ -71,17 +71,29 @@ export const endRound = (round, how) => perform({
   prepare: ({ reason }) => change(round, how, { reason }),
 });
 
+/**
+ * A round with more entries than its first page needs the ID typed.
+ * @param {Round} round
+ */
+function betField({ transactions, next, currency }) {
+  const bets = transactions
+    .filter((each) => each.type === 'bet' && each.outcome === 'applied' && !each.reversed_by)
+    .map(({ id, amount }) => [id, `${id} (${formatMoney(amount, currency)})`]);
+  return field('Bet',
+    next ? input('bet', { placeholder: 'ID' }) : select('bet', [['', 'The whole round'], ...bets]),
+    'Choose the bet that won if this provider’s wins name their bet.');
+}
+
 /** @param {Round} round */
 export const settleRound = (round) => perform({
   title: 'Pay missing win',
   effect: 'Pays a win that the provider has not sent. If it arrives later, it replaces this ' +
-    'payment instead of being paid again.',
+    'payment or is held for review.',
   success: 'Win paid.',
   movesMoney: true,
   fields: [
     amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
-    field('Bet', input('bet', { placeholder: 'Optional' }),
-      'The ID of the bet that won. Give it if the round has several bets.'),
+    betField(round),
     reasonField(),
   ],
   prepare({ amount: typed, bet, reason }) {

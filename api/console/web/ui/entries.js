@@ -156,6 +156,7 @@ export const timeline = (entries, current) =>
       div('row spread muted',
         div('row', time(entry.at), transactionLink(entry.id, entry)),
         entry.player && h('span', 'money', `Balance ${formatAmount(entry.balance)}`, debt)),
+      entry.bet && div('muted', 'For bet ', h('bdi', {}, entry.bet)),
       shortfall(entry),
       provisionalPart(entry),
       bonusPart(entry) && div('muted', bonusPart(entry)),
