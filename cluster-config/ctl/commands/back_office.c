@@ -117,6 +117,6 @@ const struct ctl_command ctl_back_office_commands[] = {
     {"round settle", "ID ROUND CURRENCY AMOUNT " OF_ROUND " [--bet ID]", 4, 4, CTL_PLATFORM,
      round_settle,
      "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
-     "show`. Give --bet if the round has several bets."},
+     "show`. Give --bet if the provider's wins name their bet."},
     {0},
 };
