@@ -131,19 +131,6 @@ static int count_rollback(struct money *m, struct fault *fault)
     return rc < 0 ? -1 : count_rollback_in(m, original, fault);
 }
 
-/* A round from below level 3 has no legs, so each of its bets may be a play of its own. */
-static struct provisional begin_provisional(const struct money *m)
-{
-    const struct round *round = &m->round;
-    struct provisional p = {.seq = m->record.seq, .amount_minor = m->record.amount_minor};
-
-    if (m->record.bet.len == 0) {
-        p.takes_any_bet = round->leg.since != 0 ? round->bets == round->leg.bets : round->bets <= 1;
-    }
-    p.takes_unnamed = p.takes_any_bet || (m->has_bet && round->bets <= 1);
-    return p;
-}
-
 int money_count_round(struct money *m, struct fault *fault)
 {
     const struct record *r = &m->record;
@@ -164,7 +151,6 @@ int money_count_round(struct money *m, struct fault *fault)
         m->round.wins++;
         m->round.leg.wins++;
     } else if (r->type == COMMAND_SETTLE) { /* not in `wins`, which would bar the provider's */
-        m->round.provisional = begin_provisional(m);
         m->round.leg.wins++;
     } else if (m->has_round) {
         return 0;

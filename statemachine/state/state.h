@@ -233,6 +233,9 @@ struct leg {
     int64_t stake_minor; /* saturates */
 };
 
+/* The amounts of the wins that may replace a settle. */
+enum settle_takes { SETTLE_TAKES_ANY, SETTLE_TAKES_EQUAL, SETTLE_TAKES_NONE };
+
 /* The last settle of a round (provisional.h). */
 struct provisional {
     uint64_t seq;         /* 0: there has been none */
@@ -240,6 +243,7 @@ struct provisional {
     wide_sum won_minor;   /* the provider's later wins, less those rolled back */
     bool takes_any_bet;   /* a win for any earlier bet of the round counts, not only for its own */
     bool takes_unnamed;   /* so does a win of the round that names no bet */
+    uint8_t takes;        /* enum settle_takes */
 };
 
 struct round {

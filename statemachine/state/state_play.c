@@ -147,6 +147,7 @@ static void take_optional(struct cursor *in, struct round *r)
         r->provisional.won_minor = cursor_wide(in);
         r->provisional.takes_any_bet = cursor_u8(in) != 0;
         r->provisional.takes_unnamed = cursor_u8(in) != 0;
+        r->provisional.takes = cursor_u8(in);
     }
     r->bonus_leg = flags & ROW_BONUS_LEG ? cursor_u64(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(r));
@@ -184,6 +185,7 @@ static void append_optional(const struct round *r, struct bytes *out)
         bytes_append(out, won, sizeof won);
         bytes_append_u8(out, r->provisional.takes_any_bet);
         bytes_append_u8(out, r->provisional.takes_unnamed);
+        bytes_append_u8(out, r->provisional.takes);
     }
     if (flags & ROW_BONUS_LEG) {
         bytes_append_u64(out, r->bonus_leg);

@@ -163,8 +163,9 @@ struct m_note {
     struct m_unmatched unmatched;
     int64_t fee_minor;   /* of a credit: what it paid of fees that protection would have stopped */
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
-    int64_t prepaid_minor; /* of such a win: what the settle had made available */
-    int64_t taken_minor;   /* of such a reversal: what it took of the settle's money */
+    int64_t prepaid_minor;  /* of such a win: what the settle had made available */
+    int64_t taken_minor;    /* of such a reversal: what it took of the settle's money */
+    int64_t only_for_minor; /* of a settle: the amount that a win needs to replace it, or 0 */
     bool is_sole_play;  /* of a settle: no other play of its round could send a win without a bet */
     int64_t lost_minor; /* how much such a record lowered the player's unheld money */
     bool is_transfer;   /* between shards */
@@ -438,7 +439,7 @@ struct deed {
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */
     uint64_t settle_seq;  /* these as in m_note */
-    int64_t prepaid_minor, taken_minor;
+    int64_t prepaid_minor, taken_minor, only_for_minor;
     struct m_unmatched unmatched;
     bool withheld, is_sole_play;
     bool is_held; /* with settle_seq, where review_minor does not tell */

@@ -83,6 +83,29 @@ static int check(struct money *m, enum verdict *verdict, struct fault *fault)
                : 0;
 }
 
+/* Decides which wins will replace the settle. */
+static int begin_provisional(struct money *m, struct fault *fault)
+{
+    struct round *round = &m->round;
+    struct provisional p = {.seq = money_seq(m), .amount_minor = m->record.amount_minor};
+    int has_paid = round_guard_has_paid(m->state, m->command, fault);
+
+    /* A round from below level 3 has no legs, so each of its bets may be a play of its own. */
+    if (m->record.bet.len == 0) {
+        p.takes_any_bet = round->leg.since != 0 ? round->bets == round->leg.bets : round->bets <= 1;
+    }
+    p.takes_unnamed = p.takes_any_bet || (m->has_bet && round->bets <= 1);
+
+    /* The provider may send an earlier win again under a new id. If that has the settle's amount,
+     * the settle needs a review. */
+    if (has_paid == 1) {
+        p.takes = m->command->needs_review ? SETTLE_TAKES_NONE : SETTLE_TAKES_EQUAL;
+    }
+    round->provisional = p;
+    m->purse.has_had_settle = true;
+    return has_paid < 0 ? -1 : state_add_settle(m->state, &m->record, fault);
+}
+
 /* The record is the provider's, so that staff release and void it like any win. Its id has a
  * suffix, because staff may well choose the id of the missing win. A rejection leaves the id free.
  */
@@ -114,8 +137,7 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
         return -1;
     }
     if (verdict == VERDICT_APPLIED) {
-        m.purse.has_had_settle = true;
-        return state_add_settle(s, &m.record, fault) != 0 ? -1 : money_book(&m, verdict, d, fault);
+        return begin_provisional(&m, fault) != 0 ? -1 : money_book(&m, verdict, d, fault);
     }
     d->verdict = verdict;
     return 0;
@@ -145,7 +167,8 @@ static bool is_for(const struct money *m, const struct settle *settle)
     const struct record *win = &m->record;
     const struct provisional *p = &settle->provisional;
 
-    if (win->win_kind == WIN_PROMO) {
+    if (win->win_kind == WIN_PROMO || p->takes == SETTLE_TAKES_NONE ||
+        (p->takes == SETTLE_TAKES_EQUAL && win->amount_minor != p->amount_minor)) {
         return false;
     }
     if (win->bet.len == 0) {

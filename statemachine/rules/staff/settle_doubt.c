@@ -138,7 +138,7 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     if (row.rolled_by != 0) {
         return 0;
     }
-    if (after_opening && credit->amount_minor == m->record.requested_minor) {
+    if ((after_opening || in_round) && credit->amount_minor == m->record.requested_minor) {
         return 1;
     }
     if (in_round) {

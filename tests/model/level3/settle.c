@@ -179,7 +179,7 @@ static bool may_have_been_paid(struct model *m, const struct command *c, int64_t
         }
         const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
 
-        if (r->seq > opened_by && r->amount_minor == minor) {
+        if ((r->seq > opened_by || slice_equal(r->round, c->round)) && r->amount_minor == minor) {
             return true;
         }
         if (slice_equal(r->round, c->round) ? r->type == COMMAND_ADJUST
@@ -314,11 +314,11 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    if (model_above_max_win(m, d->c, d->asked) ||
-        may_have_been_paid(m, c, d->asked, names_stake ? bet->seq : opened_by) ||
-        (!names_stake && has_unlike_bets(m, c))) {
-        d->review_minor = d->asked;
-    }
+    bool is_doubted = may_have_been_paid(m, c, d->asked, names_stake ? bet->seq : opened_by) ||
+                      (!names_stake && has_unlike_bets(m, c));
+
+    d->review_minor = is_doubted || model_above_max_win(m, d->c, d->asked) ? d->asked : 0;
+    d->only_for_minor = !has_paid_win(m, c) ? 0 : is_doubted ? -1 : d->asked;
     d->is_sole_play = is_sole_play(m, c, bet);
     verdict = model_guard(m, c, c->player, c->round);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
@@ -359,12 +359,15 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
 
 /* --- replacing and undoing --- */
 
-static bool is_for(struct model *m, const struct command *win, const struct record *settle)
+static bool is_for(struct model *m, const struct deed *d, const struct record *settle)
 {
+    const struct command *win = d->c;
+    int64_t only_for = m->notes[settle->seq - 1].only_for_minor;
     const struct record *bet = model_named_bet(m, win);
     bool sole = m->notes[settle->seq - 1].is_sole_play;
 
-    if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO) {
+    if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO ||
+        (only_for != 0 && only_for != d->asked)) {
         return false;
     }
     for (const struct record *r = newest_of(m, win->player); r != settle; r = older_than(m, r)) {
@@ -405,7 +408,7 @@ enum verdict model_replace(struct model *m, struct deed *d)
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
     const struct record *settle = standing_settle(m, c, bet != NULL ? bet->round : c->round);
-    bool follows = settle != NULL && is_for(m, c, settle) && !fits_another(m, d, settle) &&
+    bool follows = settle != NULL && is_for(m, d, settle) && !fits_another(m, d, settle) &&
                    model_may_follow(m, d, settle);
     int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
 
