@@ -1,6 +1,7 @@
 /* The laws for a missing win that staff have paid. Its round r may be from level 2. */
 #include <sys/param.h>
 
+#include "statemachine/machine_private.h"
 #include "tests/laws/laws.h"
 
 enum { WINS_MAX = 3 };
@@ -28,6 +29,18 @@ static int64_t settle(struct trial *t, struct books *before)
 
     expect(t, paid, "a missing win can be paid, whatever the player's status");
     return paid ? amount * minor_per_unit(t) : 0;
+}
+
+/* The same. Exception: an earlier win in the history can keep later ones from replacing it. */
+static int64_t replaceable_settle(struct trial *t, struct books *before)
+{
+    struct fixture *f = &t->run.memory;
+    int64_t minor = settle(t, before);
+    struct round round;
+    int rc = state_round(&f->machine->state, slice_of("game"), slice_of("ann"), slice_of("r"),
+                         &round, &f->fault);
+
+    return rc == 1 && round.provisional.takes == SETTLE_TAKES_ANY ? minor : 0;
 }
 
 static struct text late_win(struct trial *t, const char *id, unsigned amount)
@@ -87,7 +100,7 @@ void undo_replaced_settle(struct trial *t)
 {
     struct text wins[WINS_MAX];
     struct books before;
-    int64_t left = settle(t, &before) / minor_per_unit(t);
+    int64_t left = replaceable_settle(t, &before) / minor_per_unit(t);
     unsigned n = 0;
 
     if (left == 0) {
@@ -161,7 +174,7 @@ void list_after_settle(struct trial *t)
 void wins_after_settle(struct trial *t)
 {
     struct books before;
-    int64_t left = settle(t, &before);
+    int64_t left = replaceable_settle(t, &before);
 
     for (unsigned i = 0, n = left == 0 ? 0 : WINS_MAX; i < n; i++) {
         struct text id = expand(t, "w%u", i);
@@ -197,7 +210,7 @@ void events_after_settle(struct trial *t)
 {
     struct text events[2 * WINS_MAX + 2];
     struct books before;
-    int64_t settled = settle(t, &before), won = 0;
+    int64_t settled = replaceable_settle(t, &before), won = 0;
     unsigned n = 0;
 
     if (settled == 0) {

@@ -129,14 +129,6 @@ int round_guard_check(const struct state *s, const struct command *c, enum verdi
     return rc < 0 ? -1 : 0;
 }
 
-int round_guard_has_paid(const struct state *s, const struct command *c, struct fault *fault)
-{
-    struct guarded g;
-    int rc = find_round(s, c, &g, fault);
-
-    return rc == 1 ? has_paid_win(s, &g, fault) : rc;
-}
-
 int round_guard_seq(const struct state *s, const struct command *c, uint64_t *seq,
                     struct fault *fault)
 {

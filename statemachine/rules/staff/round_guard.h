@@ -15,9 +15,6 @@
 int round_guard_check(const struct state *s, const struct command *c, enum verdict *verdict,
                       struct fault *fault);
 
-/* Whether the round of settle `c` has paid a win, or is too long to tell. 1, 0 or -1. */
-int round_guard_has_paid(const struct state *s, const struct command *c, struct fault *fault);
-
 /* An if_seq that ties c to its round as it is now. 0 if there is nothing to tie it to, or for a
  * settle that is stale without one. */
 int round_guard_seq(const struct state *s, const struct command *c, uint64_t *seq,

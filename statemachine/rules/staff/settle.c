@@ -46,9 +46,8 @@ static bool has_invalid_bet(const struct money *m)
            (!m->has_bet || m->original.transaction.rolled_by != 0);
 }
 
-/* Reports count the settle under the game of its bet, or else of its round's first record. Returns
- * whether the settle needs a review: 1, 0 or -1. */
-static int read_round(struct money *m, struct fault *fault)
+/* Reports count the settle under the game of its bet, or else of its round's first record. */
+static int read_round(struct money *m, struct settle_doubts *doubts, struct fault *fault)
 {
     struct record *r = &m->record, first;
     struct related related;
@@ -59,10 +58,10 @@ static int read_round(struct money *m, struct fault *fault)
 
     related_close(&related);
     if (rc < 1) { /* a tombstone has closed the round, which has no entry */
-        return rc < 0 ? -1 : settle_is_doubtful(m, 0, fault);
+        return rc < 0 ? -1 : settle_find_doubts(m, 0, doubts, fault);
     }
     r->game = m->has_bet && m->original.record.game.len > 0 ? m->original.record.game : first.game;
-    return settle_is_doubtful(m, first.seq, fault);
+    return settle_find_doubts(m, first.seq, doubts, fault);
 }
 
 static int check(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -84,26 +83,20 @@ static int check(struct money *m, enum verdict *verdict, struct fault *fault)
 }
 
 /* Decides which wins will replace the settle. */
-static int begin_provisional(struct money *m, struct fault *fault)
+static int begin_provisional(struct money *m, enum settle_takes takes, struct fault *fault)
 {
     struct round *round = &m->round;
-    struct provisional p = {.seq = money_seq(m), .amount_minor = m->record.amount_minor};
-    int has_paid = round_guard_has_paid(m->state, m->command, fault);
+    struct provisional p = {
+        .seq = money_seq(m), .amount_minor = m->record.amount_minor, .takes = (uint8_t)takes};
 
     /* A round from below level 3 has no legs, so each of its bets may be a play of its own. */
     if (m->record.bet.len == 0) {
         p.takes_any_bet = round->leg.since != 0 ? round->bets == round->leg.bets : round->bets <= 1;
     }
     p.takes_unnamed = p.takes_any_bet || (m->has_bet && round->bets <= 1);
-
-    /* The provider may send an earlier win again under a new id. If that has the settle's amount,
-     * the settle needs a review. */
-    if (has_paid == 1) {
-        p.takes = m->command->needs_review ? SETTLE_TAKES_NONE : SETTLE_TAKES_EQUAL;
-    }
     round->provisional = p;
     m->purse.has_had_settle = true;
-    return has_paid < 0 ? -1 : state_add_settle(m->state, &m->record, fault);
+    return state_add_settle(m->state, &m->record, fault);
 }
 
 /* The record is the provider's, so that staff release and void it like any win. Its id has a
@@ -113,6 +106,7 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
 {
     enum verdict verdict = VERDICT_APPLIED;
     struct command as_provider = *c;
+    struct settle_doubts doubts;
     char id[RECORD_ID_MAX];
     struct money m;
 
@@ -130,14 +124,17 @@ int rules_settle(struct state *s, const struct command *c, struct decision *d, s
     }
     m.effect = COMMAND_WIN;
     m.record.actor = c->principal;
-    rc = read_round(&m, fault);
-    as_provider.needs_review = rc == 1;
-    if (rc < 0 || check(&m, &verdict, fault) != 0 ||
+    if (read_round(&m, &doubts, fault) != 0) {
+        return -1;
+    }
+    as_provider.needs_review = doubts.takes == SETTLE_TAKES_NONE || doubts.split;
+    if (check(&m, &verdict, fault) != 0 ||
         (verdict == VERDICT_APPLIED && rules_win(&m, &verdict, fault) != 0)) {
         return -1;
     }
     if (verdict == VERDICT_APPLIED) {
-        return begin_provisional(&m, fault) != 0 ? -1 : money_book(&m, verdict, d, fault);
+        return begin_provisional(&m, doubts.takes, fault) != 0 ? -1
+                                                               : money_book(&m, verdict, d, fault);
     }
     d->verdict = verdict;
     return 0;

@@ -42,10 +42,17 @@ int settle_note_unmatched(const struct money *m, const struct unmatched *unmatch
 int settle_attributes(const struct state *s, const struct record *credit, bool has_bet,
                       struct fault *fault);
 
-/* For a new settle: 1 if its win may have been paid outside the round, whose first record is
- * `opened_by`, or if that is too long ago to tell. Also 1 if it names no stake, and the round's
- * bets would split it differently between cash and a bonus. Else 0. */
-int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault);
+/* What the player's history means for a new settle. */
+struct settle_doubts {
+    /* The provider may send an earlier win again under a new id, so only an equal one replaces the
+     * settle then. None does if its own win may have come, or that is too long ago to tell. */
+    enum settle_takes takes;
+    bool split; /* the round's bets would split it differently between cash and a bonus */
+};
+
+/* `opened_by` is the round's first record. */
+int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_doubts *doubts,
+                       struct fault *fault);
 
 /* Plans the reversal of m->original, a settle or a win that followed one. */
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault);

@@ -41,28 +41,23 @@ int settle_attributes(const struct state *s, const struct record *credit, bool h
     return rc < 0 ? -1 : is_attributed(credit, has_bet, rc == 1 ? &round : NULL);
 }
 
-/* For a round that the credit or its bet names. */
-static void match_round(const struct money *m, const struct round *round, struct unmatched *u)
-{
-    if (round != NULL && round->provisional.amount_minor != 0 &&
-        round->provisional.seq != m->transaction.settle_seq) {
-        u->amounts_minor[u->n++] = round->provisional.amount_minor;
-        u->in_doubt |= provisional_left(round->provisional) > 0;
-    }
-}
-
-/* For a win whose settle is already replaced. The win of an equal settle may have done that. */
-static int match_equals(const struct money *m, struct unmatched *u, struct fault *fault)
+/* For a round that the credit or its bet names. The win of an equal settle may have replaced this
+ * one, so a replaced settle is no more certain than its equals. */
+static int match_round(const struct money *m, const struct round *round, struct unmatched *u,
+                       struct fault *fault)
 {
     struct settles equal;
-    struct record settle;
 
-    if (state_record(m->state, m->transaction.settle_seq, &settle, fault) != 0 ||
-        state_settles(m->state, &settle, settle.amount_minor, &equal, fault) < 0) {
+    if (round == NULL || round->provisional.amount_minor == 0) {
+        return 0;
+    }
+    const bool follows = round->provisional.seq == m->transaction.settle_seq;
+
+    if (state_settles(m->state, &m->record, round->provisional.amount_minor, &equal, fault) < 0) {
         return -1;
     }
-    if (equal.n_standing > 1) {
-        u->amounts_minor[u->n++] = settle.amount_minor;
+    if (!follows || (provisional_left(round->provisional) == 0 && equal.n_standing > 1)) {
+        u->amounts_minor[u->n++] = round->provisional.amount_minor;
         u->in_doubt |= equal.n_open > 0;
     }
     return 0;
@@ -82,18 +77,17 @@ int settle_match_credit(const struct money *m, struct unmatched *unmatched, stru
     if (r->type == COMMAND_ADJUST || m->bet_in_other_round) {
         int rc = find_round(m->state, m->has_bet ? &m->original.record : r, &other, fault);
 
-        if (rc < 0) {
+        if (rc < 0 ||
+            (m->has_bet && match_round(m, rc == 1 ? &other : NULL, unmatched, fault) != 0)) {
             return -1;
         }
-        if (m->has_bet) {
-            match_round(m, rc == 1 ? &other : NULL, unmatched);
-        } else {
-            round = rc == 1 ? &other : NULL;
-        }
+        round = m->has_bet ? round : rc == 1 ? &other : NULL;
     }
-    match_round(m, round, unmatched);
-    if (m->transaction.settle_seq != 0) {
-        return record_provisional_minor(r) == 0 ? match_equals(m, unmatched, fault) : 0;
+    if (match_round(m, round, unmatched, fault) != 0) {
+        return -1;
+    }
+    if (m->transaction.settle_seq != 0) { /* settle_replace has compared the amounts */
+        return 0;
     }
     /* A provider may send the missing win under another play. Only its amount shows that. */
     int64_t amount = is_attributed(r, m->has_bet, round) ? r->amount_minor : SETTLES_ALL;
@@ -124,20 +118,13 @@ static bool is_credit(const struct record *r, const struct record *settle)
            slice_equal(r->currency, settle->currency);
 }
 
-/* Whether an earlier credit may be a result of the round that its `won` lacks: 1, 0 or -1. */
+/* Whether an earlier credit may be the win that the settle is for: 1, 0 or -1. */
 static int may_be_result(const struct money *m, const struct record *credit, bool after_opening,
                          struct fault *fault)
 {
     bool in_round = slice_equal(credit->round, m->record.round);
-    struct transaction row = {0};
     struct entry_ref bet;
 
-    if (state_transaction_of(m->state, credit, &row, fault) < 0) {
-        return -1;
-    }
-    if (row.rolled_by != 0) {
-        return 0;
-    }
     if ((after_opening || in_round) && credit->amount_minor == m->record.requested_minor) {
         return 1;
     }
@@ -151,6 +138,25 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     }
     rc = settle_attributes(m->state, credit, false, fault);
     return rc < 0 ? -1 : after_opening && rc == 0;
+}
+
+static int add_credit(const struct money *m, const struct record *credit, bool after_opening,
+                      enum settle_takes *takes, struct fault *fault)
+{
+    struct transaction row = {0};
+
+    if (state_transaction_of(m->state, credit, &row, fault) < 0) {
+        return -1;
+    }
+    if (row.rolled_by != 0) {
+        return 0;
+    }
+    int rc = may_be_result(m, credit, after_opening, fault);
+
+    if (rc == 1 || slice_equal(credit->round, m->record.round)) {
+        *takes = rc == 1 ? SETTLE_TAKES_NONE : SETTLE_TAKES_EQUAL;
+    }
+    return rc < 0 ? -1 : 0;
 }
 
 /* The bets of a round that have been seen so far. */
@@ -186,25 +192,30 @@ static bool is_split_in_doubt(const struct money *m, const struct bets *bets)
     return bets->differ || (has_spins && (bets->has_zero || bets->stake.all_minor == 0));
 }
 
-int settle_is_doubtful(const struct money *m, uint64_t opened_by, struct fault *fault)
+int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_doubts *doubts,
+                       struct fault *fault)
 {
     const bool names_stake = m->has_bet && m->original.record.amount_minor > 0;
     const uint64_t since = names_stake ? m->original.record.seq : opened_by;
     struct record r = {.previous = m->player.last_seq};
     struct bets bets = {0};
     unsigned n_before = 0;
-    int rc = 0;
 
-    for (unsigned n = 0; rc == 0 && r.previous != 0 && n_before < OVERTAKEN_MAX; n++) {
+    doubts->takes = settle_is_rebooked(m) ? SETTLE_TAKES_NONE : SETTLE_TAKES_ANY;
+    for (unsigned n = 0;
+         doubts->takes != SETTLE_TAKES_NONE && r.previous != 0 && n_before < OVERTAKEN_MAX; n++) {
         if (n == SEARCHED_MAX) {
-            return 1;
+            doubts->takes = SETTLE_TAKES_NONE;
+            break;
         }
-        if (state_record(m->state, r.previous, &r, fault) != 0) {
+        if (state_record(m->state, r.previous, &r, fault) != 0 ||
+            (is_credit(&r, &m->record) &&
+             add_credit(m, &r, r.seq > since, &doubts->takes, fault) != 0)) {
             return -1;
         }
         n_before += r.seq < since;
         add_bet(&bets, &r, &m->record);
-        rc = is_credit(&r, &m->record) ? may_be_result(m, &r, r.seq > since, fault) : 0;
     }
-    return rc != 0 || names_stake ? rc : is_split_in_doubt(m, &bets);
+    doubts->split = !names_stake && is_split_in_doubt(m, &bets);
+    return 0;
 }

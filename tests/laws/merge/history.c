@@ -28,9 +28,9 @@ static const struct story {
      "bet s&b other ann @ 50", "deposit s&d ann @ $ via bank"},
     {"do bank chargeback id=s& player=ann currency=EUR gateway=bank original=h-eur amount=50",
      "win s&w other ann EUR $", "do bank reversal original=s& player=ann gateway=bank"},
-    /* At a provider of its own, because the order decides which other wins a settle holds. */
+    /* A provider and an amount of its own, because the order decides which wins a settle holds. */
     {"bet s& studio ann @ 0 round s& kind freespin",
-     "do office settle id=s&m provider=studio player=ann currency=@ amount=$ round=s& reason=x",
+     "do office settle id=s&m provider=studio player=ann currency=@ amount=&3 round=s& reason=x",
      "{win s&w studio ann @ $ round s&|do office void provider=studio player=ann "
      "original=s&m:settle "
      "reason=x}"},

@@ -164,10 +164,12 @@ static bool belongs_to_no_play(struct model *m, const struct record *credit, boo
            standing_settle(m, &names, credit->round) == NULL;
 }
 
-static bool may_have_been_paid(struct model *m, const struct command *c, int64_t minor,
-                               uint64_t opened_by)
+/* The amount that a win needs to replace a new settle: 0 for any, or -1 if its win may have come.
+ */
+static int64_t only_for(struct model *m, const struct command *c, int64_t minor, uint64_t opened_by)
 {
     unsigned n_before = 0;
+    bool had_win = false;
 
     for (const struct record *r = newest_of(m, c->player); r != NULL && n_before < 100;
          r = older_than(m, r)) {
@@ -178,17 +180,18 @@ static bool may_have_been_paid(struct model *m, const struct command *c, int64_t
             continue;
         }
         const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
+        bool in_round = slice_equal(r->round, c->round), is_recent = r->seq > opened_by;
+        bool may_be_it = ((is_recent || in_round) && r->amount_minor == minor) ||
+                         (in_round      ? r->type == COMMAND_ADJUST
+                          : bet != NULL ? slice_equal(bet->round, c->round)
+                                        : is_recent && belongs_to_no_play(m, r, false));
 
-        if ((r->seq > opened_by || slice_equal(r->round, c->round)) && r->amount_minor == minor) {
-            return true;
+        if (may_be_it) {
+            return -1;
         }
-        if (slice_equal(r->round, c->round) ? r->type == COMMAND_ADJUST
-            : bet != NULL                   ? slice_equal(bet->round, c->round)
-                          : r->seq > opened_by && belongs_to_no_play(m, r, false)) {
-            return true;
-        }
+        had_win |= in_round;
     }
-    return false;
+    return had_win ? minor : 0;
 }
 
 static bool is_bet_of_round(const struct record *r, const struct command *c)
@@ -254,8 +257,12 @@ static bool note_doubts(struct model *m, struct deed *d)
         for (unsigned i = 0; i < 3; i++) {
             d->unmatched.amounts[i] = by[i] ? r->amount_minor : d->unmatched.amounts[i];
         }
-        in_doubt |=
-            (d->unmatched.is_stray || by[0] || by[1] || by[2]) && model_unreplaced(m, r, NULL) > 0;
+    }
+    for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
+         r = older_than(m, r)) {
+        in_doubt |= r->type == COMMAND_SETTLE && slice_equal(r->principal, c->principal) &&
+                    slice_equal(r->currency, c->currency) && may_be_of(&d->unmatched, r) &&
+                    model_unreplaced(m, r, NULL) > 0;
     }
     return in_doubt;
 }
@@ -314,11 +321,11 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    bool is_doubted = may_have_been_paid(m, c, d->asked, names_stake ? bet->seq : opened_by) ||
-                      (!names_stake && has_unlike_bets(m, c));
-
-    d->review_minor = is_doubted || model_above_max_win(m, d->c, d->asked) ? d->asked : 0;
-    d->only_for_minor = !has_paid_win(m, c) ? 0 : is_doubted ? -1 : d->asked;
+    d->only_for_minor = only_for(m, c, d->asked, names_stake ? bet->seq : opened_by);
+    if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
+        (!names_stake && has_unlike_bets(m, c))) {
+        d->review_minor = d->asked;
+    }
     d->is_sole_play = is_sole_play(m, c, bet);
     verdict = model_guard(m, c, c->player, c->round);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
@@ -362,12 +369,12 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
 static bool is_for(struct model *m, const struct deed *d, const struct record *settle)
 {
     const struct command *win = d->c;
-    int64_t only_for = m->notes[settle->seq - 1].only_for_minor;
+    int64_t needed = m->notes[settle->seq - 1].only_for_minor;
     const struct record *bet = model_named_bet(m, win);
     bool sole = m->notes[settle->seq - 1].is_sole_play;
 
     if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO ||
-        (only_for != 0 && only_for != d->asked)) {
+        (needed != 0 && needed != d->asked)) {
         return false;
     }
     for (const struct record *r = newest_of(m, win->player); r != settle; r = older_than(m, r)) {
