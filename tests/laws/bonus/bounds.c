@@ -107,6 +107,7 @@ static void read_win(struct trial *t, struct bounds *b, struct entry *win, const
     bool staked = false;
 
     win->named = bet != NULL && bet->type == COMMAND_BET ? bet : NULL;
+    win->replaced = record_provisional_minor(r);
     win->promo = r->win_kind == WIN_PROMO;
     bool names_stake = win->named != NULL && bet->amount > 0 && bet->round[0] != '\0';
 
@@ -208,8 +209,8 @@ static struct range widen(struct range r, int64_t minor)
 }
 
 /* How much of a win or settle the player has received. Which of them is held decides that in a
- * round with a settle, so any amount is allowed there. A free spin may leave a settle alone, and
- * a rollback may not restore it. */
+ * round with a settle, so any amount is allowed there. A win may leave a settle alone, and a
+ * rollback may not restore it. */
 static struct range received(struct bounds *b, const struct entry *win)
 {
     struct range got = {win->amount, win->amount};
@@ -222,9 +223,9 @@ static struct range received(struct bounds *b, const struct entry *win)
         settled |= e->type == COMMAND_SETTLE;
         held |= e->held;
         if (win->type == COMMAND_SETTLE && e > win && e->type == COMMAND_WIN &&
-            (e->promo || e->bonus != NULL || e->leg < win->seq)) {
+            (e->bonus != NULL || e->leg < win->seq)) {
             got.low = MAX(got.low - e->amount, 0);
-            got.high = MAX(got.high - (e->stands && e->bonus == NULL ? e->amount : 0), 0);
+            got.high = MAX(got.high - (e->stands ? e->replaced : 0), 0);
         }
     }
     if (settled && held) {

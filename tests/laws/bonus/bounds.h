@@ -17,6 +17,7 @@ struct entry {
     uint64_t seq;
     uint64_t leg; /* the first stake of the leg that a bet joined or a win is for; 0: no bonus */
     int64_t amount;
+    int64_t replaced; /* of a settle, by this win */
     bool stands, held;
     /* A win's bet, or what a rollback reversed. */
     struct entry *named;

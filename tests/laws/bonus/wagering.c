@@ -24,9 +24,11 @@ static unsigned small_amount(struct trial *t)
 
 static void place_bet(struct trial *t, struct table *s, struct text line, unsigned round)
 {
-    optional(t, "%s", line.chars);
+    const unsigned before = t->n_lines;
+
+    optional(t, "%s", line.chars); /* shrinking may leave it out */
     s->round_of[s->n++] = round;
-    s->last_bet = last_verdict(t) == VERDICT_APPLIED ? s->n : s->last_bet;
+    s->last_bet = t->n_lines > before && last_verdict(t) == VERDICT_APPLIED ? s->n : s->last_bet;
     sometimes(t, last_verdict(t) == VERDICT_BONUS_RESTRICTED, "the terms stop a bet");
 }
 
