@@ -9,6 +9,7 @@
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/staff/round_guard.h"
+#include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/related.h"
 
@@ -49,9 +50,10 @@ int rules_win_release(struct state *s, const struct command *c, struct decision 
     if (state_held_minor(s, &m.original.record, win, &m.record.requested_minor, fault) != 0) {
         return -1;
     }
-    if (m.record.requested_minor == 0 || win->rolled_by != 0) {
+    rc = s->adoption != NULL ? settle_doubts_release(&m, fault) : 0;
+    if (rc != 0 || m.record.requested_minor == 0 || win->rolled_by != 0) {
         d->verdict = VERDICT_WIN_NOT_HELD;
-        return 0;
+        return rc < 0 ? -1 : 0;
     }
     m.purse.review_minor -= m.record.requested_minor;
     if (m.purse.has_had_bonus && bonus_release(&m, &d->verdict, fault) != 0) {

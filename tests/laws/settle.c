@@ -31,16 +31,19 @@ static int64_t settle(struct trial *t, struct books *before)
     return paid ? amount * minor_per_unit(t) : 0;
 }
 
-/* The same. Exception: an earlier win in the history can keep later ones from replacing it. */
+/* The same. Exception: an earlier win of `game` can keep later ones from replacing it. */
 static int64_t replaceable_settle(struct trial *t, struct books *before)
 {
     struct fixture *f = &t->run.memory;
     int64_t minor = settle(t, before);
-    struct round round;
-    int rc = state_round(&f->machine->state, slice_of("game"), slice_of("ann"), slice_of("r"),
-                         &round, &f->fault);
+    struct record r = {.previous = machine_sequence(f->machine)};
 
-    return rc == 1 && round.provisional.takes == SETTLE_TAKES_ANY ? minor : 0;
+    while (r.previous != 0 && state_record(&f->machine->state, r.previous, &r, &f->fault) == 0) {
+        if ((r.type == COMMAND_WIN || r.type == COMMAND_ADJUST) && slice_is(r.principal, "game")) {
+            return 0;
+        }
+    }
+    return minor;
 }
 
 static struct text late_win(struct trial *t, const char *id, unsigned amount)

@@ -54,6 +54,10 @@ struct settle_doubts {
 int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_doubts *doubts,
                        struct fault *fault);
 
+/* For a release that a merge adopts: whether m->original may be the same money as a settle or a win
+ * that the other shard's staff could not see. 1, 0 or -1. */
+int settle_doubts_release(const struct money *m, struct fault *fault);
+
 /* Plans the reversal of m->original, a settle or a win that followed one. */
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault);
 

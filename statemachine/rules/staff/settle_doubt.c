@@ -111,6 +111,21 @@ int settle_note_unmatched(const struct money *m, const struct unmatched *unmatch
     return 0;
 }
 
+int settle_doubts_release(const struct money *m, struct fault *fault)
+{
+    const struct record *held = &m->original.record;
+    struct settles settles;
+    struct settle settle;
+
+    if (held->type == COMMAND_SETTLE) {
+        return state_settle(m->state, held->seq, &settle, fault) != 0
+                   ? -1
+                   : settle.provisional.takes == SETTLE_TAKES_NONE;
+    }
+    return state_settles(m->state, held, SETTLES_ALL, &settles, fault) < 0 ? -1
+                                                                           : settles.n_open > 0;
+}
+
 static bool is_credit(const struct record *r, const struct record *settle)
 {
     return (r->type == COMMAND_WIN || r->type == COMMAND_ADJUST) && r->amount_minor > 0 &&
@@ -213,7 +228,7 @@ int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_
              add_credit(m, &r, r.seq > since, &doubts->takes, fault) != 0)) {
             return -1;
         }
-        n_before += r.seq < since;
+        n_before += r.seq < opened_by;
         add_bet(&bets, &r, &m->record);
     }
     doubts->split = !names_stake && is_split_in_doubt(m, &bets);

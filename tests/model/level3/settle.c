@@ -166,7 +166,8 @@ static bool belongs_to_no_play(struct model *m, const struct record *credit, boo
 
 /* The amount that a win needs to replace a new settle: 0 for any, or -1 if its win may have come.
  */
-static int64_t only_for(struct model *m, const struct command *c, int64_t minor, uint64_t opened_by)
+static int64_t only_for(struct model *m, const struct command *c, int64_t minor, uint64_t opened_by,
+                        uint64_t since)
 {
     unsigned n_before = 0;
     bool had_win = false;
@@ -180,7 +181,7 @@ static int64_t only_for(struct model *m, const struct command *c, int64_t minor,
             continue;
         }
         const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
-        bool in_round = slice_equal(r->round, c->round), is_recent = r->seq > opened_by;
+        bool in_round = slice_equal(r->round, c->round), is_recent = r->seq > since;
         bool may_be_it = ((is_recent || in_round) && r->amount_minor == minor) ||
                          (in_round      ? r->type == COMMAND_ADJUST
                           : bet != NULL ? slice_equal(bet->round, c->round)
@@ -321,7 +322,7 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    d->only_for_minor = only_for(m, c, d->asked, names_stake ? bet->seq : opened_by);
+    d->only_for_minor = only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
         (!names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
