@@ -99,7 +99,8 @@ test('an encrypted archive needs its key, and stays encrypted', async () => {
 test('a base is an ordinary backup for age and zstd', async () => {
   const [base] = files(cluster.path('encrypted'), 'base');
   const script = 'age -d -i "$1" "$2" | zstd -qd >"$3"';
-  await run('sh', ['-c', script, 'sh', identity, base, cluster.path('base.bak')]);
+  const unpacked = await run('sh', ['-c', script, 'sh', identity, base, cluster.path('base.bak')]);
+  assert.equal(unpacked.code, 0, unpacked.stderr);
   assert.equal((await verify(cluster, 'base.bak')).hash, bets[0].hash);
 });
 
