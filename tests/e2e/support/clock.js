@@ -3,6 +3,10 @@ import { renameSync } from 'node:fs';
 
 export const DAY_S = 86_400;
 
+// A sanitizer's allocator otherwise reads the clock while it holds its lock. That deadlocks with
+// trixie's libfaketime, which allocates on its first call.
+const withoutAllocatorClock = (options = '') => `${options} allocator_release_to_os_interval_ms=-1`;
+
 /** Call before the nodes start. */
 export function fakeClock(cluster, offsetS = 0) {
   const set = (seconds, nodes = cluster.nodes) => {
@@ -21,6 +25,8 @@ export function fakeClock(cluster, offsetS = 0) {
       FAKETIME_NO_CACHE: '1',
       FAKETIME_DONT_FAKE_MONOTONIC: '1',
       FAKETIME_FORCE_MONOTONIC_FIX: '0',
+      ASAN_OPTIONS: withoutAllocatorClock(process.env.ASAN_OPTIONS),
+      TSAN_OPTIONS: withoutAllocatorClock(process.env.TSAN_OPTIONS),
     });
   }
   return {
