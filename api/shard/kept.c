@@ -87,7 +87,8 @@ static int submit(struct shard_call *call, struct command *c, enum verdict *verd
     bool done = (call->topology == NULL || owner_of_command(call, c, &shard) == 0) &&
                 commands_append(c, &t->in, call->problem) == 0 &&
                 claims_submit(call, &shard, t) == 0;
-    struct cursor frames = cursor_of(t->out.base, t->out.len);
+    /* After a timeout, the loop may still write to the ticket. */
+    struct cursor frames = done ? cursor_of(t->out.base, t->out.len) : cursor_of(NULL, 0);
     struct slice frame = {0};
 
     done = done && frame_next(&frames, &frame);
