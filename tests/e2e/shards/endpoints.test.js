@@ -48,7 +48,7 @@ async function startProxy(t, port, target) {
     client.on('error', () => upstream.destroy()).pipe(upstream);
     upstream.on('error', () => client.destroy()).pipe(client);
   });
-  await once(server.listen(port, '127.0.0.1'), 'listening');
+  await once(server.listen(port, '127.0.0.1').unref(), 'listening');
   t.after(() => void server.close());
   return `http://127.0.0.1:${port}`;
 }
