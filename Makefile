@@ -142,6 +142,10 @@ $(BUILD)/florind: $(BUILD)/node/main.o $(filter-out $(CONFIG_OBJECTS),$(ALL_OBJE
                   $(call objects,cluster-config/config cluster-config/archive)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
+ifeq ($(SANITIZE),thread)
+$(BUILD)/florind: $(BUILD)/tests/tsan_close.o
+endif
+
 $(BUILD)/florinctl: $(BUILD)/cluster-config/ctl/ctl_main.o $(CTL_OBJECTS)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
@@ -404,7 +408,6 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
-tsan: export TSAN_OPTIONS += suppressions=$(CURDIR)/tests/tsan.supp
 tsan: ## unit tests and the shard, report, dialect, launch and archive end-to-end tests under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
 	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
