@@ -134,6 +134,7 @@ struct claim_back {
     int64_t owed_minor;   /* the rest of the record's requested amount is covered otherwise */
     int64_t repaid_minor; /* debt that may be owed again; below 0 only to offset another step */
     int64_t house_minor;  /* of the rest, what house:shortfall returns */
+    int64_t held_minor;   /* of the rest, what is under review */
 };
 
 /* The steps of money_undo for a credit: the debt that it repaid of `paid_minor`, and the plan. */

@@ -91,10 +91,10 @@ int money_take_back(struct money *m, const struct claim_back *claim, enum verdic
     struct record *r = &m->record;
     const struct adoption *adoption = m->state->adoption;
     /* What the house has forgiven on another shard stays forgiven. */
-    int64_t forgiven =
-        adoption == NULL
-            ? 0
-            : MAX(MIN(adoption->forgiven_minor - claim->house_minor, claim->owed_minor), 0);
+    int64_t forgiven = adoption == NULL ? 0
+                                        : MAX(MIN(adoption->forgiven_minor - claim->house_minor,
+                                                  claim->owed_minor + claim->held_minor),
+                                              0);
     int64_t cash = MAX(MAX(claim->owed_minor, 0) - forgiven - m->bonus.covered_minor, 0);
     int64_t missing = MAX(cash - purse_available(&m->purse), 0);
 
@@ -105,6 +105,7 @@ int money_take_back(struct money *m, const struct claim_back *claim, enum verdic
 
     r->amount_minor = r->requested_minor - claim->house_minor - forgiven - missing;
     m->borrowed_minor = missing - uncovered;
+    m->holds_changed |= claim->held_minor > 0; /* even if the house pays all */
     if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0 ||
         money_plan(m, (struct account){ACCOUNT_DEBT, r->player}, r->credit, m->borrowed_minor,
                    verdict, fault) != 0) {

@@ -94,8 +94,9 @@ int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
     } else if (entry_is_held(&m->original)) {
         /* A held win is all still there, whatever the player has spent or owes. */
         m->purse.review_minor -= r->requested_minor;
-        r->amount_minor = r->requested_minor;
-        rc = money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault);
+        rc = money_take_back(m,
+                             &(struct claim_back){original->seq, .held_minor = r->requested_minor},
+                             verdict, fault);
     } else {
         uint64_t seq;
 

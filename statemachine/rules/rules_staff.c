@@ -50,7 +50,7 @@ int rules_win_release(struct state *s, const struct command *c, struct decision 
     if (state_held_minor(s, &m.original.record, win, &m.record.requested_minor, fault) != 0) {
         return -1;
     }
-    rc = s->adoption != NULL ? settle_doubts_release(&m, fault) : 0;
+    rc = money_is_counted_elsewhere(&m) ? settle_doubts_release(&m, fault) : 0;
     if (rc != 0 || m.record.requested_minor == 0 || win->rolled_by != 0) {
         d->verdict = VERDICT_WIN_NOT_HELD;
         return rc < 0 ? -1 : 0;

@@ -169,6 +169,19 @@ int state_add_settle(struct state *s, const struct record *r, struct fault *faul
     return state_recount_settle(s, r, (struct provisional){0}, paid, fault);
 }
 
+int state_last_unmatched(const struct state *s, const struct record *settle, uint64_t *seq,
+                         struct fault *fault)
+{
+    struct settles all, equal;
+
+    if (state_settles(s, settle, SETTLES_ALL, &all, fault) < 0 ||
+        state_settles(s, settle, settle->amount_minor, &equal, fault) < 0) {
+        return -1;
+    }
+    *seq = MAX(all.unmatched_seq, equal.unmatched_seq);
+    return 0;
+}
+
 int state_note_unmatched(struct state *s, const struct record *r, int64_t amount_minor,
                          struct fault *fault)
 {

@@ -61,7 +61,7 @@ static int read_round(struct money *m, struct settle_doubts *doubts, struct faul
         return rc < 0 ? -1 : settle_find_doubts(m, 0, doubts, fault);
     }
     r->game = m->has_bet && m->original.record.game.len > 0 ? m->original.record.game : first.game;
-    return settle_find_doubts(m, first.seq, doubts, fault);
+    return settle_find_doubts(m, settle_earliest_seq(&first), doubts, fault);
 }
 
 static int check(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -301,13 +301,12 @@ static int64_t withdrawn_minor(const struct money *m, const struct settle *settl
                                struct fault *fault)
 {
     const struct record *win = &m->original.record;
-    struct settles all, equal;
+    uint64_t unmatched_seq;
 
-    if (state_settles(m->state, win, SETTLES_ALL, &all, fault) < 0 ||
-        state_settles(m->state, win, settle->entry.record.amount_minor, &equal, fault) < 0) {
+    if (state_last_unmatched(m->state, &settle->entry.record, &unmatched_seq, fault) != 0) {
         return -1;
     }
-    return MAX(all.unmatched_seq, equal.unmatched_seq) > win->seq ? 0 : win->amount_minor;
+    return unmatched_seq > win->seq ? 0 : win->amount_minor;
 }
 
 static int measure_rollback(struct money *m, const struct settle *settle, struct undoing *u,
@@ -327,6 +326,7 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
     u->restored_minor = provisional_left(after) - provisional_left(settle->provisional);
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
+    u->claim.held_minor = MAX(u->held_minor, 0);
 
     /* Even a held win repays debt if it turns the settle's bonus funds into cash. */
     if (find_payout(m->state, win, &own, fault) != 0 ||

@@ -114,16 +114,19 @@ int settle_note_unmatched(const struct money *m, const struct unmatched *unmatch
 int settle_doubts_release(const struct money *m, struct fault *fault)
 {
     const struct record *held = &m->original.record;
-    struct settles settles;
+    struct settles all;
     struct settle settle;
+    uint64_t unmatched_seq;
 
-    if (held->type == COMMAND_SETTLE) {
-        return state_settle(m->state, held->seq, &settle, fault) != 0
-                   ? -1
-                   : settle.provisional.takes == SETTLE_TAKES_NONE;
+    if (held->type != COMMAND_SETTLE) { /* a rollback may restore a replaced settle */
+        return state_settles(m->state, held, SETTLES_ALL, &all, fault) < 0 ? -1
+                                                                           : all.n_standing > 0;
     }
-    return state_settles(m->state, held, SETTLES_ALL, &settles, fault) < 0 ? -1
-                                                                           : settles.n_open > 0;
+    if (state_settle(m->state, held->seq, &settle, fault) != 0 ||
+        state_last_unmatched(m->state, held, &unmatched_seq, fault) != 0) {
+        return -1;
+    }
+    return settle.provisional.takes == SETTLE_TAKES_NONE || unmatched_seq > held->seq;
 }
 
 static bool is_credit(const struct record *r, const struct record *settle)
@@ -211,7 +214,7 @@ int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_
                        struct fault *fault)
 {
     const bool names_stake = m->has_bet && m->original.record.amount_minor > 0;
-    const uint64_t since = names_stake ? m->original.record.seq : opened_by;
+    const uint64_t since = names_stake ? settle_earliest_seq(&m->original.record) : opened_by;
     struct record r = {.previous = m->player.last_seq};
     struct bets bets = {0};
     unsigned n_before = 0;

@@ -1,4 +1,4 @@
-/* A merge brings together a settle and a win that may be its own. */
+/* A decision in a merge pays a win that staff may have settled on the owner. */
 #include <sys/param.h>
 
 #include "statemachine/machine_private.h"
@@ -148,45 +148,6 @@ void merged_settle(struct trial *t)
             expect(t, rise(owner, &before, WORTH) == won - 3 * minor_per_unit(t),
                    "the rollback of an earlier win restores no settle beside the decision");
         }
-    }
-    close_copies(&s);
-}
-
-/* Staff release money on the stray, and cannot see that the owner has paid it too. */
-void merged_release(struct trial *t)
-{
-    struct split s = {.t = t};
-
-    if (t->plan->level < FEATURE_LEVEL_3) {
-        return;
-    }
-    const bool ready = open_alike(&s), stray_settles = one_in(t, 2);
-    const struct books before = books_now(s.copies[OWNER]);
-    const struct text settle = expand(
-        t, "do office settle id=m provider=third player=ann currency=@ amount=7 round=r reason=x");
-    const struct text win = expand(t, "win x third ann @ 7 {kind promo|round q|bet z|}");
-
-    if (ready) {
-        send_to(&s, OWNER, stray_settles ? win : settle);
-        send_to(&s, STRAY, expand(t, "policy provider third max_win @:5"));
-        send_to(&s, STRAY, stray_settles ? settle : win);
-        bool released =
-            send_to(&s, STRAY,
-                    expand(t, "do office win_release provider=third player=ann original=%s",
-                           stray_settles ? "m:settle" : "x")) == VERDICT_APPLIED;
-
-        merge(&s);
-        expect(t, released && s.results[ADOPTION_DIFFERS] == 0, "the merge needs no decision");
-        expect(t,
-               rise(s.copies[OWNER], &before, WORTH) == 14 * minor_per_unit(t) &&
-                   rise(s.copies[OWNER], &before, HELD_WINS) == 7 * minor_per_unit(t),
-               "a release on the stray does not make a settle and its win both available");
-        expect_repeatable(&s);
-        send_to(&s, OWNER,
-                expand(t, "do office win_release provider=third player=ann original=%s",
-                       stray_settles ? "m:settle" : "x"));
-        expect(t, rise(s.copies[OWNER], &before, HELD_WINS) == 0,
-               "staff can release it on the owner");
     }
     close_copies(&s);
 }

@@ -318,11 +318,14 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, c->provider) &&
             slice_equal(r->round, c->round)) {
             d->game = r->game;
-            opened_by = r->seq;
+            opened_by = r->adopted ? 0 : r->seq;
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    d->only_for_minor = only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
+    d->only_for_minor = only_for(m, c, d->asked, opened_by,
+                                 !names_stake   ? opened_by
+                                 : bet->adopted ? 0
+                                                : bet->seq);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
         (!names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;

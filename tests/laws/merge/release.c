@@ -1,0 +1,102 @@
+/* A merge brings together a settle and a win that may be its own. Staff have reviewed one of them
+ * on a copy that lacked the other. */
+#include "tests/laws/merge/split.h"
+
+#define SETTLE(round)                                                                              \
+    "do office settle id=m provider=third player=ann currency=@ amount=7 reason=x round=" round
+#define RELEASE(id) "do office win_release provider=third player=ann original=" id
+#define STRAY_WIN   "win x third ann @ 7 {kind promo|round q|bet z|}"
+#define MAX_WIN     "policy provider third max_win @:5"
+
+enum { LINES_MAX = 7 };
+
+/* What the owner's figures have risen by after the merge, in whole units. */
+static const struct story {
+    const char *claim;
+    const char *lines[COPIES][LINES_MAX];
+    int worth, held;
+} stories[] = {
+    {"a win that the stray has released stays held beside the owner's settle",
+     {{SETTLE("r")}, {MAX_WIN, STRAY_WIN, RELEASE("x")}},
+     14,
+     7},
+    {"a settle that the stray has released stays held beside the owner's win",
+     {{STRAY_WIN}, {MAX_WIN, SETTLE("r"), RELEASE("m:settle")}},
+     14,
+     7},
+    {"a settle is held beside the owner's win if only the stray has its bet",
+     {{STRAY_WIN}, {"bet c third ann @ 1 round c", SETTLE("c {bet=c|}")}},
+     13,
+     7},
+    {"a settle that both have stays held beside a later win of the owner",
+     {{MAX_WIN, SETTLE("r"), STRAY_WIN, RELEASE("x")}, {MAX_WIN, SETTLE("r"), RELEASE("m:settle")}},
+     14,
+     7},
+    {"a win stays held beside a settle that a rollback may restore",
+     {{SETTLE("r")},
+      {MAX_WIN, STRAY_WIN, "policy provider third max_win @:9", "win y third ann @ 7 bet b",
+       RELEASE("x"), "rollback u third ann @ of y"}},
+     14,
+     7},
+    {"a win that is still held on the stray is held on the owner",
+     {{NULL}, {SETTLE("r"), STRAY_WIN}},
+     14,
+     7},
+    {"a settle that is still held on the stray is held on the owner",
+     {{NULL}, {STRAY_WIN, SETTLE("r")}},
+     14,
+     7},
+    {"what the stray has written off of a win stays written off if the owner holds that win",
+     {{SETTLE("r")},
+      {"policy provider third shortfall clamp", STRAY_WIN, "ALL", "rollback u third ann @ of x"}},
+     7,
+     0},
+};
+
+/* Returns whether every line succeeded. The line ALL stakes all that is available, and adds what
+ * that was before the story to *spent_minor. */
+static bool tell(struct split *s, enum copy copy, const struct story *story, int64_t *spent_minor)
+{
+    const int64_t own = books_now(s->copies[copy]).of[AVAILABLE], unit = minor_per_unit(s->t);
+    bool applied = true;
+
+    for (const char *const *line = story->lines[copy]; *line != NULL; line++) {
+        if (strcmp(*line, "ALL") != 0) {
+            applied &= send_to(s, copy, expand(s->t, *line, 0)) == VERDICT_APPLIED;
+            continue;
+        }
+        long long units = books_now(s->copies[copy]).of[AVAILABLE] / unit;
+
+        applied &=
+            own % unit == 0 &&
+            send_to(s, copy, expand(s->t, "bet all third ann @ %lld", units)) == VERDICT_APPLIED;
+        *spent_minor += own;
+    }
+    return applied;
+}
+
+void merged_release(struct trial *t)
+{
+    const struct story *story = &stories[chance_below(&t->chance, COUNT_OF(stories))];
+    struct split s = {.t = t};
+    int64_t spent = 0;
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    const bool ready = open_alike(&s);
+    struct trial *owner = s.copies[OWNER];
+    const struct books before = books_now(owner);
+
+    if (sometimes(t, ready && tell(&s, OWNER, story, &spent) && tell(&s, STRAY, story, &spent),
+                  story->claim)) {
+        merge(&s);
+        expect(t,
+               s.results[ADOPTION_DIFFERS] == 0 &&
+                   rise(owner, &before, WORTH) == story->worth * minor_per_unit(t) - spent &&
+                   rise(owner, &before, HELD_WINS) == story->held * minor_per_unit(t),
+               story->claim);
+        expect_repeatable(&s);
+    }
+    close_copies(&s);
+}
