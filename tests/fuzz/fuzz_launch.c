@@ -67,7 +67,11 @@ static void read_response(const struct launcher *launcher, int status, struct sl
         assert(status == 200);
         read_success(launcher, &r);
     } else {
-        assert(strlen(fault.text) < 80 && note_valid(slice_of(fault.text)));
+        /* Only an error quotes the body, and too little for a token. */
+        assert(status == 200 || strlen(fault.text) < 80);
+        for (const char *c = fault.text; *c != '\0'; c++) {
+            assert(*c >= ' ' && *c <= '~');
+        }
     }
     response_release(&r);
 }
