@@ -61,7 +61,7 @@ static int read_round(struct money *m, struct settle_doubts *doubts, struct faul
         return rc < 0 ? -1 : settle_find_doubts(m, 0, doubts, fault);
     }
     r->game = m->has_bet && m->original.record.game.len > 0 ? m->original.record.game : first.game;
-    return settle_find_doubts(m, settle_earliest_seq(&first), doubts, fault);
+    return settle_find_doubts(m, first.seq, doubts, fault);
 }
 
 static int check(struct money *m, enum verdict *verdict, struct fault *fault)
@@ -326,7 +326,7 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
     u->restored_minor = provisional_left(after) - provisional_left(settle->provisional);
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
-    u->claim.held_minor = MAX(u->held_minor, 0);
+    u->claim.held_minor = own_held;
 
     /* Even a held win repays debt if it turns the settle's bonus funds into cash. */
     if (find_payout(m->state, win, &own, fault) != 0 ||

@@ -50,13 +50,7 @@ struct settle_doubts {
     bool split; /* the round's bets would split it differently between cash and a bonus */
 };
 
-/* Entries from this seq on may have followed r. An adopted record is older than its seq. */
-static inline uint64_t settle_earliest_seq(const struct record *r)
-{
-    return r->adopted ? 0 : r->seq;
-}
-
-/* `opened_by` is that of the round's first record. */
+/* `opened_by` is the round's first record. */
 int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_doubts *doubts,
                        struct fault *fault);
 

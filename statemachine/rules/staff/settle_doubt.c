@@ -184,10 +184,14 @@ struct bets {
     bool differ; /* in the share that bonus funds have paid */
 };
 
+static bool is_in_round(const struct record *r, const struct record *settle)
+{
+    return slice_equal(r->round, settle->round) && slice_equal(r->principal, settle->principal);
+}
+
 static void add_bet(struct bets *bets, const struct record *r, const struct record *settle)
 {
-    if (r->type != COMMAND_BET || r->verdict != VERDICT_APPLIED ||
-        !slice_equal(r->round, settle->round) || !slice_equal(r->principal, settle->principal) ||
+    if (r->type != COMMAND_BET || r->verdict != VERDICT_APPLIED || !is_in_round(r, settle) ||
         !slice_equal(r->currency, settle->currency)) {
         return;
     }
@@ -214,7 +218,7 @@ int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_
                        struct fault *fault)
 {
     const bool names_stake = m->has_bet && m->original.record.amount_minor > 0;
-    const uint64_t since = names_stake ? settle_earliest_seq(&m->original.record) : opened_by;
+    uint64_t since = names_stake ? m->original.record.seq : opened_by;
     struct record r = {.previous = m->player.last_seq};
     struct bets bets = {0};
     unsigned n_before = 0;
@@ -226,9 +230,15 @@ int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_
             doubts->takes = SETTLE_TAKES_NONE;
             break;
         }
-        if (state_record(m->state, r.previous, &r, fault) != 0 ||
-            (is_credit(&r, &m->record) &&
-             add_credit(m, &r, r.seq > since, &doubts->takes, fault) != 0)) {
+        if (state_record(m->state, r.previous, &r, fault) != 0) {
+            return -1;
+        }
+        /* A play that took place on another shard is older than its seqs here. */
+        if (money_is_counted_elsewhere(m) || (r.adopted && is_in_round(&r, &m->record))) {
+            since = opened_by = 0;
+        }
+        if (is_credit(&r, &m->record) &&
+            add_credit(m, &r, r.seq > since, &doubts->takes, fault) != 0) {
             return -1;
         }
         n_before += r.seq < opened_by;

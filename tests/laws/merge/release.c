@@ -51,6 +51,17 @@ static const struct story {
       {"policy provider third shortfall clamp", STRAY_WIN, "ALL", "rollback u third ann @ of x"}},
      7,
      0},
+    {"a settle is held beside the owner's win if the owner's bet came after that",
+     {{STRAY_WIN, "bet c third ann @ 1 round c"},
+      {"bet c third ann @ 1 round c", SETTLE("c {bet=c|}")}},
+     13,
+     7},
+    {"what the stray has written off stays written off if the owner holds the win and its settle",
+     {{MAX_WIN, SETTLE("r")},
+      {MAX_WIN, "policy provider third shortfall clamp", "win x third ann @ 7 bet b", RELEASE("x"),
+       "ALL", "rollback u third ann @ of x"}},
+     7,
+     7},
 };
 
 /* Returns whether every line succeeded. The line ALL stakes all that is available, and adds what

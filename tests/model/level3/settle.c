@@ -174,6 +174,10 @@ static int64_t only_for(struct model *m, const struct command *c, int64_t minor,
 
     for (const struct record *r = newest_of(m, c->player); r != NULL && n_before < 100;
          r = older_than(m, r)) {
+        if (m->call.adopts || (r->adopted && slice_equal(r->round, c->round) &&
+                               slice_equal(r->principal, c->provider))) {
+            since = opened_by = 0;
+        }
         n_before += r->seq < opened_by;
         if ((r->type != COMMAND_WIN && r->type != COMMAND_ADJUST) || r->amount_minor == 0 ||
             r->debit.kind == ACCOUNT_PLAYER || !slice_equal(r->principal, c->provider) ||
@@ -318,14 +322,11 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, c->provider) &&
             slice_equal(r->round, c->round)) {
             d->game = r->game;
-            opened_by = r->adopted ? 0 : r->seq;
+            opened_by = r->seq;
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    d->only_for_minor = only_for(m, c, d->asked, opened_by,
-                                 !names_stake   ? opened_by
-                                 : bet->adopted ? 0
-                                                : bet->seq);
+    d->only_for_minor = only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
         (!names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
