@@ -227,6 +227,18 @@ static bool must_wait(const struct search *s, const struct capture_note *note)
             unallocated_status(payment) == UNALLOCATED_REFUNDED);
 }
 
+/* A refund is booked only after its payment, so one of an unknown payment has another's id. Its
+ * release would fail after the payment had been credited. 1, 0 or -1. */
+static int reuses_id(const struct search *s, int status)
+{
+    struct entry_ref payment;
+    int rc = status != REFUND_BOOKED || s->event->is_unallocated
+                 ? 1
+                 : event_find(s->event, s->payment, &payment);
+
+    return rc < 0 ? -1 : rc == 0;
+}
+
 /* `noted` is what earlier events said about this refund, or NULL. */
 static int on_refund(struct search *s, const struct capture_note *note, struct capture_note *noted)
 {
@@ -241,8 +253,12 @@ static int on_refund(struct search *s, const struct capture_note *note, struct c
         return event_conclude(s->event, MIN(status, waits), VERDICT_UNKNOWN_TRANSACTION);
     }
     struct capture_note *place = noted;
+    int is_foreign = reuses_id(s, status);
 
-    if ((capture->payment.id.len > 0 && !match) ||
+    if (is_foreign < 0) {
+        return -1;
+    }
+    if (is_foreign || (capture->payment.id.len > 0 && !match) ||
         (place == NULL && (place = make_room(capture, note)) == NULL)) {
         return s->rule(s->event);
     }

@@ -64,6 +64,12 @@ static bool take_hint(struct model *m, const struct command *c, struct capture *
         all->payment = note;
         return true;
     }
+    key = table_key2(c->principal, c->original);
+    unallocated = table_at(&m->unallocated, &key);
+    if (t != NULL && stands(m, c->principal, c->id) && unallocated->seq == 0 &&
+        known(m, c->principal, c->original) == NULL) {
+        return false; /* the id of another payment's refund */
+    }
     for (uint32_t i = 0, latest_s = note.made_s; *at == CAPTURE_REFUNDS_MAX && i < *at; i++) {
         if (all->refunds[i].role == CAPTURE_CANDIDATE && all->refunds[i].made_s > latest_s) {
             latest_s = all->refunds[i].made_s;
