@@ -2,6 +2,7 @@
 #include "statemachine/rules/bonus/rules_bonus.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/rules/staff/settle.h"
+#include "statemachine/state/index.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/related.h"
 #include "statemachine/state/settlement.h"
@@ -88,6 +89,17 @@ static int round_is_settled(const struct money *m, struct fault *fault)
     return rc;
 }
 
+/* Whether round_is_settled may miss a win that is not yet indexed: 1, 0 or -1. */
+static int awaits_index(const struct money *m, struct fault *fault)
+{
+    struct index_progress progress;
+
+    if (m->round.leg.since != 0) {
+        return 0;
+    }
+    return index_progress(m->state, &progress, fault) != 0 ? -1 : progress.records_left > 0;
+}
+
 static int link_to_bet(struct money *m, struct fault *fault)
 {
     struct record *r = &m->record;
@@ -125,7 +137,12 @@ int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
     const struct adoption *adoption = m->state->adoption;
     bool only_one = m->command->settles_round && win_settles(r);
     int settled = only_one && m->has_round ? round_is_settled(m, fault) : 0;
+    int waits = settled == 0 && only_one && m->has_round ? awaits_index(m, fault) : 0;
 
+    if (waits != 0) {
+        *verdict = VERDICT_INDEXING;
+        return waits < 0 ? -1 : 0;
+    }
     if (settled == 0 && (only_one || (r->type == COMMAND_SETTLE && !settle_is_rebooked(m)))) {
         settled = decided_win_in_round(m, round_of_win(m), fault);
     }

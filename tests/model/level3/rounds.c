@@ -105,10 +105,16 @@ enum verdict model_check_win_round(struct model *m, struct deed *d)
     if (bet != NULL && model_round(m, c->principal, c->player, bet->round)->voided) {
         return VERDICT_ROUND_CLOSED;
     }
-    return (m->call.flags & PLAY_SETTLES_ROUND) && settles(c->bet, c->win_kind) &&
-                   d->round.len > 0 && has_settling_win(m, c, d->round)
-               ? VERDICT_ALREADY_SETTLED
-               : VERDICT_APPLIED;
+    if (!(m->call.flags & PLAY_SETTLES_ROUND) || !settles(c->bet, c->win_kind) ||
+        d->round.len == 0) {
+        return VERDICT_APPLIED;
+    }
+    const struct m_round *round = model_round(m, c->principal, c->player, d->round);
+
+    if (m->indexing && round->exists && round->leg_since == 0) {
+        return VERDICT_INDEXING;
+    }
+    return has_settling_win(m, c, d->round) ? VERDICT_ALREADY_SETTLED : VERDICT_APPLIED;
 }
 
 struct m_leg model_leg(struct model *m, struct slice provider, struct slice player,

@@ -2,6 +2,7 @@
 #include "tests/unit/support/machine_fixture.h"
 
 #include "statemachine/state/index.h"
+#include "statemachine/types/dialect/play.h"
 
 enum { BACKLOG = BACKFILL_PER_COMMAND + 16 * BACKFILL_PER_ENTRY };
 
@@ -76,6 +77,37 @@ static void level_1_wins_settle_their_bets(void **state)
     expect(f, rollback("after-backfill", "w3"), VERDICT_APPLIED);
     expect(f, win("w5", "reopened"), VERDICT_APPLIED);
     assert_int_equal(machine_audit(f->machine, &f->fault), 0);
+}
+
+static void a_level_1_win_settles_its_round(void **state)
+{
+    struct fixture *f = *state;
+    struct command first = win("w1", NULL), second = win("w2", NULL);
+    struct bytes steps = {0};
+
+    first.round = second.round = slice_of("r");
+    apply(f, first);
+    for (unsigned i = 0; i < BACKLOG; i++) {
+        char id[16];
+
+        snprintf(id, sizeof id, "filler-%u", i);
+        apply(f, win(id, NULL));
+    }
+    assert_int_equal(fixture_upgrade(f, 3), 0);
+    bytes_append_u8(&steps, PLAY_SETTLES_ROUND);
+    play_step_append(
+        &steps, &(struct play_step){.type = COMMAND_WIN, .id = second.id, .amount = slice_of("1")});
+    const struct command play = {.type = COMMAND_PLAY,
+                                 .principal = second.principal,
+                                 .player = second.player,
+                                 .currency = second.currency,
+                                 .round = second.round,
+                                 .payload = slice_of_bytes(&steps)};
+
+    expect(f, play, VERDICT_INDEXING);
+    apply(f, (struct command){.type = COMMAND_REINDEX});
+    expect(f, play, VERDICT_ALREADY_SETTLED);
+    bytes_release(&steps);
 }
 
 static void a_session_counts_before_it_is_backfilled(void **state)
@@ -160,6 +192,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(level_1_wins_settle_their_bets, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_level_1_win_settles_its_round, setup, teardown),
         cmocka_unit_test_setup_teardown(a_session_counts_before_it_is_backfilled, setup, teardown),
         cmocka_unit_test_setup_teardown(the_audit_finds_a_missing_entry, setup, teardown),
         cmocka_unit_test(the_audit_finds_a_stray_entry),
