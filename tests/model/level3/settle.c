@@ -185,6 +185,8 @@ static int64_t only_for(struct model *m, const struct command *c, int64_t minor,
             continue;
         }
         const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
+
+        bet = bet != NULL && is_old(m, r->seq) && bet->seq > r->seq ? NULL : bet;
         bool in_round = slice_equal(r->round, c->round), is_recent = r->seq > since;
         bool may_be_it = ((is_recent || in_round) && r->amount_minor == minor) ||
                          (in_round      ? r->type == COMMAND_ADJUST
