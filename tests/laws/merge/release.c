@@ -3,8 +3,8 @@
 #include "tests/laws/merge/split.h"
 
 #define SETTLE(round)                                                                              \
-    "do office settle id=m provider=third player=ann currency=@ amount=7 reason=x round=" round
-#define RELEASE(id) "do office win_release provider=third player=ann original=" id
+    ("do office settle id=m provider=third player=ann currency=@ amount=7 reason=x round=" round)
+#define RELEASE(id) ("do office win_release provider=third player=ann original=" id)
 #define STRAY_WIN   "win x third ann @ 7 {kind promo|round q|bet z|}"
 #define MAX_WIN     "policy provider third max_win @:5"
 
