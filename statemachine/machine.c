@@ -9,6 +9,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/rules/bonus/rules_bonus.h"
+#include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/backfill.h"
 
 /* The stopped nodes may be the majority, and the leader may be the node that is wrong. */
@@ -215,6 +216,10 @@ int machine_apply(struct machine *m, uint64_t index, uint64_t time_ms, const voi
     }
     if (outcome != NULL) {
         decision_append(&m->state, &d, outcome);
+    }
+    if (m->state.deferred_from != 0 && settle_hold_deferred(&m->state, fault) != 0) {
+        m->broken = true;
+        return -1;
     }
     return 0;
 }

@@ -36,25 +36,40 @@ static int get_link(const struct state *s, struct settle *settle, struct fault *
 
     settle->previous_seq = cursor_u64(&in);
     settle->taken_minor = (int64_t)cursor_u64(&in);
+    settle->deferred_minor = cursor_wide(&in);
+    settle->is_suspended = cursor_u8(&in) != 0;
     return !in.failed && in.left == 0 && settle->previous_seq < r->seq;
 }
 
-static void put_link(struct state *s, const struct record *r, uint64_t seq, uint64_t previous_seq,
-                     int64_t taken_minor)
+static void put_link(struct state *s, const struct record *r, uint64_t seq,
+                     const struct settle *settle)
 {
+    uint8_t deferred[sizeof settle->deferred_minor];
     char key[STORE_KEY_MAX];
 
+    store_wide(deferred, settle->deferred_minor);
     bytes_clear(&s->value);
-    bytes_append_u64(&s->value, previous_seq);
-    bytes_append_u64(&s->value, (uint64_t)taken_minor);
+    bytes_append_u64(&s->value, settle->previous_seq);
+    bytes_append_u64(&s->value, (uint64_t)settle->taken_minor);
+    bytes_append(&s->value, deferred, sizeof deferred);
+    bytes_append_u8(&s->value, settle->is_suspended);
     state_put(s, TABLE_REFERENCE, row_key(r, ROW_OF_SEQ, seq, key));
 }
 
-void state_put_settle_taken(struct state *s, const struct settle *settle, int64_t taken_minor)
+void state_put_settle(struct state *s, const struct settle *settle)
 {
-    const struct record *r = &settle->entry.record;
+    put_link(s, &settle->entry.record, settle->entry.record.seq, settle);
+}
 
-    put_link(s, r, r->seq, settle->previous_seq, taken_minor);
+int64_t settle_deferred_minor(const struct settle *settle)
+{
+    struct provisional after = settle->provisional;
+
+    if (settle->is_suspended) {
+        return (int64_t)MIN(settle->deferred_minor, settle->entry.record.amount_minor);
+    }
+    after.won_minor -= after.seq != 0 ? settle->deferred_minor : 0;
+    return provisional_left(after) - provisional_left(settle->provisional);
 }
 
 int state_settle(const struct state *s, uint64_t seq, struct settle *settle, struct fault *fault)
@@ -165,7 +180,7 @@ int state_add_settle(struct state *s, const struct record *r, struct fault *faul
     if (state_settles(s, r, SETTLES_ALL, &settles, fault) < 0) {
         return -1;
     }
-    put_link(s, r, paid.seq, settles.last_seq, 0);
+    put_link(s, r, paid.seq, &(struct settle){.previous_seq = settles.last_seq});
     return state_recount_settle(s, r, (struct provisional){0}, paid, fault);
 }
 

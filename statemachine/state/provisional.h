@@ -6,8 +6,9 @@
  * their amount. The player therefore has the larger of the two, whatever the order of those wins
  * and their rollbacks. Other wins return nothing. A round has one settle at a time.
  *
- * A credit that cannot be matched with a settle may repeat a win that has replaced it. That win
- * then counts as replacing it for good, so that its rollback does not pay the same money twice.
+ * A credit that cannot be matched with a replaced settle may repeat a win that has replaced it. The
+ * reversal of that win is then deferred: it restores nothing, and once its command has ended, a
+ * new, held settle pays what is missing.
  *
  * Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_PROVISIONAL_H
@@ -29,10 +30,16 @@ struct settle {
     uint64_t previous_seq;          /* of the same provider, player and currency; 0: none */
     /* What reversals have taken back of it. Negative if they have restored more than it paid. */
     int64_t taken_minor;
+    wide_sum deferred_minor; /* reversed wins that provisional.won_minor still counts */
+    bool is_suspended; /* voided in order to be held: all reversals of its wins are deferred */
 };
 
+/* What the deferred reversals leave unpaid. */
+int64_t settle_deferred_minor(const struct settle *settle);
+
 int state_settle(const struct state *s, uint64_t seq, struct settle *settle, struct fault *fault);
-void state_put_settle_taken(struct state *s, const struct settle *settle, int64_t taken_minor);
+/* Writes the fields from previous_seq on. */
+void state_put_settle(struct state *s, const struct settle *settle);
 
 /* What is under review of an applied entry that has not been reversed. */
 int state_held_minor(const struct state *s, const struct record *r, const struct transaction *row,

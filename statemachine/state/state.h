@@ -381,6 +381,7 @@ struct state {
     struct adoption *adoption;  /* likewise, or NULL */
     struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
     struct due_decision undoing;
+    uint64_t deferred_from; /* no reversal of this command below this seq is deferred; 0: none is */
 
     /* While an approved operation is decided: what its records say of that. Else NULL. */
     const struct approved_by *approved;

@@ -17,12 +17,14 @@ struct stake {
     struct text round;
     unsigned prize;             /* in whole units */
     unsigned win_id, settle_id; /* 0 until there is one */
+    unsigned reversed_id;       /* the last win that was rolled back */
     bool is_misnamed, is_split; /* its win */
 };
 
 struct casino {
     struct stake stakes[BETS_MAX];
-    unsigned n_stakes, n_plays;
+    unsigned reversed_ids[STEPS]; /* of wins */
+    unsigned n_stakes, n_plays, n_reversed;
     int64_t staked_minor, promos_minor;
     struct books before;
 };
@@ -72,17 +74,12 @@ static struct text true_names(struct trial *t, const struct casino *c, const str
 }
 
 /* A win that staff have settled may come under any other play. Others would then count as that
- * play's result, so they get a round of their own. Exception: a repeat does not come under another
- * settled play. With the rollback of the first, the provider would have moved its win there. */
+ * play's result, so they get a round of their own. */
 static struct text false_names(struct trial *t, struct casino *c, const struct stake *s)
 {
     const struct stake *other = any_stake(t, c);
-    bool may_use = s->settle_id != 0 && one_in(t, 2);
 
-    for (const struct stake *each = c->stakes; each < c->stakes + c->n_stakes; each++) {
-        may_use &= s->win_id == 0 || each->settle_id == 0 || !in_one_round(each, other);
-    }
-    if (may_use) {
+    if (s->settle_id != 0 && one_in(t, 2)) {
         return true_names(t, c, other);
     }
     if (one_in(t, 2) && book(t, expand(t, "play game ann @ round z& : bet z& 0"))) {
@@ -108,15 +105,19 @@ static bool send_win(struct trial *t, struct casino *c, struct stake *s, bool ma
     return true;
 }
 
-/* The provider sends a settled win again under a new id, and rolls back the first. */
-static void repeat_win(struct trial *t, struct casino *c, struct stake *s)
+/* The provider rolls back a settled win that it still owes. It may first send it under a new id. */
+static void reverse_win(struct trial *t, struct casino *c, struct stake *s)
 {
     const unsigned first = s->win_id;
 
-    if (send_win(t, c, s, true)) {
-        expect(t, deliver(t, expand(t, "rollback u& game ann @ of w%u", first)),
-               "a win can be rolled back");
+    if (one_in(t, 3)) {
+        s->win_id = 0;
+    } else if (!send_win(t, c, s, true)) {
+        return;
     }
+    c->reversed_ids[c->n_reversed++] = s->reversed_id = first;
+    expect(t, deliver(t, expand(t, "rollback u& game ann @ of w%u", first)),
+           "a win can be rolled back");
 }
 
 static unsigned long long last_seq(struct trial *t, const struct stake *s)
@@ -158,6 +159,8 @@ static void review(struct trial *t, const struct stake *s)
         book(t, release(t, expand(t, "w%u", s->win_id).chars));
     } else if (s->win_id == 0) {
         book(t, release(t, expand(t, "m%u:settle", s->settle_id).chars));
+        sometimes(t, book(t, release(t, expand(t, "w%u:held:settle", s->reversed_id).chars)),
+                  "staff release a settle that a rollback has left held");
     }
 }
 
@@ -197,7 +200,7 @@ static void step(struct trial *t, struct casino *c)
     } else if (s->win_id == 0) {
         send_win(t, c, s, true);
     } else if (s->settle_id != 0 && !s->is_misnamed && !s->is_split) {
-        repeat_win(t, c, s);
+        reverse_win(t, c, s);
     }
 }
 
@@ -222,6 +225,11 @@ void missing_wins(struct trial *t)
             expect(t, deliver(t, staff_void(t, expand(t, "m%u:settle", s->settle_id).chars)),
                    "a settle can be voided");
         }
+    }
+    for (unsigned i = 0; i < c.n_reversed; i++) {
+        t->n_events++;
+        sometimes(t, book(t, staff_void(t, expand(t, "w%u:held:settle", c.reversed_ids[i]).chars)),
+                  "a rollback leaves a held settle");
     }
     expect(t, paid_minor(t, &c) == won_minor(t, &c), "the provider pays each win once");
 }

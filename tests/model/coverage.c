@@ -37,6 +37,7 @@ static void count_situations(struct coverage *seen, struct model *m, const struc
          is_rollback &&
              note->day > zone_rules_day(model_player(m, r->player)->zone_rules, r->at_ms)},
         {"settle restored", record_provisional_minor(r) > 0},
+        {"settle held again", note->suspends},
         {"replaced settle ended", subject->type == COMMAND_SETTLE && is_part},
         {"part of a dispute returned", r->type == COMMAND_REVERSAL && is_part},
         {"part returned to the house", r->type == COMMAND_UNALLOCATED && is_part},

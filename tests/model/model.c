@@ -481,4 +481,5 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
     if (c->n_by > 0 && o->verdict != VERDICT_UNCLAIMED) {
         model_write_action(m, c, o);
     }
+    model_hold_deferred(m, c->origin);
 }

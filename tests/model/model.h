@@ -165,6 +165,9 @@ struct m_note {
     uint64_t settle_seq; /* of a win that followed a settle, and of the reversal of either */
     int64_t prepaid_minor;  /* of such a win: what the settle had made available */
     int64_t taken_minor;    /* of such a reversal: what it took of the settle's money */
+    int64_t deferred_minor; /* ... and what it leaves to a held settle */
+    bool suspends;          /* the void of a settle that is then booked as held */
+    uint64_t rebooks_seq;   /* of such a held settle: the one whose deferred reversals it pays */
     int64_t only_for_minor; /* of a settle: the amount that a win needs to replace it, or 0 */
     bool is_sole_play;  /* of a settle: no other play of its round could send a win without a bet */
     int64_t lost_minor; /* how much such a record lowered the player's unheld money */
@@ -304,6 +307,7 @@ struct model {
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_waiver;
         bool adopts;
+        bool rebooks;       /* a settle, as held */
         bool staff;         /* a person's payment, which shares its gateway's ids */
         struct slice actor; /* whom its records name, or empty */
         uint64_t seq_before;
@@ -439,7 +443,7 @@ struct deed {
     uint64_t deposit_seq;
     int64_t review_minor; /* change of the player's held wins */
     uint64_t settle_seq;  /* these as in m_note */
-    int64_t prepaid_minor, taken_minor, only_for_minor;
+    int64_t prepaid_minor, taken_minor, deferred_minor, only_for_minor;
     struct m_unmatched unmatched;
     bool withheld, is_sole_play;
     bool is_held; /* with settle_seq, where review_minor does not tell */

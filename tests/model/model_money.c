@@ -310,6 +310,7 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->unmatched = d->unmatched;
     note->prepaid_minor = d->prepaid_minor;
     note->taken_minor = d->taken_minor;
+    note->deferred_minor = d->deferred_minor;
     note->only_for_minor = d->only_for_minor;
     note->is_sole_play = d->is_sole_play;
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));

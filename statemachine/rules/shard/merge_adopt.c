@@ -392,7 +392,9 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
                                         : adopt_reference(s, c->player, &item, fault);
 
     state_put_merge_progress(s, digest, rc == ADOPTION_DIFFERS ? MERGE_UNDECIDED : MERGE_DONE);
-    return rc;
+
+    /* If the stray has held a settle after this record, the next items then find it here. */
+    return rc < 0 || settle_hold_deferred(s, fault) != 0 ? -1 : rc;
 }
 
 int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,

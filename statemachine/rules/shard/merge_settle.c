@@ -1,36 +1,17 @@
 /* The owner's settles, when a decision pays a win that may be the one they stand for.
  *
- * A decision is a correction, so it can neither replace a settle nor be held. The settle is
- * therefore voided, and what no win had replaced is booked again as a held settle.
- *
- * Guarantee: the player never has both available, and loses neither without a review. */
+ * A decision is a correction, so it can neither replace a settle nor be held. The settle is held
+ * instead (staff/settle_rebook.c). */
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/settlement.h"
 
-/* Returns 1, or 0 if the rule rejects the command, or -1. */
-static int run(const struct adoptee *a, rule_fn *rule, const struct command *c)
-{
-    struct decision d = {.verdict = VERDICT_APPLIED};
-    struct state *s = a->state;
-
-    s->adoption = &(struct adoption){.held = true, .at_ms = s->clock_ms};
-    s->has_waiver = true; /* what the player has spent becomes debt under every policy */
-    int rc = rule(s, c, &d, a->fault);
-
-    s->adoption = NULL;
-    s->has_waiver = false;
-    return rc != 0 ? -1 : d.verdict == VERDICT_APPLIED && !d.repeats;
-}
-
-/* Returns as run does. */
+/* Returns 1, or 0 if a rule rejects it, or -1. */
 static int hold(const struct adoptee *a, const struct command *staff, const struct settle *settle)
 {
-    const struct record *r = &settle->entry.record;
-    const struct decimal left = {provisional_left(settle->provisional), r->scale};
-    char original[RECORD_ID_MAX], round[ID_MAX], bet[ID_MAX], id[ID_MAX + 1];
+    const int64_t left = provisional_left(settle->provisional);
     const struct command common = {
         .origin = staff->origin,
         .principal = staff->principal,
@@ -38,23 +19,15 @@ static int hold(const struct adoptee *a, const struct command *staff, const stru
         .provider = a->record->principal,
         .player = a->record->player,
         .reason = slice_of("A decision in a merge may have paid the settled win.")};
-    struct command take_back = common, again = common;
+    char storage[ID_MAX + 1];
+    int rc = settle_suspend(a->state, &common, settle, a->fault);
 
-    memcpy(original, r->id.base, r->id.len);
-    take_back.type = COMMAND_VOID;
-    take_back.original = (struct slice){original, r->id.len};
-    again.type = COMMAND_SETTLE;
-    again.round = id_copy(r->round, round);
-    again.bet = id_copy(r->bet, bet);
-    again.currency = a->record->currency;
-    again.amount = left;
-    int rc = run(a, rules_void, &take_back);
-
-    if (rc < 1 || provisional_left(settle->provisional) == 0) {
+    if (rc < 1 || left == 0) {
         return rc;
     }
-    again.id = id_for_next_record(a->state, slice_of(MERGE_CATEGORY), "held", id);
-    return run(a, rules_settle, &again);
+    struct slice id = id_for_next_record(a->state, slice_of(MERGE_CATEGORY), "held", storage);
+
+    return settle_book_held(a->state, &common, id, settle->entry.record.seq, left, a->fault);
 }
 
 static int hold_in_round(const struct adoptee *a, const struct command *staff, struct slice name)
@@ -86,7 +59,7 @@ static int hold_all(const struct adoptee *a, const struct command *staff, int64_
     if (rc < 1) {
         return rc < 0 ? -1 : 1;
     }
-    /* A settle that is replaced now must not come back with the rollback of its win. */
+    /* A settle that is replaced now must not become available with the rollback of its win. */
     if (state_note_unmatched(a->state, a->record, amount_minor, a->fault) != 0) {
         return -1;
     }

@@ -295,18 +295,18 @@ static int measure_void(struct money *m, const struct settle *settle, struct und
     return 0;
 }
 
-/* What the reversal of a win takes from the wins that count against its settle: nothing if an
- * unmatched credit has followed it (provisional.h). Returns that amount, or -1. */
-static int64_t withdrawn_minor(const struct money *m, const struct settle *settle,
-                               struct fault *fault)
+/* Whether the reversal of a win that followed the settle is deferred (provisional.h): 1, 0 or -1.
+ * While a part of the settle is unreplaced, the credit that may repeat the win is held instead. */
+static int is_deferred(const struct money *m, const struct settle *settle, struct fault *fault)
 {
-    const struct record *win = &m->original.record;
     uint64_t unmatched_seq;
 
-    if (state_last_unmatched(m->state, &settle->entry.record, &unmatched_seq, fault) != 0) {
-        return -1;
+    if (settle->provisional.seq == 0 || provisional_left(settle->provisional) > 0) {
+        return settle->is_suspended;
     }
-    return unmatched_seq > win->seq ? 0 : win->amount_minor;
+    return state_last_unmatched(m->state, &settle->entry.record, &unmatched_seq, fault) != 0
+               ? -1
+               : unmatched_seq > m->original.record.seq;
 }
 
 static int measure_rollback(struct money *m, const struct settle *settle, struct undoing *u,
@@ -315,14 +315,14 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
     const struct entry_ref *win = &m->original;
     int64_t amount = win->record.amount_minor, added = amount - win->transaction.prepaid_minor;
     int64_t own_held = entry_is_held(win) ? added : 0;
-    int64_t withdrawn = withdrawn_minor(m, settle, fault);
+    int deferred = is_deferred(m, settle, fault);
     struct provisional after = settle->provisional;
     struct payout own;
 
-    if (withdrawn < 0) {
+    if (deferred < 0) {
         return -1;
     }
-    after.won_minor -= after.seq != 0 ? withdrawn : 0;
+    after.won_minor -= after.seq != 0 && !deferred ? amount : 0;
     u->restored_minor = provisional_left(after) - provisional_left(settle->provisional);
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
@@ -382,6 +382,22 @@ static int mark_bets_round(const struct money *m, struct fault *fault)
     return rc < 0 ? -1 : 0;
 }
 
+/* Returns as is_deferred does. */
+static int count_reversal(struct money *m, struct settle *settle, struct fault *fault)
+{
+    const struct record *original = &m->original.record;
+    struct state *s = m->state;
+    int deferred = original->type == COMMAND_SETTLE ? 0 : is_deferred(m, settle, fault);
+
+    settle->taken_minor = m->settle_taken_minor;
+    settle->deferred_minor += deferred == 1 ? original->amount_minor : 0;
+    if (settle->deferred_minor != 0 && (s->deferred_from == 0 || s->deferred_from > s->seq)) {
+        s->deferred_from = s->seq;
+    }
+    state_put_settle(s, settle);
+    return deferred;
+}
+
 int settle_count(struct money *m, struct fault *fault)
 {
     const struct record *r = &m->record;
@@ -393,21 +409,16 @@ int settle_count(struct money *m, struct fault *fault)
          state_settle(m->state, m->transaction.settle_seq, &settle, fault) != 0)) {
         return -1;
     }
-    if (m->reverses && m->transaction.settle_seq != 0) {
-        state_put_settle_taken(m->state, &settle, m->settle_taken_minor);
-    }
-    if (settle.provisional.seq == 0) {
-        return 0;
+    int deferred =
+        m->reverses && m->transaction.settle_seq != 0 ? count_reversal(m, &settle, fault) : 0;
+
+    if (deferred < 0 || settle.provisional.seq == 0) {
+        return deferred < 0 ? -1 : 0;
     }
     if (m->reverses && m->original.record.type == COMMAND_SETTLE) {
         *p = (struct provisional){.seq = p->seq};
     } else if (m->reverses) {
-        int64_t withdrawn = withdrawn_minor(m, &settle, fault);
-
-        if (withdrawn < 0) {
-            return -1;
-        }
-        p->won_minor -= withdrawn;
+        p->won_minor -= deferred ? 0 : m->original.record.amount_minor;
     } else {
         p->won_minor += r->requested_minor;
     }

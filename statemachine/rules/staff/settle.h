@@ -13,8 +13,7 @@ static inline bool settle_may_concern(const struct money *m)
     return m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0);
 }
 
-/* Whether a merge is booking a settle of this shard again, to hold it (shard/merge_settle.c). The
- * wins that its round has had since do not stop it. */
+/* Whether this is settle_book_held. The wins that the round has had do not stop that. */
 static inline bool settle_is_rebooked(const struct money *m)
 {
     return m->record.type == COMMAND_SETTLE && m->state->adoption != NULL &&
@@ -63,5 +62,21 @@ int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault);
 
 /* Part of money_book, for an applied record with a settle_seq or a bet in another round. */
 int settle_count(struct money *m, struct fault *fault);
+
+/* ---- Booking a settle again, as held (settle_rebook.c) ---- */
+
+struct settle;
+
+/* Its two steps, in the name of `staff`, which also gives provider, player and reason. The second
+ * takes the round, bet and currency of the settle with seq `like`. Each returns 1, or 0 if its rule
+ * rejects it; the caller then drops its draft. */
+int settle_suspend(struct state *s, const struct command *staff, const struct settle *settle,
+                   struct fault *fault);
+int settle_book_held(struct state *s, const struct command *staff, struct slice id, uint64_t like,
+                     int64_t amount_minor, struct fault *fault);
+
+/* Holds what the reversals since s->deferred_from have left unpaid. It runs after their command,
+ * whose records must be consecutive, and outside any draft. Overwrites s->sealed. */
+int settle_hold_deferred(struct state *s, struct fault *fault);
 
 #endif

@@ -172,6 +172,18 @@ static void pay(struct trial *t, struct casino *c, struct game *g)
     }
 }
 
+/* If the rollback leaves a held settle, staff may release that before they void it. */
+static void reverse_win(struct trial *t, struct game *g)
+{
+    const struct text held = expand(t, "w%u:held:settle", g->win_id);
+    struct record r;
+
+    g->win_id = book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;
+    sometimes(t, one_in(t, 2) && book(t, release(t, held.chars), &r) && r.bonus.amount_minor > 0,
+              "a settle that a rollback has left held pays bonus funds");
+    deliver(t, staff_void(t, held.chars));
+}
+
 /* Sends the win of the settled game again under a new id, and then rolls back the first. Without
  * its bet, it is split like the last game and becomes that game's win. Returns whether it did. */
 static bool repeat(struct trial *t, struct casino *c)
@@ -189,7 +201,7 @@ static bool repeat(struct trial *t, struct casino *c)
     if (r.held) {
         deliver(t, release(t, expand(t, "w&").chars));
     }
-    g->win_id = book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;
+    reverse_win(t, g);
     expect(t, advanced(t, c) == 0, "a repeated win and its settle are not both paid");
     return true;
 }
@@ -242,8 +254,7 @@ static void revise(struct trial *t, struct casino *c)
             g->stakes[1] = (struct stake){0};
         }
     } else if (g->win_id != 0) {
-        g->win_id =
-            book(t, expand(t, "rollback u& game ann @ of w%u", g->win_id), &r) ? 0 : g->win_id;
+        reverse_win(t, g);
     } else if (one_in(t, 4)) {
         settle(t, c, g->prize);
     } else if (!g->is_spin || g->bonus == c->spins) {

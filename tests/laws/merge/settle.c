@@ -49,13 +49,14 @@ static void bury(struct split *s)
 
 /* Leaves the stray with a win x of 7 that the owner has barred, and the owner with a settle.
  * Returns the whole units of it that no win has replaced, or -1. */
-static int disagree(struct split *s, bool has_bonus)
+static int disagree(struct split *s, bool has_bonus, int *settled)
 {
     struct trial *t = s->t;
     const bool is_misnamed = one_in(t, 4);
     const char *bet = has_bonus ? "c" : "b";
     int left = is_misnamed ? 7 : 1 + (int)chance_below(&t->chance, 12);
 
+    *settled = left;
     send_to(s, OWNER, expand(t, "policy provider third shortfall {debt|clamp|reject}"));
     send_to(s, OWNER, expand(t, "rollback t third ann @ of x"));
     if (has_bonus) { /* the settle then has a bonus part */
@@ -106,7 +107,8 @@ void merged_settle(struct trial *t)
     }
     const bool ready = open_alike(&s), has_bonus = one_in(t, 3);
     const int64_t others_held = books_now(s.copies[OWNER]).of[HELD_WINS];
-    const int64_t left = (ready ? disagree(&s, has_bonus) : -1) * minor_per_unit(t);
+    int settled = 0;
+    const int64_t left = (ready ? disagree(&s, has_bonus, &settled) : -1) * minor_per_unit(t);
 
     if (left >= 0) {
         merge(&s);
@@ -145,8 +147,12 @@ void merged_settle(struct trial *t)
         send_to(&s, OWNER, expand(t, "policy provider third shortfall debt"));
         if (send_to(&s, OWNER, expand(t, "rollback v third ann @ of y")) == VERDICT_APPLIED) {
             sometimes(t, left == 0, "the win that had replaced the settle is rolled back");
-            expect(t, rise(owner, &before, WORTH) == won - 3 * minor_per_unit(t),
-                   "the rollback of an earlier win restores no settle beside the decision");
+            const int64_t held = books_now(owner).of[HELD_WINS] - others_held;
+
+            expect(t, rise(owner, &before, WORTH) - held <= won - 3 * minor_per_unit(t),
+                   "the rollback of an earlier win frees no settle beside the decision");
+            expect(t, rise(owner, &before, WORTH) == won - MAX(3 - settled, 0) * minor_per_unit(t),
+                   "what that win had replaced is held");
         }
     }
     close_copies(&s);

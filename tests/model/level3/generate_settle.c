@@ -42,6 +42,24 @@ static uint64_t seen_seq(struct generator *g, struct slice player, struct slice 
     return r == NULL ? 0 : r->seq;
 }
 
+/* Reverses the oldest win that follows the settle or an earlier one of its round. */
+static void aim_at_follower(struct generator *g, const struct record *settle, struct command *c)
+{
+    struct model *m = &g->model;
+
+    for (const struct record *r = newest_of(m, settle->player); r != NULL; r = older_than(m, r)) {
+        uint64_t seq = r->type == COMMAND_WIN ? m->notes[r->seq - 1].settle_seq : 0;
+
+        if (seq != 0 && model_stands(m, r) &&
+            slice_equal(m->records[seq - 1].round, settle->round)) {
+            c->principal = r->principal;
+            c->player = r->player;
+            c->currency = r->currency;
+            c->original = generator_bytes(g, r->id.base, r->id.len);
+        }
+    }
+}
+
 void generator_aim_at_settle(struct generator *g, struct command *c)
 {
     if (!g->tight || !g->level_3) {
@@ -60,6 +78,8 @@ void generator_aim_at_settle(struct generator *g, struct command *c)
         if (c->type == COMMAND_WIN && generator_percent(g, 30)) {
             c->amount = (struct decimal){settle->amount_minor, settle->scale};
         }
+    } else if (settle != NULL && c->type == COMMAND_ROLLBACK) {
+        aim_at_follower(g, settle, c);
     } else if (settle != NULL && (c->type == COMMAND_VOID || c->type == COMMAND_WIN_RELEASE)) {
         c->provider = settle->principal;
         c->player = settle->player;

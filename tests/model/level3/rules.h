@@ -78,6 +78,11 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o);
 /* Applied, or why c may not act on this round of its provider. */
 enum verdict model_guard(struct model *m, const struct command *c, struct slice player,
                          struct slice round);
+/* The round's settle at c's provider and in its currency, or NULL. */
+const struct record *model_standing_settle(struct model *m, const struct command *c,
+                                           struct slice round);
+/* Whether the settle was voided in order to be held. */
+bool model_is_suspended(struct model *m, const struct record *settle);
 /* What the wins other than `without` leave of a settle. Both may be NULL. */
 int64_t model_unreplaced(struct model *m, const struct record *settle,
                          const struct record *without);
@@ -88,6 +93,10 @@ bool model_lends_fee(struct model *m, const struct command *c);
 enum verdict model_replace(struct model *m, struct deed *d);
 /* Plans the reversal of a settle, or of a win that followed one. */
 enum verdict model_undo_settled(struct model *m, struct deed *d, const struct record *original);
+
+/* rebook.c */
+/* After a command: books a held settle for each that its reversals have left unpaid. */
+void model_hold_deferred(struct model *m, uint64_t origin);
 
 /* rounds.c */
 /* Whether a win that overtook the bet stood when the bet arrived. */

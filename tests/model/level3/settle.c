@@ -6,8 +6,8 @@ static bool is_of_round(const struct record *r, struct slice provider, struct sl
     return slice_equal(r->round, round) && slice_equal(record_provider(r), provider);
 }
 
-static const struct record *standing_settle(struct model *m, const struct command *c,
-                                            struct slice round)
+const struct record *model_standing_settle(struct model *m, const struct command *c,
+                                           struct slice round)
 {
     for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
          r = older_than(m, r)) {
@@ -26,23 +26,36 @@ static bool may_be_of(const struct m_unmatched *credit, const struct record *set
            credit->amounts[1] == settle->amount_minor || credit->amounts[2] == settle->amount_minor;
 }
 
-/* A win does unless it was reversed before any unmatched credit, or is `without` and about to be.
- */
-static bool counts_against_settle(struct model *m, const struct record *win,
-                                  const struct record *without)
+bool model_is_suspended(struct model *m, const struct record *settle)
 {
-    uint64_t reversed_by = win == without ? UINT64_MAX : transaction_of(m, win)->rolled_by;
+    uint64_t voided_by = transaction_of(m, settle)->rolled_by;
 
-    for (const struct record *r = newest_of(m, win->player); reversed_by != 0 && r != win;
-         r = older_than(m, r)) {
-        if (r->seq < reversed_by && r->verdict == VERDICT_APPLIED &&
-            may_be_of(&m->notes[r->seq - 1].unmatched,
-                      &m->records[m->notes[win->seq - 1].settle_seq - 1]) &&
+    return voided_by != 0 && m->notes[voided_by - 1].suspends;
+}
+
+/* Whether the reversal of the win restores nothing by itself. */
+static bool defers(struct model *m, const struct record *win, const struct record *settle)
+{
+    if (!model_stands(m, settle) || model_unreplaced(m, settle, NULL) > 0) {
+        return model_is_suspended(m, settle);
+    }
+    for (const struct record *r = newest_of(m, win->player); r != win; r = older_than(m, r)) {
+        if (r->verdict == VERDICT_APPLIED && may_be_of(&m->notes[r->seq - 1].unmatched, settle) &&
             slice_equal(r->principal, win->principal) && slice_equal(r->currency, win->currency)) {
             return true;
         }
     }
-    return reversed_by == 0;
+    return false;
+}
+
+/* A win does unless it is reversed, or is `without` and about to be, and that is not deferred. */
+static bool counts_against_settle(struct model *m, const struct record *win,
+                                  const struct record *settle, const struct record *without)
+{
+    uint64_t reversed_by = transaction_of(m, win)->rolled_by;
+
+    return win == without ? defers(m, win, settle)
+                          : reversed_by == 0 || m->notes[reversed_by - 1].deferred_minor > 0;
 }
 
 int64_t model_unreplaced(struct model *m, const struct record *settle, const struct record *without)
@@ -53,7 +66,7 @@ int64_t model_unreplaced(struct model *m, const struct record *settle, const str
          left > 0 && r->seq > settle->seq; r = older_than(m, r)) {
         if (r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED &&
             m->notes[r->seq - 1].settle_seq == settle->seq &&
-            counts_against_settle(m, r, without)) {
+            counts_against_settle(m, r, settle, without)) {
             left -= smaller(left, r->amount_minor);
         }
     }
@@ -161,7 +174,7 @@ static bool belongs_to_no_play(struct model *m, const struct record *credit, boo
         return !has_bet;
     }
     return !(round->bets > 0 && slice_equal(round->currency, credit->currency)) &&
-           standing_settle(m, &names, credit->round) == NULL;
+           model_standing_settle(m, &names, credit->round) == NULL;
 }
 
 /* The amount that a win needs to replace a new settle: 0 for any, or -1 if its win may have come.
@@ -313,11 +326,11 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
     if (round->voided) {
         return VERDICT_ROUND_CLOSED;
     }
-    if (c->bet.len > 0 &&
+    if (c->bet.len > 0 && !m->call.rebooks &&
         (bet == NULL || !slice_equal(bet->round, c->round) || !model_stands(m, bet))) {
         return VERDICT_INVALID_BET;
     }
-    if (standing_settle(m, c, c->round) != NULL) {
+    if (model_standing_settle(m, c, c->round) != NULL) {
         return VERDICT_SETTLE_STANDS;
     }
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
@@ -328,13 +341,15 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    d->only_for_minor = only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
+    d->only_for_minor =
+        m->call.rebooks ? -1
+                        : only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
         (!names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
     }
     d->is_sole_play = is_sole_play(m, c, bet);
-    verdict = model_guard(m, c, c->player, c->round);
+    verdict = m->call.rebooks ? VERDICT_APPLIED : model_guard(m, c, c->player, c->round);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
 }
 
@@ -421,7 +436,7 @@ enum verdict model_replace(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
-    const struct record *settle = standing_settle(m, c, bet != NULL ? bet->round : c->round);
+    const struct record *settle = model_standing_settle(m, c, bet != NULL ? bet->round : c->round);
     bool follows = settle != NULL && is_for(m, d, settle) && !fits_another(m, d, settle) &&
                    model_may_follow(m, d, settle);
     int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
@@ -479,6 +494,7 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
 
     d->asked = voids ? left : d->asked;
     d->settle_seq = settle->seq;
+    d->deferred_minor = !voids && defers(m, original, settle) ? original->amount_minor : 0;
     d->review_minor =
         (model_win_is_held(m, settle) ? restored : 0) - model_under_review(m, original);
 

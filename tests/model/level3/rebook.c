@@ -1,0 +1,119 @@
+/* The held settle that pays what the deferred reversals of a command have left. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "statemachine/types/dialect/foreign_id.h"
+#include "tests/model/level3/rules.h"
+
+static const struct m_note *note_of(struct model *m, const struct record *r)
+{
+    return &m->notes[r->seq - 1];
+}
+
+static int64_t owed_of(struct model *m, const struct record *settle)
+{
+    wide_sum won = 0, owed = 0;
+
+    for (const struct record *r = newest_of(m, settle->player); r != settle; r = older_than(m, r)) {
+        const struct m_note *note = note_of(m, r);
+
+        if (note->rebooks_seq == settle->seq) {
+            break;
+        }
+        if (note->settle_seq == settle->seq && r->verdict == VERDICT_APPLIED) {
+            won += r->type == COMMAND_WIN && model_stands(m, r) ? r->amount_minor : 0;
+            owed += note->deferred_minor;
+            if (note->suspends) {
+                return (int64_t)(owed < settle->amount_minor ? owed : settle->amount_minor);
+            }
+        }
+    }
+    if (model_stands(m, settle)) {
+        return won >= settle->amount_minor
+                   ? 0
+                   : (int64_t)(settle->amount_minor - won) - model_unreplaced(m, settle, NULL);
+    }
+    return !model_is_suspended(m, settle) ? 0
+           : owed < settle->amount_minor  ? (int64_t)owed
+                                          : settle->amount_minor;
+}
+
+static bool rebook(struct model *m, const struct record *settle, struct slice id, uint64_t origin)
+{
+    struct command c = {COMMAND_VOID,
+                        origin,
+                        settle->actor,
+                        .player = settle->player,
+                        .provider = settle->principal,
+                        .reason =
+                            slice_of("Automatic: a win that replaced the settle was reversed, "
+                                     "and another credit may have paid it.")};
+    const struct command names = {
+        .provider = c.provider, .player = c.player, .currency = settle->currency};
+    const struct record *standing = model_standing_settle(m, &names, settle->round);
+    const wide_sum amount = (wide_sum)owed_of(m, settle) + model_unreplaced(m, standing, NULL);
+    struct outcome o = {.verdict = amount > INT64_MAX ? VERDICT_BAD_AMOUNT : VERDICT_APPLIED};
+    const uint64_t seq_before = m->seq;
+
+    if (standing != NULL && o.verdict == VERDICT_APPLIED) {
+        const int64_t owed = owed_of(m, standing);
+
+        c.original = standing->id;
+        model_review(m, &c, &o);
+        if (o.verdict == VERDICT_APPLIED) {
+            m->notes[m->seq - 1].suspends = true;
+            m->notes[m->seq - 1].deferred_minor = owed;
+        }
+    }
+    if (o.verdict != VERDICT_APPLIED) {
+        return false;
+    }
+    c.type = COMMAND_SETTLE;
+    c.original = slice_of("");
+    c.id = id;
+    c.round = settle->round;
+    c.bet = settle->bet;
+    c.currency = settle->currency;
+    c.amount = (struct decimal){(int64_t)amount, settle->scale};
+    model_settle(m, &c, &o);
+    if (o.verdict != VERDICT_APPLIED || m->seq == seq_before + (standing != NULL)) {
+        return false;
+    }
+    m->notes[m->seq - 1].rebooks_seq = settle->seq;
+    return true;
+}
+
+static bool try_rebook(struct model *m, const struct record *settle, struct slice id,
+                       uint64_t origin)
+{
+    const struct m_mark mark = model_try(m);
+    const bool is_booked = id.len <= SETTLE_ID_MAX && rebook(m, settle, id, origin);
+
+    if (is_booked) {
+        model_keep(m);
+    } else {
+        model_undo(m, mark);
+    }
+    return is_booked;
+}
+
+void model_hold_deferred(struct model *m, uint64_t origin)
+{
+    const struct m_context call = m->call;
+
+    m->call = (struct m_context){.type = COMMAND_SETTLE, .has_waiver = true, .rebooks = true};
+    for (uint64_t seq = m->seq; seq > call.seq_before; seq--) {
+        const struct record *r = &m->records[seq - 1];
+        const uint64_t settle_seq = r->type == COMMAND_ROLLBACK ? note_of(m, r)->settle_seq : 0;
+        const struct record *settle = settle_seq == 0 ? NULL : &m->records[settle_seq - 1];
+        char id[ID_MAX + 1];
+
+        m->call.seq_before = m->seq;
+        if (settle != NULL && owed_of(m, settle) > 0 &&
+            !try_rebook(m, settle, foreign_id_derive(r->original, slice_of("held"), id), origin)) {
+            snprintf(id, sizeof id, "reversal:held:%" PRIu64, m->seq + 1);
+            try_rebook(m, settle, slice_of(id), origin);
+        }
+    }
+    m->call = call;
+}
