@@ -3259,6 +3259,7 @@ components:
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
+        review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
@@ -3284,6 +3285,7 @@ components:
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
+        review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         profile: {$ref: "#/components/schemas/Profile"}
@@ -4258,6 +4260,7 @@ components:
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
+        review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         dialect: {$ref: "#/components/schemas/Dialect"}
@@ -4276,6 +4279,7 @@ components:
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
         allow_adjust: {type: boolean, description: "Providers only. Default: true."}
+        review_settles: {type: boolean, description: "Providers only; feature level 3. While a settle is open, each credit of the provider to that player is held, and none replaces it. Default: false; absent from a response if false."}
         max_win: {type: array, items: {$ref: "#/components/schemas/MaxWin"}, maxItems: 16, description: "Providers only. A larger win is held for review."}
         shared_ids: {type: boolean, description: "Gateways only. Platform and gateway use the same payment ids. Cannot be turned off."}
         dialect: {$ref: "#/components/schemas/Dialect"}

@@ -33,6 +33,9 @@ static const struct {
      SET_SETTLEMENT,
      ROLE_PROVIDER},
     {{"allow_adjust", FIELD_BOOL, AT(allow_adjust), false}, SET_DENY_ADJUST, ROLE_PROVIDER},
+    {{"review_settles", FIELD_BOOL, AT(command.review_settles), false},
+     SET_REVIEW_SETTLES,
+     ROLE_PROVIDER},
     {{"max_win", FIELD_MAX_WINS, AT(command.max_wins), false}, SET_MAX_WINS, ROLE_PROVIDER},
     {{"shared_ids", FIELD_BOOL, AT(command.shared_ids), false}, SET_SHARED_IDS, ROLE_GATEWAY},
     {{"dialect", FIELD_SKIP, 0, false}, 0, ROLE_NONE},
@@ -92,8 +95,9 @@ static int read_policies(struct exchange *x, struct principal_request *request)
     return 0;
 }
 
-/* The ledger stores a dialect's options without reading them, so it cannot check their level. */
-static int check_dialect_level(struct exchange *x, unsigned level)
+/* The ledger stores a dialect's options without reading them, so it cannot check their level. Nor
+ * does it know that of the other shards, which copy each policy. */
+static int check_level(struct exchange *x, unsigned level)
 {
     struct shard_levels levels;
 
@@ -118,7 +122,8 @@ static int submit(struct exchange *x, struct command *c)
     unsigned level;
     int result = -1;
 
-    if (dialect_setup_read(x, c, &dialect, &level) == 0 && check_dialect_level(x, level) == 0 &&
+    if (dialect_setup_read(x, c, &dialect, &level) == 0 &&
+        check_level(x, c->review_settles ? FEATURE_LEVEL_3 : level) == 0 &&
         commands_run(x, c, &held, &outcome) == 0) {
         ticket_release(held);
         result = 0;

@@ -278,6 +278,9 @@ static void put_provider_rules(struct writer *w, const struct policy *p)
     writer_put_bool(w, "require_session", p->require_session);
     writer_put_string(w, "settlement", settlement_name(p->settlement));
     writer_put_bool(w, "allow_adjust", !p->deny_adjust);
+    if (p->review_settles) {
+        writer_put_bool(w, "review_settles", true);
+    }
     writer_key(w, "max_win");
     writer_open_list(w);
     for (uint8_t i = 0; i < p->n_max_wins; i++) {

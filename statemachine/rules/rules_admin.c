@@ -99,6 +99,7 @@ static int put_policy(struct state *s, const struct command *c, uint32_t sets, s
         sets & SET_REQUIRE_SESSION ? c->require_session : policy->require_session;
     policy->settlement = sets & SET_SETTLEMENT ? c->settlement : policy->settlement;
     policy->deny_adjust = sets & SET_DENY_ADJUST ? c->deny_adjust : policy->deny_adjust;
+    policy->review_settles = sets & SET_REVIEW_SETTLES ? c->review_settles : policy->review_settles;
     policy->shared_ids = sets & SET_SHARED_IDS ? c->shared_ids : policy->shared_ids;
     if (sets & SET_CURRENCIES) {
         set_currencies(policy, c);

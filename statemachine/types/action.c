@@ -158,7 +158,7 @@ static uint32_t policy_fields(const struct command *c)
            (c->require_session ? SET_REQUIRE_SESSION : 0) |
            (c->settlement != SETTLEMENT_UNCHECKED ? SET_SETTLEMENT : 0) |
            (c->deny_adjust ? SET_DENY_ADJUST : 0) | (c->n_max_wins > 0 ? SET_MAX_WINS : 0) |
-           (c->shared_ids ? SET_SHARED_IDS : 0);
+           (c->shared_ids ? SET_SHARED_IDS : 0) | (c->review_settles ? SET_REVIEW_SETTLES : 0);
 }
 
 static void describe_rules(const struct command *c, uint32_t sets, struct bytes *out)
@@ -171,6 +171,9 @@ static void describe_rules(const struct command *c, uint32_t sets, struct bytes 
     }
     if (sets & SET_DENY_ADJUST) {
         put_word(out, "allow_adjust", c->deny_adjust ? "false" : "true");
+    }
+    if (sets & SET_REVIEW_SETTLES) {
+        put_word(out, "review_settles", c->review_settles ? "true" : "false");
     }
     if (sets & SET_SHARED_IDS) {
         put_word(out, "shared_ids", c->shared_ids ? "true" : "false");

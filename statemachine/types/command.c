@@ -160,6 +160,7 @@ static int check_sets(const struct command *c, field_set keys, uint32_t may_set,
         {SET_METADATA, BIT(KEY_METADATA)},
         {SET_TIME_ZONE, BIT(KEY_TIME_ZONE) | BIT(KEY_ZONE_RULES)},
         {SET_RULE_SET, BIT(KEY_RULE_SET)},
+        {SET_REVIEW_SETTLES, BIT(KEY_REVIEW_SETTLES)},
     };
     size_t i;
 
@@ -261,7 +262,7 @@ static int check_principal(const struct command *c, field_set keys, struct fault
 {
     const uint32_t policy = SET_DISABLED | SET_SHORTFALL | SET_RATE | SET_IP_ALLOW |
                             SET_CURRENCIES | SET_IDS_SCOPE | SET_REQUIRE_SESSION | SET_SETTLEMENT |
-                            SET_DENY_ADJUST | SET_MAX_WINS | SET_SHARED_IDS;
+                            SET_DENY_ADJUST | SET_MAX_WINS | SET_SHARED_IDS | SET_REVIEW_SETTLES;
 
     if (c->role != ROLE_PROVIDER && c->role != ROLE_GATEWAY) {
         return fault_set(fault, "command: only a provider or a gateway is managed by itself");

@@ -242,7 +242,8 @@ enum update_field {
     SET_SCOPES = 1 << 18,
     SET_ALLOWANCE = 1 << 19,
     SET_EXPIRY = 1 << 20,
-    SET_RULE_SET = 1 << 21, /* player; without `rule_set`, a removal */
+    SET_RULE_SET = 1 << 21,       /* player; without `rule_set`, a removal */
+    SET_REVIEW_SETTLES = 1 << 22, /* principal */
 };
 
 /* Slices borrow: from the request that was parsed, or from the bytes that were decoded. */
@@ -350,6 +351,7 @@ struct command {
     /* Policies (policy.h). A principal's creation takes every policy field, without `sets`. */
     bool require_session;
     bool deny_adjust;
+    bool review_settles; /* level 3 */
     bool shared_ids;
     enum settlement settlement;
 

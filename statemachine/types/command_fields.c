@@ -107,6 +107,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_RIGHTS] = CHECKED(command, rights, RIGHTS_BYTES_MAX, rights_valid),
     [KEY_STAFF] = FLAG(command, staff),
     [KEY_IF_SEQ] = NUMBER(command, if_seq, "if_seq", INT64_MAX),
+    [KEY_REVIEW_SETTLES] = FLAG(command, review_settles),
 };
 
 const struct field item_fields[KEY_COUNT] = {

@@ -80,6 +80,7 @@ enum field_key {
     KEY_SEGMENT = 82,
     KEY_CATEGORY = 83,
     KEY_IF_SEQ = 85,
+    KEY_REVIEW_SETTLES = 86,
     KEY_RULE_SET = 100,
     KEY_COUNT,
 };

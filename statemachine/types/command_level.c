@@ -3,6 +3,7 @@
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/types/level.h"
+#include "statemachine/types/policy.h"
 #include "statemachine/types/shard/shard.h"
 
 static bool has_level_2_item(const struct command *c)
@@ -39,6 +40,15 @@ static bool has_level_3_control(const struct command *c)
     return (c->sets & SET_RULE_SET) != 0;
 }
 
+static bool has_level_3_policy(struct slice principal_row)
+{
+    struct cursor in = cursor_of(principal_row.base, principal_row.len);
+    struct policy policy;
+
+    cursor_take(&in, catalogue_disabled_offset(CATALOGUE_PRINCIPAL) + 1);
+    return in.left > 0 && policy_take(&in, &policy) == 0 && policy.review_settles;
+}
+
 static bool has_level_3_entry(const struct command *c)
 {
     for (struct cursor in = cursor_of(c->payload.base, c->payload.len);
@@ -46,6 +56,7 @@ static bool has_level_3_entry(const struct command *c)
         struct catalogue_entry entry = catalogue_entry_take(&in);
 
         if (entry.kind > CATALOGUE_MAP ||
+            (entry.kind == CATALOGUE_PRINCIPAL && has_level_3_policy(entry.row)) ||
             (entry.kind == CATALOGUE_DIALECT && dialect_settings_have_launch(entry.row))) {
             return true;
         }
@@ -63,6 +74,7 @@ static unsigned value_level(const struct command *c)
         return payment_command_level(c);
     }
     if ((c->type == COMMAND_PLAYER_UPDATE && has_level_3_control(c)) ||
+        (c->sets & SET_REVIEW_SETTLES) != 0 ||
         (c->type == COMMAND_CATALOGUE && has_level_3_entry(c))) {
         return FEATURE_LEVEL_3;
     }

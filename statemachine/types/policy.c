@@ -4,7 +4,14 @@
 
 /* The first flags byte, and the level 2 one. */
 enum { POLICY_REJECT = 1, POLICY_IDS_PER_PLAYER = 2, POLICY_EXTENDED = 4 };
-enum { RULE_DEBT = 1, RULE_SESSION = 2, RULE_DENY_ADJUST = 4, RULE_SHARED_IDS = 8, RULE_ALL = 15 };
+enum {
+    RULE_DEBT = 1,
+    RULE_SESSION = 2,
+    RULE_DENY_ADJUST = 4,
+    RULE_SHARED_IDS = 8,
+    RULE_REVIEW_SETTLES = 16,
+    RULE_ALL = 31,
+};
 
 static void list_append(const struct slice *list, uint8_t n, struct bytes *out)
 {
@@ -40,7 +47,8 @@ static uint8_t rule_flags(const struct policy *p)
     return (uint8_t)((p->shortfall == SHORTFALL_DEBT ? RULE_DEBT : 0) |
                      (p->require_session ? RULE_SESSION : 0) |
                      (p->deny_adjust ? RULE_DENY_ADJUST : 0) |
-                     (p->shared_ids ? RULE_SHARED_IDS : 0));
+                     (p->shared_ids ? RULE_SHARED_IDS : 0) |
+                     (p->review_settles ? RULE_REVIEW_SETTLES : 0));
 }
 
 static uint8_t policy_flags(const struct policy *p)
@@ -93,6 +101,7 @@ static void take_extension(struct cursor *in, struct policy *p)
     p->require_session = (flags & RULE_SESSION) != 0;
     p->deny_adjust = (flags & RULE_DENY_ADJUST) != 0;
     p->shared_ids = (flags & RULE_SHARED_IDS) != 0;
+    p->review_settles = (flags & RULE_REVIEW_SETTLES) != 0;
     p->settlement = settlement;
     p->n_max_wins = n;
     for (uint8_t i = 0; i < n; i++) {

@@ -2,7 +2,7 @@
  *
  * Encoding, in the state and in query responses (a text is a u8 length and bytes):
  *   u8 flags, u32 rate_per_s, u8 count and texts: currencies, the same: ip_allow;
- *   if any level 2 rule is selected: u8 flags, u8 settlement, u8 count, and for each max_win:
+ *   if any later rule is selected: u8 flags, u8 settlement, u8 count, and for each max_win:
  *   text currency, u8 scale, i64 amount. */
 #ifndef FLORIN_POLICY_H
 #define FLORIN_POLICY_H
@@ -23,6 +23,7 @@ struct policy {
     uint32_t rate_per_s;  /* 0: no limit */
     bool require_session; /* bets need a live session; wins and reads need one at any time */
     bool deny_adjust;
+    bool review_settles;  /* level 3: no credit is matched with a settle or told apart from it */
     bool shared_ids;      /* the gateway and the platforms use the same ids for its payments */
     uint8_t n_currencies; /* 0: all */
     uint8_t n_ip_allow;   /* 0: from anywhere */

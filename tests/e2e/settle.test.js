@@ -229,6 +229,37 @@ test('a settle that names its bet leaves the win of another bet alone', async ()
   assert.deepEqual([+own.replaces, +own.available, await r.exceptions()], [20, 120, []]);
 });
 
+test('a rollback after a promo leaves the settle held, and the reports follow', async () => {
+  const r = await newRound();
+  const totals = async () => {
+    const [[ggr], [liability]] = await Promise.all([allRows(home, 'ggr', { game: r.round }), allRows(home, 'liability')]);
+    return [+ggr.wins, +liability.held];
+  };
+  await r.settle('50');
+  await r.play('wins', 'w', { amount: '50', bet: r.id('bet') });
+  await r.play('wins', 'promo', { amount: '5', kind: 'promo' });
+  const [, held] = await totals();
+  assert.equal(+(await r.play('rollbacks', 'u', { original: r.id('w') })).available, 95);
+  assert.deepEqual([await r.exceptions(), await totals()], [[['held_win', 50], ['unmatched_settle', 50]], [50, held + 50]]);
+
+  const [settle] = (await home.ok('platform', 'GET', `/v1/held-wins?player=${r.player}`)).wins;
+  assert.equal(settle.id, `${r.id('w')}:held:settle`);
+  assert.equal(+(await r.staff(`wins/${settle.id}/release`)).body.available, 145);
+  assert.deepEqual([await r.exceptions(), await totals()], [[['unmatched_settle', 50]], [50, held]]);
+});
+
+test('review_settles holds a win that may include the missing one, on every shard', async () => {
+  const r = await newRound();
+  const policy = async (word) => JSON.parse(await home.ctlOk('provider', 'set', 'demo', '--review-settles', word, '--json'));
+  assert.equal((await policy('yes')).review_settles, true);
+  await r.settle('50');
+  await r.play('bets', 'next', { amount: '10' });
+  const win = await r.play('wins', 'w', { amount: '80', bet: r.id('next') });
+  assert.deepEqual([win.held, +win.available], [true, 130]);
+  assert.equal((await policy('no')).review_settles, undefined);
+  assert.match(await home.ctlOk('audit', '--shard', 'home', '--json'), /review_settles=true/);
+});
+
 test('both verifiers accept the ledgers', async () => {
   await home.ctlOk('verify');
   await home.ctlOk('ledger', '--verify');

@@ -2,7 +2,10 @@
  *
  * The test is that provider, so it knows what the player has won. Florin cannot always know, and
  * may hold money for review. What is available must never be more than the player has won, and the
- * balance never less. */
+ * balance never less.
+ *
+ * Under `review_settles` that needs no assumption about the names or amounts of wins, or about when
+ * staff settle. */
 #include <assert.h>
 #include <sys/param.h>
 
@@ -15,10 +18,10 @@ enum { STEPS = 16, BETS_MAX = 2 * STEPS };
 struct stake {
     unsigned id, play;
     struct text round;
-    unsigned prize;             /* in whole units */
-    unsigned win_id, settle_id; /* 0 until there is one */
-    unsigned reversed_id;       /* the last win that was rolled back */
-    bool is_misnamed, is_split; /* its win */
+    unsigned prize;                       /* in whole units */
+    unsigned win_id, settle_id;           /* 0 until there is one */
+    unsigned reversed_id;                 /* the last win that was rolled back */
+    bool is_misnamed, is_split, is_joint; /* its win */
 };
 
 struct casino {
@@ -26,6 +29,7 @@ struct casino {
     unsigned reversed_ids[STEPS]; /* of wins */
     unsigned n_stakes, n_plays, n_reversed;
     int64_t staked_minor, promos_minor;
+    bool is_reviewed; /* the provider has review_settles */
     struct books before;
 };
 
@@ -69,8 +73,9 @@ static struct text true_names(struct trial *t, const struct casino *c, const str
     for (const struct stake *later = s; later < c->stakes + c->n_stakes; later++) {
         is_last &= later->play == s->play || !in_one_round(later, s);
     }
-    return is_last && one_in(t, 2) ? expand(t, "round %s", s->round.chars)
-                                   : expand(t, "bet b%u {round %s|}", s->id, s->round.chars);
+    return (is_last || c->is_reviewed) && one_in(t, 2)
+               ? expand(t, "round %s", s->round.chars)
+               : expand(t, "bet b%u {round %s|}", s->id, s->round.chars);
 }
 
 /* A win that staff have settled may come under any other play. Others would then count as that
@@ -103,6 +108,20 @@ static bool send_win(struct trial *t, struct casino *c, struct stake *s, bool ma
     s->is_misnamed = is_misnamed;
     sometimes(t, is_misnamed && s->settle_id != 0, "a settled win comes under other names");
     return true;
+}
+
+/* The provider adds the prize of another stake to this one's win. */
+static void send_joint_win(struct trial *t, struct casino *c, struct stake *s)
+{
+    struct stake *other = any_stake(t, c);
+
+    if (other != s && other->win_id == 0 &&
+        book(t, expand(t, "win w& game ann @ %u %s", s->prize + other->prize,
+                       true_names(t, c, s).chars))) {
+        s->win_id = other->win_id = t->n_events;
+        s->is_joint = other->is_joint = other->is_misnamed = true;
+        sometimes(t, other->settle_id != 0, "a settled win is added to the win of another play");
+    }
 }
 
 /* The provider rolls back a settled win that it still owes. It may first send it under a new id. */
@@ -146,7 +165,9 @@ static void settle(struct trial *t, struct casino *c, struct stake *s)
                        "do office settle id=m& provider=game player=ann currency=@ amount=%u "
                        "round=%s reason=x if_seq=%llu %s",
                        s->prize, s->round.chars, last_seq(t, s),
-                       needs_bet || one_in(t, 2) ? expand(t, "bet=b%u", s->id).chars : ""))) {
+                       (needs_bet && !c->is_reviewed) || one_in(t, 2)
+                           ? expand(t, "bet=b%u", s->id).chars
+                           : ""))) {
         s->settle_id = t->n_events;
         sometimes(t, s->win_id != 0, "staff settle a win that has come under other names");
     }
@@ -155,7 +176,7 @@ static void settle(struct trial *t, struct casino *c, struct stake *s)
 /* Staff release only what the provider's game log shows to be owed. */
 static void review(struct trial *t, const struct stake *s)
 {
-    if (s->settle_id == 0) {
+    if (s->settle_id == 0 && !s->is_joint) {
         book(t, release(t, expand(t, "w%u", s->win_id).chars));
     } else if (s->win_id == 0) {
         book(t, release(t, expand(t, "m%u:settle", s->settle_id).chars));
@@ -197,18 +218,21 @@ static void step(struct trial *t, struct casino *c)
         review(t, s);
     } else if (s->settle_id == 0 && (s->win_id == 0 ? one_in(t, 2) : s->is_misnamed)) {
         settle(t, c, s);
+    } else if (s->win_id == 0 && c->is_reviewed && one_in(t, 2)) {
+        send_joint_win(t, c, s);
     } else if (s->win_id == 0) {
         send_win(t, c, s, true);
-    } else if (s->settle_id != 0 && !s->is_misnamed && !s->is_split) {
+    } else if (s->settle_id != 0 && !s->is_misnamed && !s->is_split && !s->is_joint) {
         reverse_win(t, c, s);
     }
 }
 
 void missing_wins(struct trial *t)
 {
-    struct casino c = {0};
+    struct casino c = {.is_reviewed = one_in(t, 3)};
 
     upgrade(t);
+    submit(t, "policy provider game review_settles %s", c.is_reviewed ? "yes" : "no");
     submit(t, "policy provider game shortfall debt");
     submit(t, "policy provider game settlement unchecked");
     c.before = books_now(t);

@@ -186,6 +186,9 @@ static void say_level_2(FILE *out, const struct command *c)
     if (c->sets & SET_DENY_ADJUST) {
         fprintf(out, " allow_adjust %d", !c->deny_adjust);
     }
+    if (c->sets & SET_REVIEW_SETTLES) {
+        fprintf(out, " review_settles %d", c->review_settles);
+    }
     if (c->sets & SET_SHARED_IDS) {
         fprintf(out, " shared_ids %d", c->shared_ids);
     }

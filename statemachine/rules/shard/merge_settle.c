@@ -82,6 +82,7 @@ int merge_hold_settles(const struct adoptee *a, const struct command *staff)
     struct record win = *a->record;
     struct slice of_bet = slice_of("");
     char name[ID_MAX];
+    struct principal provider;
     struct entry_ref bet;
     struct id_space ids;
 
@@ -93,7 +94,12 @@ int merge_hold_settles(const struct adoptee *a, const struct command *staff)
     if (has_bet == 1 && bet.record.round.len > 0 && !slice_equal(bet.record.round, win.round)) {
         of_bet = id_copy(bet.record.round, name);
     }
-    int attributed = has_bet < 0 ? -1 : settle_attributes(a->state, &win, has_bet == 1, a->fault);
+    if (has_bet < 0 || state_principal(a->state, win.principal, &provider, a->fault) != 1) {
+        return -1;
+    }
+    int attributed = provider.policy.review_settles
+                         ? 0
+                         : settle_attributes(a->state, &win, has_bet == 1, a->fault);
     int rc = attributed < 0 ? -1 : hold_in_round(a, staff, win.round);
 
     rc = rc == 1 ? hold_in_round(a, staff, of_bet) : rc;

@@ -164,7 +164,8 @@ static bool is_for(const struct money *m, const struct settle *settle)
     const struct record *win = &m->record;
     const struct provisional *p = &settle->provisional;
 
-    if (win->win_kind == WIN_PROMO || p->takes == SETTLE_TAKES_NONE ||
+    if (win->win_kind == WIN_PROMO || m->principal.policy.review_settles ||
+        p->takes == SETTLE_TAKES_NONE ||
         (p->takes == SETTLE_TAKES_EQUAL && win->amount_minor != p->amount_minor)) {
         return false;
     }

@@ -90,7 +90,9 @@ int settle_match_credit(const struct money *m, struct unmatched *unmatched, stru
         return 0;
     }
     /* A provider may send the missing win under another play. Only its amount shows that. */
-    int64_t amount = is_attributed(r, m->has_bet, round) ? r->amount_minor : SETTLES_ALL;
+    int64_t amount = is_attributed(r, m->has_bet, round) && !m->principal.policy.review_settles
+                         ? r->amount_minor
+                         : SETTLES_ALL;
 
     if (state_settles(m->state, r, amount, &settles, fault) < 0) {
         return -1;
@@ -143,7 +145,8 @@ static int may_be_result(const struct money *m, const struct record *credit, boo
     bool in_round = slice_equal(credit->round, m->record.round);
     struct entry_ref bet;
 
-    if ((after_opening || in_round) && credit->amount_minor == m->record.requested_minor) {
+    if ((after_opening || in_round) &&
+        (credit->amount_minor == m->record.requested_minor || m->principal.policy.review_settles)) {
         return 1;
     }
     if (in_round) {

@@ -35,6 +35,10 @@ test('an operator adds a provider, sets its policies and rotates its credentials
   await tab.prepare('Edit policies', {});
   await tab.see('Nothing has been changed', tab.dialog);
   await tab.page.keyboard.press('Escape');
+  for (const on of [true, false]) {
+    await tab.perform('Edit policies', { 'Hold every win beside a settle': on });
+    assert.equal((await read('/providers/acme')).review_settles ?? false, on);
+  }
 
   await tab.perform('Rotate credential', { Secret: 'second' });
   await tab.perform('Revoke now');

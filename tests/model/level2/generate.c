@@ -129,6 +129,8 @@ static void extend_policy(struct generator *g, struct command *c)
     c->require_session =
         sets(g, c, SET_REQUIRE_SESSION, 50) && g->session_commands > 0 && generator_percent(g, 50);
     c->deny_adjust = sets(g, c, SET_DENY_ADJUST, 50) && generator_percent(g, 30);
+    c->review_settles =
+        g->model.level_3 && sets(g, c, SET_REVIEW_SETTLES, 50) && generator_percent(g, 25);
     if (sets(g, c, SET_SETTLEMENT, 80)) {
         c->settlement = chance_below(&g->chance, 3);
     }

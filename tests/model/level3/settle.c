@@ -164,6 +164,11 @@ enum verdict model_guard(struct model *m, const struct command *c, struct slice 
 
 /* --- doubt --- */
 
+static bool reviews_all(struct model *m, struct slice provider)
+{
+    return model_principal(m, provider)->policy.review_settles;
+}
+
 static bool belongs_to_no_play(struct model *m, const struct record *credit, bool has_bet)
 {
     const struct m_round *round = model_round(m, credit->principal, credit->player, credit->round);
@@ -201,7 +206,8 @@ static int64_t only_for(struct model *m, const struct command *c, int64_t minor,
 
         bet = bet != NULL && is_old(m, r->seq) && bet->seq > r->seq ? NULL : bet;
         bool in_round = slice_equal(r->round, c->round), is_recent = r->seq > since;
-        bool may_be_it = ((is_recent || in_round) && r->amount_minor == minor) ||
+        bool may_be_it = ((is_recent || in_round) &&
+                          (r->amount_minor == minor || reviews_all(m, c->provider))) ||
                          (in_round      ? r->type == COMMAND_ADJUST
                           : bet != NULL ? slice_equal(bet->round, c->round)
                                         : is_recent && belongs_to_no_play(m, r, false));
@@ -264,7 +270,7 @@ static bool note_doubts(struct model *m, struct deed *d)
                          : d->asked;
     bool in_doubt = false;
 
-    d->unmatched.is_stray = is_stray(m, c);
+    d->unmatched.is_stray = reviews_all(m, c->principal) || is_stray(m, c);
     for (const struct record *r = newest_of(m, c->player); r != NULL && !is_old(m, r->seq);
          r = older_than(m, r)) {
         if (r->seq == d->settle_seq || r->type != COMMAND_SETTLE || !model_stands(m, r) ||
@@ -395,7 +401,7 @@ static bool is_for(struct model *m, const struct deed *d, const struct record *s
     const struct record *bet = model_named_bet(m, win);
     bool sole = m->notes[settle->seq - 1].is_sole_play;
 
-    if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO ||
+    if (win->type != COMMAND_WIN || win->win_kind == WIN_PROMO || reviews_all(m, win->principal) ||
         (needed != 0 && needed != d->asked)) {
         return false;
     }

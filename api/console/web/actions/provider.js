@@ -45,6 +45,7 @@ export function policyFacts(policies) {
     ['Settlement', settlement && label(settlement)],
     ['Shortfall', role !== 'gateway' && shortfall && SHORTFALLS[shortfall]],
     ['Hold wins above', maxWins && (maxWins.join(', ') || 'No limit')],
+    ['Hold wins beside a settle', yesNo(policies.review_settles)],
     ['Currencies', list(policies.currencies)],
     ['IP addresses', list(policies.ip_allow)],
     ['Rate limit', rate !== undefined && (rate ? `${formatCount(rate)} per second` : 'No limit')],
@@ -135,6 +136,7 @@ function providerFields(provider, currencies) {
   return [
     checkbox('Require a session for bets', 'require_session', provider.require_session),
     checkbox('Allow adjustments', 'allow_adjust', provider.allow_adjust),
+    checkbox('Hold every win beside a settle', 'review_settles', provider.review_settles),
     div('fields',
       field('Settlement', select('settlement', settlements, provider.settlement, { disabled }),
         disabled ? 'Set by the dialect.' : 'How a win must match its bet.'),
@@ -166,6 +168,9 @@ function changedPolicies(principal, values, currencies) {
     ...(principal.role === 'provider' && {
       require_session: 'require_session' in values,
       allow_adjust: 'allow_adjust' in values,
+      // The API leaves out `false`.
+      ...(('review_settles' in values || principal.review_settles) &&
+        { review_settles: 'review_settles' in values }),
       settlement: values.settlement ?? principal.settlement,
       shortfall: values.shortfall,
       max_win: currencies.filter((code) => values[`max:${code}`])

@@ -69,7 +69,7 @@
  * @typedef {{id: string, role: Kind, disabled: boolean, dialect?: Dialect, shortfall: string,
  *   settlement?: string, require_session?: boolean, allow_adjust?: boolean, shared_ids?: boolean,
  *   max_win?: {currency: string, amount: string}[], currencies: string[], ip_allow: string[],
- *   rate_per_s: number}} Principal
+ *   rate_per_s: number, review_settles?: boolean}} Principal
  * @typedef {{key: string, principal: string, role: string, kind: string, disabled: boolean,
  *   created_at?: string} & Rights} Key
  * @typedef {{name: string, scopes: string[]}} Preset
