@@ -351,7 +351,6 @@ struct command {
     /* Policies (policy.h). A principal's creation takes every policy field, without `sets`. */
     bool require_session;
     bool deny_adjust;
-    bool review_settles; /* level 3 */
     bool shared_ids;
     enum settlement settlement;
 
@@ -360,6 +359,7 @@ struct command {
     struct slice rights; /* of a key that is created or updated: see staff/rights.h */
     bool staff;  /* its key has scopes or an allowance; a payment then uses the gateway's ids */
     bool resent; /* withdraw: it was accepted before a restore; not compared on a replay */
+    bool review_settles;   /* a policy */
     struct slice segment;  /* player creation: fixed for good; reports filter and group by it */
     struct slice rule_set; /* player creation and update */
     struct slice category; /* correction: its account in the journal */
