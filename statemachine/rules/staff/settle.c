@@ -338,7 +338,16 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
     u->claim.repaid_minor += own.repaid_minor;
 
     /* What is owed beyond the win's own part reached the player with the settle. */
-    return take_from_settle(m, settle, u->claim.owed_minor - (added - own_held), &u->claim, fault);
+    if (take_from_settle(m, settle, u->claim.owed_minor - (added - own_held), &u->claim, fault) !=
+        0) {
+        return -1;
+    }
+    /* As in a void: the held settle would pay a write-off again. */
+    if (deferred && m->principal.policy.shortfall == SHORTFALL_CLAMP) {
+        u->claim.repaid_minor =
+            MAX(u->claim.repaid_minor, MIN(u->claim.owed_minor, settle->entry.record.amount_minor));
+    }
+    return 0;
 }
 
 int settle_undo(struct money *m, enum verdict *verdict, struct fault *fault)

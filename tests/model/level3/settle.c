@@ -517,8 +517,11 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
     if (!voids) {
         repaid += debt_after(m, original, INT64_MAX) +
                   (original->held ? model_repaid_by(m, original) : 0);
-    } else if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
-        repaid = owed;
+    }
+    if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
+        int64_t least = d->deferred_minor > 0 ? smaller(owed, settle->amount_minor) : repaid;
+
+        repaid = voids ? owed : least > repaid ? least : repaid;
     }
     return verdict != VERDICT_APPLIED
                ? verdict
