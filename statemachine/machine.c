@@ -237,6 +237,7 @@ int machine_end_entry(struct machine *m, uint64_t index, uint64_t term, struct f
         m->broken = true;
         return -1;
     }
+    assert(m->state.deferred_from == 0);
     m->applied = (struct applied){index, term};
     m->in_entry = false;
     layers_carry(&m->state.layers);

@@ -156,11 +156,11 @@ int settle_hold_deferred(struct state *s, struct fault *fault)
 {
     const uint64_t from = s->deferred_from;
 
-    s->deferred_from = 0;
     for (uint64_t seq = s->seq; from != 0 && seq >= from; seq--) {
         if (follow_record(s, seq, fault) < 0) {
             return -1;
         }
     }
+    s->deferred_from = 0; /* last, because its own voids set it, and no checkpoint stores it */
     return 0;
 }
