@@ -66,7 +66,7 @@ int64_t settle_deferred_minor(const struct settle *settle)
     struct provisional after = settle->provisional;
 
     if (settle->is_suspended) {
-        return (int64_t)MIN(settle->deferred_minor, settle->entry.record.amount_minor);
+        return (int64_t)MAX(settle->deferred_minor, 0);
     }
     after.won_minor -= after.seq != 0 ? settle->deferred_minor : 0;
     return provisional_left(after) - provisional_left(settle->provisional);

@@ -30,7 +30,9 @@ struct settle {
     uint64_t previous_seq;          /* of the same provider, player and currency; 0: none */
     /* What reversals have taken back of it. Negative if they have restored more than it paid. */
     int64_t taken_minor;
-    wide_sum deferred_minor; /* reversed wins that provisional.won_minor still counts */
+    /* Reversed wins that provisional.won_minor still counts. Once the settle is suspended, it is
+     * less what its wins had paid beyond it. */
+    wide_sum deferred_minor;
     bool is_suspended; /* voided in order to be held: all reversals of its wins are deferred */
 };
 

@@ -168,6 +168,7 @@ struct m_note {
     int64_t deferred_minor; /* ... and what it leaves to a held settle */
     bool suspends;          /* the void of a settle that is then booked as held */
     uint64_t rebooks_seq;   /* of such a held settle: the one whose deferred reversals it pays */
+    int64_t rebooked_minor; /* ... and how much that is */
     int64_t only_for_minor; /* of a settle: the amount that a win needs to replace it, or 0 */
     bool is_sole_play;  /* of a settle: no other play of its round could send a win without a bet */
     int64_t lost_minor; /* how much such a record lowered the player's unheld money */

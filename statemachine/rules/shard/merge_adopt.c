@@ -378,6 +378,11 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
     const struct merge_item item = merge_item_take(items, &r);
     struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
 
+    /* The stray has held a settle after its last call. Doing so here first gives the same ids. */
+    if (item.kind == MERGE_RECORD && settle_is_automatic(&r) &&
+        settle_hold_deferred(s, fault) != 0) {
+        return -1;
+    }
     merge_item_digest(&item, bytes);
     if (item.kind == MERGE_RECORD && merge_count(&a, digest) != 0) {
         return -1;
@@ -392,9 +397,7 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
                                         : adopt_reference(s, c->player, &item, fault);
 
     state_put_merge_progress(s, digest, rc == ADOPTION_DIFFERS ? MERGE_UNDECIDED : MERGE_DONE);
-
-    /* If the stray has held a settle after this record, the next items then find it here. */
-    return rc < 0 || settle_hold_deferred(s, fault) != 0 ? -1 : rc;
+    return rc;
 }
 
 int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,

@@ -18,7 +18,8 @@ static int hold(const struct adoptee *a, const struct command *staff, const stru
         .key = staff->key,
         .provider = a->record->principal,
         .player = a->record->player,
-        .reason = slice_of("A decision in a merge may have paid the settled win.")};
+        .reason =
+            slice_of(SETTLE_AUTOMATIC "a decision in a merge may have paid the settled win.")};
     char storage[ID_MAX + 1];
     int rc = settle_suspend(a->state, &common, settle, a->fault);
 

@@ -401,6 +401,11 @@ static int count_reversal(struct money *m, struct settle *settle, struct fault *
 
     settle->taken_minor = m->settle_taken_minor;
     settle->deferred_minor += deferred == 1 ? original->amount_minor : 0;
+    if (original->type == COMMAND_SETTLE && s->adoption != NULL &&
+        settle_is_automatic(&m->record)) {
+        settle->is_suspended = true;
+        settle->deferred_minor -= MAX(settle->provisional.won_minor - original->amount_minor, 0);
+    }
     if (settle->deferred_minor != 0 && (s->deferred_from == 0 || s->deferred_from > s->seq)) {
         s->deferred_from = s->seq;
     }

@@ -67,6 +67,16 @@ int settle_count(struct money *m, struct fault *fault);
 
 struct settle;
 
+/* The reason of both steps begins with this. A merge recognizes a stray's steps by it. */
+#define SETTLE_AUTOMATIC "Automatic: "
+
+static inline bool settle_is_automatic(const struct record *r)
+{
+    const struct slice prefix = slice_of(SETTLE_AUTOMATIC);
+
+    return r->reason.len > prefix.len && memcmp(r->reason.base, prefix.base, prefix.len) == 0;
+}
+
 /* Its two steps, in the name of `staff`, which also gives provider, player and reason. The second
  * takes the round, bet and currency of the settle with seq `like`. Each returns 1, or 0 if its rule
  * rejects it; the caller then drops its draft. */

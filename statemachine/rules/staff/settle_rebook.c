@@ -27,24 +27,12 @@ static int run(struct state *s, rule_fn *rule, const struct command *c, struct f
 int settle_suspend(struct state *s, const struct command *staff, const struct settle *settle,
                    struct fault *fault)
 {
-    const struct record *r = &settle->entry.record;
-    const uint64_t seq = r->seq;
-    const int64_t owed = settle_deferred_minor(settle);
     char id[ID_MAX];
     struct command c = *staff;
-    struct settle voided;
 
     c.type = COMMAND_VOID;
-    c.original = id_copy(r->id, id);
-    int rc = run(s, rules_void, &c, fault);
-
-    if (rc < 1 || state_settle(s, seq, &voided, fault) != 0) {
-        return rc < 1 ? rc : -1;
-    }
-    voided.is_suspended = true;
-    voided.deferred_minor = owed;
-    state_put_settle(s, &voided);
-    return 1;
+    c.original = id_copy(settle->entry.record.id, id);
+    return run(s, rules_void, &c, fault);
 }
 
 int settle_book_held(struct state *s, const struct command *staff, struct slice id, uint64_t like,
@@ -84,8 +72,9 @@ static int hold_deferred(struct state *s, uint64_t origin, uint64_t seq, struct 
         .principal = id_copy(r->actor, actor),
         .provider = id_copy(r->principal, provider),
         .player = id_copy(r->player, player),
-        .reason = slice_of("Automatic: a win that replaced the settle was reversed, and another "
-                           "credit may have paid it.")};
+        .reason =
+            slice_of(SETTLE_AUTOMATIC "a win that replaced the settle was reversed, and another "
+                                      "credit may have paid it.")};
     int64_t amount;
     int rc = money_add(settle_deferred_minor(&settle), provisional_left(last), &amount);
 

@@ -8,7 +8,11 @@
 #define STRAY_WIN   "win x third ann @ 7 {kind promo|round q|bet z|}"
 #define MAX_WIN     "policy provider third max_win @:5"
 
-enum { LINES_MAX = 7 };
+#define WIN(id, n) ("win " id " third ann @ " #n " bet b")
+#define PROMO      "win x third ann @ 1 kind promo"
+#define UNDO(id)   ("rollback u" id " third ann @ of " id)
+
+enum { LINES_MAX = 8 };
 
 /* What the owner's figures have risen by after the merge, in whole units. */
 static const struct story {
@@ -62,6 +66,28 @@ static const struct story {
        "ALL", "rollback u third ann @ of x"}},
      7,
      7},
+    {"a settle that a rollback has left held on the stray is held once on the owner",
+     {{NULL}, {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), UNDO("z")}},
+     8,
+     7},
+    {"a settle that a rollback has left held on both copies is held once",
+     {{SETTLE("r"), WIN("y", 7), PROMO, UNDO("y")}, {SETTLE("r"), WIN("y", 7), PROMO, UNDO("y")}},
+     8,
+     7},
+    {"the stray's rollback leaves a settle held beside the owner's promo",
+     {{SETTLE("r"), WIN("y", 7), PROMO}, {SETTLE("r"), WIN("y", 7), UNDO("y")}},
+     8,
+     7},
+    {"the owner's rollback and the stray's promo leave the settle held",
+     {{SETTLE("r"), WIN("y", 4), WIN("z", 3), UNDO("y"), UNDO("z")},
+      {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), UNDO("z")}},
+     8,
+     8},
+    {"nothing is held if the stray's call replaces the win that it rolls back",
+     {{NULL},
+      {SETTLE("r"), WIN("y", 7), PROMO, "together third ann @ : rollback u of y ; win z 7 bet b"}},
+     8,
+     0},
 };
 
 /* Returns whether every line succeeded. The line ALL stakes all that is available, and adds what

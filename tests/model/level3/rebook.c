@@ -10,32 +10,24 @@ static const struct m_note *note_of(struct model *m, const struct record *r)
     return &m->notes[r->seq - 1];
 }
 
+/* What the settle's standing wins leave of it, less what it and its held settles have covered. */
 static int64_t owed_of(struct model *m, const struct record *settle)
 {
-    wide_sum won = 0, owed = 0;
+    wide_sum owed = settle->amount_minor - model_unreplaced(m, settle, NULL);
 
+    if (!model_stands(m, settle) && !model_is_suspended(m, settle)) {
+        return 0;
+    }
     for (const struct record *r = newest_of(m, settle->player); r != settle; r = older_than(m, r)) {
         const struct m_note *note = note_of(m, r);
 
-        if (note->rebooks_seq == settle->seq) {
-            break;
-        }
+        owed -= note->rebooks_seq == settle->seq ? note->rebooked_minor : 0;
         if (note->settle_seq == settle->seq && r->verdict == VERDICT_APPLIED) {
-            won += r->type == COMMAND_WIN && model_stands(m, r) ? r->amount_minor : 0;
-            owed += note->deferred_minor;
-            if (note->suspends) {
-                return (int64_t)(owed < settle->amount_minor ? owed : settle->amount_minor);
-            }
+            owed -= r->type == COMMAND_WIN && model_stands(m, r) ? r->amount_minor : 0;
+            owed -= note->suspends ? r->requested_minor : 0;
         }
     }
-    if (model_stands(m, settle)) {
-        return won >= settle->amount_minor
-                   ? 0
-                   : (int64_t)(settle->amount_minor - won) - model_unreplaced(m, settle, NULL);
-    }
-    return !model_is_suspended(m, settle) ? 0
-           : owed < settle->amount_minor  ? (int64_t)owed
-                                          : settle->amount_minor;
+    return owed > 0 ? (int64_t)owed : 0;
 }
 
 static bool rebook(struct model *m, const struct record *settle, struct slice id, uint64_t origin)
@@ -51,18 +43,16 @@ static bool rebook(struct model *m, const struct record *settle, struct slice id
     const struct command names = {
         .provider = c.provider, .player = c.player, .currency = settle->currency};
     const struct record *standing = model_standing_settle(m, &names, settle->round);
-    const wide_sum amount = (wide_sum)owed_of(m, settle) + model_unreplaced(m, standing, NULL);
+    const int64_t owed = owed_of(m, settle);
+    const wide_sum amount = (wide_sum)owed + model_unreplaced(m, standing, NULL);
     struct outcome o = {.verdict = amount > INT64_MAX ? VERDICT_BAD_AMOUNT : VERDICT_APPLIED};
     const uint64_t seq_before = m->seq;
 
     if (standing != NULL && o.verdict == VERDICT_APPLIED) {
-        const int64_t owed = owed_of(m, standing);
-
         c.original = standing->id;
         model_review(m, &c, &o);
         if (o.verdict == VERDICT_APPLIED) {
             m->notes[m->seq - 1].suspends = true;
-            m->notes[m->seq - 1].deferred_minor = owed;
         }
     }
     if (o.verdict != VERDICT_APPLIED) {
@@ -80,6 +70,7 @@ static bool rebook(struct model *m, const struct record *settle, struct slice id
         return false;
     }
     m->notes[m->seq - 1].rebooks_seq = settle->seq;
+    m->notes[m->seq - 1].rebooked_minor = owed;
     return true;
 }
 
