@@ -35,6 +35,7 @@ static int get_link(const struct state *s, struct settle *settle, struct fault *
     struct cursor in = cursor_of(value.base, value.len);
 
     settle->previous_seq = cursor_u64(&in);
+    settle->bonus_leg = cursor_u64(&in);
     settle->taken_minor = (int64_t)cursor_u64(&in);
     settle->deferred_minor = cursor_wide(&in);
     settle->is_suspended = cursor_u8(&in) != 0;
@@ -50,6 +51,7 @@ static void put_link(struct state *s, const struct record *r, uint64_t seq,
     store_wide(deferred, settle->deferred_minor);
     bytes_clear(&s->value);
     bytes_append_u64(&s->value, settle->previous_seq);
+    bytes_append_u64(&s->value, settle->bonus_leg);
     bytes_append_u64(&s->value, (uint64_t)settle->taken_minor);
     bytes_append(&s->value, deferred, sizeof deferred);
     bytes_append_u8(&s->value, settle->is_suspended);
@@ -172,7 +174,8 @@ int state_recount_settle(struct state *s, const struct record *settle, struct pr
     return 0;
 }
 
-int state_add_settle(struct state *s, const struct record *r, struct fault *fault)
+int state_add_settle(struct state *s, const struct record *r, uint64_t bonus_leg,
+                     struct fault *fault)
 {
     const struct provisional paid = {.seq = s->seq + 1, .amount_minor = r->amount_minor};
     struct settles settles;
@@ -180,7 +183,8 @@ int state_add_settle(struct state *s, const struct record *r, struct fault *faul
     if (state_settles(s, r, SETTLES_ALL, &settles, fault) < 0) {
         return -1;
     }
-    put_link(s, r, paid.seq, &(struct settle){.previous_seq = settles.last_seq});
+    put_link(s, r, paid.seq,
+             &(struct settle){.previous_seq = settles.last_seq, .bonus_leg = bonus_leg});
     return state_recount_settle(s, r, (struct provisional){0}, paid, fault);
 }
 

@@ -28,6 +28,7 @@ struct settle {
     struct round round;
     struct provisional provisional; /* zero once the settle is voided */
     uint64_t previous_seq;          /* of the same provider, player and currency; 0: none */
+    uint64_t bonus_leg;             /* that splits it unless it names a stake */
     /* What reversals have taken back of it. Negative if they have restored more than it paid. */
     int64_t taken_minor;
     /* Reversed wins that provisional.won_minor still counts. Once the settle is suspended, it is
@@ -62,7 +63,8 @@ struct settles {
 int state_settles(const struct state *s, const struct record *r, int64_t amount_minor,
                   struct settles *settles, struct fault *fault);
 /* Enters the next record, r, as an open settle. */
-int state_add_settle(struct state *s, const struct record *r, struct fault *fault);
+int state_add_settle(struct state *s, const struct record *r, uint64_t bonus_leg,
+                     struct fault *fault);
 /* Counts a settle that was `before`, and is now `after`. */
 int state_recount_settle(struct state *s, const struct record *settle, struct provisional before,
                          struct provisional after, struct fault *fault);

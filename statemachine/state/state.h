@@ -353,6 +353,7 @@ struct adoption {
     bool old; /* decided below level 3, where a win did not belong to the round of its bet */
     uint64_t at_ms;
     uint64_t hold_expires_ms;
+    uint64_t bonus_leg;     /* of a settle that is booked again: its round's, when it was paid */
     int64_t forgiven_minor; /* by house:shortfall */
     struct slice deposit;   /* the id of an assignment, or empty */
     struct outside taken;   /* what the `adopted` records so far have left to that shard's books */

@@ -308,9 +308,9 @@ struct model {
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_waiver;
         bool adopts;
-        bool rebooks;       /* a settle, as held */
-        bool staff;         /* a person's payment, which shares its gateway's ids */
-        struct slice actor; /* whom its records name, or empty */
+        const struct record *rebooks; /* the settle that it books again as held, or NULL */
+        bool staff;                   /* a person's payment, which shares its gateway's ids */
+        struct slice actor;           /* whom its records name, or empty */
         uint64_t seq_before;
         struct slice approver, approval;
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;

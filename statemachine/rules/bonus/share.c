@@ -6,6 +6,8 @@
  * A settle never decides how a win is split. The split decides whether the win follows it. */
 #include "statemachine/rules/bonus/rules_bonus.h"
 
+#include "statemachine/rules/staff/settle.h"
+
 /* Adds the share to the plan, with `more_minor` paid. */
 static int pay(struct money *m, struct share share, int64_t more_minor, struct bonus_change *change,
                struct fault *fault)
@@ -125,7 +127,7 @@ static int find_basis(struct money *m, struct basis *basis, struct fault *fault)
         has_stake || round.leg.stake_minor > 0 || (round.leg.since == 0 && round.bets > 0);
 
     if (names_stake ? state_leg_of_bet(m->state, bet->seq, &leg, &m->bonus.is_late, fault)
-                    : state_bonus_leg(m->state, round.bonus_leg, &leg, fault)) {
+                    : state_bonus_leg(m->state, settle_bonus_leg(m, &round), &leg, fault)) {
         return -1;
     }
     if (is_spin && !is_staked && leg.first_bet < p->spins_seq) {

@@ -96,7 +96,7 @@ static int begin_provisional(struct money *m, enum settle_takes takes, struct fa
     p.takes_unnamed = p.takes_any_bet || (m->has_bet && round->bets <= 1);
     round->provisional = p;
     m->purse.has_had_settle = true;
-    return state_add_settle(m->state, &m->record, fault);
+    return state_add_settle(m->state, &m->record, settle_bonus_leg(m, round), fault);
 }
 
 /* The record is the provider's, so that staff release and void it like any win. Its id has a

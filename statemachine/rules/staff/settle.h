@@ -20,6 +20,12 @@ static inline bool settle_is_rebooked(const struct money *m)
            !money_is_counted_elsewhere(m);
 }
 
+/* The leg that splits a win or settle of this round which names no stake. */
+static inline uint64_t settle_bonus_leg(const struct money *m, const struct round *round)
+{
+    return settle_is_rebooked(m) ? m->state->adoption->bonus_leg : round->bonus_leg;
+}
+
 /* After a win has been planned: plans the return of what it replaces. */
 int settle_replace(struct money *m, enum verdict *verdict, struct fault *fault);
 
@@ -78,8 +84,8 @@ static inline bool settle_is_automatic(const struct record *r)
 }
 
 /* Its two steps, in the name of `staff`, which also gives provider, player and reason. The second
- * takes the round, bet and currency of the settle with seq `like`. Each returns 1, or 0 if its rule
- * rejects it; the caller then drops its draft. */
+ * takes the round, bet, bonus leg and currency of the settle with seq `like`. Each returns 1, or 0
+ * if its rule rejects it; the caller then drops its draft. */
 int settle_suspend(struct state *s, const struct command *staff, const struct settle *settle,
                    struct fault *fault);
 int settle_book_held(struct state *s, const struct command *staff, struct slice id, uint64_t like,

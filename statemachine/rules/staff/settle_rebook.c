@@ -11,11 +11,12 @@
 #include "statemachine/types/dialect/foreign_id.h"
 
 /* Returns 1, or 0 if the rule rejects the command, or -1. */
-static int run(struct state *s, rule_fn *rule, const struct command *c, struct fault *fault)
+static int run(struct state *s, rule_fn *rule, const struct command *c, uint64_t bonus_leg,
+               struct fault *fault)
 {
     struct decision d = {.verdict = VERDICT_APPLIED};
 
-    s->adoption = &(struct adoption){.held = true, .at_ms = s->clock_ms};
+    s->adoption = &(struct adoption){.held = true, .at_ms = s->clock_ms, .bonus_leg = bonus_leg};
     s->has_waiver = true; /* what the player has spent becomes debt under every policy */
     int rc = rule(s, c, &d, fault);
 
@@ -32,7 +33,7 @@ int settle_suspend(struct state *s, const struct command *staff, const struct se
 
     c.type = COMMAND_VOID;
     c.original = id_copy(settle->entry.record.id, id);
-    return run(s, rules_void, &c, fault);
+    return run(s, rules_void, &c, 0, fault);
 }
 
 int settle_book_held(struct state *s, const struct command *staff, struct slice id, uint64_t like,
@@ -40,18 +41,19 @@ int settle_book_held(struct state *s, const struct command *staff, struct slice 
 {
     char round[ID_MAX], bet[ID_MAX], currency[ID_MAX];
     struct command c = *staff;
-    struct record r;
+    struct settle settle;
+    const struct record *r = &settle.entry.record;
 
-    if (state_record(s, like, &r, fault) != 0) {
+    if (state_settle(s, like, &settle, fault) != 0) {
         return -1;
     }
     c.type = COMMAND_SETTLE;
     c.id = id;
-    c.round = id_copy(r.round, round);
-    c.bet = id_copy(r.bet, bet);
-    c.currency = id_copy(r.currency, currency);
-    c.amount = (struct decimal){amount_minor, r.scale};
-    return run(s, rules_settle, &c, fault);
+    c.round = id_copy(r->round, round);
+    c.bet = id_copy(r->bet, bet);
+    c.currency = id_copy(r->currency, currency);
+    c.amount = (struct decimal){amount_minor, r->scale};
+    return run(s, rules_settle, &c, settle.bonus_leg, fault);
 }
 
 /* A round has one settle, so the new one also takes over what is left of the standing one. Returns

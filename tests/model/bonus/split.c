@@ -235,7 +235,9 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
                                  (round->leg_since == 0 && round->bets > 0)));
     uint64_t spins = has_stake ? 0 : matching_spins(m, c);
 
-    d->basis = named ? note_of(m, bet)->basis : last_leg(m, c, name);
+    d->basis = named                     ? note_of(m, bet)->basis
+               : m->call.rebooks != NULL ? note_of(m, m->call.rebooks)->basis
+                                         : last_leg(m, c, name);
     d->basis.bet_seq = named ? bet->seq : 0;
     d->basis.by_own_bet |= once;
     if (spins != 0 && !staked && d->basis.leg < spins) {

@@ -92,7 +92,7 @@ void model_hold_deferred(struct model *m, uint64_t origin)
 {
     const struct m_context call = m->call;
 
-    m->call = (struct m_context){.type = COMMAND_SETTLE, .has_waiver = true, .rebooks = true};
+    m->call = (struct m_context){.type = COMMAND_SETTLE, .has_waiver = true};
     for (uint64_t seq = m->seq; seq > call.seq_before; seq--) {
         const struct record *r = &m->records[seq - 1];
         const uint64_t settle_seq = r->type == COMMAND_ROLLBACK ? note_of(m, r)->settle_seq : 0;
@@ -100,6 +100,7 @@ void model_hold_deferred(struct model *m, uint64_t origin)
         char id[ID_MAX + 1];
 
         m->call.seq_before = m->seq;
+        m->call.rebooks = settle;
         if (settle != NULL && owed_of(m, settle) > 0 &&
             !try_rebook(m, settle, foreign_id_derive(r->original, slice_of("held"), id), origin)) {
             snprintf(id, sizeof id, "reversal:held:%" PRIu64, m->seq + 1);

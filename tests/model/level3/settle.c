@@ -332,7 +332,7 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
     if (round->voided) {
         return VERDICT_ROUND_CLOSED;
     }
-    if (c->bet.len > 0 && !m->call.rebooks &&
+    if (c->bet.len > 0 && m->call.rebooks == NULL &&
         (bet == NULL || !slice_equal(bet->round, c->round) || !model_stands(m, bet))) {
         return VERDICT_INVALID_BET;
     }
@@ -347,15 +347,15 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    d->only_for_minor =
-        m->call.rebooks ? -1
-                        : only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
+    d->only_for_minor = m->call.rebooks != NULL ? -1
+                                                : only_for(m, c, d->asked, opened_by,
+                                                           names_stake ? bet->seq : opened_by);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
         (!names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
     }
     d->is_sole_play = is_sole_play(m, c, bet);
-    verdict = m->call.rebooks ? VERDICT_APPLIED : model_guard(m, c, c->player, c->round);
+    verdict = m->call.rebooks != NULL ? VERDICT_APPLIED : model_guard(m, c, c->player, c->round);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
 }
 
