@@ -56,10 +56,6 @@ static unsigned periods_of_original(const struct money *m)
     const struct record *original = &m->original.record;
     uint64_t seq =
         counts_on_release(m->state, original) ? m->original.transaction.released_by : original->seq;
-
-    if (seq == 0 && m->transaction.settle_seq != 0) { /* a part of it may not have been held */
-        seq = original->seq;
-    }
     unsigned periods = 0;
 
     for (enum limit_period period = 0; seq != 0 && period < LIMIT_PERIODS; period++) {
@@ -123,9 +119,8 @@ void money_count_use(struct money *m)
     int64_t spent_minor = r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor : -r->amount_minor;
 
     if (m->transaction.settle_seq != 0) {
-        use(m, COMMAND_WIN,
-            m->reverses ? periods_of_original(m) : periods_of_record(m, &m->transaction),
-            m->lost_minor);
+        /* A reversal counts now, because the release that pays the same money again will. */
+        use(m, COMMAND_WIN, periods_of_record(m, &m->transaction), m->lost_minor);
     } else if (m->reverses) {
         use(m, m->original.record.type, periods_of_original(m), spent_minor + m->borrowed_minor);
     } else if (r->type == COMMAND_WIN_RELEASE && counts_on_release(m->state, &m->original.record)) {

@@ -193,9 +193,7 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     int64_t of_bonus = kind == LIMIT_LOSS ? note->bonus.won - note->bonus.staked : 0;
 
     if (note->settle_seq != 0) {
-        return r == subject || (note->undoes_in & 1U << period) != 0
-                   ? note->lost_minor + note->bonus_paid_minor - note->bonus.from_debt + of_bonus
-                   : 0;
+        return note->lost_minor + note->bonus_paid_minor - note->bonus.from_debt + of_bonus;
     }
     if (counted_with(m, subject) == r->seq) {
         return of_bonus + (is_stake ? subject->amount_minor : -r->requested_minor);
