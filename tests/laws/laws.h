@@ -31,6 +31,7 @@ void merged_history(struct trial *t);
 void merged_disagreement(struct trial *t);
 void merged_decision(struct trial *t);
 void merged_settle(struct trial *t);
+void settle_after_decision(struct trial *t);
 void merged_release(struct trial *t);
 void merged_payment(struct trial *t);
 void merged_replacement(struct trial *t);

@@ -6,6 +6,7 @@
 
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/settlement.h"
+#include "statemachine/types/shard/merge.h"
 
 enum {
     SEARCHED_MAX = 10000, /* records of a player; bounds the time of one apply */
@@ -138,6 +139,15 @@ static bool is_credit(const struct record *r, const struct record *settle)
            slice_equal(r->currency, settle->currency);
 }
 
+/* Staff may have paid the win by a correction. A merge's decision is one, and does not say whose
+ * win it pays. */
+static bool may_be_corrected(const struct record *r, const struct record *settle)
+{
+    return r->type == COMMAND_CORRECTION && r->amount_minor > 0 &&
+           r->credit.kind == ACCOUNT_PLAYER && slice_equal(r->currency, settle->currency) &&
+           (r->amount_minor == settle->requested_minor || slice_is(r->category, MERGE_CATEGORY));
+}
+
 /* Whether an earlier credit may be the win that the settle is for: 1, 0 or -1. */
 static int may_be_result(const struct money *m, const struct record *credit, bool after_opening,
                          struct fault *fault)
@@ -243,6 +253,9 @@ int settle_find_doubts(const struct money *m, uint64_t opened_by, struct settle_
         if (is_credit(&r, &m->record) &&
             add_credit(m, &r, r.seq > since, &doubts->takes, fault) != 0) {
             return -1;
+        }
+        if (r.seq > since && may_be_corrected(&r, &m->record)) {
+            doubts->takes = SETTLE_TAKES_NONE;
         }
         n_before += r.seq < opened_by;
         add_bet(&bets, &r, &m->record);

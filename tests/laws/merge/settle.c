@@ -157,3 +157,31 @@ void merged_settle(struct trial *t)
     }
     close_copies(&s);
 }
+
+/* The decision comes first, and its win names another play. */
+void settle_after_decision(struct trial *t)
+{
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    if (open_alike(&s)) {
+        send_to(&s, OWNER, expand(t, "rollback t third ann @ of x"));
+        send_to(&s, STRAY, expand(t, "win x third ann @ 7 {round q|kind promo|}"));
+        merge(&s);
+    }
+    if (sometimes(t, s.results[ADOPTION_DIFFERS] == 1, "staff settle after a decided win")) {
+        send_decision(&s, 7 * minor_per_unit(t));
+        const struct books before = books_now(s.copies[OWNER]);
+
+        expect(t,
+               send_to(&s, OWNER,
+                       expand(t, "do office settle id=m provider=third player=ann currency=@ "
+                                 "amount={3|7} round=r reason=x")) == VERDICT_APPLIED &&
+                   rise(s.copies[OWNER], &before, HELD_WINS) ==
+                       rise(s.copies[OWNER], &before, WORTH),
+               "a settle is held after a decided win that may be its own");
+    }
+    close_copies(&s);
+}

@@ -197,6 +197,10 @@ static int64_t only_for(struct model *m, const struct command *c, int64_t minor,
             since = opened_by = 0;
         }
         n_before += r->seq < opened_by;
+        if (r->type == COMMAND_CORRECTION && r->seq > since && r->amount_minor == minor &&
+            r->credit.kind == ACCOUNT_PLAYER && slice_equal(r->currency, c->currency)) {
+            return -1;
+        }
         if ((r->type != COMMAND_WIN && r->type != COMMAND_ADJUST) || r->amount_minor == 0 ||
             r->debit.kind == ACCOUNT_PLAYER || !slice_equal(r->principal, c->provider) ||
             !slice_equal(r->currency, c->currency) || transaction_of(m, r)->rolled_by != 0) {
