@@ -4,8 +4,8 @@
  * may hold money for review. What is available must never be more than the player has won, and the
  * balance never less.
  *
- * Under `review_settles` that needs no assumption about the names or amounts of wins, or about when
- * staff settle. */
+ * Under `review_settles`, the provider also adds wins to those of other plays, and staff settle
+ * plays that are not over. */
 #include <assert.h>
 #include <sys/param.h>
 
@@ -129,7 +129,9 @@ static void reverse_win(struct trial *t, struct casino *c, struct stake *s)
 {
     const unsigned first = s->win_id;
 
-    if (one_in(t, 3)) {
+    if (one_in(t, 2)) {
+        submit(t, "win p& game ann @ 1 kind promo");
+        c->promos_minor += minor_per_unit(t);
         s->win_id = 0;
     } else if (!send_win(t, c, s, true)) {
         return;

@@ -31,7 +31,8 @@ static int64_t settle(struct trial *t, struct books *before)
     return paid ? amount * minor_per_unit(t) : 0;
 }
 
-/* The same. Exception: an earlier win of `game` can keep later ones from replacing it. */
+/* The same. Exception: an earlier win of `game`, or a correction of the same amount, can keep later
+ * wins from replacing it. */
 static int64_t replaceable_settle(struct trial *t, struct books *before)
 {
     struct fixture *f = &t->run.memory;
@@ -39,7 +40,9 @@ static int64_t replaceable_settle(struct trial *t, struct books *before)
     struct record r = {.previous = machine_sequence(f->machine)};
 
     while (r.previous != 0 && state_record(&f->machine->state, r.previous, &r, &f->fault) == 0) {
-        if ((r.type == COMMAND_WIN || r.type == COMMAND_ADJUST) && slice_is(r.principal, "game")) {
+        if (((r.type == COMMAND_WIN || r.type == COMMAND_ADJUST) &&
+             slice_is(r.principal, "game")) ||
+            (r.type == COMMAND_CORRECTION && r.amount_minor == minor)) {
             return 0;
         }
     }
@@ -125,8 +128,10 @@ void undo_replaced_settle(struct trial *t)
         spend(t);
     }
     /* After either, a rollback restores nothing. */
-    deliver(t, one_in(t, 2) ? staff_void(t, "m:settle")
-                            : expand(t, "win stray game ann @ 1 kind promo"));
+    const bool is_voided = one_in(t, 2);
+
+    deliver(t,
+            is_voided ? staff_void(t, "m:settle") : expand(t, "win stray game ann @ 1 kind promo"));
     deliver(t, rollback(t, NATIVE, "unstray", "stray"));
     const struct books spent = books_now(t);
 
@@ -138,8 +143,10 @@ void undo_replaced_settle(struct trial *t)
         deliver(t, rollback(t, any_route(t), expand(t, "u%u", i).chars, wins[i].chars));
     }
     /* Exception: a stake may have converted a bonus, whose cash repays debt too. */
-    expect(t, t->has_bonuses || rise(t, &spent, DEBT) == repaid,
+    expect(t, t->has_bonuses || !is_voided || rise(t, &spent, DEBT) == repaid,
            "the debt that a settle repaid comes back once");
+    expect(t, is_voided || (rise(t, &spent, WORTH) == 0 && rise(t, &spent, SHORTFALL) == 0),
+           "a held settle takes the place of its wins, and the house pays nothing");
     sometimes(t, n > 1 && repaid > 0 && rise(t, &spent, SHORTFALL) != 0,
               "a settle that repaid debt is spent, and replaced by several wins");
 }

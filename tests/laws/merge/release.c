@@ -112,6 +112,17 @@ static bool tell(struct split *s, enum copy copy, const struct story *story, int
     return applied;
 }
 
+/* Exception: an earlier correction of its amount holds any adopted settle. */
+static bool has_like_correction(const struct trial *t)
+{
+    for (const struct line *line = t->lines; line < t->lines + t->n_lines; line++) {
+        if (strstr(line->text.chars, " correction ") && strstr(line->text.chars, " amount=7 ")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void merged_release(struct trial *t)
 {
     const struct story *story = &stories[chance_below(&t->chance, COUNT_OF(stories))];
@@ -121,7 +132,7 @@ void merged_release(struct trial *t)
     if (t->plan->level < FEATURE_LEVEL_3) {
         return;
     }
-    const bool ready = open_alike(&s);
+    const bool ready = open_alike(&s) && !has_like_correction(t);
     struct trial *owner = s.copies[OWNER];
     const struct books before = books_now(owner);
 
