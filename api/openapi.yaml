@@ -912,7 +912,8 @@ paths:
         Pays a provisional win from the provider's account, and records it as the provider's entry
         with the id plus `:settle`. The provider's later wins for its `bet` succeed, and replace it up
         to their amount. Without `bet`, so do the wins for the round or its bets, if the round has had
-        one play. Other wins that may be the same money are held for review. Returns 409 `stale`
+        one play. Other wins that may be the same money are held for review; under the provider's
+        `review_settles`, all are. Returns 409 `stale`
         without `if_seq` if the round has paid a win, and 409 `settle_stands` until an earlier settle
         of the round is voided. A rejection is not recorded. Needs feature level 3.
       x-florin-roles: [platform]

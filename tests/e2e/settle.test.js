@@ -207,8 +207,8 @@ test('a win that comes as a promo or under another round is held, and staff take
     assert.equal(+(await r.play('wins', 'win', { amount: '50', ...how })).available, 130);
     const listed = async () => (await home.ctl('report', 'exceptions', '--kind', 'unmatched_settle')).stdout.includes(settle.id);
     assert.deepEqual([(await r.exceptions()).sort(), await listed()], [[['held_win', 50], ['unmatched_settle', 50]], true]);
-    await home.ctlOk('held-win', 'release', r.id('win'), '--provider', 'demo');
     await home.ctlOk('transaction', 'void', settle.id, '--provider', 'demo', '--reason', 'arrived');
+    await home.ctlOk('held-win', 'release', r.id('win'), '--provider', 'demo');
     assert.deepEqual([await balance(home, r.player), await listed()], [130, false]);
   }
 });
