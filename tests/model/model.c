@@ -459,7 +459,7 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
     }
     const struct command *named = name_person(m, c, &as_gateway);
 
-    if (model_must_wait(m, named)) {
+    if (model_must_wait(m, named) && !(named == &as_gateway && takes_derived_id(named))) {
         o->verdict = VERDICT_CLUSTER_CLOSED;
         return;
     }

@@ -60,7 +60,9 @@ static void tell_story(struct split *s)
     if (!send_split(s, copies, first, false)) {
         return;
     }
-    if (story == stories && copies == 1 << OWNER && one_in(t, 2)) {
+    /* Exception: until the merge reverses it, the bet counts towards a conversion, which is final.
+     */
+    if (story == stories && copies == 1 << OWNER && one_in(t, 2) && !t->has_bonuses) {
         s->crossed |= send_split(s, 1 << STRAY, expand(t, "rollback s&x game ann @ of s&"), true);
         return;
     }
