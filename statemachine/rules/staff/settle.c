@@ -317,14 +317,15 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
     int64_t amount = win->record.amount_minor, added = amount - win->transaction.prepaid_minor;
     int64_t own_held = entry_is_held(win) ? added : 0;
     int deferred = is_deferred(m, settle, fault);
-    struct provisional after = settle->provisional;
+    struct settle after = *settle;
     struct payout own;
 
     if (deferred < 0) {
         return -1;
     }
-    after.won_minor -= after.seq != 0 && !deferred ? amount : 0;
-    u->restored_minor = provisional_left(after) - provisional_left(settle->provisional);
+    after.deferred_minor += deferred ? amount : 0;
+    after.provisional.won_minor -= after.provisional.seq != 0 && !deferred ? amount : 0;
+    u->restored_minor = provisional_left(after.provisional) - provisional_left(settle->provisional);
     u->held_minor = own_held - (entry_is_held(&settle->entry) ? u->restored_minor : 0);
     u->claim.owed_minor = amount - u->restored_minor - u->held_minor;
     u->claim.held_minor = own_held;
@@ -336,16 +337,19 @@ static int measure_rollback(struct money *m, const struct settle *settle, struct
         return -1;
     }
     u->claim.repaid_minor += own.repaid_minor;
+    const int64_t own_repaid = u->claim.repaid_minor;
 
     /* What is owed beyond the win's own part reached the player with the settle. */
     if (take_from_settle(m, settle, u->claim.owed_minor - (added - own_held), &u->claim, fault) !=
         0) {
         return -1;
     }
-    /* As in a void: the held settle would pay a write-off again. */
-    if (deferred && m->principal.policy.shortfall == SHORTFALL_CLAMP) {
+    /* As in a void: a held settle would pay a write-off again. */
+    int64_t to_hold = settle_deferred_minor(&after) - settle_deferred_minor(settle);
+
+    if (to_hold > 0 && m->principal.policy.shortfall == SHORTFALL_CLAMP) {
         u->claim.repaid_minor =
-            MAX(u->claim.repaid_minor, MIN(u->claim.owed_minor, settle->entry.record.amount_minor));
+            MAX(u->claim.repaid_minor, own_repaid + MIN(to_hold, u->claim.owed_minor - own_repaid));
     }
     return 0;
 }

@@ -10,10 +10,9 @@ static const struct m_note *note_of(struct model *m, const struct record *r)
     return &m->notes[r->seq - 1];
 }
 
-/* What the settle's standing wins leave of it, less what it and its held settles have covered. */
-static int64_t owed_of(struct model *m, const struct record *settle)
+int64_t model_owed_of(struct model *m, const struct record *settle, const struct record *without)
 {
-    wide_sum owed = settle->amount_minor - model_unreplaced(m, settle, NULL);
+    wide_sum owed = settle->amount_minor - model_unreplaced(m, settle, without);
 
     if (!model_stands(m, settle) && !model_is_suspended(m, settle)) {
         return 0;
@@ -23,7 +22,8 @@ static int64_t owed_of(struct model *m, const struct record *settle)
 
         owed -= note->rebooks_seq == settle->seq ? note->rebooked_minor : 0;
         if (note->settle_seq == settle->seq && r->verdict == VERDICT_APPLIED) {
-            owed -= r->type == COMMAND_WIN && model_stands(m, r) ? r->amount_minor : 0;
+            owed -=
+                r->type == COMMAND_WIN && r != without && model_stands(m, r) ? r->amount_minor : 0;
             owed -= note->suspends ? r->requested_minor : 0;
         }
     }
@@ -43,7 +43,7 @@ static bool rebook(struct model *m, const struct record *settle, struct slice id
     const struct command names = {
         .provider = c.provider, .player = c.player, .currency = settle->currency};
     const struct record *standing = model_standing_settle(m, &names, settle->round);
-    const int64_t owed = owed_of(m, settle);
+    const int64_t owed = model_owed_of(m, settle, NULL);
     const wide_sum amount = (wide_sum)owed + model_unreplaced(m, standing, NULL);
     struct outcome o = {.verdict = amount > INT64_MAX ? VERDICT_BAD_AMOUNT : VERDICT_APPLIED};
     const uint64_t seq_before = m->seq;
@@ -101,7 +101,7 @@ void model_hold_deferred(struct model *m, uint64_t origin)
 
         m->call.seq_before = m->seq;
         m->call.rebooks = settle;
-        if (settle != NULL && owed_of(m, settle) > 0 &&
+        if (settle != NULL && model_owed_of(m, settle, NULL) > 0 &&
             !try_rebook(m, settle, foreign_id_derive(r->original, slice_of("held"), id), origin)) {
             snprintf(id, sizeof id, "reversal:held:%" PRIu64, m->seq + 1);
             try_rebook(m, settle, slice_of(id), origin);

@@ -95,6 +95,9 @@ enum verdict model_replace(struct model *m, struct deed *d);
 enum verdict model_undo_settled(struct model *m, struct deed *d, const struct record *original);
 
 /* rebook.c */
+/* What the standing wins other than `without` leave of a settle, less what it and its held settles
+ * have covered. */
+int64_t model_owed_of(struct model *m, const struct record *settle, const struct record *without);
 /* After a command: books a held settle for each that its reversals have left unpaid. */
 void model_hold_deferred(struct model *m, uint64_t origin);
 

@@ -516,17 +516,20 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
     d->taken_minor = owed - own;
     owed = owed > 0 ? owed : 0;
     int64_t repaid = debt_after(m, settle, before + d->taken_minor) - debt_after(m, settle, before);
+    int64_t own_repaid = voids ? 0
+                               : debt_after(m, original, INT64_MAX) +
+                                     (original->held ? model_repaid_by(m, original) : 0);
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
 
-    if (!voids) {
-        repaid += debt_after(m, original, INT64_MAX) +
-                  (original->held ? model_repaid_by(m, original) : 0);
-    }
-    if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
-        int64_t least = d->deferred_minor > 0 ? smaller(owed, settle->amount_minor) : repaid;
+    if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP && !voids) {
+        int64_t to_hold = model_owed_of(m, settle, original) - model_owed_of(m, settle, NULL);
 
-        repaid = voids ? owed : least > repaid ? least : repaid;
+        to_hold = smaller(to_hold, owed - own_repaid);
+        repaid = to_hold > 0 && to_hold > repaid ? to_hold : repaid;
+    } else if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
+        repaid = owed;
     }
+    repaid += own_repaid;
     return verdict != VERDICT_APPLIED
                ? verdict
                : model_take(m, d,
