@@ -260,10 +260,16 @@ static int adopt_record(struct adoptee *a)
         (r->requested_minor == 0 || slice_is(r->category, MERGE_CATEGORY))) {
         return r->requested_minor == 0 ? ADOPTION_KNOWN : ADOPTION_DIFFERS;
     }
-    if (r->type == COMMAND_BONUS_END) {
+    /* The owner's own rules end its bonuses, and hold its settles. */
+    if (r->type == COMMAND_BONUS_END || settle_is_automatic(r)) {
         return ADOPTION_KNOWN;
     }
-    int rc = merge_is_superseded(a);
+    int rc = is_void(r) ? merge_voids_other_settle(a) : 0;
+
+    if (rc != 0) {
+        return rc < 0 ? -1 : ADOPTION_DIFFERS;
+    }
+    rc = merge_is_superseded(a);
 
     if (rc != 0) {
         return rc < 0 ? -1 : a->context->unsettled ? ADOPTION_DIFFERS : ADOPTION_KNOWN;
@@ -378,7 +384,8 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
     const struct merge_item item = merge_item_take(items, &r);
     struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
 
-    /* The stray has held a settle after its last call. Doing so here first gives the same ids. */
+    /* The stray has held a settle after its last call. If the owner must, it now gets the same id.
+     */
     if (item.kind == MERGE_RECORD && settle_is_automatic(&r) &&
         settle_hold_deferred(s, fault) != 0) {
         return -1;

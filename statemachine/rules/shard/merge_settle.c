@@ -18,8 +18,7 @@ static int hold(const struct adoptee *a, const struct command *staff, const stru
         .key = staff->key,
         .provider = a->record->principal,
         .player = a->record->player,
-        .reason =
-            slice_of(SETTLE_AUTOMATIC "a decision in a merge may have paid the settled win.")};
+        .reason = slice_of("A decision in a merge may have paid the settled win.")};
     char storage[ID_MAX + 1];
     int rc = settle_suspend(a->state, &common, settle, a->fault);
 
@@ -105,4 +104,18 @@ int merge_hold_settles(const struct adoptee *a, const struct command *staff)
 
     rc = rc == 1 ? hold_in_round(a, staff, of_bet) : rc;
     return rc == 1 ? hold_all(a, staff, attributed == 1 ? win.requested_minor : SETTLES_ALL) : rc;
+}
+
+int merge_voids_other_settle(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct entry_ref own;
+    struct id_space ids;
+    int rc = state_id_space(a->state, r->principal, r->player, &ids, a->fault) != 0
+                 ? -1
+                 : state_entry(a->state, ids, r->original, &own, a->fault);
+
+    return rc < 1 ? rc
+                  : settle_is_automatic(&own.record) && own.transaction.rolled_by == 0 &&
+                        own.record.amount_minor != r->requested_minor;
 }

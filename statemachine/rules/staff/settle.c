@@ -406,7 +406,7 @@ static int count_reversal(struct money *m, struct settle *settle, struct fault *
     settle->taken_minor = m->settle_taken_minor;
     settle->deferred_minor += deferred == 1 ? original->amount_minor : 0;
     if (original->type == COMMAND_SETTLE && s->adoption != NULL &&
-        settle_is_automatic(&m->record)) {
+        s->adoption->held) { /* settle_suspend */
         settle->is_suspended = true;
         settle->deferred_minor -= MAX(settle->provisional.won_minor - original->amount_minor, 0);
     }

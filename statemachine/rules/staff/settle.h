@@ -73,16 +73,6 @@ int settle_count(struct money *m, struct fault *fault);
 
 struct settle;
 
-/* The reason of both steps begins with this. A merge recognizes a stray's steps by it. */
-#define SETTLE_AUTOMATIC "Automatic: "
-
-static inline bool settle_is_automatic(const struct record *r)
-{
-    const struct slice prefix = slice_of(SETTLE_AUTOMATIC);
-
-    return r->reason.len > prefix.len && memcmp(r->reason.base, prefix.base, prefix.len) == 0;
-}
-
 /* Its two steps, in the name of `staff`, which also gives provider, player and reason. The second
  * takes the round, bet, bonus leg and currency of the settle with seq `like`. Each returns 1, or 0
  * if its rule rejects it; the caller then drops its draft. */
@@ -90,6 +80,9 @@ int settle_suspend(struct state *s, const struct command *staff, const struct se
                    struct fault *fault);
 int settle_book_held(struct state *s, const struct command *staff, struct slice id, uint64_t like,
                      int64_t amount_minor, struct fault *fault);
+
+/* Whether settle_hold_deferred has written the record. */
+bool settle_is_automatic(const struct record *r);
 
 /* Holds what the reversals since s->deferred_from have left unpaid. It runs after their command,
  * whose records must be consecutive, and outside any draft. Overwrites s->sealed. */

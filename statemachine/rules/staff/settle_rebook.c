@@ -10,6 +10,14 @@
 #include "statemachine/state/provisional.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
+static const char automatic_reason[] =
+    "Automatic: a win that replaced the settle was reversed, and another credit may have paid it.";
+
+bool settle_is_automatic(const struct record *r)
+{
+    return r->key.len == 0 && r->actor.len > 0 && slice_is(r->reason, automatic_reason);
+}
+
 /* Returns 1, or 0 if the rule rejects the command, or -1. */
 static int run(struct state *s, rule_fn *rule, const struct command *c, uint64_t bonus_leg,
                struct fault *fault)
@@ -69,14 +77,11 @@ static int hold_deferred(struct state *s, uint64_t origin, uint64_t seq, struct 
         return -1;
     }
     const struct provisional last = settle.round.provisional;
-    const struct command staff = {
-        .origin = origin,
-        .principal = id_copy(r->actor, actor),
-        .provider = id_copy(r->principal, provider),
-        .player = id_copy(r->player, player),
-        .reason =
-            slice_of(SETTLE_AUTOMATIC "a win that replaced the settle was reversed, and another "
-                                      "credit may have paid it.")};
+    const struct command staff = {.origin = origin,
+                                  .principal = id_copy(r->actor, actor),
+                                  .provider = id_copy(r->principal, provider),
+                                  .player = id_copy(r->player, player),
+                                  .reason = slice_of(automatic_reason)};
     int64_t amount;
     int rc = money_add(settle_deferred_minor(&settle), provisional_left(last), &amount);
 

@@ -5,6 +5,7 @@
 #define SETTLE(round)                                                                              \
     ("do office settle id=m provider=third player=ann currency=@ amount=7 reason=x round=" round)
 #define RELEASE(id) ("do office win_release provider=third player=ann original=" id)
+#define VOID(id)    ("do office void provider=third player=ann reason=x original=" id)
 #define STRAY_WIN   "win x third ann @ 7 {kind promo|round q|bet z|}"
 #define MAX_WIN     "policy provider third max_win @:5"
 
@@ -78,11 +79,30 @@ static const struct story {
      {{SETTLE("r"), WIN("y", 7), PROMO}, {SETTLE("r"), WIN("y", 7), UNDO("y")}},
      8,
      7},
-    {"the owner's rollback and the stray's promo leave the settle held",
+    {"the stray's promo is held beside a settle that the owner's rollbacks have restored",
      {{SETTLE("r"), WIN("y", 4), WIN("z", 3), UNDO("y"), UNDO("z")},
       {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), UNDO("z")}},
      8,
-     8},
+     1},
+    {"a settle that each copy has lost another win of is whole on the owner",
+     {{SETTLE("r"), WIN("y", 4), WIN("z", 3), UNDO("z")},
+      {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y")}},
+     8,
+     1},
+    {"a win that still stands does not stop the merge of a held settle",
+     {{SETTLE("r"), WIN("y", 4), WIN("z", 3), UNDO("y")},
+      {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y")}},
+     8,
+     1},
+    {"a settle is held once if the copies roll back its wins in opposite orders",
+     {{SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("z"), UNDO("y")},
+      {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), UNDO("z")}},
+     8,
+     7},
+    {"a held settle that the stray has voided is voided on the owner",
+     {{NULL}, {SETTLE("r"), WIN("y", 7), PROMO, UNDO("y"), VOID("y:held:settle")}},
+     1,
+     0},
     {"nothing is held if the stray's call replaces the win that it rolls back",
      {{NULL},
       {SETTLE("r"), WIN("y", 7), PROMO, "together third ann @ : rollback u of y ; win z 7 bet b"}},
@@ -145,6 +165,34 @@ void merged_release(struct trial *t)
                    rise(owner, &before, HELD_WINS) == story->held * minor_per_unit(t),
                story->claim);
         expect_repeatable(&s);
+    }
+    close_copies(&s);
+}
+
+/* Each copy has held a settle under one id, and staff have voided the stray's smaller one. */
+void merged_held_settle(struct trial *t)
+{
+    static const struct story story = {
+        "the void of a smaller held settle leaves the owner's to staff",
+        {{SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("z"), UNDO("y")},
+         {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), VOID("y:held:settle")}},
+        .held = 7};
+    struct split s = {.t = t};
+    int64_t spent = 0;
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    const bool ready = open_alike(&s) && !has_like_correction(t);
+    const struct books before = books_now(s.copies[OWNER]);
+
+    if (sometimes(t, ready && tell(&s, OWNER, &story, &spent) && tell(&s, STRAY, &story, &spent),
+                  story.claim)) {
+        merge(&s);
+        expect(t,
+               s.results[ADOPTION_DIFFERS] == 1 &&
+                   rise(s.copies[OWNER], &before, HELD_WINS) == story.held * minor_per_unit(t),
+               story.claim);
     }
     close_copies(&s);
 }
