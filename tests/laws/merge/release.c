@@ -164,6 +164,14 @@ void merged_release(struct trial *t)
                    rise(owner, &before, WORTH) == story->worth * minor_per_unit(t) - spent &&
                    rise(owner, &before, HELD_WINS) == story->held * minor_per_unit(t),
                story->claim);
+        const wide_sum charged = 10 * minor_per_unit(t) - /* the stake of open_alike */
+                                 account_balance(owner, ACCOUNT_PROVIDER, "third") -
+                                 account_balance(s.copies[STRAY], ACCOUNT_PROVIDER, "third");
+
+        expect(t,
+               charged == rise(owner, &before, WORTH) + rise(owner, &before, SHORTFALL) +
+                              books_now(s.copies[STRAY]).of[SHORTFALL],
+               "the two shards charge the provider once for what the player has");
         expect_repeatable(&s);
     }
     close_copies(&s);

@@ -222,11 +222,11 @@ void send_both(struct split *s, struct text line, unsigned figures)
     expect_merged(s, figures);
 }
 
-static wide_sum house_balance(struct trial *t, const char *name)
+wide_sum account_balance(struct trial *t, enum account_kind kind, const char *name)
 {
     struct fixture *f = &t->run.memory;
     wide_sum minor = 0;
-    int rc = state_balance(&f->machine->state, (struct account){ACCOUNT_HOUSE, slice_of(name)},
+    int rc = state_balance(&f->machine->state, (struct account){kind, slice_of(name)},
                            slice_of(t->currency), &minor, &f->fault);
 
     assert(rc >= 0);
@@ -235,7 +235,8 @@ static wide_sum house_balance(struct trial *t, const char *name)
 
 wide_sum adjustments(struct trial *t)
 {
-    return house_balance(t, "adjustment") + house_balance(t, "bonus");
+    return account_balance(t, ACCOUNT_HOUSE, "adjustment") +
+           account_balance(t, ACCOUNT_HOUSE, "bonus");
 }
 
 void send_decision(struct split *s, int64_t minor)

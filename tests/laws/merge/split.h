@@ -41,6 +41,8 @@ void send_decision(struct split *s, int64_t minor);
 /* The balances of house:adjustment and house:bonus: a merge offsets a stray's grant in the first.
  */
 wide_sum adjustments(struct trial *t);
+/* In the trial's currency. */
+wide_sum account_balance(struct trial *t, enum account_kind kind, const char *name);
 void expect_merged(struct split *s, unsigned figures);
 void expect_counted_once(struct split *s);
 void expect_repeatable(struct split *s);
