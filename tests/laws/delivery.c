@@ -442,7 +442,7 @@ const struct law law_delivery = {
      PROPERTY(merged_disagreement),
      PROPERTY(merged_decision),
      PROPERTY(merged_settle),
-     PROPERTY(merged_held_settle),
+     PROPERTY(merged_void),
      PROPERTY(settle_after_decision),
      PROPERTY(merged_release),
      PROPERTY(merged_payment),

@@ -208,7 +208,7 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
                        a->record->verdict == VERDICT_APPLIED && !decided_stands(earlier);
 
     if (a->decision.verdict != VERDICT_APPLIED || !(decided_stands(decided) || is_free_bet)) {
-        return a->decision.verdict == VERDICT_APPLIED;
+        return a->decision.verdict == VERDICT_APPLIED ? merge_hold_voided(a, c) : 0;
     }
     state_put_decided(a->state, name, decided);
     note_bonus_stake(a);

@@ -1,4 +1,5 @@
-/* The owner's settles, when a decision pays a win that may be the one they stand for.
+/* The owner's settles, when a decision pays a win that may be the one they stand for, or when the
+ * stray's staff have voided a settle that the owner has in another form.
  *
  * A decision is a correction, so it can neither replace a settle nor be held. The settle is held
  * instead (staff/settle_rebook.c). */
@@ -7,18 +8,25 @@
 #include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/settlement.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+static const char hold_reason[] = "A decision in a merge may have paid the settled win.";
+
+bool merge_suspends_settle(const struct record *r)
+{
+    return r->type == COMMAND_ROLLBACK && r->actor.len > 0 && slice_is(r->reason, hold_reason);
+}
 
 /* Returns 1, or 0 if a rule rejects it, or -1. */
 static int hold(const struct adoptee *a, const struct command *staff, const struct settle *settle)
 {
     const int64_t left = provisional_left(settle->provisional);
-    const struct command common = {
-        .origin = staff->origin,
-        .principal = staff->principal,
-        .key = staff->key,
-        .provider = a->record->principal,
-        .player = a->record->player,
-        .reason = slice_of("A decision in a merge may have paid the settled win.")};
+    const struct command common = {.origin = staff->origin,
+                                   .principal = staff->principal,
+                                   .key = staff->key,
+                                   .provider = a->record->principal,
+                                   .player = a->record->player,
+                                   .reason = slice_of(hold_reason)};
     char storage[ID_MAX + 1];
     int rc = settle_suspend(a->state, &common, settle, a->fault);
 
@@ -115,7 +123,24 @@ int merge_voids_other_settle(const struct adoptee *a)
                  ? -1
                  : state_entry(a->state, ids, r->original, &own, a->fault);
 
-    return rc < 1 ? rc
-                  : settle_is_automatic(&own.record) && own.transaction.rolled_by == 0 &&
-                        own.record.amount_minor != r->requested_minor;
+    if (rc < 1 || own.record.type != COMMAND_SETTLE) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (own.transaction.rolled_by == 0) {
+        return settle_is_automatic(&own.record) && own.record.amount_minor != r->requested_minor;
+    }
+    return state_record(a->state, own.transaction.rolled_by, &own.record, a->fault) != 0
+               ? -1
+               : settle_is_automatic(&own.record);
+}
+
+int merge_hold_voided(const struct adoptee *a, const struct command *staff)
+{
+    const struct record *r = a->record;
+    struct slice id = r->original;
+
+    return r->type == COMMAND_ROLLBACK && r->actor.len > 0 &&
+                   foreign_id_strip(&id, slice_of(SETTLE_ID_SUFFIX))
+               ? hold_in_round(a, staff, r->round)
+               : 1;
 }

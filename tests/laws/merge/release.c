@@ -103,12 +103,29 @@ static const struct story {
      {{NULL}, {SETTLE("r"), WIN("y", 7), PROMO, UNDO("y"), VOID("y:held:settle")}},
      1,
      0},
+    {"a settle that an earlier merge has held on the stray still holds what its win had replaced",
+     {{NULL}, {SETTLE("r"), WIN("y", 7), "SUSPEND", UNDO("y")}},
+     7,
+     7},
     {"nothing is held if the stray's call replaces the win that it rolls back",
      {{NULL},
       {SETTLE("r"), WIN("y", 7), PROMO, "together third ann @ : rollback u of y ; win z 7 bet b"}},
      8,
      0},
 };
+
+/* The void that a decision in an earlier merge has left in a copy's ledger. */
+static bool suspend(struct split *s, enum copy copy)
+{
+    struct command c = {.type = COMMAND_VOID,
+                        .principal = slice_of("office"),
+                        .player = slice_of("ann"),
+                        .original = slice_of("m:settle"),
+                        .provider = slice_of("third"),
+                        .reason = slice_of("A decision in a merge may have paid the settled win.")};
+
+    return send_command(s, copy, &c)->verdict == VERDICT_APPLIED;
+}
 
 /* Returns whether every line succeeded. The line ALL stakes all that is available, and adds what
  * that was before the story to *spent_minor. */
@@ -118,6 +135,10 @@ static bool tell(struct split *s, enum copy copy, const struct story *story, int
     bool applied = true;
 
     for (const char *const *line = story->lines[copy]; *line != NULL; line++) {
+        if (strcmp(*line, "SUSPEND") == 0) {
+            applied &= suspend(s, copy);
+            continue;
+        }
         if (strcmp(*line, "ALL") != 0) {
             applied &= send_to(s, copy, expand(s->t, *line, 0)) == VERDICT_APPLIED;
             continue;
@@ -177,14 +198,28 @@ void merged_release(struct trial *t)
     close_copies(&s);
 }
 
-/* Each copy has held a settle under one id, and staff have voided the stray's smaller one. */
-void merged_held_settle(struct trial *t)
+/* The stray's staff void a settle that the owner has under another id, or for another amount. */
+static const struct story voids[] = {
+    {"the void of a smaller held settle leaves the owner's held",
+     {{SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("z"), UNDO("y")},
+      {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), VOID("y:held:settle")}},
+     8,
+     7},
+    {"the void of a held settle holds the one that the owner has restored",
+     {{SETTLE("r"), WIN("y", 7), UNDO("y")},
+      {SETTLE("r"), WIN("y", 7), PROMO, UNDO("y"), VOID("y:held:settle")}},
+     8,
+     8},
+    {"the void of a settle holds the one that it has become on the owner",
+     {{SETTLE("r"), WIN("y", 7), PROMO, UNDO("y"), RELEASE("y:held:settle")},
+      {SETTLE("r"), VOID("m:settle")}},
+     8,
+     7},
+};
+
+void merged_void(struct trial *t)
 {
-    static const struct story story = {
-        "the void of a smaller held settle leaves the owner's to staff",
-        {{SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("z"), UNDO("y")},
-         {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), VOID("y:held:settle")}},
-        .held = 7};
+    const struct story *story = &voids[chance_below(&t->chance, COUNT_OF(voids))];
     struct split s = {.t = t};
     int64_t spent = 0;
 
@@ -192,15 +227,21 @@ void merged_held_settle(struct trial *t)
         return;
     }
     const bool ready = open_alike(&s) && !has_like_correction(t);
-    const struct books before = books_now(s.copies[OWNER]);
+    struct trial *owner = s.copies[OWNER];
+    const struct books before = books_now(owner);
 
-    if (sometimes(t, ready && tell(&s, OWNER, &story, &spent) && tell(&s, STRAY, &story, &spent),
-                  story.claim)) {
+    if (sometimes(t, ready && tell(&s, OWNER, story, &spent) && tell(&s, STRAY, story, &spent),
+                  story->claim)) {
         merge(&s);
+        expect(t, s.results[ADOPTION_DIFFERS] == 1, "staff must decide the void");
+        if (s.results[ADOPTION_DIFFERS] == 1) {
+            send_decision(&s, 0);
+        }
         expect(t,
-               s.results[ADOPTION_DIFFERS] == 1 &&
-                   rise(s.copies[OWNER], &before, HELD_WINS) == story.held * minor_per_unit(t),
-               story.claim);
+               rise(owner, &before, WORTH) == story->worth * minor_per_unit(t) &&
+                   rise(owner, &before, HELD_WINS) == story->held * minor_per_unit(t),
+               story->claim);
+        expect_repeatable(&s);
     }
     close_copies(&s);
 }
