@@ -351,7 +351,7 @@ int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
     a->adoption = (struct adoption){
         .verdict = r->verdict,
         .counted = is_counted(r),
-        .held = r->held || merge_suspends_settle(r),
+        .held = r->held,
         .old = a->context->old,
         .at_ms = r->at_ms,
         .hold_expires_ms = a->context->hold_expires_ms,

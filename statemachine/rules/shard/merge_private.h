@@ -44,9 +44,7 @@ int merge_decide(struct state *s, const struct command *c, struct cursor in, str
 int merge_hold_settles(const struct adoptee *a, const struct command *staff);
 /* The same after any other decision: if it is on the void of a settle, holds that of its round. */
 int merge_hold_voided(const struct adoptee *a, const struct command *staff);
-/* Whether the record is the void with which these two begin. */
-bool merge_suspends_settle(const struct record *r);
-/* Whether the stray's void names a settle that the owner has since held under another id, or for
+/* Whether the stray's void names a settle that either copy has held under another id, or for
  * another amount. 1, 0 or -1. */
 int merge_voids_other_settle(const struct adoptee *a);
 /* Changes a standing decision to `minor`. Returns 1, or 0 if the correction is rejected, or -1. */

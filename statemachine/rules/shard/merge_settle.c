@@ -12,7 +12,8 @@
 
 static const char hold_reason[] = "A decision in a merge may have paid the settled win.";
 
-bool merge_suspends_settle(const struct record *r)
+/* Whether the record is the void with which `hold` begins. */
+static bool is_hold(const struct record *r)
 {
     return r->type == COMMAND_ROLLBACK && r->actor.len > 0 && slice_is(r->reason, hold_reason);
 }
@@ -127,11 +128,13 @@ int merge_voids_other_settle(const struct adoptee *a)
         return rc < 0 ? -1 : 0;
     }
     if (own.transaction.rolled_by == 0) {
-        return settle_is_automatic(&own.record) && own.record.amount_minor != r->requested_minor;
+        return is_hold(r) ||
+               (settle_is_automatic(&own.record) && own.record.amount_minor != r->requested_minor);
     }
-    return state_record(a->state, own.transaction.rolled_by, &own.record, a->fault) != 0
-               ? -1
-               : settle_is_automatic(&own.record);
+    if (state_record(a->state, own.transaction.rolled_by, &own.record, a->fault) != 0) {
+        return -1;
+    }
+    return settle_is_automatic(&own.record) || (is_hold(&own.record) && !is_hold(r));
 }
 
 int merge_hold_voided(const struct adoptee *a, const struct command *staff)

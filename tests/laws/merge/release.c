@@ -103,10 +103,6 @@ static const struct story {
      {{NULL}, {SETTLE("r"), WIN("y", 7), PROMO, UNDO("y"), VOID("y:held:settle")}},
      1,
      0},
-    {"a settle that an earlier merge has held on the stray still holds what its win had replaced",
-     {{NULL}, {SETTLE("r"), WIN("y", 7), "SUSPEND", UNDO("y")}},
-     7,
-     7},
     {"nothing is held if the stray's call replaces the win that it rolls back",
      {{NULL},
       {SETTLE("r"), WIN("y", 7), PROMO, "together third ann @ : rollback u of y ; win z 7 bet b"}},
@@ -200,6 +196,16 @@ void merged_release(struct trial *t)
 
 /* The stray's staff void a settle that the owner has under another id, or for another amount. */
 static const struct story voids[] = {
+    {"a void that an earlier merge has left on the stray holds the owner's whole rest",
+     {{SETTLE("r"), WIN("y", 7), UNDO("y")}, {SETTLE("r"), WIN("y", 7), "SUSPEND"}},
+     7,
+     7},
+    {"the void of a settle holds the one that an earlier merge has made of it on the owner",
+     {{SETTLE("r"), "SUSPEND",
+       "do office settle id=n provider=third player=ann currency=@ amount=7 reason=x round=r"},
+      {SETTLE("r"), VOID("m:settle")}},
+     7,
+     7},
     {"the void of a smaller held settle leaves the owner's held",
      {{SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("z"), UNDO("y")},
       {SETTLE("r"), WIN("y", 4), WIN("z", 3), PROMO, UNDO("y"), VOID("y:held:settle")}},
