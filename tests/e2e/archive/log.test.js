@@ -71,8 +71,8 @@ test('a node without a quorum is not current, and never serves what it could not
   await Promise.all(followers.map((node) => node.start().ready()));
   await cluster.ok('provider', 'POST', '/v1/bets', bet('later-bet'));
   await leader.start().ready();
-  const entries = await entriesOf(leader);
-  assert.ok(holds(entries, 'later-bet') && !holds(entries, 'lost-bet'));
+  await waitFor('the later bet', async () => holds(await entriesOf(leader), 'later-bet'));
+  assert.ok(!holds(await entriesOf(leader), 'lost-bet'));
 });
 
 test('a node relays the log of another shard', async (t) => {

@@ -40,9 +40,10 @@ test('the archive is complete up to the first command that it lacks, on any node
   await nextSecond();
   await first.request(null, 'GET', '/readyz'); // a barrier
   const idleAt = now();
-  assert.ok((await report(first, archived)).entries.length > 0);
+  await waitFor('barriers to count as archived', async () =>
+    (await report(first, archived)).entries.length > 0 &&
+    (await metric(first, 'florin_archive_lag_entries')) === 0);
   assert.ok((await completeAt(first)) >= idleAt);
-  assert.equal(await metric(first, 'florin_archive_lag_entries'), 0);
 
   const bet = { id: 'b1', player: 'alice', currency: 'EUR', amount: '1' };
   const betAt = Math.floor(Date.parse((await cluster.ok('provider', 'POST', '/v1/bets', bet)).at) / 1000);
