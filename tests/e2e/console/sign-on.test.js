@@ -75,6 +75,20 @@ test('a key reaches new tabs, and is gone with the last one', async (t) => {
   assert.equal(await credentialOf(third), undefined);
 });
 
+test('a page that has signed out sends no invalid key while its reload is slow', async (t) => {
+  const page = await (await newProfile(t))();
+  await signIn(page, cluster.keys.platform);
+  const sent = new Set();
+  page.on('request', (request) => sent.add(request.headers().authorization));
+  await page.route('**/console/', (route) => route.fulfill({ status: 204 }), { times: 1 });
+  await click(page, 'Sign out'); // after a 204 the old page stays, and polls
+  await page.getByRole('link', { name: 'Offline' }).waitFor();
+  await page.reload();
+  await page.getByRole('button', { name: 'Use single sign-on' }).waitFor();
+  sent.delete(`Bearer ${cluster.keys.platform}`);
+  assert.deepEqual([...sent], [undefined]);
+});
+
 test('the next person at a browser gets neither the key nor the unresolved request', async (t) => {
   const open = await newProfile(t);
   const page = await open();

@@ -56,7 +56,7 @@ export function path(parts, ...ids) {
  * @property {Query} [query]
  * @property {object} [body] A Blob is sent as CSV, anything else as JSON.
  * @property {AbortSignal} [signal]
- * @property {string} [credential] Used instead of the session's.
+ * @property {string | null} [credential] Used instead of the session's. Null sends none.
  */
 
 /** @returns {never} */
@@ -69,18 +69,21 @@ function noResponse() {
  * @param {Call} call
  */
 export async function send({ method, path, query, body, signal, credential }) {
+  const key = credential === undefined ? session()?.credential : credential;
+  // After a sign-out, polls and retries go on until the browser has reloaded the page.
+  if (key === undefined) throw new ApiError(401, { title: 'You have signed out.' });
   const response = await fetch(`../v1${path}${queryString(query)}`, {
     method,
     signal,
     body: body instanceof Blob ? body : JSON.stringify(body),
     headers: {
-      Authorization: `Bearer ${credential ?? session()?.credential}`,
+      ...(key && { Authorization: `Bearer ${key}` }),
       ...(body && { 'Content-Type': body instanceof Blob ? 'text/csv' : 'application/json' }),
     },
   }).catch(noResponse);
   if (response.ok) return response;
   const problem = await response.json().catch(() => ({}));
-  if (response.status === 401 && !credential && session()) sessionRejected();
+  if (response.status === 401 && credential === undefined && session()) sessionRejected();
   throw new ApiError(response.status, problem, response.headers.get('Florin-Leader') === 'none');
 }
 

@@ -5,13 +5,18 @@ import { hasSignedOut, signIn } from './session.js';
 const ITEM = 'florin.sign-on';
 const redirect_uri = new URL('.', location.href).href;
 
+/**
+ * @param {string} path
+ * @param {object} [body]
+ */
+const ask = (path, body) => request({ method: body && 'POST', path, body, credential: null });
+
 /** @returns {Promise<boolean>} */
-export const isOffered = () => request({ path: '/sso' }).then(({ enabled }) => enabled, () => false);
+export const isOffered = () => ask('/sso').then(({ enabled }) => enabled, () => false);
 
 /** Leaves the console. Only this tab knows the verifier, so only it can finish the sign-on. */
 export async function startSignOn() {
-  const { url, verifier } =
-    await request({ method: 'POST', path: '/sso/start', body: { redirect_uri } });
+  const { url, verifier } = await ask('/sso/start', { redirect_uri });
   sessionStorage.setItem(ITEM, JSON.stringify({ verifier, page: location.hash }));
   // The provider may remember the last person, and would sign the next one on under that name.
   location.assign(hasSignedOut() ? `${url}&prompt=login` : url);
@@ -28,7 +33,6 @@ export async function finishSignOn() {
   history.replaceState(null, '', redirect_uri + page);
   if (!verifier) throw new Error('This sign-on did not start in this tab. Sign on again.');
   if (!code) throw new Error(`The identity provider did not sign you on (${error}).`);
-  const body = { redirect_uri, code, state, verifier };
-  const { credential } = await request({ method: 'POST', path: '/sso/finish', body });
+  const { credential } = await ask('/sso/finish', { redirect_uri, code, state, verifier });
   signIn(await request({ path: '/whoami', credential }), credential, true);
 }
