@@ -160,9 +160,13 @@ static bool has_like_correction(const struct trial *t)
     return false;
 }
 
-void merged_release(struct trial *t)
+/* `before` has the owner's books before the story, and `spent_minor` is as in `tell`. */
+typedef void check_fn(struct split *s, const struct story *story, const struct books *before,
+                      int64_t spent_minor);
+
+/* Tells the story to two copies, merges them and checks the result. */
+static void merge_story(struct trial *t, const struct story *story, check_fn *check)
 {
-    const struct story *story = &stories[chance_below(&t->chance, COUNT_OF(stories))];
     struct split s = {.t = t};
     int64_t spent = 0;
 
@@ -170,28 +174,46 @@ void merged_release(struct trial *t)
         return;
     }
     const bool ready = open_alike(&s) && !has_like_correction(t);
-    struct trial *owner = s.copies[OWNER];
-    const struct books before = books_now(owner);
+    const struct books before = books_now(s.copies[OWNER]);
 
     if (sometimes(t, ready && tell(&s, OWNER, story, &spent) && tell(&s, STRAY, story, &spent),
                   story->claim)) {
         merge(&s);
-        expect(t,
-               s.results[ADOPTION_DIFFERS] == 0 &&
-                   rise(owner, &before, WORTH) == story->worth * minor_per_unit(t) - spent &&
-                   rise(owner, &before, HELD_WINS) == story->held * minor_per_unit(t),
-               story->claim);
-        const wide_sum charged = 10 * minor_per_unit(t) - /* the stake of open_alike */
-                                 account_balance(owner, ACCOUNT_PROVIDER, "third") -
-                                 account_balance(s.copies[STRAY], ACCOUNT_PROVIDER, "third");
-
-        expect(t,
-               charged == rise(owner, &before, WORTH) + rise(owner, &before, SHORTFALL) +
-                              books_now(s.copies[STRAY]).of[SHORTFALL],
-               "the two shards charge the provider once for what the player has");
+        check(&s, story, &before, spent);
         expect_repeatable(&s);
     }
     close_copies(&s);
+}
+
+static bool ends_as_told(const struct split *s, const struct story *story,
+                         const struct books *before, int64_t spent_minor)
+{
+    const int64_t unit = minor_per_unit(s->t);
+
+    return rise(s->copies[OWNER], before, WORTH) == story->worth * unit - spent_minor &&
+           rise(s->copies[OWNER], before, HELD_WINS) == story->held * unit;
+}
+
+static void check_release(struct split *s, const struct story *story, const struct books *before,
+                          int64_t spent_minor)
+{
+    struct trial *t = s->t, *owner = s->copies[OWNER], *stray = s->copies[STRAY];
+
+    expect(t, s->results[ADOPTION_DIFFERS] == 0 && ends_as_told(s, story, before, spent_minor),
+           story->claim);
+    const wide_sum charged = 10 * minor_per_unit(t) - /* the stake of open_alike */
+                             account_balance(owner, ACCOUNT_PROVIDER, "third") -
+                             account_balance(stray, ACCOUNT_PROVIDER, "third");
+
+    expect(t,
+           charged == rise(owner, before, WORTH) + rise(owner, before, SHORTFALL) +
+                          books_now(stray).of[SHORTFALL],
+           "the two shards charge the provider once for what the player has");
+}
+
+void merged_release(struct trial *t)
+{
+    merge_story(t, &stories[chance_below(&t->chance, COUNT_OF(stories))], check_release);
 }
 
 /* The stray's staff void a settle that the owner has under another id, or for another amount. */
@@ -223,31 +245,17 @@ static const struct story voids[] = {
      7},
 };
 
+static void check_void(struct split *s, const struct story *story, const struct books *before,
+                       int64_t spent_minor)
+{
+    expect(s->t, s->results[ADOPTION_DIFFERS] == 1, "staff must decide the void");
+    if (s->results[ADOPTION_DIFFERS] == 1) {
+        send_decision(s, 0);
+    }
+    expect(s->t, ends_as_told(s, story, before, spent_minor), story->claim);
+}
+
 void merged_void(struct trial *t)
 {
-    const struct story *story = &voids[chance_below(&t->chance, COUNT_OF(voids))];
-    struct split s = {.t = t};
-    int64_t spent = 0;
-
-    if (t->plan->level < FEATURE_LEVEL_3) {
-        return;
-    }
-    const bool ready = open_alike(&s) && !has_like_correction(t);
-    struct trial *owner = s.copies[OWNER];
-    const struct books before = books_now(owner);
-
-    if (sometimes(t, ready && tell(&s, OWNER, story, &spent) && tell(&s, STRAY, story, &spent),
-                  story->claim)) {
-        merge(&s);
-        expect(t, s.results[ADOPTION_DIFFERS] == 1, "staff must decide the void");
-        if (s.results[ADOPTION_DIFFERS] == 1) {
-            send_decision(&s, 0);
-        }
-        expect(t,
-               rise(owner, &before, WORTH) == story->worth * minor_per_unit(t) &&
-                   rise(owner, &before, HELD_WINS) == story->held * minor_per_unit(t),
-               story->claim);
-        expect_repeatable(&s);
-    }
-    close_copies(&s);
+    merge_story(t, &voids[chance_below(&t->chance, COUNT_OF(voids))], check_void);
 }
