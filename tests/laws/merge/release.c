@@ -4,6 +4,8 @@
 
 #define SETTLE(round)                                                                              \
     ("do office settle id=m provider=third player=ann currency=@ amount=7 reason=x round=" round)
+#define SETTLE_AGAIN                                                                               \
+    "do office settle id=n provider=third player=ann currency=@ amount=7 reason=x round=r"
 #define RELEASE(id) ("do office win_release provider=third player=ann original=" id)
 #define VOID(id)    ("do office void provider=third player=ann reason=x original=" id)
 #define STRAY_WIN   "win x third ann @ 7 {kind promo|round q|bet z|}"
@@ -107,6 +109,10 @@ static const struct story {
      {{NULL},
       {SETTLE("r"), WIN("y", 7), PROMO, "together third ann @ : rollback u of y ; win z 7 bet b"}},
      8,
+     0},
+    {"a void that an earlier merge has left on both copies leaves the owner's next settle paid",
+     {{SETTLE("r"), "SUSPEND", SETTLE_AGAIN}, {SETTLE("r"), "SUSPEND"}},
+     7,
      0},
 };
 
@@ -223,9 +229,7 @@ static const struct story voids[] = {
      7,
      7},
     {"the void of a settle holds the one that an earlier merge has made of it on the owner",
-     {{SETTLE("r"), "SUSPEND",
-       "do office settle id=n provider=third player=ann currency=@ amount=7 reason=x round=r"},
-      {SETTLE("r"), VOID("m:settle")}},
+     {{SETTLE("r"), "SUSPEND", SETTLE_AGAIN}, {SETTLE("r"), VOID("m:settle")}},
      7,
      7},
     {"the void of a smaller held settle leaves the owner's held",
