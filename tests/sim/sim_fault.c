@@ -49,6 +49,8 @@ const char *count_name(enum sim_count c)
         [COUNT_PAYMENT_EVENT] = "payment-event",
         [COUNT_ROUND_VOID] = "round-void",
         [COUNT_SETTLE] = "settle",
+        [COUNT_REBOOKING] = "rebooking",
+        [COUNT_REVIEWED_WIN] = "reviewed-win",
         [COUNT_BONUS_BET] = "bonus-bet",
         [COUNT_CONVERSION] = "conversion",
         [COUNT_FORFEIT] = "forfeit",

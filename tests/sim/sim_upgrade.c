@@ -12,8 +12,8 @@ enum { TIMEOUT_MS = 2000, POLL_US = 5000, PAUSE_MAX_US = 2000000 };
 struct upgrade {
     uint64_t activate_at_us[FEATURE_LEVEL_MAX + 1];
     unsigned level;
-    bool has_principals;
-    struct ticket *ticket; /* NULL: none in flight */
+    unsigned principals_level; /* up to which they have been created, or 0 */
+    struct ticket *ticket;     /* NULL: none in flight */
     enum { ACTIVATION, SETUP, PROBE, REOPENING } purpose;
     unsigned ticket_level; /* which it activates or needs */
     uint64_t give_up_us;
@@ -33,7 +33,9 @@ static void finish(struct world *w, enum ticket_result result)
         world_fail(w, "a level %u request is wrongly rejected (result %u)", u->ticket_level,
                    (unsigned)result);
     }
-    u->has_principals |= u->purpose == SETUP && result == RESULT_OK;
+    if (u->purpose == SETUP && result == RESULT_OK) {
+        u->principals_level = u->level;
+    }
     u->level = activated ? u->ticket_level : u->level;
     w->counts[COUNT_ACTIVATION] += activated;
     w->counts[COUNT_LEVEL_REJECTED] += result == RESULT_UPGRADE_REQUIRED;
@@ -89,6 +91,18 @@ static void add_probe(struct world *w)
     add(w, &c);
 }
 
+static void add_provider(struct world *w, const char *name, bool review_settles)
+{
+    add(w, &(struct command){
+               .type = COMMAND_PRINCIPAL_CREATE,
+               .name = slice_of(name),
+               .role = ROLE_PROVIDER,
+               .shortfall = SHORTFALL_DEBT,
+               .review_settles = review_settles,
+               .n_max_wins = 1,
+               .max_wins = {{.currency = slice_of("EUR"), .amount = {SIM_MAX_WIN_MINOR, 2}}}});
+}
+
 static void add_principals(struct world *w)
 {
     static const uint8_t secret_hash[SECRET_HASH_BYTES] = {1};
@@ -103,20 +117,16 @@ static void add_principals(struct world *w)
                              .role = ROLE_PROVIDER,
                              .settlement = SETTLEMENT_ONCE,
                              .shortfall = SHORTFALL_DEBT});
-    for (int i = 0; i < 2; i++) {
-        add(w, &(struct command){
-                   .type = COMMAND_PRINCIPAL_CREATE,
-                   .name = slice_of(i == 0 ? SIM_SETTLE_PROVIDER : SIM_DIALECT_PROVIDER),
-                   .role = ROLE_PROVIDER,
-                   .shortfall = SHORTFALL_DEBT,
-                   .n_max_wins = 1,
-                   .max_wins = {{.currency = slice_of("EUR"), .amount = {SIM_MAX_WIN_MINOR, 2}}}});
-    }
+    add_provider(w, SIM_SETTLE_PROVIDER, false);
+    add_provider(w, SIM_DIALECT_PROVIDER, false);
     add(w, &(struct command){.type = COMMAND_PRINCIPAL_CREATE,
                              .name = slice_of(SIM_DIALECT_GATEWAY),
                              .role = ROLE_GATEWAY,
                              .shared_ids = true});
     add(w, &(struct command){.type = COMMAND_REINDEX});
+    if (w->upgrade->level >= FEATURE_LEVEL_3) {
+        add_provider(w, SIM_REVIEW_PROVIDER, true);
+    }
 }
 
 static void submit(struct world *w, const struct event *e)
@@ -139,7 +149,7 @@ static void submit(struct world *w, const struct event *e)
         u->purpose = ACTIVATION;
         command_upgrade(&c, due);
         add(w, &c);
-    } else if (u->level > FEATURE_LEVEL_1 && !u->has_principals && w->clients->ready) {
+    } else if (u->level > FEATURE_LEVEL_1 && u->principals_level < u->level && w->clients->ready) {
         u->purpose = SETUP;
         add_principals(w);
     } else if (reopening || (u->level >= FEATURE_LEVEL_3 && random_chance(&w->random, 100))) {
@@ -160,7 +170,12 @@ static void submit(struct world *w, const struct event *e)
 
 bool upgrade_has_principals(const struct world *w)
 {
-    return w->upgrade->has_principals;
+    return w->upgrade->principals_level != 0;
+}
+
+bool upgrade_has_review_provider(const struct world *w)
+{
+    return w->upgrade->principals_level >= FEATURE_LEVEL_3;
 }
 
 unsigned upgrade_level(const struct world *w)

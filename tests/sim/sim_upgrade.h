@@ -19,6 +19,9 @@
 enum { SIM_MAX_WIN_MINOR = 3500 };
 bool upgrade_has_principals(const struct world *w);
 
+#define SIM_REVIEW_PROVIDER "casino" /* like "arcade", with review_settles; created at level 3 */
+bool upgrade_has_review_provider(const struct world *w);
+
 /* The highest level whose activation was acknowledged. */
 unsigned upgrade_level(const struct world *w);
 

@@ -19,7 +19,7 @@ static void write_message(const struct story *s, unsigned number, struct command
     struct message m = messages[number];
 
     c->type = m.type;
-    c->principal = slice_of(SIM_SETTLE_PROVIDER);
+    c->principal = slice_of(s->reviewed ? SIM_REVIEW_PROVIDER : SIM_SETTLE_PROVIDER);
     c->player = slice_of(s->player_name);
     if (m.slot == SETTLE) {
         c->provider = c->principal;
@@ -57,9 +57,15 @@ static int64_t won_minor(const struct story *s)
     return standing_minor(&s->slots[WIN]) + standing_minor(&s->slots[LAST_WIN]);
 }
 
+/* Whether wins are held beside the settle, instead of replacing it. */
+static bool holds_wins(const struct story *s)
+{
+    return (s->reviewed || s->corrected) && standing_minor(&s->slots[SETTLE]) > 0;
+}
+
 static int64_t unreplaced_minor(const struct story *s)
 {
-    int64_t left = standing_minor(&s->slots[SETTLE]) - won_minor(s);
+    int64_t left = standing_minor(&s->slots[SETTLE]) - (holds_wins(s) ? 0 : won_minor(s));
 
     return left > 0 ? left : 0;
 }
@@ -83,7 +89,8 @@ static void count(struct turn *t, int sign)
 static enum verdict pay(struct story *story, unsigned slot)
 {
     struct slot *s = &story->slots[slot];
-    int64_t left = story->slots[SETTLE].held ? 0 : unreplaced_minor(story);
+    bool in_doubt = slot == SETTLE ? story->corrected : holds_wins(story);
+    int64_t left = story->slots[SETTLE].held || in_doubt ? 0 : unreplaced_minor(story);
 
     if (s->decided) {
         return s->verdict;
@@ -96,7 +103,7 @@ static enum verdict pay(struct story *story, unsigned slot)
     }
     s->decided = true;
     s->verdict = s->barred ? VERDICT_ROLLED_BACK : VERDICT_APPLIED;
-    s->held = !s->barred && s->amount_minor > SIM_MAX_WIN_MINOR;
+    s->held = !s->barred && (in_doubt || s->amount_minor > SIM_MAX_WIN_MINOR);
     s->prepaid_minor = left < s->amount_minor ? left : s->amount_minor;
     story->opened |= !s->barred;
     return s->verdict;

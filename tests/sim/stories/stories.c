@@ -39,8 +39,8 @@ struct stories {
     uint64_t map_origin;                 /* of the request that made the cluster a shard, or 0 */
     uint64_t bonuses[SIM_BONUS_PLAYERS]; /* the numbers of these stories */
     uint32_t n_bonuses;
-    bool has_settle[SIM_PLAYERS];
-    uint64_t index; /* of the newest command's log entry */
+    uint64_t settles[SIM_PLAYERS]; /* one more than the number of the player's story, or 0 */
+    uint64_t index;                /* of the newest command's log entry */
 };
 
 struct stories *stories_new(void)
@@ -140,8 +140,8 @@ static void begin_story(struct world *w, unsigned number)
 
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && random_chance(&w->random, 450)) {
         static const struct story_kind *const newer[] = {
-            &story_handover, &story_settle, &story_merge,  &story_decision,
-            &story_approval, &story_kept,   &story_mistake};
+            &story_handover, &story_settle, &story_merge,   &story_decision,
+            &story_approval, &story_kept,   &story_mistake, &story_rebook};
 
         t.kind = newer[random_below(&w->random, sizeof newer / sizeof newer[0])];
     }
@@ -152,9 +152,12 @@ static void begin_story(struct world *w, unsigned number)
         s->player = SIM_PLAYERS + w->stories->n_bonuses;
         w->stories->bonuses[w->stories->n_bonuses++] = number;
     }
-    if (t.kind == &story_settle) {
-        t.kind = w->stories->has_settle[s->player] ? &story_round : t.kind;
-        w->stories->has_settle[s->player] = true;
+    if (t.kind == &story_settle || t.kind == &story_rebook) {
+        uint64_t *settle = &w->stories->settles[s->player];
+
+        t.kind = *settle != 0 ? &story_round : t.kind;
+        *settle = *settle != 0 ? *settle : number + 1;
+        s->reviewed = upgrade_has_review_provider(w) && random_chance(&w->random, 400);
     }
     s->variant = random_chance(&w->random, 500);
     snprintf(s->name, sizeof s->name, "story%u", number);
@@ -164,6 +167,9 @@ static void begin_story(struct world *w, unsigned number)
         s->slots[i].amount_minor = (int64_t)random_between(&w->random, 1, STORY_AMOUNT_MAX);
     }
     snprintf(s->settle_id, sizeof s->settle_id, "%s:settle", s->ids[1]);
+    if (t.kind == &story_rebook) {
+        story_rebook_prepare(s);
+    }
     bytes_append(&w->stories->tracked, &t, sizeof t);
 }
 
@@ -252,6 +258,20 @@ static uint64_t seq_of(const struct tracked *t, struct slice id)
     return 0;
 }
 
+/* A story with a settle has its bet in slot 0 and the settle in slot 1. */
+static void note_correction(struct world *w, uint32_t player, const struct record *r)
+{
+    if (r->type != COMMAND_CORRECTION || r->credit.kind != ACCOUNT_PLAYER || r->amount_minor == 0 ||
+        player >= SIM_PLAYERS || w->stories->settles[player] == 0) {
+        return;
+    }
+    struct story *s = &tracked_at(w, w->stories->settles[player] - 1)->story;
+
+    s->corrected |=
+        s->slots[0].decided && !s->slots[1].decided &&
+        (r->amount_minor == s->slots[1].amount_minor || slice_is(r->category, MERGE_CATEGORY));
+}
+
 /* The outcomes of plays and of staff commands leave records out, so they come from the node. */
 static void add_records(struct world *w, struct node *n, const struct request *r)
 {
@@ -272,6 +292,10 @@ static void add_records(struct world *w, struct node *n, const struct request *r
             w->counts[COUNT_BONUS_BET] += record.type == COMMAND_BET && record.bonus.id.len > 0;
             w->counts[COUNT_CONVERSION] += record.bonus.converted_minor > 0;
             w->counts[COUNT_FORFEIT] += record.type == COMMAND_BONUS_END;
+            w->counts[COUNT_REBOOKING] += slice_is(record.id, t->story.held_settle_id);
+            w->counts[COUNT_REVIEWED_WIN] += record.type == COMMAND_WIN && record.held &&
+                                             slice_is(record.principal, SIM_REVIEW_PROVIDER);
+            note_correction(w, t->story.player, &record);
             check_add_record(w, &record);
             sim_ledger_post(w, t->story.player, &record);
         }

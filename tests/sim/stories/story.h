@@ -29,9 +29,12 @@ struct slot {
 
 struct story {
     char name[STORY_NAME_MAX], ids[STORY_SLOTS][STORY_NAME_MAX], player_name[STORY_NAME_MAX];
-    char settle_id[STORY_NAME_MAX + 8]; /* what a settle in slot 1 is recorded as */
+    char settle_id[STORY_NAME_MAX + 8];       /* what a settle in slot 1 is recorded as */
+    char held_settle_id[STORY_NAME_MAX + 16]; /* of the settle that the ledger books itself */
     uint32_t player;
-    bool variant; /* a round that plays close; a payment that names no player */
+    bool reviewed;  /* the provider of its settle has the policy review_settles */
+    bool corrected; /* between its bet and its settle, a correction may have paid the win */
+    bool variant;   /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
         ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
@@ -72,8 +75,11 @@ struct story_kind {
 };
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
-    story_handover, story_settle, story_merge, story_decision, story_approval, story_kept,
-    story_mistake, story_bonus;
+    story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
+    story_kept, story_mistake, story_bonus;
+
+/* Fits the random amounts of a new story to that kind. */
+void story_rebook_prepare(struct story *s);
 
 /* Sets the id, player, currency and amount of the slot's transaction. */
 void story_write_money(const struct story *s, unsigned slot, struct command *c);
