@@ -56,6 +56,21 @@ void state_put_roster(struct state *s, struct slice roster)
     s->directory++;
 }
 
+int state_list_names(const struct state *s, enum store_table table, struct bytes *names,
+                     struct fault *fault)
+{
+    struct slice name, value;
+    struct scan scan;
+    int rc;
+
+    scan_open(&scan, &s->layers, table);
+    while ((rc = scan_next(&scan, &name, &value, fault)) == 1) {
+        text_append(names, name);
+    }
+    scan_close(&scan);
+    return rc;
+}
+
 static int has_data(const struct state *s, enum store_table table, struct fault *fault)
 {
     struct slice key, value;

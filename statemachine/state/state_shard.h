@@ -136,6 +136,10 @@ int state_sweep(const struct state *s, unsigned shard, uint32_t epoch, struct sw
                 struct fault *fault);
 void state_put_sweep(struct state *s, const struct claim_page *page);
 
+/* Appends the keys of a catalogue table as texts, for a caller that writes while it visits them: a
+ * scan forbids that. Returns 0 or -1. */
+int state_list_names(const struct state *s, enum store_table table, struct bytes *names,
+                     struct fault *fault);
 int state_catalogue_entry(const struct state *s, uint64_t version, struct slice *encoded,
                           struct fault *fault);
 /* Appends a row, if it exists, to the catalogue log. Returns 0 or -1. */

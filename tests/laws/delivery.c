@@ -443,6 +443,7 @@ const struct law law_delivery = {
      PROPERTY(merged_decision),
      PROPERTY(merged_settle),
      PROPERTY(merged_void),
+     PROPERTY(merged_twice),
      PROPERTY(settle_after_decision),
      PROPERTY(merged_release),
      PROPERTY(merged_payment),

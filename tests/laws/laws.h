@@ -33,6 +33,7 @@ void merged_decision(struct trial *t);
 void merged_settle(struct trial *t);
 void settle_after_decision(struct trial *t);
 void merged_void(struct trial *t);
+void merged_twice(struct trial *t);
 void merged_release(struct trial *t);
 void merged_payment(struct trial *t);
 void merged_replacement(struct trial *t);

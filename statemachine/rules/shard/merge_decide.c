@@ -166,10 +166,11 @@ static void note_bonus_stake(const struct adoptee *a)
     }
 }
 
-static bool pays_win(const struct record *r, struct decided decided)
+static bool may_pay_win(const struct record *r, struct decided decided)
 {
-    bool is_credit =
-        r->type == COMMAND_WIN || (r->type == COMMAND_ADJUST && r->credit.kind == ACCOUNT_PLAYER);
+    bool is_credit = r->type == COMMAND_WIN ||
+                     (r->type == COMMAND_ADJUST && r->credit.kind == ACCOUNT_PLAYER) ||
+                     (r->type == COMMAND_CORRECTION && slice_is(r->category, MERGE_CATEGORY));
 
     return is_credit && (decided.minor > 0 || decided.bonus_minor > 0);
 }
@@ -215,7 +216,7 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     if (move_cap(a, minor) != 0 || (decided_stands(decided) && replace_win(a, 1) != 0)) {
         return -1;
     }
-    return pays_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
+    return may_pay_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
 }
 
 /* A decision that takes a payout replaces the owner's withdrawal, if that is still pending. */
