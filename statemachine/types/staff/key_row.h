@@ -1,4 +1,4 @@
-/* The rights inside a key's stored row (state.h), for a merge of catalogues. Pure; any thread. */
+/* The rights inside a key's stored row (rows.h), for a merge of catalogues. Pure; any thread. */
 #ifndef FLORIN_TYPES_KEY_ROW_H
 #define FLORIN_TYPES_KEY_ROW_H
 

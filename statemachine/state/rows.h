@@ -1,0 +1,306 @@
+/* The rows of the state as types, and their stored format. state.h reads and writes them.
+ *
+ * How each is stored (integers little-endian, text = u8 length and bytes); what stands in brackets
+ * is left out when it is all zero, and was not there in format 1 (in a key: where ids are unique
+ * for the principal; not there before format 3):
+ *   currency     code                           u8 scale, u64 origin
+ *   principal    name                           u8 role, u64 origin [u8 disabled, policy as in
+ *                                               query.h]
+ *   key          key id                         u8 role, u8 disabled, 32 bytes hash, u64 origin,
+ *                                               text principal [text sealed: an hmac key]
+ *   player       name                           u8 status, u64 created at ms, u64 origin,
+ *                                               u64 last seq, u8 n and n texts: currencies allowed,
+ *                                               u8 n and n texts: currencies held [u64 until ms,
+ *                                               u32 reminder s, u8 bits: 1 limits, 2 password, 4 a
+ *                                               block beneath: then u64 until ms; at level 2 also
+ *                                               8 frozen, 16 closed, 32: then u32 session epoch,
+ *                                               text time zone]
+ *   balance      u8 kind, text name, currency   i64 minor units [a player's: u32 day, i64 used by
+ *                                               kind and period, u8 n, n active holds: u64 seq,
+ *                                               i64 minor units, u64 expires at ms]
+ *   transaction  text principal [u8 0, text
+ *                player], id                    u64 seq, u64 rolled by, u64 origin
+ *   ledger       u64 big-endian seq             sealed record
+ *   session      id                             texts player, provider, game, u64 opened, expires,
+ *                                               closed, authenticated at ms, u32 reminder s,
+ *                                               u64 origin, 32 bytes token hash [level 2: u32
+ *                                               epoch, text currency]
+ *   token        32 bytes token hash            session id; the session's own hash says whether it
+ *                                               is still this one
+ *   round        texts provider, player, round  u64 opened at, u64 closed at, u64 closed by seq,
+ *                                               u32 bets, text currency
+ *   hold         as of a transaction            u64 seq, u64 closed by seq, u64 expires at ms,
+ *                                               i64 minor units, texts player, currency, gateway
+ *   limit        player                         u8 n, n limits: u8 kind, u8 period, text currency,
+ *                                               u8 bits (1 an amount, 2 pending, 4 pending is an
+ *                                               amount), i64 amount, i64 pending, u64 effective at
+ *   password     player                         hash
+ *   action       u64 big-endian number          sealed action (action.h)
+ *   origin       u64 big-endian origin          u64 number of the action that its command left
+ *   meta         "format" u32, "applied" u64, "chain" u64 seq and 32 bytes hash, "clock" u64,
+ *                "directory" u64, from format 4 on: "actions" u64 number and 32 bytes hash of the
+ *                newest, u64 seq that it holds; and "term" u64 index, u64 term of that entry: only
+ *                if the index is the applied one, for a program that does not know it leaves an old
+ *                one there
+ * From feature level 2 on, where they are not zero:
+ *   balance      an i128 where an i64 is too small; a player's ends with i64 debt, i64 under review
+ *                and, after an opening balance, u8 1
+ *   transaction  u8 flags and the fields that they announce (state_ledger.c); in the key, a
+ *                client's id that contains a slash has u8 1 before it
+ *   round        u8 flags and the fields that they announce (state_play.c); level 2 has only 1,
+ *                voided
+ * From level 3 on, where they are not zero:
+ *   balance      after a player's debt and review, u64 counted_from for each period; then i64
+ *                paid out for each period
+ *   limit        bits 8: the operator's, 16: a rule set's, 32: pending needs confirmation, 64: u32
+ *                wait s follows
+ *                a purse that has had a bonus ends with struct purse_bonus and u8 2, or 3 after an
+ *                opening balance
+ *   player       bit 64: early wins; bit 128: suspended
+ *   key          after `sealed`, which may then be empty, its rights (types/staff/rights.h)
+ *
+ * A change of this needs a new STATE_FORMAT.
+ *
+ * A withdrawal's confirmation and cancelling stand among the transactions under the withdrawal's id
+ * with "/confirm" or "/cancel" behind it, apart from clients' ids (derived_ids). The id of an
+ * atomic call is one of its principal's transaction ids, too, and leads to its items' records:
+ * rules_atomic.c. */
+#ifndef FLORIN_STATE_ROWS_H
+#define FLORIN_STATE_ROWS_H
+
+#include "statemachine/types/query.h"
+#include "statemachine/types/record.h"
+#include "statemachine/types/staff/rights.h"
+
+enum {
+    /* What is written; older ones are read, too. Format 3: a program that knows only older ones
+     * would look for a player's ids where no player's are. Format 4: there are actions, and the
+     * ledger's records say so. Format 5: a player may have a block beneath a self-exclusion. */
+    STATE_FORMAT = 7,         /* at feature level 3: adds the meta entry "level3" */
+    STATE_FORMAT_LEVEL_2 = 6, /* adds the meta entries "level" and "resets" */
+    STATE_FORMAT_LEVEL_1 = 5,
+    STATE_FORMAT_OLDEST = 1,
+    STATE_FORMAT_ACTIONS = 4, /* from which on there are actions */
+    HOLDS_MAX = 64,           /* active at a time, for one player and currency */
+    MS_PER_DAY = 86400000,
+};
+
+/* A currency that was used since the start, kept by code so that every bet finds it at once. */
+struct currency {
+    char code[CURRENCY_CODE_MAX];
+    uint8_t code_len;
+    uint8_t scale;
+    uint64_t origin;
+    wide_sum sum; /* of all changes of all balances since the start: zero after every command */
+};
+
+struct principal {
+    enum role role;
+    uint64_t origin;
+    bool disabled; /* for the api: commands that are in the log already are honoured */
+    struct policy policy;
+};
+
+/* Whose ids: a principal's, or where those are unique per player, its ids for one player. */
+struct id_space {
+    struct slice principal;
+    struct slice player; /* empty: for all of them */
+    bool derived; /* holds the names that the ledger derives from ids, such as "w1/confirm" */
+};
+
+static inline struct id_space derived_ids(struct id_space ids)
+{
+    ids.derived = true;
+    return ids;
+}
+
+struct key {
+    enum role role;
+    bool disabled;
+    uint64_t origin;
+    const uint8_t *secret_hash; /* a bearer key's; else zeros */
+    struct slice principal;
+    struct slice sealed; /* an hmac key's; else empty */
+    struct rights rights;
+    struct slice subject;  /* a sign-on key's, which always has an expiry; else empty */
+    uint64_t signed_on_ms; /* when its latest sign-on began; 0: never */
+};
+
+static inline enum key_kind key_kind_of(const struct key *k)
+{
+    if (k->subject.len > 0) {
+        return KEY_SSO;
+    }
+    return k->sealed.len > 0 ? KEY_HMAC : KEY_BEARER;
+}
+
+/* Operators make all other keys, so one such key must always remain. */
+static inline bool key_is_lasting_operator(const struct key *k)
+{
+    return k->role == ROLE_OPERATOR && !k->disabled && k->rights.expires_at_ms == 0;
+}
+
+struct player {
+    enum player_status status; /* as set; see player_status_at */
+    uint64_t until_ms;
+    bool blocked; /* beneath a self-exclusion: what is left when that is over */
+    uint64_t blocked_until_ms;
+    uint64_t created_at_ms;
+    uint64_t origin;
+    uint64_t last_seq; /* head of the player's link through the ledger; 0: none yet */
+    uint32_t reminder_s;
+    bool has_limits; /* there is something in TABLE_LIMIT, so that most players need no look-up */
+    bool has_password;
+    bool has_early_wins; /* a win has named a bet that had not arrived (settlement.h) */
+    bool suspended;      /* by a merge: its money commands get VERDICT_MERGING */
+    bool frozen;
+    bool closed;             /* overrides `status`, which applies again after a reopening */
+    uint32_t session_epoch;  /* sessions of earlier epochs have ended (profile.h) */
+    struct slice time_zone;  /* empty: UTC */
+    struct slice zone_rules; /* of that zone; loaded with the player, not stored in its row */
+    struct slice allowed[CURRENCIES_PER_PLAYER];
+    struct slice held[BALANCES_MAX];
+    uint8_t n_allowed; /* 0: any */
+    uint8_t n_held;
+};
+
+#define HOLD_NEVER ((uint64_t)INT64_MAX) /* expires_at_ms of a hold without expiry */
+
+struct active_hold {
+    uint64_t seq; /* of its withdrawal */
+    int64_t amount_minor;
+    uint64_t expires_at_ms;
+};
+
+/* Mirrors what a balance shows of a player's bonuses (bonus/state_bonus.h). */
+struct purse_bonus {
+    uint64_t seq; /* of the active one's grant; 0: none, and the next two are stale */
+    int64_t funds_minor;
+    uint64_t expires_at_ms;
+    uint64_t spins_seq, spins_until_ms; /* the newest one with free spins, in any state; or zeros */
+};
+
+/* What a player has in one currency. */
+struct purse {
+    int64_t balance_minor;
+    int64_t debt_minor;   /* mirrors the account debt:PLAYER, negated, so a bet needs no lookup */
+    int64_t review_minor; /* the part of the balance that is held wins */
+    bool migrated;        /* it has had its opening balance */
+    bool has_had_bonus;   /* otherwise `bonus` is unset */
+    bool has_had_settle;  /* false spares each win a lookup (provisional.h) */
+    uint32_t day;         /* the player's day that `used` was brought up to */
+    int64_t used[LIMIT_KINDS_LEVEL_1][LIMIT_PERIODS]; /* a loss may be below zero: a profit */
+    int64_t paid_out[LIMIT_PERIODS]; /* level 3: confirmed withdrawals, and refunds that stand */
+    /* Level 3: `used` counts the records from this seq on. 0: no period has ended at level 3. */
+    uint64_t counted_from[LIMIT_PERIODS];
+    struct purse_bonus bonus;
+    struct active_hold holds[HOLDS_MAX];
+    uint8_t n_holds;
+};
+
+struct hold {
+    uint64_t seq;       /* of its withdrawal */
+    uint64_t closed_by; /* seq of what confirmed or cancelled it; 0: none */
+    uint64_t expires_at_ms;
+    int64_t amount_minor;
+    struct slice player, currency, gateway;
+};
+
+struct session {
+    struct session_info info;
+    uint64_t origin;
+    const uint8_t *token_hash;
+    uint32_t epoch; /* the player's session_epoch when it was opened */
+};
+
+/* The bets of a round since it was last settled, and the wins that followed. The counts leave out
+ * what was rolled back. */
+struct leg {
+    uint64_t since;     /* the seq at which it began; 0 if the round was opened below level 3 */
+    uint64_t first_bet; /* its seq; 0 until there is one */
+    uint32_t bets, wins;
+    int64_t stake_minor; /* saturates */
+};
+
+/* The amounts of the wins that may replace a settle. */
+enum settle_takes { SETTLE_TAKES_ANY, SETTLE_TAKES_EQUAL, SETTLE_TAKES_NONE };
+
+/* The last settle of a round (provisional.h). */
+struct provisional {
+    uint64_t seq;         /* 0: there has been none */
+    int64_t amount_minor; /* 0 once it is voided */
+    wide_sum won_minor;   /* the provider's later wins, less those rolled back */
+    bool takes_any_bet;   /* a win for any earlier bet of the round counts, not only for its own */
+    bool takes_unnamed;   /* so does a win of the round that names no bet */
+    uint8_t takes;        /* enum settle_takes */
+};
+
+struct round {
+    struct slice currency; /* of what opened it */
+    uint64_t opened_at_ms;
+    uint64_t closed_at_ms;
+    uint64_t closed_by; /* seq of what closed it; 0: it is open */
+    uint32_t bets;      /* applied ones, less those rolled back */
+    bool voided;        /* by staff: it takes no wins either */
+
+    /* Level 3. */
+    uint64_t reopened_by; /* seq of the last record that reopened it, or 0 */
+    uint32_t wins;        /* unreversed ones of level 3 that settle (settlement.h) */
+    struct leg leg;
+    uint64_t changed_by; /* the last record of another round that paid or took a win of this one */
+    struct provisional provisional;
+    uint64_t bonus_leg; /* names its last leg with a stake, if that has a bonus (state_bonus.h) */
+};
+
+/* A limit of a player, with what is pending. */
+struct limit {
+    enum limit_kind kind;
+    enum limit_period period;
+    struct slice currency;
+    bool has_amount; /* none: only something pending keeps it here */
+    int64_t amount_minor;
+    bool pending;
+    bool pending_amount; /* false: the limit goes */
+    int64_t pending_minor;
+    uint64_t effective_at_ms;
+    /* Level 3. */
+    enum limit_setter set_by;
+    uint32_t wait_s;         /* the cooling-off period of what is pending */
+    bool needs_confirmation; /* once due, it applies only when it is requested again */
+};
+
+struct limits {
+    struct limit of[LIMITS_PER_PLAYER];
+    uint8_t n;
+};
+
+struct transaction {
+    uint64_t seq;       /* 0: nothing came under this id yet, only its rollback */
+    uint64_t rolled_by; /* seq of the rollback that reversed or tombstoned it; 0: none */
+    uint64_t origin;
+
+    /* Level 2. */
+    uint64_t released_by; /* seq of a held win's release; 0: none */
+    uint64_t wins;        /* that settle a bet (settlement.h) */
+    int64_t taken_minor;  /* of a deposit, by chargebacks and refunds that stand; of those, by
+                             partial reversals */
+    uint64_t deposit_seq; /* of an applied chargeback or refund */
+    /* For replays; kept here so that the record can keep its version 1 encoding. */
+    int64_t unavailable_minor; /* balance less available, right after it */
+    struct reached_limit limit;
+    bool inherited; /* its record has the round and game of its original, or the round of its bet */
+
+    /* Level 3, of a bet (rules_reinstate.c). */
+    uint64_t repeats;       /* rollbacks after rolled_by that moved nothing and still stand */
+    uint64_t reinstated_by; /* seq of the record that last took its stake again, or 0 */
+    /* Level 3, of a win or of a bet's rollback. */
+    int64_t fee_minor; /* the fee that is bound to it (rules_fee.c) */
+    /* Level 3, of a win that followed a settle, and of the reversal of either (provisional.h). */
+    uint64_t settle_seq;
+    int64_t prepaid_minor; /* the part of a win that the settle had already made available */
+    /* Level 3, of an adopted one: bit `1 << period` for each limit period that began after it. */
+    uint8_t past_periods;
+    struct bonus_balance bonus; /* level 3: right after it, for replays */
+};
+
+#endif
