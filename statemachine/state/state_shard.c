@@ -56,21 +56,6 @@ void state_put_roster(struct state *s, struct slice roster)
     s->directory++;
 }
 
-int state_list_names(const struct state *s, enum store_table table, struct bytes *names,
-                     struct fault *fault)
-{
-    struct slice name, value;
-    struct scan scan;
-    int rc;
-
-    scan_open(&scan, &s->layers, table);
-    while ((rc = scan_next(&scan, &name, &value, fault)) == 1) {
-        text_append(names, name);
-    }
-    scan_close(&scan);
-    return rc;
-}
-
 static int has_data(const struct state *s, enum store_table table, struct fault *fault)
 {
     struct slice key, value;
@@ -314,11 +299,11 @@ void state_put_decided(struct state *s, const uint8_t *name, struct decided deci
     state_put(s, TABLE_SHARD, merge_key('d', (struct slice){(const char *)name, HASH_BYTES}, key));
 }
 
-static struct slice refundable_key(uint64_t seq, char out[static STORE_KEY_MAX])
+static struct slice seq_key(char prefix, uint64_t seq, char out[static STORE_KEY_MAX])
 {
     uint64_t ordered = htobe64(seq);
 
-    return merge_key('r', (struct slice){(const char *)&ordered, sizeof ordered}, out);
+    return merge_key(prefix, (struct slice){(const char *)&ordered, sizeof ordered}, out);
 }
 
 static int get_number(const struct state *s, struct slice key, int64_t *number, struct fault *fault)
@@ -342,14 +327,36 @@ int state_refundable(const struct state *s, uint64_t seq, int64_t *minor, struct
 {
     char key[STORE_KEY_MAX];
 
-    return get_number(s, refundable_key(seq, key), minor, fault);
+    return get_number(s, seq_key('r', seq, key), minor, fault);
 }
 
 void state_put_refundable(struct state *s, uint64_t seq, int64_t minor)
 {
     char key[STORE_KEY_MAX];
 
-    put_number(s, refundable_key(seq, key), minor);
+    put_number(s, seq_key('r', seq, key), minor);
+}
+
+int state_decided_by(const struct state *s, uint64_t seq, struct decided *decided,
+                     struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct slice name;
+    int rc = layers_get(&s->layers, TABLE_SHARD, seq_key('e', seq, key), &name, fault);
+
+    *decided = (struct decided){0};
+    if (rc == 1 && name.len != HASH_BYTES) {
+        return fault_set(fault, "state: the decision of a merge is corrupt");
+    }
+    return rc < 1 ? rc : state_decided(s, (const uint8_t *)name.base, decided, fault);
+}
+
+void state_put_decided_by(struct state *s, uint64_t seq, const uint8_t *name)
+{
+    char key[STORE_KEY_MAX];
+
+    layers_put(&s->layers, TABLE_SHARD, seq_key('e', seq, key),
+               (struct slice){(const char *)name, HASH_BYTES});
 }
 
 int state_decided_wins(const struct state *s, enum decided_wins of, const uint8_t *name,

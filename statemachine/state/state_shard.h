@@ -10,6 +10,7 @@
  *                    'u', player               a struct merge_status
  *                    'z', player, a digest     u32 pass, u8 lost, item: a struct counted_item
  *                    'd', a name               i64 minor, item: a struct decided
+ *                    'e', u64 big-endian       the name of the decision that this entry has booked
  *                    'r', u64 big-endian       i64: see state_refundable
  *                    'w' or 'v', a name        i64: see state_decided_wins
  *                    'y', an item's digest     u8 enum merge_progress
@@ -97,6 +98,10 @@ static inline bool decided_stands(struct decided decided)
 int state_decided(const struct state *s, const uint8_t *name, struct decided *decided,
                   struct fault *fault);
 void state_put_decided(struct state *s, const uint8_t *name, struct decided decided);
+/* The decision whose correction is record `seq`. Zero if the result is 0. */
+int state_decided_by(const struct state *s, uint64_t seq, struct decided *decided,
+                     struct fault *fault);
+void state_put_decided_by(struct state *s, uint64_t seq, const uint8_t *name);
 /* What decisions add to the number of wins of a bet or round. Zero if the result is 0.
  * DECIDED_BONUS_STAKE is instead the seq of the last decision about a bonus stake of the round. */
 enum decided_wins { DECIDED_OF_BET = 'w', DECIDED_OF_ROUND = 'v', DECIDED_BONUS_STAKE = 'b' };
@@ -136,10 +141,6 @@ int state_sweep(const struct state *s, unsigned shard, uint32_t epoch, struct sw
                 struct fault *fault);
 void state_put_sweep(struct state *s, const struct claim_page *page);
 
-/* Appends the keys of a catalogue table as texts, for a caller that writes while it visits them: a
- * scan forbids that. Returns 0 or -1. */
-int state_list_names(const struct state *s, enum store_table table, struct bytes *names,
-                     struct fault *fault);
 int state_catalogue_entry(const struct state *s, uint64_t version, struct slice *encoded,
                           struct fault *fault);
 /* Appends a row, if it exists, to the catalogue log. Returns 0 or -1. */

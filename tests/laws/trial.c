@@ -291,6 +291,22 @@ struct trial *trial_open(const struct plan *plan, struct tally *tally)
     return t;
 }
 
+struct trial *trial_copy(const struct trial *t, unsigned n_lines)
+{
+    struct trial *copy = trial_open(t->plan, t->tally);
+
+    bytes_clear(&copy->log);
+    bytes_append(&copy->log, t->log.base, t->log.len);
+    memcpy(copy->lines, t->lines, n_lines * sizeof *t->lines);
+    copy->n_lines = n_lines;
+    copy->currency = t->currency;
+    copy->other_currency = t->other_currency;
+    copy->run.level = t->run.level;
+    copy->run.memory.time_ms = t->run.memory.time_ms;
+    rewind_to(copy, n_lines);
+    return copy;
+}
+
 void trial_close(struct trial *t)
 {
     struct fixture *f = &t->run.memory;

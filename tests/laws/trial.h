@@ -57,6 +57,8 @@ struct trial {
 /* Borrows both arguments until trial_close. A broken machine or a malformed line prints the trial
  * and ends the program. */
 struct trial *trial_open(const struct plan *plan, struct tally *tally);
+/* A new trial that has applied the first lines of t, which must reach t's level. */
+struct trial *trial_copy(const struct trial *t, unsigned n_lines);
 void trial_close(struct trial *t);
 void trial_print(const struct trial *t);
 

@@ -258,7 +258,8 @@ static int adopt_record(struct adoptee *a)
     /* What an earlier merge has corrected may be among the owner's own records. */
     if (r->type == COMMAND_CORRECTION &&
         (r->requested_minor == 0 || slice_is(r->category, MERGE_CATEGORY))) {
-        return r->requested_minor == 0 ? ADOPTION_KNOWN : ADOPTION_DIFFERS;
+        return r->requested_minor == 0 && a->context->subject.len == 0 ? ADOPTION_KNOWN
+                                                                       : ADOPTION_DIFFERS;
     }
     /* The owner's own rules end its bonuses, and hold its settles. */
     if (r->type == COMMAND_BONUS_END || settle_is_automatic(r)) {

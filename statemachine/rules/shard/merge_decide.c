@@ -166,11 +166,10 @@ static void note_bonus_stake(const struct adoptee *a)
     }
 }
 
-static bool may_pay_win(const struct record *r, struct decided decided)
+static bool pays_win(const struct record *r, struct decided decided)
 {
-    bool is_credit = r->type == COMMAND_WIN ||
-                     (r->type == COMMAND_ADJUST && r->credit.kind == ACCOUNT_PLAYER) ||
-                     (r->type == COMMAND_CORRECTION && slice_is(r->category, MERGE_CATEGORY));
+    bool is_credit =
+        r->type == COMMAND_WIN || (r->type == COMMAND_ADJUST && r->credit.kind == ACCOUNT_PLAYER);
 
     return is_credit && (decided.minor > 0 || decided.bonus_minor > 0);
 }
@@ -201,6 +200,8 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
                        !merge_takes_amount(a->record))) {
         return 0;
     }
+    const uint64_t seq = a->state->seq + 1;
+
     if (merge_book_decision(a, c, minor) != 0) {
         return -1;
     }
@@ -212,11 +213,12 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
         return a->decision.verdict == VERDICT_APPLIED ? merge_hold_voided(a, c) : 0;
     }
     state_put_decided(a->state, name, decided);
+    state_put_decided_by(a->state, seq, name);
     note_bonus_stake(a);
     if (move_cap(a, minor) != 0 || (decided_stands(decided) && replace_win(a, 1) != 0)) {
         return -1;
     }
-    return may_pay_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
+    return pays_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
 }
 
 /* A decision that takes a payout replaces the owner's withdrawal, if that is still pending. */
@@ -283,7 +285,7 @@ int merge_decide(struct state *s, const struct command *c, struct cursor in, str
     uint8_t bytes[MERGE_DIGEST_BYTES];
     const struct slice digest = {(const char *)bytes, sizeof bytes};
     struct record r;
-    const struct merge_item item = merge_item_take(&in, &r);
+    struct merge_item item = merge_item_take(&in, &r);
     struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
     struct draft draft;
 
@@ -293,6 +295,11 @@ int merge_decide(struct state *s, const struct command *c, struct cursor in, str
     if (progress != MERGE_UNDECIDED) {
         bytes_append_u8(out, progress == MERGE_DONE ? ADOPTION_KNOWN : ADOPTION_DIFFERS);
         return progress < 0 ? -1 : 0;
+    }
+    /* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
+    if (item.record.subject.len > 0) {
+        in = cursor_of(item.record.subject.base, item.record.subject.len);
+        item = merge_item_take(&in, &r);
     }
     draft_begin(s, &draft);
     int rc = item.kind == MERGE_RECORD ? decide_record(&a, c, item.encoded, minor)

@@ -9,6 +9,7 @@
 #include "statemachine/state/index.h"
 #include "statemachine/state/lifecycle.h"
 #include "statemachine/state/provisional.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/store/scan.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/texts.h"
@@ -253,6 +254,16 @@ static int describe_settle(const struct export *x, const struct record *r, struc
     return rc < 0 ? -1 : 1;
 }
 
+static int describe_correction(const struct export *x, const struct record *r,
+                               struct merge_record *m)
+{
+    struct decided decided;
+    int rc = state_decided_by(x->state, r->seq, &decided, x->fault);
+
+    m->subject = decided.item;
+    return rc < 0 ? -1 : 1;
+}
+
 /* Returns 1, or 0 if a later command has to continue indexing a payment of level 2, or -1. */
 static int describe(struct export *x, const struct record *r, const struct transaction *row,
                     struct merge_record *m)
@@ -287,6 +298,8 @@ static int describe(struct export *x, const struct record *r, const struct trans
         return describe_reversal(x, r, m);
     case COMMAND_WITHDRAW:
         return describe_withdrawal(x, r, m);
+    case COMMAND_CORRECTION:
+        return describe_correction(x, r, m);
     default:
         return 1;
     }

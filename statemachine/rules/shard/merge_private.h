@@ -39,8 +39,8 @@ int merge_reject(struct adoptee *a);
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault);
-/* After `staff` have decided to pay what may be a win: holds the owner's settles that may stand for
- * it. Returns 1, or 0 if the rules reject that, or -1. */
+/* After `staff` have decided to pay a win: holds the owner's settles that may stand for it. Returns
+ * 1, or 0 if the rules reject that, or -1. */
 int merge_hold_settles(const struct adoptee *a, const struct command *staff);
 /* The same after any other decision: if it is on the void of a settle, holds that of its round. */
 int merge_hold_voided(const struct adoptee *a, const struct command *staff);

@@ -8,9 +8,7 @@
 #include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/provisional.h"
 #include "statemachine/state/settlement.h"
-#include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
-#include "statemachine/types/texts.h"
 
 static const char hold_reason[] = "A decision in a merge may have paid the settled win.";
 
@@ -88,21 +86,6 @@ static int hold_all(const struct adoptee *a, const struct command *staff, int64_
     return rc;
 }
 
-static int hold_at_every_provider(const struct adoptee *a, const struct command *staff)
-{
-    struct record win = *a->record;
-    const struct adoptee any = {a->state, &win, .fault = a->fault};
-    struct bytes names = {0};
-    int rc = state_list_names(a->state, TABLE_PRINCIPAL, &names, a->fault) != 0 ? -1 : 1;
-
-    for (struct cursor in = cursor_of(names.base, names.len); rc == 1 && in.left > 0;) {
-        win.principal = text_take(&in);
-        rc = hold_all(&any, staff, SETTLES_ALL);
-    }
-    bytes_release(&names);
-    return rc;
-}
-
 int merge_hold_settles(const struct adoptee *a, const struct command *staff)
 {
     struct record win = *a->record;
@@ -112,9 +95,6 @@ int merge_hold_settles(const struct adoptee *a, const struct command *staff)
     struct entry_ref bet;
     struct id_space ids;
 
-    if (win.type == COMMAND_CORRECTION) { /* an earlier decision does not say whose win it pays */
-        return hold_at_every_provider(a, staff);
-    }
     win.seq = 0; /* the stray's means nothing here */
     int has_bet = state_id_space(a->state, win.principal, win.player, &ids, a->fault) != 0
                       ? -1

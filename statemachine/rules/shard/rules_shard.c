@@ -8,11 +8,19 @@
 
 typedef int visit_fn(struct state *s, struct slice name, struct fault *fault);
 
+/* Copies the names first, because nothing may be written during a scan. */
 static int each_name(struct state *s, enum store_table table, visit_fn *visit, struct fault *fault)
 {
     struct bytes names = {0};
-    int rc = state_list_names(s, table, &names, fault);
+    struct slice name, value;
+    struct scan scan;
+    int rc;
 
+    scan_open(&scan, &s->layers, table);
+    while ((rc = scan_next(&scan, &name, &value, fault)) == 1) {
+        text_append(&names, name);
+    }
+    scan_close(&scan);
     for (struct cursor in = cursor_of(names.base, names.len); rc == 0 && in.left > 0;) {
         rc = visit(s, text_take(&in), fault);
     }

@@ -97,6 +97,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     text_append(out, m->payment);
     blob_append(out, m->capture);
     blob_append(out, m->entries);
+    blob_append(out, m->subject);
 }
 
 static bool entries_valid(struct slice entries)
@@ -135,6 +136,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.payment = text_take_long_id(in);
     m.capture = blob_take(in);
     m.entries = blob_take(in);
+    m.subject = blob_take(in);
     in->failed = in->failed || m.limit.kind >= LIMIT_KINDS || m.limit.period >= LIMIT_PERIODS ||
                  m.hold_expires_ms > INT64_MAX || !capture_decode(m.capture, &capture) ||
                  !entries_valid(m.entries) ||
@@ -214,6 +216,17 @@ int64_t merge_cash_part(const struct merge_record *m, const struct record *r)
     return r->type == COMMAND_BET ? -minor : minor;
 }
 
+/* A subject is one record of the same player, and has no subject itself. */
+static bool subject_valid(struct slice subject, struct slice player)
+{
+    struct cursor in = cursor_of(subject.base, subject.len);
+    struct record r;
+    const struct merge_item item = merge_item_take(&in, &r);
+
+    return !in.failed && in.left == 0 && item.kind == MERGE_RECORD &&
+           item.record.subject.len == 0 && slice_equal(r.player, player);
+}
+
 static void check_items(struct cursor *in, struct slice player)
 {
     while (in->left > 0 && !in->failed) {
@@ -223,6 +236,10 @@ static void check_items(struct cursor *in, struct slice player)
         if (!in->failed && item.kind != MERGE_REFERENCE) {
             in->failed =
                 !slice_equal(item.kind == MERGE_RECORD ? r.player : item.grant.player, player);
+        }
+        if (!in->failed && item.record.subject.len > 0) {
+            in->failed =
+                r.type != COMMAND_CORRECTION || !subject_valid(item.record.subject, player);
         }
     }
 }

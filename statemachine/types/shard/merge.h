@@ -85,6 +85,7 @@ struct merge_record {
     /* The bonus part of a bet, or of a win or settle as it was last split. All of a settle that a
      * bonus's win may have replaced. */
     int64_t bonus_minor;
+    struct slice subject; /* of an earlier merge's decision: the item that it decided, or empty */
 
     struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
     struct slice capture; /* of a deposit: encoded, or empty */

@@ -217,6 +217,7 @@ void merged_decision(struct trial *t)
 {
     const struct ruling *r = &rulings[chance_below(&t->chance, COUNT_OF(rulings))];
     struct split s = {.t = t};
+    unsigned n_unmerged = 0;
 
     if (t->plan->level < FEATURE_LEVEL_3) {
         return;
@@ -231,11 +232,18 @@ void merged_decision(struct trial *t)
         bool accepted = verdict_is_success(send_to(&s, STRAY, expand(t, "%s", r->stray)));
 
         if (accepted || strstr(r->stray, "9000000") != NULL) {
+            n_unmerged = s.copies[OWNER]->n_lines;
             merge(&s);
         }
     }
     if (sometimes(t, s.results[ADOPTION_DIFFERS] == 1U + (r->before[2] != NULL),
                   "staff decide a difference")) {
+        if (one_in(t, 3) && (r->decided != 0 || strstr(r->stray, "freespin") != NULL)) {
+            send_decision(&s, r->decided * minor_per_unit(t));
+            restore_owner(&s, n_unmerged);
+            merge(&s);
+            sometimes(t, true, "a second merge brings the decision to a third copy");
+        }
         struct trial *owner = s.copies[OWNER];
         struct text undo = expand(t, "%s", r->undo);
         struct books before = books_now(owner);

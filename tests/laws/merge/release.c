@@ -249,53 +249,17 @@ static const struct story voids[] = {
      7},
 };
 
-static void check_decided(struct split *s, const struct story *story, const struct books *before,
-                          int64_t minor)
-{
-    expect(s->t, s->results[ADOPTION_DIFFERS] == 1, "staff must decide the difference");
-    if (s->results[ADOPTION_DIFFERS] == 1) {
-        send_decision(s, minor);
-    }
-    expect(s->t, ends_as_told(s, story, before, 0), story->claim);
-}
-
-static void check_declined(struct split *s, const struct story *story, const struct books *before,
-                           int64_t spent_minor)
-{
-    (void)spent_minor;
-    check_decided(s, story, before, 0);
-}
-
-static void check_paid(struct split *s, const struct story *story, const struct books *before,
+static void check_void(struct split *s, const struct story *story, const struct books *before,
                        int64_t spent_minor)
 {
-    (void)spent_minor;
-    check_decided(s, story, before, 7 * minor_per_unit(s->t));
+    expect(s->t, s->results[ADOPTION_DIFFERS] == 1, "staff must decide the void");
+    if (s->results[ADOPTION_DIFFERS] == 1) {
+        send_decision(s, 0);
+    }
+    expect(s->t, ends_as_told(s, story, before, spent_minor), story->claim);
 }
 
 void merged_void(struct trial *t)
 {
-    merge_story(t, &voids[chance_below(&t->chance, COUNT_OF(voids))], check_declined);
-}
-
-/* The stray has a decision of an earlier merge, which does not say whose win it has paid. */
-void merged_twice(struct trial *t)
-{
-    static const char decision[] =
-        "do office correction id=x:decided player=ann currency=@ amount=7 reason=x category=merge";
-    static const struct story paid = {
-        "paying the stray's earlier decision holds the owner's settles at every provider",
-        {{SETTLE("r"), "provider zeta", "bet c zeta ann @ 1 round c",
-          "do office settle id=n provider=zeta player=ann currency=@ amount=3 reason=x round=c"},
-         {decision}},
-        16,
-        10};
-    static const struct story declined = {
-        "declining the stray's earlier decision holds nothing", {{SETTLE("r")}, {decision}}, 7, 0};
-
-    if (one_in(t, 2)) {
-        merge_story(t, &paid, check_paid);
-    } else {
-        merge_story(t, &declined, check_declined);
-    }
+    merge_story(t, &voids[chance_below(&t->chance, COUNT_OF(voids))], check_void);
 }

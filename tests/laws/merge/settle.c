@@ -158,6 +158,40 @@ void merged_settle(struct trial *t)
     close_copies(&s);
 }
 
+/* The stray has the decision from an earlier merge, and only the new owner has the settle. */
+void settle_beside_earlier_decision(struct trial *t)
+{
+    const int64_t won = 7 * minor_per_unit(t);
+    struct split s = {.t = t};
+    unsigned n_unmerged = 0;
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    if (open_alike(&s)) {
+        n_unmerged = s.copies[OWNER]->n_lines;
+        send_to(&s, OWNER, expand(t, "rollback t third ann @ of x"));
+        send_to(&s, STRAY, expand(t, "win x third ann @ 7 {bet b|round q|kind promo}"));
+        merge(&s);
+    }
+    if (sometimes(t, s.results[ADOPTION_DIFFERS] == 1, "staff decide a win twice")) {
+        send_decision(&s, won);
+        restore_owner(&s, n_unmerged);
+        const struct books before = books_now(s.copies[OWNER]);
+
+        send_to(&s, OWNER,
+                expand(t, "do office settle id=m provider=third player=ann currency=@ "
+                          "amount=7 round=r reason=x"));
+        merge(&s);
+        send_decision(&s, won);
+        expect(t,
+               rise(s.copies[OWNER], &before, WORTH) == 2 * won &&
+                   rise(s.copies[OWNER], &before, HELD_WINS) == won,
+               "a settle is held beside the win that an earlier merge has decided");
+    }
+    close_copies(&s);
+}
+
 /* The decision comes first, and its win names another play. */
 void settle_after_decision(struct trial *t)
 {

@@ -136,6 +136,16 @@ void merge(struct split *s)
     }
 }
 
+void restore_owner(struct split *s, unsigned n_lines)
+{
+    struct trial *restored = trial_copy(s->copies[OWNER], n_lines);
+
+    trial_close(s->copies[STRAY]);
+    s->copies[STRAY] = s->copies[OWNER];
+    s->copies[OWNER] = restored;
+    s->n_passes = 0;
+}
+
 void expect_merged(struct split *s, unsigned figures)
 {
     struct books merged = books_now(s->copies[OWNER]);

@@ -35,6 +35,9 @@ bool send_split(struct split *s, unsigned copies, struct text line, bool crosses
 void send_both(struct split *s, struct text line, unsigned figures);
 
 void merge(struct split *s);
+/* Makes the owner the stray of a new owner, which has its first `n_lines` lines. The former
+ * stray is lost. */
+void restore_owner(struct split *s, unsigned n_lines);
 /* Decides s->differing, twice. */
 void send_decision(struct split *s, int64_t minor);
 
