@@ -441,6 +441,8 @@ const struct law law_delivery = {
      PROPERTY(merged_history),
      PROPERTY(merged_disagreement),
      PROPERTY(merged_decision),
+     PROPERTY(payout_merged_twice),
+     PROPERTY(bonus_stake_merged_twice),
      PROPERTY(merged_settle),
      PROPERTY(merged_void),
      PROPERTY(settle_after_decision),

@@ -6,7 +6,7 @@
 #include "statemachine/base/mutant.h"
 #include "tests/laws/world.h"
 
-enum { PROPERTIES_MAX = 24, MUTANTS_MAX = 2 };
+enum { PROPERTIES_MAX = 32, MUTANTS_MAX = 2 };
 
 struct property {
     const char *name;
@@ -30,6 +30,8 @@ void events_across_shards(struct trial *t);
 void merged_history(struct trial *t);
 void merged_disagreement(struct trial *t);
 void merged_decision(struct trial *t);
+void payout_merged_twice(struct trial *t);
+void bonus_stake_merged_twice(struct trial *t);
 void merged_settle(struct trial *t);
 void settle_after_decision(struct trial *t);
 void settle_beside_earlier_decision(struct trial *t);

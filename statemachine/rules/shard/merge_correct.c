@@ -4,7 +4,9 @@
  * the player's balance has it. */
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/state_shard.h"
 
 /* A correction that concerns a record of the stray. */
 struct correction {
@@ -146,8 +148,30 @@ int merge_adopt_payout(struct adoptee *a)
     struct correction k = {{.principal = r->principal,
                             .reason = slice_of("Another copy of the player has paid it out.")},
                            .player_minor = -r->amount_minor};
+    const uint64_t seq = a->state->seq + 1;
+    uint8_t name[HASH_BYTES];
+    struct decided earlier;
+    struct bytes item = {0};
 
-    return correct_player(a, &k, "paid");
+    decided_name(decided_id_of(r), name);
+    if (state_decided(a->state, name, &earlier, a->fault) < 0) {
+        return -1;
+    }
+    if (decided_stands(earlier)) {
+        a->decision.verdict = VERDICT_APPLIED;
+        return 0;
+    }
+    if (correct_player(a, &k, "paid") != 0) {
+        return -1;
+    }
+    if (a->decision.verdict == VERDICT_APPLIED) {
+        merge_item_append(&item, &(struct merge_item){MERGE_RECORD, .record = *a->context});
+        state_put_decided(a->state, name,
+                          (struct decided){k.player_minor, .item = slice_of_bytes(&item)});
+        state_put_decided_by(a->state, seq, name);
+        bytes_release(&item);
+    }
+    return 0;
 }
 
 int merge_book_decision(struct adoptee *a, const struct command *staff, int64_t minor)

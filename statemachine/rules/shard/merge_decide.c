@@ -146,8 +146,12 @@ static void take_over_bonus_part(struct adoptee *a, const struct entry_ref *own,
                                  int64_t minor)
 {
     const struct record *r = a->record;
-    bool stands = has_outcome ? minor != 0 && !verdict_is_success(own->record.verdict)
-                              : !a->context->reversed && own->transaction.rolled_by == 0;
+    /* After an earlier decision, the owner has adopted the rejection that took the id. */
+    bool has_stood =
+        a->earlier != NULL && a->earlier->bonus_minor != 0 && own->transaction.rolled_by == 0;
+    bool stands = has_outcome
+                      ? (minor != 0 || has_stood) && !verdict_is_success(own->record.verdict)
+                      : !a->context->reversed && own->transaction.rolled_by == 0;
 
     if (stands && merge_plays_with_bonus(a->context, r) && merge_takes_amount(r) &&
         minor != INT64_MIN && !money_add(whole_amount(r), -minor, &a->bonus_minor)) {
@@ -192,7 +196,9 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     if (state_decided(a->state, name, &earlier, a->fault) < 0) {
         return -1;
     }
-    a->bonus_minor = decided_stands(earlier) ? 0 : a->bonus_minor;
+    if (decided_stands(earlier) || (minor == 0 && earlier.item.len > 0)) {
+        a->bonus_minor = 0; /* it is counted already, or the owner has undone it */
+    }
     const struct decided decided = {minor, item, a->bonus_minor};
 
     /* A withdrawal moves nothing until its confirmation, which is decided by itself. */
@@ -297,8 +303,11 @@ int merge_decide(struct state *s, const struct command *c, struct cursor in, str
         return progress < 0 ? -1 : 0;
     }
     /* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
-    if (item.record.subject.len > 0) {
-        in = cursor_of(item.record.subject.base, item.record.subject.len);
+    const struct merge_record correction = item.record;
+
+    if (correction.subject.len > 0) {
+        a.earlier = &correction;
+        in = cursor_of(correction.subject.base, correction.subject.len);
         item = merge_item_take(&in, &r);
     }
     draft_begin(s, &draft);

@@ -261,6 +261,7 @@ static int describe_correction(const struct export *x, const struct record *r,
     int rc = state_decided_by(x->state, r->seq, &decided, x->fault);
 
     m->subject = decided.item;
+    m->bonus_minor = decided.bonus_minor < 0 ? -decided.bonus_minor : decided.bonus_minor;
     return rc < 0 ? -1 : 1;
 }
 

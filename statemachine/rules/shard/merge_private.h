@@ -14,6 +14,7 @@ struct adoptee {
     struct state *state;
     const struct record *record;
     const struct merge_record *context;
+    const struct merge_record *earlier; /* the correction whose subject this is, or NULL */
     struct adoption adoption;
     struct command step;  /* the command that made the record */
     char deposit[ID_MAX]; /* storage for an id that differs at the owner */
@@ -65,7 +66,7 @@ int merge_offset(struct adoptee *a, bool with_postings);
 /* Corrects the player by a decision of `staff` or, with NULL, by its reversal. Sets a->decision. */
 int merge_book_decision(struct adoptee *a, const struct command *staff, int64_t minor);
 /* Corrects the player by the payout of a withdrawal that the owner has cancelled, and makes the
- * decision. */
+ * decision. The correction is kept like a decision of staff, so that no other copy repeats it. */
 int merge_adopt_payout(struct adoptee *a);
 
 /* Adopts an applied record of a payment that the house has held on either copy, or a partial

@@ -83,7 +83,7 @@ struct merge_record {
     struct slice offset; /* the category of its offset; empty without a provider or gateway */
     uint64_t hold_expires_ms; /* of a withdrawal */
     /* The bonus part of a bet, or of a win or settle as it was last split. All of a settle that a
-     * bonus's win may have replaced. */
+     * bonus's win may have replaced. Of an earlier merge's decision: the part that still stands. */
     int64_t bonus_minor;
     struct slice subject; /* of an earlier merge's decision: the item that it decided, or empty */
 

@@ -224,6 +224,7 @@ void merged_decision(struct trial *t)
     }
     if (open_alike(&s) && send_split(&s, BOTH, expand(t, "deposit e ann @ 100 via till"), false) &&
         last_verdict(t) == VERDICT_APPLIED) {
+        n_unmerged = s.copies[OWNER]->n_lines;
         for (unsigned i = 0; i < COUNT_OF(r->before); i++) {
             if (r->before[i] != NULL) {
                 send_to(&s, i < 2 ? OWNER : STRAY, expand(t, "%s", r->before[i]));
@@ -232,7 +233,11 @@ void merged_decision(struct trial *t)
         bool accepted = verdict_is_success(send_to(&s, STRAY, expand(t, "%s", r->stray)));
 
         if (accepted || strstr(r->stray, "9000000") != NULL) {
-            n_unmerged = s.copies[OWNER]->n_lines;
+            /* A third copy has the owner's outcome itself, or adopts it. It would adopt two
+             * distinct payments without a difference. */
+            bool is_distinct = r->decided == 7 && strstr(r->before[0], BOOKED) != NULL;
+
+            n_unmerged = is_distinct || one_in(t, 2) ? s.copies[OWNER]->n_lines : n_unmerged;
             merge(&s);
         }
     }
@@ -265,6 +270,82 @@ void merged_decision(struct trial *t)
         expect(t, adjustments(owner) + adjustments(s.copies[STRAY]) == adjusted,
                "the house keeps nothing of a decision");
         expect_repeatable(&s);
+    }
+    close_copies(&s);
+}
+
+/* Only the first stray has paid a withdrawal out. It is lost, and returns after the second merge.
+ */
+void payout_merged_twice(struct trial *t)
+{
+    const int64_t paid = 20 * minor_per_unit(t);
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    if (sometimes(t, open_alike(&s), "an earlier merge has taken a payout")) {
+        const unsigned n_unmerged = s.copies[OWNER]->n_lines;
+        const struct books before = books_now(s.copies[OWNER]);
+
+        send_to(&s, OWNER, expand(t, "cancel w bank player ann"));
+        send_to(&s, STRAY, expand(t, "confirm w bank player ann"));
+        struct trial *first = trial_copy(s.copies[STRAY], s.copies[STRAY]->n_lines);
+
+        merge(&s);
+        restore_owner(&s, n_unmerged);
+        merge(&s);
+        const wide_sum adjusted = adjustments(s.copies[OWNER]);
+
+        send_decision(&s, -paid);
+        expect(t, adjustments(s.copies[OWNER]) == adjusted, "the gateway's account has the payout");
+        trial_close(s.copies[STRAY]);
+        s.copies[STRAY] = first;
+        merge(&s);
+        expect(t, rise(s.copies[OWNER], &before, NET) == -paid, "a payout is taken once");
+    }
+    close_copies(&s);
+}
+
+/* The stray's bonus has paid a whole stake, so both decisions are 0. */
+void bonus_stake_merged_twice(struct trial *t)
+{
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    const bool ready = open_alike(&s);
+    const unsigned n_unmerged = s.copies[OWNER]->n_lines;
+    const struct books staked = books_now(s.copies[STRAY]);
+
+    send_to(&s, STRAY, expand(t, "bonus g office ann @ 50 wagering 10 spend bonus_first"));
+    bool accepted = verdict_is_success(send_to(&s, STRAY, expand(t, BET " round q")));
+
+    if (sometimes(t, ready && accepted && rise(s.copies[STRAY], &staked, NET) == 0,
+                  "an earlier merge has decided a bonus stake")) {
+        const bool is_undone = one_in(t, 2);
+        const int64_t unit = minor_per_unit(t);
+
+        merge(&s);
+        send_decision(&s, 0);
+        if (is_undone) {
+            send_to(&s, OWNER, expand(t, "{" ROLLBACK "|" VOID "}"));
+        }
+        restore_owner(&s, n_unmerged);
+        merge(&s);
+        struct trial *owner = s.copies[OWNER];
+        const struct books before = books_now(owner);
+        const wide_sum owed = account_balance(owner, ACCOUNT_PROVIDER, "third");
+
+        send_decision(&s, 0);
+        expect(t,
+               account_balance(owner, ACCOUNT_PROVIDER, "third") - owed ==
+                   (is_undone ? 0 : 7 * unit),
+               "the provider's account has a bonus stake that stands");
+        send_to(&s, OWNER, expand(t, "win y2 third ann @ 3 bet x round q"));
+        expect(t, is_undone || rise(owner, &before, HELD_WINS) == 3 * unit,
+               "a win for the bonus stake is held");
     }
     close_copies(&s);
 }
