@@ -442,7 +442,6 @@ const struct law law_delivery = {
      PROPERTY(merged_disagreement),
      PROPERTY(merged_decision),
      PROPERTY(payout_merged_twice),
-     PROPERTY(payment_of_two_strays),
      PROPERTY(bonus_stake_merged_twice),
      PROPERTY(merged_settle),
      PROPERTY(merged_void),

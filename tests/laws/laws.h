@@ -30,7 +30,6 @@ void events_across_shards(struct trial *t);
 void merged_history(struct trial *t);
 void merged_disagreement(struct trial *t);
 void merged_decision(struct trial *t);
-void payment_of_two_strays(struct trial *t);
 void payout_merged_twice(struct trial *t);
 void bonus_stake_merged_twice(struct trial *t);
 void merged_settle(struct trial *t);

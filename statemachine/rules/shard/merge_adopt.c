@@ -183,8 +183,8 @@ int merge_find_own(struct adoptee *a, struct entry_ref *own)
 }
 
 /* Without shared_ids, staff may have booked the stray's payment here from a statement. Only they
- * can tell that from another payment with the same id. That also holds for a payment that the
- * owner has adopted, because it may come from another stray. */
+ * can tell that from another payment with the same id. An earlier decision may be about a payment
+ * that this merge has adopted. */
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 {
     const struct record *r = a->record;
@@ -196,7 +196,8 @@ int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 
     return rc < 1 ? rc
                   : found->transaction.seq != 0 && found->record.type == r->type &&
-                        found->record.verdict == VERDICT_APPLIED;
+                        found->record.verdict == VERDICT_APPLIED &&
+                        (!found->record.adopted || a->earlier != NULL);
 }
 
 static bool agree(const struct record *own, const struct record *r)

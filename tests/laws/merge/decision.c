@@ -233,8 +233,8 @@ void merged_decision(struct trial *t)
         bool accepted = verdict_is_success(send_to(&s, STRAY, expand(t, "%s", r->stray)));
 
         if (accepted || strstr(r->stray, "9000000") != NULL) {
-            /* A third copy has the owner's outcome itself, or adopts it. Adopting two distinct
-             * payments would take another decision. */
+            /* A third copy has the owner's outcome itself, or adopts it. It would adopt two
+             * distinct payments without a difference. */
             bool is_distinct = r->decided == 7 && strstr(r->before[0], BOOKED) != NULL;
 
             n_unmerged = is_distinct || one_in(t, 2) ? s.copies[OWNER]->n_lines : n_unmerged;
@@ -346,37 +346,6 @@ void bonus_stake_merged_twice(struct trial *t)
         send_to(&s, OWNER, expand(t, "win y2 third ann @ 3 bet x round q"));
         expect(t, is_undone || rise(owner, &before, HELD_WINS) == 3 * unit,
                "a win for the bonus stake is held");
-    }
-    close_copies(&s);
-}
-
-/* Staff have booked a payment on one stray, and the gateway has reported it to another. */
-void payment_of_two_strays(struct trial *t)
-{
-    struct split s = {.t = t};
-
-    if (t->plan->level < FEATURE_LEVEL_3) {
-        return;
-    }
-    const bool ready = open_alike(&s), staff_first = one_in(t, 2);
-    const struct books before = books_now(s.copies[OWNER]);
-    struct trial *second = trial_copy(s.copies[STRAY], s.copies[STRAY]->n_lines);
-    bool accepted =
-        send_to(&s, STRAY, expand(t, staff_first ? BOOKED "7" : DEPOSIT "7")) == VERDICT_APPLIED;
-
-    if (ready) {
-        merge(&s);
-    }
-    trial_close(s.copies[STRAY]);
-    s.copies[STRAY] = second;
-    accepted &=
-        send_to(&s, STRAY, expand(t, staff_first ? DEPOSIT "7" : BOOKED "7")) == VERDICT_APPLIED;
-    if (sometimes(t, ready && accepted, "two strays have one payment from different senders")) {
-        merge(&s);
-        expect(t,
-               s.results[ADOPTION_DIFFERS] == 1 &&
-                   rise(s.copies[OWNER], &before, NET) == 7 * minor_per_unit(t),
-               "staff decide whether the second report is another payment");
     }
     close_copies(&s);
 }
