@@ -35,7 +35,8 @@ struct export
 
 /* ---- Records ---- */
 
-/* An assignment's deposit is followed by the house's release of that payment. 1, 0 or -1. */
+/* An assignment's deposit is followed by the house's release of that payment. Its own id may be
+ * from another shard. 1, 0 or -1. */
 static int find_assigned(const struct export *x, const struct record *deposit,
                          struct unallocated *payment)
 {
@@ -51,9 +52,9 @@ static int find_assigned(const struct export *x, const struct record *deposit,
         return 0;
     }
     char id[ID_MAX + 1];
-    struct slice expected = id_for_record(deposit->seq, next.original, "assign", id);
+    struct slice expected = id_for_record(next.seq, next.original, "release", id);
 
-    return !slice_equal(deposit->id, expected)
+    return !slice_equal(next.id, expected)
                ? 0
                : state_unallocated(x->state, next.gateway, next.original, payment, x->fault);
 }
