@@ -165,7 +165,16 @@ static int find_rebooked(struct money *m, struct entry_ref *first, struct fault 
     int aliased = state_alias(m->state, m->ids, c->id, &known, fault);
     int rc = aliased != 0 ? aliased : may_be_rebooked(m, fault);
 
-    rc = rc < 1 ? rc : state_payment(m->state, &name, first, fault);
+    if (rc < 1) {
+        return rc;
+    }
+    rc = state_payment(m->state, &name, first, fault);
+    /* An assignment has another id, so the report gets a conflict, as under shared_ids. */
+    if (rc == 0 && c->type == COMMAND_DEPOSIT && m->state->level >= FEATURE_LEVEL_3 &&
+        (rc = state_assignment(m->state, &name, first, fault)) == 1) {
+        return aliased || first->record.adopted ||
+               state_precedes_opening(m->state, first->record.seq);
+    }
     /* Once resent, the id is taken for its sender, whatever the type. */
     if (rc != 1 || (aliased == 1 && known.seq == first->record.seq)) {
         return rc;

@@ -56,6 +56,7 @@ struct adoption {
     bool counted; /* that shard's books have its effect, so the records here are `adopted` */
     bool held;
     bool old; /* decided below level 3, where a win did not belong to the round of its bet */
+    bool is_distinct; /* from any other sender's report under its id */
     uint64_t at_ms;
     uint64_t hold_expires_ms;
     uint64_t bonus_leg;     /* of a settle that is booked again: its round's, when it was paid */
@@ -316,6 +317,14 @@ struct payment_name {
 /* Finds a payment that staff have booked under the ids of `name->gateway`. */
 int state_staff_payment(const struct state *s, const struct payment_name *name,
                         struct entry_ref *found, struct fault *fault);
+
+/* For a platform: finds the latest assignment of the gateway's payment to the player. */
+int state_assignment(const struct state *s, const struct payment_name *name,
+                     struct entry_ref *found, struct fault *fault);
+
+/* Finds a payment as state_payment does, but only among the ids of the other principals. */
+int state_others_payment(struct state *s, const struct payment_name *name, struct entry_ref *found,
+                         struct fault *fault);
 
 /* Finds a payment among the principal's own ids, then among those of the other principals that
  * report for its gateway. 0 also if several gateways match. For a tombstone, transaction.seq is 0

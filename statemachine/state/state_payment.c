@@ -4,6 +4,7 @@
  * also covers the payments made before it was turned on. What staff report is among
  * the gateway's ids, and every reporter finds it there. */
 #include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/state/state_dialect.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
 
@@ -63,22 +64,34 @@ static int reported_by(const struct state *s, struct slice reporter,
         !slice_equal(r->player, name->player)) {
         return 0;
     }
+    /* A merge may give the house's entries an actor, but they are the gateway's. */
     return name->any_reporter || gateway.policy.shared_ids ||
            slice_equal(reporter, name->principal) ||
-           (r->actor.len > 0 && state_is_level_3(s, r->seq));
+           (r->actor.len > 0 && r->type != COMMAND_UNALLOCATED && state_is_level_3(s, r->seq));
+}
+
+/* Whether only the sender's own ids count. A refund still finds any sender's deposit. */
+static bool is_distinct(const struct state *s, const struct payment_name *name)
+{
+    return s->adoption != NULL && s->adoption->is_distinct &&
+           (!name->any_reporter || name->same_player);
 }
 
 int state_staff_payment(const struct state *s, const struct payment_name *name,
                         struct entry_ref *found, struct fault *fault)
 {
-    return s->level < FEATURE_LEVEL_3 || slice_equal(name->principal, name->gateway)
+    return s->level < FEATURE_LEVEL_3 || slice_equal(name->principal, name->gateway) ||
+                   is_distinct(s, name)
                ? 0
                : reported_by(s, name->gateway, name, found, fault);
 }
 
-static int reported_by_others(const struct state *s, const struct payment_name *name,
-                              struct entry_ref *found, struct fault *fault)
+int state_others_payment(struct state *s, const struct payment_name *name, struct entry_ref *found,
+                         struct fault *fault)
 {
+    if (list_payers(s, fault) != 0) {
+        return -1;
+    }
     struct cursor payers = cursor_of(s->payers.base, s->payers.len);
     bool any = false;
 
@@ -88,8 +101,9 @@ static int reported_by_others(const struct state *s, const struct payment_name *
         struct entry_ref other;
         int rc;
 
-        if (role == ROLE_GATEWAY && name->gateway.len > 0 &&
-            !slice_equal(reporter, name->gateway)) {
+        if (slice_equal(reporter, name->principal) ||
+            (role == ROLE_GATEWAY && name->gateway.len > 0 &&
+             !slice_equal(reporter, name->gateway))) {
             continue;
         }
         rc = reported_by(s, reporter, name, any ? &other : found, fault);
@@ -106,6 +120,21 @@ static int reported_by_others(const struct state *s, const struct payment_name *
         any |= rc == 1;
     }
     return any;
+}
+
+int state_assignment(const struct state *s, const struct payment_name *name,
+                     struct entry_ref *found, struct fault *fault)
+{
+    struct unallocated payment;
+    int rc = slice_equal(name->principal, name->gateway) || is_distinct(s, name)
+                 ? 0
+                 : state_unallocated(s, name->gateway, name->id, &payment, fault);
+
+    if (rc < 1 || payment.deposit.len == 0 || !slice_equal(payment.player, name->player)) {
+        return rc < 0 ? -1 : 0;
+    }
+    return state_entry(s, (struct id_space){.principal = name->gateway}, payment.deposit, found,
+                       fault);
 }
 
 /* The other principal's payment that the caller has resent after a restore, or that staff have
@@ -139,6 +168,9 @@ int state_payment(struct state *s, const struct payment_name *name, struct entry
         return rc < 0 ? -1 : 0;
     }
     rc = reported_by(s, name->principal, name, found, fault);
+    if (is_distinct(s, name)) {
+        return rc;
+    }
     if (rc == 0 && state_may_have_aliases(s)) {
         rc = reported_again(s, name, found, fault);
     }
@@ -148,5 +180,5 @@ int state_payment(struct state *s, const struct payment_name *name, struct entry
     if (caller.role == ROLE_GATEWAY) {
         wanted.gateway = name->principal;
     }
-    return list_payers(s, fault) != 0 ? -1 : reported_by_others(s, &wanted, found, fault);
+    return state_others_payment(s, &wanted, found, fault);
 }

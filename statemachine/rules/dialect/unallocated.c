@@ -4,6 +4,7 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 int unallocated_book(struct event *e, struct slice id, enum direction direction,
@@ -75,6 +76,29 @@ int unallocated_set_aside(struct event *e, enum verdict cause)
     return unallocated_book(e, id, TO_HOUSE, e->payment.amount_minor, slice_of(""));
 }
 
+/* Whether the player still has the payment by a platform's report, which a restore or a merge has
+ * made the same payment (see book_replay.c). 1, 0 or -1. */
+static int is_rebooked(const struct event *e, struct slice player)
+{
+    const struct unallocated *p = &e->payment;
+    const struct payment_name name = {
+        p->gateway, p->id, p->gateway, player, .any_reporter = true, .same_player = true};
+    struct state *s = e->state;
+    struct entry_ref other;
+    const struct record *r = &other.record;
+    int rc = s->level < FEATURE_LEVEL_3 || s->adoption != NULL || p->player.len > 0
+                 ? 0
+                 : state_others_payment(s, &name, &other, e->fault);
+
+    if (rc < 1 || r->type != COMMAND_DEPOSIT || other.transaction.taken_minor >= r->amount_minor) {
+        return rc < 0 ? -1 : 0;
+    }
+    return r->adopted || state_precedes_opening(s, r->seq)
+               ? 1
+               : state_alias(s, (struct id_space){.principal = p->gateway}, p->id,
+                             &(struct record){0}, e->fault);
+}
+
 /* An ordinary deposit, so that limits, exclusions, reports and later chargebacks apply. The house
  * pays the gateway's account the same amount. */
 int unallocated_assign(struct event *e)
@@ -93,6 +117,9 @@ int unallocated_assign(struct event *e)
     if (payment->remaining_minor <= 0) {
         return event_conclude(e, 0,
                               payment->player.len > 0 ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+    }
+    if ((rc = is_rebooked(e, deposit->player)) != 0) {
+        return event_conclude(e, rc, VERDICT_PAYMENT_RESOLVED);
     }
     const struct adoption *adoption = e->state->adoption;
 

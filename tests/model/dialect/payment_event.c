@@ -364,6 +364,9 @@ static enum verdict assign(struct m_event *e, struct slice player)
     if (minor <= 0) {
         return VERDICT_APPLIED;
     }
+    if (next.player.len == 0 && model_has_rebooked(e->m, &next, player)) {
+        return VERDICT_PAYMENT_RESOLVED;
+    }
     next.player = deposit.player = player;
     next.deposit = deposit.id = model_numbered_id(e->m, next.id, "assign");
     deposit.currency = next.currency;

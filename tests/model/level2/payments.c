@@ -94,12 +94,47 @@ const struct m_transaction *model_rebooked(struct model *m, const struct command
     const struct m_transaction *t = find_payment(m, c, c->id, true, true);
     const struct record *r = t == NULL ? NULL : model_evidence(m, t);
 
+    if (r == NULL && role == ROLE_PLATFORM && c->type == COMMAND_DEPOSIT && m->level_3) {
+        struct table_key key = table_key2(c->gateway, c->id);
+        const struct unallocated *payment = table_at(&m->unallocated, &key);
+
+        if (payment->deposit.len > 0 && slice_equal(payment->player, c->player)) {
+            t = model_transaction(m, c->gateway, c->player, payment->deposit);
+            return precedes_opening(m, model_evidence(m, t)) ? t : own;
+        }
+    }
     if (r == NULL || r->type != c->type || r->verdict != VERDICT_APPLIED ||
         !precedes_opening(m, r) || (role != ROLE_PLATFORM && role != ROLE_GATEWAY)) {
         return own;
     }
     *model_alias(m, c, c->id) = r->seq;
     return t;
+}
+
+static int64_t taken_from(struct model *m, uint64_t deposit_seq)
+{
+    int64_t taken = 0;
+
+    for (uint64_t i = deposit_seq; i < m->seq; i++) {
+        const struct record *r = &m->records[i];
+
+        if (m->notes[i].deposit_seq == deposit_seq && r->verdict == VERDICT_APPLIED) {
+            taken += r->requested_minor - model_returned(m, r);
+        }
+    }
+    return taken;
+}
+
+bool model_has_rebooked(struct model *m, const struct unallocated *payment, struct slice player)
+{
+    const struct command c = {COMMAND_DEPOSIT, .principal = payment->gateway, .player = player,
+                              .gateway = payment->gateway};
+    const struct m_transaction *t = find_payment(m, &c, payment->id, true, true);
+    const struct record *r = t == NULL ? NULL : model_evidence(m, t);
+
+    return m->level_3 && r != NULL && r->type == COMMAND_DEPOSIT &&
+           !slice_equal(r->principal, c.gateway) && taken_from(m, r->seq) < r->amount_minor &&
+           precedes_opening(m, r);
 }
 
 const struct m_transaction *model_lookup(struct model *m, const struct query *q)
@@ -183,7 +218,7 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     const struct command *c = d->c;
     const struct m_transaction *t = model_payment(m, c, c->original, true);
     const struct record *deposit = model_evidence(m, t);
-    int64_t taken = 0, most;
+    int64_t taken, most;
 
     if (is_overtaken(m, c)) {
         return VERDICT_ROLLED_BACK;
@@ -200,13 +235,7 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     if (!slice_equal(deposit->currency, c->currency)) {
         return VERDICT_CURRENCY_MISMATCH;
     }
-    for (uint64_t i = t->seq; i < m->seq; i++) {
-        const struct record *r = &m->records[i];
-
-        if (m->notes[i].deposit_seq == t->seq && r->verdict == VERDICT_APPLIED) {
-            taken += r->requested_minor - model_returned(m, r);
-        }
-    }
+    taken = taken_from(m, t->seq);
     d->deposit_seq = t->seq;
     if (!command_has_amount(c)) {
         d->asked = deposit->amount_minor - smaller(taken, deposit->amount_minor);

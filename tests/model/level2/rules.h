@@ -65,6 +65,8 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
 /* After a restore: the same payment as another principal has booked it, or else `own`. */
 const struct m_transaction *model_rebooked(struct model *m, const struct command *c,
                                            const struct m_transaction *own);
+/* After a restore: whether the player still has an open payment by a platform's report. */
+bool model_has_rebooked(struct model *m, const struct unallocated *payment, struct slice player);
 /* What QUERY_TRANSACTION finds; never NULL. */
 const struct m_transaction *model_lookup(struct model *m, const struct query *q);
 /* For a deed whose id has no record yet. */
