@@ -52,7 +52,13 @@ int state_sealed_stray(const struct state *s, struct slice player, struct stray 
 void state_put_sealed_stray(struct state *s, struct slice player, struct stray stray);
 
 /* What an owner has done with an item of a stray. Values are stored. */
-enum merge_progress { MERGE_UNSEEN, MERGE_UNDECIDED, MERGE_DONE };
+enum merge_progress {
+    MERGE_UNSEEN,
+    MERGE_UNDECIDED,
+    MERGE_DONE,    /* tried again if a longer history gives it a twin */
+    MERGE_AWAITED, /* undecided too, and the records that follow it wait */
+    MERGE_DONE_AS_TWIN,
+};
 
 /* An enum merge_progress, or -1. */
 int state_merge_progress(const struct state *s, struct slice digest, struct fault *fault);

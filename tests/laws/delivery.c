@@ -450,6 +450,8 @@ const struct law law_delivery = {
      PROPERTY(merged_release),
      PROPERTY(merged_payment),
      PROPERTY(merged_replacement),
+     PROPERTY(merged_reports),
+     PROPERTY(merged_report_story),
      PROPERTY(events_after_a_mistake),
      PROPERTY(lost_tail),
      PROPERTY(events_after_settle),

@@ -39,6 +39,8 @@ void merged_void(struct trial *t);
 void merged_release(struct trial *t);
 void merged_payment(struct trial *t);
 void merged_replacement(struct trial *t);
+void merged_reports(struct trial *t);
+void merged_report_story(struct trial *t);
 void lost_tail(struct trial *t);
 /* settle.c: properties of law_undo, law_netting, law_owed and law_delivery. */
 void undo_settle(struct trial *t);

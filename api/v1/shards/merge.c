@@ -299,20 +299,41 @@ static int handle_difference(struct merge *m, const struct merge_item *item, con
                                 MERGE_SUSPEND, item->kind == MERGE_RECORD ? r->id : item->id, NULL);
 }
 
+static int send_items(struct merge *m, struct slice items, struct bytes *results)
+{
+    return duplicate_step(&m->call, m->d.owner, &(struct command){.player = m->d.player},
+                          MERGE_ADOPT, items, results);
+}
+
+/* The item's payment may have been decided since its page was sent. Replaces *result. */
+static int send_again(struct merge *m, const struct merge_item *item, uint8_t *result)
+{
+    struct bytes again = {0};
+    int rc = send_items(m, item->encoded, &again);
+
+    if (rc == 0 && again.len == 1 && again.base[0] < ADOPTION_RESULTS) {
+        *result = again.base[0];
+    }
+    bytes_release(&again);
+    return rc;
+}
+
 static int adopt(struct merge *m, struct cursor items)
 {
     struct bytes results = {0};
-    int rc =
-        duplicate_step(&m->call, m->d.owner, &(struct command){.player = m->d.player}, MERGE_ADOPT,
-                       (struct slice){(const char *)items.at, items.left}, &results);
+    int rc = send_items(m, (struct slice){(const char *)items.at, items.left}, &results);
 
     for (size_t i = 0; rc == 0 && i < results.len && results.base[i] < ADOPTION_RESULTS; i++) {
         struct record r;
         const struct merge_item item = merge_item_take(&items, &r);
 
-        if (results.base[i] == ADOPTION_DIFFERS && !items.failed) {
+        if (results.base[i] == ADOPTION_WAITS && !items.failed) {
+            rc = send_again(m, &item, &results.base[i]);
+        }
+        if (rc == 0 && results.base[i] == ADOPTION_DIFFERS && !items.failed) {
             rc = handle_difference(m, &item, &r);
         }
+        m->undecided |= results.base[i] == ADOPTION_WAITS;
         m->counts[results.base[i]] += item.kind == MERGE_RECORD;
     }
     bytes_release(&results);

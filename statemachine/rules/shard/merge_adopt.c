@@ -182,24 +182,6 @@ int merge_find_own(struct adoptee *a, struct entry_ref *own)
     return rc < 1 ? rc : own->transaction.seq != 0;
 }
 
-/* Without shared_ids, staff may have booked the stray's payment here from a statement. Only they
- * can tell that from another payment with the same id. An earlier decision may be about a payment
- * that this merge has adopted. */
-int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
-{
-    const struct record *r = a->record;
-    const struct payment_name name = {
-        r->principal, r->id, r->gateway, r->player, .any_reporter = true, .same_player = true};
-    int rc = r->gateway.len > 0 && record_id_suffix(r) == NULL && r->verdict == VERDICT_APPLIED
-                 ? state_payment(a->state, &name, found, a->fault)
-                 : 0;
-
-    return rc < 1 ? rc
-                  : found->transaction.seq != 0 && found->record.type == r->type &&
-                        found->record.verdict == VERDICT_APPLIED &&
-                        (!found->record.adopted || a->earlier != NULL);
-}
-
 static bool agree(const struct record *own, const struct record *r)
 {
     bool same_kind = own->type == r->type && slice_equal(own->player, r->player);
@@ -250,12 +232,10 @@ static bool has_effect(const struct adoptee *a)
            (verdict == VERDICT_UNKNOWN_ROUND && a->record->type == COMMAND_ROUND_CLOSE);
 }
 
-/* Returns an enum adoption_result, or -1. */
-static int adopt_record(struct adoptee *a)
+/* The result for a record that is not to be booked, ADOPTION_BOOKED for any other, or -1. */
+static int screen(struct adoptee *a)
 {
     const struct record *r = a->record;
-    uint64_t seq_before = a->state->seq;
-    struct entry_ref own;
 
     /* What an earlier merge has corrected may be among the owner's own records. */
     if (r->type == COMMAND_CORRECTION &&
@@ -267,24 +247,36 @@ static int adopt_record(struct adoptee *a)
     if (r->type == COMMAND_BONUS_END || settle_is_automatic(r)) {
         return ADOPTION_KNOWN;
     }
-    int rc = is_void(r) ? merge_voids_other_settle(a) : 0;
+    int rc = merge_must_wait(a);
 
     if (rc != 0) {
-        return rc < 0 ? -1 : ADOPTION_DIFFERS;
+        a->is_awaited = true;
+        return rc < 0 ? -1 : ADOPTION_WAITS;
     }
-    rc = merge_is_superseded(a);
-
-    if (rc != 0) {
+    if ((rc = merge_is_superseded(a)) != 0) {
         return rc < 0 ? -1 : a->context->unsettled ? ADOPTION_DIFFERS : ADOPTION_KNOWN;
     }
-    if ((rc = merge_may_overlap(a)) != 0) {
-        return rc < 0 ? -1 : ADOPTION_DIFFERS;
+    rc = is_void(r) ? merge_voids_other_settle(a) : merge_may_overlap(a);
+    if (rc == 0) {
+        rc = merge_find_other_report(a, &(struct entry_ref){0});
+        a->is_awaited = rc == 1;
+    }
+    return rc < 0 ? -1 : rc == 1 ? ADOPTION_DIFFERS : ADOPTION_BOOKED;
+}
+
+/* Returns an enum adoption_result, or -1. */
+static int adopt_record(struct adoptee *a)
+{
+    const struct record *r = a->record;
+    uint64_t seq_before = a->state->seq;
+    struct entry_ref own;
+    int rc = screen(a);
+
+    if (rc != ADOPTION_BOOKED) {
+        return rc;
     }
     rc = note_dialect(a) != 0 ? -1 : merge_adopt_payment(a);
     if (rc == 0 && (rc = merge_find_own(a, &own)) == 1 && !agree(&own.record, r)) {
-        return ADOPTION_DIFFERS;
-    }
-    if (rc == 0 && !a->is_distinct && (rc = merge_find_other_report(a, &own)) == 1) {
         return ADOPTION_DIFFERS;
     }
     if (rc == 0 && merge_plays_with_bonus(a->context, r)) {
@@ -356,6 +348,7 @@ int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
         .counted = is_counted(r),
         .held = r->held,
         .old = a->context->old,
+        .is_distinct = a->is_distinct || a->context->has_twin,
         .at_ms = r->at_ms,
         .hold_expires_ms = a->context->hold_expires_ms,
         .forgiven_minor = r->type == COMMAND_ROLLBACK && is_counted(r) ? money_house_part(r) : 0,
@@ -399,14 +392,18 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
     }
     int progress = state_merge_progress(s, digest, fault);
 
-    if (progress < 0 || progress == MERGE_DONE) {
+    if (progress < 0 || progress == MERGE_DONE_AS_TWIN ||
+        progress == (int)merge_done(&item.record)) {
         return progress < 0 ? -1 : ADOPTION_KNOWN;
     }
     int rc = item.kind == MERGE_RECORD ? merge_adopt_record(&a, c->origin, progress == MERGE_UNSEEN)
              : item.kind == MERGE_GRANT ? adopt_grant(s, &item, fault)
                                         : adopt_reference(s, c->player, &item, fault);
 
-    state_put_merge_progress(s, digest, rc == ADOPTION_DIFFERS ? MERGE_UNDECIDED : MERGE_DONE);
+    state_put_merge_progress(s, digest,
+                             a.is_awaited             ? MERGE_AWAITED
+                             : rc == ADOPTION_DIFFERS ? MERGE_UNDECIDED
+                                                      : merge_done(&item.record));
     return rc;
 }
 

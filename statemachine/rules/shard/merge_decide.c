@@ -6,7 +6,6 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
-#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/state/settlement.h"
 
@@ -15,7 +14,8 @@ static int move_cap(const struct adoptee *a, int64_t minor)
 {
     const struct record *r = a->record;
     bool takes_back = r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK;
-    const struct payment_name name = {r->principal,         takes_back ? r->original : r->id,
+    struct slice id = a->is_same ? a->context->payment : r->id;
+    const struct payment_name name = {r->principal,         takes_back ? r->original : id,
                                       r->gateway,           r->player,
                                       .any_reporter = true, .same_player = true};
     struct entry_ref deposit;
@@ -120,19 +120,6 @@ int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, u
     }
     bytes_release(&copy);
     return rc;
-}
-
-/* Gives the stray's id to the owner's payment from another sender. */
-static int alias(const struct adoptee *a, uint64_t seq)
-{
-    const struct record *r = a->record;
-    struct id_space ids;
-
-    if (state_id_space(a->state, r->principal, r->player, &ids, a->fault) != 0) {
-        return -1;
-    }
-    state_put_alias(a->state, ids, r->id, seq);
-    return 0;
 }
 
 static int64_t whole_amount(const struct record *r)
@@ -242,28 +229,54 @@ static int cancel_withdrawal(const struct adoptee *a)
     return rc;
 }
 
+/* The record is another payment, with refunds of its own. What is unsettled of it stays listed on
+ * the stray's shard. Returns as decide_record does. */
+static int adopt_distinct(struct adoptee *a, const struct command *c, struct slice item)
+{
+    const uint64_t seq_before = a->state->seq;
+
+    a->is_distinct = true;
+    int rc = merge_adopt_record(a, c->origin, false);
+    bool is_booked =
+        rc == ADOPTION_BOOKED || (a->context->unsettled && a->state->seq > seq_before &&
+                                  a->decision.verdict == VERDICT_APPLIED);
+
+    return rc < 0 ? -1 : is_booked ? correct(a, c, item, 0) : 0;
+}
+
 /* Returns 1, or 0 if the decision is rejected, or -1. */
 static int decide_record(struct adoptee *a, const struct command *c, struct slice item,
                          int64_t minor)
 {
     const struct record *r = a->record;
     struct entry_ref own = {.transaction.rolled_by = 0};
-    int has_own = merge_find_own(a, &own);
-    int has_other = has_own == 0 ? merge_find_other_report(a, &own) : 0;
+    int has_other = merge_find_other_report(a, &own);
+    int has_own = has_other == 0 ? merge_find_own(a, &own) : 0;
     int rc = has_own < 0 || has_other < 0 ? -1 : 0;
 
-    if (has_other == 1 && minor == whole_amount(r)) { /* another payment, with refunds of its own */
-        a->is_distinct = true;
-        rc = merge_adopt_record(a, c->origin, false);
-        return rc == ADOPTION_BOOKED ? correct(a, c, item, 0) : rc < 0 ? -1 : 0;
+    if (has_other == 1 && minor == whole_amount(r)) {
+        return adopt_distinct(a, c, item);
     }
     take_over_bonus_part(a, &own, has_own == 1, minor);
     if (rc == 0 && has_own == 0 && r->type == COMMAND_WITHDRAW_CONFIRM) {
         rc = minor != 0 ? cancel_withdrawal(a) : 0;
     } else if (rc == 0 && has_own == 0) {
-        rc = has_other == 1 ? alias(a, own.record.seq) : merge_reject(a);
+        rc = has_other == 1 ? merge_equate_reports(a, own.record.seq) : merge_reject(a);
     }
     return rc != 0 ? -1 : correct(a, c, item, minor);
+}
+
+/* The assignments of one payment are listed separately, and the decision about one of them answers
+ * the others. Returns as decide_record does. */
+static int decide_awaited(struct adoptee *a, const struct command *c, struct slice item,
+                          int64_t minor)
+{
+    int rc = merge_adopt_record(a, c->origin, false);
+
+    if (rc == ADOPTION_DIFFERS) {
+        return decide_record(a, c, item, minor);
+    }
+    return rc < 0 ? -1 : rc != ADOPTION_WAITS;
 }
 
 /* Lets a record stand for a grant or reference, so that the ledger has the decision. */
@@ -298,24 +311,25 @@ int merge_decide(struct state *s, const struct command *c, struct cursor in, str
     merge_item_digest(&item, bytes);
     int progress = state_merge_progress(s, digest, fault);
 
-    if (progress != MERGE_UNDECIDED) {
-        bytes_append_u8(out, progress == MERGE_DONE ? ADOPTION_KNOWN : ADOPTION_DIFFERS);
+    if (progress != MERGE_UNDECIDED && progress != MERGE_AWAITED) {
+        bytes_append_u8(out, progress == MERGE_UNSEEN ? ADOPTION_DIFFERS : ADOPTION_KNOWN);
         return progress < 0 ? -1 : 0;
     }
     /* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
-    const struct merge_record correction = item.record;
+    const struct merge_record listed = item.record;
 
-    if (correction.subject.len > 0) {
-        a.earlier = &correction;
-        in = cursor_of(correction.subject.base, correction.subject.len);
+    if (listed.subject.len > 0) {
+        a.earlier = &listed;
+        in = cursor_of(listed.subject.base, listed.subject.len);
         item = merge_item_take(&in, &r);
     }
     draft_begin(s, &draft);
-    int rc = item.kind == MERGE_RECORD ? decide_record(&a, c, item.encoded, minor)
-                                       : decide_other(&a, c, &item, &r);
+    int rc = item.kind != MERGE_RECORD   ? decide_other(&a, c, &item, &r)
+             : progress == MERGE_AWAITED ? decide_awaited(&a, c, item.encoded, minor)
+                                         : decide_record(&a, c, item.encoded, minor);
 
     if (rc == 1) {
-        state_put_merge_progress(s, digest, MERGE_DONE);
+        state_put_merge_progress(s, digest, merge_done(&listed));
         draft_keep(s);
     } else {
         draft_drop(s, &draft);

@@ -29,6 +29,7 @@ struct export
     struct slice player;
     struct merge_position at;
     char key[STORE_KEY_MAX], offset[SHORT_ID_MAX + 1];
+    uint8_t follows[MERGE_DIGEST_BYTES];
     struct bytes items, entries;
     struct fault *fault;
 };
@@ -307,6 +308,36 @@ static int describe(struct export *x, const struct record *r, const struct trans
     }
 }
 
+/* Names the record's twin and original, for merge_report.c. Returns 1 or -1. */
+static int describe_report(struct export *x, const struct record *r, const struct transaction *row,
+                           struct merge_record *m)
+{
+    struct merge_item item = {.kind = MERGE_RECORD};
+    struct entry_ref original = {.transaction.seq = row->deposit_seq, .record = *r};
+
+    if (r->gateway.len == 0 || r->verdict != VERDICT_APPLIED) {
+        return 1;
+    }
+    /* A reversal or the end of a withdrawal has the twin of its original. */
+    if (r->original.len > 0 && row->deposit_seq == 0 &&
+        (state_id_space(x->state, r->principal, r->player, &original.ids, x->fault) != 0 ||
+         state_entry(x->state, original.ids, r->original, &original, x->fault) < 0)) {
+        return -1;
+    }
+    int rc = merge_has_twin(x->state, &original.record, m, x->fault);
+
+    m->has_twin = rc == 1;
+    if (rc < 0 || original.transaction.seq == 0) {
+        return rc < 0 ? -1 : 1;
+    }
+    if (state_sealed(x->state, original.transaction.seq, &item.record.sealed, x->fault) != 1) {
+        return -1;
+    }
+    merge_item_digest(&item, x->follows);
+    m->follows = (struct slice){(const char *)x->follows, sizeof x->follows};
+    return 1;
+}
+
 /* A round that waits for a result goes on at the owner, so reports must stop waiting here. */
 static int close_round(const struct export *x, const struct record *bet)
 {
@@ -351,7 +382,8 @@ static int add_record(struct export *x, uint64_t seq, bool may_begin_call, uint6
     }
     int rc = describe(x, &r, &row, &item.record);
 
-    if (rc < 1 || (rc = state_sealed(x->state, seq, &item.record.sealed, x->fault)) < 1) {
+    if (rc < 1 || (rc = describe_report(x, &r, &row, &item.record)) < 1 ||
+        (rc = state_sealed(x->state, seq, &item.record.sealed, x->fault)) < 1) {
         return rc;
     }
     merge_item_append(&x->items, &item);

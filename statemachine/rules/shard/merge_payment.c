@@ -41,6 +41,23 @@ static int send_event(struct adoptee *a, enum payment_event kind, struct slice i
     return rules_gateway_event(a->state, &c, &a->decision, a->fault);
 }
 
+/* The player may have paid it out of another sender's report of the payment. Its event would not
+ * find that deposit once the house has the id. */
+static int send_take_back(struct adoptee *a, enum command_type type, struct slice id, int64_t minor)
+{
+    const struct command c = event_of(a, id);
+    struct event e = {a->state, &c, .fault = a->fault};
+    struct entry_ref own;
+    int rc = a->is_same && merge_equate_entry(a, id) != 0 ? -1 : event_find(&e, id, &own);
+
+    if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&
+                   own.record.requested_minor == minor &&
+                   slice_equal(own.record.original, a->context->payment))) {
+        return rc < 0 ? -1 : 0;
+    }
+    return send_event(a, type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED, id, minor);
+}
+
 /* Sends the events that a house entry stands for. Those of staff and of handovers have none. */
 static int send_entry(struct adoptee *a, struct handover_entry entry)
 {
@@ -58,7 +75,8 @@ static int send_entry(struct adoptee *a, struct handover_entry entry)
 
         return reverses ? send_event(a, PAYMENT_REINSTATED, stem, 0) : 0;
     }
-    if (send_event(a, refund.len > 0 ? PAYMENT_REFUNDED : PAYMENT_DISPUTED, entry.id, minor) != 0) {
+    if (send_take_back(a, refund.len > 0 ? COMMAND_REFUND : COMMAND_CHARGEBACK, entry.id, minor) !=
+        0) {
         return -1;
     }
     if (entry.returned_minor >= minor) {
@@ -169,14 +187,15 @@ static int adopt_deposit(struct adoptee *a, struct event *e)
     if (context->payment_minor > 0) {
         a->adoption.deposit = a->record->id;
     }
-    int rc = claim_payment(a, e);
+    int rc = a->is_same ? 0 : claim_payment(a, e);
 
     for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
          rc == 0 && in.left > 0;) {
         rc = send_entry(a, handover_entry_take(&in));
     }
-    return rc != 0 || !e->is_unallocated ? rc
-                                         : send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
+    return rc != 0 || !e->is_unallocated || a->is_same
+               ? rc
+               : send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
 }
 
 /* A refund or chargeback names a deposit, which may have another id here. 1, 0 or -1. */
@@ -238,7 +257,9 @@ static int has_gateways_id(const struct adoptee *a)
     struct principal gateway;
     int rc = state_principal(a->state, r->gateway, &gateway, a->fault);
 
-    return rc < 1 ? rc : gateway.policy.shared_ids || slice_equal(r->principal, r->gateway);
+    return rc < 1 ? rc
+                  : (gateway.policy.shared_ids && !a->adoption.is_distinct) ||
+                        slice_equal(r->principal, r->gateway);
 }
 
 /* A reversal that preceded its refund or chargeback names no payment. The owner's house may have
@@ -278,6 +299,24 @@ static int is_replaced_here(const struct adoptee *a, struct event *e)
                   : is_by_staff(&own.record) && has_same_money(&own.record, r, r->requested_minor);
 }
 
+/* Whether a platform's record takes back or reverses one of its own, whatever the house holds under
+ * that id: 1, 0 or -1. */
+static int has_own_original(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct entry_ref own;
+
+    if (r->original.len == 0 || slice_equal(r->principal, r->gateway) ||
+        a->context->lost_minor > 0) {
+        return 0;
+    }
+    int rc = state_id_space(a->state, r->principal, r->player, &own.ids, a->fault) != 0
+                 ? -1
+                 : state_entry(a->state, own.ids, r->original, &own, a->fault);
+
+    return rc < 1 ? rc : own.record.verdict == VERDICT_APPLIED;
+}
+
 int merge_adopt_payment(struct adoptee *a)
 {
     const struct record *r = a->record;
@@ -287,11 +326,12 @@ int merge_adopt_payment(struct adoptee *a)
     if (r->type == COMMAND_REVERSAL && r->verdict == VERDICT_TOMBSTONE) {
         return adopt_tombstone(a);
     }
-    if (c.id.len == 0) {
-        return 0;
-    }
-    int rc = r->type == COMMAND_DEPOSIT ? has_gateways_id(a) : 1;
+    int rc = c.id.len == 0 ? 1 : has_own_original(a);
 
+    if (rc != 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    rc = r->type == COMMAND_DEPOSIT ? has_gateways_id(a) : 1;
     if (rc < 1 || (rc = state_unallocated(a->state, r->gateway, c.id, &e.payment, a->fault)) < 0) {
         return rc;
     }

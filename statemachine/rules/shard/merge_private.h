@@ -3,6 +3,7 @@
 #define FLORIN_RULES_MERGE_PRIVATE_H
 
 #include "statemachine/rules/shard/rules_shard.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/shard/merge.h"
 
 /* Appends the next position and a page of the player's items. The history ends at `last_seq`. */
@@ -21,8 +22,14 @@ struct adoptee {
     struct decision decision;
     int64_t bonus_minor; /* what a decision changes of struct decided's */
     struct fault *fault;
-    bool is_distinct; /* staff say so of another sender's payment with its id */
+    bool is_distinct, is_same; /* staff say so of it and another sender's report with its id */
+    bool is_awaited;           /* it has to be left MERGE_AWAITED */
 };
+
+static inline enum merge_progress merge_done(const struct merge_record *m)
+{
+    return m->has_twin ? MERGE_DONE_AS_TWIN : MERGE_DONE;
+}
 
 /* Adopts a page of items, and appends their results. */
 int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,
@@ -30,12 +37,23 @@ int merge_adopt(struct state *s, const struct command *c, struct cursor items, s
 
 /* Returns an enum adoption_result, or -1. `is_unseen`: no offset covers its postings yet. */
 int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen);
-/* Find the owner's record under the same id, and, without shared_ids, another sender's payment with
- * that id. 1, 0 or -1. */
+/* Finds the owner's record under the same id. 1, 0 or -1. */
 int merge_find_own(struct adoptee *a, struct entry_ref *own);
-int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
 /* Takes the record's id by a rejection, unless it is taken or only staff can send it. */
 int merge_reject(struct adoptee *a);
+
+/* Whether a stray has also applied another sender's report under the record's id. 1, 0 or -1. */
+int merge_has_twin(struct state *s, const struct record *r, const struct merge_record *m,
+                   struct fault *fault);
+/* Finds such a report at the owner, if staff must say whether it is the same. 1, 0 or -1. */
+int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
+/* Whether the record follows one that awaits such a decision. 1, 0 or -1. */
+int merge_must_wait(const struct adoptee *a);
+/* Gives the reported id to the owner's record `seq`. For an assignment, also books the refunds and
+ * disputes that the stray's house has borne. */
+int merge_equate_reports(struct adoptee *a, uint64_t seq);
+/* If another sender has reported that refund or dispute `id`, gives it the gateway's id too. */
+int merge_equate_entry(const struct adoptee *a, struct slice id);
 
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,

@@ -12,7 +12,8 @@ enum {
     HAS_LIMIT = 8,
     OLD = 16,
     REPLACED = 32,
-    REVERSED = 64
+    REVERSED = 64,
+    HAS_TWIN = 128
 };
 
 struct slice merge_dispute_part(struct slice id, unsigned part, char out[static ID_MAX + 1])
@@ -81,10 +82,11 @@ struct merge_position merge_position_take(struct cursor *in)
 static void record_append(struct bytes *out, const struct merge_record *m)
 {
     blob_append(out, m->sealed);
-    bytes_append_u8(out, (uint8_t)((m->inherited ? INHERITED : 0) | (m->replaced ? REPLACED : 0) |
-                                   (m->closes_round ? CLOSES_ROUND : 0) | (m->old ? OLD : 0) |
-                                   (m->reversed ? REVERSED : 0) | (m->unsettled ? UNSETTLED : 0) |
-                                   (m->limit.known ? HAS_LIMIT : 0)));
+    bytes_append_u8(out,
+                    (uint8_t)((m->inherited ? INHERITED : 0) | (m->replaced ? REPLACED : 0) |
+                              (m->closes_round ? CLOSES_ROUND : 0) | (m->old ? OLD : 0) |
+                              (m->reversed ? REVERSED : 0) | (m->unsettled ? UNSETTLED : 0) |
+                              (m->limit.known ? HAS_LIMIT : 0) | (m->has_twin ? HAS_TWIN : 0)));
     bytes_append_u8(out, (uint8_t)m->limit.kind);
     bytes_append_u8(out, (uint8_t)m->limit.period);
     bytes_append_u8(out, m->outcomes);
@@ -98,6 +100,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     blob_append(out, m->capture);
     blob_append(out, m->entries);
     blob_append(out, m->subject);
+    blob_append(out, m->follows);
 }
 
 static bool entries_valid(struct slice entries)
@@ -121,6 +124,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.closes_round = (flags & CLOSES_ROUND) != 0;
     m.replaced = (flags & REPLACED) != 0;
     m.reversed = (flags & REVERSED) != 0;
+    m.has_twin = (flags & HAS_TWIN) != 0;
     m.old = (flags & OLD) != 0;
     m.unsettled = (flags & UNSETTLED) != 0;
     m.limit.known = (flags & HAS_LIMIT) != 0;
@@ -137,9 +141,11 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.capture = blob_take(in);
     m.entries = blob_take(in);
     m.subject = blob_take(in);
+    m.follows = blob_take(in);
     in->failed = in->failed || m.limit.kind >= LIMIT_KINDS || m.limit.period >= LIMIT_PERIODS ||
                  m.hold_expires_ms > INT64_MAX || !capture_decode(m.capture, &capture) ||
                  !entries_valid(m.entries) ||
+                 (m.follows.len != 0 && m.follows.len != MERGE_DIGEST_BYTES) ||
                  record_unseal(m.sealed.base, m.sealed.len, r, &ignored) != 0 ||
                  (m.payment.len > 0 ? r->gateway.len == 0 : m.payment_minor > 0);
     return m;

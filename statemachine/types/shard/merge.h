@@ -47,6 +47,7 @@ enum adoption_result {
     ADOPTION_KNOWN,   /* the owner has it already, or it has nothing left to do there */
     ADOPTION_BOOKED,  /* by this command */
     ADOPTION_DIFFERS, /* the owner has another outcome, and staff have not decided yet */
+    ADOPTION_WAITS,   /* for the decision about the payment that it follows */
     ADOPTION_RESULTS,
 };
 
@@ -87,6 +88,8 @@ struct merge_record {
     int64_t bonus_minor;
     struct slice subject; /* of an earlier merge's decision: the item that it decided, or empty */
 
+    bool has_twin;        /* the stray has also applied another sender's report under its id */
+    struct slice follows; /* the digest of the record that it takes back or ends, or empty */
     struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
     struct slice capture; /* of a deposit: encoded, or empty */
     uint8_t outcomes;     /* of a chargeback: bit i is set if merge_dispute_part i has an outcome */

@@ -18,7 +18,7 @@ const clients = {};
 const wallets = {};
 const unmerged = {};
 let calls;
-const PLAYERS = ['stake', 'resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', 'paid', 'settled', 'released', 'sender', 'short', 'charged', 'assignee', 'mistyped', 'replaced', 'waiting', 'bound', ...Object.keys(GAMES)];
+const PLAYERS = ['stake', 'resent', 'undone', 'spender', 'refunded', 'both', 'twice', 'strict', 'long', 'differs', 'approved', 'paid', 'settled', 'released', 'sender', 'doubled', 'short', 'charged', 'assignee', 'mistyped', 'replaced', 'waiting', 'bound', ...Object.keys(GAMES)];
 
 const money = (id, player, amount) => ({ id, player, currency: 'EUR', amount });
 const play = (type, ...fields) => home.ok('provider', 'POST', `/v1/${type}`, money(...fields));
@@ -37,7 +37,8 @@ async function decide(player, amounts) {
   const run = (...flags) => home.ctl('--json', 'shard', 'merge', player, '--reason', 'checked', ...flags);
   const { differences } = JSON.parse((await run()).stdout);
   assert.deepEqual(differences.map(({ id }) => id), Object.keys(amounts));
-  await run(...differences.flatMap(({ entry, id }) => ['--decide', `${entry}=${amounts[id]}`]));
+  const decided = await run(...differences.flatMap(({ entry, id }) => ['--decide', `${entry}=${amounts[id]}`]));
+  assert.equal(decided.code, 0, decided.stderr);
   return merge(player);
 }
 
@@ -106,6 +107,9 @@ before(async () => {
   for (const id of ['played', 'voided']) await play('bets', id, 'charged', '7');
   await chargeBack('7');
   for (const id of ['same', 'other']) assert.equal(await c.deposit(id, 'sender'), 'ok');
+  assert.equal(await c.post('refunds', { ...money('part', 'sender', '30'), original: 'other' }), 'ok');
+  assert.equal(await c.deposit('first-doubled', 'doubled'), 'ok');
+  assert.equal(await c.post('refunds', { ...money('duplicate', 'doubled', '100'), original: 'first-doubled' }), 'ok');
   await withdraw('confirm');
   await home.ok('provider', 'POST', '/v1/bets', { ...money('stuck', 'settled', '10'), round: 'stuck' });
   await home.ok('provider', 'POST', '/v1/wins', { ...money('found', 'settled', '9'), round: 'stuck' });
@@ -320,14 +324,18 @@ test('an undo that cannot be exact waits, and verify names it until it succeeds'
   assert.deepEqual([await c.net('short'), await blocked()], [0, undefined]);
 });
 
-test("a decision takes the id of another sender's payment", async () => {
-  assert.equal(await decide('sender', { same: 0, other: 100 }), 340);
+test("a decision takes the id of another sender's payment, and its refunds follow", async () => {
+  assert.equal(await decide('sender', { same: 0, other: 100 }), 310);
   for (const id of ['same', 'other']) assert.equal(await c.deposit(id, 'sender'), 'ok');
-  assert.equal(await c.net('sender'), 340);
+  assert.equal(await c.net('sender'), 310);
   for (const original of ['same', 'other']) {
     assert.equal(await c.post('refunds', { id: `${original}-back`, player: 'sender', currency: 'EUR', original }), 'ok');
   }
   assert.equal(await merge('sender'), 140);
+});
+
+test('a second report that the stray has taken back needs no decision', async () => {
+  assert.equal(await merge('doubled'), 100);
 });
 
 test('a payout outranks its cancellation', async () => {

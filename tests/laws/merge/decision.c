@@ -233,17 +233,18 @@ void merged_decision(struct trial *t)
         bool accepted = verdict_is_success(send_to(&s, STRAY, expand(t, "%s", r->stray)));
 
         if (accepted || strstr(r->stray, "9000000") != NULL) {
-            /* A third copy has the owner's outcome itself, or adopts it. It would adopt two
-             * distinct payments without a difference. */
-            bool is_distinct = r->decided == 7 && strstr(r->before[0], BOOKED) != NULL;
-
-            n_unmerged = is_distinct || one_in(t, 2) ? s.copies[OWNER]->n_lines : n_unmerged;
+            /* A third copy has the owner's outcome itself, or adopts it. */
+            n_unmerged = one_in(t, 2) ? s.copies[OWNER]->n_lines : n_unmerged;
             merge(&s);
         }
     }
     if (sometimes(t, s.results[ADOPTION_DIFFERS] == 1U + (r->before[2] != NULL),
                   "staff decide a difference")) {
-        if (one_in(t, 3) && (r->decided != 0 || strstr(r->stray, "freespin") != NULL)) {
+        /* A third copy would adopt two distinct payments without a difference. */
+        const bool is_distinct = r->decided == 7 && strstr(r->before[0], BOOKED) != NULL;
+
+        if (one_in(t, 3) && !is_distinct &&
+            (r->decided != 0 || strstr(r->stray, "freespin") != NULL)) {
             send_decision(&s, r->decided * minor_per_unit(t));
             restore_owner(&s, n_unmerged);
             merge(&s);
