@@ -64,10 +64,9 @@ static int reported_by(const struct state *s, struct slice reporter,
         !slice_equal(r->player, name->player)) {
         return 0;
     }
-    /* A merge may give the house's entries an actor, but they are the gateway's. */
     return name->any_reporter || gateway.policy.shared_ids ||
            slice_equal(reporter, name->principal) ||
-           (r->actor.len > 0 && r->type != COMMAND_UNALLOCATED && state_is_level_3(s, r->seq));
+           (r->actor.len > 0 && state_is_level_3(s, r->seq));
 }
 
 /* Whether only the sender's own ids count. A refund still finds any sender's deposit. */
@@ -86,8 +85,8 @@ int state_staff_payment(const struct state *s, const struct payment_name *name,
                : reported_by(s, name->gateway, name, found, fault);
 }
 
-int state_others_payment(struct state *s, const struct payment_name *name, struct entry_ref *found,
-                         struct fault *fault)
+static int reported_by_any(struct state *s, const struct payment_name *name, struct slice except,
+                           struct entry_ref *found, struct fault *fault)
 {
     if (list_payers(s, fault) != 0) {
         return -1;
@@ -101,9 +100,8 @@ int state_others_payment(struct state *s, const struct payment_name *name, struc
         struct entry_ref other;
         int rc;
 
-        if (slice_equal(reporter, name->principal) ||
-            (role == ROLE_GATEWAY && name->gateway.len > 0 &&
-             !slice_equal(reporter, name->gateway))) {
+        if (slice_equal(reporter, except) || (role == ROLE_GATEWAY && name->gateway.len > 0 &&
+                                              !slice_equal(reporter, name->gateway))) {
             continue;
         }
         rc = reported_by(s, reporter, name, any ? &other : found, fault);
@@ -122,11 +120,17 @@ int state_others_payment(struct state *s, const struct payment_name *name, struc
     return any;
 }
 
+int state_others_payment(struct state *s, const struct payment_name *name, struct entry_ref *found,
+                         struct fault *fault)
+{
+    return reported_by_any(s, name, name->principal, found, fault);
+}
+
 int state_assignment(const struct state *s, const struct payment_name *name,
                      struct entry_ref *found, struct fault *fault)
 {
     struct unallocated payment;
-    int rc = slice_equal(name->principal, name->gateway) || is_distinct(s, name)
+    int rc = slice_equal(name->principal, name->gateway)
                  ? 0
                  : state_unallocated(s, name->gateway, name->id, &payment, fault);
 
@@ -180,5 +184,5 @@ int state_payment(struct state *s, const struct payment_name *name, struct entry
     if (caller.role == ROLE_GATEWAY) {
         wanted.gateway = name->principal;
     }
-    return state_others_payment(s, &wanted, found, fault);
+    return reported_by_any(s, &wanted, slice_of(""), found, fault);
 }

@@ -125,7 +125,8 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_PAYMENT_RESOLVED, 409, "payment_resolved",
      "The payment has already been assigned or refunded.",
      "An unallocated payment is assigned or refunded only once. GET /v1/unallocated/{id} shows its "
-     "state."},
+     "state. If it is still open after a restore or merge, the player has it by a platform's "
+     "report: refund that deposit first."},
     {VERDICT_IDEMPOTENCY_CONFLICT, 409, "idempotency_conflict",
      "The id belongs to a different transaction.",
      "This id was already used with other content. Repeat the original request exactly, or use a "

@@ -16,7 +16,7 @@ static int find_staff_entry(struct event *e, struct entry_ref *entry)
 {
     int rc = e->state->level < FEATURE_LEVEL_3 ? 0 : event_find(e, e->command->id, entry);
 
-    /* The house's entries are the gateway's, although a merge may give them an actor. */
+    /* The house's entries are the gateway's, even if they have an actor. */
     return rc < 1 ? rc
                   : entry->transaction.seq != 0 && entry->record.actor.len > 0 &&
                         entry->record.type != COMMAND_UNALLOCATED;

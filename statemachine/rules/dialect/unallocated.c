@@ -90,7 +90,9 @@ static int is_rebooked(const struct event *e, struct slice player)
                  ? 0
                  : state_others_payment(s, &name, &other, e->fault);
 
-    if (rc < 1 || r->type != COMMAND_DEPOSIT || other.transaction.taken_minor >= r->amount_minor) {
+    if (rc < 1 || r->type != COMMAND_DEPOSIT || r->amount_minor != p->amount_minor ||
+        !slice_equal(r->currency, p->currency) ||
+        other.transaction.taken_minor >= r->amount_minor) {
         return rc < 0 ? -1 : 0;
     }
     return r->adopted || state_precedes_opening(s, r->seq)

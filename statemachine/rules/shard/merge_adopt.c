@@ -348,7 +348,8 @@ int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
         .counted = is_counted(r),
         .held = r->held,
         .old = a->context->old,
-        .is_distinct = a->is_distinct || a->context->has_twin,
+        .is_distinct =
+            a->is_distinct || (a->context->has_twin && !a->is_same && record_id_suffix(r) == NULL),
         .at_ms = r->at_ms,
         .hold_expires_ms = a->context->hold_expires_ms,
         .forgiven_minor = r->type == COMMAND_ROLLBACK && is_counted(r) ? money_house_part(r) : 0,
@@ -395,6 +396,9 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
     if (progress < 0 || progress == MERGE_DONE_AS_TWIN ||
         progress == (int)merge_done(&item.record)) {
         return progress < 0 ? -1 : ADOPTION_KNOWN;
+    }
+    if (progress == MERGE_DONE && merge_withdraw_decision(&a) != 0) {
+        return -1;
     }
     int rc = item.kind == MERGE_RECORD ? merge_adopt_record(&a, c->origin, progress == MERGE_UNSEEN)
              : item.kind == MERGE_GRANT ? adopt_grant(s, &item, fault)

@@ -122,6 +122,26 @@ int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, u
     return rc;
 }
 
+int merge_withdraw_decision(struct adoptee *a)
+{
+    struct decided_id id = decided_id_of(a->record);
+    uint8_t name[HASH_BYTES];
+    struct decided decided;
+    struct entry_ref own;
+    int rc = merge_find_own(a, &own);
+
+    if (rc < 0 || (rc == 1 && slice_equal(own.record.principal, id.principal))) {
+        return rc < 0 ? -1 : 0;
+    }
+    id.principal = rc == 1 ? own.record.principal : id.principal;
+    decided_name(id, name);
+    rc = state_decided(a->state, name, &decided, a->fault);
+    if (rc == 1 && decided_stands(decided)) {
+        rc = merge_revise_decision(a->state, name, 0, a->step.origin, a->fault);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 static int64_t whole_amount(const struct record *r)
 {
     return r->debit.kind == ACCOUNT_PLAYER ? -r->requested_minor : r->requested_minor;

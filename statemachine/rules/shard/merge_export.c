@@ -324,9 +324,8 @@ static int describe_report(struct export *x, const struct record *r, const struc
          state_entry(x->state, original.ids, r->original, &original, x->fault) < 0)) {
         return -1;
     }
-    int rc = merge_has_twin(x->state, &original.record, m, x->fault);
+    int rc = merge_describe_twin(x->state, &original.record, m, x->fault);
 
-    m->has_twin = rc == 1;
     if (rc < 0 || original.transaction.seq == 0) {
         return rc < 0 ? -1 : 1;
     }

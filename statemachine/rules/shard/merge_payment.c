@@ -8,6 +8,7 @@
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_kept.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -48,8 +49,12 @@ static int send_take_back(struct adoptee *a, enum command_type type, struct slic
     const struct command c = event_of(a, id);
     struct event e = {a->state, &c, .fault = a->fault};
     struct entry_ref own;
-    int rc = a->is_same && merge_equate_entry(a, id) != 0 ? -1 : event_find(&e, id, &own);
+    int rc = a->adoption.is_distinct
+                 ? 0
+                 : state_alias(a->state, (struct id_space){.principal = c.principal},
+                               a->context->payment, &own.record, a->fault);
 
+    rc = rc < 0 || (rc == 1 && merge_equate_entry(a, id) != 0) ? -1 : event_find(&e, id, &own);
     if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&
                    own.record.requested_minor == minor &&
                    slice_equal(own.record.original, a->context->payment))) {
@@ -123,7 +128,8 @@ int merge_is_superseded(struct adoptee *a)
     int rc = event_find(&e, c.id, &own);
 
     if (rc < 1) { /* a payment that was handed to the owner has no record under its id */
-        return rc < 0 ? -1 : state_unallocated(a->state, r->gateway, c.id, &e.payment, a->fault);
+        rc = rc < 0 ? -1 : state_unallocated(a->state, r->gateway, c.id, &e.payment, a->fault);
+        return rc != 0 || !a->context->replaced ? rc : merge_has_platforms_deposit(a, c.id);
     }
     if (is_by_staff(&own.record)) {
         return a->context->replaced && !has_same_money(&own.record, r, r->requested_minor);
@@ -183,16 +189,24 @@ static int claim_payment(struct adoptee *a, struct event *e)
 static int adopt_deposit(struct adoptee *a, struct event *e)
 {
     const struct merge_record *context = a->context;
+    struct state *s = a->state;
 
     if (context->payment_minor > 0) {
         a->adoption.deposit = a->record->id;
     }
+    /* With the actor of the assignment, the gateway's events would pass for entries by staff. */
+    const struct approved_by *approved = s->approved;
+
+    s->actor = slice_of(NULL);
+    s->approved = NULL;
     int rc = a->is_same ? 0 : claim_payment(a, e);
 
     for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
          rc == 0 && in.left > 0;) {
         rc = send_entry(a, handover_entry_take(&in));
     }
+    s->actor = a->record->actor;
+    s->approved = approved;
     return rc != 0 || !e->is_unallocated || a->is_same
                ? rc
                : send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
@@ -238,6 +252,12 @@ static int adopt_reversal(struct adoptee *a, struct event *e)
     int64_t lost_minor = a->context->lost_minor;
     struct slice id = r->original;
     bool is_renamed = foreign_id_strip(&id, slice_of("gateway"));
+
+    /* The stray's gateway has found the platform's chargeback under its own id. */
+    if (lost_minor > 0 && !slice_equal(r->principal, r->gateway) &&
+        merge_equate_entry(a, id) != 0) {
+        return -1;
+    }
     int rc = e->is_unallocated ? event_find(e, r->original, &taken) : 0;
 
     if (rc < 0 || (lost_minor == 0 && !is_renamed && e->is_unallocated == (rc == 1) &&
@@ -299,20 +319,20 @@ static int is_replaced_here(const struct adoptee *a, struct event *e)
                   : is_by_staff(&own.record) && has_same_money(&own.record, r, r->requested_minor);
 }
 
-/* Whether a platform's record takes back or reverses one of its own, whatever the house holds under
- * that id: 1, 0 or -1. */
-static int has_own_original(const struct adoptee *a)
+/* Whether the owner has a platform's deposit, or what its record takes back or reverses, among that
+ * platform's ids. What the house holds under the id is then something else. 1, 0 or -1. */
+static int is_platforms_own(const struct adoptee *a)
 {
     const struct record *r = a->record;
+    struct slice id = r->type == COMMAND_DEPOSIT ? r->id : r->original;
     struct entry_ref own;
 
-    if (r->original.len == 0 || slice_equal(r->principal, r->gateway) ||
-        a->context->lost_minor > 0) {
+    if (slice_equal(r->principal, r->gateway) || a->context->lost_minor > 0) {
         return 0;
     }
     int rc = state_id_space(a->state, r->principal, r->player, &own.ids, a->fault) != 0
                  ? -1
-                 : state_entry(a->state, own.ids, r->original, &own, a->fault);
+                 : state_entry(a->state, own.ids, id, &own, a->fault);
 
     return rc < 1 ? rc : own.record.verdict == VERDICT_APPLIED;
 }
@@ -326,7 +346,7 @@ int merge_adopt_payment(struct adoptee *a)
     if (r->type == COMMAND_REVERSAL && r->verdict == VERDICT_TOMBSTONE) {
         return adopt_tombstone(a);
     }
-    int rc = c.id.len == 0 ? 1 : has_own_original(a);
+    int rc = c.id.len == 0 ? 1 : is_platforms_own(a);
 
     if (rc != 0) {
         return rc < 0 ? -1 : 0;

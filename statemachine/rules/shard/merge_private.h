@@ -42,22 +42,28 @@ int merge_find_own(struct adoptee *a, struct entry_ref *own);
 /* Takes the record's id by a rejection, unless it is taken or only staff can send it. */
 int merge_reject(struct adoptee *a);
 
-/* Whether a stray has also applied another sender's report under the record's id. 1, 0 or -1. */
-int merge_has_twin(struct state *s, const struct record *r, const struct merge_record *m,
-                   struct fault *fault);
-/* Finds such a report at the owner, if staff must say whether it is the same. 1, 0 or -1. */
+/* At a stray: sets has_twin and later_twin. *m must have its payment. */
+int merge_describe_twin(struct state *s, const struct record *r, struct merge_record *m,
+                        struct fault *fault);
+/* Finds another sender's report under the record's id at the owner, if staff must say whether it is
+ * the same. 1, 0 or -1. */
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
 /* Whether the record follows one that awaits such a decision. 1, 0 or -1. */
 int merge_must_wait(const struct adoptee *a);
 /* Gives the reported id to the owner's record `seq`. For an assignment, also books the refunds and
  * disputes that the stray's house has borne. */
 int merge_equate_reports(struct adoptee *a, uint64_t seq);
-/* If another sender has reported that refund or dispute `id`, gives it the gateway's id too. */
+/* Whether a platform has credited the player under the gateway's `id`. 1, 0 or -1. */
+int merge_has_platforms_deposit(const struct adoptee *a, struct slice id);
+/* If a platform has reported that refund or dispute `id`, gives it the gateway's id too. */
 int merge_equate_entry(const struct adoptee *a, struct slice id);
 
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault);
+/* The owner is to get the record itself. Reverses a decision that has corrected another sender's
+ * report by it. */
+int merge_withdraw_decision(struct adoptee *a);
 /* After `staff` have decided to pay a win: holds the owner's settles that may stand for it. Returns
  * 1, or 0 if the rules reject that, or -1. */
 int merge_hold_settles(const struct adoptee *a, const struct command *staff);

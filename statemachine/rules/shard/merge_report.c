@@ -33,21 +33,24 @@ static int find_twin(struct state *s, const struct record *r, const struct merge
                         found->record.verdict == VERDICT_APPLIED;
 }
 
-int merge_has_twin(struct state *s, const struct record *r, const struct merge_record *m,
-                   struct fault *fault)
+int merge_describe_twin(struct state *s, const struct record *r, struct merge_record *m,
+                        struct fault *fault)
 {
     struct entry_ref twin;
     int rc = find_twin(s, r, m, &twin, fault);
 
-    if (rc != 0 || (r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) ||
-        slice_equal(r->principal, r->gateway)) {
-        return rc;
+    if (rc == 1 && twin.record.seq > r->seq) {
+        m->later_twin = twin.record.principal;
+    } else if (rc == 0 && (r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK) &&
+               !slice_equal(r->principal, r->gateway)) {
+        /* The house may have borne the gateway's report. */
+        rc = state_entry(s, (struct id_space){.principal = r->gateway}, r->id, &twin, fault);
+        rc = rc < 1 ? rc
+                    : twin.record.type == COMMAND_UNALLOCATED &&
+                          slice_equal(twin.record.original, m->payment);
     }
-    /* The house may have borne the gateway's report. */
-    rc = state_entry(s, (struct id_space){.principal = r->gateway}, r->id, &twin, fault);
-    return rc < 1 ? rc
-                  : twin.record.type == COMMAND_UNALLOCATED &&
-                        slice_equal(twin.record.original, m->payment);
+    m->has_twin = rc == 1;
+    return rc < 0 ? -1 : 0;
 }
 
 /* Whether the owner has an outcome for the record's sender. An open payment is none. 1, 0 or -1. */
@@ -65,17 +68,45 @@ static int has_senders_report(const struct adoptee *a)
         return rc < 0 ? -1 : payment.player.len > 0;
     }
     rc = state_transaction_of(a->state, r, &(struct transaction){0}, a->fault);
-    return rc != 0 ? rc : state_payment(a->state, &name, &(struct entry_ref){0}, a->fault);
+    return rc != 0 || a->context->has_twin
+               ? rc
+               : state_payment(a->state, &name, &(struct entry_ref){0}, a->fault);
+}
+
+/* Whether a withdrawal is paid out, or a refund or chargeback reversed. 1, 0 or -1. */
+static int has_ended(const struct adoptee *a, const struct entry_ref *report)
+{
+    struct record end;
+    struct hold hold;
+
+    if (report->record.type != COMMAND_WITHDRAW) {
+        return report->transaction.rolled_by != 0;
+    }
+    if (state_hold(a->state, report->ids, report->record.id, &hold, a->fault) != 1) {
+        return -1;
+    }
+    return hold.closed_by == 0 ? 0
+           : state_record(a->state, hold.closed_by, &end, a->fault) != 0
+               ? -1
+               : end.type == COMMAND_WITHDRAW_CONFIRM;
 }
 
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 {
-    int rc = a->is_distinct || a->is_same || a->context->has_twin ? 1 : has_senders_report(a);
+    const struct merge_record *m = a->context;
+    int rc = a->is_distinct || a->is_same ? 1 : has_senders_report(a);
 
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
     }
-    return find_twin(a->state, a->record, a->context, found, a->fault);
+    rc = find_twin(a->state, a->record, m, found, a->fault);
+    if (rc < 1 || !m->has_twin) {
+        return rc;
+    }
+    /* A third sender's report may be one of the two. An end of one may be meant for the other. */
+    return m->later_twin.len > 0 && !slice_equal(found->record.principal, m->later_twin)
+               ? 1
+               : has_ended(a, found);
 }
 
 int merge_must_wait(const struct adoptee *a)
@@ -87,35 +118,51 @@ int merge_must_wait(const struct adoptee *a)
     return progress < 0 ? -1 : progress == MERGE_AWAITED;
 }
 
-static int alias(const struct adoptee *a, struct slice id, uint64_t seq)
+static int alias(const struct adoptee *a, struct slice sender, struct slice id, uint64_t seq)
 {
     struct id_space ids;
 
-    if (state_id_space(a->state, a->record->principal, a->record->player, &ids, a->fault) != 0) {
+    if (state_id_space(a->state, sender, a->record->player, &ids, a->fault) != 0) {
         return -1;
     }
     state_put_alias(a->state, ids, id, seq);
     return 0;
 }
 
-int merge_equate_entry(const struct adoptee *a, struct slice id)
+/* Finds a platform's entry under the gateway's `id`, for the record's player. 1, 0 or -1. */
+static int find_platforms(const struct adoptee *a, struct slice id, struct entry_ref *found)
 {
     const struct record *r = a->record;
     const struct payment_name name = {
-        r->principal, id, r->gateway, r->player, .any_reporter = true, .same_player = true};
+        r->gateway, id, r->gateway, r->player, .any_reporter = true, .same_player = true};
+
+    return state_others_payment(a->state, &name, found, a->fault);
+}
+
+int merge_has_platforms_deposit(const struct adoptee *a, struct slice id)
+{
     struct entry_ref other;
-    int rc = state_others_payment(a->state, &name, &other, a->fault);
+    int rc = find_platforms(a, id, &other);
+
+    return rc < 1 ? rc
+                  : other.record.type == COMMAND_DEPOSIT && other.record.verdict == VERDICT_APPLIED;
+}
+
+int merge_equate_entry(const struct adoptee *a, struct slice id)
+{
+    struct entry_ref other;
+    int rc = find_platforms(a, id, &other);
 
     if (rc < 1 || other.transaction.deposit_seq == 0 ||
         !slice_equal(other.record.original, a->context->payment)) {
         return rc < 0 ? -1 : 0;
     }
-    return alias(a, id, other.record.seq);
+    return alias(a, a->record->gateway, id, other.record.seq);
 }
 
 int merge_equate_reports(struct adoptee *a, uint64_t seq)
 {
-    int rc = alias(a, reported_id(a->record, a->context), seq);
+    int rc = alias(a, a->record->principal, reported_id(a->record, a->context), seq);
 
     if (rc != 0 || a->context->payment_minor == 0) {
         return rc;

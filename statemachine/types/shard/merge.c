@@ -101,6 +101,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     blob_append(out, m->entries);
     blob_append(out, m->subject);
     blob_append(out, m->follows);
+    text_append(out, m->later_twin);
 }
 
 static bool entries_valid(struct slice entries)
@@ -142,6 +143,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.entries = blob_take(in);
     m.subject = blob_take(in);
     m.follows = blob_take(in);
+    m.later_twin = text_take_id(in);
     in->failed = in->failed || m.limit.kind >= LIMIT_KINDS || m.limit.period >= LIMIT_PERIODS ||
                  m.hold_expires_ms > INT64_MAX || !capture_decode(m.capture, &capture) ||
                  !entries_valid(m.entries) ||

@@ -88,12 +88,13 @@ struct merge_record {
     int64_t bonus_minor;
     struct slice subject; /* of an earlier merge's decision: the item that it decided, or empty */
 
-    bool has_twin;        /* the stray has also applied another sender's report under its id */
-    struct slice follows; /* the digest of the record that it takes back or ends, or empty */
-    struct slice payment; /* of a deposit, refund, chargeback or reversal: the gateway's id */
-    struct slice capture; /* of a deposit: encoded, or empty */
-    uint8_t outcomes;     /* of a chargeback: bit i is set if merge_dispute_part i has an outcome */
-    int64_t lost_minor;   /* of a partial reversal: what all of them have left of the original */
+    bool has_twin;           /* the stray has also applied another sender's report under its id */
+    struct slice later_twin; /* its sender, if this record is the earlier of the two */
+    struct slice follows;    /* the digest of the record that it takes back or ends, or empty */
+    struct slice payment;    /* of a deposit, refund, chargeback or reversal: the gateway's id */
+    struct slice capture;    /* of a deposit: encoded, or empty */
+    uint8_t outcomes;   /* of a chargeback: bit i is set if merge_dispute_part i has an outcome */
+    int64_t lost_minor; /* of a partial reversal: what all of them have left of the original */
 
     /* Of a deposit that assigns an unallocated payment. */
     int64_t payment_minor; /* the whole payment; zero in any other record */

@@ -133,7 +133,8 @@ bool model_has_rebooked(struct model *m, const struct unallocated *payment, stru
     const struct record *r = t == NULL ? NULL : model_evidence(m, t);
 
     return m->level_3 && r != NULL && r->type == COMMAND_DEPOSIT &&
-           !slice_equal(r->principal, c.gateway) && taken_from(m, r->seq) < r->amount_minor &&
+           !slice_equal(r->principal, c.gateway) && r->amount_minor == payment->amount_minor &&
+           slice_equal(r->currency, payment->currency) && taken_from(m, r->seq) < r->amount_minor &&
            precedes_opening(m, r);
 }
 

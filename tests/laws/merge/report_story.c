@@ -1,0 +1,184 @@
+/* Single cases of law 3 across a merge, where two senders report under one id. See report.c. */
+#include "tests/laws/merge/split.h"
+
+#define PAY(sender, type)      "do " sender " " type " player=ann currency=@ gateway=till id=x amount="
+#define OFFICE(amount)         PAY("office", "deposit") #amount
+#define TILL(amount)           PAY("till", "deposit") #amount
+#define STAFF(amount)          "key 1 platform clerk", PAY("clerk", "deposit") #amount " key=1 staff=yes"
+#define REFUND(sender, amount) PAY(sender, "refund") #amount " original=e"
+#define DISPUTE(of)                                                                                \
+    "do office chargeback player=ann currency=@ gateway=till id=c amount=3 original=" of
+#define REVERSE(sender, id) "do " sender " reversal player=ann gateway=till original=" id
+#define WITHDRAW(sender)    PAY(sender, "withdrawal") "5"
+#define CONFIRM(sender)     "confirm x " sender " player ann"
+#define CORRECT             "do office correction id=twice player=ann currency=@ amount=-7 reason=x"
+#define SHARE               "policy gateway till shared_ids yes"
+#define RECEIVE             "payment till received x @ 7"
+#define DISPUTED            "payment till disputed c of x @ 3"
+#define ASSIGN              "payment till staff_assign x player ann key k"
+
+enum { LINES = 6, DECISIONS_MAX = 2 };
+
+/* Both copies have the deposit e. Amounts are the player's gains in whole units. */
+static const struct story {
+    const char *claim;
+    const char *lines[COPIES][LINES];
+    int gain;
+    unsigned differences; /* in the first merge */
+    int decided;
+    const char *longer[LINES]; /* a later backup of the stray has these too, and is merged */
+    const char *later[LINES];  /* for the owner */
+    bool is_merged_again;      /* into a copy that has none of the story */
+} stories[] = {
+    {"a duplicate that was taken back before shared_ids is not taken again",
+     {{SHARE}, {OFFICE(7), TILL(7), CORRECT, SHARE}},
+     .gain = 7},
+    {"the same holds if the owner has one of the reports",
+     {{PAY("{office|till}", "deposit") "7", SHARE}, {OFFICE(7), TILL(7), CORRECT, SHARE}},
+     .gain = 7},
+    {"the same holds if staff have booked the payment on the owner",
+     {{STAFF(7)}, {OFFICE(7), TILL(7), CORRECT}},
+     .gain = 7},
+    {"a third sender's report may be one of the stray's two",
+     {{OFFICE(7)}, {"key 1 platform shop", PAY("shop", "deposit") "7", TILL(7), CORRECT}},
+     .gain = 7,
+     .differences = 1},
+    {"a report that gains a twin replaces the decision about it",
+     {{TILL(5)}, {OFFICE(7)}},
+     .gain = 12,
+     .differences = 1,
+     .decided = 2,
+     .longer = {TILL(5)}},
+
+    {"the reversal of another refund leaves the owner's refund",
+     {{REFUND("office", 5)}, {REFUND("till", 7), REVERSE("till", "x")}},
+     .gain = -5,
+     .differences = 1,
+     .decided = -7},
+    {"the reversal of the same refund returns it",
+     {{REFUND("office", 5)}, {REFUND("till", 5), REVERSE("till", "x")}},
+     .differences = 1},
+    {"the owner's reversal may be meant for the report that the stray has kept",
+     {{REFUND("office", 5), REVERSE("office", "x")},
+      {REFUND("till", 5), REFUND("office", 5), REVERSE("office", "x")}},
+     .differences = 1},
+    {"a partial reversal of a platform's chargeback reaches a third copy",
+     {{OFFICE(7), DISPUTE("x")},
+      {RECEIVE " player ann", DISPUTED, "payment till partly_reinstated c of x @ 1"}},
+     .gain = 6,
+     .differences = 1,
+     .is_merged_again = true},
+    {"the confirmation of the same withdrawal pays it out",
+     {{WITHDRAW("office")}, {WITHDRAW("till"), CONFIRM("till")}},
+     .gain = -5,
+     .differences = 1},
+    {"the owner may have paid out the report that the stray has cancelled",
+     {{WITHDRAW("office"), CONFIRM("office")},
+      {WITHDRAW("office"), WITHDRAW("till"), "cancel x office player ann", CONFIRM("till")}},
+     .gain = -5,
+     .differences = 1},
+
+    {"the platform's reversal finds its chargeback beside an assigned payment",
+     {{NULL}, {RECEIVE, ASSIGN, OFFICE(5), DISPUTE("x"), REVERSE("office", "c")}},
+     .gain = 12},
+    {"a later report of an adopted assignment moves nothing",
+     {{NULL}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .later = {OFFICE(7)}},
+    {"an adopted assignment does not take the platform's ids for its disputes",
+     {{RECEIVE, ASSIGN}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 1,
+     .later = {"do office refund player=ann currency=@ gateway=till id=c amount=3 original=e"}},
+    {"a payment that is open on the owner is not credited beside its other report",
+     {{OFFICE(7), RECEIVE}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .later = {ASSIGN}},
+    {"a report that both copies have does not assign an open payment",
+     {{RECEIVE, OFFICE(7), SHARE}, {RECEIVE, OFFICE(7), SHARE}},
+     .gain = 7},
+    {"an assignment corrects the amount of its other report, and what is refundable",
+     {{OFFICE(5)}, {RECEIVE, ASSIGN}},
+     .differences = 1,
+     .decided = 2,
+     .later = {"do till refund player=ann currency=@ gateway=till id=u original=x"}},
+    {"an assignment of which the house expects a refund can be another payment",
+     {{OFFICE(5)},
+      {RECEIVE, "payment till refunded u of x @ 2", "payment till staff_refund x key k",
+       "payment till reinstated u of x", ASSIGN}},
+     .gain = 12,
+     .differences = 1,
+     .decided = 2},
+    {"a dispute counts once if a resend has equated the reports of its payment",
+     {{OFFICE(7), DISPUTE("x"), "restore closed", "open resend", RECEIVE " player ann", "open"},
+      {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 4},
+    {"only the assignment that has replaced an entry by staff is listed",
+     {{OFFICE(7)}, {STAFF(5), RECEIVE " player ann", ASSIGN}},
+     .gain = 14,
+     .differences = 1,
+     .decided = 7},
+};
+
+/* Returns whether all were applied. */
+static bool send_lines(struct split *s, enum copy copy, const char *const *lines)
+{
+    bool applied = true;
+
+    for (unsigned i = 0; i < LINES && lines[i] != NULL; i++) {
+        applied &= send_to(s, copy, expand(s->t, "%s", lines[i])) == VERDICT_APPLIED;
+    }
+    return applied;
+}
+
+/* Returns false if a restriction has rejected one of the longer history's lines. */
+static bool merge_story(struct split *s, const struct story *story, unsigned n_shared)
+{
+    struct trial *longer = trial_copy(s->copies[STRAY], s->copies[STRAY]->n_lines);
+
+    merge(s);
+    expect(s->t, s->results[ADOPTION_DIFFERS] == story->differences, "only a report is listed");
+    for (unsigned n = 0; n < DECISIONS_MAX && s->results[ADOPTION_DIFFERS] > 0; n++) {
+        send_decision(s, story->decided * minor_per_unit(s->t));
+        merge(s);
+    }
+    trial_close(s->copies[STRAY]);
+    s->copies[STRAY] = longer;
+    const bool applied = send_lines(s, STRAY, story->longer);
+
+    merge(s);
+    if (story->is_merged_again) {
+        restore_owner(s, n_shared);
+        merge(s);
+    }
+    return applied;
+}
+
+void merged_report_story(struct trial *t)
+{
+    const struct story *story = &stories[chance_below(&t->chance, COUNT_OF(stories))];
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    const bool ready = open_alike(&s) &&
+                       send_split(&s, BOTH, expand(t, "deposit e ann @ 100 via till"), false) &&
+                       last_verdict(t) == VERDICT_APPLIED;
+    const struct books before = books_now(s.copies[OWNER]);
+    const unsigned n_shared = s.copies[OWNER]->n_lines;
+
+    if (sometimes(t,
+                  ready && send_lines(&s, OWNER, story->lines[OWNER]) &&
+                      send_lines(&s, STRAY, story->lines[STRAY]) &&
+                      merge_story(&s, story, n_shared),
+                  story->claim)) {
+        send_lines(&s, OWNER, story->later);
+        expect(t,
+               s.results[ADOPTION_DIFFERS] == 0 &&
+                   rise(s.copies[OWNER], &before, NET) == story->gain * minor_per_unit(t),
+               story->claim);
+        expect_repeatable(&s);
+    }
+    close_copies(&s);
+}
