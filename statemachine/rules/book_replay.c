@@ -170,7 +170,8 @@ static int find_rebooked(struct money *m, struct entry_ref *first, struct fault 
     }
     rc = state_payment(m->state, &name, first, fault);
     /* An assignment has another id, so the report gets a conflict, as under shared_ids. */
-    if (rc == 0 && c->type == COMMAND_DEPOSIT && m->state->level >= FEATURE_LEVEL_3 &&
+    if ((rc == 0 || (rc == 1 && first->record.verdict != VERDICT_APPLIED)) &&
+        c->type == COMMAND_DEPOSIT && m->state->level >= FEATURE_LEVEL_3 &&
         m->state->adoption == NULL && (rc = state_assignment(m->state, &name, first, fault)) == 1) {
         return aliased || first->record.adopted ||
                state_precedes_opening(m->state, first->record.seq);

@@ -111,7 +111,9 @@ int audit_links_of_record(struct audit *a, const struct record *r, struct fault 
         int rc = state_transaction(a->state, (struct id_space){.principal = r->principal},
                                    counted_by(r), &t, fault);
 
-        add_to_row(a, t.seq, r->requested_minor);
+        /* What the house returns does not count for a merged player's copy of that entry. */
+        add_to_row(a, r->type == COMMAND_UNALLOCATED && t.deposit_seq != 0 ? 0 : t.seq,
+                   r->requested_minor);
         return rc < 0 ? -1 : 0;
     }
     if (r->verdict != VERDICT_APPLIED ||

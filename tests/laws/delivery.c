@@ -449,6 +449,7 @@ const struct law law_delivery = {
      PROPERTY(settle_beside_earlier_decision),
      PROPERTY(merged_release),
      PROPERTY(merged_payment),
+     PROPERTY(merged_after_lost_handover),
      PROPERTY(merged_replacement),
      PROPERTY(merged_reports),
      PROPERTY(merged_report_story),

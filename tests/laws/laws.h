@@ -38,6 +38,7 @@ void settle_beside_earlier_decision(struct trial *t);
 void merged_void(struct trial *t);
 void merged_release(struct trial *t);
 void merged_payment(struct trial *t);
+void merged_after_lost_handover(struct trial *t);
 void merged_replacement(struct trial *t);
 void merged_reports(struct trial *t);
 void merged_report_story(struct trial *t);

@@ -420,6 +420,11 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
     first = first != NULL && first->seq != 0 ? first : d->own;
     if (first->seq == 0 && c->gateway.len > 0) {
         first = model_rebooked(m, c, first);
+        if (first->seq != 0 && !slice_equal(m->records[first->seq - 1].id, c->id)) { /* assigned */
+            o->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
+            o->conflicts = CONFLICT_TYPE;
+            return;
+        }
     }
     if (first->seq != 0) {
         model_again(m, first, c, o);

@@ -246,7 +246,7 @@ static int count_returned(struct event *e, int64_t amount_minor)
     struct transaction row;
     int rc = state_transaction(e->state, ids, c->id, &row, e->fault);
 
-    if (rc == 1 && row.seq != 0) {
+    if (rc == 1 && row.seq != 0 && row.deposit_seq == 0) { /* not a merged player's copy of it */
         row.taken_minor += amount_minor;
         state_put_transaction(e->state, ids, c->id, &row);
     }

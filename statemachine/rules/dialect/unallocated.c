@@ -5,6 +5,7 @@
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 int unallocated_book(struct event *e, struct slice id, enum direction direction,
@@ -95,10 +96,9 @@ static int is_rebooked(const struct event *e, struct slice player)
         other.transaction.taken_minor >= r->amount_minor) {
         return rc < 0 ? -1 : 0;
     }
-    return r->adopted || state_precedes_opening(s, r->seq)
+    return state_precedes_opening(s, r->seq)
                ? 1
-               : state_alias(s, (struct id_space){.principal = p->gateway}, p->id,
-                             &(struct record){0}, e->fault);
+               : state_merge_status(s, player, &(struct merge_status){0}, e->fault);
 }
 
 /* An ordinary deposit, so that limits, exclusions, reports and later chargebacks apply. The house

@@ -257,6 +257,7 @@ static int screen(struct adoptee *a)
         return rc < 0 ? -1 : a->context->unsettled ? ADOPTION_DIFFERS : ADOPTION_KNOWN;
     }
     rc = is_void(r) ? merge_voids_other_settle(a) : merge_may_overlap(a);
+    rc = rc != 0 ? rc : merge_may_repeat_take_back(a);
     if (rc == 0) {
         rc = merge_find_other_report(a, &(struct entry_ref){0});
         a->is_awaited = rc == 1;
@@ -348,8 +349,7 @@ int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
         .counted = is_counted(r),
         .held = r->held,
         .old = a->context->old,
-        .is_distinct =
-            a->is_distinct || (a->context->has_twin && !a->is_same && record_id_suffix(r) == NULL),
+        .is_distinct = a->is_distinct || (a->context->has_twin && record_id_suffix(r) == NULL),
         .at_ms = r->at_ms,
         .hold_expires_ms = a->context->hold_expires_ms,
         .forgiven_minor = r->type == COMMAND_ROLLBACK && is_counted(r) ? money_house_part(r) : 0,

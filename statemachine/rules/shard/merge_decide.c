@@ -3,9 +3,12 @@
  * Guarantees: a decided id is taken at the owner, so that a resend moves nothing. The amount stays
  * with the transaction, for its undo (decided.h), for the cap on a deposit's refunds, and for the
  * number of a bet's or round's wins. */
+#include <sys/param.h>
+
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/state_dialect.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/state/settlement.h"
 
@@ -14,8 +17,7 @@ static int move_cap(const struct adoptee *a, int64_t minor)
 {
     const struct record *r = a->record;
     bool takes_back = r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK;
-    struct slice id = a->is_same ? a->context->payment : r->id;
-    const struct payment_name name = {r->principal,         takes_back ? r->original : id,
+    const struct payment_name name = {r->principal,         takes_back ? r->original : r->id,
                                       r->gateway,           r->player,
                                       .any_reporter = true, .same_player = true};
     struct entry_ref deposit;
@@ -249,19 +251,45 @@ static int cancel_withdrawal(const struct adoptee *a)
     return rc;
 }
 
-/* The record is another payment, with refunds of its own. What is unsettled of it stays listed on
- * the stray's shard. Returns as decide_record does. */
-static int adopt_distinct(struct adoptee *a, const struct command *c, struct slice item)
+/* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */
+static int was_unallocated(const struct adoptee *a)
 {
-    const uint64_t seq_before = a->state->seq;
+    const struct record *r = a->record;
 
+    if (r->type != COMMAND_DEPOSIT || !slice_equal(r->principal, r->gateway)) {
+        return 0;
+    }
+    return a->context->payment_minor > 0
+               ? 1
+               : state_unallocated(a->state, r->gateway, r->id, &(struct unallocated){0}, a->fault);
+}
+
+/* Adopts the record beside `other`. Unless staff say that it is another payment, takes that back.
+ * What is unsettled of it stays listed on the stray's shard. Returns as decide_record does. */
+static int adopt_distinct(struct adoptee *a, const struct command *c, struct slice item,
+                          const struct record *other, int64_t minor)
+{
+    const struct duplicate_deposit duplicate = merge_duplicate_of(other);
+    const uint64_t seq_before = a->state->seq;
+    int64_t back_minor = 0;
+
+    if (minor != whole_amount(a->record) &&
+        (!money_sub(MAX(a->context->payment_minor, a->record->requested_minor), minor,
+                    &back_minor) ||
+         back_minor <= 0)) {
+        return 0;
+    }
     a->is_distinct = true;
     int rc = merge_adopt_record(a, c->origin, false);
-    bool is_booked =
-        rc == ADOPTION_BOOKED || (a->context->unsettled && a->state->seq > seq_before &&
-                                  a->decision.verdict == VERDICT_APPLIED);
 
-    return rc < 0 ? -1 : is_booked ? correct(a, c, item, 0) : 0;
+    if (rc != ADOPTION_BOOKED &&
+        !(rc >= 0 && a->context->unsettled && a->state->seq > seq_before)) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (back_minor > 0 && merge_take_back(a, &duplicate, back_minor) != 0) {
+        return -1;
+    }
+    return a->decision.verdict == VERDICT_APPLIED ? correct(a, c, item, 0) : 0;
 }
 
 /* Returns 1, or 0 if the decision is rejected, or -1. */
@@ -274,8 +302,8 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     int has_own = has_other == 0 ? merge_find_own(a, &own) : 0;
     int rc = has_own < 0 || has_other < 0 ? -1 : 0;
 
-    if (has_other == 1 && minor == whole_amount(r)) {
-        return adopt_distinct(a, c, item);
+    if (has_other == 1 && (minor == whole_amount(r) || (rc = was_unallocated(a)) != 0)) {
+        return rc < 0 ? -1 : adopt_distinct(a, c, item, &own.record, minor);
     }
     take_over_bonus_part(a, &own, has_own == 1, minor);
     if (rc == 0 && has_own == 0 && r->type == COMMAND_WITHDRAW_CONFIRM) {

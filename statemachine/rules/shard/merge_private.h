@@ -22,8 +22,8 @@ struct adoptee {
     struct decision decision;
     int64_t bonus_minor; /* what a decision changes of struct decided's */
     struct fault *fault;
-    bool is_distinct, is_same; /* staff say so of it and another sender's report with its id */
-    bool is_awaited;           /* it has to be left MERGE_AWAITED */
+    bool is_distinct; /* from another sender's report with its id, by a decision */
+    bool is_awaited;  /* it has to be left MERGE_AWAITED */
 };
 
 static inline enum merge_progress merge_done(const struct merge_record *m)
@@ -50,13 +50,27 @@ int merge_describe_twin(struct state *s, const struct record *r, struct merge_re
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
 /* Whether the record follows one that awaits such a decision. 1, 0 or -1. */
 int merge_must_wait(const struct adoptee *a);
-/* Gives the reported id to the owner's record `seq`. For an assignment, also books the refunds and
- * disputes that the stray's house has borne. */
-int merge_equate_reports(struct adoptee *a, uint64_t seq);
+/* Gives the record's id to the owner's record `seq`. */
+int merge_equate_reports(const struct adoptee *a, uint64_t seq);
 /* Whether a platform has credited the player under the gateway's `id`. 1, 0 or -1. */
 int merge_has_platforms_deposit(const struct adoptee *a, struct slice id);
 /* If a platform has reported that refund or dispute `id`, gives it the gateway's id too. */
 int merge_equate_entry(const struct adoptee *a, struct slice id);
+
+/* The owner's deposit of the payment that an adopted record assigns. */
+struct duplicate_deposit {
+    uint64_t seq;
+    int64_t amount_minor;
+    char sender[ID_MAX];
+    size_t sender_len;
+};
+
+struct duplicate_deposit merge_duplicate_of(const struct record *deposit);
+/* Refunds `minor` of it as ID:merged. Does nothing after a rejection. Sets a->decision. */
+int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_t minor);
+/* Whether the record is such a refund that the owner lacks, or one of two reports of which the
+ * owner has such a refund. 1, 0 or -1. */
+int merge_may_repeat_take_back(const struct adoptee *a);
 
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,

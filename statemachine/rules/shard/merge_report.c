@@ -25,7 +25,9 @@ static int find_twin(struct state *s, const struct record *r, const struct merge
     }
     int rc = state_others_payment(s, &name, found, fault);
 
-    if (rc == 0 && r->type == COMMAND_DEPOSIT) {
+    /* The gateway's deposit may have been rejected first. */
+    if (r->type == COMMAND_DEPOSIT &&
+        (rc == 0 || (rc == 1 && found->record.verdict != VERDICT_APPLIED))) {
         rc = state_assignment(s, &name, found, fault);
     }
     return rc < 1 ? rc
@@ -53,13 +55,15 @@ int merge_describe_twin(struct state *s, const struct record *r, struct merge_re
     return rc < 0 ? -1 : 0;
 }
 
-/* Whether the owner has an outcome for the record's sender. An open payment is none. 1, 0 or -1. */
+/* Whether the owner has an outcome for the record's sender. An open payment is none, and neither is
+ * the rejection that preceded an assignment. 1, 0 or -1. */
 static int has_senders_report(const struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct payment_name name = {r->principal, reported_id(r, a->context), r->gateway,
                                       .player = r->player};
     struct unallocated payment;
+    struct entry_ref own;
     int rc = r->type == COMMAND_DEPOSIT && slice_equal(r->principal, r->gateway)
                  ? state_unallocated(a->state, r->gateway, name.id, &payment, a->fault)
                  : 0;
@@ -68,9 +72,11 @@ static int has_senders_report(const struct adoptee *a)
         return rc < 0 ? -1 : payment.player.len > 0;
     }
     rc = state_transaction_of(a->state, r, &(struct transaction){0}, a->fault);
-    return rc != 0 || a->context->has_twin
-               ? rc
-               : state_payment(a->state, &name, &(struct entry_ref){0}, a->fault);
+    if (rc != 0 || a->context->has_twin) {
+        return rc;
+    }
+    rc = state_payment(a->state, &name, &own, a->fault);
+    return rc < 1 ? rc : a->context->payment_minor == 0 || verdict_is_success(own.record.verdict);
 }
 
 /* Whether a withdrawal is paid out, or a refund or chargeback reversed. 1, 0 or -1. */
@@ -94,7 +100,7 @@ static int has_ended(const struct adoptee *a, const struct entry_ref *report)
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 {
     const struct merge_record *m = a->context;
-    int rc = a->is_distinct || a->is_same ? 1 : has_senders_report(a);
+    int rc = a->is_distinct ? 1 : has_senders_report(a);
 
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
@@ -160,13 +166,7 @@ int merge_equate_entry(const struct adoptee *a, struct slice id)
     return alias(a, a->record->gateway, id, other.record.seq);
 }
 
-int merge_equate_reports(struct adoptee *a, uint64_t seq)
+int merge_equate_reports(const struct adoptee *a, uint64_t seq)
 {
-    int rc = alias(a, a->record->principal, reported_id(a->record, a->context), seq);
-
-    if (rc != 0 || a->context->payment_minor == 0) {
-        return rc;
-    }
-    a->is_same = true;
-    return merge_adopt_record(a, a->step.origin, false) < 0 ? -1 : 0;
+    return alias(a, a->record->principal, a->record->id, seq);
 }

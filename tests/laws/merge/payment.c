@@ -3,18 +3,24 @@
 
 enum { EVENTS = 8 };
 
-/* Gives the owner's open payment to a shard that is not part of the trial. */
-static bool hand_over(struct split *s)
+/* Gives the open payment of `holder` to a shard that is not part of the trial, and tells the owner.
+ */
+static bool hand_over(struct split *s, struct trial *holder)
 {
-    struct command c = {0};
+    struct trial *const shards[] = {s->copies[OWNER], holder};
+    struct command c;
     struct bytes commit = {0};
 
-    upgrade(s->copies[OWNER]);
-    write_join(&c, &s->payload, SHARD_HOME);
-    send_command(s, OWNER, &c);
+    for (unsigned i = 0; i < 1U + (holder != shards[0]); i++) {
+        c = (struct command){0};
+        upgrade(shards[i]);
+        write_join(&c, &s->payload, SHARD_HOME);
+        deliver_command(shards[i], &c);
+    }
     c = (struct command){0};
     write_reserve(&c, &s->payload, slice_of("psp"), slice_of("p"), PEER);
-    const struct outcome *o = send_command(s, OWNER, &c);
+    deliver_command(holder, &c);
+    const struct outcome *o = &holder->run.memory.outcome;
     bool reserved = o->verdict == VERDICT_APPLIED;
 
     bytes_append_u8(&commit, HANDOVER_COMMIT);
@@ -74,7 +80,8 @@ void merged_payment(struct trial *t)
         upgrade_all(&s);
     }
     bool level_2 = t->run.level < FEATURE_LEVEL_3, on_owner = !one_in(t, 4);
-    bool handed = on_owner && !receive_payment(&s, OWNER) && one_in(t, 2) && hand_over(&s);
+    bool handed =
+        on_owner && !receive_payment(&s, OWNER) && one_in(t, 2) && hand_over(&s, s.copies[OWNER]);
 
     if (!receive_payment(&s, STRAY)) {
         close_copies(&s);
@@ -104,6 +111,49 @@ void merged_payment(struct trial *t)
                   ONLY(NET));
         expect_repeatable(&s);
     }
+    close_copies(&s);
+}
+
+/* The owner's shard has lost a payment that it had handed to the stray's, and credits a report of
+ * it before a repair repeats the handover. */
+void merged_after_lost_handover(struct trial *t)
+{
+    static const char *const senders[] = {"psp", "office"};
+    const char *sender = senders[chance_below(&t->chance, COUNT_OF(senders))];
+    struct split s = {.t = t};
+
+    if (t->plan->level < FEATURE_LEVEL_3) {
+        return;
+    }
+    bool ready = open_alike(&s);
+    struct trial *owner = s.copies[OWNER], *lost = trial_copy(owner, owner->n_lines);
+    struct trial *const holders[] = {lost, s.copies[STRAY]};
+    const struct books before = books_now(owner);
+
+    for (unsigned i = 0; i < COUNT_OF(holders); i++) {
+        ready &= submit(holders[i], "payment psp received p @ 30") &&
+                 submit(holders[i], "payment psp disputed c of p @ 4");
+    }
+    ready &=
+        submit(s.copies[STRAY], "payment psp staff_assign p player ann key k") &&
+        submit(owner, "do %s deposit id=p player=ann currency=@ amount=30 gateway=psp", sender) &&
+        (one_in(t, 2) ||
+         submit(owner,
+                "do %s chargeback id=c original=p player=ann currency=@ amount=4 gateway=psp",
+                sender));
+    if (sometimes(t, ready && hand_over(&s, lost), "a repair has repeated a lost handover")) {
+        merge(&s);
+        if (s.results[ADOPTION_DIFFERS] > 0) {
+            send_decision(&s, 0);
+        }
+        expect(t, rise(owner, &before, NET) == 26 * minor_per_unit(t), "the payment counts once");
+        send_to(&s, OWNER, expand(t, "payment psp reinstated c of p"));
+        send_to(&s, OWNER, expand(t, "payment psp refunded f of p @ 5"));
+        expect(t, rise(owner, &before, NET) == 25 * minor_per_unit(t),
+               "its events reach the player");
+        expect_repeatable(&s);
+    }
+    trial_close(lost);
     close_copies(&s);
 }
 

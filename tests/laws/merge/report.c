@@ -17,7 +17,9 @@ struct truth {
     bool is_echoed;    /* both senders use the same ids for refunds and disputes */
     bool is_corrected; /* staff take a duplicate back by a correction, else by a refund */
     struct fate of[SENDERS];
-    bool accepted; /* every line so far */
+    bool has_duplicate;       /* staff have taken one back on some copy */
+    bool is_taken_back_twice; /* perhaps: a merge has done so, and staff are asked */
+    bool accepted;            /* every line so far */
 };
 
 /* One sender's reports to one copy. */
@@ -64,9 +66,13 @@ static void tell_fate(struct telling *x, enum sender sender)
     x->sender = name_of(sender);
     x->prefix = x->truth->is_echoed ? "" : x->sender;
     f->is_reported = true;
+    const bool is_rejected = assign_at < steps && one_in(t, 2);
+
+    tell(x, expand(t, "update ann frozen %s", is_rejected ? "yes" : "no"));
     tell(x, by_event ? expand(t, "payment till received x @ %d %s", f->amount,
-                              assign_at < steps ? "" : "player ann")
+                              assign_at < steps && !is_rejected ? "" : "player ann")
                      : expand(t, PAY("%s", "deposit") "id=x amount=%d", x->sender, f->amount));
+    tell(x, expand(t, "update ann frozen no"));
     for (unsigned step = 0; step < steps; step++) {
         if (step == assign_at) {
             tell(x, expand(t, "payment till staff_assign x player ann key k"));
@@ -96,6 +102,7 @@ static void write_history(struct split *s, enum copy copy, struct truth *truth)
         tell_fate(&x, (first + i) % SENDERS);
     }
     if (n == SENDERS && truth->is_one_payment) {
+        truth->has_duplicate = true;
         tell(&x,
              expand(t,
                     truth->is_corrected
@@ -138,7 +145,7 @@ static int gain_of(const struct truth *truth)
 }
 
 /* Merges until nothing is listed. Staff know the truth, and follow the manual. */
-static void merge_and_decide(struct split *s, const struct truth *truth)
+static void merge_and_decide(struct split *s, struct truth *truth)
 {
     if (!truth->accepted) {
         return;
@@ -148,13 +155,20 @@ static void merge_and_decide(struct split *s, const struct truth *truth)
         struct cursor in = cursor_of(s->differing.base, s->differing.len);
         struct record r;
 
-        merge_item_take(&in, &r);
-        const bool is_payment = r.type == COMMAND_DEPOSIT, is_twice = slice_is(r.id, "twice");
+        const bool has_twin = merge_item_take(&in, &r).record.has_twin;
+        const bool is_take_back = slice_is(r.id, "x:merged");
+
+        truth->is_taken_back_twice |=
+            (is_take_back && truth->has_duplicate) || (has_twin && r.type == COMMAND_DEPOSIT);
+        const bool is_payment = r.type == COMMAND_DEPOSIT,
+                   is_twice = is_take_back || slice_is(r.id, "twice");
         const int64_t whole_minor = is_payment ? r.requested_minor : -r.requested_minor;
 
         expect(s->t, is_payment || is_twice || truth->is_echoed, "a refund follows its payment");
         sometimes(s->t, is_payment && !slice_is(r.id, "x"), "staff decide an assigned payment");
-        send_decision(s, truth->is_one_payment && !is_twice ? 0 : whole_minor);
+        send_decision(s, (truth->is_one_payment && !is_twice) || r.verdict != VERDICT_APPLIED
+                             ? 0
+                             : whole_minor);
         merge(s);
     }
     expect(s->t, s->results[ADOPTION_DIFFERS] + s->results[ADOPTION_WAITS] == 0,
@@ -221,7 +235,9 @@ void merged_reports(struct trial *t)
     merge_and_decide(&s, &truth);
     if (sometimes(t, truth.accepted && truth.of[OFFICE].is_reported && truth.of[TILL].is_reported,
                   "two senders have reported one id")) {
-        expect(t, rise(s.copies[OWNER], &before, NET) == gain_of(&truth) * minor_per_unit(t),
+        expect(t,
+               (truth.is_one_payment && truth.is_taken_back_twice) ||
+                   rise(s.copies[OWNER], &before, NET) == gain_of(&truth) * minor_per_unit(t),
                "the player has each payment and refund once");
         if (!is_chain) {
             expect_resends_ignored(&s, &truth);

@@ -29,6 +29,7 @@ static const struct story {
     const char *longer[LINES]; /* a later backup of the stray has these too, and is merged */
     const char *later[LINES];  /* for the owner */
     bool is_merged_again;      /* into a copy that has none of the story */
+    int decided_again;         /* in either of these merges */
 } stories[] = {
     {"a duplicate that was taken back before shared_ids is not taken again",
      {{SHARE}, {OFFICE(7), TILL(7), CORRECT, SHARE}},
@@ -97,11 +98,41 @@ static const struct story {
     {"a report that both copies have does not assign an open payment",
      {{RECEIVE, OFFICE(7), SHARE}, {RECEIVE, OFFICE(7), SHARE}},
      .gain = 7},
-    {"an assignment corrects the amount of its other report, and what is refundable",
+    {"an assignment corrects the amount of its other report",
      {{OFFICE(5)}, {RECEIVE, ASSIGN}},
+     .gain = 7,
      .differences = 1,
-     .decided = 2,
-     .later = {"do till refund player=ann currency=@ gateway=till id=u original=x"}},
+     .decided = 2},
+    {"staff decide whether a stray has taken back the duplicate that a merge has",
+     {{OFFICE(7)}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .longer = {OFFICE(7), CORRECT},
+     .decided_again = 7},
+    {"staff decide again what a merge has taken back",
+     {{OFFICE(7)}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .is_merged_again = true,
+     .decided_again = -7},
+    {"a dispute that both senders have reported is returned once",
+     {{OFFICE(7), DISPUTE("x")}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .later = {REVERSE("office", "c"), "payment till reinstated c of x"}},
+    {"a dispute reaches the player of a payment that was open on the owner",
+     {{OFFICE(7), RECEIVE}, {RECEIVE " player ann"}},
+     .gain = 4,
+     .differences = 1,
+     .later = {DISPUTED}},
+    {"a payment that the player has is not assigned after a merge",
+     {{OFFICE(7), RECEIVE}, {NULL}},
+     .gain = 7,
+     .later = {ASSIGN}},
+    {"a later report of a payment that was rejected and assigned moves nothing",
+     {{NULL}, {"update ann frozen yes", RECEIVE " player ann", "update ann frozen no", ASSIGN}},
+     .gain = 7,
+     .later = {OFFICE(7)}},
     {"an assignment of which the house expects a refund can be another payment",
      {{OFFICE(5)},
       {RECEIVE, "payment till refunded u of x @ 2", "payment till staff_refund x key k",
@@ -149,6 +180,11 @@ static bool merge_story(struct split *s, const struct story *story, unsigned n_s
     merge(s);
     if (story->is_merged_again) {
         restore_owner(s, n_shared);
+        merge(s);
+    }
+    expect(s->t, s->results[ADOPTION_DIFFERS] == (story->decided_again != 0), "it is listed again");
+    if (s->results[ADOPTION_DIFFERS] > 0) {
+        send_decision(s, story->decided_again * minor_per_unit(s->t));
         merge(s);
     }
     return applied;

@@ -94,7 +94,8 @@ const struct m_transaction *model_rebooked(struct model *m, const struct command
     const struct m_transaction *t = find_payment(m, c, c->id, true, true);
     const struct record *r = t == NULL ? NULL : model_evidence(m, t);
 
-    if (r == NULL && role == ROLE_PLATFORM && c->type == COMMAND_DEPOSIT && m->level_3) {
+    if ((r == NULL || r->verdict != VERDICT_APPLIED) && role == ROLE_PLATFORM &&
+        c->type == COMMAND_DEPOSIT && m->level_3) {
         struct table_key key = table_key2(c->gateway, c->id);
         const struct unallocated *payment = table_at(&m->unallocated, &key);
 

@@ -1,0 +1,115 @@
+/* Takes back a deposit whose payment the player now also has by an assignment.
+ *
+ * The assignment must be the one that stays, because the gateway's events go to the house's row.
+ * Staff on another copy may have taken the same duplicate back under any id, so a later merge lists
+ * the two for a decision. */
+#include "statemachine/rules/book.h"
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/texts.h"
+
+static struct slice take_back_id(struct slice payment, char out[static ID_MAX + 1])
+{
+    return foreign_id_derive(payment, slice_of("merged"), out);
+}
+
+int merge_may_repeat_take_back(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const bool is_deposit = r->type == COMMAND_DEPOSIT;
+    char storage[ID_MAX + 1];
+    struct id_space ids;
+
+    if (is_deposit ? !a->context->has_twin : r->type != COMMAND_REFUND) {
+        return 0;
+    }
+    struct slice id = take_back_id(is_deposit ? r->id : r->original, storage);
+
+    if (!is_deposit && !slice_equal(id, r->id)) {
+        return 0;
+    }
+    int rc = state_id_space(a->state, r->principal, r->player, &ids, a->fault) != 0
+                 ? -1
+                 : state_transaction(a->state, ids, id, &(struct transaction){0}, a->fault);
+
+    return rc < 0 ? -1 : rc == is_deposit;
+}
+
+/* Sets a->decision. */
+static int run(struct adoptee *a, rule_fn *rule, const struct command *c)
+{
+    struct state *s = a->state;
+    struct adoption *outer = s->adoption;
+
+    a->decision = (struct decision){.verdict = VERDICT_APPLIED};
+    s->adoption = &(struct adoption){.at_ms = s->clock_ms};
+    int rc = rule(s, c, &a->decision, a->fault);
+
+    s->adoption = outer;
+    return rc;
+}
+
+/* The house has borne `id`. If the player has paid it out of the duplicate too, returns that: by a
+ * reversal or, as the gateway's own would bar the house's, by lowering *minor. */
+static int return_echo(struct adoptee *a, struct command c, uint64_t deposit_seq, struct slice id,
+                       int64_t *minor)
+{
+    struct entry_ref taken;
+    int rc = state_id_space(a->state, c.principal, c.player, &taken.ids, a->fault) != 0
+                 ? -1
+                 : state_entry(a->state, taken.ids, id, &taken, a->fault);
+
+    if (rc < 1 || taken.transaction.deposit_seq != deposit_seq || event_left_minor(&taken) == 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    if (slice_equal(c.principal, c.gateway)) {
+        *minor = money_sub(*minor, event_left_minor(&taken), minor) ? *minor : 0;
+        return 0;
+    }
+    c.type = COMMAND_REVERSAL;
+    c.original = id;
+    return run(a, rules_reversal, &c);
+}
+
+int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_t minor)
+{
+    const struct record *r = a->record;
+    struct slice payment = a->context->payment;
+    struct command c = {.origin = a->step.origin,
+                        .principal = (struct slice){d->sender, d->sender_len},
+                        .player = r->player,
+                        .currency = r->currency,
+                        .gateway = r->gateway,
+                        .reason = slice_of("The merged copies had this payment twice."),
+                        .of_dialect = true};
+    char id[ID_MAX + 1];
+    struct bytes copy = {0}; /* the ids must outlive the writes */
+    struct cursor ids;
+    int rc = state_entry_ids(a->state, r->gateway, payment, &ids, a->fault);
+
+    bytes_append(&copy, ids.at, rc == 0 ? ids.left : 0);
+    for (ids = cursor_of(copy.base, copy.len);
+         rc == 0 && ids.left > 0 && verdict_is_success(a->decision.verdict);) {
+        rc = return_echo(a, c, d->seq, text_take(&ids), &minor);
+    }
+    bytes_release(&copy);
+    if (rc != 0 || minor <= 0 || !verdict_is_success(a->decision.verdict)) {
+        return rc;
+    }
+    c.type = COMMAND_REFUND;
+    c.id = take_back_id(payment, id);
+    c.original = payment;
+    c.amount = (struct decimal){minor, r->scale};
+    return run(a, rules_money, &c);
+}
+
+struct duplicate_deposit merge_duplicate_of(const struct record *deposit)
+{
+    struct duplicate_deposit d = {deposit->seq, deposit->amount_minor,
+                                  .sender_len = deposit->principal.len};
+
+    id_copy(deposit->principal, d.sender);
+    return d;
+}
