@@ -5,7 +5,7 @@
 
 #include "statemachine/types/command.h"
 
-enum { TALLY_CASES_MAX = 128 };
+enum { TALLY_CASES_MAX = 256 };
 
 struct tally {
     uint64_t checks;
