@@ -247,6 +247,10 @@ static int screen(struct adoptee *a)
     if (r->type == COMMAND_BONUS_END || settle_is_automatic(r)) {
         return ADOPTION_KNOWN;
     }
+    /* The gateway's own deposit and its assignment are adopted as one payment. */
+    if (merge_is_take_back(r) && slice_equal(r->principal, r->gateway)) {
+        return ADOPTION_KNOWN;
+    }
     int rc = merge_must_wait(a);
 
     if (rc != 0) {

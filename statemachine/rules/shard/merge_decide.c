@@ -270,26 +270,42 @@ static int adopt_distinct(struct adoptee *a, const struct command *c, struct sli
                           const struct record *other, int64_t minor)
 {
     const struct duplicate_deposit duplicate = merge_duplicate_of(other);
+    const bool is_same = minor != whole_amount(a->record);
     const uint64_t seq_before = a->state->seq;
-    int64_t back_minor = 0;
+    int64_t back_minor = MAX(a->context->payment_minor, a->record->requested_minor);
 
-    if (minor != whole_amount(a->record) &&
-        (!money_sub(MAX(a->context->payment_minor, a->record->requested_minor), minor,
-                    &back_minor) ||
-         back_minor <= 0)) {
+    if (is_same && (!money_sub(back_minor, minor, &back_minor) || back_minor < 0)) {
         return 0;
     }
     a->is_distinct = true;
     int rc = merge_adopt_record(a, c->origin, false);
 
-    if (rc != ADOPTION_BOOKED &&
-        !(rc >= 0 && a->context->unsettled && a->state->seq > seq_before)) {
+    a->is_distinct = false;
+    if (rc < 0 ||
+        (rc == ADOPTION_DIFFERS && !(a->context->unsettled && a->state->seq > seq_before))) {
         return rc < 0 ? -1 : 0;
     }
-    if (back_minor > 0 && merge_take_back(a, &duplicate, back_minor) != 0) {
+    if (is_same && merge_take_back(a, &duplicate, back_minor) != 0) {
         return -1;
     }
     return a->decision.verdict == VERDICT_APPLIED ? correct(a, c, item, 0) : 0;
+}
+
+/* The same, but leaves nothing if the rules reject it. */
+static int try_distinct(struct adoptee *a, const struct command *c, struct slice item,
+                        const struct record *other, int64_t minor)
+{
+    struct draft draft;
+
+    draft_begin(a->state, &draft);
+    int rc = adopt_distinct(a, c, item, other, minor);
+
+    if (rc == 1) {
+        draft_keep(a->state);
+    } else {
+        draft_drop(a->state, &draft);
+    }
+    return rc;
 }
 
 /* Returns 1, or 0 if the decision is rejected, or -1. */
@@ -301,15 +317,21 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     int has_other = merge_find_other_report(a, &own);
     int has_own = has_other == 0 ? merge_find_own(a, &own) : 0;
     int rc = has_own < 0 || has_other < 0 ? -1 : 0;
+    const bool is_whole = minor == whole_amount(r);
 
-    if (has_other == 1 && (minor == whole_amount(r) || (rc = was_unallocated(a)) != 0)) {
-        return rc < 0 ? -1 : adopt_distinct(a, c, item, &own.record, minor);
+    /* If that is rejected, a correction remains. */
+    if (has_other == 1 && (rc = is_whole ? 1 : was_unallocated(a)) == 1) {
+        rc = try_distinct(a, c, item, &own.record, minor);
+    }
+    if (rc != 0) {
+        return rc;
     }
     take_over_bonus_part(a, &own, has_own == 1, minor);
-    if (rc == 0 && has_own == 0 && r->type == COMMAND_WITHDRAW_CONFIRM) {
+    if (has_own == 0 && r->type == COMMAND_WITHDRAW_CONFIRM) {
         rc = minor != 0 ? cancel_withdrawal(a) : 0;
-    } else if (rc == 0 && has_own == 0) {
-        rc = has_other == 1 ? merge_equate_reports(a, own.record.seq) : merge_reject(a);
+    } else if (has_own == 0) {
+        rc =
+            has_other == 1 && !is_whole ? merge_equate_reports(a, own.record.seq) : merge_reject(a);
     }
     return rc != 0 ? -1 : correct(a, c, item, minor);
 }

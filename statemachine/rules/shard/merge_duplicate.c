@@ -7,6 +7,7 @@
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/texts.h"
 
@@ -15,26 +16,30 @@ static struct slice take_back_id(struct slice payment, char out[static ID_MAX + 
     return foreign_id_derive(payment, slice_of("merged"), out);
 }
 
+bool merge_is_take_back(const struct record *r)
+{
+    char id[ID_MAX + 1];
+
+    return r->type == COMMAND_REFUND && slice_equal(r->id, take_back_id(r->original, id));
+}
+
 int merge_may_repeat_take_back(const struct adoptee *a)
 {
     const struct record *r = a->record;
-    const bool is_deposit = r->type == COMMAND_DEPOSIT;
-    char storage[ID_MAX + 1];
+    const bool is_twin = r->type == COMMAND_DEPOSIT && a->context->has_twin &&
+                         !slice_equal(r->principal, r->gateway);
+    char id[ID_MAX + 1];
     struct id_space ids;
 
-    if (is_deposit ? !a->context->has_twin : r->type != COMMAND_REFUND) {
-        return 0;
-    }
-    struct slice id = take_back_id(is_deposit ? r->id : r->original, storage);
-
-    if (!is_deposit && !slice_equal(id, r->id)) {
+    if (!is_twin && !merge_is_take_back(r)) {
         return 0;
     }
     int rc = state_id_space(a->state, r->principal, r->player, &ids, a->fault) != 0
                  ? -1
-                 : state_transaction(a->state, ids, id, &(struct transaction){0}, a->fault);
+                 : state_transaction(a->state, ids, is_twin ? take_back_id(r->id, id) : r->id,
+                                     &(struct transaction){0}, a->fault);
 
-    return rc < 0 ? -1 : rc == is_deposit;
+    return rc < 0 ? -1 : rc == is_twin;
 }
 
 /* Sets a->decision. */
@@ -51,24 +56,44 @@ static int run(struct adoptee *a, rule_fn *rule, const struct command *c)
     return rc;
 }
 
+/* Tells the house what the gateway has returned of `id` to the player. */
+static int reinstate(struct adoptee *a, struct slice id, int64_t left_minor)
+{
+    const struct record *r = a->record;
+    const char kind = left_minor > 0 ? PAYMENT_PARTLY_REINSTATED : PAYMENT_REINSTATED;
+    const struct command c = {COMMAND_PAYMENT,
+                              a->step.origin,
+                              r->gateway,
+                              id,
+                              .currency = r->currency,
+                              .amount = {left_minor, r->scale},
+                              .original = a->context->payment,
+                              .payload = {&kind, 1}};
+
+    return run(a, rules_gateway_event, &c);
+}
+
 /* The house has borne `id`. If the player has paid it out of the duplicate too, returns that: by a
  * reversal or, as the gateway's own would bar the house's, by lowering *minor. */
 static int return_echo(struct adoptee *a, struct command c, uint64_t deposit_seq, struct slice id,
                        int64_t *minor)
 {
+    char sender[ID_MAX];
     struct entry_ref taken;
-    int rc = state_id_space(a->state, c.principal, c.player, &taken.ids, a->fault) != 0
-                 ? -1
-                 : state_entry(a->state, taken.ids, id, &taken, a->fault);
+    int rc = state_entry(a->state, (struct id_space){.principal = c.gateway}, id, &taken, a->fault);
 
+    if (rc == 1 && taken.transaction.deposit_seq == deposit_seq) {
+        const int64_t left_minor = event_left_minor(&taken);
+
+        *minor = money_sub(*minor, left_minor, minor) ? *minor : 0;
+        return left_minor < taken.record.requested_minor ? reinstate(a, id, left_minor) : 0;
+    }
+    rc = rc < 0 ? -1 : merge_find_platforms(a, id, &taken);
     if (rc < 1 || taken.transaction.deposit_seq != deposit_seq || event_left_minor(&taken) == 0) {
         return rc < 0 ? -1 : 0;
     }
-    if (slice_equal(c.principal, c.gateway)) {
-        *minor = money_sub(*minor, event_left_minor(&taken), minor) ? *minor : 0;
-        return 0;
-    }
     c.type = COMMAND_REVERSAL;
+    c.principal = id_copy(taken.record.principal, sender);
     c.original = id;
     return run(a, rules_reversal, &c);
 }
@@ -102,13 +127,13 @@ int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_
     c.id = take_back_id(payment, id);
     c.original = payment;
     c.amount = (struct decimal){minor, r->scale};
+    state_put_outcome(a->state, c.gateway, c.id); /* nobody can reverse it */
     return run(a, rules_money, &c);
 }
 
 struct duplicate_deposit merge_duplicate_of(const struct record *deposit)
 {
-    struct duplicate_deposit d = {deposit->seq, deposit->amount_minor,
-                                  .sender_len = deposit->principal.len};
+    struct duplicate_deposit d = {deposit->seq, .sender_len = deposit->principal.len};
 
     id_copy(deposit->principal, d.sender);
     return d;

@@ -186,30 +186,9 @@ static int claim_payment(struct adoptee *a, struct event *e)
     return e->payment.player.len > 0 ? 0 : handover_recall(e, r->player);
 }
 
-/* A restored shard may have credited a payment before the repair has told it of its handover. */
-static int find_duplicate(const struct adoptee *a, struct event *e, struct duplicate_deposit *d)
-{
-    const struct command *c = e->command;
-    const struct payment_name name = {c->principal, c->id, .gateway = c->principal};
-    struct entry_ref own;
-    int rc = !e->is_unallocated || e->payment.player.len > 0
-                 ? 1
-                 : state_is_replaced(a->state, c->principal, c->id, a->fault);
-
-    if (rc != 0 || (rc = state_payment(a->state, &name, &own, a->fault)) < 1) {
-        return rc < 0 ? -1 : 0;
-    }
-    if (own.record.type == COMMAND_DEPOSIT && own.record.verdict == VERDICT_APPLIED &&
-        has_same_money(&own.record, a->record, e->payment.amount_minor)) {
-        *d = merge_duplicate_of(&own.record);
-    }
-    return 0;
-}
-
 static int adopt_deposit(struct adoptee *a, struct event *e)
 {
     const struct merge_record *context = a->context;
-    struct duplicate_deposit duplicate = {0};
     struct state *s = a->state;
 
     if (context->payment_minor > 0) {
@@ -220,7 +199,7 @@ static int adopt_deposit(struct adoptee *a, struct event *e)
 
     s->actor = slice_of(NULL);
     s->approved = NULL;
-    int rc = find_duplicate(a, e, &duplicate) != 0 ? -1 : claim_payment(a, e);
+    int rc = claim_payment(a, e);
 
     for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
          rc == 0 && in.left > 0;) {
@@ -228,12 +207,8 @@ static int adopt_deposit(struct adoptee *a, struct event *e)
     }
     s->actor = a->record->actor;
     s->approved = approved;
-    if (rc != 0 || !e->is_unallocated) {
-        return rc;
-    }
-    rc = send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
-    return rc != 0 || duplicate.seq == 0 ? rc
-                                         : merge_take_back(a, &duplicate, duplicate.amount_minor);
+    return rc != 0 || !e->is_unallocated ? rc
+                                         : send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
 }
 
 /* A refund or chargeback names a deposit, which may have another id here. 1, 0 or -1. */

@@ -45,13 +45,15 @@ int merge_reject(struct adoptee *a);
 /* At a stray: sets has_twin and later_twin. *m must have its payment. */
 int merge_describe_twin(struct state *s, const struct record *r, struct merge_record *m,
                         struct fault *fault);
-/* Finds another sender's report under the record's id at the owner, if staff must say whether it is
+/* Finds another report under the record's id at the owner, if staff must say whether it is
  * the same. 1, 0 or -1. */
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
 /* Whether the record follows one that awaits such a decision. 1, 0 or -1. */
 int merge_must_wait(const struct adoptee *a);
 /* Gives the record's id to the owner's record `seq`. */
 int merge_equate_reports(const struct adoptee *a, uint64_t seq);
+/* Finds a platform's entry under the gateway's `id`, for the record's player. 1, 0 or -1. */
+int merge_find_platforms(const struct adoptee *a, struct slice id, struct entry_ref *found);
 /* Whether a platform has credited the player under the gateway's `id`. 1, 0 or -1. */
 int merge_has_platforms_deposit(const struct adoptee *a, struct slice id);
 /* If a platform has reported that refund or dispute `id`, gives it the gateway's id too. */
@@ -60,7 +62,6 @@ int merge_equate_entry(const struct adoptee *a, struct slice id);
 /* The owner's deposit of the payment that an adopted record assigns. */
 struct duplicate_deposit {
     uint64_t seq;
-    int64_t amount_minor;
     char sender[ID_MAX];
     size_t sender_len;
 };
@@ -68,6 +69,7 @@ struct duplicate_deposit {
 struct duplicate_deposit merge_duplicate_of(const struct record *deposit);
 /* Refunds `minor` of it as ID:merged. Does nothing after a rejection. Sets a->decision. */
 int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_t minor);
+bool merge_is_take_back(const struct record *r);
 /* Whether the record is such a refund that the owner lacks, or one of two reports of which the
  * owner has such a refund. 1, 0 or -1. */
 int merge_may_repeat_take_back(const struct adoptee *a);

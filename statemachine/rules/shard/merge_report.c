@@ -2,6 +2,7 @@
  *
  * If each copy has one of them, only staff can tell whether they are the same payment. If the stray
  * has both, its later entries count on both, so the owner gets both. */
+#include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_dialect.h"
@@ -97,6 +98,27 @@ static int has_ended(const struct adoptee *a, const struct entry_ref *report)
                : end.type == COMMAND_WITHDRAW_CONFIRM;
 }
 
+/* The gateway's own deposit beside the open payment: a restored shard has credited it before a
+ * repair has told it of the handover. 1, 0 or -1. */
+static int find_deposit_beside_house(const struct adoptee *a, struct entry_ref *found)
+{
+    const struct record *r = a->record;
+    struct slice id = reported_id(r, a->context);
+    int rc = r->type == COMMAND_DEPOSIT && r->verdict == VERDICT_APPLIED &&
+                     slice_equal(r->principal, r->gateway)
+                 ? state_unallocated(a->state, r->gateway, id, &(struct unallocated){0}, a->fault)
+                 : 0;
+
+    if (rc < 1 || (rc = state_is_replaced(a->state, r->gateway, id, a->fault)) != 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    rc = state_entry(a->state, (struct id_space){.principal = r->gateway}, id, found, a->fault);
+    return rc < 1 ? rc
+                  : found->record.type == COMMAND_DEPOSIT &&
+                        found->record.verdict == VERDICT_APPLIED &&
+                        slice_equal(found->record.player, r->player);
+}
+
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 {
     const struct merge_record *m = a->context;
@@ -104,6 +126,9 @@ int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
 
     if (rc != 0) {
         return rc < 0 ? -1 : 0;
+    }
+    if ((rc = find_deposit_beside_house(a, found)) != 0) {
+        return rc;
     }
     rc = find_twin(a->state, a->record, m, found, a->fault);
     if (rc < 1 || !m->has_twin) {
@@ -135,8 +160,7 @@ static int alias(const struct adoptee *a, struct slice sender, struct slice id, 
     return 0;
 }
 
-/* Finds a platform's entry under the gateway's `id`, for the record's player. 1, 0 or -1. */
-static int find_platforms(const struct adoptee *a, struct slice id, struct entry_ref *found)
+int merge_find_platforms(const struct adoptee *a, struct slice id, struct entry_ref *found)
 {
     const struct record *r = a->record;
     const struct payment_name name = {
@@ -148,7 +172,7 @@ static int find_platforms(const struct adoptee *a, struct slice id, struct entry
 int merge_has_platforms_deposit(const struct adoptee *a, struct slice id)
 {
     struct entry_ref other;
-    int rc = find_platforms(a, id, &other);
+    int rc = merge_find_platforms(a, id, &other);
 
     return rc < 1 ? rc
                   : other.record.type == COMMAND_DEPOSIT && other.record.verdict == VERDICT_APPLIED;
@@ -157,7 +181,7 @@ int merge_has_platforms_deposit(const struct adoptee *a, struct slice id)
 int merge_equate_entry(const struct adoptee *a, struct slice id)
 {
     struct entry_ref other;
-    int rc = find_platforms(a, id, &other);
+    int rc = merge_find_platforms(a, id, &other);
 
     if (rc < 1 || other.transaction.deposit_seq == 0 ||
         !slice_equal(other.record.original, a->context->payment)) {

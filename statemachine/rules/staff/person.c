@@ -25,11 +25,11 @@ static int takes_gateway_id(const struct state *s, const struct command *c, stru
     return rc == 1 ? gateway.role == ROLE_GATEWAY : rc;
 }
 
-/* Whether a gateway's events give such ids to their records. Taking one would bar the event. */
+/* Whether a gateway's events or a merge give such ids to their records. Taking one bars them. */
 static bool is_reserved(struct slice id)
 {
-    static const char *const suffixes[] = {":reverse",     ":rest",     ":lost",
-                                           ":unallocated", ":replaced", ":gateway"};
+    static const char *const suffixes[] = {":reverse",  ":rest",    ":lost",  ":unallocated",
+                                           ":replaced", ":gateway", ":merged"};
 
     for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++) {
         size_t len = strlen(suffixes[i]);

@@ -118,8 +118,7 @@ void merged_payment(struct trial *t)
  * it before a repair repeats the handover. */
 void merged_after_lost_handover(struct trial *t)
 {
-    static const char *const senders[] = {"psp", "office"};
-    const char *sender = senders[chance_below(&t->chance, COUNT_OF(senders))];
+    const int64_t unit = minor_per_unit(t);
     struct split s = {.t = t};
 
     if (t->plan->level < FEATURE_LEVEL_3) {
@@ -127,30 +126,39 @@ void merged_after_lost_handover(struct trial *t)
     }
     bool ready = open_alike(&s);
     struct trial *owner = s.copies[OWNER], *lost = trial_copy(owner, owner->n_lines);
-    struct trial *const holders[] = {lost, s.copies[STRAY]};
+    struct trial *const holders[COPIES] = {lost, s.copies[STRAY]};
     const struct books before = books_now(owner);
+    const unsigned n_shared = owner->n_lines, heard = chance_below(&t->chance, 4);
+    const bool by_gateway = heard == 3 || one_in(t, 2);
 
-    for (unsigned i = 0; i < COUNT_OF(holders); i++) {
+    for (unsigned i = 0; i < COPIES; i++) {
         ready &= submit(holders[i], "payment psp received p @ 30") &&
                  submit(holders[i], "payment psp disputed c of p @ 4");
     }
-    ready &=
-        submit(s.copies[STRAY], "payment psp staff_assign p player ann key k") &&
-        submit(owner, "do %s deposit id=p player=ann currency=@ amount=30 gateway=psp", sender) &&
-        (one_in(t, 2) ||
-         submit(owner,
-                "do %s chargeback id=c original=p player=ann currency=@ amount=4 gateway=psp",
-                sender));
+    ready &= submit(s.copies[STRAY], "payment psp staff_assign p player ann key k") &&
+             submit(owner, "do %s deposit id=p player=ann currency=@ amount=30 gateway=psp",
+                    by_gateway ? "psp" : "office");
+    if (heard == 3) {
+        ready &= submit(owner, "payment psp disputed c of p @ 4") &&
+                 submit(owner, "payment psp partly_reinstated c of p @ 1");
+    } else if (heard > 0) {
+        ready &= submit(owner, "do {psp|office} chargeback id=c original=p player=ann currency=@ "
+                               "amount=4 gateway=psp");
+    }
     if (sometimes(t, ready && hand_over(&s, lost), "a repair has repeated a lost handover")) {
         merge(&s);
-        if (s.results[ADOPTION_DIFFERS] > 0) {
-            send_decision(&s, 0);
+        expect(t, s.results[ADOPTION_DIFFERS] == 1, "staff decide the payment");
+        send_decision(&s, 0);
+        expect(t, rise(owner, &before, NET) == (heard == 3 ? 29 : 26) * unit,
+               "the payment counts once");
+        if (by_gateway && heard == 0 && one_in(t, 2)) {
+            restore_owner(&s, n_shared);
+            merge(&s);
+            expect(t, s.results[ADOPTION_DIFFERS] == 0, "a third copy gets the payment once");
         }
-        expect(t, rise(owner, &before, NET) == 26 * minor_per_unit(t), "the payment counts once");
         send_to(&s, OWNER, expand(t, "payment psp reinstated c of p"));
         send_to(&s, OWNER, expand(t, "payment psp refunded f of p @ 5"));
-        expect(t, rise(owner, &before, NET) == 25 * minor_per_unit(t),
-               "its events reach the player");
+        expect(t, rise(s.copies[OWNER], &before, NET) == 25 * unit, "its events reach the player");
         expect_repeatable(&s);
     }
     trial_close(lost);
