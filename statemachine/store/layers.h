@@ -38,8 +38,8 @@ struct layers_memo {
     uint64_t added;     /* how many keys the table's active part had then */
 };
 
-/* A rule's own, inside those of decided_run, of a merge's decision and of a rehearsal. */
-enum { DRAFTS_MAX = 4 };
+/* A rule's own two, inside one of decided_run, two of a merge's decision and one of a rehearsal. */
+enum { DRAFTS_MAX = 6 };
 
 struct layers {
     struct store store;

@@ -193,7 +193,7 @@ static const struct verdict_entry verdicts[] = {
      "Bets are outside the allowance. Open or rotate sessions and set passwords with a key without "
      "an allowance, such as the lobby's."},
     {VERDICT_RESERVED_ID, 400, "malformed", "The id is reserved.",
-     "Florin gives ids with this ending to the gateway's events. Enter the reference that the "
+     "Florin gives ids with this ending to its own entries. Enter the reference that the "
      "gateway gave the payment."},
     {VERDICT_TOO_MANY_APPROVALS, 409, "too_many_approvals", "Too many approvals are pending.",
      "A shard keeps 100 for each principal, and 1,000 in all. Have some approved or rejected, then "

@@ -272,7 +272,9 @@ static int adopt_distinct(struct adoptee *a, const struct command *c, struct sli
     const struct duplicate_deposit duplicate = merge_duplicate_of(other);
     const bool is_same = minor != whole_amount(a->record);
     const uint64_t seq_before = a->state->seq;
-    int64_t back_minor = MAX(a->context->payment_minor, a->record->requested_minor);
+    int64_t back_minor = slice_equal(other->principal, a->record->principal)
+                             ? other->amount_minor
+                             : MAX(a->context->payment_minor, a->record->requested_minor);
 
     if (is_same && (!money_sub(back_minor, minor, &back_minor) || back_minor < 0)) {
         return 0;
@@ -319,6 +321,10 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     int rc = has_own < 0 || has_other < 0 ? -1 : 0;
     const bool is_whole = minor == whole_amount(r);
 
+    /* One sender's id is one payment, and a later merge relies on that. */
+    if (has_other == 1 && minor != 0 && slice_equal(own.record.principal, r->principal)) {
+        return 0;
+    }
     /* If that is rejected, a correction remains. */
     if (has_other == 1 && (rc = is_whole ? 1 : was_unallocated(a)) == 1) {
         rc = try_distinct(a, c, item, &own.record, minor);

@@ -11,6 +11,8 @@
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/texts.h"
 
+#define TAKE_BACK_REASON "The merged copies had this payment twice."
+
 static struct slice take_back_id(struct slice payment, char out[static ID_MAX + 1])
 {
     return foreign_id_derive(payment, slice_of("merged"), out);
@@ -20,7 +22,8 @@ bool merge_is_take_back(const struct record *r)
 {
     char id[ID_MAX + 1];
 
-    return r->type == COMMAND_REFUND && slice_equal(r->id, take_back_id(r->original, id));
+    return r->type == COMMAND_REFUND && slice_equal(r->id, take_back_id(r->original, id)) &&
+           slice_is(r->reason, TAKE_BACK_REASON);
 }
 
 int merge_may_repeat_take_back(const struct adoptee *a)
@@ -107,7 +110,7 @@ int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_
                         .player = r->player,
                         .currency = r->currency,
                         .gateway = r->gateway,
-                        .reason = slice_of("The merged copies had this payment twice."),
+                        .reason = slice_of(TAKE_BACK_REASON),
                         .of_dialect = true};
     char id[ID_MAX + 1];
     struct bytes copy = {0}; /* the ids must outlive the writes */

@@ -69,6 +69,7 @@ struct duplicate_deposit {
 struct duplicate_deposit merge_duplicate_of(const struct record *deposit);
 /* Refunds `minor` of it as ID:merged. Does nothing after a rejection. Sets a->decision. */
 int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_t minor);
+/* Whether an earlier merge has booked the record as such a refund. */
 bool merge_is_take_back(const struct record *r);
 /* Whether the record is such a refund that the owner lacks, or one of two reports of which the
  * owner has such a refund. 1, 0 or -1. */

@@ -190,7 +190,18 @@ int merge_equate_entry(const struct adoptee *a, struct slice id)
     return alias(a, a->record->gateway, id, other.record.seq);
 }
 
+/* An assignment's id is never resent, but its payment's is. */
 int merge_equate_reports(const struct adoptee *a, uint64_t seq)
 {
-    return alias(a, a->record->principal, a->record->id, seq);
+    const struct record *r = a->record;
+    const struct payment_name name = {r->gateway, a->context->payment, .gateway = r->gateway};
+    int rc = a->context->payment_minor == 0 ? 1
+                                            : state_unallocated(a->state, r->gateway, name.id,
+                                                                &(struct unallocated){0}, a->fault);
+
+    rc = rc != 0 ? rc : state_payment(a->state, &name, &(struct entry_ref){0}, a->fault);
+    if (rc < 0 || (rc == 0 && alias(a, r->gateway, name.id, seq) != 0)) {
+        return -1;
+    }
+    return alias(a, r->principal, r->id, seq);
 }

@@ -130,14 +130,15 @@ void merged_after_lost_handover(struct trial *t)
     const struct books before = books_now(owner);
     const unsigned n_shared = owner->n_lines, heard = chance_below(&t->chance, 4);
     const bool by_gateway = heard == 3 || one_in(t, 2);
+    const bool is_mistaken = by_gateway && one_in(t, 3);
 
     for (unsigned i = 0; i < COPIES; i++) {
         ready &= submit(holders[i], "payment psp received p @ 30") &&
                  submit(holders[i], "payment psp disputed c of p @ 4");
     }
     ready &= submit(s.copies[STRAY], "payment psp staff_assign p player ann key k") &&
-             submit(owner, "do %s deposit id=p player=ann currency=@ amount=30 gateway=psp",
-                    by_gateway ? "psp" : "office");
+             submit(owner, "do %s deposit id=p player=ann currency=@ amount=%d gateway=psp",
+                    by_gateway ? "psp" : "office", is_mistaken ? 25 : 30);
     if (heard == 3) {
         ready &= submit(owner, "payment psp disputed c of p @ 4") &&
                  submit(owner, "payment psp partly_reinstated c of p @ 1");
@@ -148,10 +149,13 @@ void merged_after_lost_handover(struct trial *t)
     if (sometimes(t, ready && hand_over(&s, lost), "a repair has repeated a lost handover")) {
         merge(&s);
         expect(t, s.results[ADOPTION_DIFFERS] == 1, "staff decide the payment");
+        if (by_gateway) {
+            send_decision(&s, unit); /* it is refused */
+        }
         send_decision(&s, 0);
         expect(t, rise(owner, &before, NET) == (heard == 3 ? 29 : 26) * unit,
                "the payment counts once");
-        if (by_gateway && heard == 0 && one_in(t, 2)) {
+        if (by_gateway && !is_mistaken && heard == 0 && one_in(t, 2)) {
             restore_owner(&s, n_shared);
             merge(&s);
             expect(t, s.results[ADOPTION_DIFFERS] == 0, "a third copy gets the payment once");
