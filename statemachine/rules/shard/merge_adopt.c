@@ -262,6 +262,7 @@ static int screen(struct adoptee *a)
     }
     rc = is_void(r) ? merge_voids_other_settle(a) : merge_may_overlap(a);
     rc = rc != 0 ? rc : merge_may_repeat_take_back(a);
+    rc = rc != 0 ? rc : merge_may_reverse_too_much(a);
     if (rc == 0) {
         rc = merge_find_other_report(a, &(struct entry_ref){0});
         a->is_awaited = rc == 1;

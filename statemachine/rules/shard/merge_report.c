@@ -140,6 +140,23 @@ int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
                : has_ended(a, found);
 }
 
+int merge_may_reverse_too_much(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct entry_ref own;
+
+    if (r->type != COMMAND_REVERSAL || !a->context->has_twin || a->context->lost_minor > 0) {
+        return 0;
+    }
+    int rc = state_id_space(a->state, r->principal, r->player, &own.ids, a->fault) != 0
+                 ? -1
+                 : state_entry(a->state, own.ids, r->original, &own, a->fault);
+
+    return rc < 1 ? rc
+                  : own.transaction.deposit_seq != 0 && own.transaction.taken_minor > 0 &&
+                        own.transaction.rolled_by == 0;
+}
+
 int merge_must_wait(const struct adoptee *a)
 {
     int progress = a->context->follows.len == 0
