@@ -48,8 +48,8 @@ int merge_describe_twin(struct state *s, const struct record *r, struct merge_re
 /* Finds another report under the record's id at the owner, if staff must say whether it is
  * the same. 1, 0 or -1. */
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
-/* Whether the record reverses one of two reports, perhaps as the duplicate, while the owner has
- * partly reversed that one. The other would stand in full. 1, 0 or -1. */
+/* Whether the record reverses one of two reports in full, perhaps as the duplicate, while the owner
+ * has partly reversed that one. The other would stand in full. 1, 0 or -1. */
 int merge_may_reverse_too_much(const struct adoptee *a);
 /* Whether the record follows one that awaits such a decision. 1, 0 or -1. */
 int merge_must_wait(const struct adoptee *a);

@@ -153,8 +153,9 @@ int merge_may_reverse_too_much(const struct adoptee *a)
                  : state_entry(a->state, own.ids, r->original, &own, a->fault);
 
     return rc < 1 ? rc
-                  : own.transaction.deposit_seq != 0 && own.transaction.taken_minor > 0 &&
-                        own.transaction.rolled_by == 0;
+                  : own.transaction.deposit_seq != 0 &&
+                        r->requested_minor == own.record.requested_minor &&
+                        own.transaction.taken_minor > 0 && own.transaction.rolled_by == 0;
 }
 
 int merge_must_wait(const struct adoptee *a)
