@@ -4950,7 +4950,7 @@ components:
           description: What a stray has, and the owner has with another outcome or cannot book. Each needs a decision.
           items:
             type: object
-            required: [entry, shard, type, principal, id]
+            required: [entry, shard, type, principal, id, choices]
             properties:
               entry: {type: string, description: Names the difference in a decision.}
               shard: {type: string}
@@ -4962,6 +4962,22 @@ components:
               currency: {type: string}
               amount: {type: string}
               cash: {type: string, description: "Of a bet, win or settle with a bonus part: its cash part as the stray last split it, without a conversion. Negative for a bet, and 0 for a settle or after a rollback."}
+              payment: {type: string, description: "Of an assignment: the gateway's whole payment. `amount` lacks the refunds that preceded it."}
+              choices:
+                type: array
+                description: The decisions that the owner accepts. Any other leaves the entry listed.
+                items: {type: string, enum: [amount, same, "same:amount", other]}
+              report:
+                type: object
+                description: The owner's other report under this id, which may be the same payment.
+                required: [seq, principal, currency, amount, taken_back, corrected]
+                properties:
+                  seq: {type: integer, description: In the owner's ledger.}
+                  principal: {type: string}
+                  currency: {type: string}
+                  amount: {type: string}
+                  taken_back: {type: string, description: "Of a deposit: its refunds and chargebacks, less their reversals."}
+                  corrected: {type: string, description: "Of a deposit: all debit corrections in its currency, among the player's newest 10,000 entries, that follow it."}
         adopted: {type: integer, description: Entries that this request booked at the owner.}
         known: {type: integer, description: Entries that the owner had already.}
         decided: {type: integer, description: Decisions that this request booked.}
@@ -4986,9 +5002,11 @@ components:
           items:
             type: object
             additionalProperties: false
-            required: [entry, amount]
+            required: [entry]
+            description: Has an amount, a payment, or both, as one of the entry's `choices`.
             properties:
               entry: {type: string}
+              payment: {type: string, enum: [same, other], description: Whether the entry and the owner's `report` are one payment.}
               amount: {type: string, description: "What the player gets, in the entry's currency. Negative to take money, and 0 if the owner's outcome is right."}
         after: {type: string, description: The `next` of the previous response.}
     Upgrade:

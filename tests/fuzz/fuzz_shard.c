@@ -137,6 +137,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         &(struct command){COMMAND_MERGE, .player = slice_of("a"), .payload = input});
     in = cursor_of(data, size);
     claim_status_take(&in);
+    in = cursor_of(data, size);
+    merge_comparison_take(&in);
     if (shard_command_valid(&(struct command){COMMAND_HANDOVER, .payload = input}) &&
         data[0] == HANDOVER_COMMIT) {
         in = cursor_of(data + 1, size - 1);

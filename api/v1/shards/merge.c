@@ -6,13 +6,13 @@
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/render.h"
+#include "api/v1/shards/difference.h"
 #include "api/v1/shards/duplicates.h"
 #include "api/v1/shards/handlers.h"
 #include "statemachine/types/texts.h"
 
 enum { PAGE_MAX = 100, MERGE_CURSOR_BYTES = MERGE_KEY_MAX + 48 };
 enum { COVERING = SHARDS_MAX + 1 };
-enum { ENTRY_BYTES = 6 }; /* of its digest name a difference */
 
 /* In a list's cursor, in place of a shard. No shard can have this name. */
 #define MERGED_PLAYERS "merged players"
@@ -163,55 +163,6 @@ struct merge {
     uint64_t counts[ADOPTION_RESULTS], n_decided;
 };
 
-struct staff_decision {
-    struct slice entry;
-    struct decimal amount;
-    bool negative;
-};
-
-static int read_decision(const struct value *value, struct staff_decision *d,
-                         struct problem *problem)
-{
-    static const struct field fields[] = {
-        {"entry", FIELD_ID, offsetof(struct staff_decision, entry), true},
-        {"amount", FIELD_SKIP, 0, true},
-    };
-    static const struct field unsigned_amount = {"amount", FIELD_AMOUNT_OR_ZERO, 0, true};
-
-    if (fields_read(value, fields, 2, d, problem) != 0) {
-        return -1;
-    }
-    struct value amount = *value_get(value, "amount");
-    struct slice text = value_text(&amount);
-
-    d->negative = text.len > 0 && text.base[0] == '-';
-    if (d->negative || (text.len > 0 && text.base[0] == '+')) {
-        amount.text++;
-        amount.n--;
-    }
-    return field_read_amount(&unsigned_amount, &amount, &d->amount, problem);
-}
-
-/* Checks all decisions. Returns 1 if one is about this entry, else 0 or -1. */
-static int find_decision(const struct merge *m, const char *entry, struct staff_decision *d)
-{
-    unsigned n = 0;
-
-    for (const struct value *v = value_first(m->decisions); v != NULL; v = v->next) {
-        if (++n > PAGE_MAX) {
-            return problem_set(&m->x->problem, PROBLEM_MALFORMED, "decisions: expected at most %d",
-                               PAGE_MAX);
-        }
-        if (read_decision(v, d, &m->x->problem) != 0) {
-            return -1;
-        }
-        if (slice_is(d->entry, entry)) {
-            return 1;
-        }
-    }
-    return 0;
-}
-
 static struct command staff_command(const struct merge *m)
 {
     return (struct command){.principal = slice_of(m->x->who.name),
@@ -221,27 +172,18 @@ static struct command staff_command(const struct merge *m)
 }
 
 /* Returns 1 if the item is decided now, else 0 or -1. */
-static int decide(struct merge *m, const struct merge_item *item, const struct record *r,
-                  const char *entry)
+static int decide(struct merge *m, const struct difference *d)
 {
     struct command c = staff_command(m);
     struct bytes data = {0}, result = {0};
-    struct staff_decision d;
-    int64_t minor = 0;
-    int rc = find_decision(m, entry, &d);
+    struct merge_decision decision;
+    int rc = difference_find_decision(d, m->decisions, &decision, &m->x->problem);
 
     if (rc < 1) {
         return rc;
     }
-    if (d.amount.digits != 0 && (item->kind != MERGE_RECORD || !merge_takes_amount(r) ||
-                                 decimal_to_minor(d.amount, r->scale, &minor) != 0)) {
-        return problem_set(&m->x->problem, PROBLEM_BAD_AMOUNT,
-                           "The amount for entry %s must be exact at its currency's scale, and 0 "
-                           "for a grant, reference, settle or undo.",
-                           entry);
-    }
-    bytes_append_u64(&data, (uint64_t)(d.negative ? -minor : minor));
-    bytes_append(&data, item->encoded.base, item->encoded.len);
+    merge_decision_append(&data, decision);
+    bytes_append(&data, d->item->encoded.base, d->item->encoded.len);
     rc = duplicate_step(&m->call, m->d.owner, &c, MERGE_DECIDE, slice_of_bytes(&data), &result);
     rc = rc != 0 ? -1 : result.len == 1 && result.base[0] != ADOPTION_DIFFERS;
     m->n_decided += rc == 1 && result.base[0] == ADOPTION_BOOKED;
@@ -250,48 +192,33 @@ static int decide(struct merge *m, const struct merge_item *item, const struct r
     return rc;
 }
 
-static void write_difference(const struct merge *m, const struct merge_item *item,
-                             const struct record *r, const char *entry)
+static int list_difference(struct merge *m, const struct difference *d)
 {
-    struct writer *w = &m->x->w;
+    struct bytes reply = {0};
+    int rc = duplicate_step(&m->call, m->d.owner, &(struct command){.player = m->d.player},
+                            MERGE_COMPARE, d->item->encoded, &reply);
 
-    writer_open_map(w);
-    writer_put_string(w, "entry", entry);
-    writer_put_text(w, "shard", m->call.topology->map.shards[m->stray].name);
-    if (item->kind == MERGE_RECORD) {
-        writer_put_u64(w, "seq", r->seq);
-        writer_put_string(w, "type", command_type_name(r->type));
-        writer_put_text(w, "principal", r->principal);
-        writer_put_text(w, "id", r->id);
-        writer_put_string(w, "outcome", verdict_code(r->verdict));
-        writer_put_text(w, "currency", r->currency);
-        render_put_money(w, "amount", r->requested_minor, r->scale);
-        if (merge_plays_with_bonus(&item->record, r)) {
-            render_put_money(w, "cash", merge_cash_part(&item->record, r), r->scale);
-        }
-    } else {
-        writer_put_string(w, "type", item->kind == MERGE_GRANT ? "grant" : "reference");
-        writer_put_text(w, "principal", item->provider);
-        writer_put_text(w, "id", item->id);
+    if (rc == 0) {
+        struct cursor in = cursor_of(reply.base, reply.len);
+        const struct merge_comparison comparison = merge_comparison_take(&in);
+
+        difference_write(&m->x->w, d, m->call.topology->map.shards[m->stray].name,
+                         in.failed ? &(struct merge_comparison){0} : &comparison);
     }
-    writer_close_map(w);
+    bytes_release(&reply);
+    return rc;
 }
 
 /* Sends the request's decision, or lists the item. The owner notes the first for `verify`. */
 static int handle_difference(struct merge *m, const struct merge_item *item, const struct record *r)
 {
-    uint8_t digest[MERGE_DIGEST_BYTES];
-    char entry[2 * ENTRY_BYTES + 1];
+    const struct difference d = difference_of(item, r);
     bool is_first = !m->undecided;
+    int rc = decide(m, &d);
 
-    merge_item_digest(item, digest);
-    sodium_bin2hex(entry, sizeof entry, digest, ENTRY_BYTES);
-    int rc = decide(m, item, r, entry);
-
-    if (rc != 0) {
+    if (rc != 0 || (rc = list_difference(m, &d)) != 0) {
         return rc < 0 ? -1 : 0;
     }
-    write_difference(m, item, r, entry);
     m->undecided = true;
     return !is_first
                ? 0
@@ -528,7 +455,7 @@ int handle_duplicate_merge(struct exchange *x)
         return -1;
     }
     if (fields_read(x->tree.root, fields, 3, &m, &x->problem) != 0 ||
-        find_decision(&m, "", &(struct staff_decision){0}) != 0 || begin(x, &m.call) != 0 ||
+        difference_check_decisions(m.decisions, &x->problem) != 0 || begin(x, &m.call) != 0 ||
         (m.call.topology != NULL && duplicate_read(&m.call, slice_of(x->ids[0]), &m.d) != 0)) {
         return -1;
     }

@@ -189,10 +189,11 @@ const struct ctl_command ctl_shard_commands[] = {
      "who exist on several shards. Fails while a replaced cluster still answers."},
     {"shard duplicates", "", 0, 0, CTL_OPERATOR, ctl_shard_duplicates,
      "List the players who exist on several shards and are not merged yet."},
-    {"shard merge", "PLAYER --reason TEXT [--decide ENTRY=AMOUNT]...", 1, 1, CTL_PLATFORM,
+    {"shard merge", "PLAYER --reason TEXT [--decide ENTRY=DECISION]...", 1, 1, CTL_PLATFORM,
      ctl_shard_merge,
      "Move a duplicate player's transactions to the shard in the directory. Safe to repeat. "
-     "Fails until each difference has a decision, which corrects the player by AMOUNT."},
+     "Fails until each difference has a decision: the amount that the player gains or, about the "
+     "owner's other report of a payment, same, same:AMOUNT or other."},
     {"shard conflicts", "", 0, 0, CTL_OPERATOR, ctl_shard_conflicts,
      "List the payments and grants that two shards have given to different players."},
     {"shard retract", "GATEWAY PAYMENT PLAYER --reason TEXT", 3, 3, CTL_PLATFORM, ctl_shard_retract,

@@ -1,5 +1,6 @@
 #include "cluster-config/ctl/shard/duplicates.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "cluster-config/ctl/client/path.h"
@@ -133,17 +134,51 @@ int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
+/* Describes the owner's other report of a difference, if it has one. */
+static void show_report(const struct ctl *ctl, json_t *difference)
+{
+    const char *entry, *id, *sender, *amount, *currency, *taken, *corrected;
+    char choices[64] = "";
+    json_t *list, *choice;
+    json_int_t seq;
+    size_t i;
+
+    if (json_unpack(difference, "{ss ss so s{sI ss ss ss ss ss}}", "entry", &entry, "id", &id,
+                    "choices", &list, "report", "seq", &seq, "principal", &sender, "amount",
+                    &amount, "currency", &currency, "taken_back", &taken, "corrected",
+                    &corrected) != 0) {
+        return;
+    }
+    json_array_foreach(list, i, choice)
+    {
+        const char *name = json_is_string(choice) ? json_string_value(choice) : "";
+        size_t len = strlen(choices);
+
+        snprintf(choices + len, sizeof choices - len, "%s%s", i > 0 ? " or " : "",
+                 strcmp(name, "amount") == 0        ? "AMOUNT"
+                 : strcmp(name, "same:amount") == 0 ? "same:AMOUNT"
+                                                    : name);
+    }
+    ctl_say(ctl,
+            "%s: %s may be the owner's seq %lld, which %s has reported with %s %s. Taken back of "
+            "that: %s. Debit corrections since: %s. Decide %s.",
+            entry, id, seq, sender, amount, currency, taken, corrected, choices);
+}
+
 static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
 {
-    static const char *const columns[] = {"entry",     "shard", "seq",     "type",
-                                          "principal", "id",    "outcome", "currency",
-                                          "amount",    "?cash", NULL};
+    static const char *const columns[] = {"entry",     "shard",    "seq",     "type",
+                                          "principal", "id",       "outcome", "currency",
+                                          "amount",    "?payment", "?cash",   NULL};
     json_t *differences = json_object_get(total, "differences");
     bool differs = json_array_size(differences) > 0;
     int rc = ctl->options.json ? ctl_show_json(total)
              : differs         ? ctl_show_rows(differences, columns)
                                : CTL_OK;
 
+    for (size_t i = 0; i < json_array_size(differences); i++) {
+        show_report(ctl, json_array_get(differences, i));
+    }
     ctl_say(ctl, "Entries adopted: %lld. Entries that the owner had: %lld. Decisions booked: %lld.",
             json_integer_value(json_object_get(total, "adopted")),
             json_integer_value(json_object_get(total, "known")),
@@ -151,25 +186,41 @@ static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
     if (differs) {
         return ctl_fail(CTL_REFUSED,
                         "the copies disagree about the listed entries, first %s; repeat with "
-                        "--decide ENTRY=AMOUNT for each; see docs/operating/restoring-shards.md",
+                        "--decide ENTRY=AMOUNT for each, or with a choice that is listed for it; "
+                        "see docs/operating/restoring-shards.md",
                         json_string_value(json_object_get(json_array_get(differences, 0), "id")));
     }
     ctl_say(ctl, "Merged. Review the account, then run: florinctl player unfreeze %s", player);
     return rc;
 }
 
-/* NULL if one is not ENTRY=AMOUNT. */
+/* `text` is ENTRY=AMOUNT, ENTRY=same, ENTRY=same:AMOUNT or ENTRY=other. NULL without the "=". */
+static json_t *read_decision(const char *text)
+{
+    const size_t len = strcspn(text, "=");
+
+    if (text[len] != '=') {
+        return NULL;
+    }
+    const char *choice = text + len + 1;
+    const size_t word = isalpha((unsigned char)choice[0]) ? strcspn(choice, ":") : 0;
+    const char *amount = word == 0 ? choice : choice[word] == ':' ? choice + word + 1 : NULL;
+    json_t *decision = json_pack("{ss% ss*}", "entry", text, len, "amount", amount);
+
+    if (word > 0 && json_object_set_new(decision, "payment", json_stringn(choice, word)) != 0) {
+        json_decref(decision);
+        return NULL;
+    }
+    return decision;
+}
+
 static json_t *read_decisions(const struct ctl *ctl)
 {
     json_t *list = json_array();
     const char *text;
 
     for (size_t i = 0; (text = ctl_option_at(ctl, "decide", i)) != NULL; i++) {
-        size_t len = strcspn(text, "=");
-
-        if (text[len] != '=' ||
-            json_array_append_new(
-                list, json_pack("{ss% ss}", "entry", text, len, "amount", text + len + 1)) != 0) {
+        if (json_array_append_new(list, read_decision(text)) != 0) {
             json_decref(list);
             return NULL;
         }
@@ -200,7 +251,8 @@ int ctl_shard_merge(struct ctl *ctl, char **args, int n_args)
     json_t *decisions = read_decisions(ctl);
 
     if (decisions == NULL) {
-        return ctl_fail(CTL_USAGE, "--decide needs ENTRY=AMOUNT, such as 3fa85f645717=-12.50");
+        return ctl_fail(CTL_USAGE, "--decide needs ENTRY=AMOUNT, such as 3fa85f645717=-12.50, or "
+                                   "ENTRY=same, ENTRY=same:AMOUNT or ENTRY=other");
     }
     json_t *total =
         json_pack("{si si si s[]}", "adopted", 0, "known", 0, "decided", 0, "differences");

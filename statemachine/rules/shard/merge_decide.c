@@ -3,8 +3,6 @@
  * Guarantees: a decided id is taken at the owner, so that a resend moves nothing. The amount stays
  * with the transaction, for its undo (decided.h), for the cap on a deposit's refunds, and for the
  * number of a bet's or round's wins. */
-#include <sys/param.h>
-
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
@@ -251,117 +249,105 @@ static int cancel_withdrawal(const struct adoptee *a)
     return rc;
 }
 
-/* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */
-static int was_unallocated(const struct adoptee *a)
+/* The owner adopts the record in place of `other`. Returns as decide_record does. */
+static int decide_same(struct adoptee *a, const struct command *c, struct slice item,
+                       const struct record *other, int64_t minor)
+{
+    int rc = merge_adopt_same(a, other, &minor);
+
+    /* The correction concerns the duplicate, so the payment's cap stays. */
+    return rc < 1 || (rc = correct(a, c, item, minor)) < 1 || minor == 0 ? rc
+           : move_cap(a, -minor) != 0                                    ? -1
+                                                                         : 1;
+}
+
+/* The owner adopts nothing of the record. `other` is the report that it then stands for, or 0. */
+static int decide_amount(struct adoptee *a, const struct command *c, struct slice item,
+                         uint64_t other, int64_t minor)
 {
     const struct record *r = a->record;
+    struct entry_ref own = {.transaction.rolled_by = 0};
+    int rc = other == 0 ? merge_find_own(a, &own) : 0;
 
-    if (r->type != COMMAND_DEPOSIT || !slice_equal(r->principal, r->gateway)) {
-        return 0;
-    }
-    return a->context->payment_minor > 0
-               ? 1
-               : state_unallocated(a->state, r->gateway, r->id, &(struct unallocated){0}, a->fault);
-}
-
-/* Adopts the record beside `other`. Unless staff say that it is another payment, takes that back.
- * What is unsettled of it stays listed on the stray's shard. Returns as decide_record does. */
-static int adopt_distinct(struct adoptee *a, const struct command *c, struct slice item,
-                          const struct record *other, int64_t minor)
-{
-    const struct duplicate_deposit duplicate = merge_duplicate_of(other);
-    const bool is_same = minor != whole_amount(a->record);
-    const uint64_t seq_before = a->state->seq;
-    int64_t back_minor = slice_equal(other->principal, a->record->principal)
-                             ? other->amount_minor
-                             : MAX(a->context->payment_minor, a->record->requested_minor);
-
-    if (is_same && (!money_sub(back_minor, minor, &back_minor) || back_minor < 0)) {
-        return 0;
-    }
-    a->is_distinct = true;
-    int rc = merge_adopt_record(a, c->origin, false);
-
-    a->is_distinct = false;
-    if (rc < 0 ||
-        (rc == ADOPTION_DIFFERS && !(a->context->unsettled && a->state->seq > seq_before))) {
-        return rc < 0 ? -1 : 0;
-    }
-    if (is_same && merge_take_back(a, &duplicate, back_minor) != 0) {
+    if (rc < 0) {
         return -1;
     }
-    return a->decision.verdict == VERDICT_APPLIED ? correct(a, c, item, 0) : 0;
+    take_over_bonus_part(a, &own, rc == 1, minor);
+    if (merge_is_take_back(r)) {
+        state_put_outcome(a->state, r->gateway, r->id); /* nobody can reverse it */
+    }
+    if (rc == 1) {
+        return correct(a, c, item, minor);
+    }
+    if (r->type == COMMAND_WITHDRAW_CONFIRM) {
+        rc = minor != 0 ? cancel_withdrawal(a) : 0;
+    } else if (other != 0) {
+        rc = merge_equate_reports(a, other) != 0 ? -1 : merge_reject_entries(a);
+    } else {
+        rc = merge_reject(a);
+    }
+    return rc != 0 ? -1 : correct(a, c, item, minor);
 }
 
-/* The same, but leaves nothing if the rules reject it. */
-static int try_distinct(struct adoptee *a, const struct command *c, struct slice item,
-                        const struct record *other, int64_t minor)
+/* The owner adopts the record beside `other`. If the rules reject that, a correction has the same
+ * effect. An assignment then still needs the alias, because the gateway resends another id. */
+static int decide_beside(struct adoptee *a, const struct command *c, struct slice item,
+                         uint64_t other)
 {
-    struct draft draft;
+    const bool is_assignment = a->context->payment_minor > 0;
+    int rc = merge_adopt_other(a);
 
-    draft_begin(a->state, &draft);
-    int rc = adopt_distinct(a, c, item, other, minor);
-
-    if (rc == 1) {
-        draft_keep(a->state);
-    } else {
-        draft_drop(a->state, &draft);
+    if (rc != 0) {
+        return rc < 0 ? -1 : correct(a, c, item, 0);
     }
-    return rc;
+    return decide_amount(a, c, item, is_assignment ? other : 0, whole_amount(a->record));
 }
 
 /* Returns 1, or 0 if the decision is rejected, or -1. */
 static int decide_record(struct adoptee *a, const struct command *c, struct slice item,
-                         int64_t minor)
+                         struct merge_decision decision)
 {
-    const struct record *r = a->record;
-    struct entry_ref own = {.transaction.rolled_by = 0};
-    int has_other = merge_find_other_report(a, &own);
-    int has_own = has_other == 0 ? merge_find_own(a, &own) : 0;
-    int rc = has_own < 0 || has_other < 0 ? -1 : 0;
-    const bool is_whole = minor == whole_amount(r);
+    struct merge_comparison comparison;
+    struct entry_ref other;
+    int rc = merge_compare(a, &comparison);
 
-    /* One sender's id is one payment, and a later merge relies on that. */
-    if (has_other == 1 && minor != 0 && slice_equal(own.record.principal, r->principal)) {
-        return 0;
-    }
-    /* If that is rejected, a correction remains. */
-    if (has_other == 1 && (rc = is_whole ? 1 : was_unallocated(a)) == 1) {
-        rc = try_distinct(a, c, item, &own.record, minor);
-    }
-    if (rc != 0) {
+    if (rc != 0 || !merge_offers(&comparison, decision.choice)) {
         return rc;
     }
-    take_over_bonus_part(a, &own, has_own == 1, minor);
-    if (has_own == 0 && r->type == COMMAND_WITHDRAW_CONFIRM) {
-        rc = minor != 0 ? cancel_withdrawal(a) : 0;
-    } else if (has_own == 0) {
-        rc =
-            has_other == 1 && !is_whole ? merge_equate_reports(a, own.record.seq) : merge_reject(a);
+    if (decision.choice == MERGE_OTHER) {
+        return decide_beside(a, c, item, comparison.seq);
     }
-    return rc != 0 ? -1 : correct(a, c, item, minor);
+    if (decision.choice != MERGE_AMOUNT && (rc = merge_was_unallocated(a)) != 0) {
+        return rc < 0 || merge_find_other_report(a, &other) != 1
+                   ? -1
+                   : decide_same(a, c, item, &other.record, decision.minor);
+    }
+    return decide_amount(a, c, item, comparison.seq, decision.minor);
 }
 
 /* The assignments of one payment are listed separately, and the decision about one of them answers
  * the others. Returns as decide_record does. */
 static int decide_awaited(struct adoptee *a, const struct command *c, struct slice item,
-                          int64_t minor)
+                          struct merge_decision decision)
 {
     int rc = merge_adopt_record(a, c->origin, false);
 
     if (rc == ADOPTION_DIFFERS) {
-        return decide_record(a, c, item, minor);
+        return decide_record(a, c, item, decision);
     }
     return rc < 0 ? -1 : rc != ADOPTION_WAITS;
 }
 
 /* Lets a record stand for a grant or reference, so that the ledger has the decision. */
 static int decide_other(struct adoptee *a, const struct command *c, const struct merge_item *item,
-                        struct record *r)
+                        struct record *r, enum merge_choice choice)
 {
     char currency[ID_MAX];
     struct player p;
 
+    if (choice != MERGE_AMOUNT) {
+        return 0;
+    }
     if (state_player(a->state, c->player, &p, a->fault) != 1) {
         return -1;
     }
@@ -373,10 +359,38 @@ static int decide_other(struct adoptee *a, const struct command *c, const struct
     return merge_book_decision(a, c, 0) != 0 ? -1 : a->decision.verdict == VERDICT_APPLIED;
 }
 
+/* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
+static void take_subject(const struct merge_record *listed, struct merge_item *item,
+                         struct record *r)
+{
+    if (listed->subject.len > 0) {
+        struct cursor in = cursor_of(listed->subject.base, listed->subject.len);
+
+        *item = merge_item_take(&in, r);
+    }
+}
+
+int merge_explain(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
+                  struct fault *fault)
+{
+    struct merge_comparison comparison = {.choices = 1U << MERGE_AMOUNT};
+    struct record r;
+    struct merge_item item = merge_item_take(&in, &r);
+    const struct merge_record listed = item.record;
+    const struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
+
+    take_subject(&listed, &item, &r);
+    if (item.kind == MERGE_RECORD && merge_compare(&a, &comparison) != 0) {
+        return -1;
+    }
+    merge_comparison_append(out, &comparison);
+    return 0;
+}
+
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault)
 {
-    int64_t minor = (int64_t)cursor_u64(&in);
+    const struct merge_decision decision = merge_decision_take(&in);
     uint8_t bytes[MERGE_DIGEST_BYTES];
     const struct slice digest = {(const char *)bytes, sizeof bytes};
     struct record r;
@@ -391,18 +405,14 @@ int merge_decide(struct state *s, const struct command *c, struct cursor in, str
         bytes_append_u8(out, progress == MERGE_UNSEEN ? ADOPTION_DIFFERS : ADOPTION_KNOWN);
         return progress < 0 ? -1 : 0;
     }
-    /* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
     const struct merge_record listed = item.record;
 
-    if (listed.subject.len > 0) {
-        a.earlier = &listed;
-        in = cursor_of(listed.subject.base, listed.subject.len);
-        item = merge_item_take(&in, &r);
-    }
+    a.earlier = listed.subject.len > 0 ? &listed : NULL;
+    take_subject(&listed, &item, &r);
     draft_begin(s, &draft);
-    int rc = item.kind != MERGE_RECORD   ? decide_other(&a, c, &item, &r)
-             : progress == MERGE_AWAITED ? decide_awaited(&a, c, item.encoded, minor)
-                                         : decide_record(&a, c, item.encoded, minor);
+    int rc = item.kind != MERGE_RECORD   ? decide_other(&a, c, &item, &r, decision.choice)
+             : progress == MERGE_AWAITED ? decide_awaited(&a, c, item.encoded, decision)
+                                         : decide_record(&a, c, item.encoded, decision);
 
     if (rc == 1) {
         state_put_merge_progress(s, digest, merge_done(&listed));

@@ -22,7 +22,8 @@ bool merge_is_take_back(const struct record *r)
 {
     char id[ID_MAX + 1];
 
-    return r->type == COMMAND_REFUND && slice_equal(r->id, take_back_id(r->original, id)) &&
+    return r->type == COMMAND_REFUND && r->verdict == VERDICT_APPLIED &&
+           slice_equal(r->id, take_back_id(r->original, id)) &&
            slice_is(r->reason, TAKE_BACK_REASON);
 }
 

@@ -63,25 +63,33 @@ static int send_take_back(struct adoptee *a, enum command_type type, struct slic
     return send_event(a, type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED, id, minor);
 }
 
+/* Whether a house entry stands for a refund or chargeback. Gives its type and amount. */
+static bool read_entry(struct handover_entry entry, uint8_t scale, enum command_type *type,
+                       int64_t *minor)
+{
+    const bool is_refund = metadata_get(entry.metadata, command_type_name(COMMAND_REFUND)).len > 0;
+    bool exact;
+
+    *type = is_refund ? COMMAND_REFUND : COMMAND_CHARGEBACK;
+    struct slice amount = metadata_get(entry.metadata, command_type_name(*type));
+
+    return play_amount_valid(amount) && play_amount_to_minor(amount, scale, minor, &exact) == 0;
+}
+
 /* Sends the events that a house entry stands for. Those of staff and of handovers have none. */
 static int send_entry(struct adoptee *a, struct handover_entry entry)
 {
-    struct slice refund = metadata_get(entry.metadata, command_type_name(COMMAND_REFUND));
-    struct slice chargeback = metadata_get(entry.metadata, command_type_name(COMMAND_CHARGEBACK));
-    struct slice amount = refund.len > 0 ? refund : chargeback;
     struct slice stem = {entry.id.base, entry.id.len - strlen(REVERSE_SUFFIX)};
+    enum command_type type;
     int64_t minor;
-    bool exact;
 
-    if (!play_amount_valid(amount) ||
-        play_amount_to_minor(amount, a->record->scale, &minor, &exact) != 0) {
+    if (!read_entry(entry, a->record->scale, &type, &minor)) {
         bool reverses = entry.id.len > strlen(REVERSE_SUFFIX) &&
                         memcmp(stem.base + stem.len, REVERSE_SUFFIX, strlen(REVERSE_SUFFIX)) == 0;
 
         return reverses ? send_event(a, PAYMENT_REINSTATED, stem, 0) : 0;
     }
-    if (send_take_back(a, refund.len > 0 ? COMMAND_REFUND : COMMAND_CHARGEBACK, entry.id, minor) !=
-        0) {
+    if (send_take_back(a, type, entry.id, minor) != 0) {
         return -1;
     }
     if (entry.returned_minor >= minor) {
@@ -90,6 +98,34 @@ static int send_entry(struct adoptee *a, struct handover_entry entry)
     return entry.returned_minor == 0
                ? 0
                : send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, minor - entry.returned_minor);
+}
+
+int merge_reject_entries(struct adoptee *a)
+{
+    const struct merge_record *context = a->context;
+    const struct record *deposit = a->record;
+    struct record r = {.principal = deposit->gateway,
+                       .gateway = deposit->gateway,
+                       .player = deposit->player,
+                       .currency = deposit->currency,
+                       .scale = deposit->scale,
+                       .original = context->payment,
+                       .debit = {ACCOUNT_PLAYER, deposit->player},
+                       .credit = {ACCOUNT_GATEWAY, deposit->gateway},
+                       .at_ms = deposit->at_ms};
+    struct adoptee entry = {a->state, &r, .step.origin = a->step.origin, .fault = a->fault};
+    /* The gateway's events of a payment that the owner's house has do not reach the player. */
+    int rc = state_unallocated(a->state, r.gateway, context->payment, &(struct unallocated){0},
+                               a->fault);
+
+    for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
+         rc == 0 && in.left > 0;) {
+        const struct handover_entry borne = handover_entry_take(&in);
+
+        r.id = borne.id;
+        rc = read_entry(borne, r.scale, &r.type, &r.requested_minor) ? merge_reject(&entry) : 0;
+    }
+    return rc < 0 ? -1 : 0;
 }
 
 struct slice merge_replaced_id(const struct record *r)

@@ -78,6 +78,20 @@ bool merge_is_take_back(const struct record *r);
  * owner has such a refund. 1, 0 or -1. */
 int merge_may_repeat_take_back(const struct adoptee *a);
 
+/* What staff can decide about the record. It writes nothing. *c borrows from the state. */
+int merge_compare(const struct adoptee *a, struct merge_comparison *c);
+/* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */
+int merge_was_unallocated(const struct adoptee *a);
+/* Adopts such a payment, and takes `other` back so that the player gains *minor by the exchange.
+ * Leaves in *minor what a correction has to add. Returns 1, or 0 if the rules reject that, or -1.
+ * The caller must drop its draft unless it gets 1. */
+int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *minor);
+/* Adopts the record beside the other report. Returns the same, but leaves nothing after 0. */
+int merge_adopt_other(struct adoptee *a);
+
+/* MERGE_COMPARE. Appends the comparison. */
+int merge_explain(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
+                  struct fault *fault);
 /* MERGE_DECIDE. Appends the result. */
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault);
@@ -118,6 +132,9 @@ int merge_adopt_payout(struct adoptee *a);
 int merge_adopt_payment(struct adoptee *a);
 /* Stores the capture and the outcomes that come with a payment's record. */
 int merge_adopt_payment_notes(struct adoptee *a);
+/* Takes the free ids of the refunds and disputes that the stray's house has borne, by rejections.
+ */
+int merge_reject_entries(struct adoptee *a);
 /* Whether the record is a capped refund that the owner lacks, and may have booked under another id.
  * The notes of its payment must have been adopted. 1, 0 or -1. */
 int merge_may_overlap(struct adoptee *a);

@@ -151,8 +151,9 @@ static int move_page(struct state *s, const struct command *c, uint64_t last_seq
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct bytes out = {0};
     enum merge_step step = cursor_u8(&in);
-    int rc = step == MERGE_ADOPT   ? merge_adopt(s, c, in, &out, fault)
-             : step == MERGE_COVER ? merge_cover(s, c, in, &out, fault)
+    int rc = step == MERGE_ADOPT     ? merge_adopt(s, c, in, &out, fault)
+             : step == MERGE_COVER   ? merge_cover(s, c, in, &out, fault)
+             : step == MERGE_COMPARE ? merge_explain(s, c, in, &out, fault)
              : step == MERGE_DECIDE
                  ? merge_decide(s, c, in, &out, fault)
                  : merge_export(s, c->player, last_seq, merge_position_take(&in), &out, fault);
@@ -202,7 +203,7 @@ int rules_merge(struct state *s, const struct command *c, struct decision *d, st
         return rc < 0 ? -1 : 0;
     }
     if (step == MERGE_EXPORT || step == MERGE_ADOPT || step == MERGE_DECIDE ||
-        step == MERGE_COVER) {
+        step == MERGE_COVER || step == MERGE_COMPARE) {
         return move_page(s, c, stray.last_seq, d, fault);
     }
     if (step == MERGE_RETIRE) {

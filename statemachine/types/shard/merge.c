@@ -61,6 +61,50 @@ struct merge_status merge_status_take(struct cursor *in)
     return status;
 }
 
+void merge_decision_append(struct bytes *out, struct merge_decision decision)
+{
+    bytes_append_u8(out, (uint8_t)decision.choice);
+    bytes_append_u64(out, (uint64_t)decision.minor);
+}
+
+struct merge_decision merge_decision_take(struct cursor *in)
+{
+    struct merge_decision decision = {.choice = cursor_u8(in)};
+
+    decision.minor = (int64_t)cursor_u64(in);
+    in->failed |=
+        decision.choice >= MERGE_CHOICES || decision.minor == INT64_MIN ||
+        (decision.minor != 0 && (decision.choice == MERGE_SAME || decision.choice == MERGE_OTHER));
+    return decision;
+}
+
+void merge_comparison_append(struct bytes *out, const struct merge_comparison *c)
+{
+    bytes_append_u8(out, (uint8_t)c->choices);
+    bytes_append_u64(out, c->seq);
+    text_append(out, c->principal);
+    text_append(out, c->currency);
+    bytes_append_u8(out, c->scale);
+    bytes_append_u64(out, (uint64_t)c->amount_minor);
+    bytes_append_u64(out, (uint64_t)c->taken_minor);
+    bytes_append_u64(out, (uint64_t)c->corrected_minor);
+}
+
+struct merge_comparison merge_comparison_take(struct cursor *in)
+{
+    struct merge_comparison c = {.choices = cursor_u8(in)};
+
+    c.seq = cursor_u64(in);
+    c.principal = text_take(in);
+    c.currency = text_take(in);
+    c.scale = cursor_u8(in);
+    c.amount_minor = amount_take(in);
+    c.taken_minor = (int64_t)cursor_u64(in);
+    c.corrected_minor = amount_take(in);
+    in->failed |= c.scale > SCALE_MAX;
+    return c;
+}
+
 void merge_position_append(struct bytes *out, const struct merge_position *position)
 {
     bytes_append_u8(out, (uint8_t)position->kind);
@@ -261,14 +305,15 @@ bool merge_command_valid(const struct command *c)
         merge_position_take(&in);
     } else if (step == MERGE_ADOPT) {
         check_items(&in, c->player);
-    } else if (step == MERGE_DECIDE) {
+    } else if (step == MERGE_DECIDE || step == MERGE_COMPARE) {
         struct record r;
-        int64_t minor = (int64_t)cursor_u64(&in);
+        const struct merge_decision decision =
+            step == MERGE_DECIDE ? merge_decision_take(&in) : (struct merge_decision){MERGE_AMOUNT};
         struct cursor one = in;
         bool is_record = merge_item_take(&one, &r).kind == MERGE_RECORD;
 
         check_items(&in, c->player);
-        in.failed |= one.failed || one.left > 0 || minor == INT64_MIN || (minor != 0 && !is_record);
+        in.failed |= one.failed || one.left > 0 || (decision.minor != 0 && !is_record);
     } else if ((step == MERGE_SUSPEND || step == MERGE_RESUME) && in.left <= RECORD_ID_MAX) {
         cursor_take(&in, in.left);
     } else if (step == MERGE_COVER) {
@@ -279,7 +324,7 @@ bool merge_command_valid(const struct command *c)
 
         in.failed |= shard == SHARD_NONE || shard > SHARDS_MAX;
     }
-    return !in.failed && in.left == 0 && step >= MERGE_SUSPEND && step <= MERGE_COVER &&
+    return !in.failed && in.left == 0 && step >= MERGE_SUSPEND && step <= MERGE_COMPARE &&
            (step == MERGE_RETIRE || step == MERGE_DECIDE) ==
                (c->principal.len > 0 && c->reason.len > 0);
 }

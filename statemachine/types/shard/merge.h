@@ -26,14 +26,46 @@ enum merge_step {
     MERGE_RETIRE = 6,
     /* At the home shard, with a u8 shard. Replaces a directory entry that names a stray. */
     MERGE_REDIRECT = 7,
-    /* At the owner, with an i64 and an item that differs. Records the decision of `principal`, a
-     * platform, and corrects the player by that many minor units. Returns as MERGE_ADOPT does. */
+    /* At the owner, with a decision and an item that differs. Carries out the decision of
+     * `principal`, a platform. Returns as MERGE_ADOPT does. */
     MERGE_DECIDE = 8,
     /* At the owner, with a u32 pass and a position, which is empty at first. Books what the strays
      * had booked for the records that no pass since then has brought. Returns the next position, or
      * nothing at the end. */
     MERGE_COVER = 9,
+    /* At the owner, with an item that differs. Changes nothing, and returns a comparison. */
+    MERGE_COMPARE = 10,
 };
+
+/* What staff say about an item. Values are in the log. All but the first are about the owner's
+ * other report under the item's id. */
+enum merge_choice {
+    MERGE_AMOUNT,           /* the owner adopts nothing, and corrects the player by the amount */
+    MERGE_SAME,             /* the two are one payment */
+    MERGE_SAME_WITH_AMOUNT, /* and the player gains the amount, compared with the owner's report */
+    MERGE_OTHER,            /* they are two payments */
+    MERGE_CHOICES,
+};
+
+struct merge_decision {
+    enum merge_choice choice;
+    int64_t minor; /* zero unless the choice has an amount */
+};
+
+struct merge_comparison {
+    unsigned choices; /* bit i is set if the owner accepts choice i */
+    uint64_t seq;     /* of its other report, which the rest describes, or 0 */
+    struct slice principal, currency;
+    uint8_t scale;
+    int64_t amount_minor;
+    int64_t taken_minor;     /* by the refunds and chargebacks of a deposit */
+    int64_t corrected_minor; /* by all debit corrections that have followed a deposit */
+};
+
+static inline bool merge_offers(const struct merge_comparison *c, enum merge_choice choice)
+{
+    return (c->choices >> choice & 1) != 0;
+}
 
 /* What an owner knows of its merges. */
 struct merge_status {
@@ -119,6 +151,10 @@ void merge_status_append(struct bytes *out, const struct merge_status *status);
 struct merge_status merge_status_take(struct cursor *in);
 void merge_position_append(struct bytes *out, const struct merge_position *position);
 struct merge_position merge_position_take(struct cursor *in);
+void merge_decision_append(struct bytes *out, struct merge_decision decision);
+struct merge_decision merge_decision_take(struct cursor *in);
+void merge_comparison_append(struct bytes *out, const struct merge_comparison *c);
+struct merge_comparison merge_comparison_take(struct cursor *in);
 void merge_item_append(struct bytes *out, const struct merge_item *item);
 /* *r is the record of a MERGE_RECORD. */
 struct merge_item merge_item_take(struct cursor *in, struct record *r);

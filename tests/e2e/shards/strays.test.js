@@ -325,7 +325,14 @@ test('an undo that cannot be exact waits, and verify names it until it succeeds'
 });
 
 test("a decision takes the id of another sender's payment, and its refunds follow", async () => {
-  assert.equal(await decide('sender', { same: 0, other: 100 }), 310);
+  const run = (...flags) => home.ctl('shard', 'merge', 'sender', '--reason', 'checked', ...flags);
+  const { stdout } = await run();
+  const [, entry] = stdout.match(/^(\w+): same may be .* with 100\.0+ EUR\. .* Decide same or same:AMOUNT or other\.$/m);
+  assert.match(stdout, /: other may be .* with 40\.0+ EUR\. .* Decide same:AMOUNT or other\.$/m);
+  for (const bad of ['other:1', 'same:', 'same:x', 'both']) assert.match((await run('--decide', `${entry}=${bad}`)).stderr, /decisions|amount/);
+  assert.match((await run('--decide', `${entry}=0`)).stdout, /Decisions booked: 0/);
+
+  assert.equal(await decide('sender', { same: 'same', other: 'other' }), 310);
   for (const id of ['same', 'other']) assert.equal(await c.deposit(id, 'sender'), 'ok');
   assert.equal(await c.net('sender'), 310);
   for (const original of ['same', 'other']) {

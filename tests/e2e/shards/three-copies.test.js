@@ -14,12 +14,21 @@ const c = await openCashier(home, { shared_ids: false });
 const byGateway = (player) => c.deliver(payment(player, player, 100_00), refund(`of-${player}`, player, 10_00));
 const byPlatform = async (player) => assert.equal(await c.deposit(player, player), 'ok');
 
+/** The assignment's 15 is also what the platform's 100 lacks of the payment. */
+async function byAssignment(player) {
+  await home.ctlOk('player', 'freeze', player);
+  await c.deliver(payment(player, player, 115_00), refund(`of-${player}`, player, 100_00));
+  await home.ctlOk('player', 'unfreeze', player);
+  assert.equal(await c.assign(player, player), 'ok');
+}
+
 // The owner ends up on home. A chained player's copy on s3 is first merged into the one on s2.
 const PLAYERS = {
-  same: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 0, net: 90 },
-  other: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 100, net: 190 },
-  'chained-same': { s3: byGateway, s2: byPlatform, home: byGateway, decision: 0, net: 90 },
-  'chained-other': { s3: byGateway, s2: byPlatform, home: byGateway, decision: 100, net: 190 },
+  same: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 'same', net: 90 },
+  other: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 'other', net: 190 },
+  assigned: { s3: byAssignment, s2: byAssignment, home: byPlatform, decision: 'same:15', net: 15 },
+  'chained-same': { s3: byGateway, s2: byPlatform, home: byGateway, decision: 'same:0', net: 90 },
+  'chained-other': { s3: byGateway, s2: byPlatform, home: byGateway, decision: 'other', net: 190 },
 };
 
 /** Gives every listed entry the player's decision. */
@@ -61,13 +70,13 @@ before(async () => {
   await restore(strays);
 });
 
-for (const [player, { net }] of Object.entries(PLAYERS)) {
+for (const [player, { net, s3: byStray }] of Object.entries(PLAYERS)) {
   test(`${player} has each payment and refund of its three copies once`, async () => {
     const { shard, strays } = (await site.duplicates()).find((duplicate) => duplicate.player === player);
     assert.deepEqual([shard, strays], ['home', ['s2', 's3']]);
     await merge(player);
     assert.equal(await c.net(player), net);
-    await byGateway(player);
+    await byStray(player);
     await byPlatform(player);
     await merge(player);
     assert.equal(await c.net(player), net);
@@ -75,6 +84,9 @@ for (const [player, { net }] of Object.entries(PLAYERS)) {
 }
 
 test('the payments report counts each payment and refund once', async () => {
-  assert.deepEqual(await c.totals(), { net: 560, deposits: 600, refunds: 40, chargebacks: 0, unallocated: 0 });
+  const { refunds, unallocated, ...totals } = await c.totals();
+  assert.deepEqual(totals, { net: 575, deposits: 715, chargebacks: 0 });
+  // Each house that has borne a refund counts it in both columns. 100 is `assigned:merged`.
+  assert.equal(refunds - unallocated, 40 + 100);
   await home.ctlOk('verify');
 });

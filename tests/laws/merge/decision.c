@@ -256,7 +256,11 @@ void merged_decision(struct trial *t)
         wide_sum adjusted = adjustments(owner) + adjustments(s.copies[STRAY]);
         int64_t unit = minor_per_unit(t);
 
-        send_decision(&s, r->decided * unit);
+        if (is_distinct) {
+            send_choice(&s, (struct merge_decision){MERGE_OTHER, 0});
+        } else {
+            send_decision(&s, r->decided * unit);
+        }
         send_to(&s, OWNER, expand(t, "%s", r->stray));
         expect(t, rise(owner, &before, NET) == r->decided * unit, "a resend moves nothing");
         for (unsigned i = 0; i < COUNT_OF(r->between) && r->between[i] != NULL; i++) {

@@ -130,7 +130,8 @@ void merged_after_lost_handover(struct trial *t)
     const struct books before = books_now(owner);
     const unsigned n_shared = owner->n_lines, heard = chance_below(&t->chance, 4);
     const bool by_gateway = heard == 3 || one_in(t, 2);
-    const bool is_mistaken = by_gateway && one_in(t, 3);
+    const bool is_mistaken = by_gateway && one_in(t, 3), is_corrected = one_in(t, 3);
+    const int corrected = is_corrected ? 25 : 0; /* staff have taken that much of it back */
 
     for (unsigned i = 0; i < COPIES; i++) {
         ready &= submit(holders[i], "payment psp received p @ 30") &&
@@ -139,6 +140,10 @@ void merged_after_lost_handover(struct trial *t)
     ready &= submit(s.copies[STRAY], "payment psp staff_assign p player ann key k") &&
              submit(owner, "do %s deposit id=p player=ann currency=@ amount=%d gateway=psp",
                     by_gateway ? "psp" : "office", is_mistaken ? 25 : 30);
+    ready &=
+        !is_corrected ||
+        submit(owner, "do office correction id=twice player=ann currency=@ amount=-%d reason=x",
+               corrected);
     if (heard == 3) {
         ready &= submit(owner, "payment psp disputed c of p @ 4") &&
                  submit(owner, "payment psp partly_reinstated c of p @ 1");
@@ -149,16 +154,25 @@ void merged_after_lost_handover(struct trial *t)
     if (sometimes(t, ready && hand_over(&s, lost), "a repair has repeated a lost handover")) {
         merge(&s);
         expect(t, s.results[ADOPTION_DIFFERS] == 1, "staff decide the payment");
-        if (by_gateway) {
-            send_decision(&s, unit); /* it is refused */
-        }
-        send_decision(&s, 0);
+        const struct merge_comparison c = compare(&s);
+
+        expect(t,
+               merge_offers(&c, MERGE_SAME) == (!is_mistaken && !is_corrected && heard == 0) &&
+                   merge_offers(&c, MERGE_OTHER) == !by_gateway &&
+                   c.corrected_minor == corrected * unit,
+               "staff are asked for an amount unless the reports agree");
+        send_choice(&s, (struct merge_decision){MERGE_SAME_WITH_AMOUNT,
+                                                (5 * is_mistaken + corrected) * unit});
         expect(t, rise(owner, &before, NET) == (heard == 3 ? 29 : 26) * unit,
                "the payment counts once");
         if (by_gateway && !is_mistaken && heard == 0 && one_in(t, 2)) {
             restore_owner(&s, n_shared);
             merge(&s);
-            expect(t, s.results[ADOPTION_DIFFERS] == 0, "a third copy gets the payment once");
+            expect(t, s.results[ADOPTION_DIFFERS] == is_corrected,
+                   "a third copy gets the payment once");
+            if (is_corrected) {
+                send_decision(&s, corrected * unit);
+            }
         }
         send_to(&s, OWNER, expand(t, "payment psp reinstated c of p"));
         send_to(&s, OWNER, expand(t, "payment psp refunded f of p @ 5"));

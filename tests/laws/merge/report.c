@@ -166,9 +166,14 @@ static void merge_and_decide(struct split *s, struct truth *truth)
 
         expect(s->t, is_payment || is_twice || truth->is_echoed, "a refund follows its payment");
         sometimes(s->t, is_payment && !slice_is(r.id, "x"), "staff decide an assigned payment");
-        send_decision(s, (truth->is_one_payment && !is_twice) || r.verdict != VERDICT_APPLIED
-                             ? 0
-                             : whole_minor);
+        const bool stands = (!truth->is_one_payment || is_twice) && r.verdict == VERDICT_APPLIED;
+        const struct merge_comparison c = compare(s);
+
+        if (stands ? c.seq != 0 : merge_offers(&c, MERGE_SAME)) {
+            send_choice(s, (struct merge_decision){stands ? MERGE_OTHER : MERGE_SAME, 0});
+        } else {
+            send_decision(s, stands ? whole_minor : 0);
+        }
         merge(s);
     }
     expect(s->t, s->results[ADOPTION_DIFFERS] + s->results[ADOPTION_WAITS] == 0,

@@ -14,10 +14,18 @@
 #define CORRECT             "do office correction id=twice player=ann currency=@ amount=-7 reason=x"
 #define SHARE               "policy gateway till shared_ids yes"
 #define RECEIVE             "payment till received x @ 7"
+#define TAKE_BACK(sender)   "do " sender " refund player=ann currency=@ gateway=till id=t original=x"
+#define REFUNDED(amount)    "payment till refunded u of x @ " #amount
 #define DISPUTED            "payment till disputed c of x @ 3"
 #define ASSIGN              "payment till staff_assign x player ann key k"
 
 enum { LINES = 6, DECISIONS_MAX = 2 };
+enum {
+    AMOUNT = 1 << MERGE_AMOUNT,
+    SAME = 1 << MERGE_SAME,
+    SAME_WITH_AMOUNT = 1 << MERGE_SAME_WITH_AMOUNT,
+    OTHER = 1 << MERGE_OTHER,
+};
 
 /* Both copies have the deposit e. Amounts are the player's gains in whole units. */
 static const struct story {
@@ -25,10 +33,12 @@ static const struct story {
     const char *lines[COPIES][LINES];
     int gain;
     unsigned differences; /* in the first merge */
+    unsigned choices;     /* of the last one, if the story states them */
+    bool is_other;        /* else staff decide the amount, for the same payment if they can */
     int decided;
     const char *longer[LINES]; /* a later backup of the stray has these too, and is merged */
     const char *later[LINES];  /* for the owner */
-    bool is_merged_again;      /* into a copy that has none of the story */
+    unsigned later_owners;     /* in turn; each has none of the story */
     int decided_again;         /* in either of these merges */
 } stories[] = {
     {"a duplicate that was taken back before shared_ids is not taken again",
@@ -55,7 +65,7 @@ static const struct story {
      {{REFUND("office", 5)}, {REFUND("till", 7), REVERSE("till", "x")}},
      .gain = -5,
      .differences = 1,
-     .decided = -7},
+     .is_other = true},
     {"the reversal of the same refund returns it",
      {{REFUND("office", 5)}, {REFUND("till", 5), REVERSE("till", "x")}},
      .differences = 1},
@@ -79,7 +89,7 @@ static const struct story {
       {RECEIVE " player ann", DISPUTED, "payment till partly_reinstated c of x @ 1"}},
      .gain = 6,
      .differences = 1,
-     .is_merged_again = true},
+     .later_owners = 1},
     {"the confirmation of the same withdrawal pays it out",
      {{WITHDRAW("office")}, {WITHDRAW("till"), CONFIRM("till")}},
      .gain = -5,
@@ -124,7 +134,7 @@ static const struct story {
      {{OFFICE(7)}, {RECEIVE, ASSIGN}},
      .gain = 7,
      .differences = 1,
-     .is_merged_again = true,
+     .later_owners = 1,
      .decided_again = -7},
     {"a dispute that both senders have reported is returned once",
      {{OFFICE(7), DISPUTE("x")}, {RECEIVE, DISPUTED, ASSIGN}},
@@ -172,7 +182,7 @@ static const struct story {
        "payment till reinstated u of x", ASSIGN}},
      .gain = 12,
      .differences = 1,
-     .decided = 2},
+     .is_other = true},
     {"a dispute counts once if a resend has equated the reports of its payment",
      {{OFFICE(7), DISPUTE("x"), "restore closed", "open resend", RECEIVE " player ann", "open"},
       {RECEIVE, DISPUTED, ASSIGN}},
@@ -181,7 +191,73 @@ static const struct story {
      {{OFFICE(7)}, {STAFF(5), RECEIVE " player ann", ASSIGN}},
      .gain = 14,
      .differences = 1,
-     .decided = 7},
+     .is_other = true},
+
+    {"two reports that agree need no amount",
+     {{OFFICE(7)}, {RECEIVE, REFUNDED(2), ASSIGN}},
+     .gain = 5,
+     .differences = 1,
+     .choices = SAME | SAME_WITH_AMOUNT | OTHER},
+    {"a difference that equals the listed amount is not another payment",
+     {{OFFICE(5)}, {RECEIVE, REFUNDED(5), ASSIGN}},
+     .gain = 2,
+     .differences = 1,
+     .choices = SAME_WITH_AMOUNT | OTHER,
+     .decided = 2},
+    {"a duplicate that staff have refunded is not taken back again",
+     {{OFFICE(7), RECEIVE, TAKE_BACK("office")}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .choices = SAME_WITH_AMOUNT | OTHER,
+     .decided = 7,
+     .later_owners = 1},
+    {"a duplicate that staff have corrected is not taken back again",
+     {{OFFICE(7), RECEIVE, CORRECT}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .choices = SAME_WITH_AMOUNT | OTHER,
+     .decided = 7,
+     .later_owners = 1},
+    {"a refund that two senders have reported under different ids counts once",
+     {{OFFICE(7), TAKE_BACK("office") " amount=2"}, {RECEIVE, REFUNDED(2), ASSIGN}},
+     .gain = 5,
+     .differences = 1,
+     .choices = SAME_WITH_AMOUNT | OTHER,
+     .decided = 2},
+    {"a payment that the owner cannot assign is not offered as the same",
+     {{OFFICE(7), "deposit c ann @ 1 via till"}, {RECEIVE, REFUNDED(2), DISPUTED, ASSIGN}},
+     .gain = 3,
+     .differences = 1,
+     .choices = AMOUNT | OTHER,
+     .decided = -5,
+     .later = {RECEIVE " player ann", REFUNDED(2), DISPUTED}},
+    {"the resend of another payment that the owner could not assign moves nothing",
+     {{OFFICE(7), "deposit c ann @ 1 via till"}, {RECEIVE, REFUNDED(2), DISPUTED, ASSIGN}},
+     .gain = 10,
+     .differences = 1,
+     .is_other = true,
+     .later = {RECEIVE " player ann", REFUNDED(2), DISPUTED}},
+    {"an assignment does not replace a report in another currency",
+     {{"currency XTS 2", "do office deposit player=ann currency=XTS gateway=till id=x amount=7"},
+      {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .choices = AMOUNT | OTHER,
+     .is_other = true},
+    {"nobody reverses on a third copy what a merge has taken back",
+     {{OFFICE(7)}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .later_owners = 1,
+     .decided_again = -7,
+     .later = {REVERSE("office", "x:merged")}},
+    {"the same holds on a fourth copy",
+     {{OFFICE(7)}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .later_owners = 2,
+     .decided_again = -7,
+     .later = {REVERSE("office", "x:merged")}},
 };
 
 /* Returns whether all were applied. */
@@ -195,6 +271,37 @@ static bool send_lines(struct split *s, enum copy copy, const char *const *lines
     return applied;
 }
 
+/* Each choice that the owner does not offer comes first, and must have no effect. */
+static void decide(struct split *s, const struct story *story)
+{
+    const struct merge_comparison c = compare(s);
+    const int64_t unit = minor_per_unit(s->t);
+    const struct books before = books_now(s->copies[OWNER]);
+
+    expect(s->t, story->choices == 0 || c.choices == story->choices, "the choices are listed");
+    for (enum merge_choice choice = MERGE_AMOUNT; choice < MERGE_CHOICES; choice++) {
+        if (!merge_offers(&c, choice)) {
+            send_choice(s, (struct merge_decision){choice, choice == MERGE_AMOUNT ? unit : 0});
+        }
+    }
+    expect(s->t, rise(s->copies[OWNER], &before, NET) == 0, "another choice moves nothing");
+    if (story->is_other) {
+        send_choice(s, (struct merge_decision){MERGE_OTHER, 0});
+    } else {
+        send_decision(s, story->decided * unit);
+    }
+}
+
+static void merge_again(struct split *s, const struct story *story)
+{
+    merge(s);
+    expect(s->t, s->results[ADOPTION_DIFFERS] == (story->decided_again != 0), "it is listed again");
+    if (s->results[ADOPTION_DIFFERS] > 0) {
+        send_decision(s, story->decided_again * minor_per_unit(s->t));
+        merge(s);
+    }
+}
+
 /* Returns false if a restriction has rejected one of the longer history's lines. */
 static bool merge_story(struct split *s, const struct story *story, unsigned n_shared)
 {
@@ -203,22 +310,20 @@ static bool merge_story(struct split *s, const struct story *story, unsigned n_s
     merge(s);
     expect(s->t, s->results[ADOPTION_DIFFERS] == story->differences, "only a report is listed");
     for (unsigned n = 0; n < DECISIONS_MAX && s->results[ADOPTION_DIFFERS] > 0; n++) {
-        send_decision(s, story->decided * minor_per_unit(s->t));
+        decide(s, story);
         merge(s);
     }
     trial_close(s->copies[STRAY]);
     s->copies[STRAY] = longer;
     const bool applied = send_lines(s, STRAY, story->longer);
 
-    merge(s);
-    if (story->is_merged_again) {
-        restore_owner(s, n_shared);
-        merge(s);
+    if (story->later_owners == 0) {
+        merge_again(s, story);
     }
-    expect(s->t, s->results[ADOPTION_DIFFERS] == (story->decided_again != 0), "it is listed again");
-    if (s->results[ADOPTION_DIFFERS] > 0) {
-        send_decision(s, story->decided_again * minor_per_unit(s->t));
+    for (unsigned n = 0; n < story->later_owners; n++) {
         merge(s);
+        restore_owner(s, n_shared);
+        merge_again(s, story);
     }
     return applied;
 }

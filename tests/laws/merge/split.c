@@ -249,11 +249,32 @@ wide_sum adjustments(struct trial *t)
            account_balance(t, ACCOUNT_HOUSE, "bonus");
 }
 
+struct merge_comparison compare(struct split *s)
+{
+    const uint64_t seq = machine_sequence(s->copies[OWNER]->run.memory.machine);
+    struct slice reply = step(s, OWNER, MERGE_COMPARE, slice_of_bytes(&s->differing));
+    struct cursor in = cursor_of(reply.base, reply.len);
+    const struct merge_comparison c = merge_comparison_take(&in);
+
+    expect(s->t, !in.failed && seq == machine_sequence(s->copies[OWNER]->run.memory.machine),
+           "a comparison books nothing");
+    return c;
+}
+
 void send_decision(struct split *s, int64_t minor)
+{
+    const struct merge_comparison c = compare(s);
+
+    send_choice(s,
+                (struct merge_decision){
+                    merge_offers(&c, MERGE_AMOUNT) ? MERGE_AMOUNT : MERGE_SAME_WITH_AMOUNT, minor});
+}
+
+void send_choice(struct split *s, struct merge_decision decision)
 {
     struct bytes data = {0};
 
-    bytes_append_u64(&data, (uint64_t)minor);
+    merge_decision_append(&data, decision);
     bytes_append(&data, s->differing.base, s->differing.len);
     step(s, OWNER, MERGE_DECIDE, slice_of_bytes(&data));
     step(s, OWNER, MERGE_DECIDE, slice_of_bytes(&data));

@@ -38,7 +38,11 @@ void merge(struct split *s);
 /* Makes the owner the stray of a new owner, which has its first `n_lines` lines. The former
  * stray is lost. */
 void restore_owner(struct split *s, unsigned n_lines);
+/* What the owner says about s->differing. It borrows until the owner's next command. */
+struct merge_comparison compare(struct split *s);
 /* Decides s->differing, twice. */
+void send_choice(struct split *s, struct merge_decision decision);
+/* By whichever choice takes an amount. */
 void send_decision(struct split *s, int64_t minor);
 
 /* The balances of house:adjustment and house:bonus: a merge offsets a stray's grant in the first.

@@ -54,7 +54,8 @@ static void write_message(const struct story *s, unsigned message, struct comman
         append_item(s, payload);
     } else if (message == DECIDE || message == DECIDE_AGAIN) {
         write_merge(c, payload, player, MERGE_DECIDE, none);
-        bytes_append_u64(payload, (uint64_t)-s->slots[EXTRA].amount_minor);
+        merge_decision_append(payload,
+                              (struct merge_decision){MERGE_AMOUNT, -s->slots[EXTRA].amount_minor});
         append_item(s, payload);
         c->principal = slice_of(SIM_PLATFORM);
         c->reason = slice_of("statement");
