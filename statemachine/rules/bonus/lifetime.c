@@ -272,19 +272,30 @@ int bonus_grant(struct money *m, enum verdict *verdict, struct fault *fault)
 
 /* The queue may not have reached the player's last bonus yet. A retry leaves that one alone: after
  * a restore, its bets may still be resent. */
-int rules_bonus_grant(struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault)
+static int grant(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
 {
     uint64_t known;
 
-    if (c->dry_run) {
-        return rules_dry_run(s, c, d, fault);
-    }
     if (state_find_bonus(s, c->player, c->id, &known, fault) != 0 ||
         (known == 0 && end_in(s, c->player, c->currency, NULL, fault) != 0)) {
         return -1;
     }
-    return rules_money(s, c, d, fault);
+    return c->dry_run ? rules_dry_run(s, c, d, fault) : rules_money(s, c, d, fault);
+}
+
+int rules_bonus_grant(struct state *s, const struct command *c, struct decision *d,
+                      struct fault *fault)
+{
+    struct draft draft;
+
+    if (!c->dry_run) {
+        return grant(s, c, d, fault);
+    }
+    draft_begin(s, &draft);
+    int rc = grant(s, c, d, fault);
+
+    draft_drop(s, &draft);
+    return rc;
 }
 
 int rules_weights_create(struct state *s, const struct command *c, struct decision *d,

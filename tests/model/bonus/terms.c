@@ -314,7 +314,7 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
     struct deed d = {c, model_transaction(m, c->principal, c->player, c->id), .n_moves = 0};
 
     bonus_terms_decode(c->payload, &d.terms);
-    if (named(m, c->player, c->id) == NULL && !c->dry_run) {
+    if (named(m, c->player, c->id) == NULL) {
         expire_own(m, c->player, c->currency);
     }
     if (d.own->seq != 0) {
