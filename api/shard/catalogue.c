@@ -37,6 +37,8 @@ int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after
     return 0;
 }
 
+enum { WRITE_BYTES_MAX = UINT16_MAX }; /* release 0.2.0 cannot read a longer payload */
+
 int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log)
 {
     struct command c = {COMMAND_CATALOGUE, .payload = {log.base, 0}};
@@ -45,7 +47,7 @@ int catalogue_write(const struct shard_call *call, unsigned shard, struct slice 
         size_t left = in.left;
 
         catalogue_entry_take(&in);
-        if (c.payload.len + left - in.left > PAYLOAD_MAX) {
+        if (c.payload.len > 0 && c.payload.len + left - in.left > WRITE_BYTES_MAX) {
             if (shard_command(call, shard, &c, NULL) != 0) {
                 return -1;
             }

@@ -7,6 +7,7 @@ enum {
     FIXSTR = 0xa0,
     BIN8 = 0xc4,
     BIN16 = 0xc5,
+    BIN32 = 0xc6,
     UINT8 = 0xcc,
     UINT16 = 0xcd,
     UINT32 = 0xce,
@@ -97,8 +98,8 @@ struct slice unpack_blob(struct cursor *c)
 {
     uint8_t kind = cursor_u8(c);
 
-    if (kind == BIN8 || kind == BIN16) {
-        return take_slice(c, (size_t)take_big_endian(c, kind == BIN8 ? 1 : 2));
+    if (kind >= BIN8 && kind <= BIN32) {
+        return take_slice(c, (size_t)take_big_endian(c, (size_t)1 << (kind - BIN8)));
     }
     c->failed = true;
     return (struct slice){NULL, 0};

@@ -4,7 +4,7 @@
  * declared length before it looks at the content (five bytes can ask for 200 GB), and takes and
  * frees memory for every command, on the one thread that applies them. Commands need maps, arrays,
  * strings, byte strings and unsigned integers: any width of them is understood, save the 32-bit
- * lengths, which nothing as short as a command can need.
+ * lengths of all but byte strings: only a payload can be that long.
  *
  * As with a cursor: after the first thing that is not what was asked for, `failed` stays set and
  * everything later gives zero or an empty slice. Slices borrow. Pure; any thread. */

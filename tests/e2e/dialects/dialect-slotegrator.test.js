@@ -146,6 +146,13 @@ test('bad requests move nothing', async () => {
   assert.equal(await staff.net(w), 99);
 });
 
+test('a list of more than 64 KiB is booked', async () => {
+  const w = await slotegrator.newWallet();
+  const listed = Array.from({ length: 450 }, (_, i) => ['bet', `long-${i}`.padEnd(60, '-'), '1']);
+  await slotegrator.bet(w, listed.at(-1)[1], '1');
+  await expect(slotegrator.rollback(w, 'long'.padEnd(50, '-'), listed), 100);
+});
+
 test('a bet that was rolled back stays undone when its refund is rolled back', async () => {
   const w = await slotegrator.newWallet();
   await slotegrator.bet(w, 'x1', '40');

@@ -2,6 +2,7 @@
 
 #include <msgpack.h>
 
+#include "statemachine/base/unpack.h"
 #include "tests/unit/support/command_fixture.h"
 
 static struct command (*const makers[])(void) = {
@@ -141,6 +142,34 @@ static void test_round_trip(void **state)
     }
     bytes_release(&out);
     bytes_release(&again);
+}
+
+static int append_packed(void *out, const char *data, size_t len)
+{
+    bytes_append(out, data, len);
+    return 0;
+}
+
+/* msgpack has another header from 64 KiB. */
+static void test_long_payloads(void **state)
+{
+    static const size_t lens[] = {UINT8_MAX, UINT8_MAX + 1, UINT16_MAX, UINT16_MAX + 1,
+                                  PAYLOAD_MAX};
+    static const char payload[PAYLOAD_MAX];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof lens / sizeof *lens; i++) {
+        struct bytes out = {0};
+        msgpack_packer packer;
+
+        msgpack_packer_init(&packer, &out, append_packed);
+        msgpack_pack_bin_with_body(&packer, payload, lens[i]);
+        struct cursor in = cursor_of(out.base, out.len);
+
+        assert_int_equal(unpack_blob(&in).len, lens[i]);
+        assert_true(!in.failed && in.left == 0);
+        bytes_release(&out);
+    }
 }
 
 static void test_bad_bytes(void **state)
@@ -344,7 +373,7 @@ int main(void)
         cmocka_unit_test(test_round_trip), cmocka_unit_test(test_bad_bytes),
         cmocka_unit_test(test_strict),     cmocka_unit_test(test_claims),
         cmocka_unit_test(test_is_msgpack), cmocka_unit_test(test_ids),
-        cmocka_unit_test(test_names),
+        cmocka_unit_test(test_names),      cmocka_unit_test(test_long_payloads),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
