@@ -4963,21 +4963,24 @@ components:
               amount: {type: string}
               cash: {type: string, description: "Of a bet, win or settle with a bonus part: its cash part as the stray last split it, without a conversion. Negative for a bet, and 0 for a settle or after a rollback."}
               payment: {type: string, description: "Of an assignment: the gateway's whole payment. `amount` lacks the refunds that preceded it."}
+              taken_back: {type: string, description: "Of a deposit: its refunds and chargebacks on the stray, less their reversals."}
+              refused: {type: boolean, description: "Present if the request has a decision that the owner does not accept. It is not among `choices`, its amount is too high, or another entry has taken this id's amount."}
               choices:
                 type: array
                 description: The decisions that the owner accepts. Any other leaves the entry listed.
                 items: {type: string, enum: [amount, same, "same:amount", other]}
               report:
                 type: object
-                description: The owner's other report under this id, which may be the same payment.
-                required: [seq, principal, currency, amount, taken_back, corrected]
+                description: The owner's other report under this id, which may be the same payment. For an earlier merge's `ID:merged`, the deposit that it takes back.
+                required: [seq, principal, status, currency, amount, taken_back, corrected]
                 properties:
                   seq: {type: integer, description: In the owner's ledger.}
                   principal: {type: string}
+                  status: {type: string, enum: [standing, reversed, paid, cancelled]}
                   currency: {type: string}
-                  amount: {type: string}
-                  taken_back: {type: string, description: "Of a deposit: its refunds and chargebacks, less their reversals."}
-                  corrected: {type: string, description: "Of a deposit: all debit corrections in its currency, among the player's newest 10,000 entries, that follow it."}
+                  amount: {type: string, description: "Of an assignment: the gateway's whole payment."}
+                  taken_back: {type: string, description: "Of a deposit: its refunds and chargebacks, less their reversals. Of one of those: its partial reversals."}
+                  corrected: {type: string, description: "Of a deposit: the debit corrections of staff in its currency, among the player's newest 10,000 entries, that follow it."}
         adopted: {type: integer, description: Entries that this request booked at the owner.}
         known: {type: integer, description: Entries that the owner had already.}
         decided: {type: integer, description: Decisions that this request booked.}

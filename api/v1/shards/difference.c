@@ -112,6 +112,7 @@ int difference_find_decision(const struct difference *d, const struct value *dec
 static void write_comparison(struct writer *w, const struct merge_comparison *c)
 {
     static const char *const names[MERGE_CHOICES] = {"amount", "same", "same:amount", "other"};
+    static const char *const ends[REPORT_ENDS] = {"standing", "reversed", "paid", "cancelled"};
 
     writer_key(w, "choices");
     writer_open_list(w);
@@ -128,6 +129,7 @@ static void write_comparison(struct writer *w, const struct merge_comparison *c)
     writer_open_map(w);
     writer_put_u64(w, "seq", c->seq);
     writer_put_text(w, "principal", c->principal);
+    writer_put_string(w, "status", ends[c->end]);
     writer_put_text(w, "currency", c->currency);
     render_put_money(w, "amount", c->amount_minor, c->scale);
     render_put_money(w, "taken_back", c->taken_minor, c->scale);
@@ -155,6 +157,9 @@ void difference_write(struct writer *w, const struct difference *d, struct slice
         if (item->record.payment_minor > 0) {
             render_put_money(w, "payment", item->record.payment_minor, r->scale);
         }
+        if (item->record.taken_minor != 0) {
+            render_put_money(w, "taken_back", item->record.taken_minor, r->scale);
+        }
         if (merge_plays_with_bonus(&item->record, r)) {
             render_put_money(w, "cash", merge_cash_part(&item->record, r), r->scale);
         }
@@ -162,6 +167,9 @@ void difference_write(struct writer *w, const struct difference *d, struct slice
         writer_put_string(w, "type", item->kind == MERGE_GRANT ? "grant" : "reference");
         writer_put_text(w, "principal", item->provider);
         writer_put_text(w, "id", item->id);
+    }
+    if (d->is_refused) {
+        writer_put_bool(w, "refused", true);
     }
     write_comparison(w, comparison);
     writer_close_map(w);

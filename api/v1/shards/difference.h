@@ -14,6 +14,7 @@ struct difference {
     const struct merge_item *item;
     const struct record *record; /* of a MERGE_RECORD */
     char entry[2 * DIFFERENCE_ENTRY_BYTES + 1];
+    bool is_refused; /* the owner has not accepted the request's decision */
 };
 
 struct difference difference_of(const struct merge_item *item, const struct record *record);

@@ -172,7 +172,7 @@ static struct command staff_command(const struct merge *m)
 }
 
 /* Returns 1 if the item is decided now, else 0 or -1. */
-static int decide(struct merge *m, const struct difference *d)
+static int decide(struct merge *m, struct difference *d)
 {
     struct command c = staff_command(m);
     struct bytes data = {0}, result = {0};
@@ -186,6 +186,7 @@ static int decide(struct merge *m, const struct difference *d)
     bytes_append(&data, d->item->encoded.base, d->item->encoded.len);
     rc = duplicate_step(&m->call, m->d.owner, &c, MERGE_DECIDE, slice_of_bytes(&data), &result);
     rc = rc != 0 ? -1 : result.len == 1 && result.base[0] != ADOPTION_DIFFERS;
+    d->is_refused = rc == 0;
     m->n_decided += rc == 1 && result.base[0] == ADOPTION_BOOKED;
     bytes_release(&data);
     bytes_release(&result);
@@ -212,7 +213,7 @@ static int list_difference(struct merge *m, const struct difference *d)
 /* Sends the request's decision, or lists the item. The owner notes the first for `verify`. */
 static int handle_difference(struct merge *m, const struct merge_item *item, const struct record *r)
 {
-    const struct difference d = difference_of(item, r);
+    struct difference d = difference_of(item, r);
     bool is_first = !m->undecided;
     int rc = decide(m, &d);
 

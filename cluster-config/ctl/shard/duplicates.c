@@ -134,42 +134,70 @@ int ctl_shard_duplicates(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-/* Describes the owner's other report of a difference, if it has one. */
+static const char *text_of(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+static void append_text(struct bytes *line, const char *text)
+{
+    bytes_append(line, text, text == NULL ? 0 : strlen(text));
+}
+
+/* Appends nothing for an amount of zero. */
+static void append_amount(struct bytes *line, const char *label, const char *amount)
+{
+    if (amount != NULL && amount[strspn(amount, "0.")] != '\0') {
+        append_text(line, label);
+        append_text(line, amount);
+    }
+}
+
+/* Describes the owner's report of a difference, if it has one. */
 static void show_report(const struct ctl *ctl, json_t *difference)
 {
-    const char *entry, *id, *sender, *amount, *currency, *taken, *corrected;
-    char choices[64] = "";
-    json_t *list, *choice;
+    const char *entry, *id, *sender, *status, *amount, *currency;
+    json_t *choices, *report = json_object_get(difference, "report");
+    struct bytes rest = {0};
     json_int_t seq;
-    size_t i;
 
-    if (json_unpack(difference, "{ss ss so s{sI ss ss ss ss ss}}", "entry", &entry, "id", &id,
-                    "choices", &list, "report", "seq", &seq, "principal", &sender, "amount",
-                    &amount, "currency", &currency, "taken_back", &taken, "corrected",
-                    &corrected) != 0) {
+    if (json_unpack(difference, "{ss ss so s{sI ss ss ss ss}}", "entry", &entry, "id", &id,
+                    "choices", &choices, "report", "seq", &seq, "principal", &sender, "status",
+                    &status, "amount", &amount, "currency", &currency) != 0) {
         return;
     }
-    json_array_foreach(list, i, choice)
-    {
-        const char *name = json_is_string(choice) ? json_string_value(choice) : "";
-        size_t len = strlen(choices);
+    append_amount(&rest, ", taken back: ", text_of(report, "taken_back"));
+    append_amount(&rest, ", debit corrections since: ", text_of(report, "corrected"));
+    for (size_t i = 0; i < json_array_size(choices); i++) {
+        const char *name = json_string_value(json_array_get(choices, i));
 
-        snprintf(choices + len, sizeof choices - len, "%s%s", i > 0 ? " or " : "",
-                 strcmp(name, "amount") == 0        ? "AMOUNT"
-                 : strcmp(name, "same:amount") == 0 ? "same:AMOUNT"
-                                                    : name);
+        append_text(&rest, i == 0 ? ". Decide " : " or ");
+        append_text(&rest, name == NULL || strcmp(name, "amount") == 0 ? "AMOUNT"
+                           : strcmp(name, "same:amount") == 0          ? "same:AMOUNT"
+                                                                       : name);
     }
-    ctl_say(ctl,
-            "%s: %s may be the owner's seq %lld, which %s has reported with %s %s. Taken back of "
-            "that: %s. Debit corrections since: %s. Decide %s.",
-            entry, id, seq, sender, amount, currency, taken, corrected, choices);
+    bytes_append_u8(&rest, '\0');
+    ctl_say(ctl, "%s: compare %s with the owner's seq %lld, which %s has reported as %s %s (%s)%s.",
+            entry, id, seq, sender, amount, currency, status, (const char *)rest.base);
+    bytes_release(&rest);
+}
+
+static void explain(const struct ctl *ctl, json_t *difference)
+{
+    show_report(ctl, difference);
+    if (json_is_true(json_object_get(difference, "refused"))) {
+        ctl_say(ctl,
+                "%s: the decision was refused. Give a choice that is listed, or else an amount. "
+                "If another entry about this id or payment has taken an amount, give 0.",
+                text_of(difference, "entry"));
+    }
 }
 
 static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
 {
-    static const char *const columns[] = {"entry",     "shard",    "seq",     "type",
-                                          "principal", "id",       "outcome", "currency",
-                                          "amount",    "?payment", "?cash",   NULL};
+    static const char *const columns[] = {
+        "entry",    "shard",  "seq",      "type",        "principal", "id", "outcome",
+        "currency", "amount", "?payment", "?taken_back", "?cash",     NULL};
     json_t *differences = json_object_get(total, "differences");
     bool differs = json_array_size(differences) > 0;
     int rc = ctl->options.json ? ctl_show_json(total)
@@ -177,7 +205,7 @@ static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
                                : CTL_OK;
 
     for (size_t i = 0; i < json_array_size(differences); i++) {
-        show_report(ctl, json_array_get(differences, i));
+        explain(ctl, json_array_get(differences, i));
     }
     ctl_say(ctl, "Entries adopted: %lld. Entries that the owner had: %lld. Decisions booked: %lld.",
             json_integer_value(json_object_get(total, "adopted")),
@@ -194,7 +222,7 @@ static int show_merge(struct ctl *ctl, const json_t *total, const char *player)
     return rc;
 }
 
-/* `text` is ENTRY=AMOUNT, ENTRY=same, ENTRY=same:AMOUNT or ENTRY=other. NULL without the "=". */
+/* `text` is ENTRY=AMOUNT, ENTRY=same, ENTRY=same:AMOUNT or ENTRY=other. Else NULL. */
 static json_t *read_decision(const char *text)
 {
     const size_t len = strcspn(text, "=");
@@ -205,6 +233,11 @@ static json_t *read_decision(const char *text)
     const char *choice = text + len + 1;
     const size_t word = isalpha((unsigned char)choice[0]) ? strcspn(choice, ":") : 0;
     const char *amount = word == 0 ? choice : choice[word] == ':' ? choice + word + 1 : NULL;
+    const struct slice name = {choice, word};
+
+    if (word > 0 && !slice_is(name, "same") && strcmp(choice, "other") != 0) {
+        return NULL;
+    }
     json_t *decision = json_pack("{ss% ss*}", "entry", text, len, "amount", amount);
 
     if (word > 0 && json_object_set_new(decision, "payment", json_stringn(choice, word)) != 0) {
@@ -285,11 +318,6 @@ static bool any_has_status(const json_t *shards, const char *status, const char 
         }
     }
     return false;
-}
-
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
 }
 
 static int verify_blocked(const json_t *duplicate)

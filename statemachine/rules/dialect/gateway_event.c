@@ -10,6 +10,7 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/rules_shard.h"
+#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -210,6 +211,13 @@ static int take_back(struct event *e, enum command_type type)
     }
     if (known.record.type != type) {
         return event_conclude(e, 0, VERDICT_IDEMPOTENCY_CONFLICT);
+    }
+    /* A merge has equated it with a platform's entry, whose deposit the gateway's ids lack. */
+    if (e->is_unallocated && e->state->level >= FEATURE_LEVEL_3 &&
+        slice_equal(known.record.original, e->payment.id) &&
+        (rc = state_alias(e->state, (struct id_space){.principal = e->command->principal},
+                          e->command->id, &(struct record){0}, e->fault)) != 0) {
+        return event_conclude(e, rc, VERDICT_APPLIED);
     }
     return take_from_player(e, type, known.record.original); /* a replay, or a conflict */
 }
@@ -480,8 +488,9 @@ int rules_gateway_event(struct state *s, const struct command *c, struct decisio
     e.is_unallocated = rc == 1;
     if (e.is_unallocated && e.payment.player.len > 0) {
         rc = rules_check_suspension(s, e.payment.player, &d->verdict, fault);
-        if (rc != 0 || d->verdict == VERDICT_MERGING) {
-            return rc;
+        if (rc != 0 || d->verdict == VERDICT_MERGING) { /* a resend may reach a stray for good */
+            return c->payload.base[0] == PAYMENT_RECEIVED ? event_conclude(&e, rc, VERDICT_APPLIED)
+                                                          : rc;
         }
     } else if (e.is_unallocated && c->payload.base[0] != PAYMENT_RECEIVED) {
         rc = state_handover(s, c->principal, e.payment.id, &(struct handover){0}, fault);

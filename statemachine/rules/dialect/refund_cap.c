@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 struct cap {
@@ -17,7 +18,7 @@ struct cap {
     struct capture *notes;
     int64_t payment_minor, event_minor;
     uint8_t scale;
-    bool by_staff; /* they booked the deposit, and the gateway may yet replace its amount */
+    bool by_staff; /* they booked or decided the deposit, so the gateway's amount may be higher */
 };
 
 /* Reads the amounts of the payment and the event. Returns 1, or 0 after a rejection, or -1. */
@@ -30,6 +31,7 @@ static int read_amounts(struct cap *cap)
     cap->scale = e->payment.scale;
     if (!e->is_unallocated) {
         struct entry_ref deposit;
+        int64_t decided_minor = 0;
         int rc = event_find_deposit(e, e->command->original, &deposit);
 
         if (rc < 1) {
@@ -38,7 +40,12 @@ static int read_amounts(struct cap *cap)
         currency = deposit.record.currency;
         cap->payment_minor = deposit.record.requested_minor;
         cap->scale = deposit.record.scale;
-        cap->by_staff = deposit.record.actor.len > 0;
+        if (deposit.record.verdict == VERDICT_APPLIED &&
+            state_refundable(e->state, deposit.record.seq, &decided_minor, e->fault) < 0) {
+            return -1;
+        }
+        cap->payment_minor = MAX(cap->payment_minor + MIN(decided_minor, 0), 0);
+        cap->by_staff = deposit.record.actor.len > 0 || decided_minor != 0;
     }
     return event_read_amount(e, currency, cap->scale, &cap->event_minor);
 }

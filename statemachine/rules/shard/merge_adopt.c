@@ -262,6 +262,7 @@ static int screen(struct adoptee *a)
     }
     rc = is_void(r) ? merge_voids_other_settle(a) : merge_may_overlap(a);
     rc = rc != 0 ? rc : merge_may_repeat_take_back(a);
+    rc = rc != 0 ? rc : merge_may_echo_house(a);
     rc = rc != 0 ? rc : merge_may_reverse_too_much(a);
     if (rc == 0) {
         rc = merge_find_other_report(a, &(struct entry_ref){0});
@@ -402,7 +403,8 @@ static int adopt_item(struct state *s, const struct command *c, struct cursor *i
         progress == (int)merge_done(&item.record)) {
         return progress < 0 ? -1 : ADOPTION_KNOWN;
     }
-    if (progress == MERGE_DONE && merge_withdraw_decision(&a) != 0) {
+    if ((progress == MERGE_DONE || (progress == MERGE_UNSEEN && item.record.has_twin)) &&
+        merge_withdraw_decision(&a) != 0) {
         return -1;
     }
     int rc = item.kind == MERGE_RECORD ? merge_adopt_record(&a, c->origin, progress == MERGE_UNSEEN)

@@ -50,8 +50,7 @@ int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *min
     const struct duplicate_deposit duplicate = merge_duplicate_of(other);
     int64_t back_minor;
 
-    if (!slice_equal(other->currency, a->record->currency) ||
-        !money_sub(reported_minor(a), *minor, &back_minor) || back_minor < 0) {
+    if (!money_sub(reported_minor(a), *minor, &back_minor) || back_minor < 0) {
         return 0;
     }
     *minor = 0;
@@ -68,19 +67,27 @@ int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *min
                : a->decision.verdict == VERDICT_APPLIED;
 }
 
-/* Whether the two reports can be made one. It writes nothing. 1, 0 or -1. */
-static int can_be_same(const struct adoptee *a)
+/* Whether the owner can carry out MERGE_SAME or MERGE_OTHER. It writes nothing. 1, 0 or -1. */
+static int is_possible(const struct adoptee *a, enum merge_choice choice)
 {
     struct adoptee trial = *a;
     struct entry_ref other;
     struct draft draft;
     int rc = merge_find_other_report(a, &other);
 
-    if (rc < 1 || (rc = merge_was_unallocated(a)) < 1) {
+    if (rc < 1 ||
+        (choice == MERGE_OTHER && slice_equal(other.record.principal, a->record->principal))) {
+        return rc < 0 ? -1 : 0; /* one sender's id is one payment */
+    }
+    if (choice == MERGE_SAME && !slice_equal(other.record.currency, a->record->currency)) {
+        return 0;
+    }
+    if ((rc = merge_was_unallocated(a)) < 1) {
         return rc < 0 ? -1 : 1;
     }
     draft_begin(a->state, &draft);
-    rc = merge_adopt_same(&trial, &other.record, &(int64_t){0});
+    rc = choice == MERGE_OTHER ? adopt_beside(&trial)
+                               : merge_adopt_same(&trial, &other.record, &(int64_t){0});
     draft_drop(a->state, &draft);
     return rc;
 }
@@ -101,7 +108,8 @@ static int add_corrections(const struct adoptee *a, const struct record *deposit
             return -1;
         }
         if (r.type == COMMAND_CORRECTION && r.verdict == VERDICT_APPLIED &&
-            r.debit.kind == ACCOUNT_PLAYER && slice_equal(r.currency, deposit->currency) &&
+            !slice_is(r.category, MERGE_CATEGORY) && r.debit.kind == ACCOUNT_PLAYER &&
+            slice_equal(r.currency, deposit->currency) &&
             !money_add(*minor, r.requested_minor, minor)) {
             return 0;
         }
@@ -109,37 +117,66 @@ static int add_corrections(const struct adoptee *a, const struct record *deposit
     return r.previous <= deposit->seq;
 }
 
+/* Returns as add_corrections does. */
+static int describe_deposit(const struct adoptee *a, const struct record *own,
+                            struct merge_comparison *c)
+{
+    struct unallocated payment;
+    int rc = state_unallocated(a->state, own->gateway, a->record->id, &payment, a->fault);
+
+    if (rc == 1 && slice_equal(own->principal, own->gateway) &&
+        slice_equal(payment.deposit, own->id)) {
+        c->amount_minor = payment.amount_minor;
+    }
+    return rc < 0 ? -1 : add_corrections(a, own, &c->corrected_minor);
+}
+
+static bool needs_no_amount(const struct adoptee *a, const struct merge_comparison *c)
+{
+    return c->amount_minor == reported_minor(a) && c->taken_minor == 0 && c->corrected_minor == 0 &&
+           a->context->taken_minor == 0;
+}
+
 int merge_compare(const struct adoptee *a, struct merge_comparison *c)
 {
-    struct entry_ref other;
-    const struct record *own = &other.record;
-    const int same = can_be_same(a);
-    int rc = same < 0 ? -1 : merge_find_other_report(a, &other);
+    struct entry_ref found;
+    const struct record *own = &found.record;
+    const int same = is_possible(a, MERGE_SAME);
+    const int other = same < 0 ? -1 : is_possible(a, MERGE_OTHER);
+    int rc = other < 0 ? -1 : merge_find_other_report(a, &found);
 
     *c = (struct merge_comparison){.choices = 1U << MERGE_AMOUNT};
-    if (rc < 1) {
+    if (rc < 0 || (rc == 0 && (rc = merge_find_duplicate(a, &found)) < 1) ||
+        (rc = merge_report_end(a, &found)) < 0) {
         return rc;
     }
-    *c = (struct merge_comparison){.choices = 1U << (same ? MERGE_SAME_WITH_AMOUNT : MERGE_AMOUNT),
+    *c = (struct merge_comparison){.choices = (unsigned)other << MERGE_OTHER,
                                    .seq = own->seq,
                                    .principal = own->principal,
                                    .currency = own->currency,
+                                   .end = (enum report_end)rc,
                                    .scale = own->scale,
-                                   .amount_minor = own->requested_minor};
-    const bool is_same_currency = slice_equal(own->currency, a->record->currency);
-
-    if (own->type == COMMAND_DEPOSIT) {
-        c->taken_minor = other.transaction.taken_minor;
-        rc = add_corrections(a, own, &c->corrected_minor);
-    }
-    if (rc == 1 && same && is_same_currency && c->amount_minor == reported_minor(a) &&
-        c->taken_minor == 0 && c->corrected_minor == 0) {
-        c->choices |= 1U << MERGE_SAME;
-    }
-    if (!slice_equal(own->principal, a->record->principal)) {
-        c->choices |= 1U << MERGE_OTHER;
+                                   .amount_minor = own->requested_minor,
+                                   .taken_minor = found.transaction.taken_minor};
+    rc = own->type == COMMAND_DEPOSIT ? describe_deposit(a, own, c) : 1;
+    if (!same) { /* where it can, the owner adopts the payment, so that its events find it */
+        c->choices |= other ? 0 : 1U << MERGE_AMOUNT;
+    } else if (own->type == COMMAND_WITHDRAW || c->end == REPORT_REVERSED) {
+        c->choices |= 1U << MERGE_SAME; /* no undo would return an amount */
+    } else {
+        c->choices |= 1U << MERGE_SAME_WITH_AMOUNT;
+        c->choices |= rc == 1 && needs_no_amount(a, c) ? 1U << MERGE_SAME : 0;
     }
     return rc < 0 ? -1 : 0;
+}
+
+int64_t merge_repaid_minor(const struct adoptee *a, const struct merge_comparison *c, int64_t minor)
+{
+    const wide_sum refundable = MAX((wide_sum)reported_minor(a) - c->amount_minor, 0) +
+                                MAX(c->taken_minor, 0) + MAX(a->context->taken_minor, 0);
+
+    return a->record->type == COMMAND_DEPOSIT && minor > refundable ? (int64_t)(minor - refundable)
+                                                                    : 0;
 }
 
 int merge_adopt_other(struct adoptee *a)

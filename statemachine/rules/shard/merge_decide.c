@@ -122,21 +122,37 @@ int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, u
     return rc;
 }
 
+/* Names the decision about the record by the transaction that has its id at the owner. All
+ * assignments of a payment share that payment's. Returns 1 if it is another sender's, 0 or -1. */
+static int name_decision(const struct adoptee *a, uint8_t name[static HASH_BYTES])
+{
+    struct record r = *a->record;
+    struct adoptee reported = {a->state, &r, .fault = a->fault};
+    struct entry_ref own;
+
+    r.id = a->context->payment_minor > 0 ? a->context->payment : r.id;
+    int rc = merge_find_own(&reported, &own);
+    const struct slice principal = rc == 1 ? own.record.principal : r.principal;
+
+    decided_name((struct decided_id){principal, r.player, r.id}, name);
+    return rc < 0 ? -1 : !slice_equal(principal, r.principal);
+}
+
 int merge_withdraw_decision(struct adoptee *a)
 {
-    struct decided_id id = decided_id_of(a->record);
     uint8_t name[HASH_BYTES];
     struct decided decided;
-    struct entry_ref own;
-    int rc = merge_find_own(a, &own);
+    struct record subject;
+    int rc = name_decision(a, name);
 
-    if (rc < 0 || (rc == 1 && slice_equal(own.record.principal, id.principal))) {
+    if (rc < 1 || (rc = state_decided(a->state, name, &decided, a->fault)) < 1 ||
+        !decided_stands(decided)) {
         return rc < 0 ? -1 : 0;
     }
-    id.principal = rc == 1 ? own.record.principal : id.principal;
-    decided_name(id, name);
-    rc = state_decided(a->state, name, &decided, a->fault);
-    if (rc == 1 && decided_stands(decided)) {
+    struct cursor in = cursor_of(decided.item.base, decided.item.len);
+
+    merge_item_take(&in, &subject);
+    if (!in.failed && slice_equal(subject.principal, a->record->principal)) {
         rc = merge_revise_decision(a->state, name, 0, a->step.origin, a->fault);
     }
     return rc < 0 ? -1 : 0;
@@ -190,17 +206,8 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
 {
     uint8_t name[HASH_BYTES];
     struct decided earlier;
-    struct entry_ref own;
-    int rc = merge_find_own(a, &own);
 
-    if (rc < 0) {
-        return -1;
-    }
-    struct decided_id id = decided_id_of(a->record);
-
-    id.principal = rc == 1 ? own.record.principal : id.principal;
-    decided_name(id, name);
-    if (state_decided(a->state, name, &earlier, a->fault) < 0) {
+    if (name_decision(a, name) < 0 || state_decided(a->state, name, &earlier, a->fault) < 0) {
         return -1;
     }
     if (decided_stands(earlier) || (minor == 0 && earlier.item.len > 0)) {
@@ -249,16 +256,20 @@ static int cancel_withdrawal(const struct adoptee *a)
     return rc;
 }
 
+/* That much of a decision concerns a duplicate, so the payment's cap loses it again. Passes on the
+ * decision's `rc`. */
+static int exempt(const struct adoptee *a, int rc, int64_t minor)
+{
+    return rc == 1 && minor != 0 && move_cap(a, -minor) != 0 ? -1 : rc;
+}
+
 /* The owner adopts the record in place of `other`. Returns as decide_record does. */
 static int decide_same(struct adoptee *a, const struct command *c, struct slice item,
                        const struct record *other, int64_t minor)
 {
     int rc = merge_adopt_same(a, other, &minor);
 
-    /* The correction concerns the duplicate, so the payment's cap stays. */
-    return rc < 1 || (rc = correct(a, c, item, minor)) < 1 || minor == 0 ? rc
-           : move_cap(a, -minor) != 0                                    ? -1
-                                                                         : 1;
+    return rc < 1 ? rc : exempt(a, correct(a, c, item, minor), minor);
 }
 
 /* The owner adopts nothing of the record. `other` is the report that it then stands for, or 0. */
@@ -273,34 +284,19 @@ static int decide_amount(struct adoptee *a, const struct command *c, struct slic
         return -1;
     }
     take_over_bonus_part(a, &own, rc == 1, minor);
-    if (merge_is_take_back(r)) {
-        state_put_outcome(a->state, r->gateway, r->id); /* nobody can reverse it */
-    }
     if (rc == 1) {
         return correct(a, c, item, minor);
     }
     if (r->type == COMMAND_WITHDRAW_CONFIRM) {
         rc = minor != 0 ? cancel_withdrawal(a) : 0;
     } else if (other != 0) {
-        rc = merge_equate_reports(a, other) != 0 ? -1 : merge_reject_entries(a);
+        rc = merge_equate_reports(a, other) != 0 || merge_adopt_payment_notes(a) != 0
+                 ? -1
+                 : merge_reject_entries(a);
     } else {
         rc = merge_reject(a);
     }
     return rc != 0 ? -1 : correct(a, c, item, minor);
-}
-
-/* The owner adopts the record beside `other`. If the rules reject that, a correction has the same
- * effect. An assignment then still needs the alias, because the gateway resends another id. */
-static int decide_beside(struct adoptee *a, const struct command *c, struct slice item,
-                         uint64_t other)
-{
-    const bool is_assignment = a->context->payment_minor > 0;
-    int rc = merge_adopt_other(a);
-
-    if (rc != 0) {
-        return rc < 0 ? -1 : correct(a, c, item, 0);
-    }
-    return decide_amount(a, c, item, is_assignment ? other : 0, whole_amount(a->record));
 }
 
 /* Returns 1, or 0 if the decision is rejected, or -1. */
@@ -314,15 +310,24 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     if (rc != 0 || !merge_offers(&comparison, decision.choice)) {
         return rc;
     }
-    if (decision.choice == MERGE_OTHER) {
-        return decide_beside(a, c, item, comparison.seq);
+    if (decision.choice == MERGE_OTHER) { /* if the rules reject it, a correction has its effect */
+        rc = merge_adopt_other(a);
+        return rc < 0    ? -1
+               : rc == 1 ? correct(a, c, item, 0)
+                         : decide_amount(a, c, item, 0, whole_amount(a->record));
     }
     if (decision.choice != MERGE_AMOUNT && (rc = merge_was_unallocated(a)) != 0) {
         return rc < 0 || merge_find_other_report(a, &other) != 1
                    ? -1
                    : decide_same(a, c, item, &other.record, decision.minor);
     }
-    return decide_amount(a, c, item, comparison.seq, decision.minor);
+    if (merge_is_take_back(a->record)) {
+        return merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
+    }
+    const int64_t repaid_minor =
+        decision.choice == MERGE_AMOUNT ? 0 : merge_repaid_minor(a, &comparison, decision.minor);
+
+    return exempt(a, decide_amount(a, c, item, comparison.seq, decision.minor), repaid_minor);
 }
 
 /* The assignments of one payment are listed separately, and the decision about one of them answers

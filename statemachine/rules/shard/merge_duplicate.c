@@ -46,6 +46,28 @@ int merge_may_repeat_take_back(const struct adoptee *a)
     return rc < 0 ? -1 : rc == is_twin;
 }
 
+int merge_may_echo_house(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const struct slice payment = a->context->payment;
+    struct entry_ref borne;
+    char id[ID_MAX + 1];
+
+    if ((r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) || payment.len == 0 ||
+        slice_equal(r->principal, r->gateway)) {
+        return 0;
+    }
+    int rc = state_outcome(a->state, r->gateway, take_back_id(payment, id), a->fault);
+
+    if (rc < 1 || (rc = state_transaction_of(a->state, r, &borne.transaction, a->fault)) != 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    rc = state_entry(a->state, (struct id_space){.principal = r->gateway}, r->id, &borne, a->fault);
+    return rc < 1 ? rc
+                  : borne.record.type == COMMAND_UNALLOCATED &&
+                        slice_equal(borne.record.original, payment);
+}
+
 /* Sets a->decision. */
 static int run(struct adoptee *a, rule_fn *rule, const struct command *c)
 {
@@ -60,7 +82,7 @@ static int run(struct adoptee *a, rule_fn *rule, const struct command *c)
     return rc;
 }
 
-/* Tells the house what the gateway has returned of `id` to the player. */
+/* Tells the house what a sender has returned of `id` to the player. */
 static int reinstate(struct adoptee *a, struct slice id, int64_t left_minor)
 {
     const struct record *r = a->record;
@@ -93,13 +115,26 @@ static int return_echo(struct adoptee *a, struct command c, uint64_t deposit_seq
         return left_minor < taken.record.requested_minor ? reinstate(a, id, left_minor) : 0;
     }
     rc = rc < 0 ? -1 : merge_find_platforms(a, id, &taken);
-    if (rc < 1 || taken.transaction.deposit_seq != deposit_seq || event_left_minor(&taken) == 0) {
+    if (rc < 1 || taken.transaction.deposit_seq != deposit_seq) {
         return rc < 0 ? -1 : 0;
     }
+    const int64_t left_minor = event_left_minor(&taken);
+    struct record reversal = {.reason = slice_of("")};
+
+    if (taken.transaction.rolled_by != 0 &&
+        state_record(a->state, taken.transaction.rolled_by, &reversal, a->fault) != 0) {
+        return -1;
+    }
+    const bool is_returned =
+        left_minor < taken.record.requested_minor && !slice_is(reversal.reason, TAKE_BACK_REASON);
+
     c.type = COMMAND_REVERSAL;
     c.principal = id_copy(taken.record.principal, sender);
     c.original = id;
-    return run(a, rules_reversal, &c);
+    rc = left_minor > 0 ? run(a, rules_reversal, &c) : 0;
+    return rc == 0 && is_returned && verdict_is_success(a->decision.verdict)
+               ? reinstate(a, id, left_minor)
+               : rc;
 }
 
 int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_t minor)
@@ -124,15 +159,37 @@ int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_
         rc = return_echo(a, c, d->seq, text_take(&ids), &minor);
     }
     bytes_release(&copy);
+    c.id = take_back_id(payment, id);
+    state_put_outcome(a->state, c.gateway, c.id); /* nobody can reverse it */
     if (rc != 0 || minor <= 0 || !verdict_is_success(a->decision.verdict)) {
         return rc;
     }
     c.type = COMMAND_REFUND;
-    c.id = take_back_id(payment, id);
     c.original = payment;
     c.amount = (struct decimal){minor, r->scale};
-    state_put_outcome(a->state, c.gateway, c.id); /* nobody can reverse it */
     return run(a, rules_money, &c);
+}
+
+int merge_find_duplicate(const struct adoptee *a, struct entry_ref *found)
+{
+    const struct record *r = a->record;
+    int rc = !merge_is_take_back(r) ? 0
+             : state_id_space(a->state, r->principal, r->player, &found->ids, a->fault) != 0
+                 ? -1
+                 : state_entry(a->state, found->ids, r->original, found, a->fault);
+
+    return rc < 1 ? rc : found->record.type == COMMAND_DEPOSIT;
+}
+
+int merge_repeat_take_back(struct adoptee *a)
+{
+    struct entry_ref deposit;
+    int rc = merge_find_duplicate(a, &deposit);
+    const struct duplicate_deposit d = rc == 1 ? merge_duplicate_of(&deposit.record)
+                                               : (struct duplicate_deposit){.seq = UINT64_MAX};
+
+    a->decision = (struct decision){.verdict = VERDICT_APPLIED};
+    return rc < 0 ? -1 : merge_take_back(a, &d, 0);
 }
 
 struct duplicate_deposit merge_duplicate_of(const struct record *deposit)

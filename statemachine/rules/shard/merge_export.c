@@ -293,6 +293,7 @@ static int describe(struct export *x, const struct record *r, const struct trans
     case COMMAND_SETTLE:
         return describe_settle(x, r, m);
     case COMMAND_DEPOSIT:
+        m->taken_minor = row->taken_minor;
         return describe_deposit(x, r, m);
     case COMMAND_REFUND:
     case COMMAND_CHARGEBACK:

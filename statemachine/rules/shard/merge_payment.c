@@ -7,6 +7,7 @@
 
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_kept.h"
@@ -39,7 +40,9 @@ static int send_event(struct adoptee *a, enum payment_event kind, struct slice i
         c.original = a->context->payment;
     }
     a->decision = (struct decision){.verdict = VERDICT_APPLIED};
-    return rules_gateway_event(a->state, &c, &a->decision, a->fault);
+    return kind == PAYMENT_REINSTATED || kind == PAYMENT_PARTLY_REINSTATED
+               ? decided_run(rules_gateway_event, a->state, &c, &a->decision, a->fault)
+               : rules_gateway_event(a->state, &c, &a->decision, a->fault);
 }
 
 /* The player may have paid it out of another sender's report of the payment. Its event would not

@@ -48,6 +48,8 @@ int merge_describe_twin(struct state *s, const struct record *r, struct merge_re
 /* Finds another report under the record's id at the owner, if staff must say whether it is
  * the same. 1, 0 or -1. */
 int merge_find_other_report(const struct adoptee *a, struct entry_ref *found);
+/* Returns an enum report_end, or -1. */
+int merge_report_end(const struct adoptee *a, const struct entry_ref *report);
 /* Whether the record reverses one of two reports in full, perhaps as the duplicate, while the owner
  * has partly reversed that one. The other would stand in full. 1, 0 or -1. */
 int merge_may_reverse_too_much(const struct adoptee *a);
@@ -74,12 +76,22 @@ struct duplicate_deposit merge_duplicate_of(const struct record *deposit);
 int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_t minor);
 /* Whether an earlier merge has booked the record as such a refund. */
 bool merge_is_take_back(const struct record *r);
+/* If it has, finds the owner's copy of the deposit that it takes back. 1, 0 or -1. */
+int merge_find_duplicate(const struct adoptee *a, struct entry_ref *found);
+/* Does at this owner what came with that refund. The decision books its amount. */
+int merge_repeat_take_back(struct adoptee *a);
 /* Whether the record is such a refund that the owner lacks, or one of two reports of which the
  * owner has such a refund. 1, 0 or -1. */
 int merge_may_repeat_take_back(const struct adoptee *a);
+/* Whether the record is a platform's refund or chargeback of a deposit that a merge has taken back,
+ * and the house has borne one under its id. 1, 0 or -1. */
+int merge_may_echo_house(const struct adoptee *a);
 
 /* What staff can decide about the record. It writes nothing. *c borrows from the state. */
 int merge_compare(const struct adoptee *a, struct merge_comparison *c);
+/* The part of a same deposit's amount that pays back corrections. No refund may take it. */
+int64_t merge_repaid_minor(const struct adoptee *a, const struct merge_comparison *c,
+                           int64_t minor);
 /* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */
 int merge_was_unallocated(const struct adoptee *a);
 /* Adopts such a payment, and takes `other` back so that the player gains *minor by the exchange.
@@ -96,7 +108,7 @@ int merge_explain(struct state *s, const struct command *c, struct cursor in, st
 int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
                  struct fault *fault);
 /* The owner is to get the record itself. Reverses a decision that has corrected another sender's
- * report by it. */
+ * report by it, or by another copy of it. */
 int merge_withdraw_decision(struct adoptee *a);
 /* After `staff` have decided to pay a win: holds the owner's settles that may stand for it. Returns
  * 1, or 0 if the rules reject that, or -1. */

@@ -80,22 +80,23 @@ static int has_senders_report(const struct adoptee *a)
     return rc < 1 ? rc : a->context->payment_minor == 0 || verdict_is_success(own.record.verdict);
 }
 
-/* Whether a withdrawal is paid out, or a refund or chargeback reversed. 1, 0 or -1. */
-static int has_ended(const struct adoptee *a, const struct entry_ref *report)
+int merge_report_end(const struct adoptee *a, const struct entry_ref *report)
 {
     struct record end;
     struct hold hold;
 
     if (report->record.type != COMMAND_WITHDRAW) {
-        return report->transaction.rolled_by != 0;
+        return report->transaction.rolled_by != 0 ? REPORT_REVERSED : REPORT_STANDS;
     }
     if (state_hold(a->state, report->ids, report->record.id, &hold, a->fault) != 1) {
         return -1;
     }
-    return hold.closed_by == 0 ? 0
-           : state_record(a->state, hold.closed_by, &end, a->fault) != 0
-               ? -1
-               : end.type == COMMAND_WITHDRAW_CONFIRM;
+    if (hold.closed_by == 0) {
+        return REPORT_STANDS;
+    }
+    return state_record(a->state, hold.closed_by, &end, a->fault) != 0 ? -1
+           : end.type == COMMAND_WITHDRAW_CONFIRM                      ? REPORT_PAID
+                                                                       : REPORT_CANCELLED;
 }
 
 /* The gateway's own deposit beside the open payment: a restored shard has credited it before a
@@ -135,9 +136,11 @@ int merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
         return rc;
     }
     /* A third sender's report may be one of the two. An end of one may be meant for the other. */
-    return m->later_twin.len > 0 && !slice_equal(found->record.principal, m->later_twin)
-               ? 1
-               : has_ended(a, found);
+    if (m->later_twin.len > 0 && !slice_equal(found->record.principal, m->later_twin)) {
+        return 1;
+    }
+    rc = merge_report_end(a, found);
+    return rc < 0 ? -1 : rc == REPORT_REVERSED || rc == REPORT_PAID;
 }
 
 int merge_may_reverse_too_much(const struct adoptee *a)
@@ -213,11 +216,16 @@ int merge_equate_reports(const struct adoptee *a, uint64_t seq)
 {
     const struct record *r = a->record;
     const struct payment_name name = {r->gateway, a->context->payment, .gateway = r->gateway};
+    struct entry_ref own;
     int rc = a->context->payment_minor == 0 ? 1
                                             : state_unallocated(a->state, r->gateway, name.id,
                                                                 &(struct unallocated){0}, a->fault);
 
-    rc = rc != 0 ? rc : state_payment(a->state, &name, &(struct entry_ref){0}, a->fault);
+    if (rc == 0 && (rc = state_payment(a->state, &name, &own, a->fault)) == 1 &&
+        own.record.type == COMMAND_DEPOSIT && !verdict_is_success(own.record.verdict)) {
+        /* It counts as credited now, or its resend would be set aside. */
+        state_put_refundable(a->state, own.record.seq, r->requested_minor);
+    }
     if (rc < 0 || (rc == 0 && alias(a, r->gateway, name.id, seq) != 0)) {
         return -1;
     }

@@ -84,6 +84,7 @@ void merge_comparison_append(struct bytes *out, const struct merge_comparison *c
     bytes_append_u64(out, c->seq);
     text_append(out, c->principal);
     text_append(out, c->currency);
+    bytes_append_u8(out, (uint8_t)c->end);
     bytes_append_u8(out, c->scale);
     bytes_append_u64(out, (uint64_t)c->amount_minor);
     bytes_append_u64(out, (uint64_t)c->taken_minor);
@@ -97,11 +98,12 @@ struct merge_comparison merge_comparison_take(struct cursor *in)
     c.seq = cursor_u64(in);
     c.principal = text_take(in);
     c.currency = text_take(in);
+    c.end = cursor_u8(in);
     c.scale = cursor_u8(in);
     c.amount_minor = amount_take(in);
     c.taken_minor = (int64_t)cursor_u64(in);
     c.corrected_minor = amount_take(in);
-    in->failed |= c.scale > SCALE_MAX;
+    in->failed |= c.end >= REPORT_ENDS || c.scale > SCALE_MAX;
     return c;
 }
 
@@ -136,6 +138,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     bytes_append_u8(out, m->outcomes);
     bytes_append_u64(out, m->hold_expires_ms);
     bytes_append_u64(out, (uint64_t)m->fee_minor);
+    bytes_append_u64(out, (uint64_t)m->taken_minor);
     bytes_append_u64(out, (uint64_t)m->lost_minor);
     bytes_append_u64(out, (uint64_t)m->payment_minor);
     bytes_append_u64(out, (uint64_t)m->bonus_minor);
@@ -178,6 +181,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.outcomes = cursor_u8(in);
     m.hold_expires_ms = cursor_u64(in);
     m.fee_minor = amount_take(in);
+    m.taken_minor = (int64_t)cursor_u64(in);
     m.lost_minor = amount_take(in);
     m.payment_minor = amount_take(in);
     m.bonus_minor = amount_take(in);

@@ -52,14 +52,18 @@ struct merge_decision {
     int64_t minor; /* zero unless the choice has an amount */
 };
 
+/* What has become of a withdrawal, refund or chargeback. */
+enum report_end { REPORT_STANDS, REPORT_REVERSED, REPORT_PAID, REPORT_CANCELLED, REPORT_ENDS };
+
 struct merge_comparison {
     unsigned choices; /* bit i is set if the owner accepts choice i */
-    uint64_t seq;     /* of its other report, which the rest describes, or 0 */
+    uint64_t seq;     /* of its other report or duplicate deposit, which the rest describes, or 0 */
     struct slice principal, currency;
+    enum report_end end;
     uint8_t scale;
     int64_t amount_minor;
-    int64_t taken_minor;     /* by the refunds and chargebacks of a deposit */
-    int64_t corrected_minor; /* by all debit corrections that have followed a deposit */
+    int64_t taken_minor;     /* by a deposit's refunds and chargebacks, or by partial reversals */
+    int64_t corrected_minor; /* by the debit corrections of staff that follow a deposit */
 };
 
 static inline bool merge_offers(const struct merge_comparison *c, enum merge_choice choice)
@@ -125,6 +129,7 @@ struct merge_record {
     struct slice follows;    /* the digest of the record that it takes back or ends, or empty */
     struct slice payment;    /* of a deposit, refund, chargeback or reversal: the gateway's id */
     struct slice capture;    /* of a deposit: encoded, or empty */
+    int64_t taken_minor;     /* of a deposit: its refunds and chargebacks, less their reversals */
     uint8_t outcomes;   /* of a chargeback: bit i is set if merge_dispute_part i has an outcome */
     int64_t lost_minor; /* of a partial reversal: what all of them have left of the original */
 

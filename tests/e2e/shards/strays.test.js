@@ -327,10 +327,10 @@ test('an undo that cannot be exact waits, and verify names it until it succeeds'
 test("a decision takes the id of another sender's payment, and its refunds follow", async () => {
   const run = (...flags) => home.ctl('shard', 'merge', 'sender', '--reason', 'checked', ...flags);
   const { stdout } = await run();
-  const [, entry] = stdout.match(/^(\w+): same may be .* with 100\.0+ EUR\. .* Decide same or same:AMOUNT or other\.$/m);
-  assert.match(stdout, /: other may be .* with 40\.0+ EUR\. .* Decide same:AMOUNT or other\.$/m);
-  for (const bad of ['other:1', 'same:', 'same:x', 'both']) assert.match((await run('--decide', `${entry}=${bad}`)).stderr, /decisions|amount/);
-  assert.match((await run('--decide', `${entry}=0`)).stdout, /Decisions booked: 0/);
+  const [, entry] = stdout.match(/^(\w+): compare same with .* as 100\.0+ EUR \(standing\)\. Decide same or same:AMOUNT or other\.$/m);
+  assert.match(stdout, /: compare other with .* as 40\.0+ EUR \(standing\)\. Decide same:AMOUNT or other\.$/m);
+  for (const bad of ['other:1', 'same:', 'same:x', 'both']) assert.match((await run('--decide', `${entry}=${bad}`)).stderr, /--decide needs|amount/);
+  assert.match((await run('--decide', `${entry}=0`)).stdout, /the decision was refused[^]*Decisions booked: 0/);
 
   assert.equal(await decide('sender', { same: 'same', other: 'other' }), 310);
   for (const id of ['same', 'other']) assert.equal(await c.deposit(id, 'sender'), 'ok');

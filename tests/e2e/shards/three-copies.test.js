@@ -24,7 +24,7 @@ async function byAssignment(player) {
 
 // The owner ends up on home. A chained player's copy on s3 is first merged into the one on s2.
 const PLAYERS = {
-  same: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 'same', net: 90 },
+  same: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 'same:0', net: 90 },
   other: { s3: byGateway, s2: byGateway, home: byPlatform, decision: 'other', net: 190 },
   assigned: { s3: byAssignment, s2: byAssignment, home: byPlatform, decision: 'same:15', net: 15 },
   'chained-same': { s3: byGateway, s2: byPlatform, home: byGateway, decision: 'same:0', net: 90 },

@@ -165,6 +165,8 @@ void merged_after_lost_handover(struct trial *t)
                                                 (5 * is_mistaken + corrected) * unit});
         expect(t, rise(owner, &before, NET) == (heard == 3 ? 29 : 26) * unit,
                "the payment counts once");
+        expect(t, send_to(&s, STRAY, expand(t, "payment psp received p @ 30")) == VERDICT_APPLIED,
+               "the stray answers a resend that names no player of the owner");
         if (by_gateway && !is_mistaken && heard == 0 && one_in(t, 2)) {
             restore_owner(&s, n_shared);
             merge(&s);

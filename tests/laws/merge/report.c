@@ -169,7 +169,7 @@ static void merge_and_decide(struct split *s, struct truth *truth)
         const bool stands = (!truth->is_one_payment || is_twice) && r.verdict == VERDICT_APPLIED;
         const struct merge_comparison c = compare(s);
 
-        if (stands ? c.seq != 0 : merge_offers(&c, MERGE_SAME)) {
+        if (merge_offers(&c, stands ? MERGE_OTHER : MERGE_SAME)) {
             send_choice(s, (struct merge_decision){stands ? MERGE_OTHER : MERGE_SAME, 0});
         } else {
             send_decision(s, stands ? whole_minor : 0);

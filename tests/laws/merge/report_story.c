@@ -16,6 +16,8 @@
 #define RECEIVE             "payment till received x @ 7"
 #define TAKE_BACK(sender)   "do " sender " refund player=ann currency=@ gateway=till id=t original=x"
 #define REFUNDED(amount)    "payment till refunded u of x @ " #amount
+#define CAPTURE_FAILED      "payment till refunded f of x @ 7 capped capture_failed"
+#define RECEIVE_FOR_ANN     "payment till received x @ 7 player ann"
 #define DISPUTED            "payment till disputed c of x @ 3"
 #define ASSIGN              "payment till staff_assign x player ann key k"
 
@@ -32,14 +34,17 @@ static const struct story {
     const char *claim;
     const char *lines[COPIES][LINES];
     int gain;
-    unsigned differences; /* in the first merge */
-    unsigned choices;     /* of the last one, if the story states them */
-    bool is_other;        /* else staff decide the amount, for the same payment if they can */
-    int decided;
+    unsigned differences;      /* in the first merge */
+    unsigned choices;          /* of the last one, if the story states them */
+    int decided;               /* for the same payment, if the owner offers that */
     const char *longer[LINES]; /* a later backup of the stray has these too, and is merged */
-    const char *later[LINES];  /* for the owner */
-    unsigned later_owners;     /* in turn; each has none of the story */
-    int decided_again;         /* in either of these merges */
+    const char *first[LINES];  /* all that a later owner has of the story */
+    const char *later[LINES];  /* for the last owner */
+    unsigned later_owners;     /* each gets the one before as its stray */
+    int decided_again;         /* in any of these merges */
+    bool is_listed_again;      /* although that decision is 0 */
+    bool is_other;             /* the first decision */
+    bool is_replaced;          /* the stray, by one that has only the longer lines */
 } stories[] = {
     {"a duplicate that was taken back before shared_ids is not taken again",
      {{SHARE}, {OFFICE(7), TILL(7), CORRECT, SHARE}},
@@ -86,7 +91,7 @@ static const struct story {
      .gain = 0},
     {"a partial reversal of a platform's chargeback reaches a third copy",
      {{OFFICE(7), DISPUTE("x")},
-      {RECEIVE " player ann", DISPUTED, "payment till partly_reinstated c of x @ 1"}},
+      {RECEIVE_FOR_ANN, DISPUTED, "payment till partly_reinstated c of x @ 1"}},
      .gain = 6,
      .differences = 1,
      .later_owners = 1},
@@ -142,7 +147,7 @@ static const struct story {
      .differences = 1,
      .later = {REVERSE("office", "c"), "payment till reinstated c of x"}},
     {"a dispute reaches the player of a payment that was open on the owner",
-     {{OFFICE(7), RECEIVE}, {RECEIVE " player ann"}},
+     {{OFFICE(7), RECEIVE}, {RECEIVE_FOR_ANN}},
      .gain = 4,
      .differences = 1,
      .later = {DISPUTED}},
@@ -151,11 +156,11 @@ static const struct story {
      .gain = 7,
      .later = {ASSIGN}},
     {"a later report of a payment that was rejected and assigned moves nothing",
-     {{NULL}, {"update ann frozen yes", RECEIVE " player ann", "update ann frozen no", ASSIGN}},
+     {{NULL}, {"update ann frozen yes", RECEIVE_FOR_ANN, "update ann frozen no", ASSIGN}},
      .gain = 7,
      .later = {OFFICE(7)}},
     {"a payment that the owner's house has refunded leaves the player nothing",
-     {{OFFICE(7), RECEIVE, "payment till refunded u of x @ 7"}, {RECEIVE " player ann"}},
+     {{OFFICE(7), RECEIVE, "payment till refunded u of x @ 7"}, {RECEIVE_FOR_ANN}},
      .differences = 1},
     {"a payment that the owner cannot assign is decided by a correction",
      {{OFFICE(7), RECEIVE, "payment till staff_refund x key k"}, {RECEIVE, ASSIGN}},
@@ -165,7 +170,7 @@ static const struct story {
      {{OFFICE(7), "deposit c ann @ 1 via till"}, {RECEIVE, DISPUTED, ASSIGN}},
      .gain = 8,
      .differences = 1,
-     .later = {RECEIVE " player ann"}},
+     .later = {RECEIVE_FOR_ANN}},
     {"a refund by the gateway is adopted whatever its id",
      {{NULL},
       {TILL(7),
@@ -184,11 +189,11 @@ static const struct story {
      .differences = 1,
      .is_other = true},
     {"a dispute counts once if a resend has equated the reports of its payment",
-     {{OFFICE(7), DISPUTE("x"), "restore closed", "open resend", RECEIVE " player ann", "open"},
+     {{OFFICE(7), DISPUTE("x"), "restore closed", "open resend", RECEIVE_FOR_ANN, "open"},
       {RECEIVE, DISPUTED, ASSIGN}},
      .gain = 4},
     {"only the assignment that has replaced an entry by staff is listed",
-     {{OFFICE(7)}, {STAFF(5), RECEIVE " player ann", ASSIGN}},
+     {{OFFICE(7)}, {STAFF(5), RECEIVE_FOR_ANN, ASSIGN}},
      .gain = 14,
      .differences = 1,
      .is_other = true},
@@ -228,21 +233,104 @@ static const struct story {
      {{OFFICE(7), "deposit c ann @ 1 via till"}, {RECEIVE, REFUNDED(2), DISPUTED, ASSIGN}},
      .gain = 3,
      .differences = 1,
-     .choices = AMOUNT | OTHER,
+     .choices = AMOUNT,
      .decided = -5,
-     .later = {RECEIVE " player ann", REFUNDED(2), DISPUTED}},
-    {"the resend of another payment that the owner could not assign moves nothing",
-     {{OFFICE(7), "deposit c ann @ 1 via till"}, {RECEIVE, REFUNDED(2), DISPUTED, ASSIGN}},
-     .gain = 10,
+     .later = {RECEIVE_FOR_ANN, REFUNDED(2), DISPUTED}},
+    {"the resend of a rejected payment that the owner could not assign is not set aside",
+     {{OFFICE(7), "deposit c ann @ 1 via till"},
+      {"update ann frozen yes", RECEIVE_FOR_ANN, "update ann frozen no", DISPUTED, ASSIGN}},
+     .gain = 5,
      .differences = 1,
-     .is_other = true,
-     .later = {RECEIVE " player ann", REFUNDED(2), DISPUTED}},
+     .decided = -3,
+     .later = {RECEIVE_FOR_ANN, ASSIGN}},
+    {"the assignments of one payment take one amount",
+     {{OFFICE(7), RECEIVE, "payment till staff_refund x key k"},
+      {RECEIVE, REFUNDED(2), ASSIGN, "payment till reinstated u of x"}},
+     .differences = 2,
+     .decided = -7},
+    {"the owner's assignment is compared as the whole payment",
+     {{RECEIVE, REFUNDED(2), ASSIGN}, {OFFICE(7)}},
+     .gain = 5,
+     .differences = 1,
+     .choices = SAME | SAME_WITH_AMOUNT | OTHER},
+    {"a duplicate that staff have refunded on the stray needs an amount",
+     {{RECEIVE, ASSIGN}, {OFFICE(7), RECEIVE, TAKE_BACK("office")}},
+     .gain = 7,
+     .differences = 1,
+     .choices = SAME_WITH_AMOUNT | OTHER,
+     .decided = 7},
+    {"a refund cannot take what a decision has paid back of a correction",
+     {{OFFICE(7), CORRECT}, {TILL(7)}},
+     .differences = 1,
+     .decided = 7,
+     .later = {TAKE_BACK("office")}},
+    {"a won dispute stays won after a late event",
+     {{DISPUTE("e")}, {"payment till disputed c of e @ 3", "payment till reinstated c of e"}},
+     .differences = 1,
+     .later = {"payment till partly_reinstated c of e @ 1"}},
+    {"a partial reversal follows the decided amount of its dispute",
+     {{DISPUTE("e")},
+      {"payment till disputed c of e @ 4", "payment till partly_reinstated c of e @ 2"}},
+     .gain = -2,
+     .differences = 1,
+     .decided = -1},
+    {"a reversed report takes no amount",
+     {{DISPUTE("e"), REVERSE("office", "c")}, {"payment till disputed c of e @ 4"}},
+     .gain = -4,
+     .differences = 1,
+     .choices = SAME | OTHER,
+     .is_other = true},
+    {"a withdrawal takes no amount",
+     {{WITHDRAW("office")}, {PAY("till", "withdrawal") "6"}},
+     .differences = 1,
+     .choices = SAME | OTHER},
+    {"the platform's reversal counts for a dispute that the house has borne",
+     {{OFFICE(7), DISPUTE("x"), REVERSE("office", "c")}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 7,
+     .differences = 1},
+    {"a third copy's report of a dispute that the house has borne counts once",
+     {{OFFICE(7)}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 4,
+     .differences = 1,
+     .later_owners = 1,
+     .first = {OFFICE(7), DISPUTE("x")},
+     .decided_again = -7},
+    {"a merge's own reversal does not return the dispute on a third copy",
+     {{OFFICE(7), DISPUTE("x")}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 4,
+     .differences = 1,
+     .later_owners = 1,
+     .decided_again = -7},
+    {"staff decide a later stray's report of a dispute that the house has borne",
+     {{OFFICE(7)}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 4,
+     .differences = 1,
+     .is_replaced = true,
+     .longer = {OFFICE(7), DISPUTE("x")},
+     .is_listed_again = true},
+    {"another stray with both reports replaces the decision about one",
+     {{OFFICE(5)}, {TILL(7)}},
+     .gain = 7,
+     .differences = 1,
+     .decided = 2,
+     .is_replaced = true,
+     .longer = {OFFICE(5), TILL(7), TAKE_BACK("office")}},
+    {"the same payment keeps the cap on its refunds",
+     {{OFFICE(7)}, {RECEIVE_FOR_ANN, REFUNDED(2) " capped"}},
+     .differences = 1,
+     .later = {CAPTURE_FAILED}},
+    {"a failed capture is not capped at the owner's wrong amount",
+     {{OFFICE(8)}, {RECEIVE_FOR_ANN, REFUNDED(1) " capped"}},
+     .gain = 6, /* staff review it */
+     .differences = 1,
+     .decided = -1,
+     .later = {CAPTURE_FAILED}},
     {"an assignment does not replace a report in another currency",
      {{"currency XTS 2", "do office deposit player=ann currency=XTS gateway=till id=x amount=7"},
       {RECEIVE, ASSIGN}},
      .gain = 7,
      .differences = 1,
-     .choices = AMOUNT | OTHER,
+     .choices = OTHER,
      .is_other = true},
     {"nobody reverses on a third copy what a merge has taken back",
      {{OFFICE(7)}, {RECEIVE, ASSIGN}},
@@ -272,7 +360,7 @@ static bool send_lines(struct split *s, enum copy copy, const char *const *lines
 }
 
 /* Each choice that the owner does not offer comes first, and must have no effect. */
-static void decide(struct split *s, const struct story *story)
+static void decide(struct split *s, const struct story *story, bool is_first)
 {
     const struct merge_comparison c = compare(s);
     const int64_t unit = minor_per_unit(s->t);
@@ -287,15 +375,22 @@ static void decide(struct split *s, const struct story *story)
     expect(s->t, rise(s->copies[OWNER], &before, NET) == 0, "another choice moves nothing");
     if (story->is_other) {
         send_choice(s, (struct merge_decision){MERGE_OTHER, 0});
+    } else if (c.choices == (SAME | OTHER)) {
+        send_choice(s, (struct merge_decision){MERGE_SAME, 0});
     } else {
         send_decision(s, story->decided * unit);
+    }
+    if (!is_first) { /* the amount may have been taken */
+        send_decision(s, 0);
     }
 }
 
 static void merge_again(struct split *s, const struct story *story)
 {
     merge(s);
-    expect(s->t, s->results[ADOPTION_DIFFERS] == (story->decided_again != 0), "it is listed again");
+    expect(s->t,
+           s->results[ADOPTION_DIFFERS] == (story->decided_again != 0 || story->is_listed_again),
+           "it is listed again");
     if (s->results[ADOPTION_DIFFERS] > 0) {
         send_decision(s, story->decided_again * minor_per_unit(s->t));
         merge(s);
@@ -305,17 +400,19 @@ static void merge_again(struct split *s, const struct story *story)
 /* Returns false if a restriction has rejected one of the longer history's lines. */
 static bool merge_story(struct split *s, const struct story *story, unsigned n_shared)
 {
-    struct trial *longer = trial_copy(s->copies[STRAY], s->copies[STRAY]->n_lines);
+    struct trial *longer = story->is_replaced
+                               ? trial_copy(s->copies[OWNER], n_shared)
+                               : trial_copy(s->copies[STRAY], s->copies[STRAY]->n_lines);
 
     merge(s);
     expect(s->t, s->results[ADOPTION_DIFFERS] == story->differences, "only a report is listed");
     for (unsigned n = 0; n < DECISIONS_MAX && s->results[ADOPTION_DIFFERS] > 0; n++) {
-        decide(s, story);
+        decide(s, story, n == 0);
         merge(s);
     }
     trial_close(s->copies[STRAY]);
     s->copies[STRAY] = longer;
-    const bool applied = send_lines(s, STRAY, story->longer);
+    bool applied = send_lines(s, STRAY, story->longer);
 
     if (story->later_owners == 0) {
         merge_again(s, story);
@@ -323,6 +420,7 @@ static bool merge_story(struct split *s, const struct story *story, unsigned n_s
     for (unsigned n = 0; n < story->later_owners; n++) {
         merge(s);
         restore_owner(s, n_shared);
+        applied &= send_lines(s, OWNER, story->first);
         merge_again(s, story);
     }
     return applied;
