@@ -169,6 +169,12 @@ static int read_grant(struct reading *r)
     return 0;
 }
 
+/* A merge gives a payment that has left back to this shard, with its player. */
+static bool has_left(int handover, const struct unallocated *payment)
+{
+    return handover == HANDOVER_SENT && payment->player.len == 0;
+}
+
 static int read_payment(struct reading *r)
 {
     struct unallocated payment;
@@ -178,7 +184,7 @@ static int read_payment(struct reading *r)
         return decline(r, rc, VERDICT_UNKNOWN_TRANSACTION);
     }
     rc = state_handover(r->state, payment.gateway, payment.id, &(struct handover){0}, r->fault);
-    if (rc < 0 || rc == HANDOVER_SENT) {
+    if (rc < 0 || has_left(rc, &payment)) {
         return decline(r, rc, VERDICT_HANDED_OVER);
     }
     unallocated_append(r->out, &payment);
@@ -206,7 +212,7 @@ static int list_payments(struct reading *r)
                                 r->fault)) >= 0) {
         gateway = id_copy(payment.gateway, last_gateway);
         id = id_copy(payment.id, last_id);
-        if (rc != HANDOVER_SENT && unallocated_matches(&payment, q->seq)) {
+        if (!has_left(rc, &payment) && unallocated_matches(&payment, q->seq)) {
             bytes_append_u8(r->out, 1);
             bytes_append(r->out, value.base, value.len);
             listed++;

@@ -283,6 +283,7 @@ int state_decided(const struct state *s, const uint8_t *name, struct decided *de
 
         decided->minor = (int64_t)cursor_u64(&in);
         decided->bonus_minor = (int64_t)cursor_u64(&in);
+        decided->repaid_minor = (int64_t)cursor_u64(&in);
         decided->item = (struct slice){(const char *)in.at, in.left};
     }
     return rc;
@@ -295,6 +296,7 @@ void state_put_decided(struct state *s, const uint8_t *name, struct decided deci
     bytes_clear(&s->value);
     bytes_append_u64(&s->value, (uint64_t)decided.minor);
     bytes_append_u64(&s->value, (uint64_t)decided.bonus_minor);
+    bytes_append_u64(&s->value, (uint64_t)decided.repaid_minor);
     bytes_append(&s->value, decided.item.base, decided.item.len);
     state_put(s, TABLE_SHARD, merge_key('d', (struct slice){(const char *)name, HASH_BYTES}, key));
 }

@@ -93,6 +93,8 @@ struct decided {
     int64_t minor; /* what the player has gained by it; 0 once it is reversed */
     struct slice item;
     int64_t bonus_minor; /* the same for the stray's bonus, whose part the house has taken over */
+    int64_t
+        repaid_minor; /* the part of `minor` that concerns a duplicate, so no refund can take it */
 };
 
 static inline bool decided_stands(struct decided decided)

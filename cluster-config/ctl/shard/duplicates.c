@@ -187,9 +187,11 @@ static void explain(const struct ctl *ctl, json_t *difference)
     show_report(ctl, difference);
     if (json_is_true(json_object_get(difference, "refused"))) {
         ctl_say(ctl,
-                "%s: the decision was refused. Give a choice that is listed, or else an amount. "
+                "%s: the decision was refused. It must be %s. "
                 "If another entry about this id or payment has taken an amount, give 0.",
-                text_of(difference, "entry"));
+                text_of(difference, "entry"),
+                json_object_get(difference, "report") != NULL ? "one of these choices"
+                                                              : "an amount");
     }
 }
 

@@ -50,21 +50,31 @@ int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *min
     const struct duplicate_deposit duplicate = merge_duplicate_of(other);
     int64_t back_minor;
 
-    if (!money_sub(reported_minor(a), *minor, &back_minor) || back_minor < 0) {
+    if (!money_sub(reported_minor(a), *minor, &back_minor)) {
         return 0;
     }
-    *minor = 0;
-    /* One sender's id is one payment, so a later merge counts on this being taken back in full. */
-    if (slice_equal(other->principal, a->record->principal)) {
-        *minor = other->amount_minor - back_minor;
-        back_minor = other->amount_minor;
+    /* One sender's id is one payment, so a later merge counts on that being taken back in full. */
+    const int64_t taken_minor = slice_equal(other->principal, a->record->principal)
+                                    ? other->amount_minor
+                                    : MAX(back_minor, 0);
+
+    if (!money_sub(taken_minor, back_minor, minor)) {
+        return 0;
     }
     int rc = adopt_beside(a);
 
     return rc < 1 ? rc
-           : merge_take_back(a, &duplicate, back_minor) != 0
+           : merge_take_back(a, &duplicate, taken_minor) != 0
                ? -1
                : a->decision.verdict == VERDICT_APPLIED;
+}
+
+/* Whether later requests of the record's sender would go wrong if `other` stood for it: they would
+ * find another currency, or pay out another amount. */
+static bool needs_own_entry(const struct adoptee *a, const struct record *other)
+{
+    return !slice_equal(other->currency, a->record->currency) ||
+           (a->context->is_pending && other->requested_minor != a->record->requested_minor);
 }
 
 /* Whether the owner can carry out MERGE_SAME or MERGE_OTHER. It writes nothing. 1, 0 or -1. */
@@ -79,10 +89,12 @@ static int is_possible(const struct adoptee *a, enum merge_choice choice)
         (choice == MERGE_OTHER && slice_equal(other.record.principal, a->record->principal))) {
         return rc < 0 ? -1 : 0; /* one sender's id is one payment */
     }
-    if (choice == MERGE_SAME && !slice_equal(other.record.currency, a->record->currency)) {
+    const bool needs_entry = needs_own_entry(a, &other.record);
+
+    if (needs_entry && choice == MERGE_SAME) {
         return 0;
     }
-    if ((rc = merge_was_unallocated(a)) < 1) {
+    if (!needs_entry && (rc = merge_was_unallocated(a)) < 1) {
         return rc < 0 ? -1 : 1;
     }
     draft_begin(a->state, &draft);
@@ -159,8 +171,8 @@ int merge_compare(const struct adoptee *a, struct merge_comparison *c)
                                    .amount_minor = own->requested_minor,
                                    .taken_minor = found.transaction.taken_minor};
     rc = own->type == COMMAND_DEPOSIT ? describe_deposit(a, own, c) : 1;
-    if (!same) { /* where it can, the owner adopts the payment, so that its events find it */
-        c->choices |= other ? 0 : 1U << MERGE_AMOUNT;
+    if (!same) {
+        c->choices |= other && needs_own_entry(a, own) ? 0 : 1U << MERGE_AMOUNT;
     } else if (own->type == COMMAND_WITHDRAW || c->end == REPORT_REVERSED) {
         c->choices |= 1U << MERGE_SAME; /* no undo would return an amount */
     } else {
@@ -170,13 +182,29 @@ int merge_compare(const struct adoptee *a, struct merge_comparison *c)
     return rc < 0 ? -1 : 0;
 }
 
-int64_t merge_repaid_minor(const struct adoptee *a, const struct merge_comparison *c, int64_t minor)
+int merge_find_repaid(struct adoptee *a, int64_t minor)
 {
-    const wide_sum refundable = MAX((wide_sum)reported_minor(a) - c->amount_minor, 0) +
-                                MAX(c->taken_minor, 0) + MAX(a->context->taken_minor, 0);
+    const struct record *r = a->record;
+    const struct payment_name name = {
+        r->principal, r->id, r->gateway, r->player, .any_reporter = true, .same_player = true};
+    struct entry_ref own;
+    int64_t corrected_minor = 0;
+    int rc = r->type == COMMAND_DEPOSIT && minor > 0
+                 ? state_payment(a->state, &name, &own, a->fault)
+                 : 0;
 
-    return a->record->type == COMMAND_DEPOSIT && minor > refundable ? (int64_t)(minor - refundable)
-                                                                    : 0;
+    if (rc < 1 || own.record.type != COMMAND_DEPOSIT || own.record.verdict != VERDICT_APPLIED ||
+        (rc = add_corrections(a, &own.record, &corrected_minor)) < 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    /* What exceeds the difference pays back corrections if it covers them, or else refunds. */
+    const int64_t back_minor = minor - MAX(reported_minor(a) - own.record.amount_minor, 0);
+    const wide_sum unexplained = (wide_sum)back_minor - MAX(own.transaction.taken_minor, 0) -
+                                 MAX(a->context->taken_minor, 0);
+
+    a->repaid_minor =
+        (int64_t)MAX(unexplained, corrected_minor <= back_minor ? corrected_minor : 0);
+    return 0;
 }
 
 int merge_adopt_other(struct adoptee *a)

@@ -113,7 +113,7 @@ int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, u
 
     if (rc == 0 && a.decision.verdict == VERDICT_APPLIED) {
         state_put_decided(s, name, (struct decided){minor, .item = item.encoded});
-        bool failed = move_cap(&a, minor - decided.minor) != 0 ||
+        bool failed = move_cap(&a, minor - (decided.minor - decided.repaid_minor)) != 0 ||
                       (minor == 0 && replace_win(&a, -1) != 0) || unblock(&a) != 0;
 
         rc = failed ? -1 : 1;
@@ -213,7 +213,7 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     if (decided_stands(earlier) || (minor == 0 && earlier.item.len > 0)) {
         a->bonus_minor = 0; /* it is counted already, or the owner has undone it */
     }
-    const struct decided decided = {minor, item, a->bonus_minor};
+    const struct decided decided = {minor, item, a->bonus_minor, a->repaid_minor};
 
     /* A withdrawal moves nothing until its confirmation, which is decided by itself. */
     if (minor != 0 && (decided_stands(earlier) || a->record->type == COMMAND_WITHDRAW ||
@@ -235,7 +235,8 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     state_put_decided(a->state, name, decided);
     state_put_decided_by(a->state, seq, name);
     note_bonus_stake(a);
-    if (move_cap(a, minor) != 0 || (decided_stands(decided) && replace_win(a, 1) != 0)) {
+    if (move_cap(a, minor - decided.repaid_minor) != 0 ||
+        (decided_stands(decided) && replace_win(a, 1) != 0)) {
         return -1;
     }
     return pays_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
@@ -256,20 +257,14 @@ static int cancel_withdrawal(const struct adoptee *a)
     return rc;
 }
 
-/* That much of a decision concerns a duplicate, so the payment's cap loses it again. Passes on the
- * decision's `rc`. */
-static int exempt(const struct adoptee *a, int rc, int64_t minor)
-{
-    return rc == 1 && minor != 0 && move_cap(a, -minor) != 0 ? -1 : rc;
-}
-
 /* The owner adopts the record in place of `other`. Returns as decide_record does. */
 static int decide_same(struct adoptee *a, const struct command *c, struct slice item,
                        const struct record *other, int64_t minor)
 {
     int rc = merge_adopt_same(a, other, &minor);
 
-    return rc < 1 ? rc : exempt(a, correct(a, c, item, minor), minor);
+    a->repaid_minor = minor;
+    return rc < 1 ? rc : correct(a, c, item, minor);
 }
 
 /* The owner adopts nothing of the record. `other` is the report that it then stands for, or 0. */
@@ -314,7 +309,9 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
         rc = merge_adopt_other(a);
         return rc < 0    ? -1
                : rc == 1 ? correct(a, c, item, 0)
-                         : decide_amount(a, c, item, 0, whole_amount(a->record));
+                         : decide_amount(
+                               a, c, item, 0,
+                               a->record->type == COMMAND_WITHDRAW ? 0 : whole_amount(a->record));
     }
     if (decision.choice != MERGE_AMOUNT && (rc = merge_was_unallocated(a)) != 0) {
         return rc < 0 || merge_find_other_report(a, &other) != 1
@@ -324,10 +321,9 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     if (merge_is_take_back(a->record)) {
         return merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
     }
-    const int64_t repaid_minor =
-        decision.choice == MERGE_AMOUNT ? 0 : merge_repaid_minor(a, &comparison, decision.minor);
-
-    return exempt(a, decide_amount(a, c, item, comparison.seq, decision.minor), repaid_minor);
+    return merge_find_repaid(a, decision.minor) != 0
+               ? -1
+               : decide_amount(a, c, item, comparison.seq, decision.minor);
 }
 
 /* The assignments of one payment are listed separately, and the decision about one of them answers

@@ -6,6 +6,7 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -46,18 +47,25 @@ int merge_may_repeat_take_back(const struct adoptee *a)
     return rc < 0 ? -1 : rc == is_twin;
 }
 
+int merge_was_taken_back(const struct adoptee *a)
+{
+    char id[ID_MAX + 1];
+
+    return state_outcome(a->state, a->record->gateway, take_back_id(a->context->payment, id),
+                         a->fault);
+}
+
 int merge_may_echo_house(const struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct slice payment = a->context->payment;
     struct entry_ref borne;
-    char id[ID_MAX + 1];
 
     if ((r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) || payment.len == 0 ||
         slice_equal(r->principal, r->gateway)) {
         return 0;
     }
-    int rc = state_outcome(a->state, r->gateway, take_back_id(payment, id), a->fault);
+    int rc = merge_was_taken_back(a);
 
     if (rc < 1 || (rc = state_transaction_of(a->state, r, &borne.transaction, a->fault)) != 0) {
         return rc < 0 ? -1 : 0;
@@ -76,7 +84,7 @@ static int run(struct adoptee *a, rule_fn *rule, const struct command *c)
 
     a->decision = (struct decision){.verdict = VERDICT_APPLIED};
     s->adoption = &(struct adoption){.at_ms = s->clock_ms};
-    int rc = rule(s, c, &a->decision, a->fault);
+    int rc = decided_run(rule, s, c, &a->decision, a->fault);
 
     s->adoption = outer;
     return rc;

@@ -143,6 +143,7 @@ static int describe_withdrawal(const struct export *x, const struct record *r,
         return -1;
     }
     m->hold_expires_ms = hold.expires_at_ms;
+    m->is_pending = hold.closed_by == 0;
     return 1;
 }
 

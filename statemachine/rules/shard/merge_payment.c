@@ -45,17 +45,33 @@ static int send_event(struct adoptee *a, enum payment_event kind, struct slice i
                : rules_gateway_event(a->state, &c, &a->decision, a->fault);
 }
 
-/* The player may have paid it out of another sender's report of the payment. Its event would not
- * find that deposit once the house has the id. */
+/* Whether a platform's entry under `id` has taken from the record's own payment. 1, 0 or -1. */
+static int shares_payment(const struct adoptee *a, struct slice id)
+{
+    const struct id_space ids = {.principal = a->record->gateway};
+    struct entry_ref taken;
+    struct record deposit;
+    int rc = state_alias(a->state, ids, a->context->payment, &deposit, a->fault);
+
+    if (rc != 0 || (rc = merge_was_taken_back(a)) != 0) {
+        return rc;
+    }
+    if ((rc = merge_find_platforms(a, id, &taken)) < 1 || taken.transaction.deposit_seq == 0) {
+        return rc < 0 ? -1 : 0;
+    }
+    return state_record(a->state, taken.transaction.deposit_seq, &deposit, a->fault) != 0
+               ? -1
+               : slice_equal(deposit.principal, ids.principal);
+}
+
+/* The player may have paid it by another sender's report. Its event would not find that once the
+ * house has the id. */
 static int send_take_back(struct adoptee *a, enum command_type type, struct slice id, int64_t minor)
 {
     const struct command c = event_of(a, id);
     struct event e = {a->state, &c, .fault = a->fault};
     struct entry_ref own;
-    int rc = a->adoption.is_distinct
-                 ? 0
-                 : state_alias(a->state, (struct id_space){.principal = c.principal},
-                               a->context->payment, &own.record, a->fault);
+    int rc = a->adoption.is_distinct ? 0 : shares_payment(a, id);
 
     rc = rc < 0 || (rc == 1 && merge_equate_entry(a, id) != 0) ? -1 : event_find(&e, id, &own);
     if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&
@@ -225,6 +241,18 @@ static int claim_payment(struct adoptee *a, struct event *e)
     return e->payment.player.len > 0 ? 0 : handover_recall(e, r->player);
 }
 
+/* After a rejection: whether the player has the payment with another amount. 1, 0 or -1. */
+static int differs_in_amount(const struct adoptee *a, struct event *e)
+{
+    struct entry_ref own;
+    int rc =
+        e->is_unallocated || !event_rejected(e) ? 0 : event_find_deposit(e, e->command->id, &own);
+
+    return rc < 1 ? rc
+                  : slice_equal(own.record.player, a->record->player) &&
+                        slice_equal(own.record.currency, a->record->currency);
+}
+
 static int adopt_deposit(struct adoptee *a, struct event *e)
 {
     const struct merge_record *context = a->context;
@@ -238,12 +266,16 @@ static int adopt_deposit(struct adoptee *a, struct event *e)
 
     s->actor = slice_of(NULL);
     s->approved = NULL;
-    int rc = claim_payment(a, e);
+    int rc = claim_payment(a, e) != 0 ? -1 : differs_in_amount(a, e);
+    const bool differs = rc == 1;
 
+    /* Staff decide only the amount, so its refunds and disputes are adopted like any others. */
+    rc = differs ? event_conclude(e, 0, VERDICT_APPLIED) : rc;
     for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
          rc == 0 && in.left > 0;) {
         rc = send_entry(a, handover_entry_take(&in));
     }
+    rc = differs ? event_conclude(e, rc, VERDICT_PAYMENT_RESOLVED) : rc;
     s->actor = a->record->actor;
     s->approved = approved;
     return rc != 0 || !e->is_unallocated ? rc

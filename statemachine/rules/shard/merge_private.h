@@ -20,7 +20,8 @@ struct adoptee {
     struct command step;  /* the command that made the record */
     char deposit[ID_MAX]; /* storage for an id that differs at the owner */
     struct decision decision;
-    int64_t bonus_minor; /* what a decision changes of struct decided's */
+    int64_t bonus_minor;  /* what a decision changes of struct decided's */
+    int64_t repaid_minor; /* and of that */
     struct fault *fault;
     bool is_distinct; /* from another sender's report with its id, by a decision */
     bool is_awaited;  /* it has to be left MERGE_AWAITED */
@@ -83,15 +84,16 @@ int merge_repeat_take_back(struct adoptee *a);
 /* Whether the record is such a refund that the owner lacks, or one of two reports of which the
  * owner has such a refund. 1, 0 or -1. */
 int merge_may_repeat_take_back(const struct adoptee *a);
+/* Whether a merge has taken back a duplicate of the record's payment. 1, 0 or -1. */
+int merge_was_taken_back(const struct adoptee *a);
 /* Whether the record is a platform's refund or chargeback of a deposit that a merge has taken back,
  * and the house has borne one under its id. 1, 0 or -1. */
 int merge_may_echo_house(const struct adoptee *a);
 
 /* What staff can decide about the record. It writes nothing. *c borrows from the state. */
 int merge_compare(const struct adoptee *a, struct merge_comparison *c);
-/* The part of a same deposit's amount that pays back corrections. No refund may take it. */
-int64_t merge_repaid_minor(const struct adoptee *a, const struct merge_comparison *c,
-                           int64_t minor);
+/* Sets a->repaid_minor for a decision of `minor` about a deposit that the owner has. */
+int merge_find_repaid(struct adoptee *a, int64_t minor);
 /* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */
 int merge_was_unallocated(const struct adoptee *a);
 /* Adopts such a payment, and takes `other` back so that the player gains *minor by the exchange.

@@ -116,6 +116,7 @@ struct merge_record {
     struct reached_limit limit;
     bool old; /* from below level 3 */
     bool closes_round;
+    bool is_pending;     /* a withdrawal */
     bool replaced;       /* an entry by staff that a gateway's event has replaced, or its undo */
     struct slice offset; /* the category of its offset; empty without a provider or gateway */
     uint64_t hold_expires_ms; /* of a withdrawal */

@@ -3,6 +3,23 @@
 
 enum { EVENTS = 8 };
 
+/* Reads payment p as its route does. */
+static enum verdict read_payment(struct trial *t)
+{
+    struct fixture *f = &t->run.memory;
+    struct bytes query = {0}, reply = {0};
+    struct answer a;
+    bool broken;
+
+    query_encode(&(struct query){QUERY_UNALLOCATED, slice_of("psp"), .id = slice_of("p")}, &query);
+    bool ok = machine_query(f->machine, query.base, query.len, &reply, &broken, &f->fault) == 0 &&
+              answer_decode(reply.base, reply.len, &a, &f->fault) == 0;
+
+    bytes_release(&query);
+    bytes_release(&reply);
+    return ok ? a.verdict : VERDICT_INVALID_STATE;
+}
+
 /* Gives the open payment of `holder` to a shard that is not part of the trial, and tells the owner.
  */
 static bool hand_over(struct split *s, struct trial *holder)
@@ -165,6 +182,7 @@ void merged_after_lost_handover(struct trial *t)
                                                 (5 * is_mistaken + corrected) * unit});
         expect(t, rise(owner, &before, NET) == (heard == 3 ? 29 : 26) * unit,
                "the payment counts once");
+        expect(t, read_payment(owner) == VERDICT_APPLIED, "the owner has the payment again");
         expect(t, send_to(&s, STRAY, expand(t, "payment psp received p @ 30")) == VERDICT_APPLIED,
                "the stray answers a resend that names no player of the owner");
         if (by_gateway && !is_mistaken && heard == 0 && one_in(t, 2)) {
