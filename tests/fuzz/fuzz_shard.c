@@ -10,6 +10,7 @@
 #include "statemachine/types/reopening/rejection.h"
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
+#include "statemachine/types/shard/merge.h"
 #include "statemachine/types/shard/holding.h"
 #include "statemachine/types/shard/roster.h"
 #include "statemachine/types/staff/approval.h"
