@@ -182,28 +182,48 @@ int merge_compare(const struct adoptee *a, struct merge_comparison *c)
     return rc < 0 ? -1 : 0;
 }
 
+int merge_find_deposit(const struct adoptee *a, struct slice id, struct entry_ref *found)
+{
+    const struct record *r = a->record;
+    struct payment_name name = {r->principal, a->context->payment,  r->gateway,
+                                r->player,    .any_reporter = true, .same_player = true};
+    int rc = a->context->payment_minor > 0 ? state_payment(a->state, &name, found, a->fault) : 0;
+
+    if (rc < 0 || (rc == 1 && found->record.type == COMMAND_DEPOSIT &&
+                   found->record.verdict == VERDICT_APPLIED)) {
+        return rc;
+    }
+    name.id = id;
+    rc = state_payment(a->state, &name, found, a->fault);
+    if (rc == 0 || (rc == 1 && found->record.type == COMMAND_UNALLOCATED)) {
+        rc = state_assignment(a->state, &name, found, a->fault);
+    }
+    return rc;
+}
+
 int merge_find_repaid(struct adoptee *a, int64_t minor)
 {
     const struct record *r = a->record;
-    const struct payment_name name = {
-        r->principal, r->id, r->gateway, r->player, .any_reporter = true, .same_player = true};
     struct entry_ref own;
-    int64_t corrected_minor = 0;
-    int rc = r->type == COMMAND_DEPOSIT && minor > 0
-                 ? state_payment(a->state, &name, &own, a->fault)
-                 : 0;
+    int rc = r->type == COMMAND_DEPOSIT && minor > 0 ? merge_find_deposit(a, r->id, &own) : 0;
 
-    if (rc < 1 || own.record.type != COMMAND_DEPOSIT || own.record.verdict != VERDICT_APPLIED ||
-        (rc = add_corrections(a, &own.record, &corrected_minor)) < 0) {
+    if (rc < 1 || own.record.type != COMMAND_DEPOSIT || own.record.verdict != VERDICT_APPLIED) {
         return rc < 0 ? -1 : 0;
     }
-    /* What exceeds the difference pays back corrections if it covers them, or else refunds. */
-    const int64_t back_minor = minor - MAX(reported_minor(a) - own.record.amount_minor, 0);
-    const wide_sum unexplained = (wide_sum)back_minor - MAX(own.transaction.taken_minor, 0) -
-                                 MAX(a->context->taken_minor, 0);
+    struct merge_comparison c = {.amount_minor = own.record.requested_minor};
 
-    a->repaid_minor =
-        (int64_t)MAX(unexplained, corrected_minor <= back_minor ? corrected_minor : 0);
+    if (describe_deposit(a, &own.record, &c) < 0) {
+        return -1;
+    }
+    /* What exceeds the difference pays back refunds or corrections. Either can be unrelated. */
+    const wide_sum back_minor = (wide_sum)minor - reported_minor(a) + c.amount_minor;
+    const wide_sum unexplained =
+        back_minor - MAX(own.transaction.taken_minor, 0) - MAX(a->context->taken_minor, 0);
+    const bool pays_corrections =
+        c.corrected_minor == back_minor || (c.corrected_minor < back_minor && unexplained > 0);
+    const wide_sum repaid_minor = MAX(unexplained, pays_corrections ? c.corrected_minor : 0);
+
+    a->repaid_minor = (int64_t)MIN(repaid_minor, INT64_MAX);
     return 0;
 }
 

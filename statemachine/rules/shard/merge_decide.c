@@ -15,13 +15,10 @@ static int move_cap(const struct adoptee *a, int64_t minor)
 {
     const struct record *r = a->record;
     bool takes_back = r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK;
-    const struct payment_name name = {r->principal,         takes_back ? r->original : r->id,
-                                      r->gateway,           r->player,
-                                      .any_reporter = true, .same_player = true};
     struct entry_ref deposit;
     int64_t cap_minor;
     int rc = takes_back || r->type == COMMAND_DEPOSIT
-                 ? state_payment(a->state, &name, &deposit, a->fault)
+                 ? merge_find_deposit(a, takes_back ? r->original : r->id, &deposit)
                  : 0;
 
     if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||

@@ -28,7 +28,7 @@ struct export
     struct state *state;
     struct slice player;
     struct merge_position at;
-    char key[STORE_KEY_MAX], offset[SHORT_ID_MAX + 1];
+    char key[STORE_KEY_MAX], offset[SHORT_ID_MAX + 1], twins[HANDOVER_ENTRIES_MAX];
     uint8_t follows[MERGE_DIGEST_BYTES];
     struct bytes items, entries;
     struct fault *fault;
@@ -60,6 +60,26 @@ static int find_assigned(const struct export *x, const struct record *deposit,
                : state_unallocated(x->state, next.gateway, next.original, payment, x->fault);
 }
 
+/* Takes as many of the house's entries as a list can have. */
+static int describe_entries(struct export *x, const struct record *r, struct cursor *in,
+                            struct merge_record *m)
+{
+    const struct adoptee stray = {x->state, r, .fault = x->fault};
+    size_t n = 0;
+
+    for (; n < HANDOVER_ENTRIES_MAX && in->left > 0; n++) {
+        struct entry_ref twin;
+        int rc = merge_find_platforms(&stray, handover_entry_take(in).id, &twin);
+
+        if (rc < 0) {
+            return -1;
+        }
+        x->twins[n] = (char)(rc == 1 && twin.transaction.deposit_seq != 0);
+    }
+    m->twins = (struct slice){x->twins, n};
+    return 0;
+}
+
 static int describe_deposit(struct export *x, const struct record *r, struct merge_record *m)
 {
     struct event e = {x->state, .fault = x->fault};
@@ -74,8 +94,8 @@ static int describe_deposit(struct export *x, const struct record *r, struct mer
         }
         struct cursor in = cursor_of(x->entries.base, x->entries.len);
 
-        for (unsigned n = 0; n < HANDOVER_ENTRIES_MAX && in.left > 0; n++) {
-            handover_entry_take(&in);
+        if (describe_entries(x, r, &in, m) != 0) {
+            return -1;
         }
         m->payment = e.payment.id;
         m->payment_minor = e.payment.amount_minor;

@@ -45,33 +45,39 @@ static int send_event(struct adoptee *a, enum payment_event kind, struct slice i
                : rules_gateway_event(a->state, &c, &a->decision, a->fault);
 }
 
-/* Whether a platform's entry under `id` has taken from the record's own payment. 1, 0 or -1. */
-static int shares_payment(const struct adoptee *a, struct slice id)
+/* Whether a platform's entry under `id` is this refund or chargeback. Unless staff have said that
+ * the two senders' payments are one, it must be of the gateway's own deposit, and agree in full.
+ * 1, 0 or -1. */
+static int is_echoed(const struct adoptee *a, enum command_type type, struct slice id,
+                     int64_t minor)
 {
     const struct id_space ids = {.principal = a->record->gateway};
     struct entry_ref taken;
     struct record deposit;
-    int rc = state_alias(a->state, ids, a->context->payment, &deposit, a->fault);
+    int rc = merge_find_platforms(a, id, &taken);
 
-    if (rc != 0 || (rc = merge_was_taken_back(a)) != 0) {
-        return rc;
-    }
-    if ((rc = merge_find_platforms(a, id, &taken)) < 1 || taken.transaction.deposit_seq == 0) {
+    if (rc < 1 || taken.transaction.deposit_seq == 0 || taken.record.type != type) {
         return rc < 0 ? -1 : 0;
+    }
+    if ((rc = state_alias(a->state, ids, a->context->payment, &deposit, a->fault)) != 0 ||
+        (rc = merge_was_taken_back(a)) != 0) {
+        return rc;
     }
     return state_record(a->state, taken.transaction.deposit_seq, &deposit, a->fault) != 0
                ? -1
-               : slice_equal(deposit.principal, ids.principal);
+               : slice_equal(deposit.principal, ids.principal) &&
+                     taken.record.requested_minor == minor && event_left_minor(&taken) == minor;
 }
 
 /* The player may have paid it by another sender's report. Its event would not find that once the
- * house has the id. */
-static int send_take_back(struct adoptee *a, enum command_type type, struct slice id, int64_t minor)
+ * house has the id. If the stray has both reports, the owner needs both. */
+static int send_take_back(struct adoptee *a, enum command_type type, struct slice id, int64_t minor,
+                          bool has_twin)
 {
     const struct command c = event_of(a, id);
     struct event e = {a->state, &c, .fault = a->fault};
     struct entry_ref own;
-    int rc = a->adoption.is_distinct ? 0 : shares_payment(a, id);
+    int rc = a->adoption.is_distinct || has_twin ? 0 : is_echoed(a, type, id, minor);
 
     rc = rc < 0 || (rc == 1 && merge_equate_entry(a, id) != 0) ? -1 : event_find(&e, id, &own);
     if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&
@@ -96,7 +102,7 @@ static bool read_entry(struct handover_entry entry, uint8_t scale, enum command_
 }
 
 /* Sends the events that a house entry stands for. Those of staff and of handovers have none. */
-static int send_entry(struct adoptee *a, struct handover_entry entry)
+static int send_entry(struct adoptee *a, struct handover_entry entry, bool has_twin)
 {
     struct slice stem = {entry.id.base, entry.id.len - strlen(REVERSE_SUFFIX)};
     enum command_type type;
@@ -108,7 +114,7 @@ static int send_entry(struct adoptee *a, struct handover_entry entry)
 
         return reverses ? send_event(a, PAYMENT_REINSTATED, stem, 0) : 0;
     }
-    if (send_take_back(a, type, entry.id, minor) != 0) {
+    if (send_take_back(a, type, entry.id, minor, has_twin) != 0) {
         return -1;
     }
     if (entry.returned_minor >= minor) {
@@ -117,6 +123,24 @@ static int send_entry(struct adoptee *a, struct handover_entry entry)
     return entry.returned_minor == 0
                ? 0
                : send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, minor - entry.returned_minor);
+}
+
+/* One that the owner rejects leaves the record to staff, but does not stop the others. */
+static int send_entries(struct adoptee *a)
+{
+    struct cursor in = cursor_of(a->context->entries.base, a->context->entries.len);
+    struct cursor twins = cursor_of(a->context->twins.base, a->context->twins.len);
+    enum verdict verdict = a->decision.verdict;
+
+    while (in.left > 0) {
+        a->decision = (struct decision){.verdict = VERDICT_APPLIED};
+        if (send_entry(a, handover_entry_take(&in), cursor_u8(&twins) != 0) != 0) {
+            return -1;
+        }
+        verdict = verdict_is_success(a->decision.verdict) ? verdict : a->decision.verdict;
+    }
+    a->decision = (struct decision){.verdict = verdict};
+    return 0;
 }
 
 int merge_reject_entries(struct adoptee *a)
@@ -241,12 +265,12 @@ static int claim_payment(struct adoptee *a, struct event *e)
     return e->payment.player.len > 0 ? 0 : handover_recall(e, r->player);
 }
 
-/* After a rejection: whether the player has the payment with another amount. 1, 0 or -1. */
+/* After a rejection: whether the player has the payment with another amount. Staff decide only
+ * that, so its refunds and disputes are adopted like any others. 1, 0 or -1. */
 static int differs_in_amount(const struct adoptee *a, struct event *e)
 {
     struct entry_ref own;
-    int rc =
-        e->is_unallocated || !event_rejected(e) ? 0 : event_find_deposit(e, e->command->id, &own);
+    int rc = e->is_unallocated ? 0 : event_find_deposit(e, e->command->id, &own);
 
     return rc < 1 ? rc
                   : slice_equal(own.record.player, a->record->player) &&
@@ -266,16 +290,9 @@ static int adopt_deposit(struct adoptee *a, struct event *e)
 
     s->actor = slice_of(NULL);
     s->approved = NULL;
-    int rc = claim_payment(a, e) != 0 ? -1 : differs_in_amount(a, e);
-    const bool differs = rc == 1;
+    int rc = claim_payment(a, e) != 0 ? -1 : event_rejected(e) ? differs_in_amount(a, e) : 1;
 
-    /* Staff decide only the amount, so its refunds and disputes are adopted like any others. */
-    rc = differs ? event_conclude(e, 0, VERDICT_APPLIED) : rc;
-    for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
-         rc == 0 && in.left > 0;) {
-        rc = send_entry(a, handover_entry_take(&in));
-    }
-    rc = differs ? event_conclude(e, rc, VERDICT_PAYMENT_RESOLVED) : rc;
+    rc = rc == 1 ? send_entries(a) : rc;
     s->actor = a->record->actor;
     s->approved = approved;
     return rc != 0 || !e->is_unallocated ? rc

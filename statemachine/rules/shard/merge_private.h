@@ -92,6 +92,8 @@ int merge_may_echo_house(const struct adoptee *a);
 
 /* What staff can decide about the record. It writes nothing. *c borrows from the state. */
 int merge_compare(const struct adoptee *a, struct merge_comparison *c);
+/* Finds the owner's deposit of the record's payment `id`. 1, 0 or -1. */
+int merge_find_deposit(const struct adoptee *a, struct slice id, struct entry_ref *found);
 /* Sets a->repaid_minor for a decision of `minor` about a deposit that the owner has. */
 int merge_find_repaid(struct adoptee *a, int64_t minor);
 /* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */

@@ -147,6 +147,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     text_append(out, m->payment);
     blob_append(out, m->capture);
     blob_append(out, m->entries);
+    blob_append(out, m->twins);
     blob_append(out, m->subject);
     blob_append(out, m->follows);
     text_append(out, m->later_twin);
@@ -191,6 +192,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.payment = text_take_long_id(in);
     m.capture = blob_take(in);
     m.entries = blob_take(in);
+    m.twins = blob_take(in);
     m.subject = blob_take(in);
     m.follows = blob_take(in);
     m.later_twin = text_take_id(in);

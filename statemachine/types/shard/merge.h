@@ -138,6 +138,7 @@ struct merge_record {
     int64_t payment_minor; /* the whole payment; zero in any other record */
     bool unsettled;        /* the house still has a share, or expects a refund */
     struct slice entries;  /* the house's, as in a handover */
+    struct slice twins;    /* a byte for each: whether a platform has reported it too */
 };
 
 struct merge_item {
