@@ -22,12 +22,6 @@ int merge_was_unallocated(const struct adoptee *a)
                : state_unallocated(a->state, r->gateway, r->id, &(struct unallocated){0}, a->fault);
 }
 
-/* An assignment's own amount lacks the refunds that have preceded it. */
-static int64_t reported_minor(const struct adoptee *a)
-{
-    return MAX(a->context->payment_minor, a->record->requested_minor);
-}
-
 /* What is unsettled of the record stays listed on the stray's shard. Returns 1, or 0 if the rules
  * reject it, or -1. */
 static int adopt_beside(struct adoptee *a)
@@ -45,12 +39,16 @@ static int adopt_beside(struct adoptee *a)
     return a->decision.verdict == VERDICT_APPLIED;
 }
 
-int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *minor)
+int merge_adopt_same(struct adoptee *a, const struct entry_ref *report, int64_t *minor)
 {
+    const struct record *other = &report->record;
     const struct duplicate_deposit duplicate = merge_duplicate_of(other);
-    int64_t back_minor;
+    int64_t back_minor, repaid_minor;
 
-    if (!money_sub(reported_minor(a), *minor, &back_minor)) {
+    if (merge_repaid_of(a, report, *minor, &repaid_minor) != 0) {
+        return -1;
+    }
+    if (!money_sub(merge_reported_minor(a), *minor, &back_minor)) {
         return 0;
     }
     /* One sender's id is one payment, so a later merge counts on that being taken back in full. */
@@ -63,8 +61,10 @@ int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *min
     }
     int rc = adopt_beside(a);
 
-    return rc < 1 ? rc
-           : merge_take_back(a, &duplicate, taken_minor) != 0
+    if (rc < 1 || merge_take_back(a, &duplicate, taken_minor) != 0) {
+        return rc < 1 ? rc : -1;
+    }
+    return merge_cap_assignment(a, duplicate.seq, (wide_sum)repaid_minor - *minor) != 0
                ? -1
                : a->decision.verdict == VERDICT_APPLIED;
 }
@@ -99,7 +99,7 @@ static int is_possible(const struct adoptee *a, enum merge_choice choice)
     }
     draft_begin(a->state, &draft);
     rc = choice == MERGE_OTHER ? adopt_beside(&trial)
-                               : merge_adopt_same(&trial, &other.record, &(int64_t){0});
+                               : merge_adopt_same(&trial, &other, &(int64_t){0});
     draft_drop(a->state, &draft);
     return rc;
 }
@@ -129,9 +129,8 @@ static int add_corrections(const struct adoptee *a, const struct record *deposit
     return r.previous <= deposit->seq;
 }
 
-/* Returns as add_corrections does. */
-static int describe_deposit(const struct adoptee *a, const struct record *own,
-                            struct merge_comparison *c)
+int merge_describe_deposit(const struct adoptee *a, const struct record *own,
+                           struct merge_comparison *c)
 {
     struct unallocated payment;
     int rc = state_unallocated(a->state, own->gateway, a->record->id, &payment, a->fault);
@@ -145,8 +144,8 @@ static int describe_deposit(const struct adoptee *a, const struct record *own,
 
 static bool needs_no_amount(const struct adoptee *a, const struct merge_comparison *c)
 {
-    return c->amount_minor == reported_minor(a) && c->taken_minor == 0 && c->corrected_minor == 0 &&
-           a->context->taken_minor == 0;
+    return c->amount_minor == merge_reported_minor(a) && c->taken_minor == 0 &&
+           c->corrected_minor == 0 && a->context->taken_minor == 0;
 }
 
 int merge_compare(const struct adoptee *a, struct merge_comparison *c)
@@ -170,7 +169,7 @@ int merge_compare(const struct adoptee *a, struct merge_comparison *c)
                                    .scale = own->scale,
                                    .amount_minor = own->requested_minor,
                                    .taken_minor = found.transaction.taken_minor};
-    rc = own->type == COMMAND_DEPOSIT ? describe_deposit(a, own, c) : 1;
+    rc = own->type == COMMAND_DEPOSIT ? merge_describe_deposit(a, own, c) : 1;
     if (!same) {
         c->choices |= other && needs_own_entry(a, own) ? 0 : 1U << MERGE_AMOUNT;
     } else if (own->type == COMMAND_WITHDRAW || c->end == REPORT_REVERSED) {
@@ -180,51 +179,6 @@ int merge_compare(const struct adoptee *a, struct merge_comparison *c)
         c->choices |= rc == 1 && needs_no_amount(a, c) ? 1U << MERGE_SAME : 0;
     }
     return rc < 0 ? -1 : 0;
-}
-
-int merge_find_deposit(const struct adoptee *a, struct slice id, struct entry_ref *found)
-{
-    const struct record *r = a->record;
-    struct payment_name name = {r->principal, a->context->payment,  r->gateway,
-                                r->player,    .any_reporter = true, .same_player = true};
-    int rc = a->context->payment_minor > 0 ? state_payment(a->state, &name, found, a->fault) : 0;
-
-    if (rc < 0 || (rc == 1 && found->record.type == COMMAND_DEPOSIT &&
-                   found->record.verdict == VERDICT_APPLIED)) {
-        return rc;
-    }
-    name.id = id;
-    rc = state_payment(a->state, &name, found, a->fault);
-    if (rc == 0 || (rc == 1 && found->record.type == COMMAND_UNALLOCATED)) {
-        rc = state_assignment(a->state, &name, found, a->fault);
-    }
-    return rc;
-}
-
-int merge_find_repaid(struct adoptee *a, int64_t minor)
-{
-    const struct record *r = a->record;
-    struct entry_ref own;
-    int rc = r->type == COMMAND_DEPOSIT && minor > 0 ? merge_find_deposit(a, r->id, &own) : 0;
-
-    if (rc < 1 || own.record.type != COMMAND_DEPOSIT || own.record.verdict != VERDICT_APPLIED) {
-        return rc < 0 ? -1 : 0;
-    }
-    struct merge_comparison c = {.amount_minor = own.record.requested_minor};
-
-    if (describe_deposit(a, &own.record, &c) < 0) {
-        return -1;
-    }
-    /* What exceeds the difference pays back refunds or corrections. Either can be unrelated. */
-    const wide_sum back_minor = (wide_sum)minor - reported_minor(a) + c.amount_minor;
-    const wide_sum unexplained =
-        back_minor - MAX(own.transaction.taken_minor, 0) - MAX(a->context->taken_minor, 0);
-    const bool pays_corrections =
-        c.corrected_minor == back_minor || (c.corrected_minor < back_minor && unexplained > 0);
-    const wide_sum repaid_minor = MAX(unexplained, pays_corrections ? c.corrected_minor : 0);
-
-    a->repaid_minor = (int64_t)MIN(repaid_minor, INT64_MAX);
-    return 0;
 }
 
 int merge_adopt_other(struct adoptee *a)

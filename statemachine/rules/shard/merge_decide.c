@@ -10,30 +10,6 @@
 #include "statemachine/state/state_shard.h"
 #include "statemachine/state/settlement.h"
 
-/* A decision about a deposit, or about a refund or chargeback of it, changes what is left of it. */
-static int move_cap(const struct adoptee *a, int64_t minor)
-{
-    const struct record *r = a->record;
-    bool takes_back = r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK;
-    struct entry_ref deposit;
-    int64_t cap_minor;
-    int rc = takes_back || r->type == COMMAND_DEPOSIT
-                 ? merge_find_deposit(a, takes_back ? r->original : r->id, &deposit)
-                 : 0;
-
-    if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||
-        !slice_equal(deposit.record.currency, r->currency)) {
-        return rc < 0 ? -1 : 0;
-    }
-    if (state_refundable(a->state, deposit.record.seq, &cap_minor, a->fault) < 0) {
-        return -1;
-    }
-    if (money_add(cap_minor, minor, &cap_minor)) {
-        state_put_refundable(a->state, deposit.record.seq, cap_minor);
-    }
-    return 0;
-}
-
 static int add_wins(struct state *s, enum decided_wins of, struct decided_id id, int change,
                     struct fault *fault)
 {
@@ -110,7 +86,7 @@ int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, u
 
     if (rc == 0 && a.decision.verdict == VERDICT_APPLIED) {
         state_put_decided(s, name, (struct decided){minor, .item = item.encoded});
-        bool failed = move_cap(&a, minor - (decided.minor - decided.repaid_minor)) != 0 ||
+        bool failed = merge_move_cap(&a, minor - (decided.minor - decided.repaid_minor)) != 0 ||
                       (minor == 0 && replace_win(&a, -1) != 0) || unblock(&a) != 0;
 
         rc = failed ? -1 : 1;
@@ -232,7 +208,7 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     state_put_decided(a->state, name, decided);
     state_put_decided_by(a->state, seq, name);
     note_bonus_stake(a);
-    if (move_cap(a, minor - decided.repaid_minor) != 0 ||
+    if (merge_move_cap(a, minor - decided.repaid_minor) != 0 ||
         (decided_stands(decided) && replace_win(a, 1) != 0)) {
         return -1;
     }
@@ -256,7 +232,7 @@ static int cancel_withdrawal(const struct adoptee *a)
 
 /* The owner adopts the record in place of `other`. Returns as decide_record does. */
 static int decide_same(struct adoptee *a, const struct command *c, struct slice item,
-                       const struct record *other, int64_t minor)
+                       const struct entry_ref *other, int64_t minor)
 {
     int rc = merge_adopt_same(a, other, &minor);
 
@@ -313,10 +289,13 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     if (decision.choice != MERGE_AMOUNT && (rc = merge_was_unallocated(a)) != 0) {
         return rc < 0 || merge_find_other_report(a, &other) != 1
                    ? -1
-                   : decide_same(a, c, item, &other.record, decision.minor);
+                   : decide_same(a, c, item, &other, decision.minor);
     }
     if (merge_is_take_back(a->record)) {
-        return merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
+        rc = merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
+        return rc == 1 && comparison.seq != 0 && merge_cap_assignment(a, comparison.seq, 0) != 0
+                   ? -1
+                   : rc;
     }
     return merge_find_repaid(a, decision.minor) != 0
                ? -1

@@ -77,7 +77,9 @@ static int send_take_back(struct adoptee *a, enum command_type type, struct slic
     const struct command c = event_of(a, id);
     struct event e = {a->state, &c, .fault = a->fault};
     struct entry_ref own;
-    int rc = a->adoption.is_distinct || has_twin ? 0 : is_echoed(a, type, id, minor);
+    int rc = has_twin                  ? merge_separate_entry(a, id)
+             : a->adoption.is_distinct ? 0
+                                       : is_echoed(a, type, id, minor);
 
     rc = rc < 0 || (rc == 1 && merge_equate_entry(a, id) != 0) ? -1 : event_find(&e, id, &own);
     if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&

@@ -211,6 +211,17 @@ int merge_equate_entry(const struct adoptee *a, struct slice id)
     return alias(a, a->record->gateway, id, other.record.seq);
 }
 
+int merge_separate_entry(const struct adoptee *a, struct slice id)
+{
+    const struct id_space ids = {.principal = a->record->gateway};
+    int rc = state_alias(a->state, ids, id, &(struct record){0}, a->fault);
+
+    if (rc == 1) {
+        state_put_alias(a->state, ids, id, 0);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 /* An assignment's id is never resent, but its payment's is. */
 int merge_equate_reports(const struct adoptee *a, uint64_t seq)
 {

@@ -224,8 +224,9 @@ int state_alias(const struct state *s, struct id_space ids, struct slice id, str
         return rc;
     }
     struct cursor in = cursor_over(value);
+    const uint64_t seq = cursor_u64(&in);
 
-    return state_record(s, cursor_u64(&in), r, fault) != 0 ? -1 : 1;
+    return seq == 0 ? 0 : state_record(s, seq, r, fault) != 0 ? -1 : 1;
 }
 
 void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq)

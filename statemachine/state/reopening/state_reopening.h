@@ -60,6 +60,7 @@ int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *o
 /* The record that stands for a payment which this principal has resent after another booked it. */
 int state_alias(const struct state *s, struct id_space ids, struct slice id, struct record *r,
                 struct fault *fault);
+/* A `seq` of 0 ends the alias. */
 void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
 
 /* A closing or a merge makes them. */

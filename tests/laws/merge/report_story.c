@@ -1,4 +1,6 @@
 /* Single cases of law 3 across a merge, where two senders report under one id. See report.c. */
+#include "statemachine/machine_private.h"
+#include "statemachine/state/state_dialect.h"
 #include "tests/laws/merge/split.h"
 
 #define PAY(sender, type)      "do " sender " " type " player=ann currency=@ gateway=till id=x amount="
@@ -43,6 +45,7 @@ static const struct story {
     unsigned later_owners;     /* each gets the one before as its stray */
     int decided_again;         /* in any of these merges */
     bool is_listed_again;      /* although that decision is 0 */
+    bool refunds_assignment;   /* at the end, as far as its cap allows */
     bool is_other;             /* the first decision */
     bool is_replaced;          /* the stray, by one that has only the longer lines */
 } stories[] = {
@@ -304,9 +307,41 @@ static const struct story {
     {"a refund that the owner rejects does not stop the others",
      {{TILL(7), "do till refund player=ann currency=@ gateway=till id=u original=x amount=1"},
       {RECEIVE, REFUNDED(2), DISPUTED, ASSIGN}},
-     .gain = 2,
+     .gain = 3,
+     .differences = 1},
+    {"the platform's wrong amount does not become the cap",
+     {{TILL(7)},
+      {OFFICE(5), "do office correction id=twice player=ann currency=@ amount=-5 reason=x"}},
      .differences = 1,
-     .decided = -1},
+     .decided = 5,
+     .later = {TAKE_BACK("till")}},
+    {"a decision about a refund of an assignment changes the cap of the owner's deposit",
+     {{RECEIVE_FOR_ANN, REFUNDED(1)}, {RECEIVE, ASSIGN, REFUNDED(2)}},
+     .differences = 1,
+     .decided = -1,
+     .later = {TAKE_BACK("till")}},
+    {"the refunds of a duplicate count against the assignment",
+     {{OFFICE(7), DISPUTE("x")}, {RECEIVE, ASSIGN}},
+     .differences = 1,
+     .refunds_assignment = true},
+    {"a third copy counts them too",
+     {{OFFICE(7), DISPUTE("x")}, {RECEIVE, ASSIGN}},
+     .differences = 1,
+     .later_owners = 1,
+     .decided_again = -7,
+     .refunds_assignment = true},
+    {"a stray with both reports of a dispute finds a payment that is an alias",
+     {{OFFICE(7), DISPUTE("x")}, {TILL(7)}},
+     .gain = 4,
+     .differences = 1,
+     .is_replaced = true,
+     .longer = {RECEIVE, DISPUTED, ASSIGN, DISPUTE("e"), REVERSE("office", "c")}},
+    {"a later stray with both reports of a dispute outranks their alias",
+     {{RECEIVE_FOR_ANN, DISPUTE("x")}, {RECEIVE, DISPUTED, ASSIGN}},
+     .gain = 5,
+     .is_replaced = true,
+     .longer = {RECEIVE, DISPUTED, "deposit f ann @ 1 via till", ASSIGN, DISPUTE("e"),
+                REVERSE("office", "c")}},
     {"an unrelated correction leaves the payment's cap",
      {{OFFICE(7), TAKE_BACK("office"),
        "do office correction id=fee player=ann currency=@ amount=-1 reason=x"},
@@ -510,6 +545,20 @@ static bool merge_story(struct split *s, const struct story *story, unsigned n_s
     return applied;
 }
 
+static void refund_assignment(struct split *s)
+{
+    struct fixture *f = &s->copies[OWNER]->run.memory;
+    struct unallocated payment;
+
+    if (state_unallocated(&f->machine->state, slice_of("till"), slice_of("x"), &payment,
+                          &f->fault) == 1) {
+        send_to(s, OWNER,
+                expand(s->t,
+                       "do till refund player=ann currency=@ gateway=till id=all original=%.*s",
+                       (int)payment.deposit.len, payment.deposit.base));
+    }
+}
+
 void merged_report_story(struct trial *t)
 {
     const struct story *story = &stories[chance_below(&t->chance, COUNT_OF(stories))];
@@ -530,6 +579,9 @@ void merged_report_story(struct trial *t)
                       merge_story(&s, story, n_shared),
                   story->claim)) {
         send_lines(&s, OWNER, story->later);
+        if (story->refunds_assignment) {
+            refund_assignment(&s);
+        }
         expect(t,
                s.results[ADOPTION_DIFFERS] == 0 &&
                    rise(s.copies[OWNER], &before, NET) == story->gain * minor_per_unit(t),

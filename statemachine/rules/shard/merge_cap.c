@@ -1,0 +1,123 @@
+/* What refunds and chargebacks can still take of a deposit after a decision.
+ *
+ * Guarantee: that is the gateway's payment less its refunds and chargebacks, as staff have decided
+ * them. Taking a duplicate back, and paying that back, leave it as it is. */
+#include <sys/param.h>
+
+#include "statemachine/rules/shard/merge_private.h"
+#include "statemachine/state/state_dialect.h"
+
+static bool is_applied_deposit(const struct record *r)
+{
+    return r->type == COMMAND_DEPOSIT && r->verdict == VERDICT_APPLIED;
+}
+
+/* The player's assignment of `payment`. 1, 0 or -1. */
+static int find_assignment(const struct adoptee *a, struct slice payment, struct entry_ref *found)
+{
+    const struct payment_name name = {
+        .id = payment, .gateway = a->record->gateway, .player = a->record->player};
+
+    return state_assignment(a->state, &name, found, a->fault);
+}
+
+/* The owner's deposit of the record's payment. Its id may differ from the stray's. 1, 0 or -1. */
+static int find_deposit(const struct adoptee *a, struct entry_ref *found)
+{
+    const struct record *r = a->record;
+    const struct slice id = r->type == COMMAND_DEPOSIT ? r->id : r->original;
+    struct payment_name name = {
+        r->principal,         a->context->payment.len > 0 ? a->context->payment : id,
+        r->gateway,           r->player,
+        .any_reporter = true, .same_player = true};
+    int rc = state_payment(a->state, &name, found, a->fault);
+
+    if (rc < 0 || (rc == 1 && is_applied_deposit(&found->record)) ||
+        (rc = find_assignment(a, name.id, found)) != 0) {
+        return rc;
+    }
+    name.id = id;
+    return state_payment(a->state, &name, found, a->fault);
+}
+
+static int add_to_cap(const struct adoptee *a, uint64_t seq, int64_t minor)
+{
+    int64_t cap_minor;
+
+    if (state_refundable(a->state, seq, &cap_minor, a->fault) < 0) {
+        return -1;
+    }
+    if (money_add(cap_minor, minor, &cap_minor)) {
+        state_put_refundable(a->state, seq, cap_minor);
+    }
+    return 0;
+}
+
+int merge_move_cap(const struct adoptee *a, int64_t minor)
+{
+    const struct record *r = a->record;
+    struct entry_ref deposit;
+    int rc =
+        r->type == COMMAND_DEPOSIT || r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK
+            ? find_deposit(a, &deposit)
+            : 0;
+
+    if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||
+        !slice_equal(deposit.record.currency, r->currency)) {
+        return rc < 0 ? -1 : 0;
+    }
+    return add_to_cap(a, deposit.record.seq, minor);
+}
+
+int merge_repaid_of(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor,
+                    int64_t *repaid_minor)
+{
+    const struct record *r = a->record, *own = &deposit->record;
+    struct merge_comparison c = {.amount_minor = own->requested_minor};
+
+    if (merge_describe_deposit(a, own, &c) < 0) {
+        return -1;
+    }
+    const bool has_gateways_figure =
+        slice_equal(own->principal, r->gateway) && !slice_equal(r->principal, r->gateway);
+    /* What exceeds the difference pays back refunds or corrections. Either can be unrelated. */
+    const wide_sum back_minor =
+        has_gateways_figure ? minor : (wide_sum)minor - merge_reported_minor(a) + c.amount_minor;
+    const wide_sum unexplained =
+        back_minor - MAX(deposit->transaction.taken_minor, 0) - MAX(a->context->taken_minor, 0);
+    const bool pays_corrections =
+        c.corrected_minor == back_minor || (c.corrected_minor < back_minor && unexplained > 0);
+    const wide_sum repaid = MAX(unexplained, pays_corrections ? c.corrected_minor : 0);
+
+    *repaid_minor = minor > 0 ? (int64_t)MIN(repaid, INT64_MAX) : 0;
+    return 0;
+}
+
+int merge_find_repaid(struct adoptee *a, int64_t minor)
+{
+    struct entry_ref own;
+    int rc = a->record->type == COMMAND_DEPOSIT && minor > 0 ? find_deposit(a, &own) : 0;
+
+    if (rc < 1 || !is_applied_deposit(&own.record)) {
+        return rc < 0 ? -1 : 0;
+    }
+    return merge_repaid_of(a, &own, minor, &a->repaid_minor);
+}
+
+int merge_cap_assignment(const struct adoptee *a, uint64_t duplicate_seq, wide_sum corrected_minor)
+{
+    struct entry_ref deposit;
+    int64_t decided_minor;
+
+    if (state_record(a->state, duplicate_seq, &deposit.record, a->fault) != 0 ||
+        state_transaction_of(a->state, &deposit.record, &deposit.transaction, a->fault) != 1 ||
+        state_refundable(a->state, duplicate_seq, &decided_minor, a->fault) < 0) {
+        return -1;
+    }
+    const wide_sum excess = corrected_minor + deposit.transaction.taken_minor -
+                            deposit.record.amount_minor - decided_minor;
+    int rc =
+        excess > 0 && wide_fits_64(excess) ? find_assignment(a, a->context->payment, &deposit) : 0;
+
+    return rc < 1 ? rc : add_to_cap(a, deposit.record.seq, -(int64_t)excess);
+}
