@@ -9,6 +9,7 @@
 #include "statemachine/state/state_handover.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/shard/merge.h"
 
 int rules_find_payment(struct money *m, struct fault *fault)
 {
@@ -66,6 +67,20 @@ static int may_double_appeal(const struct money *m, struct fault *fault)
     return rc < 0 ? -1 : !rc;
 }
 
+/* Whether the command takes the rest of a payment whose refunds a merge has left on two deposits.
+ * 1, 0 or -1. */
+static int needs_amount(const struct money *m, struct fault *fault)
+{
+    const struct record *deposit = &m->original.record;
+    char id[ID_MAX + 1];
+
+    return m->state->level < FEATURE_LEVEL_3 || m->record.requested_minor != 0 ||
+                   !slice_equal(deposit->principal, deposit->gateway)
+               ? 0
+               : state_outcome(m->state, deposit->gateway, merge_take_back_id(deposit->id, id),
+                               fault);
+}
+
 int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
 {
     const struct record *deposit = &m->original.record;
@@ -80,6 +95,11 @@ int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)
     barred = may_double_appeal(m, fault);
     if (barred != 0) {
         *verdict = VERDICT_INVALID_STATE;
+        return barred < 0 ? -1 : 0;
+    }
+    barred = needs_amount(m, fault);
+    if (barred != 0) {
+        *verdict = VERDICT_BAD_AMOUNT;
         return barred < 0 ? -1 : 0;
     }
     int64_t cap_minor;

@@ -283,6 +283,27 @@ static int return_to_house(struct event *e, struct slice id, const struct entry_
                                                                   : count_returned(e, amount_minor);
 }
 
+struct slice event_returned_id(struct slice id, char out[static ID_MAX + 1])
+{
+    return foreign_id_derive(id, slice_of("returned"), out);
+}
+
+/* Runs e->step. The reversal of a platform's entry does not tell who has sent it. */
+static int return_to_player(struct event *e)
+{
+    const struct command *c = e->command;
+    char id[ID_MAX + 1];
+    int rc = e->state->level >= FEATURE_LEVEL_3
+                 ? state_alias(e->state, (struct id_space){.principal = c->principal}, c->id,
+                               &(struct record){0}, e->fault)
+                 : 0;
+
+    if (rc == 1) {
+        state_put_outcome(e->state, c->principal, event_returned_id(c->id, id));
+    }
+    return rc < 0 ? -1 : rules_reversal(e->state, &e->step, e->decision, e->fault);
+}
+
 static int reinstate(struct event *e)
 {
     struct command *step = event_begin_step(e, COMMAND_REVERSAL, slice_of(""));
@@ -310,7 +331,7 @@ static int reinstate(struct event *e)
     step->original = e->command->id;
     step->amount = (struct decimal){0};
     step->of_dialect = true;
-    return rules_reversal(e->state, step, e->decision, e->fault);
+    return return_to_player(e);
 }
 
 /* Staff may have booked the refund of an unallocated payment, so the refund is booked before it is
@@ -374,7 +395,7 @@ static int reinstate_part(struct event *e)
     step->original = e->command->id;
     step->amount = (struct decimal){left_minor - lost_minor, taken.record.scale};
     step->of_dialect = true;
-    return rules_reversal(e->state, step, e->decision, e->fault);
+    return return_to_player(e);
 }
 
 static int decide(struct event *e)

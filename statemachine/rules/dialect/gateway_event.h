@@ -72,6 +72,9 @@ bool event_read_amount(struct event *e, struct slice currency, uint8_t scale, in
 /* The part of a refund or chargeback that is not reversed. */
 int64_t event_left_minor(const struct entry_ref *taken);
 
+/* The gateway has an outcome under this id once it has returned money by the alias `id`. */
+struct slice event_returned_id(struct slice id, char out[static ID_MAX + 1]);
+
 typedef int event_rule(struct event *e);
 
 /* Decides a further event of the same payment, and replaces the decision of `e`. */

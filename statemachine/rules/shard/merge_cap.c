@@ -1,7 +1,8 @@
 /* What refunds and chargebacks can still take of a deposit after a decision.
  *
- * Guarantee: that is the gateway's payment less its refunds and chargebacks, as staff have decided
- * them. Taking a duplicate back, and paying that back, leave it as it is. */
+ * The cap follows the decided amounts, apart from what pays back a correction. A platform's
+ * refunds of a duplicate deposit do not count against the payment that replaces it, so a refund of
+ * that payment must state its amount. */
 #include <sys/param.h>
 
 #include "statemachine/rules/shard/merge_private.h"
@@ -69,8 +70,9 @@ int merge_move_cap(const struct adoptee *a, int64_t minor)
     return add_to_cap(a, deposit.record.seq, minor);
 }
 
-int merge_repaid_of(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor,
-                    int64_t *repaid_minor)
+/* What a decision of `minor` about the deposit pays back of corrections. */
+static int find_repaid(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor,
+                       int64_t *repaid_minor)
 {
     const struct record *r = a->record, *own = &deposit->record;
     struct merge_comparison c = {.amount_minor = own->requested_minor};
@@ -89,7 +91,7 @@ int merge_repaid_of(const struct adoptee *a, const struct entry_ref *deposit, in
         c.corrected_minor == back_minor || (c.corrected_minor < back_minor && unexplained > 0);
     const wide_sum repaid = MAX(unexplained, pays_corrections ? c.corrected_minor : 0);
 
-    *repaid_minor = minor > 0 ? (int64_t)MIN(repaid, INT64_MAX) : 0;
+    *repaid_minor = (int64_t)MIN(repaid, INT64_MAX);
     return 0;
 }
 
@@ -101,23 +103,17 @@ int merge_find_repaid(struct adoptee *a, int64_t minor)
     if (rc < 1 || !is_applied_deposit(&own.record)) {
         return rc < 0 ? -1 : 0;
     }
-    return merge_repaid_of(a, &own, minor, &a->repaid_minor);
+    return find_repaid(a, &own, minor, &a->repaid_minor);
 }
 
-int merge_cap_assignment(const struct adoptee *a, uint64_t duplicate_seq, wide_sum corrected_minor)
+int merge_mark_assignment(const struct adoptee *a)
 {
     struct entry_ref deposit;
-    int64_t decided_minor;
+    char id[ID_MAX + 1];
+    int rc = find_assignment(a, a->context->payment, &deposit);
 
-    if (state_record(a->state, duplicate_seq, &deposit.record, a->fault) != 0 ||
-        state_transaction_of(a->state, &deposit.record, &deposit.transaction, a->fault) != 1 ||
-        state_refundable(a->state, duplicate_seq, &decided_minor, a->fault) < 0) {
-        return -1;
+    if (rc == 1) {
+        state_put_outcome(a->state, a->record->gateway, merge_take_back_id(deposit.record.id, id));
     }
-    const wide_sum excess = corrected_minor + deposit.transaction.taken_minor -
-                            deposit.record.amount_minor - decided_minor;
-    int rc =
-        excess > 0 && wide_fits_64(excess) ? find_assignment(a, a->context->payment, &deposit) : 0;
-
-    return rc < 1 ? rc : add_to_cap(a, deposit.record.seq, -(int64_t)excess);
+    return rc < 0 ? -1 : 0;
 }

@@ -39,15 +39,11 @@ static int adopt_beside(struct adoptee *a)
     return a->decision.verdict == VERDICT_APPLIED;
 }
 
-int merge_adopt_same(struct adoptee *a, const struct entry_ref *report, int64_t *minor)
+int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *minor)
 {
-    const struct record *other = &report->record;
     const struct duplicate_deposit duplicate = merge_duplicate_of(other);
-    int64_t back_minor, repaid_minor;
+    int64_t back_minor;
 
-    if (merge_repaid_of(a, report, *minor, &repaid_minor) != 0) {
-        return -1;
-    }
     if (!money_sub(merge_reported_minor(a), *minor, &back_minor)) {
         return 0;
     }
@@ -61,10 +57,8 @@ int merge_adopt_same(struct adoptee *a, const struct entry_ref *report, int64_t 
     }
     int rc = adopt_beside(a);
 
-    if (rc < 1 || merge_take_back(a, &duplicate, taken_minor) != 0) {
-        return rc < 1 ? rc : -1;
-    }
-    return merge_cap_assignment(a, duplicate.seq, (wide_sum)repaid_minor - *minor) != 0
+    return rc < 1 ? rc
+           : merge_take_back(a, &duplicate, taken_minor) != 0
                ? -1
                : a->decision.verdict == VERDICT_APPLIED;
 }
@@ -99,7 +93,7 @@ static int is_possible(const struct adoptee *a, enum merge_choice choice)
     }
     draft_begin(a->state, &draft);
     rc = choice == MERGE_OTHER ? adopt_beside(&trial)
-                               : merge_adopt_same(&trial, &other, &(int64_t){0});
+                               : merge_adopt_same(&trial, &other.record, &(int64_t){0});
     draft_drop(a->state, &draft);
     return rc;
 }

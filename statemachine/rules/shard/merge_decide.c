@@ -232,7 +232,7 @@ static int cancel_withdrawal(const struct adoptee *a)
 
 /* The owner adopts the record in place of `other`. Returns as decide_record does. */
 static int decide_same(struct adoptee *a, const struct command *c, struct slice item,
-                       const struct entry_ref *other, int64_t minor)
+                       const struct record *other, int64_t minor)
 {
     int rc = merge_adopt_same(a, other, &minor);
 
@@ -289,13 +289,10 @@ static int decide_record(struct adoptee *a, const struct command *c, struct slic
     if (decision.choice != MERGE_AMOUNT && (rc = merge_was_unallocated(a)) != 0) {
         return rc < 0 || merge_find_other_report(a, &other) != 1
                    ? -1
-                   : decide_same(a, c, item, &other, decision.minor);
+                   : decide_same(a, c, item, &other.record, decision.minor);
     }
     if (merge_is_take_back(a->record)) {
-        rc = merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
-        return rc == 1 && comparison.seq != 0 && merge_cap_assignment(a, comparison.seq, 0) != 0
-                   ? -1
-                   : rc;
+        return merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
     }
     return merge_find_repaid(a, decision.minor) != 0
                ? -1

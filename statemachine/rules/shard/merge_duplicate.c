@@ -9,22 +9,16 @@
 #include "statemachine/rules/shard/decided.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/state/state_shard.h"
-#include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/texts.h"
 
 #define TAKE_BACK_REASON "The merged copies had this payment twice."
-
-static struct slice take_back_id(struct slice payment, char out[static ID_MAX + 1])
-{
-    return foreign_id_derive(payment, slice_of("merged"), out);
-}
 
 bool merge_is_take_back(const struct record *r)
 {
     char id[ID_MAX + 1];
 
     return r->type == COMMAND_REFUND && r->verdict == VERDICT_APPLIED &&
-           slice_equal(r->id, take_back_id(r->original, id)) &&
+           slice_equal(r->id, merge_take_back_id(r->original, id)) &&
            slice_is(r->reason, TAKE_BACK_REASON);
 }
 
@@ -41,7 +35,7 @@ int merge_may_repeat_take_back(const struct adoptee *a)
     }
     int rc = state_id_space(a->state, r->principal, r->player, &ids, a->fault) != 0
                  ? -1
-                 : state_transaction(a->state, ids, is_twin ? take_back_id(r->id, id) : r->id,
+                 : state_transaction(a->state, ids, is_twin ? merge_take_back_id(r->id, id) : r->id,
                                      &(struct transaction){0}, a->fault);
 
     return rc < 0 ? -1 : rc == is_twin;
@@ -51,7 +45,7 @@ int merge_was_taken_back(const struct adoptee *a)
 {
     char id[ID_MAX + 1];
 
-    return state_outcome(a->state, a->record->gateway, take_back_id(a->context->payment, id),
+    return state_outcome(a->state, a->record->gateway, merge_take_back_id(a->context->payment, id),
                          a->fault);
 }
 
@@ -167,7 +161,8 @@ int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_
         rc = return_echo(a, c, d->seq, text_take(&ids), &minor);
     }
     bytes_release(&copy);
-    c.id = take_back_id(payment, id);
+    rc = rc != 0 ? rc : merge_mark_assignment(a);
+    c.id = merge_take_back_id(payment, id);
     state_put_outcome(a->state, c.gateway, c.id); /* nobody can reverse it */
     if (rc != 0 || minor <= 0 || !verdict_is_success(a->decision.verdict)) {
         return rc;

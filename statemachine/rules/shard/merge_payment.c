@@ -77,9 +77,7 @@ static int send_take_back(struct adoptee *a, enum command_type type, struct slic
     const struct command c = event_of(a, id);
     struct event e = {a->state, &c, .fault = a->fault};
     struct entry_ref own;
-    int rc = has_twin                  ? merge_separate_entry(a, id)
-             : a->adoption.is_distinct ? 0
-                                       : is_echoed(a, type, id, minor);
+    int rc = a->adoption.is_distinct || has_twin ? 0 : is_echoed(a, type, id, minor);
 
     rc = rc < 0 || (rc == 1 && merge_equate_entry(a, id) != 0) ? -1 : event_find(&e, id, &own);
     if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&
@@ -116,15 +114,15 @@ static int send_entry(struct adoptee *a, struct handover_entry entry, bool has_t
 
         return reverses ? send_event(a, PAYMENT_REINSTATED, stem, 0) : 0;
     }
-    if (send_take_back(a, type, entry.id, minor, has_twin) != 0) {
+    int64_t lost_minor = entry.returned_minor < minor ? minor - entry.returned_minor : 0;
+
+    if ((has_twin && merge_separate_entry(a, entry.id, &lost_minor) != 0) ||
+        send_take_back(a, type, entry.id, minor, has_twin) != 0) {
         return -1;
     }
-    if (entry.returned_minor >= minor) {
-        return send_event(a, PAYMENT_REINSTATED, entry.id, 0);
-    }
-    return entry.returned_minor == 0
-               ? 0
-               : send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, minor - entry.returned_minor);
+    return lost_minor == 0       ? send_event(a, PAYMENT_REINSTATED, entry.id, 0)
+           : lost_minor == minor ? 0
+                                 : send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, lost_minor);
 }
 
 /* One that the owner rejects leaves the record to staff, but does not stop the others. */

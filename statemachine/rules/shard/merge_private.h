@@ -70,8 +70,8 @@ int merge_find_platforms(const struct adoptee *a, struct slice id, struct entry_
 int merge_has_platforms_deposit(const struct adoptee *a, struct slice id);
 /* If a platform has reported that refund or dispute `id`, gives it the gateway's id too. */
 int merge_equate_entry(const struct adoptee *a, struct slice id);
-/* Undoes that. */
-int merge_separate_entry(const struct adoptee *a, struct slice id);
+/* Undoes that. If the gateway has returned money by that id, lowers *lost_minor to what is left. */
+int merge_separate_entry(const struct adoptee *a, struct slice id, int64_t *lost_minor);
 
 /* The owner's deposit of the payment that an adopted record assigns. */
 struct duplicate_deposit {
@@ -106,23 +106,19 @@ int merge_describe_deposit(const struct adoptee *a, const struct record *own,
                            struct merge_comparison *c);
 /* Whether the record is a payment that the house has held on either copy. 1, 0 or -1. */
 int merge_was_unallocated(const struct adoptee *a);
-/* Adopts such a payment, and takes `report` back so that the player gains *minor by the exchange.
+/* Adopts such a payment, and takes `other` back so that the player gains *minor by the exchange.
  * Leaves in *minor what a correction has to add. Returns 1, or 0 if the rules reject that, or -1.
  * The caller must drop its draft unless it gets 1. */
-int merge_adopt_same(struct adoptee *a, const struct entry_ref *report, int64_t *minor);
+int merge_adopt_same(struct adoptee *a, const struct record *other, int64_t *minor);
 /* Adopts the record beside the other report. Returns the same, but leaves nothing after 0. */
 int merge_adopt_other(struct adoptee *a);
 
 /* A decision about a deposit, or about a refund or chargeback of it, changes what is left of it. */
 int merge_move_cap(const struct adoptee *a, int64_t minor);
-/* What a decision of `minor` about the owner's deposit pays back of corrections. */
-int merge_repaid_of(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor,
-                    int64_t *repaid_minor);
-/* The same for whichever deposit the owner has of the record. Sets a->repaid_minor. */
+/* Sets a->repaid_minor for a decision of `minor` about a deposit that the owner has. */
 int merge_find_repaid(struct adoptee *a, int64_t minor);
-/* After a duplicate is taken back, counts its refunds that stand against the assignment.
- * `corrected_minor` is what corrections have taken of it. */
-int merge_cap_assignment(const struct adoptee *a, uint64_t duplicate_seq, wide_sum corrected_minor);
+/* Notes that the assignment of the record's payment has replaced a duplicate. */
+int merge_mark_assignment(const struct adoptee *a);
 
 /* MERGE_COMPARE. Appends the comparison. */
 int merge_explain(struct state *s, const struct command *c, struct cursor in, struct bytes *out,

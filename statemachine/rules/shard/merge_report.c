@@ -211,14 +211,23 @@ int merge_equate_entry(const struct adoptee *a, struct slice id)
     return alias(a, a->record->gateway, id, other.record.seq);
 }
 
-int merge_separate_entry(const struct adoptee *a, struct slice id)
+int merge_separate_entry(const struct adoptee *a, struct slice id, int64_t *lost_minor)
 {
     const struct id_space ids = {.principal = a->record->gateway};
-    int rc = state_alias(a->state, ids, id, &(struct record){0}, a->fault);
+    char returned[ID_MAX + 1];
+    struct entry_ref other;
+    int rc = state_alias(a->state, ids, id, &other.record, a->fault);
 
-    if (rc == 1) {
-        state_put_alias(a->state, ids, id, 0);
+    if (rc < 1) {
+        return rc;
     }
+    rc = state_outcome(a->state, ids.principal, event_returned_id(id, returned), a->fault);
+    if (rc == 1 &&
+        (rc = state_transaction_of(a->state, &other.record, &other.transaction, a->fault)) == 1 &&
+        event_left_minor(&other) < *lost_minor) {
+        *lost_minor = event_left_minor(&other);
+    }
+    state_put_alias(a->state, ids, id, 0);
     return rc < 0 ? -1 : 0;
 }
 

@@ -21,6 +21,11 @@ struct slice merge_dispute_part(struct slice id, unsigned part, char out[static 
     return part == 0 ? id : foreign_id_derive(id, slice_of(part == 1 ? "rest" : "lost"), out);
 }
 
+struct slice merge_take_back_id(struct slice deposit, char out[static ID_MAX + 1])
+{
+    return foreign_id_derive(deposit, slice_of("merged"), out);
+}
+
 static void blob_append(struct bytes *out, struct slice blob)
 {
     bytes_append_u32(out, (uint32_t)blob.len);

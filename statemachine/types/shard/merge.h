@@ -154,6 +154,10 @@ struct merge_item {
 enum { MERGE_DISPUTE_PARTS = 3 };
 struct slice merge_dispute_part(struct slice id, unsigned part, char out[static ID_MAX + 1]);
 
+/* The id of the refund that takes a duplicate of `deposit` back. The gateway has an outcome under
+ * it if a merge has replaced that deposit, or has replaced another by it. */
+struct slice merge_take_back_id(struct slice deposit, char out[static ID_MAX + 1]);
+
 void merge_status_append(struct bytes *out, const struct merge_status *status);
 struct merge_status merge_status_take(struct cursor *in);
 void merge_position_append(struct bytes *out, const struct merge_position *position);

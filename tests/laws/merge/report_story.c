@@ -45,7 +45,7 @@ static const struct story {
     unsigned later_owners;     /* each gets the one before as its stray */
     int decided_again;         /* in any of these merges */
     bool is_listed_again;      /* although that decision is 0 */
-    bool refunds_assignment;   /* at the end, as far as its cap allows */
+    bool refunds_assignment;   /* at the end, without an amount */
     bool is_other;             /* the first decision */
     bool is_replaced;          /* the stray, by one that has only the longer lines */
 } stories[] = {
@@ -320,12 +320,14 @@ static const struct story {
      .differences = 1,
      .decided = -1,
      .later = {TAKE_BACK("till")}},
-    {"the refunds of a duplicate count against the assignment",
+    {"nobody guesses the rest of a payment whose duplicate has a dispute",
      {{OFFICE(7), DISPUTE("x")}, {RECEIVE, ASSIGN}},
+     .gain = 4,
      .differences = 1,
      .refunds_assignment = true},
-    {"a third copy counts them too",
+    {"neither does a third copy",
      {{OFFICE(7), DISPUTE("x")}, {RECEIVE, ASSIGN}},
+     .gain = 4,
      .differences = 1,
      .later_owners = 1,
      .decided_again = -7,
@@ -336,6 +338,13 @@ static const struct story {
      .differences = 1,
      .is_replaced = true,
      .longer = {RECEIVE, DISPUTED, ASSIGN, DISPUTE("e"), REVERSE("office", "c")}},
+    {"a dispute that was won by its alias stays won beside both reports",
+     {{RECEIVE_FOR_ANN, DISPUTE("x")},
+      {RECEIVE, DISPUTED, ASSIGN, "payment till reinstated c of x"}},
+     .gain = 8,
+     .is_replaced = true,
+     .longer = {RECEIVE, DISPUTED, "deposit f ann @ 1 via till", ASSIGN, DISPUTE("e"),
+                REVERSE("office", "c")}},
     {"a later stray with both reports of a dispute outranks their alias",
      {{RECEIVE_FOR_ANN, DISPUTE("x")}, {RECEIVE, DISPUTED, ASSIGN}},
      .gain = 5,
