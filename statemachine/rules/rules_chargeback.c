@@ -74,8 +74,7 @@ static int needs_amount(const struct money *m, struct fault *fault)
     const struct record *deposit = &m->original.record;
     char id[ID_MAX + 1];
 
-    return m->state->level < FEATURE_LEVEL_3 || m->record.requested_minor != 0 ||
-                   !slice_equal(deposit->principal, deposit->gateway)
+    return m->state->level < FEATURE_LEVEL_3 || m->record.requested_minor != 0
                ? 0
                : state_outcome(m->state, deposit->gateway, merge_take_back_id(deposit->id, id),
                                fault);

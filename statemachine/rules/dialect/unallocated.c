@@ -7,6 +7,7 @@
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
+#include "statemachine/types/shard/merge.h"
 
 int unallocated_book(struct event *e, struct slice id, enum direction direction,
                      int64_t amount_minor, struct slice metadata)
@@ -101,6 +102,23 @@ static int is_rebooked(const struct event *e, struct slice player)
                : state_merge_status(s, player, &(struct merge_status){0}, e->fault);
 }
 
+/* If a merge has taken a duplicate of the payment back, notes that for its new deposit `id`. */
+static int note_duplicate(const struct event *e, struct slice id)
+{
+    const struct unallocated *p = &e->payment;
+    char mark[ID_MAX + 1];
+    int rc = e->state->level < FEATURE_LEVEL_3 || p->player.len == 0
+                 ? 0
+                 : state_outcome(e->state, p->gateway,
+                                 merge_take_back_id(p->deposit.len > 0 ? p->deposit : p->id, mark),
+                                 e->fault);
+
+    if (rc == 1) {
+        state_put_outcome(e->state, e->command->principal, merge_take_back_id(id, mark));
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 /* An ordinary deposit, so that limits, exclusions, reports and later chargebacks apply. The house
  * pays the gateway's account the same amount. */
 int unallocated_assign(struct event *e)
@@ -135,10 +153,11 @@ int unallocated_assign(struct event *e)
     }
     deposit->currency = payment->currency;
     deposit->amount = (struct decimal){payment->remaining_minor, payment->scale};
+    draft_begin(e->state, &draft);
+    rc = note_duplicate(e, deposit->id);
     payment->player = deposit->player;
     payment->deposit = deposit->id;
-    draft_begin(e->state, &draft);
-    rc = rules_money(e->state, deposit, e->decision, e->fault);
+    rc = rc != 0 ? rc : rules_money(e->state, deposit, e->decision, e->fault);
     if (rc == 0 && !event_rejected(e)) {
         rc = unallocated_book(e, id_for_next_record(e->state, payment->id, "release", release_id),
                               TO_GATEWAY, payment->remaining_minor, slice_of(""));

@@ -93,10 +93,14 @@ static int describe_deposit(struct export *x, const struct record *r, struct mer
             return rc == 0 ? 0 : -1;
         }
         struct cursor in = cursor_of(x->entries.base, x->entries.len);
+        char id[ID_MAX + 1];
 
-        if (describe_entries(x, r, &in, m) != 0) {
+        if (describe_entries(x, r, &in, m) != 0 ||
+            (rc = state_outcome(x->state, r->gateway, merge_take_back_id(r->id, id), x->fault)) <
+                0) {
             return -1;
         }
+        m->replaces_duplicate = rc == 1;
         m->payment = e.payment.id;
         m->payment_minor = e.payment.amount_minor;
         m->entries = slice_of_bytes(&x->entries);

@@ -2,6 +2,8 @@
  *
  * If each copy has one of them, only staff can tell whether they are the same payment. If the stray
  * has both, its later entries count on both, so the owner gets both. */
+#include <sys/param.h>
+
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/shard/merge_private.h"
 #include "statemachine/state/reopening/state_reopening.h"
@@ -215,20 +217,28 @@ int merge_separate_entry(const struct adoptee *a, struct slice id, int64_t *lost
 {
     const struct id_space ids = {.principal = a->record->gateway};
     char returned[ID_MAX + 1];
-    struct entry_ref other;
+    struct entry_ref other, part;
     int rc = state_alias(a->state, ids, id, &other.record, a->fault);
 
     if (rc < 1) {
         return rc;
     }
     rc = state_outcome(a->state, ids.principal, event_returned_id(id, returned), a->fault);
-    if (rc == 1 &&
-        (rc = state_transaction_of(a->state, &other.record, &other.transaction, a->fault)) == 1 &&
-        event_left_minor(&other) < *lost_minor) {
-        *lost_minor = event_left_minor(&other);
+    rc = rc < 1 ? rc : state_transaction_of(a->state, &other.record, &other.transaction, a->fault);
+    /* If the platform had reversed its entry, what the gateway has kept is a part of its own. */
+    int kept = rc < 0
+                   ? -1
+                   : state_entry(a->state, ids, merge_dispute_part(id, MERGE_PART_LOST, returned),
+                                 &part, a->fault);
+
+    if (kept < 0) {
+        return -1;
+    }
+    if (kept == 1 || rc == 1) {
+        *lost_minor = MIN(*lost_minor, event_left_minor(kept == 1 ? &part : &other));
     }
     state_put_alias(a->state, ids, id, 0);
-    return rc < 0 ? -1 : 0;
+    return 0;
 }
 
 /* An assignment's id is never resent, but its payment's is. */

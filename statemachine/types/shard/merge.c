@@ -143,6 +143,7 @@ static void record_append(struct bytes *out, const struct merge_record *m)
     bytes_append_u8(out, m->outcomes);
     bytes_append_u64(out, m->hold_expires_ms);
     bytes_append_u8(out, m->is_pending);
+    bytes_append_u8(out, m->replaces_duplicate);
     bytes_append_u64(out, (uint64_t)m->fee_minor);
     bytes_append_u64(out, (uint64_t)m->taken_minor);
     bytes_append_u64(out, (uint64_t)m->lost_minor);
@@ -188,6 +189,7 @@ static struct merge_record record_take(struct cursor *in, struct record *r)
     m.outcomes = cursor_u8(in);
     m.hold_expires_ms = cursor_u64(in);
     m.is_pending = cursor_u8(in) != 0;
+    m.replaces_duplicate = cursor_u8(in) != 0;
     m.fee_minor = amount_take(in);
     m.taken_minor = (int64_t)cursor_u64(in);
     m.lost_minor = amount_take(in);

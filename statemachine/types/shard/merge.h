@@ -135,10 +135,11 @@ struct merge_record {
     int64_t lost_minor; /* of a partial reversal: what all of them have left of the original */
 
     /* Of a deposit that assigns an unallocated payment. */
-    int64_t payment_minor; /* the whole payment; zero in any other record */
-    bool unsettled;        /* the house still has a share, or expects a refund */
-    struct slice entries;  /* the house's, as in a handover */
-    struct slice twins;    /* a byte for each: whether a platform has reported it too */
+    int64_t payment_minor;   /* the whole payment; zero in any other record */
+    bool replaces_duplicate; /* see merge_take_back_id */
+    bool unsettled;          /* the house still has a share, or expects a refund */
+    struct slice entries;    /* the house's, as in a handover */
+    struct slice twins;      /* a byte for each: whether a platform has reported it too */
 };
 
 struct merge_item {
@@ -151,7 +152,7 @@ struct merge_item {
 };
 
 /* The ids under which the rules book the parts of a dispute. */
-enum { MERGE_DISPUTE_PARTS = 3 };
+enum { MERGE_PART_LOST = 2, MERGE_DISPUTE_PARTS };
 struct slice merge_dispute_part(struct slice id, unsigned part, char out[static ID_MAX + 1]);
 
 /* The id of the refund that takes a duplicate of `deposit` back. The gateway has an outcome under

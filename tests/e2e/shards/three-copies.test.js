@@ -83,6 +83,13 @@ for (const [player, { net, s3: byStray }] of Object.entries(PLAYERS)) {
   });
 }
 
+test('a refund of a payment that a merge has found twice needs an amount', async () => {
+  const refundOfRest = { id: 'rest', player: 'assigned', currency: 'EUR', gateway: c.gateway, original: 'assigned' };
+  const { body } = await home.request('platform', 'POST', '/v1/refunds', refundOfRest);
+  assert.equal(body.code, 'bad_amount');
+  assert.match(body.detail, /Give an amount/);
+});
+
 test('the payments report counts each payment and refund once', async () => {
   const { refunds, unallocated, ...totals } = await c.totals();
   assert.deepEqual(totals, { net: 575, deposits: 715, chargebacks: 0 });
