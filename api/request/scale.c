@@ -119,9 +119,9 @@ int scale_explain(struct exchange *x, const struct command *c, struct problem *p
     if (amount.digits != 0) {
         rc = explain(x, c, c->currency, amount, problem);
     } else if (c->type == COMMAND_REFUND || c->type == COMMAND_CHARGEBACK) {
-        snprintf(
-            problem->detail, sizeof problem->detail,
-            "A merge has found this payment twice, so its rest is not certain. Give an amount.");
+        snprintf(problem->detail, sizeof problem->detail,
+                 "A merge found this payment twice, so the remaining amount is unknown. Give an "
+                 "amount.");
     }
     if (rc == 0 && c->type == COMMAND_BONUS_GRANT) {
         rc = explain_terms(x, c, problem);

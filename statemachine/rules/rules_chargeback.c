@@ -73,11 +73,13 @@ static int needs_amount(const struct money *m, struct fault *fault)
 {
     const struct record *deposit = &m->original.record;
     char id[ID_MAX + 1];
+    int rc = m->state->level < FEATURE_LEVEL_3 || m->record.requested_minor != 0
+                 ? 0
+                 : state_merge_status(m->state, deposit->player, &(struct merge_status){0}, fault);
 
-    return m->state->level < FEATURE_LEVEL_3 || m->record.requested_minor != 0
-               ? 0
-               : state_outcome(m->state, deposit->gateway, merge_take_back_id(deposit->id, id),
-                               fault);
+    return rc < 1 ? rc
+                  : state_outcome(m->state, deposit->gateway, merge_take_back_id(deposit->id, id),
+                                  fault);
 }
 
 int rules_take_back(struct money *m, enum verdict *verdict, struct fault *fault)

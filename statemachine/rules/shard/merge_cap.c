@@ -106,7 +106,7 @@ int merge_find_repaid(struct adoptee *a, int64_t minor)
     return find_repaid(a, &own, minor, &a->repaid_minor);
 }
 
-int merge_mark_assignment(const struct adoptee *a)
+int merge_mark_payment(const struct adoptee *a)
 {
     struct entry_ref deposit;
     char id[ID_MAX + 1];
@@ -115,5 +115,6 @@ int merge_mark_assignment(const struct adoptee *a)
     if (rc == 1) {
         state_put_outcome(a->state, a->record->gateway, merge_take_back_id(deposit.record.id, id));
     }
+    state_put_outcome(a->state, a->record->gateway, merge_take_back_id(a->context->payment, id));
     return rc < 0 ? -1 : 0;
 }

@@ -161,9 +161,8 @@ int merge_take_back(struct adoptee *a, const struct duplicate_deposit *d, int64_
         rc = return_echo(a, c, d->seq, text_take(&ids), &minor);
     }
     bytes_release(&copy);
-    rc = rc != 0 ? rc : merge_mark_assignment(a);
+    rc = rc != 0 ? rc : merge_mark_payment(a);
     c.id = merge_take_back_id(payment, id);
-    state_put_outcome(a->state, c.gateway, c.id); /* nobody can reverse it */
     if (rc != 0 || minor <= 0 || !verdict_is_success(a->decision.verdict)) {
         return rc;
     }

@@ -547,7 +547,7 @@ int merge_adopt_payment_notes(struct adoptee *a)
             state_put_outcome(a->state, gateway, merge_dispute_part(a->record->id, part, id));
         }
     }
-    if (context->replaces_duplicate && merge_mark_assignment(a) != 0) {
+    if (context->replaces_duplicate && merge_mark_payment(a) != 0) {
         return -1;
     }
     if (context->capture.len == 0 || context->payment.len == 0) {

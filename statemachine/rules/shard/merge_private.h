@@ -117,8 +117,8 @@ int merge_adopt_other(struct adoptee *a);
 int merge_move_cap(const struct adoptee *a, int64_t minor);
 /* Sets a->repaid_minor for a decision of `minor` about a deposit that the owner has. */
 int merge_find_repaid(struct adoptee *a, int64_t minor);
-/* Notes that the assignment of the record's payment has replaced a duplicate. */
-int merge_mark_assignment(const struct adoptee *a);
+/* Notes that the record's payment has had a duplicate. Nobody can then reverse its ID:merged. */
+int merge_mark_payment(const struct adoptee *a);
 
 /* MERGE_COMPARE. Appends the comparison. */
 int merge_explain(struct state *s, const struct command *c, struct cursor in, struct bytes *out,

@@ -36,18 +36,19 @@ static const struct story {
     const char *claim;
     const char *lines[COPIES][LINES];
     int gain;
-    unsigned differences;      /* in the first merge */
-    unsigned choices;          /* of the last one, if the story states them */
-    int decided;               /* for the same payment, if the owner offers that */
-    const char *longer[LINES]; /* a later backup of the stray has these too, and is merged */
-    const char *first[LINES];  /* all that a later owner has of the story */
-    const char *later[LINES];  /* for the last owner */
-    unsigned later_owners;     /* each gets the one before as its stray */
-    int decided_again;         /* in any of these merges */
-    bool is_listed_again;      /* although that decision is 0 */
-    bool refunds_assignment;   /* at the end, without an amount */
-    bool is_other;             /* the first decision */
-    bool is_replaced;          /* the stray, by one that has only the longer lines */
+    unsigned differences;       /* in the first merge */
+    unsigned choices;           /* of the last one, if the story states them */
+    int decided;                /* for the same payment, if the owner offers that */
+    const char *between[LINES]; /* for the owner, just before the first merge */
+    const char *longer[LINES];  /* a later backup of the stray has these too, and is merged */
+    const char *first[LINES];   /* all that a later owner has of the story */
+    const char *later[LINES];   /* for the last owner */
+    unsigned later_owners;      /* each gets the one before as its stray */
+    int decided_again;          /* in any of these merges */
+    bool is_listed_again;       /* although that decision is 0 */
+    bool refunds_assignment;    /* at the end, without an amount */
+    bool is_other;              /* the first decision */
+    bool is_replaced;           /* the stray, by one that has only the longer lines */
 } stories[] = {
     {"a duplicate that was taken back before shared_ids is not taken again",
      {{SHARE}, {OFFICE(7), TILL(7), CORRECT, SHARE}},
@@ -344,6 +345,20 @@ static const struct story {
      .differences = 1,
      .decided = 7,
      .later = {TAKE_BACK("office")}},
+    {"neither does that refund on a third copy",
+     {{OFFICE(7), CORRECT}, {RECEIVE, ASSIGN}},
+     .gain = 7,
+     .differences = 1,
+     .decided = 7,
+     .later_owners = 1,
+     .later = {TAKE_BACK("office")}},
+    {"a partial win after the platform's reversal stays won beside both reports",
+     {{RECEIVE_FOR_ANN,
+       "do office chargeback player=ann currency=@ gateway=till id=c amount=3 original=x",
+       "restore closed", "open resend", DISPUTED, "open"},
+      {RECEIVE, DISPUTED, ASSIGN, DISPUTE("e")}},
+     .gain = 6,
+     .between = {REVERSE("office", "c"), "payment till partly_reinstated c of x @ 1"}},
     {"neither does a third copy",
      {{OFFICE(7), DISPUTE("x")}, {RECEIVE, ASSIGN}},
      .gain = 4,
@@ -603,6 +618,7 @@ void merged_report_story(struct trial *t)
 
     if (sometimes(t,
                   ready && send_lines(&s, OWNER, story->lines[OWNER]) &&
+                      send_lines(&s, OWNER, story->between) &&
                       send_lines(&s, STRAY, story->lines[STRAY]) &&
                       merge_story(&s, story, n_shared),
                   story->claim)) {
