@@ -3,7 +3,8 @@
 # tests/e2e/openapi.test.js validates it and runs a client generated from it.
 #
 # Quote descriptions inside {...}. State a body field's default in its description: client
-# generators treat a property with `default` as always present.
+# generators treat a property with `default` as always present. Give each operation one tag, and each
+# integer a `format` or a `maximum`: without either, generators choose 32 bits.
 openapi: 3.0.3
 info:
   title: Florin, a replicated wallet ledger
@@ -48,10 +49,24 @@ security:
   - hmacKey: []
     hmacTimestamp: []
     hmacSignature: []
+tags:
+  - {name: Play, description: "Bets, wins, rollbacks and rounds, as a game provider sends them."}
+  - {name: Players, description: "Players, their balances and their history."}
+  - {name: Sessions, description: "Sign-in, game lists, launches and session tokens."}
+  - {name: Payments, description: "Deposits, withdrawals, refunds, chargebacks and unallocated payments."}
+  - {name: Bonuses, description: "Bonuses, game weights and grants."}
+  - {name: Support, description: "Search, corrections, held wins and approvals."}
+  - {name: Ledger, description: "Ledger entries and audit events, in order."}
+  - {name: Reports, description: "Reports and reconciliation."}
+  - {name: Setup, description: "Currencies, providers, gateways and rule sets."}
+  - {name: Access, description: "Keys, single sign-on and stored secrets."}
+  - {name: Cluster, description: "Members, upgrades, backups and shards."}
+  - {name: Monitoring, description: "Health, metrics and this description."}
 paths:
   /v1/bets:
     post:
       operationId: placeBet
+      tags: [Play]
       summary: Debit a player's stake
       description: |
         These rejections are recorded, so a retry with the same id gets the same one: 422
@@ -72,6 +87,7 @@ paths:
   /v1/wins:
     post:
       operationId: payWin
+      tags: [Play]
       summary: Credit a win to a player
       description: |
         By default a win needs no matching bet. It is paid even if the player is blocked, the
@@ -90,6 +106,7 @@ paths:
   /v1/rollbacks:
     post:
       operationId: rollBack
+      tags: [Play]
       summary: Reverse a bet or a win
       description: |
         The original is reversed at most once, however many rollbacks name it. If the original is
@@ -111,6 +128,7 @@ paths:
   /v1/transactions:
     post:
       operationId: submitTransaction
+      tags: [Play]
       summary: Apply several items for one player atomically
       description: |
         Items are applied in order, and each sees the effects of the earlier ones. If one is
@@ -138,6 +156,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: getTransaction
+      tags: [Play]
       summary: Look up the outcome of a transaction
       description: |
         Looks up one of the caller's transactions, for example after a timeout. An unknown id
@@ -161,6 +180,7 @@ paths:
   /v1/batches:
     post:
       operationId: submitBatch
+      tags: [Play]
       summary: Submit many independent transactions
       x-florin-roles: [provider]
       requestBody:
@@ -176,6 +196,7 @@ paths:
   /v1/authenticate:
     post:
       operationId: authenticate
+      tags: [Play]
       summary: Resolve a session token
       description: |
         Only the session's provider can resolve its token; others get 404 `unknown_session`. An
@@ -194,6 +215,7 @@ paths:
   /v1/rounds:
     get:
       operationId: listRounds
+      tags: [Play]
       summary: List open rounds
       x-florin-roles: [provider, platform, operator, auditor]
       parameters:
@@ -211,6 +233,7 @@ paths:
   /v1/held-wins:
     get:
       operationId: listHeldWins
+      tags: [Support]
       summary: List held wins, newest first
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -236,6 +259,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: getRound
+      tags: [Play]
       summary: Get a round with its totals and transactions
       description: |
         `provider` and `player` are needed if several rounds have the id. Totals are net of
@@ -247,8 +271,8 @@ paths:
         - $ref: "#/components/parameters/Player"
         - $ref: "#/components/parameters/Provider"
         - {name: limit, in: query, description: "Default: 1000.", schema: {type: integer, minimum: 1, maximum: 1000}}
-        - {name: after, in: query, description: "The `next` value of the previous page.", schema: {type: integer}}
-        - {name: next, in: query, description: "The same as `after`.", schema: {type: integer}}
+        - {name: after, in: query, description: "The `next` value of the previous page.", schema: {type: integer, format: int64}}
+        - {name: next, in: query, description: "The same as `after`.", schema: {type: integer, format: int64}}
       responses:
         "200":
           description: The round.
@@ -258,6 +282,7 @@ paths:
   /v1/search:
     get:
       operationId: search
+      tags: [Support]
       summary: Find players, transactions and rounds by id
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -275,6 +300,7 @@ paths:
   /v1/request-counts:
     get:
       operationId: getRequestCounts
+      tags: [Monitoring]
       summary: Count each provider's and gateway's requests to this node
       description: The figures of the metric `florin_provider_requests_total`, since the node started.
       x-florin-roles: [platform, operator, auditor]
@@ -287,6 +313,7 @@ paths:
   /v1/staff-presets:
     get:
       operationId: listStaffPresets
+      tags: [Access]
       summary: List the scopes of common staff jobs
       x-florin-roles: [platform, operator, auditor]
       x-florin-scopes: []
@@ -299,6 +326,7 @@ paths:
   /v1/dialects:
     get:
       operationId: listDialects
+      tags: [Setup]
       summary: List the dialects that this node serves
       x-florin-roles: [platform, operator, auditor]
       responses:
@@ -310,6 +338,7 @@ paths:
   /v1/whoami:
     get:
       operationId: whoami
+      tags: [Access]
       summary: Identify the calling key
       x-florin-roles: [provider, gateway, platform, operator, auditor]
       x-florin-scopes: []
@@ -328,6 +357,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: closeRound
+      tags: [Play]
       summary: Close a round
       description: |
         Later bets in the round get 409 `round_closed`. Wins and rollbacks are still accepted. A
@@ -348,6 +378,7 @@ paths:
   /v1/players:
     post:
       operationId: createPlayer
+      tags: [Players]
       summary: Create a player
       x-florin-roles: [platform]
       x-florin-scopes: [players]
@@ -363,6 +394,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listPlayers
+      tags: [Players]
       summary: List players by id
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -387,6 +419,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: getPlayer
+      tags: [Players]
       summary: Get a player's status and limits
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -399,6 +432,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updatePlayer
+      tags: [Players]
       summary: Update a player
       description: |
         A new or lower limit takes effect immediately. Raising or removing a limit takes 24 hours,
@@ -431,6 +465,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: getBalances
+      tags: [Players]
       summary: Get a player's balances
       x-florin-roles: [provider, platform, operator, auditor]
       parameters:
@@ -451,6 +486,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: getPlayerTimeline
+      tags: [Players]
       summary: List the changes of a player's account, newest first
       description: |
         Each event has the fields that its request set, and who sent it. A higher limit appears when
@@ -475,6 +511,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: listPlayerTransactions
+      tags: [Players]
       summary: List a player's transactions, newest first
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -483,7 +520,7 @@ paths:
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/Provider"
         - $ref: "#/components/parameters/OfGateway"
-        - {name: next, in: query, description: "The same as `before`.", schema: {type: integer}}
+        - {name: next, in: query, description: "The same as `before`.", schema: {type: integer, format: int64}}
         - {name: from, in: query, description: "An RFC 3339 time or a date in `tz`, inclusive.", schema: {type: string}}
         - {name: to, in: query, description: "An RFC 3339 time or a date in `tz`, inclusive.", schema: {type: string}}
         - {name: tz, in: query, description: "An IANA time zone. Default: UTC.", schema: {type: string}}
@@ -505,6 +542,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: setPassword
+      tags: [Players]
       summary: Set a player's password
       description: |
         For platforms without their own user authentication. Florin stores only an Argon2id hash.
@@ -524,6 +562,7 @@ paths:
   /v1/login:
     post:
       operationId: logIn
+      tags: [Sessions]
       summary: Exchange a password for a player token
       description: |
         Needs no key. Attempts are rate-limited (429) by player and by client address, or by player
@@ -545,6 +584,7 @@ paths:
   /v1/launches:
     post:
       operationId: launchGame
+      tags: [Sessions]
       summary: Open a session and get the game's URL from its provider
       description: |
         The rules of `POST /v1/sessions` apply before the provider is called. If the call fails, the
@@ -565,6 +605,7 @@ paths:
   /v1/games:
     get:
       operationId: listGames
+      tags: [Sessions]
       summary: List a provider's games by id
       description: |
         Each node caches the list, and keeps it if a refresh fails. A node without a list answers
@@ -584,6 +625,7 @@ paths:
   /v1/tables:
     get:
       operationId: listTables
+      tags: [Sessions]
       summary: Ask the provider for the tables of a game with `needs_table`
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -599,6 +641,7 @@ paths:
   /v1/sessions:
     post:
       operationId: openSession
+      tags: [Sessions]
       summary: Open a game session
       description: |
         Authenticate with a platform key, or send the `player_token` from `/v1/login`. A player
@@ -618,6 +661,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listSessions
+      tags: [Sessions]
       summary: List sessions, newest first
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -643,6 +687,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getSession
+      tags: [Sessions]
       summary: Get a session
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -655,6 +700,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: closeSession
+      tags: [Sessions]
       summary: Close a session
       x-florin-roles: [platform]
       x-florin-scopes: [players, sessions]
@@ -673,6 +719,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     post:
       operationId: rotateSessionToken
+      tags: [Sessions]
       summary: Replace a session's token
       x-florin-roles: [platform]
       x-florin-scopes: [sessions]
@@ -689,6 +736,7 @@ paths:
   /v1/deposits:
     post:
       operationId: deposit
+      tags: [Payments]
       summary: Credit a deposit
       description: |
         A gateway key can only name its own gateway. Rejections include `limit_reached`,
@@ -709,6 +757,7 @@ paths:
   /v1/chargebacks:
     post:
       operationId: createChargeback
+      tags: [Payments]
       summary: Take back a disputed deposit
       description: |
         `amount` in the response is what the player paid at once; the rest of `requested` becomes
@@ -736,6 +785,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: reverseChargeback
+      tags: [Payments]
       summary: Reverse a chargeback
       description: |
         Returns the full amount to the player, once. It repays debt first. The response's `id` ends
@@ -756,6 +806,7 @@ paths:
   /v1/refunds:
     post:
       operationId: createRefund
+      tags: [Payments]
       summary: Refund a deposit
       description: |
         `amount` in the response is what the player paid at once; the rest of `requested` becomes
@@ -783,6 +834,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: reverseRefund
+      tags: [Payments]
       summary: Reverse a refund
       description: |
         Returns the full amount to the player, once. It repays debt first. The response's `id` ends
@@ -803,6 +855,7 @@ paths:
   /v1/corrections:
     post:
       operationId: createCorrection
+      tags: [Support]
       summary: Correct a balance
       description: |
         Posts against `house:adjustment` and records the key and the reason. A negative amount must
@@ -829,6 +882,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: releaseWin
+      tags: [Support]
       summary: Release a held win
       description: |
         Makes a held win or adjustment available. Any other transaction returns 409 `win_not_held`.
@@ -854,6 +908,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: voidTransaction
+      tags: [Support]
       summary: Void a bet or a win
       description: |
         Records a rollback for the provider, with the id plus `:void`. The provider's `shortfall`
@@ -881,6 +936,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: voidRound
+      tags: [Support]
       summary: Void a round
       description: |
         Voids all standing bets and wins of the round, or none, and closes it. Later bets and wins
@@ -907,6 +963,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: settleRound
+      tags: [Support]
       summary: Pay a missing win
       description: |
         Pays a provisional win from the provider's account, and records it as the provider's entry
@@ -932,6 +989,7 @@ paths:
   /v1/withdrawals:
     post:
       operationId: reserveWithdrawal
+      tags: [Payments]
       summary: Place a hold for a withdrawal
       x-florin-roles: [platform, gateway]
       x-florin-scopes: [payments]
@@ -948,6 +1006,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listWithdrawals
+      tags: [Payments]
       summary: List withdrawals, newest first
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -973,6 +1032,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: confirmWithdrawal
+      tags: [Payments]
       summary: Confirm all or part of a withdrawal
       description: |
         Call this as the principal that placed the hold or, with `shared_ids`, as either side. While
@@ -1004,6 +1064,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: cancelWithdrawal
+      tags: [Payments]
       summary: Cancel a withdrawal
       x-florin-roles: [platform, gateway]
       x-florin-scopes: [payments]
@@ -1021,6 +1082,7 @@ paths:
   /v1/approvals:
     get:
       operationId: listApprovals
+      tags: [Support]
       summary: List operations above an allowance
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1040,6 +1102,7 @@ paths:
       - {name: approval, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
     get:
       operationId: getApproval
+      tags: [Support]
       summary: Get an approval
       x-florin-roles: [platform, operator, auditor]
       x-florin-scopes: [read, approve]
@@ -1054,6 +1117,7 @@ paths:
       - {name: approval, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
     post:
       operationId: approveOperation
+      tags: [Support]
       summary: Approve and apply a colleague's operation
       description: |
         Checks and applies the operation once. If it would now move another amount, or its round has
@@ -1076,6 +1140,7 @@ paths:
       - {name: approval, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
     post:
       operationId: rejectOperation
+      tags: [Support]
       summary: Reject a colleague's operation
       description: |
         Nothing moves. The requester's retry gets 409 `approval_rejected`.
@@ -1094,6 +1159,7 @@ paths:
   /v1/ledger:
     get:
       operationId: listLedgerEntries
+      tags: [Ledger]
       summary: List ledger entries in order
       description: |
         Includes rejected transactions and tombstones. Each entry has all the fields needed to
@@ -1119,6 +1185,7 @@ paths:
         schema: {type: string, enum: [ggr, payments, liability, players, bonuses, statement, journal, trial-balance, exceptions]}
     get:
       operationId: getReport
+      tags: [Reports]
       summary: Get a financial report
       description: |
         Includes everything acknowledged before the request, or answers 503 `report_not_ready` with
@@ -1142,7 +1209,7 @@ paths:
         - {name: segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: only the players of these segments. Not for a statement."}
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
         - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions, such as `stuck_round`."}
-        - {name: stuck_after_s, in: query, schema: {type: integer, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
+        - {name: stuck_after_s, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: "Rows in a JSON page."}
         - {name: after, in: query, schema: {type: string}, description: "The `next` of the previous page."}
       responses:
@@ -1157,6 +1224,7 @@ paths:
   /v1/ledger/position:
     get:
       operationId: getLedgerPosition
+      tags: [Ledger]
       summary: Find the last ledger entry before a time
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1171,13 +1239,14 @@ paths:
   /v1/reconciliations:
     get:
       operationId: listReconciliations
+      tags: [Reports]
       summary: List saved reconciliations
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {name: status, in: query, schema: {type: string, enum: [open, resolved, agrees, incomplete]}}
         - {name: provider, in: query, schema: {$ref: "#/components/schemas/Id"}}
         - {name: gateway, in: query, schema: {$ref: "#/components/schemas/Id"}}
-        - {name: after, in: query, description: The `next` value of the previous page., schema: {type: integer}}
+        - {name: after, in: query, description: The `next` value of the previous page., schema: {type: integer, format: int64}}
         - {$ref: "#/components/parameters/Limit"}
       responses:
         "200":
@@ -1187,6 +1256,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: reconcileStatement
+      tags: [Reports]
       summary: Compare a statement with the ledger
       description: |
         Moves no money. A statement has at most 1 GiB (413), or 1 MiB with an HMAC
@@ -1256,6 +1326,7 @@ paths:
   /v1/reconciliations/preview:
     post:
       operationId: previewStatement
+      tags: [Reports]
       summary: Show how a statement would be read
       description: Reads the first 20 rows, so the beginning of a large file is enough.
       x-florin-roles: [platform, operator, auditor]
@@ -1312,12 +1383,13 @@ paths:
       - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
     get:
       operationId: getReconciliation
+      tags: [Reports]
       summary: Get a saved reconciliation
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {name: status, in: query, description: Filter the differences., schema: {type: string, enum: [open, resolved]}}
         - {name: kind, in: query, description: Filter the differences., schema: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}}
-        - {name: after, in: query, description: List differences with a higher number., schema: {type: integer}}
+        - {name: after, in: query, description: List differences with a higher number., schema: {type: integer, format: int64}}
         - {$ref: "#/components/parameters/Limit"}
         - {name: format, in: query, description: CSV has all matching differences with their notes. A last row of kind `truncated` means that not all were saved., schema: {type: string, enum: [json, csv]}}
       responses:
@@ -1332,6 +1404,7 @@ paths:
       - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/Id"}}
     post:
       operationId: resolveDifferences
+      tags: [Reports]
       summary: Resolve differences with a note
       description: |
         Moves no money. Resolves all of them or none. A note is final: a retry by the same person
@@ -1351,6 +1424,7 @@ paths:
   /v1/imports/players:
     post:
       operationId: importPlayers
+      tags: [Players]
       summary: Import players, opening balances, exclusions and limits
       description: |
         Safe to repeat: a player is created once, gets one opening balance for each currency, and
@@ -1372,6 +1446,7 @@ paths:
   /v1/ledger/stream:
     get:
       operationId: streamLedger
+      tags: [Ledger]
       summary: Follow the ledger as server-sent events
       description: |
         The stream ends when the node stops, or the caller's key changes or expires. Reconnect with `Last-Event-ID`.
@@ -1395,6 +1470,7 @@ paths:
   /v1/currencies:
     post:
       operationId: createCurrency
+      tags: [Setup]
       summary: Create a currency
       x-florin-roles: [operator]
       requestBody:
@@ -1409,6 +1485,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listCurrencies
+      tags: [Setup]
       summary: List currencies by code
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1432,6 +1509,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getCurrency
+      tags: [Setup]
       summary: Get a currency
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1445,6 +1523,7 @@ paths:
   /v1/rule-sets:
     post:
       operationId: createRuleSet
+      tags: [Setup]
       summary: Create a rule set
       x-florin-roles: [operator]
       requestBody:
@@ -1459,6 +1538,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listRuleSets
+      tags: [Setup]
       summary: List rule sets by id
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1482,6 +1562,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getRuleSet
+      tags: [Setup]
       summary: Get a rule set
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1495,6 +1576,7 @@ paths:
   /v1/providers:
     post:
       operationId: createProvider
+      tags: [Setup]
       summary: Create a provider
       x-florin-roles: [operator]
       requestBody:
@@ -1509,6 +1591,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listProviders
+      tags: [Setup]
       summary: List providers by id
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1533,6 +1616,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getProvider
+      tags: [Setup]
       summary: Get a provider and its policy
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1545,6 +1629,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateProvider
+      tags: [Setup]
       summary: Disable a provider or change its policy
       x-florin-roles: [operator]
       requestBody:
@@ -1560,6 +1645,7 @@ paths:
   /v1/gateways:
     post:
       operationId: createGateway
+      tags: [Setup]
       summary: Create a gateway
       x-florin-roles: [operator]
       requestBody:
@@ -1574,6 +1660,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listGateways
+      tags: [Setup]
       summary: List gateways by id
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1598,6 +1685,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getGateway
+      tags: [Setup]
       summary: Get a gateway and its policy
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1610,6 +1698,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateGateway
+      tags: [Setup]
       summary: Disable a gateway or change its policy
       x-florin-roles: [operator]
       requestBody:
@@ -1625,6 +1714,7 @@ paths:
   /v1/bonuses:
     post:
       operationId: grantBonus
+      tags: [Bonuses]
       summary: Grant a bonus
       description: |
         Needs feature level 3. A player has one active bonus in each currency; another gets 409
@@ -1651,6 +1741,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: listBonuses
+      tags: [Bonuses]
       summary: List a player's bonuses, newest first
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1658,8 +1749,8 @@ paths:
         - $ref: "#/components/parameters/Limit"
         - {name: status, in: query, description: Only bonuses in this state., schema: {$ref: "#/components/schemas/BonusState"}}
         - {name: currency, in: query, description: Only bonuses in this currency., schema: {$ref: "#/components/schemas/Id"}}
-        - {name: after, in: query, description: The `next` of the previous page., schema: {type: integer, minimum: 1}}
-        - {name: next, in: query, description: The same as `after`., schema: {type: integer, minimum: 1}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: integer, format: int64, minimum: 1}}
+        - {name: next, in: query, description: The same as `after`., schema: {type: integer, format: int64, minimum: 1}}
       responses:
         "200":
           description: A page. It can be short or empty and still have a `next`.
@@ -1680,6 +1771,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     get:
       operationId: getBonus
+      tags: [Bonuses]
       summary: Get a bonus and its wagering progress
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1704,6 +1796,7 @@ paths:
         schema: {$ref: "#/components/schemas/LongId"}
     post:
       operationId: forfeitBonus
+      tags: [Bonuses]
       summary: Forfeit a bonus
       description: A bonus that has converted or expired, or that a withdrawal has forfeited, gets 409 `invalid_state`.
       x-florin-roles: [platform]
@@ -1722,6 +1815,7 @@ paths:
   /v1/game-weights:
     post:
       operationId: createGameWeights
+      tags: [Bonuses]
       summary: Create a set of game weights
       description: Needs feature level 3. A set cannot be changed.
       x-florin-roles: [operator]
@@ -1744,6 +1838,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getGameWeights
+      tags: [Bonuses]
       summary: Get a set of game weights
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1757,6 +1852,7 @@ paths:
   /v1/grants:
     post:
       operationId: createGrant
+      tags: [Bonuses]
       summary: Record a grant of free spins
       description: |
         Tells the ledger whose free spins the provider will pay out under this id.
@@ -1778,6 +1874,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string}}
     get:
       operationId: getGrant
+      tags: [Bonuses]
       summary: Get a grant
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1791,6 +1888,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     delete:
       operationId: cancelGrant
+      tags: [Bonuses]
       summary: Cancel an unpaid grant
       x-florin-roles: [platform]
       x-florin-scopes: [bonuses]
@@ -1806,6 +1904,7 @@ paths:
   /v1/unallocated:
     get:
       operationId: listUnallocated
+      tags: [Payments]
       summary: List payments that could not be credited
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1824,6 +1923,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string}}
     get:
       operationId: getUnallocated
+      tags: [Payments]
       summary: Get an unallocated payment
       x-florin-roles: [platform, operator, auditor]
       parameters:
@@ -1839,6 +1939,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string}}
     post:
       operationId: assignUnallocated
+      tags: [Payments]
       summary: Credit an unallocated payment to a player
       description: |
         Deposits what remains. The player's limits and exclusions apply. A repeat succeeds; a
@@ -1863,6 +1964,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string}}
     post:
       operationId: refundUnallocated
+      tags: [Payments]
       summary: Book the refund of an unallocated payment
       description: |
         Florin sends no money, so also refund the payment at the gateway. The gateway's report of
@@ -1883,6 +1985,7 @@ paths:
   /v1/kept-events:
     get:
       operationId: listKeptEvents
+      tags: [Payments]
       summary: List gateway events that were acknowledged and not applied
       description: |
         Feature level 3. An event leaves the list when it is applied or dismissed. Florin applies it
@@ -1903,6 +2006,7 @@ paths:
       - {name: id, in: path, required: true, schema: {type: string}}
     post:
       operationId: dismissKeptEvent
+      tags: [Payments]
       summary: Drop a kept event without booking it
       description: |
         The audit log records the event and the reason. A repeat succeeds; an event that has been
@@ -1923,6 +2027,7 @@ paths:
   /v1/keys:
     post:
       operationId: createKey
+      tags: [Access]
       summary: Create an API key
       description: |
         A platform, operator or auditor principal is created with its first key. HMAC keys require
@@ -1940,6 +2045,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     get:
       operationId: listKeys
+      tags: [Access]
       summary: List API keys
       description: |
         Ordered by id. Includes disabled keys, and never secrets.
@@ -1963,6 +2069,7 @@ paths:
         schema: {$ref: "#/components/schemas/Id"}
     get:
       operationId: getKey
+      tags: [Access]
       summary: Get an API key
       x-florin-roles: [operator, auditor]
       parameters:
@@ -1975,6 +2082,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       operationId: updateKey
+      tags: [Access]
       summary: Disable, enable or restrict an API key
       description: |
         A field that is left out stays as it is, and null lifts a restriction. A change of `scopes`,
@@ -1994,6 +2102,7 @@ paths:
   /v1/sso:
     get:
       operationId: getSso
+      tags: [Access]
       summary: Tell whether this node offers single sign-on
       x-florin-roles: []
       security: []
@@ -2006,6 +2115,7 @@ paths:
   /v1/sso/start:
     post:
       operationId: startSignOn
+      tags: [Access]
       summary: Start a sign-on
       description: |
         Send the person to `url`, and keep `verifier` secret. The identity provider redirects to
@@ -2025,6 +2135,7 @@ paths:
   /v1/sso/finish:
     post:
       operationId: finishSignOn
+      tags: [Access]
       summary: Finish a sign-on
       description: |
         Send it to any node, within ten minutes of the start. It works once: after a failure, start
@@ -2044,6 +2155,7 @@ paths:
   /v1/sso/sign-out:
     post:
       operationId: signOut
+      tags: [Access]
       summary: End the caller's sign-on session
       description: |
         An API key gets 403.
@@ -2058,6 +2170,7 @@ paths:
   /v1/sso/links:
     post:
       operationId: linkSubject
+      tags: [Access]
       summary: Link an identity provider's subject to a principal
       description: |
         Creates the key of kind `sso` with which that person signs on, and the principal if it is new.
@@ -2076,6 +2189,7 @@ paths:
   /v1/cluster:
     get:
       operationId: getCluster
+      tags: [Cluster]
       description: With `?shard=ID`, a node of that shard answers.
       summary: Get this node's view of the cluster
       x-florin-roles: [platform, operator, auditor]
@@ -2088,6 +2202,7 @@ paths:
   /v1/cluster/members:
     post:
       operationId: addMember
+      tags: [Cluster]
       summary: Add a node as a non-voting standby
       description: |
         Only one membership change runs at a time, and each is safe to retry. Rejections:
@@ -2112,9 +2227,10 @@ paths:
         in: path
         required: true
         description: The node id.
-        schema: {type: integer, minimum: 1}
+        schema: {type: integer, format: int64, minimum: 1}
     delete:
       operationId: removeMember
+      tags: [Cluster]
       summary: Remove a member
       description: |
         The removed node shuts down. A leader transfers leadership first. Rejections:
@@ -2135,9 +2251,10 @@ paths:
         in: path
         required: true
         description: The node id.
-        schema: {type: integer, minimum: 1}
+        schema: {type: integer, format: int64, minimum: 1}
     post:
       operationId: promoteMember
+      tags: [Cluster]
       summary: Promote a standby to voter
       description: |
         Rejections: `membership_busy`, `unknown_member`, `not_caught_up` (retry later), `no_quorum`.
@@ -2156,9 +2273,10 @@ paths:
         in: path
         required: true
         description: The node id.
-        schema: {type: integer, minimum: 1}
+        schema: {type: integer, format: int64, minimum: 1}
     post:
       operationId: demoteMember
+      tags: [Cluster]
       summary: Demote a voter to standby
       description: |
         A leader transfers leadership first. Rejections: `membership_busy`, `unknown_member`,
@@ -2175,6 +2293,7 @@ paths:
   /v1/cluster/transfer:
     post:
       operationId: transferLeadership
+      tags: [Cluster]
       summary: Transfer leadership
       x-florin-roles: [operator]
       parameters:
@@ -2192,6 +2311,7 @@ paths:
   /v1/cluster/upgrade:
     post:
       operationId: upgradeCluster
+      tags: [Cluster]
       summary: Raise the feature level
       description: |
         Activates the highest level that every member supports. Permanent; repeating it is harmless.
@@ -2213,6 +2333,7 @@ paths:
   /v1/cluster/open:
     post:
       operationId: openCluster
+      tags: [Cluster]
       summary: Open a cluster that was restored closed
       description: |
         Gets 409 `unresolved_transactions` while resent transactions are listed as rejected. Below feature
@@ -2233,6 +2354,7 @@ paths:
   /v1/cluster/rejected:
     get:
       operationId: listRejected
+      tags: [Cluster]
       summary: List the transactions that could not be booked after a restore
       description: |
         A transaction leaves the list when a retry gives it an outcome. The list stops changing when the
@@ -2240,7 +2362,7 @@ paths:
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
-        - {name: from, in: query, description: The `next` value of the previous page., schema: {type: integer}}
+        - {name: from, in: query, description: The `next` value of the previous page., schema: {type: integer, format: int64}}
         - {$ref: "#/components/parameters/Limit"}
       responses:
         "200":
@@ -2251,6 +2373,7 @@ paths:
   /v1/cluster/waived:
     get:
       operationId: listWaived
+      tags: [Cluster]
       summary: List the transactions that were booked after a restore although they failed a check
       description: |
         `cause` names the check, such as a limit or an exclusion. The list covers the time until the
@@ -2258,7 +2381,7 @@ paths:
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
-        - {name: from, in: query, description: The `next` value of the previous page., schema: {type: integer}}
+        - {name: from, in: query, description: The `next` value of the previous page., schema: {type: integer, format: int64}}
         - {$ref: "#/components/parameters/Limit"}
       responses:
         "200":
@@ -2269,6 +2392,7 @@ paths:
   /v1/cluster/clock/confirm:
     post:
       operationId: confirmClock
+      tags: [Cluster]
       summary: Confirm a forward step of the clocks
       description: |
         Ledger time ignores a step of over 60 seconds until an operator confirms it.
@@ -2288,6 +2412,7 @@ paths:
   /v1/cluster/clock/reset:
     post:
       operationId: resetClock
+      tags: [Cluster]
       summary: Set ledger time back
       description: |
         Sets ledger time back to the nodes' corrected clocks. No record changes. Needs feature level 2.
@@ -2307,6 +2432,7 @@ paths:
   /v1/secret-box:
     get:
       operationId: getSecretBox
+      tags: [Access]
       summary: Show the nodes' secret box keys and which are needed
       description: Needs feature level 3 and every shard.
       x-florin-roles: [operator, auditor]
@@ -2319,6 +2445,7 @@ paths:
   /v1/secret-box/reencrypt:
     post:
       operationId: reencryptSecrets
+      tags: [Access]
       summary: Encrypt the stored secrets with the current key
       description: |
         Repeat until `reencrypted` is 0. Needs feature level 3 and every shard. Every node must
@@ -2333,6 +2460,7 @@ paths:
   /v1/shards:
     get:
       operationId: listShards
+      tags: [Cluster]
       summary: List the shards
       description: An unsharded cluster has one, `home`. Shards that are down are listed too.
       x-florin-roles: [platform, operator, auditor]
@@ -2344,6 +2472,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: addShard
+      tags: [Cluster]
       summary: Join an empty cluster as a shard
       description: Permanent. The cluster needs the same `secret_box_file`. Safe to repeat.
       x-florin-roles: [operator]
@@ -2360,6 +2489,7 @@ paths:
   /v1/shards/repair:
     post:
       operationId: repairShards
+      tags: [Cluster]
       summary: Readmit restored shards
       description: |
         Does one step. Repeat with `after` until `next` is null. Needs every shard. Fails with
@@ -2378,6 +2508,7 @@ paths:
   /v1/shards/conflicts:
     get:
       operationId: listConflicts
+      tags: [Cluster]
       summary: List payments and grants that two shards have given to different players
       description: |
         Reads every shard's ledger. A page may be empty and still have a `next`, and a conflict may be
@@ -2394,6 +2525,7 @@ paths:
   /v1/shards/duplicates:
     get:
       operationId: listDuplicates
+      tags: [Cluster]
       summary: List players who exist on another shard than the directory says
       description: |
         Only a restore causes these. A merged player is listed only with a `blocked_undo`, or after a restore has changed or removed a stray.
@@ -2412,6 +2544,7 @@ paths:
       - {name: id, in: path, required: true, description: The player id., schema: {$ref: "#/components/schemas/LongId"}}
     post:
       operationId: mergeDuplicate
+      tags: [Cluster]
       summary: Move a duplicate player's transactions to one shard
       description: |
         The owner adopts what only the strays have, and the strays are emptied. Repeat the request with `after` until
@@ -2434,6 +2567,7 @@ paths:
       - {name: id, in: path, required: true, description: The shard id., schema: {$ref: "#/components/schemas/Id"}}
     patch:
       operationId: updateShard
+      tags: [Cluster]
       summary: Change a shard's weight or endpoints
       description: Every new endpoint must answer as a node of this shard.
       x-florin-roles: [operator]
@@ -2450,6 +2584,7 @@ paths:
   /v1/reports/activity:
     get:
       operationId: getActivity
+      tags: [Reports]
       summary: List all that a principal did
       description: |
         The ledger entries that the principal caused and its audit events, newest first, one shard
@@ -2473,6 +2608,7 @@ paths:
   /v1/audit:
     get:
       operationId: listAuditEvents
+      tags: [Ledger]
       summary: List the audit log
       description: |
         The log records every authenticated change to currencies, principals, keys, players, limits
@@ -2486,8 +2622,8 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Shard"}
         - {$ref: "#/components/parameters/Consistency"}
-        - {name: before, in: query, description: "List events with a lower number.", schema: {type: integer}}
-        - {name: from, in: query, description: "List events from this number on. Cannot be combined with `before`.", schema: {type: integer}}
+        - {name: before, in: query, description: "List events with a lower number.", schema: {type: integer, format: int64}}
+        - {name: from, in: query, description: "List events from this number on. Cannot be combined with `before`.", schema: {type: integer, format: int64}}
         - {$ref: "#/components/parameters/PrevHash"}
         - {$ref: "#/components/parameters/Limit"}
         - {name: principal, in: query, description: "Who made the call.", schema: {$ref: "#/components/schemas/Id"}}
@@ -2506,6 +2642,7 @@ paths:
   /v1/backup:
     get:
       operationId: downloadBackup
+      tags: [Cluster]
       summary: Download a backup
       description: |
         Streams the store file and a trailer with its digest while the node keeps serving. The
@@ -2521,7 +2658,7 @@ paths:
         "200":
           description: The backup.
           headers:
-            Florin-Backup-Seq: {description: "The last ledger entry in the backup.", schema: {type: integer}}
+            Florin-Backup-Seq: {description: "The last ledger entry in the backup.", schema: {type: integer, format: int64}}
             Florin-Backup-Outdated:
               description: Present if the node had no space for a checkpoint. The backup then lacks the latest changes.
               schema: {type: boolean}
@@ -2531,6 +2668,7 @@ paths:
   /v1/log:
     get:
       operationId: readLog
+      tags: [Cluster]
       summary: Read committed Raft log entries
       description: |
         Returns at once with this node's committed entries after an index, up to 4 MiB. The page is
@@ -2540,9 +2678,9 @@ paths:
       x-florin-roles: [operator]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
-        - {name: after, in: query, required: true, description: "The index of the last entry that the client has.", schema: {type: integer, minimum: 0}}
-        - {name: stored, in: query, description: "The node holds its log from behind this index, if it is below `after`.", schema: {type: integer, minimum: 0}}
-        - {name: archived, in: query, description: "The last index that the client has stored and uploaded, at most `after`. It feeds the archive metrics.", schema: {type: integer, minimum: 0}}
+        - {name: after, in: query, required: true, description: "The index of the last entry that the client has.", schema: {type: integer, format: int64, minimum: 0}}
+        - {name: stored, in: query, description: "The node holds its log from behind this index, if it is below `after`.", schema: {type: integer, format: int64, minimum: 0}}
+        - {name: archived, in: query, description: "The last index that the client has stored and uploaded, at most `after`. It feeds the archive metrics.", schema: {type: integer, format: int64, minimum: 0}}
       responses:
         "200":
           description: A log page; see docs/internals/formats.md.
@@ -2552,6 +2690,7 @@ paths:
   /v1/verify:
     post:
       operationId: verifyLedger
+      tags: [Ledger]
       summary: Verify the integrity of this node's ledger
       description: |
         Takes a checkpoint and recomputes its hash chain, balances and totals in the background. The
@@ -2574,6 +2713,7 @@ paths:
   /healthz:
     get:
       operationId: getLiveness
+      tags: [Monitoring]
       summary: Liveness probe
       x-florin-roles: []
       security: []
@@ -2585,6 +2725,7 @@ paths:
   /readyz:
     get:
       operationId: getReadiness
+      tags: [Monitoring]
       summary: Readiness probe
       x-florin-roles: []
       security: []
@@ -2597,6 +2738,7 @@ paths:
   /metrics:
     get:
       operationId: getMetrics
+      tags: [Monitoring]
       summary: Get metrics
       x-florin-roles: []
       security: []
@@ -2608,6 +2750,7 @@ paths:
   /openapi.yaml:
     get:
       operationId: getOpenApi
+      tags: [Monitoring]
       summary: Get this document
       x-florin-roles: []
       security: []
@@ -2633,8 +2776,8 @@ components:
       in: query
       description: With `stale`, the node reads its own state without contacting the leader.
       schema: {type: string, enum: [linearizable, stale], default: linearizable}
-    From: {name: from, in: query, description: "The first sequence number to return.", schema: {type: integer, default: 1}}
-    Before: {name: before, in: query, description: "List entries with a lower sequence number.", schema: {type: integer}}
+    From: {name: from, in: query, description: "The first sequence number to return.", schema: {type: integer, format: int64, default: 1}}
+    Before: {name: before, in: query, description: "List entries with a lower sequence number.", schema: {type: integer, format: int64}}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
     Player: {name: player, in: query, description: "Filter by player.", schema: {$ref: "#/components/schemas/LongId"}}
     OfPlayer:
@@ -2687,11 +2830,11 @@ components:
     StatementSeparator: {name: separator, in: query, description: "One character, or `tab`.", schema: {type: string}}
     StatementDecimal: {name: decimal, in: query, description: "Settles amounts such as 1,234.", schema: {type: string, enum: [point, comma]}}
     StatementDateOrder: {name: date_order, in: query, description: "Settles dates such as 03/04/2026.", schema: {type: string, enum: [dmy, mdy]}}
-    StatementHeaderLine: {name: header_line, in: query, description: "The line of the column names.", schema: {type: integer}}
+    StatementHeaderLine: {name: header_line, in: query, description: "The line of the column names.", schema: {type: integer, format: int64}}
     StatementLiteralIds: {name: literal_ids, in: query, description: "Take ids exactly as written, even 1.23E+17.", schema: {type: boolean}}
     StatementSpreadsheet: {name: spreadsheet, in: query, description: "Amounts are a workbook's binary floats; round them to 15 significant digits.", schema: {type: boolean}}
     Shard: {name: shard, in: query, description: "Required if there are several shards.", schema: {$ref: "#/components/schemas/Id"}}
-    LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {oneOf: [{type: integer}, {type: string}]}}
+    LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {oneOf: [{type: integer, format: int64}, {type: string}]}}
     PrevHash: {name: prev_hash, in: query, description: "The `hash` of the record before `from`. If that record is missing or has another hash, as after a restore, the request fails with 409 `history_changed`.", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
   responses:
     Pending:
@@ -2703,39 +2846,7 @@ components:
     Problem:
       description: |
         An RFC 9457 problem. Branch on `code`, which is stable. `title` and `detail` may change.
-        Statuses 415 and 505 use the same format.
-
-        - 400: malformed, unknown_field, bad_amount, bad_id, shard_required
-        - 401: bad_credentials, bad_signature, stale_signature
-        - 403: forbidden, sign_on_refused, allowance_exceeded, own_request
-        - 404: not_found, unknown_player, unknown_currency, unknown_provider, unknown_gateway,
-          unknown_rule_set,
-          unknown_transaction, unknown_key, unknown_session, unknown_round, unknown_member,
-          unknown_grant, unknown_shard, unknown_approval, unknown_kept_event
-        - 405: method_not_allowed
-        - 409: idempotency_conflict (with `fields`), already_exists, rolled_back, round_closed,
-          hold_closed, self_excluded, segment_fixed, ids_scope_fixed, last_operator, transfer_refused,
-          membership_busy, address_taken, not_caught_up, last_voter, no_quorum, too_many_members,
-          id_used, id_too_high, no_successor, upgrade_required, clock_mismatch,
-          already_settled, win_not_held, invalid_state, round_too_large, shared_ids_fixed,
-          balance_not_zero, grant_cancelled, payment_resolved, shard_conflict, history_changed,
-          secret_box_mismatch, unresolved_transactions, already_open, stale, settle_stands,
-          bonus_restricted, player_in_debt, bonus_active, unknown_bonus, unknown_weights,
-          unknown_reconciliation, unknown_difference, difference_resolved, save_interrupted, save_quota_reached,
-          approval_rejected, approval_expired, approval_closed, too_many_approvals,
-          requester_disabled, needs_review
-        - 410: log_compacted
-        - 413: too_large
-        - 422: insufficient_funds, currency_mismatch, currency_not_allowed, player_mismatch,
-          not_reversible, balance_overflow, player_blocked, session_expired, limit_reached,
-          self_excluded, until_in_past, wagering_too_high,
-          player_frozen, player_closed, session_required, invalid_bet, invalid_deposit,
-          exceeds_deposit, launch_unavailable
-        - 429: rate_limited
-        - 502: identity_provider_error, provider_error
-        - 503: unavailable, overloaded, report_not_ready (with `progress`), reports_disabled,
-          cluster_closed, deferred, too_many_kept_events, games_not_ready
-        - 504: outcome_unknown
+        Statuses 415 and 505 use the same format. `ErrorCode` lists the codes.
       content:
         application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
   schemas:
@@ -3209,6 +3320,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
     IfSeq:
       type: integer
+      format: int64
       minimum: 1
       description: "The round's `last_seq` as the caller saw it. If the round has changed since, nothing happens and the response is 409 `stale`. Needs feature level 3."
     Provisional:
@@ -3362,19 +3474,19 @@ components:
       additionalProperties: false
       required: [id, address]
       properties:
-        id: {type: integer, minimum: 1, description: "Must be higher than every node id used so far."}
+        id: {type: integer, format: int64, minimum: 1, description: "Must be higher than every node id used so far."}
         address: {type: string, description: "The node's peer address, as host:port.", example: "10.0.0.4:7001"}
     Transfer:
       type: object
       additionalProperties: false
       properties:
-        to: {type: integer}
+        to: {type: integer, format: int64}
 
     LedgerPosition:
       type: object
       required: [seq]
       properties:
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
     PlayerImport:
       type: object
       additionalProperties: false
@@ -3419,20 +3531,20 @@ components:
           description: Only if it is saved. `incomplete` has nothing open, but is truncated or covers another period.
         saved_by: {$ref: "#/components/schemas/Id"}
         saved_at: {$ref: "#/components/schemas/Time"}
-        open: {type: integer, description: "Saved differences without a note."}
-        resolved: {type: integer}
+        open: {type: integer, format: int64, description: "Saved differences without a note."}
+        resolved: {type: integer, format: int64}
         file_sha256: {type: string, description: "Of the body that was saved."}
         options: {type: object, additionalProperties: {type: string}, description: "The parameters that it was saved with."}
         replayed: {type: boolean}
-        next: {type: integer, nullable: true, description: "The `after` of the next page of saved differences."}
+        next: {type: integer, format: int64, nullable: true, description: "The `after` of the next page of saved differences."}
         provider: {$ref: "#/components/schemas/Id"}
         gateway: {$ref: "#/components/schemas/Id"}
-        as_of_seq: {type: integer}
+        as_of_seq: {type: integer, format: int64}
         by: {type: string, enum: [transaction, round]}
         period_start: {$ref: "#/components/schemas/Time"}
         period_end: {$ref: "#/components/schemas/Time"}
-        rows: {type: integer}
-        skipped: {type: integer, description: "Total rows and rows of ignored types."}
+        rows: {type: integer, format: int64}
+        skipped: {type: integer, format: int64, description: "Total rows and rows of ignored types."}
         skipped_categories:
           type: array
           description: The skipped rows by type and currency, at most 100 groups. Florin's own categories are in parentheses.
@@ -3441,20 +3553,20 @@ components:
             required: [category, rows]
             properties:
               category: {type: string}
-              rows: {type: integer}
+              rows: {type: integer, format: int64}
               currency: {type: string}
               amount: {type: string, description: "The sum, signed as in the file."}
-        outside_period: {type: integer}
+        outside_period: {type: integer, format: int64}
         summary:
           type: object
           required: [matched, missing_in_ledger, missing_in_file, mismatched, duplicated]
           properties:
-            matched: {type: integer}
-            missing_in_ledger: {type: integer}
-            missing_in_file: {type: integer}
-            mismatched: {type: integer}
-            duplicated: {type: integer}
-            cut_off: {type: integer, description: "Absent if there are none."}
+            matched: {type: integer, format: int64}
+            missing_in_ledger: {type: integer, format: int64}
+            missing_in_file: {type: integer, format: int64}
+            mismatched: {type: integer, format: int64}
+            duplicated: {type: integer, format: int64}
+            cut_off: {type: integer, format: int64, description: "Absent if there are none."}
         agrees: {type: boolean}
         note: {type: string, description: "Present if `agrees` is false only because the statement covers another period."}
         warning: {type: string, description: "An assumption that was made about the file, and the parameter that replaces it."}
@@ -3478,7 +3590,7 @@ components:
       required: [reconciliations, next]
       properties:
         reconciliations: {type: array, items: {$ref: "#/components/schemas/Reconciliation"}}
-        next: {type: integer, nullable: true}
+        next: {type: integer, format: int64, nullable: true}
     Resolution:
       type: object
       additionalProperties: false
@@ -3490,13 +3602,13 @@ components:
       type: object
       required: [kind, currency]
       properties:
-        number: {type: integer, description: "From 1 within a saved reconciliation."}
+        number: {type: integer, format: int64, description: "From 1 within a saved reconciliation."}
         resolved_by: {$ref: "#/components/schemas/Id"}
         resolved_at: {$ref: "#/components/schemas/Time"}
         note: {type: string}
         kind: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}
-        line: {type: integer}
-        seq: {type: integer}
+        line: {type: integer, format: int64}
+        seq: {type: integer, format: int64}
         id: {type: string}
         round: {type: string}
         type: {type: string}
@@ -3519,7 +3631,7 @@ components:
       required: [separator, header_line, columns, rows, encoding, by, mapping]
       properties:
         separator: {type: string}
-        header_line: {type: integer}
+        header_line: {type: integer, format: int64}
         columns: {type: array, items: {type: string}}
         rows:
           type: array
@@ -3527,7 +3639,7 @@ components:
             type: object
             required: [line, cells]
             properties:
-              line: {type: integer}
+              line: {type: integer, format: int64}
               cells: {type: array, items: {type: string}}
         encoding: {type: string}
         by: {type: string, enum: [transaction, round]}
@@ -3548,7 +3660,7 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
         balance: {$ref: "#/components/schemas/Amount"}
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
         at: {$ref: "#/components/schemas/Time"}
         replayed: {type: boolean}
         balance_now: {$ref: "#/components/schemas/Amount"}
@@ -3602,7 +3714,7 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
         balance: {$ref: "#/components/schemas/Amount"}
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
         at: {$ref: "#/components/schemas/Time"}
         replayed: {type: boolean}
         round: {$ref: "#/components/schemas/LongId"}
@@ -3629,6 +3741,10 @@ components:
         bonus_wagered: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `wagered`."}
         bonus_converted: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the cash paid for the bonus."}
         bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal forfeited."}
+        bonus_value: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The value of the bonus right after it."}
+        bonus_won: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus parts of wins that stand and are not held."}
+        bonus_required: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `required`."}
+        bonus_exception: {type: string, enum: [unmatched_win, underwagered]}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
@@ -3648,8 +3764,8 @@ components:
         credit: {type: string}
         postings: {type: array, items: {$ref: "#/components/schemas/Posting"}}
         prev_hash: {type: string}
-        previous: {type: integer}
-        action: {type: integer}
+        previous: {type: integer, format: int64}
+        action: {type: integer, format: int64}
         action_hash: {type: string}
         shard: {$ref: "#/components/schemas/ShardId"}
     BatchResults:
@@ -3666,7 +3782,7 @@ components:
       type: object
       required: [status, code]
       properties:
-        status: {type: integer, enum: [200]}
+        status: {type: integer, format: int32, enum: [200]}
         code: {type: string, description: "`applied` or `tombstone`."}
     BonusState: {type: string, enum: [active, converted, forfeited, expired]}
     BonusTerms:
@@ -3735,7 +3851,7 @@ components:
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
         campaign: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A label for reports."}
         free_spins: {$ref: "#/components/schemas/FreeSpins"}
-        seq: {type: integer, description: "Of its grant."}
+        seq: {type: integer, format: int64, description: "Of its grant."}
         granted_at: {$ref: "#/components/schemas/Time"}
         expires_at: {$ref: "#/components/schemas/Time"}
         ended_at: {$ref: "#/components/schemas/Time"}
@@ -3744,7 +3860,7 @@ components:
       required: [bonuses, next]
       properties:
         bonuses: {type: array, items: {$ref: "#/components/schemas/Bonus"}}
-        next: {type: integer, nullable: true}
+        next: {type: integer, format: int64, nullable: true}
     GameWeights:
       type: object
       additionalProperties: false
@@ -3775,6 +3891,7 @@ components:
         game: {$ref: "#/components/schemas/LongId"}
     Posting:
       type: object
+      required: [debit, credit, amount, debit_balance, credit_balance]
       properties:
         debit: {type: string}
         credit: {type: string}
@@ -3783,6 +3900,7 @@ components:
         credit_balance: {$ref: "#/components/schemas/SignedAmount"}
     Entry:
       type: object
+      required: [id, type, currency, amount, balance, seq, at, replayed, outcome, hash, prev_hash, previous, debit, credit, provider, postings]
       properties:
         id: {type: string}
         type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end]}
@@ -3790,7 +3908,7 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
         balance: {$ref: "#/components/schemas/Amount"}
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
         at: {$ref: "#/components/schemas/Time"}
         replayed: {type: boolean, description: "Always false."}
         round: {$ref: "#/components/schemas/LongId"}
@@ -3807,9 +3925,9 @@ components:
         credit: {type: string}
         provider: {$ref: "#/components/schemas/Id"}
         prev_hash: {type: string}
-        previous: {type: integer}
+        previous: {type: integer, format: int64}
         postings: {type: array, items: {$ref: "#/components/schemas/Posting"}}
-        action: {type: integer, description: "The number of the latest audit event. Only the first entry after that event has it."}
+        action: {type: integer, format: int64, description: "The number of the latest audit event. Only the first entry after that event has it."}
         action_hash: {type: string, description: "The hash of that audit event."}
         debt: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What the player owed right after it."}
         held: {type: boolean, description: "The win was held for review when it was credited."}
@@ -3846,7 +3964,7 @@ components:
       type: object
       required: [number, at, call, outcome, principal, role, key, from, node, request, seq, ledger_hash, prev_hash, hash]
       properties:
-        number: {type: integer}
+        number: {type: integer, format: int64}
         at: {$ref: "#/components/schemas/Time"}
         call: {type: string, description: "The operation, such as key_create, principal_update, member_add or backup."}
         subject: {type: string, description: "The key, principal, player, currency or node that it affected."}
@@ -3856,9 +3974,9 @@ components:
         role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
         key: {$ref: "#/components/schemas/Id"}
         from: {type: string, description: "The client's address."}
-        node: {type: integer, description: "The node that received the request."}
+        node: {type: integer, format: int64, description: "The node that received the request."}
         request: {type: string, description: "The request's Florin-Request-Id."}
-        seq: {type: integer, description: "The latest ledger entry at the time."}
+        seq: {type: integer, format: int64, description: "The latest ledger entry at the time."}
         ledger_hash: {type: string, description: "The hash of ledger entry `seq`."}
         prev_hash: {type: string, description: "The hash of the previous event."}
         hash: {type: string}
@@ -3867,19 +3985,19 @@ components:
       required: [actions, next]
       properties:
         actions: {type: array, items: {$ref: "#/components/schemas/Action"}}
-        next: {type: integer, nullable: true, description: "The value of `before` or `from` for the next page."}
+        next: {type: integer, format: int64, nullable: true, description: "The value of `before` or `from` for the next page."}
     Ledger:
       type: object
       required: [entries, next]
       properties:
         entries: {type: array, items: {$ref: "#/components/schemas/Entry"}}
-        next: {type: integer, nullable: true}
+        next: {type: integer, format: int64, nullable: true}
     History:
       type: object
       required: [transactions, next]
       properties:
         transactions: {type: array, items: {$ref: "#/components/schemas/Decided"}}
-        next: {type: integer, nullable: true}
+        next: {type: integer, format: int64, nullable: true}
     Balance:
       type: object
       required: [currency, balance]
@@ -3905,7 +4023,7 @@ components:
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         opened_at: {$ref: "#/components/schemas/Time"}
-        bets: {type: integer}
+        bets: {type: integer, format: int64}
     Rounds:
       type: object
       required: [rounds, next]
@@ -3983,9 +4101,9 @@ components:
         bet: {$ref: "#/components/schemas/SignedAmount"}
         won: {$ref: "#/components/schemas/SignedAmount"}
         provisional: {$ref: "#/components/schemas/Provisional"}
-        last_seq: {type: integer, description: "Send it as `if_seq` to act only on the round as shown."}
-        transactions: {type: array, items: {$ref: "#/components/schemas/Entry"}}
-        next: {type: integer, nullable: true}
+        last_seq: {type: integer, format: int64, description: "Send it as `if_seq` to act only on the round as shown."}
+        transactions: {type: array, items: {$ref: "#/components/schemas/Decided"}, description: "Staff get every field of an `Entry`; a provider gets no postings."}
+        next: {type: integer, format: int64, nullable: true}
     RoundMatch:
       type: object
       required: [round, provider, player, currency, state]
@@ -4010,7 +4128,7 @@ components:
       type: object
       required: [node, since, principals]
       properties:
-        node: {type: integer}
+        node: {type: integer, format: int64}
         since: {$ref: "#/components/schemas/Time"}
         principals:
           type: array
@@ -4019,12 +4137,12 @@ components:
             required: [id, ok, rejected, invalid, denied, throttled, failed]
             properties:
               id: {$ref: "#/components/schemas/Id"}
-              ok: {type: integer}
-              rejected: {type: integer}
-              invalid: {type: integer}
-              denied: {type: integer}
-              throttled: {type: integer}
-              failed: {type: integer}
+              ok: {type: integer, format: int64}
+              rejected: {type: integer, format: int64}
+              invalid: {type: integer, format: int64}
+              denied: {type: integer, format: int64}
+              throttled: {type: integer, format: int64}
+              failed: {type: integer, format: int64}
     Caller:
       type: object
       required: [principal, role, key]
@@ -4045,7 +4163,7 @@ components:
         return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
         created_at: {$ref: "#/components/schemas/Time"}
-        reminder_s: {type: integer}
+        reminder_s: {type: integer, format: int64}
         has_password: {type: boolean}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
         segment: {$ref: "#/components/schemas/Segment"}
@@ -4067,7 +4185,7 @@ components:
         expires_at: {$ref: "#/components/schemas/Time"}
         authenticated_at: {$ref: "#/components/schemas/Time"}
         closed_at: {$ref: "#/components/schemas/Time"}
-        reminder_s: {type: integer}
+        reminder_s: {type: integer, format: int64}
         currency: {$ref: "#/components/schemas/Id"}
         state: {type: string, enum: [active, closed, expired], description: "Only in lists."}
     SessionToken:
@@ -4082,7 +4200,7 @@ components:
         expires_at: {$ref: "#/components/schemas/Time"}
         authenticated_at: {$ref: "#/components/schemas/Time"}
         closed_at: {$ref: "#/components/schemas/Time"}
-        reminder_s: {type: integer}
+        reminder_s: {type: integer, format: int64}
         token: {type: string}
         currency: {$ref: "#/components/schemas/Id"}
     LoggedIn:
@@ -4097,13 +4215,13 @@ components:
         expires_at: {$ref: "#/components/schemas/Time"}
         authenticated_at: {$ref: "#/components/schemas/Time"}
         closed_at: {$ref: "#/components/schemas/Time"}
-        reminder_s: {type: integer}
+        reminder_s: {type: integer, format: int64}
         player_token: {type: string}
     Reminder:
       type: object
       properties:
-        interval_s: {type: integer}
-        played_s: {type: integer}
+        interval_s: {type: integer, format: int64}
+        played_s: {type: integer, format: int64}
         next_at: {$ref: "#/components/schemas/Time"}
     Authenticated:
       type: object
@@ -4162,7 +4280,7 @@ components:
         return_wait_s: {$ref: "#/components/schemas/ReturnWait"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
         created_at: {$ref: "#/components/schemas/Time"}
-        reminder_s: {type: integer}
+        reminder_s: {type: integer, format: int64}
         has_password: {type: boolean}
         limits: {type: array, items: {$ref: "#/components/schemas/Limit"}}
         time_zone: {type: string, example: Asia/Seoul, description: "The IANA zone in which limit periods start. Default: UTC."}
@@ -4244,7 +4362,7 @@ components:
       properties:
         warning: {type: string, description: "On creation: an existing name differs only in case."}
         code: {$ref: "#/components/schemas/Id"}
-        scale: {type: integer}
+        scale: {type: integer, format: int64}
     PrincipalCreated:
       type: object
       required: [id, role, ids_scope]
@@ -4275,7 +4393,7 @@ components:
         ids_scope: {$ref: "#/components/schemas/IdsScope"}
         shortfall: {$ref: "#/components/schemas/Shortfall"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
-        rate_per_s: {type: integer}
+        rate_per_s: {type: integer, format: int64}
         ip_allow: {type: array, items: {type: string}}
         require_session: {type: boolean, description: "Providers only. Bets need a live session; wins and reads need one at any time."}
         settlement: {$ref: "#/components/schemas/Settlement"}
@@ -4407,7 +4525,7 @@ components:
         player: {type: string, description: "The player that it was assigned to."}
         deposit: {type: string, description: "The id of the assignment's deposit."}
         entries: {type: array, items: {$ref: "#/components/schemas/Entry"}, description: "Only in the lookup, from feature level 3: its entries in `house:unallocated` on this shard that were booked at that level."}
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
         at: {type: string, format: date-time}
         shard: {$ref: "#/components/schemas/ShardId"}
     PendingApproval:
@@ -4485,7 +4603,7 @@ components:
         decided_by: {$ref: "#/components/schemas/Id"}
         decided_at: {type: string, format: date-time}
         decision_reason: {$ref: "#/components/schemas/Reason"}
-        seq: {type: integer, description: The last ledger entry that it booked.}
+        seq: {type: integer, format: int64, description: The last ledger entry that it booked.}
         code: {type: string, description: Why it failed.}
         shard: {$ref: "#/components/schemas/Id"}
     ApprovalPage:
@@ -4575,7 +4693,7 @@ components:
             type: object
             required: [number, at, type, principal, key]
             properties:
-              number: {type: integer, description: "In the audit log of the player's shard."}
+              number: {type: integer, format: int64, description: "In the audit log of the player's shard."}
               at: {$ref: "#/components/schemas/Time"}
               type: {type: string, enum: [created, updated, password_set]}
               principal: {$ref: "#/components/schemas/Id"}
@@ -4585,7 +4703,7 @@ components:
               rule_set: {type: string, nullable: true, description: "Null removes it."}
               until: {$ref: "#/components/schemas/Time"}
               frozen: {type: boolean}
-              reminder_s: {type: integer}
+              reminder_s: {type: integer, format: int64}
               currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
               time_zone: {type: string}
               metadata: {type: string, enum: [set, erased]}
@@ -4615,7 +4733,7 @@ components:
             properties:
               at: {$ref: "#/components/schemas/Time"}
               source: {type: string, enum: [ledger, audit]}
-              number: {type: integer, description: "The entry's `seq`, or the audit event's number."}
+              number: {type: integer, format: int64, description: "The entry's `seq`, or the audit event's number."}
               type: {type: string, description: "The entry's type, or the audit event's call."}
               key: {$ref: "#/components/schemas/Id"}
               subject: {type: string, description: "The player, key or other thing concerned."}
@@ -4687,65 +4805,65 @@ components:
     Member:
       type: object
       properties:
-        id: {type: integer}
+        id: {type: integer, format: int64}
         address: {type: string}
         role: {type: string, enum: [voter, standby, spare]}
         connected: {type: boolean, description: "Whether the responding node is connected to it."}
-        lag: {type: integer, description: "The committed log entries that it lacks, as the leader last reported. Absent if unknown."}
-        disk_free_bytes: {type: integer, description: "As it last reported. Absent while it is disconnected."}
-        match_index: {type: integer, description: "Its last replicated log index. Only the leader reports it."}
+        lag: {type: integer, format: int64, description: "The committed log entries that it lacks, as the leader last reported. Absent if unknown."}
+        disk_free_bytes: {type: integer, format: int64, description: "As it last reported. Absent while it is disconnected."}
+        match_index: {type: integer, format: int64, description: "Its last replicated log index. Only the leader reports it."}
         version: {type: string, nullable: true, description: "Null until the responding node has heard from it."}
-        max_feature_level: {type: integer, nullable: true, description: "The highest feature level that it supports."}
+        max_feature_level: {type: integer, format: int64, nullable: true, description: "The highest feature level that it supports."}
     MemberAdded:
       type: object
       properties:
-        id: {type: integer}
+        id: {type: integer, format: int64}
         address: {type: string}
     MemberRole:
       type: object
       properties:
-        id: {type: integer}
+        id: {type: integer, format: int64}
         role: {type: string, enum: [voter, standby]}
     MemberRemoved:
       type: object
       properties:
-        id: {type: integer}
+        id: {type: integer, format: int64}
         removed: {type: boolean}
     Copy:
       type: object
       description: A snapshot transfer in progress.
       properties:
         direction: {type: string, enum: [fetching, sending]}
-        peer: {type: integer, description: "The other node's id."}
-        bytes: {type: integer}
-        total: {type: integer, description: "The estimated size in bytes."}
-        percent: {type: integer}
-        bytes_per_s: {type: integer, description: "The average rate so far."}
+        peer: {type: integer, format: int64, description: "The other node's id."}
+        bytes: {type: integer, format: int64}
+        total: {type: integer, format: int64, description: "The estimated size in bytes."}
+        percent: {type: integer, format: int64}
+        bytes_per_s: {type: integer, format: int64, description: "The average rate so far."}
     Formats:
       type: object
       description: The newest format versions that this node supports.
       properties:
-        entry: {type: integer}
-        log: {type: integer}
-        snapshot: {type: integer}
-        link: {type: integer}
-        message: {type: integer}
+        entry: {type: integer, format: int64}
+        log: {type: integer, format: int64}
+        snapshot: {type: integer, format: int64}
+        link: {type: integer, format: int64}
+        message: {type: integer, format: int64}
     Cluster:
       type: object
       properties:
-        node: {type: integer}
+        node: {type: integer, format: int64}
         state: {type: string}
-        leader: {type: integer, nullable: true}
-        term: {type: integer}
+        leader: {type: integer, format: int64, nullable: true}
+        term: {type: integer, format: int64}
         ready: {type: boolean}
         stopping: {type: boolean}
-        first_index: {type: integer}
-        last_index: {type: integer}
-        stored_index: {type: integer}
-        commit_index: {type: integer}
-        applied_index: {type: integer}
-        checkpoint_index: {type: integer}
-        applied_seq: {type: integer}
+        first_index: {type: integer, format: int64}
+        last_index: {type: integer, format: int64}
+        stored_index: {type: integer, format: int64}
+        commit_index: {type: integer, format: int64}
+        applied_index: {type: integer, format: int64}
+        checkpoint_index: {type: integer, format: int64}
+        applied_seq: {type: integer, format: int64}
         clock: {$ref: "#/components/schemas/Time"}
         started_at: {$ref: "#/components/schemas/Time"}
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
@@ -4753,8 +4871,8 @@ components:
           type: object
           required: [free_bytes, reserve_bytes, short, writes_refused]
           properties:
-            free_bytes: {type: integer}
-            reserve_bytes: {type: integer, description: "The `disk_reserve` setting."}
+            free_bytes: {type: integer, format: int64}
+            reserve_bytes: {type: integer, format: int64, description: "The `disk_reserve` setting."}
             short: {type: boolean, description: "Whether this node is short of disk space."}
             writes_refused:
               type: boolean
@@ -4763,18 +4881,18 @@ components:
           type: object
           required: [bytes, limit_bytes, nearly_full, full]
           properties:
-            bytes: {type: integer, description: "The size of the store file."}
-            limit_bytes: {type: integer, description: "The effective `store_map_bytes` setting."}
+            bytes: {type: integer, format: int64, description: "The size of the store file."}
+            limit_bytes: {type: integer, format: int64, description: "The effective `store_map_bytes` setting."}
             nearly_full: {type: boolean, description: "Whether the store is full or at 75% of the limit."}
             full: {type: boolean, description: "Whether the next checkpoint exceeds the limit."}
-        feature_level: {type: integer}
+        feature_level: {type: integer, format: int64}
         phase: {$ref: "#/components/schemas/Phase"}
         drill: {type: boolean, description: "Present on a node that was restored with `--drill`."}
         system_clock: {$ref: "#/components/schemas/Time"}
-        clock_skew_ms: {type: integer, description: "Ledger time minus this node's system clock."}
+        clock_skew_ms: {type: integer, format: int64, description: "Ledger time minus this node's system clock."}
         clock_step_pending: {type: boolean, description: "Whether a forward step of the system clock awaits confirmation."}
-        members_index: {type: integer, description: "The log index of the current membership."}
-        highest_member_id: {type: integer, description: "A new member needs a higher id."}
+        members_index: {type: integer, format: int64, description: "The log index of the current membership."}
+        highest_member_id: {type: integer, format: int64, description: "A new member needs a higher id."}
         change_under_way: {type: boolean}
         copies: {type: array, items: {$ref: "#/components/schemas/Copy"}}
         verify_percent: {type: integer, minimum: 0, maximum: 99, description: "An estimate of how far this node's verification is. Absent unless one is running."}
@@ -4803,7 +4921,7 @@ components:
       type: object
       required: [keys, nodes, undecryptable, consistent]
       properties:
-        reencrypted: {type: integer, description: Secrets that this request has re-encrypted.}
+        reencrypted: {type: integer, format: int64, description: Secrets that this request has re-encrypted.}
         keys:
           type: array
           description: The key that the responding node encrypts with comes first.
@@ -4813,8 +4931,8 @@ components:
             properties:
               id: {type: string, description: A fingerprint of the key.}
               needed: {type: boolean, description: False if no node and no stored secret uses the key.}
-              secrets: {type: integer, description: Absent if the responding node lacks the key.}
-              encrypting_nodes: {type: integer}
+              secrets: {type: integer, format: int64, description: Absent if the responding node lacks the key.}
+              encrypting_nodes: {type: integer, format: int64}
               on_every_node: {type: boolean}
         nodes:
           type: array
@@ -4826,11 +4944,11 @@ components:
             required: [id, reported, accepts]
             properties:
               shard: {$ref: "#/components/schemas/Id"}
-              id: {type: integer}
+              id: {type: integer, format: int64}
               reported: {type: boolean}
               encrypts_with: {type: string}
               accepts: {type: array, items: {type: string}}
-        undecryptable: {type: integer, description: Secrets in use that the responding node cannot decrypt.}
+        undecryptable: {type: integer, format: int64, description: Secrets in use that the responding node cannot decrypt.}
         first_undecryptable: {type: string}
         consistent: {type: boolean, description: "Every node has every needed key, and no secret is undecryptable."}
     Shard:
@@ -4852,8 +4970,8 @@ components:
           description: |
             Whether the endpoints change with the shard's membership. Absent below feature level 3
             and unless the shard is up.
-        seq: {type: integer}
-        catalogue_version: {type: integer, description: Equal on all shards unless one lags.}
+        seq: {type: integer, format: int64}
+        catalogue_version: {type: integer, format: int64, description: Equal on all shards unless one lags.}
         phase: {$ref: "#/components/schemas/Phase"}
         ids_indexed:
           type: boolean
@@ -4883,7 +5001,7 @@ components:
         required: [id, as_of_seq]
         properties:
           id: {$ref: "#/components/schemas/Id"}
-          as_of_seq: {type: integer}
+          as_of_seq: {type: integer, format: int64}
     ShardRepair:
       type: object
       additionalProperties: false
@@ -4894,8 +5012,8 @@ components:
       required: [restored, players, next]
       properties:
         restored: {type: array, items: {$ref: "#/components/schemas/Id"}}
-        players: {type: integer, description: Directory entries checked in this step.}
-        frozen: {type: integer, description: Duplicate players frozen in this step.}
+        players: {type: integer, format: int64, description: Directory entries checked in this step.}
+        frozen: {type: integer, format: int64, description: Duplicate players frozen in this step.}
         conflicts:
           type: array
           description: Ids of payments and grants whose holders this step has frozen; see `GET /v1/shards/conflicts`.
@@ -4954,7 +5072,7 @@ components:
             properties:
               entry: {type: string, description: Names the difference in a decision.}
               shard: {type: string}
-              seq: {type: integer, description: In the stray's ledger.}
+              seq: {type: integer, format: int64, description: In the stray's ledger.}
               type: {type: string, description: "The type of the entry, or `grant`, or `reference` for a dialect's second name of a bet."}
               principal: {type: string}
               id: {type: string}
@@ -4974,16 +5092,16 @@ components:
                 description: The owner's other report under this id, which may be the same payment. For an earlier merge's `ID:merged`, the deposit that it takes back.
                 required: [seq, principal, status, currency, amount, taken_back, corrected]
                 properties:
-                  seq: {type: integer, description: In the owner's ledger.}
+                  seq: {type: integer, format: int64, description: In the owner's ledger.}
                   principal: {type: string}
                   status: {type: string, enum: [standing, reversed, paid, cancelled]}
                   currency: {type: string}
                   amount: {type: string, description: "Of an assignment: the gateway's whole payment."}
                   taken_back: {type: string, description: "Of a deposit: its refunds and chargebacks, less their reversals. Of one of those: its partial reversals."}
                   corrected: {type: string, description: "Of a deposit: the debit corrections of staff in its currency, among the player's newest 10,000 entries, that follow it."}
-        adopted: {type: integer, description: Entries that this request booked at the owner.}
-        known: {type: integer, description: Entries that the owner had already.}
-        decided: {type: integer, description: Decisions that this request booked.}
+        adopted: {type: integer, format: int64, description: Entries that this request booked at the owner.}
+        known: {type: integer, format: int64, description: Entries that the owner had already.}
+        decided: {type: integer, format: int64, description: Decisions that this request booked.}
         merged: {type: boolean, description: The merge has ended and left no difference.}
         next: {type: string, nullable: true}
     Duplicates:
@@ -5020,7 +5138,7 @@ components:
       type: object
       required: [feature_level]
       properties:
-        feature_level: {type: integer}
+        feature_level: {type: integer, format: int64}
     Phase:
       type: string
       enum: [open, closed, resend]
@@ -5043,16 +5161,16 @@ components:
       required: [unresolved, overflowed, transactions, next]
       properties:
         shard: {type: string}
-        unresolved: {type: integer, description: "The length of the whole list, at most 100,000."}
+        unresolved: {type: integer, format: int64, description: "The length of the whole list, at most 100,000."}
         overflowed: {type: boolean, description: Whether a rejection did not fit in the list.}
-        next: {type: integer, nullable: true}
+        next: {type: integer, format: int64, nullable: true}
         transactions: {type: array, items: {$ref: "#/components/schemas/Resent"}}
     WaivedPage:
       type: object
       required: [transactions, next]
       properties:
         shard: {type: string}
-        next: {type: integer, nullable: true}
+        next: {type: integer, format: int64, nullable: true}
         transactions: {type: array, items: {$ref: "#/components/schemas/Resent"}}
     Resent:
       type: object
@@ -5087,7 +5205,7 @@ components:
     Leader:
       type: object
       properties:
-        leader: {type: integer, nullable: true, description: "The new leader, or null if it is not known yet."}
+        leader: {type: integer, format: int64, nullable: true, description: "The new leader, or null if it is not known yet."}
     Audit:
       type: object
       required: [verified, node, seq, hash, applied_index]
@@ -5095,13 +5213,13 @@ components:
         verified: {type: boolean}
         outdated: {type: boolean, description: "Present if the node had no space for a checkpoint and verified an earlier one."}
         breaks: {type: string, description: "The first failed check. Present only if `verified` is false."}
-        node: {type: integer}
-        seq: {type: integer, description: "The last ledger entry that the verification covers."}
+        node: {type: integer, format: int64}
+        seq: {type: integer, format: int64, description: "The last ledger entry that the verification covers."}
         hash: {type: string, description: "The hash of entry `seq`, the head of the chain."}
-        applied_index: {type: integer}
-        actions: {type: integer, description: "The number of audit events."}
-        players: {type: integer}
-        balances: {type: integer}
+        applied_index: {type: integer, format: int64}
+        actions: {type: integer, format: int64, description: "The number of audit events."}
+        players: {type: integer, format: int64}
+        balances: {type: integer, format: int64}
         currencies:
           type: array
           items:
@@ -5128,7 +5246,7 @@ components:
         from: {type: string, format: date}
         to: {type: string, format: date}
         tz: {type: string}
-        as_of_seq: {type: integer, description: The last ledger entry that the report reflects.}
+        as_of_seq: {type: integer, format: int64, description: The last ledger entry that the report reflects.}
         columns:
           type: array
           items:
@@ -5148,22 +5266,139 @@ components:
         note: {type: string, description: Present when the period has no rows.}
         next: {type: string, nullable: true}
         shards: {$ref: "#/components/schemas/ShardPositions"}
+    ErrorCode:
+      type: string
+      description: The values of a problem's `code` in this release.
+      enum:
+        - address_taken
+        - allowance_exceeded
+        - already_exists
+        - already_open
+        - already_settled
+        - approval_closed
+        - approval_expired
+        - approval_rejected
+        - bad_amount
+        - bad_credentials
+        - bad_id
+        - bad_signature
+        - balance_not_zero
+        - balance_overflow
+        - bonus_active
+        - bonus_restricted
+        - clock_mismatch
+        - cluster_closed
+        - currency_mismatch
+        - currency_not_allowed
+        - deferred
+        - difference_resolved
+        - exceeds_deposit
+        - forbidden
+        - games_not_ready
+        - grant_cancelled
+        - history_changed
+        - hold_closed
+        - id_too_high
+        - id_used
+        - idempotency_conflict
+        - identity_provider_error
+        - ids_scope_fixed
+        - insufficient_funds
+        - internal
+        - invalid_bet
+        - invalid_deposit
+        - invalid_state
+        - last_operator
+        - last_voter
+        - launch_unavailable
+        - limit_reached
+        - log_compacted
+        - malformed
+        - membership_busy
+        - method_not_allowed
+        - needs_review
+        - no_quorum
+        - no_successor
+        - not_caught_up
+        - not_found
+        - not_reversible
+        - outcome_unknown
+        - overloaded
+        - own_request
+        - payment_resolved
+        - player_blocked
+        - player_closed
+        - player_frozen
+        - player_in_debt
+        - player_mismatch
+        - provider_error
+        - rate_limited
+        - report_not_ready
+        - reports_disabled
+        - requester_disabled
+        - rolled_back
+        - round_closed
+        - round_too_large
+        - save_interrupted
+        - save_quota_reached
+        - secret_box_mismatch
+        - segment_fixed
+        - self_excluded
+        - session_expired
+        - session_required
+        - settle_stands
+        - shard_conflict
+        - shard_required
+        - shared_ids_fixed
+        - sign_on_refused
+        - stale
+        - stale_signature
+        - too_large
+        - too_many_approvals
+        - too_many_kept_events
+        - too_many_members
+        - transfer_refused
+        - unavailable
+        - unknown_approval
+        - unknown_bonus
+        - unknown_currency
+        - unknown_difference
+        - unknown_field
+        - unknown_gateway
+        - unknown_grant
+        - unknown_kept_event
+        - unknown_key
+        - unknown_member
+        - unknown_player
+        - unknown_provider
+        - unknown_reconciliation
+        - unknown_round
+        - unknown_rule_set
+        - unknown_session
+        - unknown_shard
+        - unknown_transaction
+        - unknown_weights
+        - unresolved_transactions
+        - until_in_past
+        - upgrade_required
+        - wagering_too_high
+        - win_not_held
     Problem:
       type: object
       required: [status, code, title]
       properties:
-        status: {type: integer}
-        code: {type: string}
+        status: {type: integer, format: int32}
+        code: {type: string, description: "An `ErrorCode`. It is a plain string because later releases add codes: treat one that you do not know by its `status`."}
         title: {type: string}
         detail: {type: string}
         fields: {type: array, items: {type: string}}
-        item: {type: integer}
+        item: {type: integer, format: int64}
         progress:
           type: object
           description: The ledger entries indexed so far, and the number that the report needs.
-          properties: {done: {type: integer}, total: {type: integer}}
+          properties: {done: {type: integer, format: int64}, total: {type: integer, format: int64}}
         dry_run: {type: boolean}
-        seq: {type: integer}
+        seq: {type: integer, format: int64}
         replayed: {type: boolean}
         approval: {$ref: "#/components/schemas/Id"}
         rolled_back_by: {type: string}

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 
 import { Validator } from '@seriousme/openapi-schema-validator';
+import Ajv from 'ajv';
 
+import { errors } from '../docs/reference.js';
 import { ROOT, startCluster } from './support/cluster.js';
 import { run, waitFor } from './support/util.js';
 
@@ -44,6 +46,52 @@ test('every operation has its own id', () => {
     assert.ok(operationId && !seen.has(operationId), `${path}: missing or repeated operationId`);
     seen.add(operationId);
   }
+});
+
+test('every operation has one of the declared tags', () => {
+  const names = spec.tags.map(({ name }) => name);
+  for (const [path, { responses, tags }] of objects(spec.paths)) {
+    if (responses) assert.ok(tags?.length === 1 && names.includes(tags[0]), `${path}: tags`);
+  }
+});
+
+test('no integer overflows in a generated client', () => {
+  for (const [path, { type, format, maximum }] of objects(spec)) {
+    if (type !== 'integer') continue;
+    const fits = path.endsWith('/status') || format === 'int64' || maximum < 2 ** 31;
+    assert.ok(fits, `${path}: add "format: int64"`);
+  }
+});
+
+test('ErrorCode lists every code, and a problem may have a later one', () => {
+  const { ErrorCode, Problem } = spec.components.schemas;
+  assert.deepEqual(new Set(ErrorCode.enum), new Set(errors().map(({ code }) => code)));
+  assert.deepEqual(Object.keys(Problem.properties.code), ['type', 'description']);
+});
+
+test('entries of every kind have the required fields', async () => {
+  await cluster.addPlayer('bob', '100');
+  const account = { player: 'bob', currency: 'EUR' };
+  const post = (who, path, body) => cluster.request(who, 'POST', path, body);
+  await post('provider', '/v1/bets', { id: 'e1', ...account, amount: '10', round: 'r' });
+  await post('provider', '/v1/bets', { id: 'e2', ...account, amount: '1000' });
+  await post('provider', '/v1/rollbacks', { id: 'e3', ...account, original: 'unknown' });
+  await post('provider', '/v1/rounds/r/close', { id: 'e4', player: 'bob' });
+  await post('platform', '/v1/withdrawals', { id: 'e5', ...account, amount: '1', gateway: 'bank' });
+  assert.equal((await cluster.ledger()).length, 6);
+
+  const ajv = new Ajv({ strict: false, validateFormats: false }).addSchema(spec, 'api');
+  for (const [who, path, schema] of [
+    ['operator', '/v1/ledger', 'Ledger'],
+    ['platform', '/v1/withdrawals', 'WithdrawalList'],
+    ['platform', '/v1/search?q=e2', 'SearchResults'],
+    ['platform', '/v1/rounds/r', 'RoundDetail'],
+    ['provider', '/v1/rounds/r', 'RoundDetail'],
+  ]) {
+    const valid = ajv.validate(`api#/components/schemas/${schema}`, await cluster.ok(who, 'GET', path));
+    assert.ok(valid, `${path}: ${ajv.errorsText()}`);
+  }
+  assert.ok(['seq', 'amount', 'hash', 'postings'].every((name) => spec.components.schemas.Entry.required.includes(name)));
 });
 
 test('batch items have the fields of the single operations', () => {

@@ -366,13 +366,13 @@ static void every_parameter_is_described(void **state)
 static void every_refusal_of_the_ledger_is_described(void **state)
 {
     struct book *b = *state;
-    yaml_node_t *responses = get(b, get(b, b->root, "components"), "responses");
-    const char *text = text_of(get(b, get(b, responses, "Problem"), "description"));
+    yaml_node_t *schemas = get(b, get(b, b->root, "components"), "schemas");
+    yaml_node_t *codes = get(b, get(b, schemas, "ErrorCode"), "enum");
     unsigned v;
 
     for (v = 0; v < 256; v++) {
         if (verdict_known(v) && verdict_status((enum verdict)v) >= 400 &&
-            strstr(text, verdict_code((enum verdict)v)) == NULL) {
+            !holds(b, codes, verdict_code((enum verdict)v))) {
             fail_msg("%s is not described", verdict_code((enum verdict)v));
         }
     }
