@@ -1,6 +1,6 @@
 .PHONY: docs docs-test
 
-docs: $(BINARIES) ## regenerate the pages in docs/reference from the code
+docs: $(BINARIES) $(NPM_TOOLS) ## regenerate the pages in docs/reference from the code
 	@BUILD=$(BUILD) node tests/docs/reference.js --write
 
 RUNBOOKS = tests/docs/run.sh $(BUILD)
@@ -12,7 +12,7 @@ MAINTENANCE := $(BUILD)/release-0.1.0/build install upgrading membership
 docs-test: $(BUILD)/release-0.1.0/.built
 endif
 
-docs-test: $(BINARIES) ## run the manual's commands; check its links and reference pages
+docs-test: $(BINARIES) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
