@@ -1,0 +1,21 @@
+#!/bin/bash
+# record.sh COMMIT TREE OUTPUT
+# Builds the scenarios, laws and model of COMMIT in the folder TREE, linked with this checkout's
+# recorder, and saves their command logs in the folder OUTPUT.
+set -euo pipefail
+commit=$1 tree=$2 output=$(realpath -m "$3")
+
+mkdir -p "$tree" "$output"
+git archive "$commit" | tar -x -C "$tree"
+tar -c tests/replay/format.h tests/replay/record | tar -x -C "$tree"
+cd "$tree"
+env -u MAKEFLAGS make -s -j"${JOBS:-2}" -f Makefile -f tests/replay/record/recorder.make \
+    DEV=1 BUILD=build SANITIZE= DEFINES= recorded >/dev/null
+
+record() { # PROGRAM ARGUMENT...
+    REPLAY_OUTPUT=$1.log "build/record-$1" "${@:2}" | tail -n 1
+    zstd -q -f -19 --long=27 "$1.log" -o "$output/$1.zst"
+}
+record scenarios tests/scenarios/*.txt
+record model 60000 1
+record laws 500 1

@@ -1,0 +1,17 @@
+# Read after the Makefile of a release: links its test programs with the recorder.
+WRAPPED  := open close apply end_entry query query_at
+RECORDED := $(addprefix $(BUILD)/record-,scenarios laws model)
+PARTS    := $(BUILD)/tests/replay/record/recorder.o $(BUILD)/tests/sim/sim_store.o $(STATEMACHINE_OBJECTS)
+
+.PHONY: recorded
+recorded: $(RECORDED)
+
+# The edges of the store and of hashing say nothing about a rule.
+$(filter-out $(call objects,statemachine/store statemachine/base),$(STATEMACHINE_OBJECTS)): \
+    CFLAGS += -fsanitize-coverage=trace-pc
+
+$(BUILD)/record-scenarios: $(call objects,tests/scenarios)
+$(BUILD)/record-laws: $(call objects,tests/laws) $(filter-out %/runner.o,$(call objects,tests/scenarios))
+$(BUILD)/record-model: $(call objects,tests/model) $(BUILD)/cluster-config/verify/ledger_verify.o
+$(RECORDED): $(PARTS)
+	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) $(WRAPPED:%=-Wl,--wrap=machine_%) -o $@

@@ -1,0 +1,19 @@
+.PHONY: replay replay-record
+CHECK_UNTIMED += replay
+
+REPLAY      := $(BUILD)/tests/replay/replay
+REPLAY_LOGS ?= $(sort $(wildcard tests/replay/logs/*/*.zst))
+
+tests: $(REPLAY)
+
+$(REPLAY): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/replay/*.c)) $(BUILD)/tests/sim/sim_store.o \
+           $(STATEMACHINE_OBJECTS)
+	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+
+replay: $(REPLAY) ## check that saved command logs give the results of their release: REPLAY_LOGS= LOG=n
+	@$(REPLAY) $(LOG:%=-l %) $(REPLAY_LOGS)
+
+replay-record: ## save command logs from the commit of RELEASE=
+	$(if $(COMMIT_$(RELEASE)),,$(error set RELEASE to one of: $(RELEASES)))
+	@JOBS=$(JOBS) tests/replay/record/record.sh $(COMMIT_$(RELEASE)) $(BUILD)/record-$(RELEASE) \
+	    tests/replay/logs/$(RELEASE)
