@@ -120,7 +120,7 @@ const operations = Object.entries(spec.paths).flatMap(([path, item]) =>
 
 export function httpPages() {
   const linked = new Set(['Problem', 'ErrorCode']);
-  const legend = 'Fields in **bold** are required. Any operation can fail with a [Problem](types.md#problem).';
+  const legend = 'Fields in bold are required. Any operation can fail with a [Problem](types.md#problem).';
   const pages = {};
   const index = [];
   for (const { name, description } of spec.tags) {
@@ -130,7 +130,7 @@ export function httpPages() {
     const rows = tagged.map(({ title, summary }) => [`[${code(title)}](${file}#${anchor(title)})`, summary]);
     index.push(`## ${name}\n\n${table(['Operation', 'Purpose'], rows)}`);
   }
-  pages['types.md'] = page('HTTP API: types', ORIGIN, 'Fields in **bold** are always present.', ...typeSections(linked));
+  pages['types.md'] = page('HTTP API: types', ORIGIN, 'Fields in bold are always present.', ...typeSections(linked));
   const see = `See also the [types](types.md) and the [error codes](../error-codes.md). Every node serves this description at \`/openapi.yaml\`.`;
   pages['README.md'] = page('HTTP API', ORIGIN, see, spec.info.description.trim(), ...index);
   return Object.fromEntries(Object.entries(pages).map(([file, text]) => [`docs/reference/http/${file}`, text]));
