@@ -1,0 +1,33 @@
+// The manual's rules of form: short procedures, and a glossary that has every term.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { captures, pages, prose, read } from './pages.js';
+
+const MAX_WORDS = 700;
+
+test(`no procedure has more than ${MAX_WORDS} words`, () => {
+  const procedures = pages.filter((page) => page.startsWith('docs/operating/'));
+  assert.ok(procedures.length > 0);
+  const long = procedures
+    .map((page) => ({ page, words: read(page).match(/\S+/g).length })) // as `wc -w` counts
+    .filter(({ words }) => words > MAX_WORDS);
+  assert.deepEqual(long, [], 'move cases and figures to docs/reference');
+});
+
+// Bold text that begins in lower case defines a term. Warnings and screen labels have a capital.
+test('the glossary has each term that a page sets in bold', () => {
+  const rows = captures(read('docs/concepts/glossary.md'), /^\| ([^|]+) \|/gm);
+  const known = new Set(rows.flatMap((row) => row.split(', ')).flatMap((term) => [term, `${term}s`]));
+  const terms = pages.flatMap((page) =>
+    captures(prose(page).replace(/`[^`]*`/g, 'CODE'), /\*\*([^*]+)\*\*/g)
+      .filter((bold) => /^[a-z]/.test(bold))
+      .map((bold) => ({ page, term: bold.replace(/\s+/g, ' ') })),
+  );
+  assert.ok(terms.length > 0);
+  assert.deepEqual(
+    terms.filter(({ term }) => !known.has(term)),
+    [],
+    'add the term to the glossary; begin a warning with a capital',
+  );
+});
