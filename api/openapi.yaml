@@ -1467,6 +1467,52 @@ paths:
           content:
             text/event-stream: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/events:
+    get:
+      operationId: listEvents
+      tags: [Ledger]
+      summary: List a shard's events in order
+      description: |
+        Starts at the first event, unless given `after` or `since`. A page can be short or empty while
+        `more` is true. A cursor that this history lacks, as after a restore, gets 409
+        `history_changed`. A drill copy answers 409 `shard_conflict`. See docs/integrating/events.md.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+        - {$ref: "#/components/parameters/EventTypes"}
+        - {$ref: "#/components/parameters/EventPlayer"}
+        - {$ref: "#/components/parameters/EventAfter"}
+        - {$ref: "#/components/parameters/EventSince"}
+        - {$ref: "#/components/parameters/Limit"}
+      responses:
+        "200":
+          description: A page of events.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/EventPage"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/events/stream:
+    get:
+      operationId: streamEvents
+      tags: [Ledger]
+      summary: Follow a shard's events as server-sent events
+      description: |
+        Every two seconds, a message with an `id` and no `data` gives the position. The stream ends
+        when the node stops or loses its cluster, or the caller's key changes or expires. Reconnect
+        to any node with `Last-Event-ID`. Errors are those of `GET /v1/events`.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+        - {$ref: "#/components/parameters/EventTypes"}
+        - {$ref: "#/components/parameters/EventPlayer"}
+        - {$ref: "#/components/parameters/EventAfter"}
+        - {$ref: "#/components/parameters/EventSince"}
+        - {name: Last-Event-ID, in: header, description: "A cursor. Overrides `after` and `since`.", schema: {type: string}}
+      responses:
+        "200":
+          description: An event stream. Each message's `id` is a cursor, and its `data` an `Event`.
+          content:
+            text/event-stream: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/currencies:
     post:
       operationId: createCurrency
@@ -2834,6 +2880,10 @@ components:
     StatementLiteralIds: {name: literal_ids, in: query, description: "Take ids exactly as written, even 1.23E+17.", schema: {type: boolean}}
     StatementSpreadsheet: {name: spreadsheet, in: query, description: "Amounts are a workbook's binary floats; round them to 15 significant digits.", schema: {type: boolean}}
     Shard: {name: shard, in: query, description: "Required if there are several shards.", schema: {$ref: "#/components/schemas/Id"}}
+    EventTypes: {name: type, in: query, description: "Only these types or families, separated by commas.", schema: {type: string, maxLength: 600}, example: "player.*,transaction.deposit"}
+    EventPlayer: {name: player, in: query, description: "Only this player's events. It also selects the shard.", schema: {$ref: "#/components/schemas/LongId"}}
+    EventAfter: {name: after, in: query, description: "A cursor of this shard: the `next` of a page, or an `id` of the stream. Overrides `since`.", schema: {type: string}}
+    EventSince: {name: since, in: query, description: "Start at this RFC 3339 time, or `now`.", schema: {type: string}}
     LastEventId: {name: Last-Event-ID, in: header, description: "Resume after this event: a sequence number, or `SEQ-HASH`. Overrides `from`.", schema: {oneOf: [{type: integer, format: int64}, {type: string}]}}
     PrevHash: {name: prev_hash, in: query, description: "The `hash` of the record before `from`. If that record is missing or has another hash, as after a restore, the request fails with 409 `history_changed`.", schema: {type: string, pattern: "^[0-9a-fA-F]{64}$"}}
   responses:
@@ -4708,17 +4758,85 @@ components:
               time_zone: {type: string}
               metadata: {type: string, enum: [set, erased]}
               reason: {type: string}
-              limits:
-                type: array
-                items:
-                  type: object
-                  required: [kind, period, currency, amount]
-                  properties:
-                    kind: {type: string}
-                    period: {type: string}
-                    currency: {$ref: "#/components/schemas/Id"}
-                    amount: {type: string, nullable: true, description: "Null removes the limit."}
-                    set_by: {type: string, enum: [operator, rule_set]}
+              limits: {$ref: "#/components/schemas/ChangedLimits"}
+    ChangedLimits:
+      type: array
+      items:
+        type: object
+        required: [kind, period, currency, amount]
+        properties:
+          kind: {type: string}
+          period: {type: string}
+          currency: {$ref: "#/components/schemas/Id"}
+          amount: {type: string, nullable: true, description: "Null removes the limit."}
+          set_by: {type: string, enum: [operator, rule_set]}
+    EventPage:
+      type: object
+      required: [events, next, more]
+      properties:
+        events: {type: array, items: {$ref: "#/components/schemas/Event"}}
+        next: {type: string, description: "The cursor to continue with, now or later. It is never null."}
+        more: {type: boolean, description: "False once the page has reached the present."}
+    Event:
+      description: Later releases add types.
+      oneOf:
+        - {$ref: "#/components/schemas/TransactionEvent"}
+        - {$ref: "#/components/schemas/PlayerEvent"}
+        - {$ref: "#/components/schemas/ApprovalEvent"}
+        - {$ref: "#/components/schemas/WithdrawalEvent"}
+    EventId: {type: string, pattern: "^evt_[0-9a-f]{32}$", description: "Unique across shards, and the same on every delivery and after a restore."}
+    TransactionEvent:
+      type: object
+      description: A ledger entry. A rejected transaction has one too, so check its `outcome`.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {$ref: "#/components/schemas/EventId"}
+        type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end]}
+        timestamp: {$ref: "#/components/schemas/Time"}
+        data: {$ref: "#/components/schemas/Entry"}
+    PlayerEvent:
+      type: object
+      description: An applied request that created or changed a player.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {$ref: "#/components/schemas/EventId"}
+        type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen]}
+        timestamp: {$ref: "#/components/schemas/Time"}
+        data: {$ref: "#/components/schemas/PlayerChange"}
+    ApprovalEvent:
+      type: object
+      description: The approval as it was at that time.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {$ref: "#/components/schemas/EventId"}
+        type: {type: string, enum: [approval.requested, approval.decided]}
+        timestamp: {$ref: "#/components/schemas/Time"}
+        data: {$ref: "#/components/schemas/Approval"}
+    WithdrawalEvent:
+      type: object
+      description: A withdrawal was neither confirmed nor cancelled in time. The data is its entry.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {$ref: "#/components/schemas/EventId"}
+        type: {type: string, enum: [withdrawal.expired]}
+        timestamp: {$ref: "#/components/schemas/Time"}
+        data: {$ref: "#/components/schemas/Entry"}
+    PlayerChange:
+      type: object
+      description: What the request set. A higher limit appears when it is requested.
+      required: [player, principal]
+      properties:
+        player: {$ref: "#/components/schemas/LongId"}
+        principal: {$ref: "#/components/schemas/Id"}
+        status: {type: string, enum: [active, blocked, self_excluded, closed]}
+        until: {$ref: "#/components/schemas/Time"}
+        returns_at: {$ref: "#/components/schemas/ReturnsAt"}
+        frozen: {type: boolean}
+        limits: {$ref: "#/components/schemas/ChangedLimits"}
+        rule_set: {type: string, nullable: true, description: "Null removes it."}
+        currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
+        segment: {$ref: "#/components/schemas/Id"}
+        time_zone: {type: string}
     Activity:
       type: object
       required: [principal, rows, next]

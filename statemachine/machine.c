@@ -89,6 +89,7 @@ void machine_close(struct machine *m)
     state_close(&m->state);
     store.close(store.impl);
     bytes_release(&m->records);
+    free(m->expiries.list);
     free(m->ahead);
     free(m);
 }

@@ -3,6 +3,7 @@
 #define FLORIN_MACHINE_PRIVATE_H
 
 #include "statemachine/machine.h"
+#include "statemachine/state/expiries.h"
 #include "statemachine/rules/rules.h"
 
 /* Commands are read some places ahead: far enough that memory has come, and no further, or what
@@ -28,6 +29,8 @@ struct machine {
     struct ahead *ahead;    /* a ring of AHEAD_MOST */
     unsigned first_ahead, n_ahead;
     struct bytes records; /* of the answer that is being made; or its rounds */
+    uint64_t ledger_ms;   /* during a query, whose state.clock_ms may be later */
+    struct expiries expiries;
 };
 
 /* dispatch.c: decides and books one command. 0, or -1 if the machine is broken. */
@@ -45,6 +48,9 @@ int query_reconciliations(struct machine *m, const struct query *q, struct answe
 /* queries_bonus.c */
 int query_for_bonus(struct machine *m, const struct query *q, struct answer *a,
                     struct fault *fault);
+
+/* queries_events.c */
+int query_events(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);
 
 /* queries_feed.c */
 int query_feed(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);

@@ -1,6 +1,7 @@
 #include "api/v1/routes.h"
 
 #include "api/v1/bonus/handlers.h"
+#include "api/v1/events/handlers.h"
 #include "api/v1/handlers.h"
 #include "api/v1/reconcile/reconcile.h"
 #include "api/v1/reconcile/saved.h"
@@ -156,6 +157,10 @@ static const struct route routes[] = {
      .follows_player = true},
     {"GET", "/v1/ledger/position", READERS, BODY_NONE, ON_NAMED_NODE,
      .handle = handle_ledger_position},
+    {"GET", "/v1/events", READERS, BODY_NONE, ON_NAMED, .handle = handle_events,
+     .follows_player = true, .polled = true},
+    {"GET", "/v1/events/stream", READERS, BODY_NONE, ON_NAMED_NODE, .handle = handle_event_stream,
+     .follows_player = true},
     {"POST", "/v1/reconciliations", READERS, BODY_STREAM, ON_ALL, .handle = handle_reconcile,
      .reads_query = true, .stream_max = STATEMENT_BYTES_MAX, .needs = SCOPE_READ},
     {"POST", "/v1/reconciliations/preview", READERS, BODY_STREAM, ON_THIS_NODE,

@@ -18,6 +18,7 @@
 #include "api/request/submit.h"
 #include "api/v1/render.h"
 #include "api/v1/resume.h"
+#include "api/v1/streaming.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/command_spec.h"
 
@@ -104,39 +105,6 @@ static int read_page(struct exchange *x, uint64_t from)
     return more < 0 ? -1 : n;
 }
 
-/* Replaces *grant with this node's encoded key and policy of the caller; empty if unreadable. */
-static void read_grant(struct exchange *x, struct bytes *grant)
-{
-    const struct query q = {.type = QUERY_KEY, .name = slice_of(x->who.key)};
-    const struct asker asker = {.name = x->request_id, .timeout_ms = x->api->deadline_ms};
-    struct ticket *held;
-    struct answer a;
-
-    bytes_clear(grant);
-    if (ask_query(x->api->gate, TICKET_STALE_QUERY, &q, &asker, &held, &a, &x->problem) == 0) {
-        if (a.verdict == VERDICT_APPLIED) {
-            bytes_append(grant, held->out.base, held->out.len);
-        }
-        ticket_release(held);
-    }
-}
-
-/* Every sign-on changes the directory, so only a change of the caller's own grant ends a stream. */
-static bool is_still_granted(struct exchange *x, const struct bytes *grant, uint64_t version)
-{
-    struct bytes current = {0};
-
-    if (version == x->directory_version) {
-        return true;
-    }
-    read_grant(x, &current);
-    bool same = grant->len > 0 && slice_equal(slice_of_bytes(grant), slice_of_bytes(&current));
-
-    bytes_release(&current);
-    x->directory_version = version;
-    return same;
-}
-
 /* Sends the next events, which stay in x->out. Returns the number of entries read, or -1 when the
  * stream is to end. */
 static int send_page(struct exchange *x, const struct sink *sink, const struct bytes *grant,
@@ -146,8 +114,7 @@ static int send_page(struct exchange *x, const struct sink *sink, const struct b
     int n;
 
     gate_view(x->api->gate, &view);
-    if (!is_still_granted(x, grant, view.directory_version) ||
-        rights_expired(&x->who.rights, time_now_ms())) {
+    if (!stream_grant_holds(x, grant)) {
         return -1;
     }
     if (view.applied_seq < from) {
@@ -180,14 +147,9 @@ static void run(struct exchange *x, const struct sink *sink)
     struct feed *feed = x->context;
     uint64_t due_us = 0; /* a sign of life at once: the client sees that it is heard */
     struct bytes grant = {0};
-    struct gate_view view;
     int n = 0;
 
-    read_grant(x, &grant);
-    gate_view(x->api->gate, &view);
-    if (view.directory_version != x->directory_version) {
-        bytes_clear(&grant); /* it may be newer than what the caller was admitted with */
-    }
+    stream_grant_begin(x, &grant);
     while (n >= 0 && !streams_stopping(x->api->streams)) {
         n = send_page(x, sink, &grant, feed->next);
         feed->next += n > 0 ? (uint64_t)n : 0;
@@ -240,26 +202,6 @@ static int read_types(struct exchange *x, struct slice list, struct feed *feed)
     return 0;
 }
 
-/* The stream of a misspelt player, or of one on another shard, would be silent for ever. */
-static int check_player(struct exchange *x, const char *player)
-{
-    const struct query q = {QUERY_PLAYER, .player = slice_of(player)};
-    struct ticket *held;
-    struct answer a;
-
-    if (q.player.len == 0) {
-        return 0;
-    }
-    if (reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
-        return -1;
-    }
-    ticket_release(held);
-    return x->topology == NULL || x->shard == SHARD_LOCAL || x->shard == x->topology->self
-               ? 0
-               : problem_set(&x->problem, PROBLEM_MALFORMED,
-                             "The player is on another shard. Omit the parameter shard.");
-}
-
 static int read_request(struct exchange *x, struct feed *feed)
 {
     const char *last = x->headers.last_event_id;
@@ -280,7 +222,7 @@ static int read_request(struct exchange *x, struct feed *feed)
     if (!feed->hashes && strcmp(ids, "seq") != 0) {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "ids: expected seq or hash");
     }
-    if (check_player(x, feed->player) != 0 ||
+    if (stream_check_player(x, feed->player) != 0 ||
         resume_check_from(x, QUERY_LEDGER, from, &prev_hash) != 0 ||
         (last != NULL && resume_after(x, slice_of(last), &from) != 0)) {
         return -1;
@@ -299,16 +241,5 @@ int handle_stream(struct exchange *x)
     if (read_request(x, x->context) != 0) {
         return -1;
     }
-    x->content_type = "text/event-stream";
-    exchange_add_header(x, "X-Accel-Buffering", "no"); /* nginx buffers responses by default */
-    if (x->head) {
-        return 0;
-    }
-    if (!streams_enter(x->api->streams)) {
-        return problem_set(
-            &x->problem, PROBLEM_OVERLOADED,
-            "This node has reached its limit of ledger streams. Close one, or use another node.");
-    }
-    x->stream = run;
-    return 0;
+    return stream_begin(x, run);
 }

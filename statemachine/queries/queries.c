@@ -337,6 +337,8 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
         return ledger(m, q, a, fault);
     case QUERY_FEED:
         return query_feed(m, q, a, fault);
+    case QUERY_EVENTS:
+        return query_events(m, q, a, fault);
     case QUERY_ACTIONS:
     case QUERY_ACTIONS_BEFORE:
         return actions(m, q, a, fault);
@@ -367,7 +369,7 @@ static int ask(struct machine *m, const struct query *q, struct answer *a, struc
     }
 }
 
-int machine_query(struct machine *m, const void *query, size_t len, struct bytes *out, bool *broken,
+static int answer(struct machine *m, const void *query, size_t len, struct bytes *out, bool *broken,
                   struct fault *fault)
 {
     struct query q;
@@ -394,11 +396,16 @@ int machine_query(struct machine *m, const void *query, size_t len, struct bytes
 int machine_query_at(struct machine *m, uint64_t time_ms, const void *query, size_t len,
                      struct bytes *out, bool *broken, struct fault *fault)
 {
-    uint64_t clock_ms = m->state.clock_ms;
-    int rc;
+    m->ledger_ms = m->state.clock_ms;
+    m->state.clock_ms = time_ms > m->ledger_ms ? time_ms : m->ledger_ms;
+    int rc = answer(m, query, len, out, broken, fault);
 
-    m->state.clock_ms = time_ms > clock_ms ? time_ms : clock_ms;
-    rc = machine_query(m, query, len, out, broken, fault);
-    m->state.clock_ms = clock_ms; /* the ledger's time comes with entries only */
+    m->state.clock_ms = m->ledger_ms; /* the ledger's time comes with entries only */
     return rc;
+}
+
+int machine_query(struct machine *m, const void *query, size_t len, struct bytes *out, bool *broken,
+                  struct fault *fault)
+{
+    return machine_query_at(m, 0, query, len, out, broken, fault);
 }

@@ -89,6 +89,8 @@ const ACCESS = {
     GET /v1/rule-sets/{id}
     GET /v1/gateways
     GET /v1/gateways/{id}
+    GET /v1/events
+    GET /v1/events/stream
     GET /v1/held-wins
     GET /v1/ledger
     GET /v1/ledger/position

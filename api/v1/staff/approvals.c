@@ -69,24 +69,19 @@ static void write_charge(struct writer *w, const struct charge *charge)
     }
 }
 
-static int write_approval(struct exchange *x, struct cursor *in, bool with_duplicates)
+void approval_put_members(struct exchange *x, const struct decoded_approval *d)
 {
+    const struct approval *a = &d->approval;
     struct writer *w = &x->w;
-    struct decoded_approval d;
-    const struct approval *a = &d.approval;
 
-    if (approval_decode(x, in, &d) != 0) {
-        return -1;
-    }
-    writer_open_map(w);
     writer_put_text(w, "approval", a->id);
     writer_put_string(w, "status", approval_status_name(a->status));
     writer_put_text(w, "requested_by", a->requester);
     writer_put_text(w, "requested_key", a->key);
     render_put_time(w, "requested_at", a->requested_at_ms);
     render_put_time(w, "expires_at", a->expires_at_ms);
-    write_operation(x, &d.operation, &d.charge);
-    write_charge(w, &d.charge);
+    write_operation(x, &d->operation, &d->charge);
+    write_charge(w, &d->charge);
     if (a->decider.len > 0) {
         writer_put_text(w, "decided_by", a->decider);
         render_put_time(w, "decided_at", a->decided_at_ms);
@@ -98,7 +93,19 @@ static int write_approval(struct exchange *x, struct cursor *in, bool with_dupli
     if (a->status == APPROVAL_FAILED) {
         writer_put_string(w, "code", verdict_code(a->verdict));
     }
-    if (with_duplicates && a->status == APPROVAL_PENDING && repeats_write(x, &d) != 0) {
+}
+
+static int write_approval(struct exchange *x, struct cursor *in, bool with_duplicates)
+{
+    struct writer *w = &x->w;
+    struct decoded_approval d;
+
+    if (approval_decode(x, in, &d) != 0) {
+        return -1;
+    }
+    writer_open_map(w);
+    approval_put_members(x, &d);
+    if (with_duplicates && d.approval.status == APPROVAL_PENDING && repeats_write(x, &d) != 0) {
         return -1;
     }
     routing_put_shard(x);

@@ -9,4 +9,9 @@ int handle_approval(struct exchange *x);
 int handle_approve(struct exchange *x);
 int handle_reject(struct exchange *x);
 
+struct decoded_approval;
+
+/* Writes the members that describe an approval of x->shard. */
+void approval_put_members(struct exchange *x, const struct decoded_approval *d);
+
 #endif

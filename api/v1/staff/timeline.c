@@ -2,13 +2,15 @@
  *
  * An event's detail is words of the form NAME=VALUE, as action_describe writes them. Only the
  * reason can contain spaces, and it comes last. */
+#include "api/v1/staff/timeline.h"
+
 #include "api/request/routing.h"
 #include "api/v1/office/listing.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/handlers.h"
 #include "statemachine/base/split.h"
 
-static bool next_word(struct slice *detail, struct slice *name, struct slice *value)
+bool timeline_next_word(struct slice *detail, struct slice *name, struct slice *value)
 {
     if (detail->len == 0) {
         return false;
@@ -42,12 +44,12 @@ static void write_limit(struct writer *w, struct slice text, enum limit_setter s
     writer_close_map(w);
 }
 
-static void put_limits(struct writer *w, struct slice detail)
+void timeline_put_limits(struct writer *w, struct slice detail)
 {
     struct slice name, value;
     unsigned n = 0;
 
-    while (next_word(&detail, &name, &value)) {
+    while (timeline_next_word(&detail, &name, &value)) {
         enum limit_setter set_by = slice_is(name, "operator_limit")  ? SET_BY_OPERATOR
                                    : slice_is(name, "default_limit") ? SET_BY_RULE_SET
                                                                      : SET_BY_PLAYER;
@@ -76,7 +78,7 @@ static void put_currencies(struct writer *w, struct slice list)
     writer_close_list(w);
 }
 
-static void put_change(struct writer *w, struct slice name, struct slice value)
+void timeline_put_change(struct writer *w, struct slice name, struct slice value)
 {
     static const char *const texts[] = {"status", "time_zone", "metadata", "rule_set", "reason"};
     uint64_t number;
@@ -130,10 +132,10 @@ static void write_event(struct listing *l, const struct listed *listed)
     writer_put_string(w, "type", type);
     writer_put_text(w, "principal", a->by.principal);
     writer_put_text(w, "key", a->by.key);
-    for (struct slice detail = a->detail; next_word(&detail, &name, &value);) {
-        put_change(w, name, value);
+    for (struct slice detail = a->detail; timeline_next_word(&detail, &name, &value);) {
+        timeline_put_change(w, name, value);
     }
-    put_limits(w, a->detail);
+    timeline_put_limits(w, a->detail);
     writer_close_map(w);
 }
 

@@ -1,0 +1,30 @@
+#include "api/v1/events/cursor.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "statemachine/base/split.h"
+
+struct slice event_cursor_format(const struct event_cursor *c, char text[static EVENT_CURSOR_MAX])
+{
+    const struct event_position *p = &c->position;
+
+    snprintf(text, EVENT_CURSOR_MAX,
+             "%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64 "-%" PRIu64,
+             p->seq, p->action, c->kind, p->approval, p->expired_ms, p->expired_seq, p->check);
+    return slice_of(text);
+}
+
+bool event_cursor_parse(struct slice text, struct event_cursor *c)
+{
+    struct event_position *p = &c->position;
+    uint64_t *const fields[] = {&p->seq,        &p->action,      &c->kind, &p->approval,
+                                &p->expired_ms, &p->expired_seq, &p->check};
+
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        if (slice_number(slice_cut(&text, '-'), fields[i]) != 0) {
+            return false;
+        }
+    }
+    return text.len == 0 && c->kind < 32;
+}

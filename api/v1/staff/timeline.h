@@ -1,0 +1,16 @@
+/* Reads the detail of an audit event about a player. Pure; any thread. */
+#ifndef FLORIN_TIMELINE_H
+#define FLORIN_TIMELINE_H
+
+#include "api/codec/writer.h"
+
+/* Takes the next NAME=VALUE off the detail. False at its end. */
+bool timeline_next_word(struct slice *detail, struct slice *name, struct slice *value);
+
+/* Writes the member for one word, if it has one. Limits have none. */
+void timeline_put_change(struct writer *w, struct slice name, struct slice value);
+
+/* Writes the member `limits`, unless the detail has none. */
+void timeline_put_limits(struct writer *w, struct slice detail);
+
+#endif

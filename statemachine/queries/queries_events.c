@@ -1,0 +1,330 @@
+/* QUERY_EVENTS: see types/event_feed.h.
+ *
+ * An action names the record that it follows. A request for approval and an expiry have only a
+ * time, and go before the records and actions of that time. */
+#include <sys/param.h>
+
+#include "statemachine/machine_private.h"
+#include "statemachine/state/staff/state_approval.h"
+#include "statemachine/types/event_feed.h"
+
+/* The sources whose items are numbered from 1 without gaps. */
+enum series { RECORDS, ACTIONS, APPROVALS, SERIES };
+
+#define NEVER UINT64_MAX
+
+/* What the merge needs to know of an item. */
+struct mark {
+    uint64_t at_ms; /* NEVER: there is no such item yet */
+    uint64_t check;
+    uint64_t seq; /* of the record before an action */
+};
+
+struct walk {
+    struct machine *machine;
+    const struct state *state;
+    struct fault *fault;
+    unsigned wanted;
+    uint64_t newest[SERIES], read[SERIES], checks[SERIES];
+    struct mark next[SERIES];
+    struct hold_expiry expired; /* the last one read */
+    size_t next_expiry, n_expiries;
+    struct bytes items, approval;
+    unsigned n_items;
+};
+
+static bool wants(const struct walk *w, enum event_source source)
+{
+    return (w->wanted >> source & 1) != 0;
+}
+
+static int read_mark(const struct walk *w, enum series series, uint64_t number, struct mark *mark)
+{
+    const struct state *s = w->state;
+    struct approval approval;
+    struct action action;
+    struct record r;
+
+    if (number == 0 || number > w->newest[series]) {
+        *mark = (struct mark){.at_ms = NEVER};
+    } else if (series == RECORDS && state_record(s, number, &r, w->fault) == 0) {
+        *mark = (struct mark){state_effective_ms(s, number, r.at_ms), load_le64(r.hash), 0};
+    } else if (series == ACTIONS && state_action(s, number, &action, w->fault) == 0) {
+        *mark = (struct mark){state_effective_ms(s, action.seq, action.at_ms),
+                              load_le64(action.hash), action.seq};
+    } else if (series == APPROVALS && state_approval(s, number, &approval, w->fault) == 0) {
+        /* One from before a clock reset must still precede its decision. */
+        bool is_ahead = approval.requested_at_ms > w->machine->ledger_ms;
+
+        *mark = (struct mark){is_ahead ? 0 : approval.requested_at_ms, approval.requested_at_ms, 0};
+    } else {
+        return -1;
+    }
+    return 0;
+}
+
+/* Makes `number` the last item read. */
+static int seek(struct walk *w, enum series series, uint64_t number)
+{
+    struct mark last = w->next[series];
+
+    if ((number != w->read[series] + 1 || last.at_ms == NEVER) &&
+        read_mark(w, series, number, &last) != 0) {
+        return -1;
+    }
+    w->read[series] = number;
+    w->checks[series] = last.check;
+    return read_mark(w, series, number + 1, &w->next[series]);
+}
+
+static int seek_time(struct walk *w, enum series series, uint64_t since_ms)
+{
+    uint64_t low = 0;
+
+    for (uint64_t high = w->newest[series]; low < high;) {
+        uint64_t middle = high - (high - low) / 2;
+        struct mark mark;
+
+        if (read_mark(w, series, middle, &mark) != 0) {
+            return -1;
+        }
+        if (mark.at_ms < since_ms) {
+            low = middle;
+        } else {
+            high = middle - 1;
+        }
+    }
+    return seek(w, series, low);
+}
+
+static struct event_position position_of(const struct walk *w)
+{
+    return (struct event_position){
+        w->read[RECORDS],   w->read[ACTIONS],
+        w->read[APPROVALS], w->expired.at_ms,
+        w->expired.seq,     w->checks[RECORDS] ^ w->checks[ACTIONS] ^ w->checks[APPROVALS]};
+}
+
+static void add(struct walk *w, enum event_source source, struct slice body)
+{
+    if (wants(w, source)) {
+        event_item_append(&w->items, &(struct event_item){source, position_of(w), body});
+        w->n_items++;
+    }
+}
+
+static void add_approval(struct walk *w, enum event_source source, const struct approval *a)
+{
+    bytes_clear(&w->approval);
+    approval_append(&w->approval, a);
+    add(w, source, slice_of_bytes(&w->approval));
+}
+
+static int add_record(struct walk *w, enum event_source source, uint64_t seq)
+{
+    struct slice sealed;
+
+    if (state_sealed(w->state, seq, &sealed, w->fault) != 1) {
+        return -1;
+    }
+    add(w, source, sealed);
+    return 0;
+}
+
+static int take_request(struct walk *w)
+{
+    struct approval a;
+
+    if (seek(w, APPROVALS, w->read[APPROVALS] + 1) != 0 ||
+        state_approval(w->state, w->read[APPROVALS], &a, w->fault) != 0) {
+        return -1;
+    }
+    a.status = APPROVAL_PENDING;
+    a.verdict = VERDICT_APPLIED;
+    a.decided_at_ms = a.seq = 0;
+    a.decider = a.reason = slice_of("");
+    add_approval(w, EVENT_REQUEST, &a);
+    return 0;
+}
+
+/* A refused or repeated call leaves an action too. */
+static int take_decision(struct walk *w, const struct action *action)
+{
+    struct approval a;
+    int rc = state_approval_by_id(w->state, action->subject, &a, w->fault);
+
+    if (rc == 1 && a.decided_at_ms == action->at_ms && a.verdict == action->verdict &&
+        slice_equal(a.decider, action->by.principal)) {
+        add_approval(w, EVENT_DECISION, &a);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+static bool is_call(const struct action *a, enum command_type type)
+{
+    return !a->asked && slice_is(a->call, command_type_name(type));
+}
+
+static int take_action(struct walk *w)
+{
+    struct slice sealed;
+    struct action a;
+
+    if (seek(w, ACTIONS, w->read[ACTIONS] + 1) != 0 ||
+        state_sealed_action(w->state, w->read[ACTIONS], &sealed, w->fault) != 0 ||
+        action_unseal(sealed.base, sealed.len, &a, w->fault) != 0 ||
+        (a.seq > w->read[RECORDS] && seek(w, RECORDS, a.seq) != 0)) {
+        return -1;
+    }
+    if (is_call(&a, COMMAND_APPROVE) || is_call(&a, COMMAND_REJECT)) {
+        return take_decision(w, &a);
+    }
+    if (a.verdict != VERDICT_APPLIED) {
+        return 0;
+    }
+    if (is_call(&a, COMMAND_PLAYER_CREATE) || is_call(&a, COMMAND_PLAYER_UPDATE)) {
+        add(w, EVENT_PLAYER, sealed);
+    }
+    if (is_call(&a, COMMAND_CLOCK_RESET) && w->expired.at_ms > a.at_ms) {
+        w->expired = (struct hold_expiry){a.at_ms, NEVER, false};
+        w->next_expiry = expiries_after(&w->machine->expiries, w->expired);
+    }
+    return 0;
+}
+
+static int take_expiry(struct walk *w)
+{
+    struct expiries *e = &w->machine->expiries;
+    int rc = expiries_stands(e, w->state, w->next_expiry, w->fault);
+
+    w->expired = e->list[w->next_expiry++];
+    return rc == 1 ? add_record(w, EVENT_EXPIRY, w->expired.seq) : rc;
+}
+
+static int take_record(struct walk *w)
+{
+    return seek(w, RECORDS, w->read[RECORDS] + 1) != 0
+               ? -1
+               : add_record(w, EVENT_ENTRY, w->read[RECORDS]);
+}
+
+static uint64_t next_expiry_ms(const struct walk *w)
+{
+    return w->next_expiry < w->n_expiries ? w->machine->expiries.list[w->next_expiry].at_ms : NEVER;
+}
+
+/* Reads the oldest item: 1, or 0 at the end of the feed. */
+static int take_next(struct walk *w)
+{
+    bool is_action = !wants(w, EVENT_ENTRY) ||
+                     (w->next[ACTIONS].at_ms != NEVER && w->next[ACTIONS].seq <= w->read[RECORDS]);
+    uint64_t chain_ms = w->next[is_action ? ACTIONS : RECORDS].at_ms;
+    uint64_t at_ms = MIN(chain_ms, w->next[APPROVALS].at_ms);
+    int rc;
+
+    if (next_expiry_ms(w) <= MIN(at_ms, w->machine->ledger_ms)) {
+        rc = take_expiry(w);
+    } else if (at_ms == NEVER) {
+        return 0;
+    } else if (at_ms == w->next[APPROVALS].at_ms) {
+        rc = take_request(w);
+    } else {
+        rc = is_action ? take_action(w) : take_record(w);
+    }
+    return rc != 0 ? -1 : 1;
+}
+
+/* 1, or 0 if this history does not contain the position. */
+static int begin(struct walk *w, const struct query *q)
+{
+    struct cursor in = cursor_of(q->payload.base, q->payload.len);
+    struct approval_queue queue;
+
+    w->wanted = cursor_u8(&in);
+    const struct event_position p = event_position_take(&in);
+    const uint64_t numbers[SERIES] = {p.seq, p.action, p.approval};
+
+    if (state_approval_queue(w->state, &queue, w->fault) != 0) {
+        return -1;
+    }
+    w->newest[RECORDS] = w->state->seq;
+    w->newest[ACTIONS] = w->state->actions.number;
+    w->newest[APPROVALS] = queue.last;
+    for (enum series i = 0; i < SERIES; i++) {
+        w->next[i].at_ms = NEVER;
+        if (numbers[i] > w->newest[i]) {
+            return 0;
+        }
+        if ((q->seq != 0 ? seek_time(w, i, q->seq) : seek(w, i, numbers[i])) != 0) {
+            return -1;
+        }
+    }
+    if (q->seq != 0) {
+        w->expired = (struct hold_expiry){MIN(q->seq - 1, w->machine->ledger_ms), NEVER, false};
+        return 1;
+    }
+    w->expired = (struct hold_expiry){p.expired_ms, p.expired_seq, false};
+    return position_of(w).check == p.check;
+}
+
+/* 1 once the expiries are known. After a restore they wait until the cluster is open, because the
+ * confirmation of a withdrawal may be among what is resent. */
+static int begin_expiries(struct walk *w)
+{
+    struct expiries *e = &w->machine->expiries;
+
+    if (!wants(w, EVENT_EXPIRY) || state_is_reopening(w->state)) {
+        return 1;
+    }
+    int rc = expiries_update(e, w->state, w->machine->ledger_ms, w->fault);
+
+    w->next_expiry = expiries_after(e, w->expired);
+    w->n_expiries = e->n;
+    return rc;
+}
+
+/* Moves past the sources that were left out, so that a wider filter continues from here. */
+static int finish(struct walk *w, struct event_step *step)
+{
+    step->needs_entry = next_expiry_ms(w) <= w->state->clock_ms;
+    if (!wants(w, EVENT_EXPIRY)) {
+        w->expired = (struct hold_expiry){w->machine->ledger_ms, NEVER, false};
+    }
+    return seek(w, RECORDS, w->newest[RECORDS]);
+}
+
+static int run(struct walk *w, uint32_t limit, struct event_step *step)
+{
+    int rc = begin_expiries(w);
+
+    step->start = position_of(w);
+    step->more = true;
+    for (unsigned rows = 0;
+         rc == 1 && rows < LIST_STEP_ROWS && w->n_items < limit && w->items.len < LIST_STEP_BYTES;
+         rows++) {
+        rc = take_next(w);
+        step->more = rc == 1;
+    }
+    if (rc < 0 || (!step->more && finish(w, step) != 0)) {
+        return -1;
+    }
+    step->end = position_of(w);
+    step->items = cursor_of(w->items.base, w->items.len);
+    return 0;
+}
+
+int query_events(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+{
+    struct walk w = {.machine = m, .state = &m->state, .fault = fault};
+    int rc = begin(&w, q);
+    struct event_step step = {.diverged = rc == 0};
+
+    if (rc == 1) {
+        rc = run(&w, q->limit, &step);
+    }
+    event_step_append(&m->records, &step);
+    a->payload = slice_of_bytes(&m->records);
+    bytes_release(&w.items);
+    bytes_release(&w.approval);
+    return rc;
+}

@@ -1,0 +1,163 @@
+#include "statemachine/state/expiries.h"
+
+#include <stdlib.h>
+
+#include "statemachine/state/index.h"
+#include "statemachine/store/scan.h"
+
+enum { STEP_ROWS = 500, SHORTEST_HOLD_MS = 1000 };
+
+static int compare(const void *left, const void *right)
+{
+    const struct hold_expiry *a = left, *b = right;
+
+    return a->at_ms != b->at_ms ? (a->at_ms > b->at_ms) - (a->at_ms < b->at_ms)
+                                : (a->seq > b->seq) - (a->seq < b->seq);
+}
+
+/* 1 with the expiry of the record, 0 if it has none or has ended in another way. */
+static int read_expiry(const struct state *s, uint64_t seq, struct hold_expiry *expiry,
+                       struct fault *fault)
+{
+    struct id_space ids;
+    struct record r;
+    struct hold hold;
+
+    if (state_record(s, seq, &r, fault) != 0 ||
+        state_id_space(s, r.principal, r.player, &ids, fault) != 0) {
+        return -1;
+    }
+    int rc = state_hold(s, ids, r.id, &hold, fault);
+
+    if (rc < 1) {
+        return rc;
+    }
+    *expiry = (struct hold_expiry){hold.expires_at_ms, seq, false};
+    return hold.seq == seq && hold.closed_by == 0 && hold.expires_at_ms != HOLD_NEVER;
+}
+
+static void remove_ended(struct expiries *e)
+{
+    size_t kept = 0;
+
+    for (size_t i = 0; i < e->n; i++) {
+        if (!e->list[i].ended) {
+            e->list[kept++] = e->list[i];
+        }
+    }
+    e->n = kept;
+    e->n_ended = 0;
+}
+
+/* Merges from the end, where most new expiries belong. */
+static void insert(struct expiries *e, struct hold_expiry *found, size_t n)
+{
+    size_t old = e->n;
+
+    e->n += n;
+    e->list = reallocarray(e->list, e->n + 1, sizeof *e->list);
+    if (e->list == NULL) {
+        abort();
+    }
+    qsort(found, n, sizeof *found, compare);
+    while (n > 0) {
+        struct hold_expiry *last = &e->list[old + n - 1];
+
+        *last =
+            old > 0 && compare(&e->list[old - 1], &found[n - 1]) > 0 ? e->list[--old] : found[--n];
+    }
+}
+
+static int continue_pass(struct expiries *e, const struct state *s, struct fault *fault)
+{
+    struct index_key start =
+        index_key(INDEX_WITHDRAWAL, slice_of(NULL), slice_of(NULL), e->continues_seq);
+    struct hold_expiry found[STEP_ROWS];
+    struct slice key, value;
+    struct scan scan;
+    size_t n = 0;
+    int rc = 0;
+
+    scan_open_part(&scan, &s->layers, TABLE_INDEX, (struct slice){start.bytes, INDEX_NAMES_BYTES},
+                   (struct slice){start.bytes, INDEX_KEY_BYTES}, STEP_ROWS);
+    for (unsigned rows = 0; rc >= 0 && rows < STEP_ROWS; rows++) {
+        rc = scan_next(&scan, &key, &value, fault);
+        if (rc < 1 || index_position(key) <= e->covered_seq) {
+            e->covered_seq = e->top_seq;
+            e->continues_seq = 0;
+            break;
+        }
+        e->continues_seq = index_position(key);
+        rc = read_expiry(s, e->continues_seq, &found[n], fault);
+        n += rc == 1;
+    }
+    scan_close(&scan);
+    insert(e, found, n);
+    return rc < 0 ? -1 : 0;
+}
+
+/* Opening a scan walks the memtables, so a busy ledger gets only one pass a second. */
+static bool is_current(const struct expiries *e, const struct state *s)
+{
+    return e->continues_seq == 0 &&
+           (e->covered_seq == s->seq || s->clock_ms - e->top_ms < SHORTEST_HOLD_MS);
+}
+
+int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms,
+                    struct fault *fault)
+{
+    struct index_progress progress;
+    uint64_t reset_ms = s->n_resets > 0 ? s->resets[s->n_resets - 1].to_ms : 0;
+
+    if (reset_ms != e->reset_ms) {
+        *e = (struct expiries){e->list, .reset_ms = reset_ms};
+    }
+    if (e->n_ended > e->n / 2) {
+        remove_ended(e);
+    }
+    if (s->level < FEATURE_LEVEL_2 || is_current(e, s)) {
+        return 1;
+    }
+    if (index_progress(s, &progress, fault) != 0) {
+        return -1;
+    }
+    if (!index_is_complete(&progress)) {
+        return 1;
+    }
+    if (e->continues_seq == 0) {
+        e->top_seq = s->seq;
+        e->top_ms = ledger_ms;
+        e->continues_seq = s->seq + 1;
+    }
+    return continue_pass(e, s, fault) != 0 ? -1 : is_current(e, s);
+}
+
+size_t expiries_after(const struct expiries *e, struct hold_expiry last)
+{
+    size_t low = 0;
+
+    for (size_t high = e->n; low < high;) {
+        size_t middle = low + (high - low) / 2;
+
+        if (compare(&e->list[middle], &last) <= 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+int expiries_stands(struct expiries *e, const struct state *s, size_t index, struct fault *fault)
+{
+    struct hold_expiry *known = &e->list[index], now = {0};
+
+    if (known->ended) {
+        return 0;
+    }
+    int rc = read_expiry(s, known->seq, &now, fault);
+
+    known->ended = rc == 0 || now.at_ms != known->at_ms;
+    e->n_ended += known->ended;
+    return rc < 0 ? -1 : !known->ended;
+}

@@ -1,0 +1,38 @@
+/* The withdrawals that have expired or still may, in order of their expiry.
+ *
+ * No table has that order, so a node derives it in memory from the index of withdrawals, when it is
+ * first asked. It takes 24 bytes for each. Functions that return int return -1 if the replica is
+ * broken. Loop thread. */
+#ifndef FLORIN_EXPIRIES_H
+#define FLORIN_EXPIRIES_H
+
+#include "statemachine/state/state.h"
+
+struct hold_expiry {
+    uint64_t at_ms, seq;
+    bool ended; /* otherwise than by expiring; it waits to be removed */
+};
+
+/* Starts as {0}. `list` is freed by its owner. */
+struct expiries {
+    struct hold_expiry *list;
+    size_t n, n_ended;
+    uint64_t covered_seq;   /* the list has the withdrawals up to here */
+    uint64_t top_seq;       /* a pass reads the index from here down to covered_seq */
+    uint64_t top_ms;        /* ledger time when it began */
+    uint64_t continues_seq; /* the last one that it has read; 0: no pass is under way */
+    uint64_t reset_ms;      /* of the last clock reset, which may have changed the expiries */
+};
+
+/* Does a bounded step. 1 if the list then has every expiry up to s->clock_ms, else 0. It stays
+ * empty below feature level 2, and until the index is complete. */
+int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms,
+                    struct fault *fault);
+
+/* The index of the first expiry after this one, or e->n. */
+size_t expiries_after(const struct expiries *e, struct hold_expiry last);
+
+/* 1 if the withdrawal at that index is unconfirmed and uncancelled, and still has its expiry. */
+int expiries_stands(struct expiries *e, const struct state *s, size_t index, struct fault *fault);
+
+#endif

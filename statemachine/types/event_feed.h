@@ -1,0 +1,54 @@
+/* QUERY_EVENTS: what has happened on one shard, in order of ledger time. It merges the ledger, the
+ * audit log, the approvals and the expired withdrawals, and stores nothing.
+ *
+ * The query's payload is u8 wanted sources (bits 1 << enum event_source) and the position to
+ * continue after. A `seq` other than 0 replaces that position: the feed starts at this Unix ms.
+ * One query examines at most LIST_STEP_ROWS rows. Slices borrow. Pure; any thread. */
+#ifndef FLORIN_EVENT_FEED_H
+#define FLORIN_EVENT_FEED_H
+
+#include "statemachine/base/bytes.h"
+
+/* Sent between nodes: never renumber. Each comment names an item's body. */
+enum event_source {
+    EVENT_ENTRY = 0,    /* a sealed record */
+    EVENT_PLAYER = 1,   /* a sealed action that created or changed a player; never another */
+    EVENT_REQUEST = 2,  /* an approval as it was when it was requested */
+    EVENT_DECISION = 3, /* an approval that a person has decided */
+    EVENT_EXPIRY = 4,   /* the sealed record of a withdrawal; it expired at `expired_ms` */
+};
+
+/* The last item that has been read of each source. All zero is the start. */
+struct event_position {
+    uint64_t seq, action, approval;
+    uint64_t expired_ms, expired_seq;
+    uint64_t check; /* from that record, action and approval; it tells histories apart */
+};
+
+struct event_item {
+    enum event_source source;
+    struct event_position after;
+    struct slice body;
+};
+
+/* The payload of the answer. */
+struct event_step {
+    bool diverged; /* this history does not contain the position; nothing else is set */
+    bool more;     /* the step ended before the feed did */
+    /* A withdrawal has expired by this node's clock. It counts once a log entry has that time,
+     * because a confirmation with an earlier time may be on its way. */
+    bool needs_entry;
+    struct event_position start, end;
+    struct cursor items;
+};
+
+/* The takers set in->failed on malformed input. */
+void event_position_append(struct bytes *out, const struct event_position *p);
+struct event_position event_position_take(struct cursor *in);
+void event_item_append(struct bytes *out, const struct event_item *item);
+struct event_item event_item_take(struct cursor *in);
+void event_step_append(struct bytes *out, const struct event_step *step);
+/* Sets items.failed if the payload is malformed. */
+struct event_step event_step_of(struct slice payload);
+
+#endif
