@@ -5,7 +5,7 @@
 
 #include "api/v1/office/player_view.h"
 #include "api/v1/render.h"
-#include "api/v1/office/shard_merge.h"
+#include "api/v1/office/sharded_list.h"
 
 enum { COMMON_PARAMETERS = 4, MORE_PARAMETERS_MAX = 12 };
 
@@ -159,7 +159,7 @@ static int run_merged(struct listing *l, listing_visit_fn *visit)
         struct bytes merged = {0}, origins = {0};
 
         q.list.cursor = (struct slice){l->cursor, l->cursor_len};
-        n = shard_merge_step(l->x, l->consistency, &q, &merged, &origins);
+        n = sharded_list_step(l->x, l->consistency, &q, &merged, &origins);
         if (n == 0) {
             struct list_step step = list_step_of(slice_of_bytes(&merged));
 

@@ -1,13 +1,13 @@
 /* The list of players across shards, in the order of their ids. Worker threads. */
-#ifndef FLORIN_SHARD_MERGE_H
-#define FLORIN_SHARD_MERGE_H
+#ifndef FLORIN_SHARDED_LIST_H
+#define FLORIN_SHARDED_LIST_H
 
 #include "api/request/routing.h"
 
 /* Asks every shard for one step of a list whose cursor is the last name examined. Appends the step
  * that a single cluster would have returned, and each item's shard to *origins. 0, or -1 with the
  * problem set. */
-int shard_merge_step(struct exchange *x, enum ticket_kind kind, const struct query *q,
-                     struct bytes *merged, struct bytes *origins);
+int sharded_list_step(struct exchange *x, enum ticket_kind kind, const struct query *q,
+                      struct bytes *merged, struct bytes *origins);
 
 #endif

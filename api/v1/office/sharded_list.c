@@ -1,4 +1,4 @@
-#include "api/v1/office/shard_merge.h"
+#include "api/v1/office/sharded_list.h"
 
 struct source_list {
     struct bytes payload;
@@ -65,8 +65,8 @@ static struct slice merge_items(struct merge *m, struct bytes *items, struct byt
     }
 }
 
-int shard_merge_step(struct exchange *x, enum ticket_kind kind, const struct query *q,
-                     struct bytes *merged, struct bytes *origins)
+int sharded_list_step(struct exchange *x, enum ticket_kind kind, const struct query *q,
+                      struct bytes *merged, struct bytes *origins)
 {
     struct merge m = {kind, .query = q};
     struct shard_call call = routing_call(x);
