@@ -5,17 +5,9 @@
 #include "statemachine/types/command.h"
 
 #include "statemachine/base/utf8.h"
-#include "statemachine/types/bonus/bonus.h"
-#include "statemachine/types/bonus/weights.h"
 #include "statemachine/types/command_fields.h"
-#include "statemachine/types/dialect/kept.h"
-#include "statemachine/types/dialect/play.h"
-#include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/types/protection/rule_set.h"
-#include "statemachine/types/staff/reconciliation.h"
-#include "statemachine/types/reopening/phase.h"
-#include "statemachine/types/shard/shard.h"
 #include "statemachine/types/staff/rights.h"
 
 field_set command_always(const struct command *c)
@@ -283,51 +275,6 @@ static int check_principal(const struct command *c, field_set keys, struct fault
     return check_sets(c, keys, policy, fault);
 }
 
-static int check_payload(const struct command *c, struct fault *fault)
-{
-    switch (c->type) {
-    case COMMAND_SHARD_UPDATE:
-    case COMMAND_SHARD_JOIN:
-    case COMMAND_CATALOGUE:
-    case COMMAND_PLACE:
-    case COMMAND_CLAIM:
-    case COMMAND_HANDOVER:
-    case COMMAND_MERGE:
-    case COMMAND_ROSTER:
-        return shard_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
-    case COMMAND_RESTORE:
-    case COMMAND_OPEN:
-        return phase_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
-    case COMMAND_RECONCILIATION_PART:
-    case COMMAND_RECONCILIATION_SAVE:
-    case COMMAND_RECONCILIATION_RESOLVE:
-        return reconciliation_command_valid(c)
-                   ? 0
-                   : fault_set(fault, "command: the payload is malformed");
-    case COMMAND_RULE_SET_CREATE:
-        return check_limits(c, fault);
-    case COMMAND_REENCRYPT:
-        return reencryption_decode(c->payload, &(struct reencryption){0}) == 0
-                   ? 0
-                   : fault_set(fault, "command: the re-encryption is malformed");
-    case COMMAND_BONUS_GRANT:
-        return bonus_terms_decode(c->payload, &(struct bonus_terms){0}) == 0
-                   ? 0
-                   : fault_set(fault, "command: the terms of the bonus are malformed");
-    case COMMAND_WEIGHTS_CREATE:
-        return weights_valid(c->payload) ? 0
-                                         : fault_set(fault, "command: the weights are malformed");
-    case COMMAND_PLAY:
-        return play_command_valid(c) ? 0 : fault_set(fault, "command: the play is malformed");
-    case COMMAND_KEPT_RETRIED:
-        return kept_command_valid(c) ? 0 : fault_set(fault, "command: the payload is malformed");
-    case COMMAND_PAYMENT:
-        return payment_command_valid(c) ? 0 : fault_set(fault, "command: the payment is malformed");
-    default:
-        return 0;
-    }
-}
-
 static int check_type(const struct command *c, field_set keys, struct fault *fault)
 {
     if (c->type == COMMAND_CURRENCY_CREATE && c->name.len > CURRENCY_CODE_MAX) {
@@ -363,6 +310,8 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
                    : fault_set(fault, "command: a grant needs a player and a currency");
     case COMMAND_PLAYER_UPDATE:
         return check_player_update(c, keys, fault);
+    case COMMAND_RULE_SET_CREATE:
+        return check_limits(c, fault);
     case COMMAND_ATOMIC:
         return check_atomic(c, fault);
     case COMMAND_UPGRADE:
@@ -378,7 +327,7 @@ static int check_type(const struct command *c, field_set keys, struct fault *fau
                    ? 0
                    : fault_set(fault, "command: a note holds more than printable ASCII");
     default:
-        return check_payload(c, fault);
+        return 0;
     }
 }
 
@@ -405,6 +354,10 @@ int command_check_shape(const struct command *c, field_set keys, struct fault *f
     }
     if (c->type == COMMAND_SETTLE && c->id.len > SETTLE_ID_MAX) {
         return fault_set(fault, "command: a settle's id has over %d bytes", SETTLE_ID_MAX);
+    }
+    if (shape->valid != NULL && !shape->valid(c)) {
+        return fault_set(fault, "command: %s",
+                         shape->invalid != NULL ? shape->invalid : "the payload is malformed");
     }
     return check_type(c, keys, fault);
 }

@@ -28,12 +28,24 @@ enum charge_kind {
     CHARGE_UNBOUNDED, /* it commits to an unknown amount, which no allowance covers */
 };
 
+/* What a command is to a cluster that is not open. */
+enum traffic {
+    TRAFFIC_ADMIN,    /* moves no player's money, and lets nobody play */
+    TRAFFIC_SESSION,  /* lets a player play */
+    TRAFFIC_STAFF,    /* money that staff may book while the cluster is closed */
+    TRAFFIC_EXTERNAL, /* all other money */
+};
+
 struct command_spec {
     field_set needs; /* empty: only a record has this type */
     field_set may_have;
     field_set since[FEATURE_LEVEL_MAX + 1]; /* the optional fields that each later level adds */
     const char *name;
     unsigned level; /* the feature level that introduced the type */
+    enum traffic traffic;
+    bool catalogue; /* only the home shard accepts it; the others copy its effect */
+    bool (*valid)(const struct command *c); /* checks the payload, if the type has one */
+    const char *invalid;                    /* the error then; NULL: "the payload is malformed" */
 
     /* Money commands. */
     unsigned roles;   /* bit `1 << role` for each role that may send it */

@@ -133,14 +133,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     shard_state_take(&in);
     shard_command_valid(&(struct command){COMMAND_CATALOGUE, .payload = input});
     shard_command_valid(&(struct command){COMMAND_PLACE, .payload = input});
-    shard_command_valid(&(struct command){COMMAND_CLAIM, .payload = input});
-    shard_command_valid(
+    claim_command_valid(&(struct command){COMMAND_CLAIM, .payload = input});
+    merge_command_valid(
         &(struct command){COMMAND_MERGE, .player = slice_of("a"), .payload = input});
     in = cursor_of(data, size);
     claim_status_take(&in);
     in = cursor_of(data, size);
     merge_comparison_take(&in);
-    if (shard_command_valid(&(struct command){COMMAND_HANDOVER, .payload = input}) &&
+    if (handover_command_valid(&(struct command){COMMAND_HANDOVER, .payload = input}) &&
         data[0] == HANDOVER_COMMIT) {
         in = cursor_of(data + 1, size - 1);
         const struct handover handover = handover_take(&in);

@@ -4,41 +4,14 @@
 #include "statemachine/types/reopening/restoration.h"
 #include "statemachine/types/texts.h"
 
-static enum traffic staff_if(bool by_staff)
-{
-    return by_staff ? TRAFFIC_STAFF : TRAFFIC_EXTERNAL;
-}
-
 enum traffic command_traffic(const struct command *c)
 {
-    switch (c->type) {
-    case COMMAND_SESSION_OPEN:
-    case COMMAND_SESSION_ROTATE:
-    case COMMAND_SESSION_AUTHENTICATE:
-        return TRAFFIC_SESSION;
-    case COMMAND_WITHDRAW_CONFIRM:
-    case COMMAND_WITHDRAW_CANCEL:
-    case COMMAND_CORRECTION:
-    case COMMAND_OPENING_BALANCE:
-    case COMMAND_WIN_RELEASE:
-    case COMMAND_VOID:
-    case COMMAND_ROUND_VOID:
-    case COMMAND_SETTLE:
-    case COMMAND_BONUS_GRANT: /* the bets that will be resent need it */
-    case COMMAND_BONUS_END:
-        return TRAFFIC_STAFF;
-    case COMMAND_WITHDRAW:
-        return staff_if(c->resent);
-    case COMMAND_ROUND_CLOSE:
-        return staff_if(c->provider.len > 0);
-    case COMMAND_PAYMENT:
-        return staff_if(c->payload.base[0] == PAYMENT_STAFF_ASSIGN ||
-                        c->payload.base[0] == PAYMENT_STAFF_REFUND);
-    case COMMAND_GRANT:
-        return TRAFFIC_ADMIN;
-    default: /* a new money command waits until it is listed above */
-        return c->type < COMMAND_CURRENCY_CREATE ? TRAFFIC_EXTERNAL : TRAFFIC_ADMIN;
-    }
+    bool by_staff = (c->type == COMMAND_WITHDRAW && c->resent) ||
+                    (c->type == COMMAND_ROUND_CLOSE && c->provider.len > 0) ||
+                    (c->type == COMMAND_PAYMENT && (c->payload.base[0] == PAYMENT_STAFF_ASSIGN ||
+                                                    c->payload.base[0] == PAYMENT_STAFF_REFUND));
+
+    return by_staff ? TRAFFIC_STAFF : command_spec(c->type)->traffic;
 }
 
 bool command_waits_while_closed(const struct command *c)

@@ -9,7 +9,7 @@
 #ifndef FLORIN_PHASE_H
 #define FLORIN_PHASE_H
 
-#include "statemachine/types/command.h"
+#include "statemachine/types/command_spec.h"
 
 /* These values are stored: never renumber. */
 enum cluster_phase { CLUSTER_OPEN = 0, CLUSTER_CLOSED = 1, CLUSTER_RESEND = 2, CLUSTER_PHASES };
@@ -40,14 +40,7 @@ struct reopening {
     bool overflowed; /* one did not fit */
 };
 
-/* What a command is to a cluster that is not open. */
-enum traffic {
-    TRAFFIC_ADMIN,    /* moves no player's money, and lets nobody play */
-    TRAFFIC_SESSION,  /* lets a player play */
-    TRAFFIC_STAFF,    /* money that staff may book while the cluster is closed */
-    TRAFFIC_EXTERNAL, /* all other money */
-};
-
+/* The type's traffic, or TRAFFIC_STAFF if the fields say that staff sent the command. */
 enum traffic command_traffic(const struct command *c);
 
 /* Whether a closed cluster refuses the command, whoever sends it. */

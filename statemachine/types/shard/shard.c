@@ -3,9 +3,6 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "statemachine/types/shard/claim.h"
-#include "statemachine/types/shard/handover.h"
-#include "statemachine/types/shard/merge.h"
 #include "statemachine/types/shard/roster.h"
 #include "statemachine/types/texts.h"
 
@@ -149,15 +146,6 @@ bool shard_command_valid(const struct command *c)
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct shard_map map;
 
-    if (c->type == COMMAND_CLAIM) {
-        return claim_command_valid(c);
-    }
-    if (c->type == COMMAND_HANDOVER) {
-        return handover_command_valid(c);
-    }
-    if (c->type == COMMAND_MERGE) {
-        return merge_command_valid(c);
-    }
     if (c->type == COMMAND_ROSTER) {
         return roster_decode(c->payload, &(struct roster){0}) == 0;
     }

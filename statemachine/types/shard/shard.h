@@ -5,7 +5,7 @@
 #ifndef FLORIN_TYPES_SHARD_H
 #define FLORIN_TYPES_SHARD_H
 
-#include "statemachine/types/command.h"
+#include "statemachine/types/command_spec.h"
 
 enum {
     /* Shards are numbered from 1 in the order in which they were added. */
@@ -122,17 +122,12 @@ enum owner_match {
     MATCH_CONCLUSIVE = MATCH_SHARED_ID, /* a weaker match counts only if every shard answered */
 };
 
-/* True if the payload of a sharding command is well formed. */
+/* True if the shard map, catalogue entries, placements or roster in the payload are well formed. */
 bool shard_command_valid(const struct command *c);
 /* True for the commands that only the home shard accepts. */
 static inline bool command_changes_catalogue(enum command_type type)
 {
-    return type == COMMAND_CURRENCY_CREATE || type == COMMAND_PRINCIPAL_CREATE ||
-           type == COMMAND_PRINCIPAL_UPDATE || type == COMMAND_KEY_CREATE ||
-           type == COMMAND_KEY_UPDATE || type == COMMAND_SHARD_UPDATE ||
-           type == COMMAND_REENCRYPT || type == COMMAND_SSO_LINK || type == COMMAND_SIGN_ON ||
-           type == COMMAND_SIGN_OUT || type == COMMAND_RULE_SET_CREATE ||
-           type == COMMAND_WEIGHTS_CREATE;
+    return command_spec(type)->catalogue;
 }
 
 #endif

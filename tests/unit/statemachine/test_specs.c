@@ -104,12 +104,27 @@ static void every_money_command_states_its_charge(void **state)
     }
 }
 
+/* TRAFFIC_ADMIN is zero: a row that forgot the column would move money in a closed cluster. */
+static void every_money_command_states_its_traffic(void **state)
+{
+    (void)state;
+    for (unsigned type = 0; type <= UINT8_MAX; type++) {
+        const struct command_spec *spec = command_spec(type);
+
+        if (spec != NULL && spec->traffic == TRAFFIC_ADMIN && type != COMMAND_GRANT &&
+            (type < COMMAND_CURRENCY_CREATE || spec->roles != 0 || spec->flow != FLOW_UNRECORDED)) {
+            fail_msg("%s has no traffic", spec->name);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_command_has_a_row),
         cmocka_unit_test(every_query_has_a_row),
         cmocka_unit_test(every_money_command_states_its_charge),
+        cmocka_unit_test(every_money_command_states_its_traffic),
         cmocka_unit_test(a_field_has_one_level_above_its_command),
     };
 
