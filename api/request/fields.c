@@ -305,10 +305,11 @@ static int read_plain(const struct field *f, const struct value *value, void *ou
         *(uint64_t *)out = (uint64_t)number;
         return 0;
     case FIELD_BOOL:
+    case FIELD_NEGATED:
         if (!value_is(value, VALUE_BOOL)) {
             return field_wrong(f, "true or false", problem);
         }
-        *(bool *)out = value->boolean;
+        *(bool *)out = f->kind == FIELD_NEGATED ? !value->boolean : value->boolean;
         return 0;
     case FIELD_LIST:
         if (!value_is(value, VALUE_LIST)) {
@@ -366,6 +367,7 @@ static int read_field(const struct field *f, const struct value *value, void *ta
     case FIELD_NODE:
     case FIELD_SEQ:
     case FIELD_BOOL:
+    case FIELD_NEGATED:
     case FIELD_LIST:
     case FIELD_SKIP:
         return read_plain(f, value, out, problem) == 0 ? 0 : append_value(value, problem);

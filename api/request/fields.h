@@ -39,6 +39,7 @@ enum field_kind {
     FIELD_SEQ,            /* uint64_t above zero */
     FIELD_TIME,           /* uint64_t: Unix ms, of a time as RFC 3339 has it */
     FIELD_BOOL,           /* bool */
+    FIELD_NEGATED,        /* bool: the opposite of what is given */
     FIELD_LIST,           /* const struct value *: a list, borrowed */
     FIELD_SKIP,           /* read by somebody else */
 

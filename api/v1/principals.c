@@ -1,4 +1,6 @@
 /* Providers and gateways with their policies: create, read, update. */
+#include <sys/param.h>
+
 #include "api/request/parameters.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
@@ -8,46 +10,23 @@
 #include "api/dialect/setup.h"
 #include "api/v1/shards/levels.h"
 
-struct principal_request {
-    struct command command;
-    bool allow_adjust;
-};
-
-#define AT(member) offsetof(struct principal_request, member)
+#define AT(member) offsetof(struct command, member)
+#define POLICY(name, member, kind, role, key, bit, level)                                          \
+    {{name, FIELD_##kind, AT(member), false}, bit, role},
 
 static const struct {
     struct field field;
     uint32_t sets;
     enum role only; /* ROLE_NONE: both providers and gateways have it */
-} policies[] = {
-    {{"disabled", FIELD_BOOL, AT(command.disabled), false}, SET_DISABLED, ROLE_NONE},
-    {{"shortfall", FIELD_SHORTFALL, AT(command.shortfall), false}, SET_SHORTFALL, ROLE_NONE},
-    {{"rate_per_s", FIELD_RATE, AT(command.rate_per_s), false}, SET_RATE, ROLE_NONE},
-    {{"ip_allow", FIELD_IP_ALLOW, AT(command.ip_allow), false}, SET_IP_ALLOW, ROLE_NONE},
-    {{"currencies", FIELD_CURRENCIES, AT(command.currencies), false}, SET_CURRENCIES, ROLE_NONE},
-    {{"ids_scope", FIELD_IDS_SCOPE, AT(command.ids_scope), false}, SET_IDS_SCOPE, ROLE_NONE},
-    {{"require_session", FIELD_BOOL, AT(command.require_session), false},
-     SET_REQUIRE_SESSION,
-     ROLE_PROVIDER},
-    {{"settlement", FIELD_SETTLEMENT, AT(command.settlement), false},
-     SET_SETTLEMENT,
-     ROLE_PROVIDER},
-    {{"allow_adjust", FIELD_BOOL, AT(allow_adjust), false}, SET_DENY_ADJUST, ROLE_PROVIDER},
-    {{"review_settles", FIELD_BOOL, AT(command.review_settles), false},
-     SET_REVIEW_SETTLES,
-     ROLE_PROVIDER},
-    {{"max_win", FIELD_MAX_WINS, AT(command.max_wins), false}, SET_MAX_WINS, ROLE_PROVIDER},
-    {{"shared_ids", FIELD_BOOL, AT(command.shared_ids), false}, SET_SHARED_IDS, ROLE_GATEWAY},
-    {{"dialect", FIELD_SKIP, 0, false}, 0, ROLE_NONE},
-    {{"profile", FIELD_SKIP, 0, false}, 0, ROLE_NONE},
-};
+} policies[] = {{{"disabled", FIELD_BOOL, AT(disabled), false}, SET_DISABLED, ROLE_NONE},
+                {{"dialect", FIELD_SKIP, 0, false}, 0, ROLE_NONE},
+                {{"profile", FIELD_SKIP, 0, false}, 0, ROLE_NONE},
+                POLICIES(POLICY)};
 
-enum { POLICIES = sizeof policies / sizeof *policies };
+enum { FIELDS = sizeof policies / sizeof *policies };
 
-static void select_strict(struct principal_request *request)
+static void select_strict(struct command *c)
 {
-    struct command *c = &request->command;
-
     if (c->role == ROLE_GATEWAY) {
         c->shared_ids = true;
         c->sets |= SET_SHARED_IDS;
@@ -56,29 +35,27 @@ static void select_strict(struct principal_request *request)
     c->require_session = true;
     c->settlement = SETTLEMENT_CHECKED;
     c->shortfall = SHORTFALL_DEBT;
-    request->allow_adjust = false;
+    c->deny_adjust = true;
     c->sets |= SET_REQUIRE_SESSION | SET_SETTLEMENT | SET_SHORTFALL | SET_DENY_ADJUST;
 }
 
 /* Fills the command, whose type and role are set, and its `sets`. Fields override the profile. */
-static int read_policies(struct exchange *x, struct principal_request *request)
+static int read_policies(struct exchange *x, struct command *c)
 {
     const struct value *profile = value_get(x->tree.root, "profile");
-    struct command *c = &request->command;
-    struct field fields[POLICIES + 1];
+    struct field fields[FIELDS + 1];
     size_t n = 0;
 
-    request->allow_adjust = true;
     if (profile != NULL) {
         if (!slice_is(value_text(profile), "strict")) {
             return problem_set(&x->problem, PROBLEM_MALFORMED, "profile: expected strict");
         }
-        select_strict(request);
+        select_strict(c);
     }
     if (c->type == COMMAND_PRINCIPAL_CREATE) {
-        fields[n++] = (struct field){"id", FIELD_ID, AT(command.name), true};
+        fields[n++] = (struct field){"id", FIELD_ID, AT(name), true};
     }
-    for (size_t i = 0; i < POLICIES; i++) {
+    for (size_t i = 0; i < FIELDS; i++) {
         bool given = value_get(x->tree.root, policies[i].field.name) != NULL;
 
         if (given && policies[i].only != ROLE_NONE && policies[i].only != c->role) {
@@ -88,11 +65,7 @@ static int read_policies(struct exchange *x, struct principal_request *request)
         fields[n++] = policies[i].field;
         c->sets |= given ? policies[i].sets : 0;
     }
-    if (fields_read(x->tree.root, fields, n, request, &x->problem) != 0) {
-        return -1;
-    }
-    c->deny_adjust = !request->allow_adjust;
-    return 0;
+    return fields_read(x->tree.root, fields, n, c, &x->problem);
 }
 
 /* The ledger stores a dialect's options without reading them, so it cannot check their level. Nor
@@ -120,10 +93,12 @@ static int submit(struct exchange *x, struct command *c)
     struct bytes dialect = {0};
     struct ticket *held;
     unsigned level;
+    struct policy given = {0};
     int result = -1;
 
+    policy_update(&given, c, UINT32_MAX);
     if (dialect_setup_read(x, c, &dialect, &level) == 0 &&
-        check_level(x, c->review_settles ? FEATURE_LEVEL_3 : level) == 0 &&
+        check_level(x, MAX(policy_level(&given, 0), level)) == 0 &&
         commands_run(x, c, &held, &outcome) == 0) {
         ticket_release(held);
         result = 0;
@@ -180,12 +155,10 @@ int handle_gateway(struct exchange *x)
 
 static int create_principal(struct exchange *x, enum role role)
 {
-    struct principal_request request = {
-        .command = {.type = COMMAND_PRINCIPAL_CREATE, .role = role}};
-    struct command *c = &request.command;
+    struct command *c = &(struct command){.type = COMMAND_PRINCIPAL_CREATE, .role = role};
     bool has_policy;
 
-    if (read_policies(x, &request) != 0) {
+    if (read_policies(x, c) != 0) {
         return -1;
     }
     has_policy = (c->sets & ~(uint32_t)SET_IDS_SCOPE) != 0;
@@ -238,11 +211,10 @@ static int keep_stricter_settlement(struct exchange *x, struct command *c)
 
 static int update_principal(struct exchange *x, enum role role)
 {
-    struct principal_request request = {
-        .command = {.type = COMMAND_PRINCIPAL_UPDATE, .role = role, .name = slice_of(x->ids[0])}};
-    struct command *c = &request.command;
+    struct command *c =
+        &(struct command){COMMAND_PRINCIPAL_UPDATE, .role = role, .name = slice_of(x->ids[0])};
 
-    if (read_policies(x, &request) != 0 || keep_stricter_settlement(x, c) != 0) {
+    if (read_policies(x, c) != 0 || keep_stricter_settlement(x, c) != 0) {
         return -1;
     }
     if (c->sets == 0 && value_get(x->tree.root, "dialect") == NULL) {

@@ -273,15 +273,9 @@ static void put_texts(struct writer *w, const char *key, const struct slice *tex
     writer_close_list(w);
 }
 
-static void put_provider_rules(struct writer *w, const struct policy *p)
+static void put_max_wins(struct writer *w, const char *key, const struct policy *p)
 {
-    writer_put_bool(w, "require_session", p->require_session);
-    writer_put_string(w, "settlement", settlement_name(p->settlement));
-    writer_put_bool(w, "allow_adjust", !p->deny_adjust);
-    if (p->review_settles) {
-        writer_put_bool(w, "review_settles", true);
-    }
-    writer_key(w, "max_win");
+    writer_key(w, key);
     writer_open_list(w);
     for (uint8_t i = 0; i < p->n_max_wins; i++) {
         writer_open_map(w);
@@ -291,6 +285,16 @@ static void put_provider_rules(struct writer *w, const struct policy *p)
     }
     writer_close_list(w);
 }
+
+/* From level 3 on, a policy is shown only if it differs from the default. */
+#define PUT_BOOL(name, value)       writer_put_bool(w, name, value)
+#define PUT_NEGATED(name, value)    writer_put_bool(w, name, !(value))
+#define PUT_SETTLEMENT(name, value) writer_put_string(w, name, settlement_name(value))
+#define PUT_MAX_WINS(name, n)       put_max_wins(w, name, p)
+#define PUT_POLICY(name, member, kind, only, key, bit, level)                                      \
+    if (a->role == (only) && ((level) < FEATURE_LEVEL_3 || p->member != 0)) {                      \
+        PUT_##kind(name, p->member);                                                               \
+    }
 
 void render_principal(struct writer *w, struct slice name, const struct answer *a)
 {
@@ -304,11 +308,7 @@ void render_principal(struct writer *w, struct slice name, const struct answer *
     put_texts(w, "currencies", p->currencies, p->n_currencies);
     writer_put_u64(w, "rate_per_s", p->rate_per_s);
     put_texts(w, "ip_allow", p->ip_allow, p->n_ip_allow);
-    if (a->role == ROLE_GATEWAY) {
-        writer_put_bool(w, "shared_ids", p->shared_ids);
-    } else {
-        put_provider_rules(w, p);
-    }
+    ROLE_POLICIES(PUT_POLICY)
 }
 
 void render_key(struct writer *w, const struct key_info *k)

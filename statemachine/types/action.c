@@ -4,6 +4,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "statemachine/types/policy.h"
 #include "statemachine/types/protection/rule_set.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/reopening/restoration.h"
@@ -148,68 +149,40 @@ static void describe_player(const struct command *c, struct bytes *out)
     }
 }
 
-/* The fields that an update sets, or that a creation gives another value than the default. */
-static uint32_t policy_fields(const struct command *c)
+static void put_max_wins(struct bytes *out, const char *name, const struct command *c)
 {
-    return c->sets | (c->disabled ? SET_DISABLED : 0) |
-           (c->shortfall != SHORTFALL_CLAMP ? SET_SHORTFALL : 0) |
-           (c->rate_per_s > 0 ? SET_RATE : 0) | (c->n_ip_allow > 0 ? SET_IP_ALLOW : 0) |
-           (c->n_currencies > 0 ? SET_CURRENCIES : 0) |
-           (c->require_session ? SET_REQUIRE_SESSION : 0) |
-           (c->settlement != SETTLEMENT_UNCHECKED ? SET_SETTLEMENT : 0) |
-           (c->deny_adjust ? SET_DENY_ADJUST : 0) | (c->n_max_wins > 0 ? SET_MAX_WINS : 0) |
-           (c->shared_ids ? SET_SHARED_IDS : 0) | (c->review_settles ? SET_REVIEW_SETTLES : 0);
-}
-
-static void describe_rules(const struct command *c, uint32_t sets, struct bytes *out)
-{
-    if (sets & SET_REQUIRE_SESSION) {
-        put_word(out, "require_session", c->require_session ? "true" : "false");
-    }
-    if (sets & SET_SETTLEMENT) {
-        put_word(out, "settlement", settlement_name(c->settlement));
-    }
-    if (sets & SET_DENY_ADJUST) {
-        put_word(out, "allow_adjust", c->deny_adjust ? "false" : "true");
-    }
-    if (sets & SET_REVIEW_SETTLES) {
-        put_word(out, "review_settles", c->review_settles ? "true" : "false");
-    }
-    if (sets & SET_SHARED_IDS) {
-        put_word(out, "shared_ids", c->shared_ids ? "true" : "false");
-    }
-    if ((sets & SET_MAX_WINS) && c->n_max_wins == 0) {
-        put_word(out, "max_win", "none");
+    if (c->n_max_wins == 0) {
+        put_word(out, name, "none");
     }
     for (uint8_t i = 0; i < c->n_max_wins; i++) {
-        put_amount(out, "max_win", c->max_wins[i].currency, c->max_wins[i].amount);
+        put_amount(out, name, c->max_wins[i].currency, c->max_wins[i].amount);
     }
 }
 
+#define PUT_BOOL(name, value)       put_word(out, name, (value) ? "true" : "false")
+#define PUT_NEGATED(name, value)    PUT_BOOL(name, !(value))
+#define PUT_SHORTFALL(name, value)  put_word(out, name, shortfall_name(value))
+#define PUT_IDS_SCOPE(name, value)  put_word(out, name, ids_scope_name(value))
+#define PUT_SETTLEMENT(name, value) put_word(out, name, settlement_name(value))
+#define PUT_RATE(name, value)       put_number(out, name, value)
+#define PUT_IP_ALLOW(name, n)       put_list(out, name, c->ip_allow, n)
+#define PUT_CURRENCIES(name, n)     put_list(out, name, c->currencies, n)
+#define PUT_MAX_WINS(name, n)       put_max_wins(out, name, c)
+#define PUT_POLICY(name, member, kind, role, key, bit, level)                                      \
+    if ((sets & (bit)) || c->member != 0) {                                                        \
+        PUT_##kind(name, c->member);                                                               \
+    }
+
+/* The fields that an update sets, or that a creation gives another value than the default. */
 static void describe_principal(const struct command *c, struct bytes *out)
 {
-    uint32_t sets = policy_fields(c);
+    uint32_t sets = c->sets | (c->type == COMMAND_PRINCIPAL_CREATE ? SET_IDS_SCOPE : 0);
 
     put_word(out, "role", role_name(c->role));
-    if (sets & SET_DISABLED) {
-        put_word(out, "disabled", c->disabled ? "true" : "false");
+    if ((sets & SET_DISABLED) || c->disabled) {
+        PUT_BOOL("disabled", c->disabled);
     }
-    if (sets & SET_SHORTFALL) {
-        put_word(out, "shortfall", shortfall_name(c->shortfall));
-    }
-    if (sets & SET_RATE) {
-        put_number(out, "rate_per_s", c->rate_per_s);
-    }
-    if (sets & SET_IP_ALLOW) {
-        put_list(out, "ip_allow", c->ip_allow, c->n_ip_allow);
-    }
-    if (sets & SET_CURRENCIES) {
-        put_list(out, "currencies", c->currencies, c->n_currencies);
-    }
-    if (c->type == COMMAND_PRINCIPAL_CREATE || (sets & SET_IDS_SCOPE)) {
-        put_word(out, "ids_scope", ids_scope_name(c->ids_scope));
-    }
-    describe_rules(c, sets, out);
+    POLICIES(PUT_POLICY)
 }
 
 static void describe_dialect(const struct command *c, struct bytes *out)

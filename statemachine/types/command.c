@@ -7,6 +7,7 @@
 #include "statemachine/base/utf8.h"
 #include "statemachine/types/command_fields.h"
 #include "statemachine/types/dialect/settings.h"
+#include "statemachine/types/policy.h"
 #include "statemachine/types/protection/rule_set.h"
 #include "statemachine/types/staff/rights.h"
 
@@ -127,6 +128,9 @@ static int check_key_update(const struct command *c, struct fault *fault)
                : fault_set(fault, "command: a key_update's sets do not match its fields");
 }
 
+#define POLICY_KEY(name, member, kind, role, key, bit, level) {bit, BIT(key)},
+#define POLICY_BIT(name, member, kind, role, key, bit, level) | (bit)
+
 /* What an update does not set must be left out: it would look as if it were set. */
 static int check_sets(const struct command *c, field_set keys, uint32_t may_set,
                       struct fault *fault)
@@ -134,26 +138,14 @@ static int check_sets(const struct command *c, field_set keys, uint32_t may_set,
     static const struct {
         uint32_t bit;
         field_set keys;
-    } of[] = {
-        {SET_STATUS, BIT(KEY_STATUS) | BIT(KEY_UNTIL_MS)},
-        {SET_REMINDER, BIT(KEY_REMINDER_S)},
-        {SET_DISABLED, BIT(KEY_DISABLED)},
-        {SET_SHORTFALL, BIT(KEY_SHORTFALL)},
-        {SET_RATE, BIT(KEY_RATE_PER_S)},
-        {SET_IP_ALLOW, BIT(KEY_IP_ALLOW)},
-        {SET_CURRENCIES, BIT(KEY_CURRENCIES)},
-        {SET_IDS_SCOPE, BIT(KEY_IDS_SCOPE)},
-        {SET_REQUIRE_SESSION, BIT(KEY_REQUIRE_SESSION)},
-        {SET_SETTLEMENT, BIT(KEY_SETTLEMENT)},
-        {SET_DENY_ADJUST, BIT(KEY_DENY_ADJUST)},
-        {SET_MAX_WINS, BIT(KEY_MAX_WINS)},
-        {SET_SHARED_IDS, BIT(KEY_SHARED_IDS)},
-        {SET_FROZEN, BIT(KEY_FROZEN)},
-        {SET_METADATA, BIT(KEY_METADATA)},
-        {SET_TIME_ZONE, BIT(KEY_TIME_ZONE) | BIT(KEY_ZONE_RULES)},
-        {SET_RULE_SET, BIT(KEY_RULE_SET)},
-        {SET_REVIEW_SETTLES, BIT(KEY_REVIEW_SETTLES)},
-    };
+    } of[] = {{SET_STATUS, BIT(KEY_STATUS) | BIT(KEY_UNTIL_MS)},
+              {SET_REMINDER, BIT(KEY_REMINDER_S)},
+              {SET_DISABLED, BIT(KEY_DISABLED)},
+              {SET_FROZEN, BIT(KEY_FROZEN)},
+              {SET_METADATA, BIT(KEY_METADATA)},
+              {SET_TIME_ZONE, BIT(KEY_TIME_ZONE) | BIT(KEY_ZONE_RULES)},
+              {SET_RULE_SET, BIT(KEY_RULE_SET)},
+              POLICIES(POLICY_KEY)};
     size_t i;
 
     if ((c->sets & ~may_set) != 0) {
@@ -252,10 +244,6 @@ static int check_atomic(const struct command *c, struct fault *fault)
 
 static int check_principal(const struct command *c, field_set keys, struct fault *fault)
 {
-    const uint32_t policy = SET_DISABLED | SET_SHORTFALL | SET_RATE | SET_IP_ALLOW |
-                            SET_CURRENCIES | SET_IDS_SCOPE | SET_REQUIRE_SESSION | SET_SETTLEMENT |
-                            SET_DENY_ADJUST | SET_MAX_WINS | SET_SHARED_IDS | SET_REVIEW_SETTLES;
-
     if (c->role != ROLE_PROVIDER && c->role != ROLE_GATEWAY) {
         return fault_set(fault, "command: only a provider or a gateway is managed by itself");
     }
@@ -272,7 +260,7 @@ static int check_principal(const struct command *c, field_set keys, struct fault
     if (c->sets == 0 && c->payload.len == 0) {
         return fault_set(fault, "command: a principal_update lacks its sets");
     }
-    return check_sets(c, keys, policy, fault);
+    return check_sets(c, keys, SET_DISABLED POLICIES(POLICY_BIT), fault);
 }
 
 static int check_type(const struct command *c, field_set keys, struct fault *fault)

@@ -46,7 +46,8 @@ static bool has_level_3_policy(struct slice principal_row)
     struct policy policy;
 
     cursor_take(&in, catalogue_disabled_offset(CATALOGUE_PRINCIPAL) + 1);
-    return in.left > 0 && policy_take(&in, &policy) == 0 && policy.review_settles;
+    return in.left > 0 && policy_take(&in, &policy) == 0 &&
+           policy_level(&policy, 0) >= FEATURE_LEVEL_3;
 }
 
 static bool has_level_3_entry(const struct command *c)
@@ -74,7 +75,7 @@ static unsigned value_level(const struct command *c)
         return payment_command_level(c);
     }
     if ((c->type == COMMAND_PLAYER_UPDATE && has_level_3_control(c)) ||
-        (c->sets & SET_REVIEW_SETTLES) != 0 ||
+        (c->sets != 0 && policy_level(&(struct policy){0}, c->sets) >= FEATURE_LEVEL_3) ||
         (c->type == COMMAND_CATALOGUE && has_level_3_entry(c))) {
         return FEATURE_LEVEL_3;
     }

@@ -66,6 +66,26 @@ bool policy_is_default(const struct policy *p)
     return policy_flags(p) == 0 && p->rate_per_s == 0 && p->n_currencies == 0 && p->n_ip_allow == 0;
 }
 
+void policy_update(struct policy *p, const struct command *c, uint32_t sets)
+{
+#define COPY(name, member, kind, role, key, bit, level)                                            \
+    p->member = sets & (bit) ? c->member : p->member;
+    POLICIES(COPY)
+    /* A list that is not in `sets` is empty in the command. */
+    memcpy(p->currencies, c->currencies, c->n_currencies * sizeof *c->currencies);
+    memcpy(p->ip_allow, c->ip_allow, c->n_ip_allow * sizeof *c->ip_allow);
+}
+
+unsigned policy_level(const struct policy *p, uint32_t sets)
+{
+    unsigned highest = FEATURE_LEVEL_1;
+
+#define RAISE(name, member, kind, role, key, bit, level)                                           \
+    highest = ((sets & (bit)) || p->member != 0) && (level) > highest ? (level) : highest;
+    POLICIES(RAISE)
+    return highest;
+}
+
 void policy_append(const struct policy *p, struct bytes *out)
 {
     uint8_t flags = policy_flags(p);

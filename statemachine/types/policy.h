@@ -33,6 +33,26 @@ struct policy {
     struct max_win max_wins[MAX_WINS_MAX];
 };
 
+/* Every policy, in the order of an audit event. The columns: its name in the API; its member of
+ * struct command and struct policy (for a list, the count); its kind, as in enum field_kind; the
+ * only role that has it; its key in a command; its bit in `sets`; its feature level. */
+#define POLICIES(X) COMMON_POLICIES(X) ROLE_POLICIES(X)
+#define COMMON_POLICIES(X)                                                                         \
+    X("shortfall", shortfall, SHORTFALL, ROLE_NONE, KEY_SHORTFALL, SET_SHORTFALL, 1)               \
+    X("rate_per_s", rate_per_s, RATE, ROLE_NONE, KEY_RATE_PER_S, SET_RATE, 1)                      \
+    X("ip_allow", n_ip_allow, IP_ALLOW, ROLE_NONE, KEY_IP_ALLOW, SET_IP_ALLOW, 1)                  \
+    X("currencies", n_currencies, CURRENCIES, ROLE_NONE, KEY_CURRENCIES, SET_CURRENCIES, 1)        \
+    X("ids_scope", ids_scope, IDS_SCOPE, ROLE_NONE, KEY_IDS_SCOPE, SET_IDS_SCOPE, 1)
+#define ROLE_POLICIES(X)                                                                           \
+    X("require_session", require_session, BOOL, ROLE_PROVIDER, KEY_REQUIRE_SESSION,                \
+      SET_REQUIRE_SESSION, 2)                                                                      \
+    X("settlement", settlement, SETTLEMENT, ROLE_PROVIDER, KEY_SETTLEMENT, SET_SETTLEMENT, 2)      \
+    X("allow_adjust", deny_adjust, NEGATED, ROLE_PROVIDER, KEY_DENY_ADJUST, SET_DENY_ADJUST, 2)    \
+    X("review_settles", review_settles, BOOL, ROLE_PROVIDER, KEY_REVIEW_SETTLES,                   \
+      SET_REVIEW_SETTLES, 3)                                                                       \
+    X("shared_ids", shared_ids, BOOL, ROLE_GATEWAY, KEY_SHARED_IDS, SET_SHARED_IDS, 2)             \
+    X("max_win", n_max_wins, MAX_WINS, ROLE_PROVIDER, KEY_MAX_WINS, SET_MAX_WINS, 2)
+
 /* Sets the default without clearing the unused lists. */
 static inline void policy_init(struct policy *p)
 {
@@ -40,6 +60,12 @@ static inline void policy_init(struct policy *p)
 }
 
 bool policy_is_default(const struct policy *p);
+
+/* Copies the policies in `sets`, except the entries of max_wins: those need a currency's scale. */
+void policy_update(struct policy *p, const struct command *c, uint32_t sets);
+
+/* The highest level of the policies that are in `sets`, or differ from the default in `p`. */
+unsigned policy_level(const struct policy *p, uint32_t sets);
 
 void policy_append(const struct policy *p, struct bytes *out);
 
