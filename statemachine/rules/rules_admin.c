@@ -29,22 +29,9 @@ int rules_currency_create(struct state *s, const struct command *c, struct decis
     return 0;
 }
 
-static void set_currencies(struct policy *p, const struct command *c)
-{
-    memcpy(p->currencies, c->currencies, c->n_currencies * sizeof *c->currencies);
-    p->n_currencies = c->n_currencies;
-}
-
-static void set_ip_allow(struct policy *p, const struct command *c)
-{
-    memcpy(p->ip_allow, c->ip_allow, c->n_ip_allow * sizeof *c->ip_allow);
-    p->n_ip_allow = c->n_ip_allow;
-}
-
 static int set_max_wins(struct state *s, struct policy *p, const struct command *c,
                         enum verdict *verdict, struct fault *fault)
 {
-    p->n_max_wins = c->n_max_wins;
     for (uint8_t i = 0; i < c->n_max_wins; i++) {
         struct max_win *max = &p->max_wins[i];
         struct currency *currency;
@@ -93,20 +80,7 @@ static int put_policy(struct state *s, const struct command *c, uint32_t sets, s
         return 0;
     }
     p->disabled = sets & SET_DISABLED ? c->disabled : p->disabled;
-    policy->rate_per_s = sets & SET_RATE ? c->rate_per_s : policy->rate_per_s;
-    policy->shortfall = sets & SET_SHORTFALL ? c->shortfall : policy->shortfall;
-    policy->require_session =
-        sets & SET_REQUIRE_SESSION ? c->require_session : policy->require_session;
-    policy->settlement = sets & SET_SETTLEMENT ? c->settlement : policy->settlement;
-    policy->deny_adjust = sets & SET_DENY_ADJUST ? c->deny_adjust : policy->deny_adjust;
-    policy->review_settles = sets & SET_REVIEW_SETTLES ? c->review_settles : policy->review_settles;
-    policy->shared_ids = sets & SET_SHARED_IDS ? c->shared_ids : policy->shared_ids;
-    if (sets & SET_CURRENCIES) {
-        set_currencies(policy, c);
-    }
-    if (sets & SET_IP_ALLOW) {
-        set_ip_allow(policy, c);
-    }
+    policy_update(policy, c, sets);
     state_put_principal(s, c->name, p);
     return 0;
 }
