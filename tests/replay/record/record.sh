@@ -1,7 +1,7 @@
 #!/bin/bash
 # record.sh COMMIT TREE OUTPUT
-# Builds the scenarios, laws and model of COMMIT in the folder TREE, linked with this checkout's
-# recorder, and saves their command logs in the folder OUTPUT.
+# Builds test programs of COMMIT in the folder TREE, linked with this checkout's recorder,
+# and saves their command logs in the folder OUTPUT.
 set -euo pipefail
 commit=$1 tree=$2 output=$(realpath -m "$3")
 
@@ -13,9 +13,13 @@ env -u MAKEFLAGS make -s -j"${JOBS:-2}" -f Makefile -f tests/replay/record/recor
     DEV=1 BUILD=build SANITIZE= DEFINES= recorded >/dev/null
 
 record() { # PROGRAM ARGUMENT...
-    REPLAY_OUTPUT=$1.log "build/record-$1" "${@:2}" | tail -n 1
+    REPLAY_OUTPUT=$1.log "build/record-$1" "${@:2}" 2>&1 | tail -n 1
     zstd -q -f -19 --long=27 "$1.log" -o "$output/$1.zst"
 }
 record scenarios tests/scenarios/*.txt
+record sign_on
+for unit in machine_shard machine_handover machine_secrets; do
+    record "$unit"
+done
 record model 60000 1
 record laws 500 1
