@@ -387,16 +387,17 @@ sim-mutants: ## check that the simulator detects injected bugs; SEEDS=a..b alway
 # The failpoints are in it, too: what they kill is a node under ASan.
 ASAN := BUILD=$(BUILD)/asan SANITIZE=address,undefined DEFINES=-DFLORIN_FAILPOINTS
 
-asan: asan-programs ## unit tests, scenarios, model and fuzz corpora under ASan and UBSan
+asan: asan-programs ## unit tests, scenarios, model, failed reads and fuzz corpora under ASan and UBSan
 	@$(MAKE) --no-print-directory $(ASAN) unit
 	@$(MAKE) --no-print-directory asan-untimed
 
 asan-programs:
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
-	    $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(FUZZ_TARGETS:=.replay))
+	    $(patsubst $(BUILD)/%,$(BUILD)/asan/%,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
 
 asan-untimed:
 	@$(MAKE) --no-print-directory $(ASAN) scenarios model fuzz-regress N=20000
+	@$(MAKE) --no-print-directory $(ASAN) replay-faults REPLAY_LOGS='$(filter-out %/model.zst,$(REPLAY_LOGS))'
 
 # Fault injection on real nodes, as root: NEMESIS=kill,partition WORKLOAD=bank TIME=seconds NODES=5
 # CLIENTS= RATE=steps a second SEED=. The report is jepsen/report/index.html.

@@ -82,6 +82,11 @@ bool log_next(struct log *log, struct event *e)
     return true;
 }
 
+bool log_stays_in_entry(bool in_entry, const struct event *e)
+{
+    return e->kind == EVENT_COMMAND || (in_entry && e->kind != EVENT_END);
+}
+
 bool log_report(const struct log *log, const struct event *e, const char *format, ...)
 {
     struct command c;

@@ -1,7 +1,9 @@
-/* replay [-l LOG] FILE...
+/* replay [-l LOG] [-f N [-s SEED] [-a]] FILE...
  *
- * Replays every log of the files, or only the one numbered LOG in each. */
+ * Replays every log of the files, or only the one numbered LOG in each. With -f it also fails the
+ * store reads of one in N steps: once for each call path, or with -a all of them. */
 #include <inttypes.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -10,7 +12,8 @@
 enum { CHECKPOINT_EVERY = 24, FAILURES_MAX = 10 };
 
 struct run {
-    uint64_t only; /* 0: every log */
+    uint64_t only;        /* 0: every log */
+    struct faults faults; /* one_in 0: no read fails */
     uint64_t logs, commands, queries, failures;
 };
 
@@ -18,10 +21,16 @@ static bool replay(struct run *run, struct log log)
 {
     struct replica r;
     struct event e;
-    bool same = true;
+    bool same = true, in_entry = false;
 
     replica_open(&r);
-    while (same && log_next(&log, &e)) {
+    while (same && log.rest.left > 0) {
+        if (run->faults.one_in > 0 && !in_entry && !faults_try_step(&run->faults, &r, &log)) {
+            same = false;
+            break;
+        }
+        log_next(&log, &e);
+        in_entry = log_stays_in_entry(in_entry, &e);
         /* Results must not depend on read-ahead or on checkpoints, so both vary by log. */
         if (e.kind == EVENT_COMMAND && log.number % 2 == 0) {
             machine_expect(r.machine, e.input.base, e.input.len);
@@ -61,23 +70,40 @@ static void replay_file(struct run *run, const char *path)
     bytes_release(&content);
 }
 
+static bool read_options(int argc, char **argv, struct run *run)
+{
+    for (int option; (option = getopt(argc, argv, "l:f:s:a")) != -1;) {
+        uint64_t *number = option == 'l'   ? &run->only
+                           : option == 'f' ? &run->faults.one_in
+                           : option == 's' ? &run->faults.seed
+                                           : NULL;
+
+        if (option == 'a') {
+            run->faults.every_read = true;
+        } else if (number == NULL || slice_number(slice_of(optarg), number) != 0) {
+            return false;
+        }
+    }
+    return optind < argc;
+}
+
 int main(int argc, char **argv)
 {
-    struct run run = {0};
-    bool valid = true;
+    static struct run run;
 
-    for (int option; (option = getopt(argc, argv, "l:")) != -1;) {
-        valid &= option == 'l' && slice_number(slice_of(optarg), &run.only) == 0;
-    }
-    if (!valid || optind == argc) {
-        fprintf(stderr, "usage: replay [-l LOG] FILE...\n");
+    /* Thousands of machines open and close: reuse their memory instead of faulting it in again. */
+    mallopt(M_MMAP_THRESHOLD, 32 << 20);
+    mallopt(M_TRIM_THRESHOLD, 256 << 20);
+    setvbuf(stdout, NULL, _IOLBF, 0); /* a sanitizer's exit does not flush */
+    if (!read_options(argc, argv, &run)) {
+        fprintf(stderr, "usage: replay [-l LOG] [-f N [-s SEED] [-a]] FILE...\n");
         return 2;
     }
     for (int i = optind; i < argc && run.failures < FAILURES_MAX; i++) {
         replay_file(&run, argv[i]);
     }
     printf("replay: %" PRIu64 " logs, %" PRIu64 " commands, %" PRIu64 " queries, %" PRIu64
-           " failed\n",
-           run.logs, run.commands, run.queries, run.failures);
+           " injected read failures: %" PRIu64 " failed\n",
+           run.logs, run.commands, run.queries, run.faults.failed_reads, run.failures);
     return run.logs > 0 && run.failures == 0 ? 0 : 1;
 }

@@ -1,5 +1,5 @@
-.PHONY: replay replay-record
-CHECK_UNTIMED += replay
+.PHONY: replay replay-faults replay-record
+CHECK_UNTIMED += replay replay-faults
 
 REPLAY      := $(BUILD)/tests/replay/replay
 REPLAY_LOGS ?= $(sort $(wildcard tests/replay/logs/*/*.zst))
@@ -12,6 +12,9 @@ $(REPLAY): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/replay/*.c)) $(BUILD)/te
 
 replay: $(REPLAY) ## check that saved command logs give the results of their release: REPLAY_LOGS= LOG=n
 	@$(REPLAY) $(LOG:%=-l %) $(REPLAY_LOGS)
+
+replay-faults: $(REPLAY) ## fail the store reads of those logs in turn: ONE_IN=n SEED=n ALL=1
+	@$(REPLAY) $(LOG:%=-l %) -f $(or $(ONE_IN),1) -s $(or $(SEED),1) $(if $(ALL),-a) $(REPLAY_LOGS)
 
 replay-record: ## save command logs from the commit of RELEASE=
 	$(if $(COMMIT_$(RELEASE)),,$(error set RELEASE to one of: $(RELEASES)))

@@ -5,7 +5,7 @@
 #include "statemachine/store/resident.h"
 #include "tests/replay/replay.h"
 
-static void require(const struct replica *r, int rc)
+void replica_require(const struct replica *r, int rc)
 {
     if (rc != 0) {
         fprintf(stderr, "replay: %s\n", r->fault.text);
@@ -23,7 +23,7 @@ void replica_open(struct replica *r)
 
     *r = (struct replica){.store = sim_store_new()};
     sim_store_open(r->store, &store);
-    require(r, machine_open(&r->machine, store, &options, &r->fault));
+    replica_require(r, machine_open(&r->machine, store, &options, &r->fault));
 }
 
 void replica_checkpoint(struct replica *r)
@@ -31,8 +31,8 @@ void replica_checkpoint(struct replica *r)
     uint64_t index;
 
     if (machine_checkpoint_begin(r->machine)) {
-        require(r, machine_checkpoint_write(r->machine, &r->fault));
-        require(r, machine_checkpoint_end(r->machine, &index, &r->fault));
+        replica_require(r, machine_checkpoint_write(r->machine, &r->fault));
+        replica_require(r, machine_checkpoint_end(r->machine, &index, &r->fault));
     }
 }
 
