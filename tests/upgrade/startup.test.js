@@ -8,13 +8,14 @@ import { backUp, balance, restore } from '../e2e/reopening/support.js';
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 import {
-  assertExtends, lead, NEW, oldCtl, restartAs, statusOf, treeOf, until, V1, V2,
+  assertExtends, lead, NEW, oldCtl, restartAs, statusOf, treeOf, until, V1, V2, V3,
 } from './support.js';
 import { runPass } from './workload.js';
 
 const RELEASES = [
   { version: '0.1.0', binary: V1, level: 1, everyKey: 'three-nodes/node1.conf' },
   { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
+  { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
 ];
 
 for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 3 }]) {
@@ -108,7 +109,7 @@ async function restoreAndUpgrade(t, release) {
   }
 }
 
-/** Also with their defaults spelled out. */
+/** Also with their defaults spelled out, except the keys that name optional files. */
 async function checkSampleConfigs(t, { version, everyKey }) {
   const cluster = await createCluster();
   t.after(() => cluster.stop());
@@ -118,7 +119,7 @@ async function checkSampleConfigs(t, { version, everyKey }) {
   );
   for (const name of new Set([...samples, everyKey])) {
     const text = readFileSync(join(directory, name), 'utf8');
-    const spelledOut = text.replace(/^# ?(?!https_|peer_)([a-z_]+ = \S+)$/gm, '$1');
+    const spelledOut = text.replace(/^# ?(?!https_|peer_|sso_|secret_box_accept_|launch_authority_)([a-z_]+ = \S+)$/gm, '$1');
     if (name === everyKey) assert.match(spelledOut, /^http_threads = /m);
     for (const config of new Set([text, spelledOut])) {
       const file = cluster.write('sample.conf', config);
