@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "tests/model/random.h"
 #include "tests/replay/replay.h"
 
 #define FAULT_TEXT "store: the injected read failure"
@@ -295,7 +296,7 @@ static bool choose_reads(struct faults *f, const struct replica *from, struct lo
 
 static bool is_sampled(const struct faults *f, struct log log)
 {
-    const uint64_t place[] = {f->seed, log.number, log.rest.left};
+    struct chance chance = {f->seed << 48 ^ (uint64_t)log.number << 32 ^ log.rest.left};
     bool in_entry = false, eligible = false;
     struct event e;
 
@@ -303,7 +304,7 @@ static bool is_sampled(const struct faults *f, struct log log)
         eligible |= e.kind == EVENT_STATE ? log.command <= AUDITED_COMMANDS_MAX
                                           : e.new_edge || f->every_read;
     }
-    return eligible && (log_hash((const uint8_t *)place, sizeof place) >> 8) % f->one_in == 0;
+    return eligible && chance_next(&chance) % f->one_in == 0;
 }
 
 bool faults_try_step(struct faults *f, struct replica *r, const struct log *log)
