@@ -4927,6 +4927,7 @@ components:
         address: {type: string}
         role: {type: string, enum: [voter, standby, spare]}
         connected: {type: boolean, description: "Whether the responding node is connected to it."}
+        url: {type: string, description: "Its `advertise_url`, or else the URL of its HTTPS or HTTP listener. Absent until it has reported one."}
         lag: {type: integer, format: int64, description: "The committed log entries that it lacks, as the leader last reported. Absent if unknown."}
         disk_free_bytes: {type: integer, format: int64, description: "As it last reported. Absent while it is disconnected."}
         match_index: {type: integer, format: int64, description: "Its last replicated log index. Only the leader reports it."}

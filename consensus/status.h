@@ -12,6 +12,7 @@ enum {
     STATUS_MEMBERS_MAX = 16,
     STATUS_BUCKETS = 20,
     STATUS_VERSION_MAX = 32, /* with its NUL */
+    STATUS_URL_MAX = 129,    /* with its NUL */
     STATUS_ADDRESS_MAX = MEMBER_ADDRESS_MAX,
     STATUS_SENDS_MAX = 2, /* state copies sent at a time */
 };
@@ -61,6 +62,7 @@ struct cluster_status {
         uint64_t match_index;       /* known to the leader only */
         unsigned max_feature_level; /* 0: not heard from yet */
         char version[STATUS_VERSION_MAX];
+        char api_url[STATUS_URL_MAX]; /* as the member advertised it, or empty */
         bool has_lag, has_disk;
         uint64_t lag; /* committed log entries that it lacks, as the leader last reported */
         uint64_t disk_free_bytes;

@@ -31,6 +31,21 @@ static void write_version(struct writer *w, const char *version, unsigned max_le
     writer_null(w);
 }
 
+/* A wildcard listener is reached at the host of the member's address. */
+static void write_url(struct writer *w, const char *url, const char *address)
+{
+    const char *ipv4 = strstr(url, "//0.0.0.0:"), *ipv6 = strstr(url, "//[::]:");
+    const char *wildcard = ipv4 != NULL ? ipv4 : ipv6, *host_end = strrchr(address, ':');
+    char text[STATUS_URL_MAX + STATUS_ADDRESS_MAX];
+
+    if (wildcard != NULL && host_end != NULL) {
+        snprintf(text, sizeof text, "%.*s//%.*s%s", (int)(wildcard - url), url,
+                 (int)(host_end - address), address, strrchr(url, ':'));
+        url = text;
+    }
+    writer_put_given(w, "url", slice_of(url));
+}
+
 static void write_members(struct writer *w, const struct cluster_status *s)
 {
     bool leads = s->leader_id == s->node_id;
@@ -42,6 +57,7 @@ static void write_members(struct writer *w, const struct cluster_status *s)
         writer_open_map(w);
         writer_put_u64(w, "id", s->members[i].id);
         writer_put_string(w, "address", s->members[i].address);
+        write_url(w, s->members[i].api_url, s->members[i].address);
         writer_put_string(w, "role", member_role(s->members[i].role));
         writer_put_bool(w, "connected", s->members[i].connected);
         write_version(w, s->members[i].version, s->members[i].max_feature_level);

@@ -18,18 +18,35 @@ void advertisement_encode(const struct advertisement *a, struct bytes *out)
         bytes_append_u64(out, a->health.lags[i].id);
         bytes_append_u64(out, a->health.lags[i].entries);
     }
+    if (a->api_url.len > 0) {
+        bytes_append_u8(out, (uint8_t)a->api_url.len);
+        bytes_append(out, a->api_url.base, a->api_url.len);
+    }
 }
 
-static struct peer_health decode_health(struct cursor in)
+static struct peer_health decode_health(struct cursor *in)
 {
-    struct peer_health health = {.known = true, .disk_free_bytes = cursor_u64(&in)};
+    struct peer_health health = {.known = true, .disk_free_bytes = cursor_u64(in)};
 
-    health.n_lags = cursor_u8(&in);
+    health.n_lags = cursor_u8(in);
     for (uint8_t i = 0; i < health.n_lags && i < STATUS_MEMBERS_MAX; i++) {
-        health.lags[i].id = cursor_u64(&in);
-        health.lags[i].entries = cursor_u64(&in);
+        health.lags[i].id = cursor_u64(in);
+        health.lags[i].entries = cursor_u64(in);
     }
-    return in.failed || health.n_lags > STATUS_MEMBERS_MAX ? (struct peer_health){0} : health;
+    return in->failed || health.n_lags > STATUS_MEMBERS_MAX ? (struct peer_health){0} : health;
+}
+
+static struct slice decode_url(struct cursor *in)
+{
+    struct slice url = {.len = cursor_u8(in)};
+
+    url.base = (const char *)cursor_take(in, url.len);
+    bool valid = !in->failed && url.len < STATUS_URL_MAX;
+
+    for (size_t i = 0; valid && i < url.len; i++) {
+        valid = url.base[i] > ' ' && url.base[i] <= '~';
+    }
+    return valid ? url : slice_of("");
 }
 
 bool advertisement_decode(struct slice frame, struct advertisement *a)
@@ -40,7 +57,10 @@ bool advertisement_decode(struct slice frame, struct advertisement *a)
     a->max_level = cursor_u8(&in);
     a->version.len = cursor_u8(&in);
     a->version.base = (const char *)cursor_take(&in, a->version.len);
-    a->health = decode_health(in);
+    struct cursor optional = in;
+
+    a->health = decode_health(&optional);
+    a->api_url = a->health.known ? decode_url(&optional) : slice_of("");
     return !in.failed && kind == ROOM_LEVEL && a->max_level > 0 &&
            a->version.len < STATUS_VERSION_MAX && id_valid(a->version);
 }

@@ -1,6 +1,6 @@
 /* A node's feature level advertisement: u8 ROOM_LEVEL, u8 level, u8 length, version. Its health
- * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. Later releases may
- * append fields. Pure; any thread. */
+ * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. After that may
+ * come u8 length and its API's URL. Later releases may append fields. Pure; any thread. */
 #ifndef FLORIN_ADVERTISEMENT_H
 #define FLORIN_ADVERTISEMENT_H
 
@@ -20,6 +20,7 @@ struct advertisement {
     uint8_t max_level;
     struct slice version; /* a valid id, shorter than STATUS_VERSION_MAX */
     struct peer_health health;
+    struct slice api_url; /* printable ASCII, shorter than STATUS_URL_MAX; or empty */
 };
 
 void advertisement_encode(const struct advertisement *a, struct bytes *out);

@@ -36,6 +36,7 @@ struct replica_options {
      * than the manifest that it was fetched for, and an install may be cut short. To be remembered
      * beside the state until the log's last index has reached what the copy held. */
     bool state_may_lead;
+    char api_url[STATUS_URL_MAX]; /* told to the peers, for display only; may be empty */
     /* Adds what consensus/ can't know (checkpoints, log writes) to a status. */
     void (*more_status)(void *context, struct cluster_status *status);
     void *context;

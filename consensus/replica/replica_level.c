@@ -61,9 +61,9 @@ bool replica_advertise(struct replica *r, uint64_t peer, bool new_link)
         word->advertise_at_ms = replica_now_ms(r) + ADVERTISE_TO_OLD_MS;
     }
     bytes_init(&frame);
-    advertisement_encode(
-        &(struct advertisement){FEATURE_LEVEL_MAX, slice_of(FLORIN_RELEASE), replica_health(r)},
-        &frame);
+    advertisement_encode(&(struct advertisement){FEATURE_LEVEL_MAX, slice_of(FLORIN_RELEASE),
+                                                 replica_health(r), slice_of(r->options.api_url)},
+                         &frame);
     sent = t->send(t->impl, peer, FRAME_ROOM, (struct slice){(const char *)frame.base, frame.len});
     bytes_release(&frame);
     return sent;
@@ -83,6 +83,7 @@ void replica_take_level(struct replica *r, uint64_t peer, struct slice frame)
         word->max_level = a.max_level;
         word->health = a.health;
         snprintf(word->version, sizeof word->version, "%.*s", (int)a.version.len, a.version.base);
+        snprintf(word->api_url, sizeof word->api_url, "%.*s", (int)a.api_url.len, a.api_url.base);
     }
 }
 
@@ -111,10 +112,13 @@ void replica_level_status(const struct replica *r, struct cluster_status *s)
     for (uint32_t i = 0; i < s->n_members; i++) {
         const struct peer_word *word = replica_word(r, s->members[i].id);
         const char *version = word == NULL ? "" : word->version;
+        const char *api_url = word == NULL ? "" : word->api_url;
 
         s->members[i].max_feature_level = replica_peer_level(r, s->members[i].id);
         snprintf(s->members[i].version, STATUS_VERSION_MAX, "%s",
                  s->members[i].id == s->node_id ? FLORIN_RELEASE : version);
+        snprintf(s->members[i].api_url, STATUS_URL_MAX, "%s",
+                 s->members[i].id == s->node_id ? r->options.api_url : api_url);
     }
 }
 

@@ -110,6 +110,7 @@ struct replica {
         int64_t clock_distance_ms; /* its wall clock from our monotonic one */
         unsigned max_level;        /* 0: not yet known on this connection */
         char version[STATUS_VERSION_MAX];
+        char api_url[STATUS_URL_MAX];
         uint64_t advertise_at_ms; /* when to repeat our level to a level 1 peer */
         bool too_old_logged;
         struct peer_health health;

@@ -177,6 +177,20 @@ static const char *own_address(const struct florin_config *config)
     return config->peer_listen;
 }
 
+/* Leaves `url` empty if the configured one is too long. */
+static void own_api_url(const struct florin_config *config, char url[static STATUS_URL_MAX])
+{
+    bool https = config->https_listen[0] != '\0';
+    int len = config->advertise_url[0] != '\0'
+                  ? snprintf(url, STATUS_URL_MAX, "%s", config->advertise_url)
+                  : snprintf(url, STATUS_URL_MAX, "%s://%s", https ? "https" : "http",
+                             https ? config->https_listen : config->http_listen);
+
+    if (len >= STATUS_URL_MAX) {
+        url[0] = '\0';
+    }
+}
+
 static int open_replica(struct node *n, struct fault *fault)
 {
     struct replica_options options = {
@@ -208,6 +222,7 @@ static int open_replica(struct node *n, struct fault *fault)
         .context = n,
     };
 
+    own_api_url(&n->config, options.api_url);
     randombytes_buf(&options.driver.seed, sizeof options.driver.seed);
     n->binding = (struct binding){
         .machine = &n->machine,

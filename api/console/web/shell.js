@@ -1,6 +1,7 @@
 // The frame around every page: navigation, search box and cluster status.
+/** @import {Cluster} from './lib/types.js' */
 import { div, fill, h } from './lib/dom.js';
-import { readCluster, readShards, warningsOf } from './lib/health.js';
+import { otherConsoles, readCluster, readShards, warningsOf } from './lib/health.js';
 import { unresolved } from './lib/outbox.js';
 import { currentRoute, go, href, leavePage, refresh } from './lib/router.js';
 import { can, session, signOut } from './lib/session.js';
@@ -30,11 +31,11 @@ const HEALTH = {
   noLeader: ['bad', 'No leader',
     'The cluster has no leader. Reads and changes resume when a majority of the voters elect one.'],
   offline: ['bad', 'Offline',
-    'This node is not responding. The console keeps trying; you can also open it on another node.'],
+    'This node is not responding. The console keeps trying, and also runs on the other nodes.'],
 };
 
-async function readHealth() {
-  const cluster = await readCluster().catch(() => null);
+/** @param {Cluster | null} cluster */
+async function readHealth(cluster) {
   if (!cluster) return HEALTH.offline;
   if (cluster.leader === null) return HEALTH.noLeader;
   const shards = cluster.shard ? await readShards() : [];
@@ -46,17 +47,31 @@ async function readHealth() {
 }
 
 /**
+ * Links to the current page on the other nodes. They open in a new tab, because only this one can
+ * resolve a request whose outcome is unknown.
+ * @param {Cluster} cluster
+ */
+const nodeLinks = (cluster) => otherConsoles(cluster).map(({ id, url }) => {
+  const link = h('a', { href: url, target: '_blank' }, `Open it on node ${id}`);
+  link.addEventListener('click', () => (link.hash = location.hash));
+  return link;
+});
+
+/**
  * @param {HTMLElement} indicator
  * @param {HTMLElement} banner
  */
 async function watchHealth(indicator, banner) {
-  for (let shown; ; await sleep(2000)) {
+  for (let shown, lastSeen; ; await sleep(2000)) {
     if (document.hidden) continue;
-    const health = await readHealth();
+    const cluster = await readCluster().catch(() => null);
+    const health = await readHealth(cluster);
+    lastSeen = cluster ?? lastSeen;
     if (health === shown) continue;
     const [tone, text, warning] = (shown = health);
     fill(indicator, h('span', `status ${tone}`, text));
-    fill(banner, warning && notice(tone, warning));
+    const elsewhere = !cluster && lastSeen ? nodeLinks(lastSeen) : [];
+    fill(banner, warning && notice(tone, [warning, elsewhere.flatMap((link) => [' ', link, '.'])]));
   }
 }
 

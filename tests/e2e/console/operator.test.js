@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { waitFor } from '../support/util.js';
-import { launchBrowser, testTab } from './support.js';
+import { launchBrowser, openTab, testTab } from './support.js';
 
 const cluster = await startCluster();
 const browser = await launchBrowser();
@@ -146,6 +146,34 @@ test('a follower reports the lag of a stopped member', async () => {
   assert.equal((await member()).disk_free_bytes, undefined);
   await stopped.start().ready();
   await waitFor('no lag', async () => (await member()).lag === 0);
+});
+
+test('the console of a dead node offers the same page on the others', async () => {
+  const dying = await follower();
+  const [other, third] = cluster.nodes.filter((node) => node !== dying);
+  await waitFor('the URLs', async () =>
+    (await dying.request('auditor', 'GET', '/v1/cluster')).body.members.every(({ url }) => url));
+  const tab = await openTab(browser, dying, 'operator');
+  await tab.page.getByRole('link', { name: 'Healthy' }).waitFor();
+  await tab.open('keys');
+  await dying.kill();
+  const links = tab.page.getByRole('link', { name: 'Open it on node' });
+  await links.first().waitFor();
+  assert.deepEqual(await links.evaluateAll((all) => all.map(({ href }) => href)),
+    [`${other.url}/console/`, `${third.url}/console/`]);
+  await tab.look('offline');
+  const [opened] = await Promise.all([tab.page.context().waitForEvent('page'), links.first().click()]);
+  await opened.getByLabel('API key', { exact: true }).fill(cluster.keys.operator);
+  await opened.keyboard.press('Enter');
+  await opened.getByRole('heading', { name: 'Keys', level: 1 }).waitFor();
+  assert.ok(opened.url().startsWith(`${other.url}/console/#/keys`));
+  await tab.page.context().close();
+
+  const advertised = async () =>
+    (await other.request('auditor', 'GET', '/v1/cluster')).body.members.find(({ id }) => id === dying.id).url;
+  dying.config.advertise_url = 'https://node.example:8443';
+  await dying.start().ready();
+  await waitFor('advertise_url', async () => (await advertised()) === 'https://node.example:8443');
 });
 
 test('on-call staff watch a failover, the loss of the quorum and the recovery', async (t) => {

@@ -1,6 +1,7 @@
 /* What a replica forwards, logs and rejects at each feature level. */
 #include "tests/unit/support/replica_host.h"
 
+#include "consensus/replica/advertisement.h"
 #include "consensus/replica/replica_private.h"
 
 static struct host *host_at(unsigned members, unsigned level)
@@ -133,6 +134,26 @@ static void test_malformed_advertisements_are_dropped(void **state)
     host_free(h);
 }
 
+static void test_the_url_is_optional_and_printable(void **state)
+{
+    struct advertisement sent = {3, slice_of("v"), {.known = true}, slice_of("https://a:1")}, got;
+    struct bytes frame = {0};
+
+    (void)state;
+    advertisement_encode(&sent, &frame);
+    assert_true(advertisement_decode(slice_of_bytes(&frame), &got));
+    assert_true(slice_equal(got.api_url, sent.api_url));
+
+    frame.base[frame.len - 1] = '\n';
+    assert_true(advertisement_decode(slice_of_bytes(&frame), &got));
+    assert_true(got.health.known && got.api_url.len == 0);
+
+    frame.len -= 1 + sent.api_url.len; /* as release 0.3.0 sends it */
+    assert_true(advertisement_decode(slice_of_bytes(&frame), &got));
+    assert_true(got.health.known && got.api_url.len == 0);
+    bytes_release(&frame);
+}
+
 /* Node 2 is no member here, as the leader is none to a joiner. */
 static void test_an_unknown_peer_gets_the_advertisement_again(void **state)
 {
@@ -159,6 +180,7 @@ int main(void)
         cmocka_unit_test(test_the_leader_waits_for_an_activation_in_its_log),
         cmocka_unit_test(test_an_old_node_is_excluded_after_activation),
         cmocka_unit_test(test_malformed_advertisements_are_dropped),
+        cmocka_unit_test(test_the_url_is_optional_and_printable),
         cmocka_unit_test(test_an_unknown_peer_gets_the_advertisement_again),
     };
 

@@ -19,6 +19,22 @@ export async function readShards() {
   return listed.then(({ shards }) => shards, () => null);
 }
 
+/** @param {URL | Location} url */
+const isLoopback = ({ hostname }) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname);
+
+/**
+ * The consoles of the other members, except those that this browser cannot reach, or could reach
+ * only with less encryption.
+ * @param {Cluster} cluster
+ */
+export const otherConsoles = ({ node, members }) => members.flatMap(({ id, url = '' }) => {
+  if (id === node || !URL.canParse(url)) return [];
+  const address = new URL('/console/', url);
+  const usable = ['https:', location.protocol].includes(address.protocol) &&
+    (!isLoopback(address) || isLoopback(location));
+  return usable ? [{ id, url: address.href }] : [];
+});
+
 /**
  * What on-call staff should look at, most urgent first.
  * @param {Cluster} cluster

@@ -92,7 +92,7 @@
 
 /**
  * @typedef {{id: number, address: string, role: string, connected: boolean,
- *   version: string | null, lag?: number, disk_free_bytes?: number}} Member
+ *   version: string | null, url?: string, lag?: number, disk_free_bytes?: number}} Member
  * @typedef {{node: number, leader: number | null, term: number, feature_level: number,
  *   members: Member[], highest_member_id: number, commit_index: number, applied_index: number,
  *   checkpoint_index: number, applied_seq: number, started_at: string, clock_skew_ms: number,
