@@ -12,6 +12,6 @@ export default [
       'prefer-const': 'error',
     },
   },
-  { ignores: ['api/console/**'], languageOptions: { globals: globals.node } },
-  { files: ['**/console/**'], languageOptions: { globals: globals.browser } },
+  { ignores: ['api/console/**', '**/example/web/**'], languageOptions: { globals: globals.node } },
+  { files: ['**/console/**', '**/example/web/**'], languageOptions: { globals: globals.browser } },
 ];

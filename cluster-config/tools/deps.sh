@@ -49,6 +49,7 @@ want_group() {
             flake8 mypy xlsx2csv zstd)
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
+    npm) wanted+=(nodejs npm) ;; # for make client and make play
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
     monitoring) wanted+=(prometheus) ;; # for its promtool
     haproxy) # for make haproxy-test and docs-test

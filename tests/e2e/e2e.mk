@@ -10,6 +10,8 @@ E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
 e2e: $(BINARIES) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
 	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)
 
+e2e: $(if $(filter tests/e2e/client/%,$(E2E_TESTS)),$(CLIENT))
+
 e2e-asan: ## the shard, report, dialect, launch and archive end-to-end tests under ASan and UBSan: ONLY=
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(BUILD)/asan/florind
 	@$(MAKE) --no-print-directory e2e-sanitized NODE_BUILD=asan

@@ -1,0 +1,27 @@
+# The TypeScript client and its example. Nothing that `make up` or the package builds needs them.
+.PHONY: client client-lint play
+CHECK_UNTIMED += client-lint
+
+CLIENT_DIR := api/clients/typescript
+CLIENT     := $(CLIENT_DIR)/dist/index.js
+
+$(CLIENT_DIR)/node_modules/.package-lock.json: $(CLIENT_DIR)/package-lock.json
+	@command -v npm >/dev/null || cluster-config/tools/deps.sh npm
+	@cd $(CLIENT_DIR) && npm ci --silent --ignore-scripts --no-audit --no-fund
+
+$(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json api/openapi.yaml \
+           $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts))
+	$(call say,TSC)cd $(CLIENT_DIR) && npm run --silent build
+
+# `make check` builds this first, so its two halves do not both try.
+tests: $(CLIENT)
+
+client: $(CLIENT) ## pack the TypeScript client into build/florin-client-VERSION.tgz
+	@mkdir -p $(BUILD)
+	@cd $(CLIENT_DIR) && echo $(BUILD)/$$(npm pack --silent --ignore-scripts --pack-destination $(abspath $(BUILD)))
+
+client-lint: $(CLIENT)
+	@cd $(CLIENT_DIR) && npm run --silent lint && echo "client-lint: passed"
+
+play: up $(CLIENT) ## play an example game on the demo cluster, in a browser: PORT=
+	@BUILD=$(BUILD) $(CLIENT_DIR)/example/play.sh $(PORT)

@@ -1,0 +1,161 @@
+// Sends one call: signs each attempt, and tries the nodes in turn until a response is final.
+import { createHash, createHmac } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+
+import { OutcomeUnknownError, ProblemError, UnavailableError } from './errors.js';
+import type { Attempt, Options, Problem, Settings } from './types.js';
+
+export interface Call<T> extends Settings {
+  method: string;
+  target: string;
+  /** Text and bytes are sent as CSV, anything else as JSON. */
+  body?: unknown;
+  /** A repeat would act again, so an attempt that may have arrived is the last. */
+  once?: boolean;
+  /** Reads a 2xx response. If it throws, the attempt counts as unanswered. */
+  read: (response: Response) => Promise<T>;
+}
+
+interface Failure {
+  error: Error;
+  /** The node may have applied the request. */
+  unknown: boolean;
+  final?: boolean;
+  retryAfterMs?: number;
+}
+
+const NEVER_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
+
+export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  await delay(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
+}
+
+function lostConnection(error: Error): Failure {
+  const cause = error.cause as NodeJS.ErrnoException | undefined;
+  return { error: cause?.message ? cause : error, unknown: !NEVER_CONNECTED.test(cause?.code ?? '') };
+}
+
+/** A proxy's error has no problem in it, and says nothing about what the node did. */
+async function refusal(response: Response): Promise<Failure> {
+  const { status, statusText, headers } = response;
+  const sent = (await response.json().catch(() => null)) as Problem | null;
+  const problem = sent?.code ? sent : { status, code: 'http_error', title: statusText };
+  const unknown = sent?.code ? status === 500 || status === 504 : status >= 500;
+  const later = [408, 429, 503].includes(status) && problem.code !== 'reports_disabled';
+  const retryAfterMs = Number(headers.get('Retry-After')) * 1000 || 0;
+  return { error: new ProblemError(problem), unknown, final: !unknown && !later, retryAfterMs };
+}
+
+function originOf(endpoint: string): string {
+  if (!/^https?:\/\/[^/?#@]+\/?$/.test(endpoint)) {
+    throw new TypeError('Each endpoint must be a URL without a path, such as https://node1:8443.');
+  }
+  return new URL(endpoint).origin;
+}
+
+export class Transport {
+  readonly #endpoints: string[];
+  readonly #key: Options['key'];
+  /** The node that is asked first. It changes only when that node fails. */
+  #current = 0;
+
+  constructor({ endpoints, key }: Options) {
+    const listed = typeof endpoints === 'string' ? endpoints.split(',') : (endpoints ?? []);
+    if (listed.length === 0) throw new TypeError('Give the URL of at least one node in endpoints.');
+    this.#endpoints = listed.map((endpoint) => originOf(endpoint.trim()));
+    // A key that was read from a file ends with a newline.
+    this.#key = typeof key === 'string' ? key.trim() : key && { ...key, secret: key.secret.trim() };
+    if (/[^ -~]/.test(typeof this.#key === 'string' ? this.#key : (this.#key?.id ?? ''))) {
+      throw new TypeError('The key has a character that an HTTP header cannot hold.');
+    }
+  }
+
+  /** Prefers the next node from now on. */
+  moveOn(): void {
+    this.#current = (this.#current + 1) % this.#endpoints.length;
+  }
+
+  async send<T>(call: Call<T>): Promise<T> {
+    const { method, target, body, deadlineMs = 30_000, attemptMs = 10_000 } = call;
+    const isCsv = typeof body === 'string' || body instanceof Uint8Array;
+    // Encoded once, so that a caller who reuses the object cannot change a retry.
+    const bytes = body === undefined ? undefined : Buffer.from(isCsv ? body : JSON.stringify(body));
+    const type = isCsv ? 'text/csv' : 'application/json';
+    const endMs = performance.now() + deadlineMs;
+    const nodes = this.#endpoints.length;
+    let mayBeApplied = false;
+
+    for (let tries = 1, node = this.#current; ; tries++) {
+      const limitMs = Math.max(1, Math.min(attemptMs, endMs - performance.now()));
+      const outcome = await this.#attempt(call, this.#endpoints[node]!, limitMs, type, bytes);
+      if ('result' in outcome) return outcome.result;
+
+      const { error, unknown, final, retryAfterMs = 0 } = outcome;
+      const status = error instanceof ProblemError ? error.status : 0;
+      mayBeApplied ||= unknown && method !== 'GET';
+      // A node that no longer admits the caller does not tell what became of an earlier attempt.
+      if (final && !(mayBeApplied && (status === 401 || status === 403))) throw error;
+
+      // A throttle is about the caller, so it is waited out on the same node.
+      if (status !== 429) {
+        if (this.#current === node) this.moveOn();
+        node = (node + 1) % nodes;
+      }
+      const backoffMs = Math.min(1000, 50 * 2 ** (tries / nodes)) * (0.5 + Math.random() / 2);
+      const waitMs = status === 429 || tries % nodes === 0 ? Math.max(backoffMs, retryAfterMs) : 0;
+      if (final || (mayBeApplied && call.once) || performance.now() + waitMs >= endMs) {
+        throw new (mayBeApplied ? OutcomeUnknownError : UnavailableError)(`${method} ${target}`, error);
+      }
+      await sleep(waitMs, call.signal);
+    }
+  }
+
+  async #attempt<T>(
+    call: Call<T>,
+    endpoint: string,
+    limitMs: number,
+    type: string,
+    bytes?: Buffer,
+  ): Promise<{ result: T } | Failure> {
+    const { method, target, body, signal } = call;
+    signal?.throwIfAborted();
+    const controller = new AbortController();
+    const abort = () => controller.abort(new Error(`${endpoint} did not respond in time.`));
+    const timer = setTimeout(abort, Math.min(limitMs, 2 ** 31 - 1));
+    signal?.addEventListener('abort', abort);
+    const startMs = performance.now();
+    const attempt: Attempt = { method, target, endpoint, body, elapsedMs: 0 };
+    let outcome: { result: T } | Failure;
+    try {
+      const headers = {
+        ...this.#credentials(method, target, bytes),
+        ...(bytes && { 'Content-Type': type }),
+        // Below our own limit, so that the node's answer still arrives.
+        'Florin-Timeout-Ms': String(Math.min(30_000, Math.ceil(limitMs * 0.8))),
+      };
+      const init = { method, headers, body: bytes, signal: controller.signal };
+      const response = await fetch(endpoint + target, { ...init, redirect: 'manual' });
+      attempt.status = response.status;
+      outcome = response.ok ? { result: await call.read(response) } : await refusal(response);
+    } catch (error) {
+      signal?.throwIfAborted();
+      outcome = lostConnection(error as Error);
+    } finally {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', abort);
+    }
+    const seen = 'result' in outcome ? outcome : { error: outcome.error };
+    call.onAttempt?.({ ...attempt, ...seen, elapsedMs: performance.now() - startMs });
+    return outcome;
+  }
+
+  #credentials(method: string, target: string, bytes?: Buffer): Record<string, string> {
+    const key = this.#key;
+    if (!key) return {};
+    if (typeof key === 'string') return { Authorization: `Bearer ${key}` };
+    const now = String(Date.now());
+    const digest = createHash('sha256').update(bytes ?? '').digest('hex');
+    const hmac = createHmac('sha256', key.secret).update([method, target, now, digest].join('\n'));
+    return { 'Florin-Key': key.id, 'Florin-Timestamp': now, 'Florin-Signature': hmac.digest('hex') };
+  }
+}

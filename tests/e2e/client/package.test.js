@@ -1,0 +1,208 @@
+// The packed client, installed outside the checkout, against real nodes.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { copyFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { after, test } from 'node:test';
+
+import { ROOT, startCluster } from '../support/cluster.js';
+import { run, waitFor } from '../support/util.js';
+
+const PACKAGE = join(ROOT, 'api/clients/typescript');
+const cluster = await startCluster();
+after(() => cluster.stop());
+
+async function must(program, args, cwd = cluster.dir) {
+  const { code, stdout, stderr } = await run(program, args, { cwd });
+  assert.equal(code, 0, stdout + stderr);
+  return stdout.trim();
+}
+
+const tarball = await must('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', cluster.dir], PACKAGE);
+cluster.write('package.json', '{"type": "module"}');
+await must('npm', ['install', '--offline', '--no-audit', '--no-fund', `./${tarball}`]);
+const { ApprovalPendingError, Florin, OutcomeUnknownError, ProblemError, UnavailableError } =
+  await import(cluster.write('entry.js', "export * from 'florin-client';"));
+
+const urls = cluster.nodes.map(({ url }) => url);
+const client = (key, options) =>
+  new Florin({ endpoints: urls, key: cluster.keys[key] ?? key, deadlineMs: 120_000, ...options });
+const bet = (id, player, amount = '10') => ({ body: { id, player, currency: 'EUR', amount } });
+const entriesOf = async (id) => (await cluster.ledger()).filter((entry) => entry.id === id);
+
+async function collect(iterable) {
+  const items = [];
+  for await (const item of iterable) items.push(item);
+  return items;
+}
+
+/** A server of the test's own. `handle` gets each request with its body. */
+async function serve(t, handle) {
+  const server = createServer(async (request, response) => handle(request, response, await buffer(request)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+const problem = (status, code, headers) => (_, response) =>
+  response.writeHead(status, headers).end(JSON.stringify({ status, code, title: code }));
+
+/** Answers with each handler once, and then keeps to the last. */
+const inTurn = (...handlers) => (...args) => (handlers.length > 1 ? handlers.shift() : handlers[0])(...args);
+
+test('the types accept right calls and reject wrong ones', async () => {
+  copyFileSync(join(ROOT, 'tests/e2e/client/usage.ts'), cluster.path('usage.ts'));
+  await must(join(PACKAGE, 'node_modules/.bin/tsc'), ['--strict', '--noEmit', '--skipLibCheck', '--module', 'nodenext', 'usage.ts']);
+});
+
+test('a bet is booked once although the leader dies before its response arrives', async (t) => {
+  await cluster.addPlayer('ann', '100');
+  const leader = await cluster.leader();
+  const inFrontOfLeader = await serve(t, async ({ method, url, socket }, _, body) => {
+    await cluster.ok('provider', method, url, JSON.parse(body));
+    await leader.kill();
+    socket.destroy();
+  });
+  const attempts = [];
+  const endpoints = [inFrontOfLeader, leader.url, ...urls.filter((url) => url !== leader.url)];
+  const provider = client('provider', { endpoints, attemptMs: 60_000, onAttempt: (attempt) => attempts.push(attempt) });
+
+  const booked = await provider.post('/v1/bets', bet('b1', 'ann'));
+  assert.deepEqual([booked.balance, booked.replayed], ['90.00000', true]);
+  assert.deepEqual(attempts.slice(0, 2).map(({ status }) => status), [undefined, undefined]);
+  assert.equal((await entriesOf('b1')).length, 1);
+
+  const served = attempts.splice(0).at(-1).endpoint;
+  await provider.post('/v1/bets', bet('b2', 'ann'));
+  assert.equal(attempts[0].endpoint, served);
+  await leader.start().ready();
+});
+
+test('a rejection is thrown with its code', async () => {
+  await cluster.addPlayer('bob', '5');
+  await assert.rejects(client('provider').post('/v1/bets', bet('b3', 'bob')), (error) => {
+    assert.ok(error instanceof ProblemError);
+    assert.deepEqual([error.status, error.code, error.problem.available], [422, 'insufficient_funds', '5.00000']);
+    return true;
+  });
+});
+
+test('a pending approval is thrown, and the same call succeeds once it is approved', async () => {
+  await cluster.addPlayer('cy', '5');
+  const allowance = [{ currency: 'EUR', amount: '1' }];
+  const { credential } = await client('operator').post('/v1/keys', {
+    body: { principal: 'junior', role: 'platform', scopes: ['read', 'corrections'], allowance },
+  });
+  const body = { id: 'c1', player: 'cy', currency: 'EUR', amount: '50', reason: 'goodwill' };
+  const correct = () => client(credential).post('/v1/corrections', { body });
+  const error = await correct().catch((thrown) => thrown);
+  assert.ok(error instanceof ApprovalPendingError, String(error));
+  await client('platform').post('/v1/approvals/{approval}/approve', { path: { approval: error.approval }, body: { reason: 'checked' } });
+  assert.equal((await correct()).balance, '55.00000');
+});
+
+test('signatures cover bodies, and ids that need escaping', async () => {
+  const player = "Zoë O'Neil +/?%#&";
+  await cluster.addPlayer(player, '100');
+  const { key, secret } = await client('operator').post('/v1/keys', { body: { principal: 'demo', role: 'provider', kind: 'hmac' } });
+  const signing = client({ id: key, secret });
+  await signing.post('/v1/bets', bet(player, player));
+  const found = await signing.get('/v1/transactions/{id}', { path: { id: player }, query: { player } });
+  assert.equal(found.balance, '90.00000');
+  await assert.rejects(client({ id: key, secret: `${secret}0` }).get('/v1/whoami'), { code: 'bad_signature' });
+  await assert.rejects(signing.get('/v1/transactions/{id}', { path: { id: '..' } }), TypeError);
+});
+
+test('small pages add up to the whole list, for each kind of cursor', async () => {
+  const operator = client('operator');
+  for (const [route, member, { query, path } = {}] of [
+    ['/v1/players', 'players'],
+    ['/v1/ledger', 'entries'],
+    ['/v1/audit', 'actions'],
+    ['/v1/audit', 'actions', { query: { from: 2 } }],
+    ['/v1/players/{player}/transactions', 'transactions', { path: { player: 'ann' } }],
+    ['/v1/events', 'events'],
+  ]) {
+    const pages = await collect(operator.pages(route, { path, query: { ...query, limit: 2 } }));
+    assert.ok(pages.length > 1, route);
+    assert.deepEqual(pages.flatMap((page) => page[member]), (await operator.get(route, { path, query }))[member]);
+  }
+  const csv = { query: { format: 'csv' } };
+  assert.match(Buffer.from(await operator.download('/v1/audit', csv)).toString(), /^\W*number,/);
+  await assert.rejects(operator.get('/v1/audit', csv), /use download/);
+});
+
+test('a call that gets no final response says whether it may have been applied', async (t) => {
+  const hang = () => {};
+  const page = (_, response) => response.end('<html>');
+  const redirect = (_, response) => response.writeHead(307, { Location: urls[0] }).end();
+  for (const [expected, ...handlers] of [
+    [OutcomeUnknownError, hang],
+    [OutcomeUnknownError, page],
+    [OutcomeUnknownError, problem(503)], // a proxy's
+    [OutcomeUnknownError, problem(504, 'outcome_unknown'), problem(503, 'unavailable', { 'Retry-After': 600 })],
+    [OutcomeUnknownError, problem(504, 'outcome_unknown'), problem(401, 'bad_credentials')],
+    [UnavailableError, problem(429, 'rate_limited', { 'Retry-After': 600 })],
+    [ProblemError, problem(503, 'unavailable'), problem(409, 'code_of_a_later_release')],
+    [ProblemError, redirect],
+  ]) {
+    const deadlineMs = handlers.length === 1 && expected === OutcomeUnknownError ? 100 : 120_000;
+    const provider = client('provider', { endpoints: await serve(t, inTurn(...handlers)), deadlineMs });
+    await assert.rejects(provider.post('/v1/bets', bet('b4', 'ann')), expected);
+  }
+  assert.deepEqual(await entriesOf('b4'), []);
+});
+
+test('a key without an id is not created twice', async (t) => {
+  const endpoints = [await serve(t, problem(504, 'outcome_unknown')), ...urls];
+  const create = (more) => client('operator', { endpoints }).post('/v1/keys', { body: { principal: 'demo', role: 'provider', ...more } });
+  await assert.rejects(create(), OutcomeUnknownError);
+  assert.equal((await create({ key: 'named' })).key, 'named');
+});
+
+test('a signal ends a call, and wrong options are refused at once', async (t) => {
+  const stop = new AbortController();
+  const endpoints = await serve(t, () => stop.abort(new Error('enough')));
+  await assert.rejects(client('provider', { endpoints }).get('/v1/whoami', { signal: stop.signal }), /^Error: enough/);
+  for (const wrong of [undefined, '', [], 'node1:8443', `${urls[0]}/v1`]) {
+    assert.throws(() => new Florin({ endpoints: wrong }), /URL/);
+  }
+  await client(`${cluster.keys.provider}\n`, { endpoints: urls.join('/, ') }).get('/v1/whoami');
+});
+
+test('the event stream goes on when its node dies, and resumes from a saved cursor', async () => {
+  const stop = new AbortController();
+  const seen = [];
+  let streaming;
+  const onAttempt = ({ target, status, endpoint }) => status === 200 && target.includes('/stream') && (streaming = endpoint);
+  const query = { type: 'player.*' };
+  const reading = (async () => {
+    const events = client('platform').events({ query: { ...query, since: 'now' }, signal: stop.signal, onAttempt });
+    for await (const delivery of events) seen.push(delivery);
+  })();
+  await waitFor('the stream', () => streaming);
+  await cluster.addPlayer('p1', '1');
+  await waitFor('the first event', () => seen.length > 0);
+  await cluster.nodes.find(({ url }) => url === streaming).kill();
+  await cluster.addPlayer('p2', '1');
+  await cluster.addPlayer('p3', '1');
+  await waitFor('all events', () => seen.length >= 3);
+  stop.abort();
+  await reading;
+  assert.deepEqual(seen.map(({ event }) => event.data.player), ['p1', 'p2', 'p3']);
+
+  for await (const delivery of client('platform').events({ query: { ...query, after: seen[0].cursor } })) {
+    assert.deepEqual(delivery.event, seen[1].event);
+    break;
+  }
+  await assert.rejects(collect(client('provider').events()), { code: 'forbidden' });
+});
+
+test('a stream that falls silent or stops inside a message is replaced', async (t) => {
+  const silent = await serve(t, (_, response) => response.write('id: 1\ndata: {"id":'));
+  const events = client('platform', { endpoints: [silent, ...urls], attemptMs: 500 }).events({ query: { player: 'ann' } });
+  assert.equal((await events.next()).value.event.type, 'player.created');
+  await events.return();
+});

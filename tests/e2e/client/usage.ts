@@ -1,0 +1,30 @@
+// Compiled against the installed package, and never run.
+import { Florin, ProblemError, type Schemas, verifyWebhook } from 'florin-client';
+
+const florin = new Florin({ endpoints: ['http://127.0.0.1:1'], key: 'id.secret' });
+const body = { id: 'b1', player: 'ann', currency: 'EUR', amount: '1' };
+
+const balance: string = (await florin.post('/v1/bets', { body })).balance;
+const deposit: Schemas['Transaction'] = await florin.post('/v1/deposits', { body: { ...body, gateway: 'bank' } });
+await florin.get('/v1/whoami');
+await florin.post('/v1/withdrawals/{id}/confirm', { path: { id: 'w1' } });
+await florin.post('/v1/reconciliations', { query: { provider: 'demo' }, body: 'id,amount\n' });
+for await (const { entries } of florin.pages('/v1/ledger')) entries.map(({ seq }) => seq + 1);
+for await (const { event } of florin.events({ query: { type: 'player.*' } })) {
+  if (event.type === 'player.status_changed') event.data.status satisfies string | undefined;
+}
+verifyWebhook('whsec_', '{}', {}).id satisfies string;
+export const isNew = (error: ProblemError) => error.code === 'a_later_code';
+
+// @ts-expect-error: an amount is a string
+await florin.post('/v1/bets', { body: { ...body, amount: 1 } });
+// @ts-expect-error: a bet needs a body
+await florin.post('/v1/bets');
+// @ts-expect-error: the path needs its player
+await florin.get('/v1/players/{player}');
+// @ts-expect-error: there is no such parameter
+await florin.get('/v1/players', { query: { colour: 'red' } });
+// @ts-expect-error: bets cannot be listed
+await florin.get('/v1/bets');
+// @ts-expect-error: this is no list
+florin.pages('/v1/whoami');
