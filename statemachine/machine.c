@@ -170,35 +170,43 @@ static struct ahead *take_ahead(struct machine *m, const void *command, size_t l
     return first;
 }
 
-static int apply_one(struct machine *m, uint64_t index, const void *command, size_t len,
-                     struct ahead *ahead, struct decision *d, struct fault *fault)
-{
-    struct state *s = &m->state;
-    struct command c;
+/* One call of machine_apply. */
+struct work {
+    const struct command *command;
+    struct ahead *ahead; /* or NULL */
+    bool begins_entry;
+    struct bytes *outcome;
+};
 
-    if (ahead != NULL) {
-        s->expected = &ahead->command;
-        s->expected_keys = &ahead->keys;
-        return machine_decide(s, &ahead->command, d, fault);
+static void apply_one(struct state *s, void *context)
+{
+    const struct work *w = context;
+    struct decision d = {.verdict = VERDICT_APPLIED};
+
+    s->expected = NULL;
+    if (w->begins_entry && s->clock_ms >= s->expiry_ms) {
+        bonus_expire_due(s);
     }
-    s->expected = NULL;
-    return read_command(index, command, len, &c, fault) != 0 ? -1 : machine_decide(s, &c, d, fault);
-}
-
-static int begin_entry(struct machine *m, struct fault *fault)
-{
-    struct state *s = &m->state;
-
-    m->in_entry = true;
-    s->expected = NULL;
-    return s->clock_ms >= s->expiry_ms ? bonus_expire_due(s, fault) : 0;
+    if (w->ahead != NULL) {
+        s->expected = w->command;
+        s->expected_keys = &w->ahead->keys;
+    }
+    machine_decide(s, w->command, &d);
+    if (w->outcome != NULL) {
+        decision_append(s, &d, w->outcome);
+    }
+    if (s->deferred_from != 0) {
+        settle_hold_deferred(s);
+    }
 }
 
 int machine_apply(struct machine *m, uint64_t index, uint64_t time_ms, const void *command,
                   size_t len, struct bytes *outcome, struct fault *fault)
 {
     struct ahead *ahead = take_ahead(m, command, len);
-    struct decision d = {.verdict = VERDICT_APPLIED};
+    struct command c;
+    struct work w = {ahead != NULL ? &ahead->command : &c, ahead, !m->in_entry, outcome};
+    const size_t len_before = outcome != NULL ? outcome->len : 0;
 
     if (index <= m->applied.index) {
         return 0;
@@ -210,19 +218,13 @@ int machine_apply(struct machine *m, uint64_t index, uint64_t time_ms, const voi
     if (time_ms > m->state.clock_ms || MUTANT(&m->options, MUTANT_CLOCK_BACK)) {
         m->state.clock_ms = time_ms;
     }
-    if ((!m->in_entry && begin_entry(m, fault) != 0) ||
-        apply_one(m, index, command, len, ahead, &d, fault) != 0) {
-        m->broken = true;
-        return -1;
+    m->in_entry = true;
+    m->broken = (ahead == NULL && read_command(index, command, len, &c, fault) != 0) ||
+                exit_catch(&m->state, apply_one, &w, fault) != 0;
+    if (m->broken && outcome != NULL) {
+        outcome->len = len_before;
     }
-    if (outcome != NULL) {
-        decision_append(&m->state, &d, outcome);
-    }
-    if (m->state.deferred_from != 0 && settle_hold_deferred(&m->state, fault) != 0) {
-        m->broken = true;
-        return -1;
-    }
-    return 0;
+    return m->broken ? -1 : 0;
 }
 
 int machine_end_entry(struct machine *m, uint64_t index, uint64_t term, struct fault *fault)

@@ -33,9 +33,8 @@ struct machine {
     struct expiries expiries;
 };
 
-/* dispatch.c: decides and books one command. 0, or -1 if the machine is broken. */
-int machine_decide(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault);
+/* dispatch.c: decides and books one command. It may leave by rules/exit.h. */
+void machine_decide(struct state *s, const struct command *c, struct decision *d);
 
 /* queries_approval.c */
 int query_approvals(struct machine *m, const struct query *q, struct answer *a,

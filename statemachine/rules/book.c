@@ -2,32 +2,22 @@
 #include "statemachine/rules/book.h"
 
 #include "statemachine/rules/netting.h"
-#include "statemachine/rules/staff/settle.h"
 #include "statemachine/state/index.h"
-#include "statemachine/state/reopening/state_reopening.h"
 
-static int below(const struct money *m, const char *what, struct fault *fault)
+static void book_purse(struct money *m, int64_t before_minor)
 {
-    return fault_set(fault, "state machine: player %.*s would go below %s",
-                     (int)m->record.player.len, m->record.player.base, what);
-}
-
-static int book_purse(struct money *m, int64_t before_minor, struct fault *fault)
-{
-    if (m->purse.balance_minor < 0) {
-        return below(m, "zero", fault);
-    }
-    if (m->purse.balance_minor < purse_held(&m->purse)) {
-        return below(m, "what is held", fault);
+    if (m->purse.balance_minor < 0 || m->purse.balance_minor < purse_held(&m->purse)) {
+        EXIT_FAIL(m->state, "state machine: player %.*s would go below %s",
+                  (int)m->record.player.len, m->record.player.base,
+                  m->purse.balance_minor < 0 ? "zero" : "what is held");
     }
     if (!player_holds(&m->player, m->record.currency)) {
         m->player.held[m->player.n_held++] = m->record.currency;
     }
     state_put_purse_at(m->state, &m->keys->purse, m->currency, before_minor, &m->purse);
-    return 0;
 }
 
-static int book_balances(struct money *m, struct fault *fault)
+static void book_balances(struct money *m)
 {
     int64_t before_minor = m->purse.balance_minor;
     bool purse = m->holds_changed || m->borrowed_minor != 0;
@@ -44,14 +34,13 @@ static int book_balances(struct money *m, struct fault *fault)
         }
     }
     m->purse.debt_minor = m->record.debt_minor;
-    if (purse && book_purse(m, before_minor, fault) != 0) {
-        return -1;
+    if (purse) {
+        book_purse(m, before_minor);
     }
     if (m->currency->sum != 0) {
-        return fault_set(fault, "state machine: the balances in %.*s do not sum to zero",
-                         (int)m->currency->code_len, m->currency->code);
+        EXIT_FAIL(m->state, "state machine: the balances in %.*s do not sum to zero",
+                  (int)m->currency->code_len, m->currency->code);
     }
-    return 0;
 }
 
 /* A refusal moves nothing. */
@@ -78,7 +67,7 @@ int64_t money_planned_balance(const struct money *m)
 }
 
 /* Whatever is not held after the command repays the player's debt. */
-static int plan_repayment(struct money *m, struct fault *fault)
+static void plan_repayment(struct money *m)
 {
     struct record *r = &m->record;
     int64_t unheld = money_planned_balance(m) - purse_held(&m->purse);
@@ -86,8 +75,8 @@ static int plan_repayment(struct money *m, struct fault *fault)
     enum verdict verdict = VERDICT_APPLIED; /* both balances move towards zero: no overflow */
 
     r->debt_minor -= repaid;
-    return money_plan(m, (struct account){ACCOUNT_PLAYER, r->player},
-                      (struct account){ACCOUNT_DEBT, r->player}, repaid, &verdict, fault);
+    money_plan(m, (struct account){ACCOUNT_PLAYER, r->player},
+               (struct account){ACCOUNT_DEBT, r->player}, repaid, &verdict);
 }
 
 static void set_verdict(struct money *m, enum verdict verdict)
@@ -96,10 +85,9 @@ static void set_verdict(struct money *m, enum verdict verdict)
         drop_plan(m);
     }
     m->record.verdict = verdict;
-    m->record.adopted = money_is_counted_elsewhere(m) ||
-                        (m->state->adoption != NULL && verdict == VERDICT_TOMBSTONE);
     m->record.scale = m->currency->scale;
     m->record.debt_minor = m->purse.debt_minor + m->borrowed_minor + m->bonus.borrowed_minor;
+    mode_mark(m);
 }
 
 static void describe(const struct money *m, struct decision *d)
@@ -120,50 +108,48 @@ static void describe(const struct money *m, struct decision *d)
     d->sealed = (struct slice){(const char *)m->state->sealed.base, m->state->sealed.len};
 }
 
-int money_book(struct money *m, enum verdict verdict, struct decision *d, struct fault *fault)
+static void count_applied(struct money *m)
+{
+    mode_note(m);
+    money_count_use(m);
+    money_count_round(m);
+    hook_record_booked(m);
+    if (m->bonus.is_begun) {
+        bonus_book(m);
+    }
+}
+
+void money_book(struct money *m, enum verdict verdict, struct decision *d)
 {
     struct state *s = m->state;
     struct record *r = &m->record;
     unsigned n_held_before = m->player.n_held;
 
-    if (!verdict_is_success(verdict) &&
-        (s->adoption != NULL ? verdict != s->adoption->verdict : state_is_reopening(s))) {
+    if (!verdict_is_success(verdict) && !mode_records(s, verdict)) {
         money_decline(m, verdict, d);
-        return 0;
+        return;
     }
     set_verdict(m, verdict);
-    if (verdict == VERDICT_APPLIED && r->debt_minor != 0 && !MUTANT(s, MUTANT_KEEP_DEBT) &&
-        plan_repayment(m, fault) != 0) {
-        return -1;
+    if (verdict == VERDICT_APPLIED && r->debt_minor != 0 && !MUTANT(s, MUTANT_KEEP_DEBT)) {
+        plan_repayment(m);
     }
     r->previous = m->player.last_seq;
     r->balance_minor = money_planned_balance(m);
     state_append(s, r);
     if (verdict == VERDICT_APPLIED) {
-        if (s->adoption != NULL) {
-            s->adoption->taken = m->taken;
-        } else if (m->waived != VERDICT_APPLIED) {
-            state_put_waived(s, (struct waived){r->seq, m->waived});
-        }
-        money_count_use(m);
-        if (money_count_round(m, fault) != 0 ||
-            ((m->transaction.settle_seq != 0 || m->bet_in_other_round) &&
-             settle_count(m, fault) != 0) ||
-            (m->bonus.is_begun && bonus_book(m, fault) != 0)) {
-            return -1;
-        }
+        count_applied(m);
     }
-    if (book_balances(m, fault) != 0) {
-        return -1;
-    }
-    if (m->command->netting != NULL) {
-        netting_measure(m->command->netting, r->currency,
+    book_balances(m);
+    if (m->options.netting != NULL) {
+        netting_measure(m->options.netting, r->currency,
                         purse_deficit(&m->purse) - m->deficit_minor);
     }
     describe(m, d);
-    if (s->level >= FEATURE_LEVEL_2) {
+    if (!is_legacy(s, LEGACY_SHORT_OUTCOMES)) {
         m->transaction.unavailable_minor = r->balance_minor - d->funds.available_minor;
         m->transaction.bonus = d->funds.first_bonus;
+    }
+    if (!is_legacy(s, LEGACY_NO_INDEX)) {
         index_record(s, r, m->ids, &m->player, n_held_before);
     }
     m->transaction.seq = r->seq;
@@ -171,7 +157,6 @@ int money_book(struct money *m, enum verdict verdict, struct decision *d, struct
     state_put_transaction_at(s, &m->keys->transaction, &m->transaction);
     m->player.last_seq = r->seq;
     state_put_player_at(s, &m->keys->player, &m->player);
-    return 0;
 }
 
 void money_decline(struct money *m, enum verdict verdict, struct decision *d)
@@ -191,20 +176,19 @@ void money_put_original(struct money *m)
                           &m->original.transaction);
 }
 
-int money_book_house(struct state *s, struct record *r, uint64_t origin, struct fault *fault)
+void money_book_house(struct state *s, struct record *r, uint64_t origin)
 {
     struct money m = {.state = s, .record = *r};
     enum verdict verdict = VERDICT_APPLIED;
 
+    assert(r->player.len == 0);
     m.record.n_postings = 0;
-    if (state_currency(s, r->currency, &m.currency, fault) != 1 ||
-        money_transfer(&m, SHORTFALL_REJECT, &verdict, fault) != 0) {
-        return -1;
-    }
+    NEED(state_currency, s, r->currency, &m.currency);
+    money_transfer(&m, SHORTFALL_REJECT, &verdict);
     set_verdict(&m, verdict);
     *r = m.record;
     state_append(s, r);
     state_put_transaction(s, (struct id_space){.principal = r->principal}, r->id,
                           &(struct transaction){.seq = r->seq, .origin = origin});
-    return book_balances(&m, fault);
+    book_balances(&m);
 }

@@ -1,13 +1,16 @@
 /* The steps that every money rule is made of: begin (book_begin.c), detect a replay
- * (book_replay.c), plan postings (book_plan.c, book_undo.c) and book them (book.c). None of them
- * calls a rule.
+ * (book_replay.c), plan postings (book_plan.c, book_undo.c) and book them (book.c). They reach
+ * features only through mode.h, hooks.h and hooks_bonus.h.
  *
- * A rule plans on copies and writes only once its verdict is final, so nothing is ever undone.
- * Every function returns -1 if the replica is broken. Loop thread. */
+ * A rule plans on copies and writes only once its verdict is final, so nothing is ever undone. A
+ * step that takes *verdict may set it to a rejection, and plans nothing after one. Loop thread. */
 #ifndef FLORIN_BOOK_H
 #define FLORIN_BOOK_H
 
-#include "statemachine/rules/bonus/plan.h"
+#include <assert.h>
+
+#include "statemachine/rules/hooks.h"
+#include "statemachine/rules/hooks_bonus.h"
 #include "statemachine/rules/rules.h"
 #include "statemachine/types/command_spec.h"
 
@@ -24,10 +27,10 @@ struct money {
     struct state *state;
     const struct command *command;
     const struct command_spec *spec;
-    /* Its type, as player protection sees it. From level 3 an adjustment is a bet, a win or a fee.
-     */
+    struct step_options options;
+    /* Its type, as player protection sees it: an adjustment is a bet, a win or a fee. */
     enum command_type effect;
-    enum verdict waived; /* a check that a resent command has failed; applied if none */
+    enum verdict waived; /* a check that the mode has set aside; applied if none */
 
     /* What it names. */
     struct currency *currency;
@@ -43,25 +46,26 @@ struct money {
     bool tombstoned; /* its id was reversed before it arrived */
     bool session_over;
     bool session_in_other_currency;
-    bool has_bet;            /* a win or settle: `original` is the applied bet that it names */
+    bool has_bet;            /* a win: `original` is the applied bet that it names */
     bool bet_voided;         /* ... whose round staff have voided */
     bool bet_in_other_round; /* ... whose round is not the one that the win names */
     bool has_round;
     struct round round;
-    struct entry_ref original; /* the transaction that it settles, reverses or ends */
+    struct entry_ref original; /* the transaction that it answers, reverses or ends */
 
     /* What will be written if the verdict is applied. */
     struct record record;
     char derived_id[RECORD_ID_MAX];
     struct planned planned[PLANNED_MAX];
     int n_planned;
-    bool holds_changed;         /* in the purse */
-    bool reverses;              /* a rollback that takes effect; `original` is the bet or win */
-    bool withheld;              /* see struct decision */
-    int64_t borrowed_minor;     /* new debt */
-    int64_t lost_minor;         /* with a settle_seq: the net that counts towards the loss limit */
-    int64_t settle_taken_minor; /* of a reversal with a settle_seq: the new settle.taken_minor */
-    struct outside taken;       /* state.adoption's, with this record; unset without one */
+    bool holds_changed;     /* in the purse */
+    bool reverses;          /* a rollback that takes effect; `original` is the bet or win */
+    bool withheld;          /* see struct decision */
+    bool is_netted;         /* against an earlier payment, so the loss limit counts lost_minor */
+    int64_t lost_minor;     /* negative for a gain */
+    int64_t borrowed_minor; /* new debt */
+    struct outside outside; /* what mode_redirect has left to other books */
+    struct settle_plan settle;
     struct bonus_plan bonus;
 };
 
@@ -71,36 +75,34 @@ static inline uint64_t money_seq(const struct money *m)
     return m->state->seq + 1;
 }
 
-/* Whether the record will be `adopted`. */
-static inline bool money_is_counted_elsewhere(const struct money *m)
+/* Another transaction of the same principal and player. */
+static inline struct entry_name money_name(const struct money *m, struct slice id)
 {
-    return m->state->adoption != NULL && m->state->adoption->counted;
+    return (struct entry_name){m->ids.principal, m->record.player, id};
 }
 
-void money_add_outside(struct outside *sum, struct account account, wide_sum credit_minor);
-
 /* Looks up the caller and nothing else. */
-int money_begin(struct money *m, struct state *s, const struct command *c, struct fault *fault);
+void money_begin(struct money *m, struct state *s, const struct command *c);
 
-/* Begins a command that has an id. `find` looks up what it names and sets *verdict if something is
- * missing. Returns 0 with the record begun, or 1 with *d final: a replay or a missing name. */
-int money_begin_new(struct money *m, struct state *s, const struct command *c,
-                    int (*find)(struct money *m, enum verdict *verdict, struct fault *fault),
-                    struct decision *d, struct fault *fault);
+/* Begins a command that has an id. `find` looks up what it names, and returns a rejection if
+ * something is missing. Returns true with the record begun, or false with *d final: a replay or a
+ * missing name. */
+bool money_begin_new(struct money *m, struct state *s, const struct command *c,
+                     enum verdict (*find)(struct money *m), struct decision *d);
 
 /* Continues, after money_begin, a command that happens once for m->original. Its record belongs to
  * the original's principal and copies the original's names, accounts and requested amount.
- * Returns 0, or 1 with *d final. */
-int money_begin_derived(struct money *m, struct decision *d, struct fault *fault);
+ * Returns false if *d is final. */
+bool money_begin_derived(struct money *m, struct decision *d);
 
-/* Returns 1 if the id is taken, with the first outcome or a conflict in *d; 0 if it is free. */
-int money_repeat(struct money *m, struct decision *d, struct fault *fault);
+/* Returns true if the id is taken, with the first outcome or a conflict in *d. */
+bool money_repeat(struct money *m, struct decision *d);
 
 /* Lookups that set *verdict if the name is unknown. money_player needs the currency. */
-int money_currency(struct money *m, struct slice code, enum verdict *verdict, struct fault *fault);
-int money_player(struct money *m, enum verdict *verdict, struct fault *fault);
+void money_currency(struct money *m, struct slice code, enum verdict *verdict);
+void money_player(struct money *m, enum verdict *verdict);
 /* Checks the caller's role, and loads the gateway or provider that the command names. */
-int money_principal(struct money *m, enum verdict *verdict, struct fault *fault);
+void money_principal(struct money *m, enum verdict *verdict);
 
 /* Applied if m->original has the same player and currency as the record; else the mismatch. */
 enum verdict money_check_owner(const struct money *m);
@@ -108,25 +110,23 @@ enum verdict money_check_owner(const struct money *m);
 /* When the hold of withdrawal `c` ends if it begins at from_ms. */
 uint64_t hold_expiry_ms(const struct command *c, uint64_t from_ms);
 
-/* Plans one posting, unless the amount is zero or *verdict is a rejection. May set
- * balance_overflow. */
-int money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
-               enum verdict *verdict, struct fault *fault);
+/* Plans one posting, unless the amount is zero. May set balance_overflow. */
+void money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
+                enum verdict *verdict);
 
 /* The player's balance after what is planned. */
 int64_t money_planned_balance(const struct money *m);
 
-/* Lends what the player lacks of the record's requested amount. Under a waiver, notes that. */
-int money_overdraw(struct money *m, enum verdict *verdict, struct fault *fault);
+/* Lends what the player lacks of the record's requested amount. */
+void money_overdraw(struct money *m, enum verdict *verdict);
 
 /* Plans the record's requested amount from its debit to its credit account, and sets its amount.
  * `shortfall` says what happens if that is more than the player has available. */
-int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict,
-                   struct fault *fault);
+void money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict);
 
 /* The same for a reversal, under the provider's shortfall policy. Record `seq` moved the money or
  * made it available. Debt that it repaid is owed again, and the house's part goes back. */
-int money_undo(struct money *m, uint64_t seq, enum verdict *verdict, struct fault *fault);
+void money_undo(struct money *m, uint64_t seq, enum verdict *verdict);
 
 /* What the reversal of a credit needs of the player's available money. */
 struct claim_back {
@@ -138,10 +138,9 @@ struct claim_back {
 };
 
 /* The steps of money_undo for a credit: the debt that it repaid of `paid_minor`, and the plan. */
-int money_repaid(const struct state *s, const struct record *credit, int64_t paid_minor,
-                 int64_t *repaid_minor, struct fault *fault);
-int money_take_back(struct money *m, const struct claim_back *claim, enum verdict *verdict,
-                    struct fault *fault);
+void money_repaid(const struct state *s, const struct record *credit, int64_t paid_minor,
+                  int64_t *repaid_minor);
+void money_take_back(struct money *m, const struct claim_back *claim, enum verdict *verdict);
 
 /* Of `missing_minor` that a reversal cannot take, the part that house:shortfall pays; the rest is
  * debt. `repaid_minor` may always be owed again. May set insufficient_funds. */
@@ -158,12 +157,14 @@ void money_turn_around(struct money *m);
 void money_put_original(struct money *m);
 
 /* Repays debt, appends the record, and updates balances, limits, the round and the idempotency
- * table. A rejection leaves only its record, or none until the cluster has reopened. */
-int money_book(struct money *m, enum verdict verdict, struct decision *d, struct fault *fault);
+ * table. A rejection leaves only its record, if the mode records it. */
+void money_book(struct money *m, enum verdict verdict, struct decision *d);
 
 /* Parts of money_book, for an applied record that has been appended. */
 void money_count_use(struct money *m);
-int money_count_round(struct money *m, struct fault *fault);
+void money_count_round(struct money *m);
+/* Takes the reversed m->original off the counts of the round that `member` is in. */
+void money_count_reversal(struct money *m, const struct record *member);
 
 /* A round that the newest record opens. */
 struct round round_begin(const struct state *s, struct slice currency);
@@ -177,6 +178,6 @@ void money_decline(struct money *m, enum verdict verdict, struct decision *d);
 /* Books an applied record without a player: posts r->requested_minor from r->debit to r->credit,
  * and enters r->id, which must be free, among r->principal's ids. The currency must exist. The
  * sealed record is then in s->sealed. */
-int money_book_house(struct state *s, struct record *r, uint64_t origin, struct fault *fault);
+void money_book_house(struct state *s, struct record *r, uint64_t origin);
 
 #endif

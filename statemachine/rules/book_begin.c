@@ -15,82 +15,65 @@ static void find_keys(struct money *m)
     }
 }
 
-int money_begin(struct money *m, struct state *s, const struct command *c, struct fault *fault)
+void money_begin(struct money *m, struct state *s, const struct command *c)
 {
-    int rc = state_principal(s, c->principal, &m->principal, fault);
+    bool is_known = TRY(state_principal, s, c->principal, &m->principal);
 
     m->state = s;
     m->command = c;
     m->spec = command_spec(c->type);
+    m->options = step_options_of(c);
     m->effect = c->type;
-    if (c->type == COMMAND_ADJUST && !c->is_fee && s->level >= FEATURE_LEVEL_3) {
+    if (c->type == COMMAND_ADJUST && !m->options.is_fee && !is_legacy(s, LEGACY_FREE_ADJUSTMENTS)) {
         m->effect = c->negative ? COMMAND_BET : COMMAND_WIN;
     }
     m->transaction = (struct transaction){0};
-    m->tombstoned = false;
-    m->session_in_other_currency = false;
-    m->session_over = false;
+    m->tombstoned = m->session_over = m->session_in_other_currency = false;
     m->has_bet = m->bet_voided = m->bet_in_other_round = m->has_round = false;
     record_init(&m->record);
     m->n_planned = 0;
-    m->holds_changed = m->withheld = false;
-    m->reverses = false;
+    m->holds_changed = m->withheld = m->reverses = m->is_netted = false;
     m->borrowed_minor = 0;
+    m->outside = (struct outside){0};
+    m->settle.n_unmatched = 0;
     m->bonus.covered_minor = m->bonus.loss_minor = m->bonus.borrowed_minor = 0;
     m->bonus.is_begun = false;
     m->waived = VERDICT_APPLIED;
-    if (s->adoption != NULL) {
-        m->taken = s->adoption->taken;
-    }
     m->ids = (struct id_space){.principal = c->principal};
-    if (rc == 0) {
+    if (!is_known) {
         m->principal.role = ROLE_NONE;
-    } else if (rc == 1 && m->principal.policy.ids_scope == IDS_PER_PLAYER) {
+    } else if (m->principal.policy.ids_scope == IDS_PER_PLAYER) {
         m->ids.player = c->player;
     }
     find_keys(m);
-    return rc < 0 ? -1 : 0;
 }
 
-int money_currency(struct money *m, struct slice code, enum verdict *verdict, struct fault *fault)
+void money_currency(struct money *m, struct slice code, enum verdict *verdict)
 {
-    int rc = state_currency(m->state, code, &m->currency, fault);
-
-    if (rc == 0) {
+    if (!TRY(state_currency, m->state, code, &m->currency)) {
         *verdict = VERDICT_UNKNOWN_CURRENCY;
     }
-    return rc < 0 ? -1 : 0;
 }
 
-int money_player(struct money *m, enum verdict *verdict, struct fault *fault)
+void money_player(struct money *m, enum verdict *verdict)
 {
     struct slice currency = {m->currency->code, m->currency->code_len};
     struct command_keys *keys = m->keys;
-    int rc;
 
     if (keys->purse.len == 0) { /* c does not name both */
         player_key(m->state, m->record.player, &keys->player);
         purse_key(m->state, m->record.player, currency, &keys->purse);
     }
-    rc = state_player_at(m->state, &keys->player, &m->player, fault);
-
-    if (rc == 0) {
+    if (!TRY(state_player_at, m->state, &keys->player, &m->player)) {
         *verdict = VERDICT_UNKNOWN_PLAYER;
+        return;
     }
-    if (rc < 1) {
-        return rc;
-    }
-    if (m->player.suspended && m->state->adoption == NULL) {
-        *verdict = VERDICT_MERGING;
-    }
-    if (state_purse_at(m->state, &keys->purse, &m->player, &m->purse, fault) < 0) {
-        return -1;
-    }
+    mode_check_player(m->state, &m->player, verdict);
+    TRY(state_purse_at, m->state, &keys->purse, &m->player, &m->purse);
     m->deficit_minor = m->purse.debt_minor == 0 ? 0 : purse_deficit(&m->purse);
-    return 0;
 }
 
-int money_principal(struct money *m, enum verdict *verdict, struct fault *fault)
+void money_principal(struct money *m, enum verdict *verdict)
 {
     const struct command *c = m->command;
     bool payment = m->spec->counterparty == ACCOUNT_GATEWAY;
@@ -99,17 +82,12 @@ int money_principal(struct money *m, enum verdict *verdict, struct fault *fault)
     bool fits = (roles & 1u << m->principal.role) != 0;
 
     if (fits && named.len > 0) {
-        int rc = state_principal(m->state, named, &m->principal, fault);
-
-        if (rc < 0) {
-            return -1;
-        }
-        fits = rc == 1 && m->principal.role == (payment ? ROLE_GATEWAY : ROLE_PROVIDER);
+        fits = TRY(state_principal, m->state, named, &m->principal) &&
+               m->principal.role == (payment ? ROLE_GATEWAY : ROLE_PROVIDER);
     }
     if (!fits) {
         *verdict = payment ? VERDICT_UNKNOWN_GATEWAY : VERDICT_UNKNOWN_PROVIDER;
     }
-    return 0;
 }
 
 enum verdict money_check_owner(const struct money *m)
@@ -163,28 +141,20 @@ static void begin_record(struct money *m)
     name_accounts(m);
 }
 
-int money_begin_new(struct money *m, struct state *s, const struct command *c,
-                    int (*find)(struct money *m, enum verdict *verdict, struct fault *fault),
-                    struct decision *d, struct fault *fault)
+bool money_begin_new(struct money *m, struct state *s, const struct command *c,
+                     enum verdict (*find)(struct money *m), struct decision *d)
 {
-    enum verdict verdict = VERDICT_APPLIED;
-    int rc = money_begin(m, s, c, fault);
-
-    if (rc == 0) {
-        rc = money_repeat(m, d, fault);
-    }
-    if (rc != 0) {
-        return rc;
+    money_begin(m, s, c);
+    if (money_repeat(m, d)) {
+        return false;
     }
     begin_record(m);
-    if (find(m, &verdict, fault) != 0) {
-        return -1;
-    }
+    enum verdict verdict = find(m);
+
     if (verdict != VERDICT_APPLIED) {
         d->verdict = verdict;
-        return 1;
     }
-    return 0;
+    return verdict == VERDICT_APPLIED;
 }
 
 /* An original can have several partial reversals, so each brings a name of its own. */
@@ -214,33 +184,32 @@ static void begin_derived_record(struct money *m)
     r->requested_minor = original->requested_minor;
 }
 
-int money_begin_derived(struct money *m, struct decision *d, struct fault *fault)
+bool money_begin_derived(struct money *m, struct decision *d)
 {
     const struct command *c = m->command;
     char place[RECORD_ID_MAX];
-    int rc;
 
+    assert(m->spec->id_suffix != NULL);
     if (c->player.len > 0 && !slice_equal(c->player, m->original.record.player)) {
         d->verdict = VERDICT_UNKNOWN_TRANSACTION;
-        return 1;
+        return false;
     }
     if (m->original.record.type == COMMAND_UNALLOCATED) { /* it has no player */
         d->verdict = VERDICT_INVALID_STATE;
-        return 1;
+        return false;
     }
     m->ids = m->original.ids;
     m->keys->purse.len = 0;
     transaction_key(m->state, derived_ids(m->ids),
                     id_with_suffix(id_stem(c), '/', m->spec->id_suffix, place),
                     &m->keys->transaction);
-    rc = money_repeat(m, d, fault);
-    if (rc != 0) {
-        return rc;
+    if (money_repeat(m, d)) {
+        return false;
     }
     begin_derived_record(m);
-    if (money_currency(m, m->record.currency, &d->verdict, fault) != 0 ||
-        (d->verdict == VERDICT_APPLIED && money_player(m, &d->verdict, fault) != 0)) {
-        return -1;
+    money_currency(m, m->record.currency, &d->verdict);
+    if (d->verdict == VERDICT_APPLIED) {
+        money_player(m, &d->verdict);
     }
-    return d->verdict != VERDICT_APPLIED;
+    return d->verdict == VERDICT_APPLIED;
 }

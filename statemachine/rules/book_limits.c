@@ -12,9 +12,7 @@ static int64_t cash_lost(const struct money *m, enum command_type effect, int64_
     if (!money_add(spent_minor, m->bonus.loss_minor, &minor)) {
         return spent_minor < 0 ? INT64_MIN : INT64_MAX;
     }
-    return m->reverses && effect == COMMAND_WIN && minor < 0 && m->transaction.settle_seq == 0
-               ? 0
-               : minor;
+    return m->reverses && effect == COMMAND_WIN && minor < 0 && !m->is_netted ? 0 : minor;
 }
 
 static void use(struct money *m, enum command_type effect, unsigned periods, int64_t spent_minor)
@@ -25,28 +23,17 @@ static void use(struct money *m, enum command_type effect, unsigned periods, int
     if (effect == COMMAND_BET) {
         purse_use(&m->purse, LIMIT_STAKE, periods, spent_minor);
     }
-    if (effect == COMMAND_BET || effect == COMMAND_WIN ||
-        (m->command->is_fee && m->state->level >= FEATURE_LEVEL_3)) {
+    if (effect == COMMAND_BET || effect == COMMAND_WIN || m->options.is_fee) {
         purse_use(&m->purse, LIMIT_LOSS, periods,
                   m->bonus.loss_minor == 0 ? spent_minor : cash_lost(m, effect, spent_minor));
     }
 }
 
-/* A held win is not yet won. Below level 3 it counted when it was paid. */
+/* A held win is not yet won. */
 static bool counts_on_release(const struct state *s, const struct record *win)
 {
-    return win->held && state_is_level_3(s, win->seq) && !MUTANT(s, MUTANT_COUNT_HELD);
-}
-
-/* For an original from below level 3. After a move west, the purse's date is ahead of the player's,
- * which those levels overlook. */
-static bool counted_by_date(const struct money *m, enum limit_period period)
-{
-    uint32_t then = period_of_day(period, player_day(&m->player, m->original.record.at_ms));
-
-    return then == period_of_day(period, m->purse.day) ||
-           (m->state->level >= FEATURE_LEVEL_3 &&
-            then == period_of_day(period, player_day(&m->player, m->state->clock_ms)));
+    return win->held && !was_legacy(s, win->seq, LEGACY_COUNTS_HELD_WINS) &&
+           !MUTANT(s, MUTANT_COUNT_HELD);
 }
 
 /* The periods whose usage still includes the original. Dates cannot tell: usage carries over when
@@ -62,23 +49,19 @@ static unsigned periods_of_original(const struct money *m)
         uint64_t from = m->purse.counted_from[period];
 
         if (from != 0 ? seq >= from
-                      : state_is_level_3(m->state, seq) || counted_by_date(m, period)) {
+                      : !was_legacy(m->state, seq, LEGACY_PERIODS_BY_DATE) ||
+                            legacy_counted_by_date(m, period)) {
             periods |= 1U << period;
         }
     }
     return periods & ~(unsigned)m->original.transaction.past_periods;
 }
 
-/* An adopted record counts in the periods in which its first shard booked it. */
+/* The periods in which the record counts. Its row keeps the others. */
 static unsigned periods_of_record(const struct money *m, struct transaction *row)
 {
-    const struct adoption *adoption = m->state->adoption;
-
-    for (enum limit_period period = 0; adoption != NULL && period < LIMIT_PERIODS; period++) {
-        if (period_of_day(period, player_day(&m->player, adoption->at_ms)) <
-            period_of_day(period, player_day(&m->player, m->state->clock_ms))) {
-            row->past_periods |= (uint8_t)(1U << period);
-        }
+    if (mode_is_exempt(m->state)) {
+        row->past_periods |= mode_past_periods(m);
     }
     return ALL_PERIODS & ~(unsigned)row->past_periods;
 }
@@ -89,7 +72,7 @@ static bool undoes_deposit(const struct money *m)
     const struct record *r = &m->record;
     char id[ID_MAX + 1];
 
-    return r->type == COMMAND_REFUND && m->command->of_dialect &&
+    return r->type == COMMAND_REFUND && m->options.of_dialect &&
            slice_equal(r->id, foreign_id_derive(r->original, slice_of("replaced"), id));
 }
 
@@ -102,13 +85,13 @@ static void count_payment(struct money *m, int64_t spent_minor)
     bool pays_out = r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_REFUND;
 
     use(m, m->effect, periods, spent_minor);
-    if (pays_out && m->state->adoption != NULL && m->state->adoption->old) {
+    if (pays_out && !mode_counts_payout(m->state)) {
         m->transaction.past_periods = ALL_PERIODS; /* it did not count, so its reversal must not */
-    } else if (pays_out && m->state->level >= FEATURE_LEVEL_3) {
+    } else if (pays_out && !is_legacy(m->state, LEGACY_NO_NET_DEPOSITS)) {
         purse_pay_out(&m->purse, undoes_deposit(m) ? periods_of_original(m) : periods,
                       r->requested_minor);
     } else if (r->type == COMMAND_REVERSAL && original->type == COMMAND_REFUND &&
-               state_is_level_3(m->state, original->seq)) {
+               !was_legacy(m->state, original->seq, LEGACY_NO_NET_DEPOSITS)) {
         purse_pay_out(&m->purse, periods_of_original(m), -r->requested_minor);
     }
 }
@@ -118,7 +101,7 @@ void money_count_use(struct money *m)
     const struct record *r = &m->record;
     int64_t spent_minor = r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor : -r->amount_minor;
 
-    if (m->transaction.settle_seq != 0) {
+    if (m->is_netted) {
         /* A reversal counts now, because the release that pays the same money again will. */
         use(m, COMMAND_WIN, periods_of_record(m, &m->transaction), m->lost_minor);
     } else if (m->reverses) {

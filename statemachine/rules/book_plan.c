@@ -1,142 +1,112 @@
 /* Plans postings on copies of the balances. */
 #include "statemachine/rules/book.h"
 
-static int plan_account(struct money *m, struct account a, struct planned **planned,
-                        struct fault *fault)
+static struct planned *plan_account(struct money *m, struct account a)
 {
     struct planned *p;
-    int i;
 
-    for (i = 0; i < m->n_planned; i++) {
-        p = &m->planned[i];
+    for (p = m->planned; p < m->planned + m->n_planned; p++) {
         if (p->account.kind == a.kind && slice_equal(p->account.name, a.name)) {
-            *planned = p;
-            return 0;
+            return p;
         }
     }
-    p = &m->planned[m->n_planned++];
+    assert(m->n_planned < PLANNED_MAX);
+    m->n_planned++;
     p->account = a;
     if (a.kind == ACCOUNT_PLAYER) {
         p->before_minor = m->purse.balance_minor; /* no command names two players */
-    } else if (state_balance(m->state, a, m->record.currency, &p->before_minor, fault) < 0) {
-        return -1;
+    } else {
+        TRY(state_balance, m->state, a, m->record.currency, &p->before_minor);
     }
     p->after_minor = p->before_minor;
-    *planned = p;
-    return 0;
+    return p;
 }
 
-/* A player's balance and debt have 64 bits. At level 1, so has every account. */
+/* A player's balance and debt have 64 bits. */
 static bool fits(const struct money *m, const struct planned *p)
 {
     if (p->account.kind == ACCOUNT_DEBT) {
         return wide_fits_64(-p->after_minor);
     }
     return wide_fits_64(p->after_minor) ||
-           (p->account.kind != ACCOUNT_PLAYER && m->state->level >= FEATURE_LEVEL_2);
+           (p->account.kind != ACCOUNT_PLAYER && !is_legacy(m->state, LEGACY_NARROW_ACCOUNTS));
 }
 
-static bool is_players(struct account a)
+void money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
+                enum verdict *verdict)
 {
-    return a.kind == ACCOUNT_PLAYER || a.kind == ACCOUNT_DEBT;
-}
-
-void money_add_outside(struct outside *sum, struct account account, wide_sum credit_minor)
-{
-    if (account.kind == ACCOUNT_PROVIDER || account.kind == ACCOUNT_GATEWAY) {
-        sum->counterparty_minor += credit_minor;
-    } else if (account.kind == ACCOUNT_HOUSE && slice_is(account.name, "shortfall")) {
-        sum->shortfall_minor += credit_minor;
-    }
-}
-
-int money_plan(struct money *m, struct account debit, struct account credit, int64_t amount_minor,
-               enum verdict *verdict, struct fault *fault)
-{
-    struct planned *from, *to;
-    struct posting *posting;
-
     if (amount_minor == 0 || *verdict != VERDICT_APPLIED) {
-        return 0;
+        return;
     }
-    if (money_is_counted_elsewhere(m) && m->record.player.len > 0 && debit.kind != ACCOUNT_BONUS &&
-        credit.kind != ACCOUNT_BONUS) {
-        const struct account house = {ACCOUNT_HOUSE, slice_of("adjustment")};
+    if (mode_is_counted_elsewhere(m->state) && !mode_redirect(m, &debit, &credit, amount_minor)) {
+        return;
+    }
+    struct planned *from = plan_account(m, debit);
+    struct planned *to = plan_account(m, credit);
 
-        money_add_outside(&m->taken, debit, -amount_minor);
-        money_add_outside(&m->taken, credit, amount_minor);
-        if (!is_players(debit) && !is_players(credit)) {
-            return 0;
-        }
-        debit = is_players(debit) ? debit : house;
-        credit = is_players(credit) ? credit : house;
-    }
-    if (plan_account(m, debit, &from, fault) != 0 || plan_account(m, credit, &to, fault) != 0) {
-        return -1;
-    }
     from->after_minor -= amount_minor;
     to->after_minor += amount_minor;
     if (!fits(m, from) || !fits(m, to)) {
         *verdict = VERDICT_BALANCE_OVERFLOW;
-        return 0;
+        return;
     }
-    posting = &m->record.postings[m->record.n_postings++];
-    *posting = (struct posting){debit, credit, amount_minor, from->after_minor, to->after_minor};
-    return 0;
+    m->record.postings[m->record.n_postings++] =
+        (struct posting){debit, credit, amount_minor, from->after_minor, to->after_minor};
 }
 
-int money_overdraw(struct money *m, enum verdict *verdict, struct fault *fault)
+void money_overdraw(struct money *m, enum verdict *verdict)
 {
     const struct record *r = &m->record;
     int64_t missing = r->requested_minor - m->bonus.covered_minor - purse_available(&m->purse);
 
     if (missing <= 0) {
-        return 0;
+        return;
     }
     m->borrowed_minor = missing;
-    if (m->state->has_waiver) {
+    if (mode_lends(m->state)) {
         m->waived = VERDICT_INSUFFICIENT_FUNDS;
     }
-    return money_plan(m, (struct account){ACCOUNT_DEBT, r->player},
-                      (struct account){ACCOUNT_PLAYER, r->player}, missing, verdict, fault);
+    money_plan(m, (struct account){ACCOUNT_DEBT, r->player},
+               (struct account){ACCOUNT_PLAYER, r->player}, missing, verdict);
 }
 
-int money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict,
-                   struct fault *fault)
+static int64_t missing_cash(const struct money *m)
+{
+    int64_t available =
+        MUTANT(m->state, MUTANT_SPEND_HELD) ? m->purse.balance_minor : purse_available(&m->purse);
+    int64_t cash = m->record.requested_minor - m->bonus.covered_minor;
+
+    return m->record.debit.kind == ACCOUNT_PLAYER && available < cash ? cash - available : 0;
+}
+
+void money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict)
 {
     struct record *r = &m->record;
     struct account cover = {ACCOUNT_HOUSE, slice_of("shortfall")};
-    int64_t available =
-        MUTANT(m->state, MUTANT_SPEND_HELD) ? m->purse.balance_minor : purse_available(&m->purse);
-    int64_t cash = r->requested_minor - m->bonus.covered_minor;
-    int64_t missing = r->debit.kind == ACCOUNT_PLAYER && available < cash ? cash - available : 0;
+    int64_t missing = missing_cash(m);
 
     if (missing > 0 && shortfall == SHORTFALL_REJECT &&
-        (m->state->has_waiver || m->command->may_overdraw)) {
+        (mode_lends(m->state) || m->options.may_overdraw)) {
         missing = 0;
-        if (money_overdraw(m, verdict, fault) != 0) {
-            return -1;
-        }
+        money_overdraw(m, verdict);
     }
     r->amount_minor = r->requested_minor - (shortfall == SHORTFALL_REJECT ? 0 : missing);
-    if (money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault) != 0) {
-        return -1;
-    }
+    money_plan(m, r->debit, r->credit, r->amount_minor, verdict);
     if (missing == 0) {
-        return 0;
+        return;
     }
     if (shortfall == SHORTFALL_REJECT) {
         /* An overflow takes precedence, except in a rollback. */
         if (*verdict == VERDICT_APPLIED || r->type == COMMAND_ROLLBACK) {
             *verdict = VERDICT_INSUFFICIENT_FUNDS;
         }
-        return 0;
+        return;
     }
     if (shortfall == SHORTFALL_DEBT) {
         cover = (struct account){ACCOUNT_DEBT, r->player};
         m->borrowed_minor = missing;
     }
-    return money_plan(m, cover, r->credit, missing, verdict, fault);
+    money_plan(m, cover, r->credit, missing, verdict);
 }
 
 void money_turn_around(struct money *m)

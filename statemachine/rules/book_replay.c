@@ -1,9 +1,7 @@
 /* Idempotency: a known id gets its first outcome again, or a conflict that names what differs. */
 #include "statemachine/rules/book.h"
 #include "statemachine/state/profile.h"
-#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/rewind.h"
-#include "statemachine/state/state_shard.h"
 
 static bool ends_round(enum command_type type)
 {
@@ -41,25 +39,29 @@ static bool same_terms(const struct command *c, const struct record *grant)
     return bonus_terms_decode(c->payload, &terms) == 0 && bonus_terms_equal(&terms, &grant->terms);
 }
 
+static unsigned differs(struct slice a, struct slice b, unsigned field)
+{
+    return slice_equal(a, b) ? 0 : field;
+}
+
 static unsigned differences(const struct command *c, const struct record *r)
 {
     unsigned bits = 0;
 
     bits |= c->type != r->type ? CONFLICT_TYPE : 0;
-    bits |= slice_equal(c->player, r->player) ? 0 : CONFLICT_PLAYER;
+    bits |= differs(c->player, r->player, CONFLICT_PLAYER);
     /* A round's closing has no currency of its own. */
-    bits |= ends_round(c->type) || slice_equal(c->currency, r->currency) ? 0 : CONFLICT_CURRENCY;
+    bits |= ends_round(c->type) ? 0 : differs(c->currency, r->currency, CONFLICT_CURRENCY);
     bits |= same_amount(c, r) ? 0 : CONFLICT_AMOUNT;
-    bits |= slice_equal(c->round, r->round) ? 0 : CONFLICT_ROUND;
-    bits |=
-        c->provider.len == 0 || slice_equal(c->provider, record_provider(r)) ? 0 : CONFLICT_ROUND;
-    bits |= c->type == COMMAND_SETTLE || slice_equal(c->game, r->game) ? 0 : CONFLICT_GAME;
-    bits |= slice_equal(c->session, r->session) ? 0 : CONFLICT_SESSION;
-    bits |= slice_equal(c->bet, r->bet) ? 0 : CONFLICT_BET;
-    bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;
-    bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
+    bits |= differs(c->round, r->round, CONFLICT_ROUND);
+    bits |= c->provider.len == 0 ? 0 : differs(c->provider, record_provider(r), CONFLICT_ROUND);
+    bits |= step_options_of(c).takes_game ? 0 : differs(c->game, r->game, CONFLICT_GAME);
+    bits |= differs(c->session, r->session, CONFLICT_SESSION);
+    bits |= differs(c->bet, r->bet, CONFLICT_BET);
+    bits |= differs(c->original, r->original, CONFLICT_ORIGINAL);
+    bits |= differs(c->gateway, r->gateway, CONFLICT_GATEWAY);
     bits |= c->win_kind != r->win_kind ? CONFLICT_KIND : 0;
-    bits |= slice_equal(c->category, r->category) ? 0 : CONFLICT_CATEGORY;
+    bits |= differs(c->category, r->category, CONFLICT_CATEGORY);
     return bits;
 }
 
@@ -70,59 +72,58 @@ uint64_t hold_expiry_ms(const struct command *c, uint64_t from_ms)
     return c->no_expiry ? HOLD_NEVER : from_ms + 1000 * seconds;
 }
 
-/* Sets *bits to the fields in which the command differs from the first one under its id. */
-static int compare(const struct money *m, const struct entry_ref *first, unsigned *bits,
-                   struct fault *fault)
+static bool same_payout(const struct money *m, const struct record *confirmation)
 {
-    const struct command *c = m->command;
+    return command_has_amount(m->command)
+               ? same_amount(m->command, confirmation)
+               : confirmation->requested_minor == m->original.record.requested_minor;
+}
+
+/* True unless the first withdrawal is known to have asked for another one. */
+static bool same_expiry(const struct money *m, const struct entry_ref *first)
+{
     const struct record *r = &first->record;
     struct hold hold;
 
-    if (m->spec->id_suffix != NULL) { /* only a confirmation has content: its amount */
-        bool same =
-            c->type != COMMAND_WITHDRAW_CONFIRM ||
-            (command_has_amount(c) ? same_amount(c, r)
-                                   : r->requested_minor == m->original.record.requested_minor);
+    if (r->type != COMMAND_WITHDRAW || r->verdict != VERDICT_APPLIED || mode_is_restated(m, r) ||
+        state_rewound_since(m->state, r->seq)) {
+        return true;
+    }
+    NEED(state_hold, m->state, first->ids, r->id, &hold);
+    /* A rule set may have supplied the default, and the player may have left it since. */
+    if (hold.expires_at_ms == HOLD_NEVER && m->command->expires_s == 0 &&
+        TRY(state_protection, m->state, r->player, &(struct protection){0})) {
+        return true;
+    }
+    return hold.expires_at_ms == hold_expiry_ms(m->command, r->at_ms);
+}
 
-        *bits = same ? 0 : CONFLICT_AMOUNT;
-        return 0;
+/* The fields in which the command differs from the first one under its id. */
+static unsigned compare(const struct money *m, const struct entry_ref *first)
+{
+    const struct command *c = m->command;
+    const struct record *r = &first->record;
+
+    if (m->spec->id_suffix != NULL) { /* only a confirmation has content: its amount */
+        return c->type != COMMAND_WITHDRAW_CONFIRM || same_payout(m, r) ? 0 : CONFLICT_AMOUNT;
     }
     /* A record with another id is the first item of an atomic call. */
-    *bits = slice_equal(c->id, r->id) ? differences(c, r) : CONFLICT_TYPE;
+    unsigned bits = slice_equal(c->id, r->id) ? differences(c, r) : CONFLICT_TYPE;
+
     if (c->type == COMMAND_BONUS_GRANT && r->type == c->type && !same_terms(c, r)) {
-        *bits |= CONFLICT_TERMS;
+        bits |= CONFLICT_TERMS;
     }
     if (first->transaction.inherited && r->type == COMMAND_ROLLBACK) {
-        *bits &= ~(unsigned)(CONFLICT_ROUND | CONFLICT_GAME);
+        bits &= ~(unsigned)(CONFLICT_ROUND | CONFLICT_GAME);
     } else if (first->transaction.inherited && c->round.len == 0) {
-        *bits &= ~(unsigned)CONFLICT_ROUND;
+        bits &= ~(unsigned)CONFLICT_ROUND;
     }
-    /* Staff who book a lost withdrawal do not know how long its sender held it. */
-    bool rebooked =
-        state_precedes_opening(m->state, r->seq) && !slice_equal(c->principal, r->principal);
-
-    if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW && !rebooked && !r->adopted &&
-        r->verdict == VERDICT_APPLIED && !state_rewound_since(m->state, r->seq)) {
-        if (state_hold(m->state, first->ids, r->id, &hold, fault) != 1) {
-            return -1;
-        }
-        /* A rule set may have supplied the default, and the player may have left it since. */
-        int by_rule_set =
-            hold.expires_at_ms == HOLD_NEVER && c->expires_s == 0
-                ? state_protection(m->state, r->player, &(struct protection){0}, fault)
-                : 0;
-
-        if (by_rule_set != 0) {
-            return by_rule_set < 0 ? -1 : 0;
-        }
-        *bits |= hold.expires_at_ms != hold_expiry_ms(c, r->at_ms) ? CONFLICT_EXPIRES_S : 0;
-    }
-    return 0;
+    return c->type != COMMAND_WITHDRAW || same_expiry(m, first) ? bits : bits | CONFLICT_EXPIRES_S;
 }
 
 /* Under shared_ids, the other side may have reported the payment first. Staff share every
  * gateway's ids. */
-static int find_shared(struct money *m, struct entry_ref *first, struct fault *fault)
+static bool find_shared(struct money *m, struct entry_ref *first)
 {
     const struct command *c = m->command;
     struct payment_name name = {.principal = c->principal,
@@ -131,105 +132,53 @@ static int find_shared(struct money *m, struct entry_ref *first, struct fault *f
                                 .player = c->player,
                                 .any_reporter = c->staff};
     struct principal gateway;
-    int rc = state_principal(m->state, c->gateway, &gateway, fault);
 
-    if (rc == 1) {
-        rc = gateway.policy.shared_ids || c->staff
-                 ? state_payment(m->state, &name, first, fault)
-                 : state_staff_payment(m->state, &name, first, fault);
+    if (!TRY(state_principal, m->state, c->gateway, &gateway)) {
+        return false;
     }
-    m->tombstoned = rc == 1 && first->transaction.seq == 0;
-    return m->tombstoned ? 0 : rc;
+    bool found = gateway.policy.shared_ids || c->staff
+                     ? TRY(state_payment, m->state, &name, first)
+                     : TRY(state_staff_payment, m->state, &name, first);
+
+    m->tombstoned = found && first->transaction.seq == 0;
+    return found && !m->tombstoned;
 }
 
-/* Whether a restore or a merge has concerned the player, and no merge is running. 1, 0 or -1. */
-static int may_be_rebooked(const struct money *m, struct fault *fault)
-{
-    const struct state *s = m->state;
-
-    if (s->adoption != NULL || s->reopening.closings > 0) {
-        return s->adoption == NULL;
-    }
-    return state_merge_status(s, m->command->player, &(struct merge_status){0}, fault);
-}
-
-/* After a restore, staff book payments from a statement, and their first senders resend them, even
- * once the cluster is open. The same id, type, gateway and player then mean the same payment. That
- * also holds for an adopted payment, whose stray may have answered such a resend. */
-static int find_rebooked(struct money *m, struct entry_ref *first, struct fault *fault)
-{
-    const struct command *c = m->command;
-    const struct payment_name name = {
-        c->principal, c->id, c->gateway, c->player, .any_reporter = true, .same_player = true};
-    struct record known;
-    int aliased = state_alias(m->state, m->ids, c->id, &known, fault);
-    int rc = aliased != 0 ? aliased : may_be_rebooked(m, fault);
-
-    if (rc < 1) {
-        return rc;
-    }
-    rc = state_payment(m->state, &name, first, fault);
-    /* An assignment has another id, so the report gets a conflict, as under shared_ids. */
-    if ((rc == 0 || (rc == 1 && first->record.verdict != VERDICT_APPLIED)) &&
-        c->type == COMMAND_DEPOSIT && m->state->level >= FEATURE_LEVEL_3 &&
-        m->state->adoption == NULL && (rc = state_assignment(m->state, &name, first, fault)) == 1) {
-        return aliased || first->record.adopted ||
-               state_precedes_opening(m->state, first->record.seq);
-    }
-    /* Once resent, the id is taken for its sender, whatever the type. */
-    if (rc != 1 || (aliased == 1 && known.seq == first->record.seq)) {
-        return rc;
-    }
-    if (first->record.type != c->type || first->record.verdict != VERDICT_APPLIED ||
-        !(first->record.adopted || state_precedes_opening(m->state, first->record.seq))) {
-        return 0;
-    }
-    state_put_alias(m->state, m->ids, c->id, first->record.seq);
-    return 1;
-}
-
-static int find_first(struct money *m, struct entry_ref *first, struct fault *fault)
+static bool find_first(struct money *m, struct entry_ref *first)
 {
     const struct command *c = m->command;
     bool payment = c->gateway.len > 0 && c->id.len > 0;
-    int rc = payment ? find_shared(m, first, fault) : 0;
 
-    if (rc != 0) {
-        return rc;
+    if (payment && find_shared(m, first)) {
+        return true;
     }
-    if (state_transaction_at(m->state, &m->keys->transaction, &m->transaction, fault) < 0) {
-        return -1;
-    }
+    TRY(state_transaction_at, m->state, &m->keys->transaction, &m->transaction);
     m->tombstoned |= m->transaction.rolled_by != 0;
     if (m->transaction.seq == 0 || MUTANT(m->state, MUTANT_SKIP_DEDUPE)) {
-        return payment && state_may_have_aliases(m->state) ? find_rebooked(m, first, fault) : 0;
+        return payment && mode_find_payment(m, first);
     }
     first->ids = m->ids;
     first->transaction = m->transaction;
-    return state_record(m->state, m->transaction.seq, &first->record, fault) != 0 ? -1 : 1;
+    TRY(state_record, m->state, m->transaction.seq, &first->record);
+    return true;
 }
 
-int money_repeat(struct money *m, struct decision *d, struct fault *fault)
+bool money_repeat(struct money *m, struct decision *d)
 {
     struct entry_ref first;
     const struct transaction *t = &first.transaction;
     const struct record *r = &first.record;
-    int rc = find_first(m, &first, fault);
 
-    if (rc != 1) {
-        return rc;
+    if (!find_first(m, &first)) {
+        return false;
     }
-    if (compare(m, &first, &d->conflicts, fault) != 0) {
-        return -1;
-    }
+    d->conflicts = compare(m, &first);
     if (d->conflicts != 0) {
         d->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
-        return 1;
+        return true;
     }
-    if (state_sealed(m->state, t->seq, &d->sealed, fault) != 1 ||
-        state_purse(m->state, r->player, r->currency, &m->purse, fault) < 0) {
-        return -1;
-    }
+    NEED(state_sealed, m->state, t->seq, &d->sealed);
+    TRY(state_purse, m->state, r->player, r->currency, &m->purse);
     d->verdict = r->verdict;
     d->replayed = t->origin != m->command->origin;
     d->repeats = true;
@@ -242,5 +191,5 @@ int money_repeat(struct money *m, struct decision *d, struct fault *fault)
     d->first_debt_minor = r->debt_minor;
     d->bonus_minor = r->bonus.amount_minor;
     d->limit = t->limit;
-    return 1;
+    return true;
 }

@@ -9,7 +9,7 @@ struct round round_begin(const struct state *s, struct slice currency)
 {
     return (struct round){.currency = currency,
                           .opened_at_ms = s->clock_ms,
-                          .leg.since = s->level >= FEATURE_LEVEL_3 ? s->seq : 0};
+                          .leg.since = is_legacy(s, LEGACY_NO_LEGS) ? 0 : s->seq};
 }
 
 static bool in_leg(const struct round *round, uint64_t seq)
@@ -17,12 +17,12 @@ static bool in_leg(const struct round *round, uint64_t seq)
     return round->leg.since != 0 && seq >= round->leg.since;
 }
 
-static void add_stake(struct round *round, const struct record *bet)
+static void add_stake(struct round *round, const struct record *bet, bool is_reinstated)
 {
     struct leg *leg = &round->leg;
 
     round->bets++;
-    round->provisional.takes_unnamed = false;
+    hook_stake_added(round, is_reinstated);
     if (in_leg(round, bet->seq)) {
         leg->bets++;
         leg->stake_minor += MIN(bet->amount_minor, INT64_MAX - leg->stake_minor);
@@ -46,7 +46,7 @@ static void reopen(struct round *round, struct state *s, struct slice player)
         state_put_past_close(s, player, round->closed_by);
     }
     round->closed_by = round->closed_at_ms = 0;
-    round->reopened_by = s->level >= FEATURE_LEVEL_3 ? s->seq : 0;
+    round->reopened_by = is_legacy(s, LEGACY_NO_LEGS) ? 0 : s->seq;
 }
 
 bool round_leg_is_over(const struct round *round)
@@ -68,31 +68,29 @@ static void add_bet(struct money *m)
     } else if (round_leg_is_over(round)) {
         *leg = (struct leg){.since = seq};
     }
-    if (!overtaken && round->closed_by != 0 && m->command->of_dialect) {
+    if (!overtaken && round->closed_by != 0 && m->options.of_dialect) {
         reopen(round, m->state, m->record.player);
     }
     if (leg->first_bet == 0) {
         leg->first_bet = seq;
     }
-    add_stake(round, &m->record);
+    add_stake(round, &m->record, false);
 }
 
 static bool counts_as_win(const struct state *s, const struct record *r)
 {
-    return r->type == COMMAND_WIN && state_is_level_3(s, r->seq) && win_settles(r);
+    return r->type == COMMAND_WIN && !was_legacy(s, r->seq, LEGACY_NO_LEGS) && win_settles(r);
 }
 
 /* `member` is the record through which the original joined a round: itself, or its later bet. */
-static int count_rollback_in(struct money *m, const struct record *member, struct fault *fault)
+void money_count_reversal(struct money *m, const struct record *member)
 {
     const struct record *original = &m->original.record;
     struct round round;
-    int rc = member->round.len == 0 ? 0
-                                    : state_round(m->state, member->principal, member->player,
-                                                  member->round, &round, fault);
 
-    if (rc < 1) {
-        return rc;
+    if (member->round.len == 0 ||
+        !TRY(state_round, m->state, member->principal, member->player, member->round, &round)) {
+        return;
     }
     if (original->type != COMMAND_BET) {
         round.wins -= original->type == COMMAND_WIN && member == original;
@@ -103,44 +101,39 @@ static int count_rollback_in(struct money *m, const struct record *member, struc
             in_leg(&round, original->seq)) {
             reopen(&round, m->state, member->player);
         }
-        round.provisional.takes_any_bet = false; /* the settle may not have counted this one */
-        add_stake(&round, original);
+        add_stake(&round, original, true);
     } else {
         remove_stake(&round, original);
     }
     state_put_round(m->state, member->principal, member->player, member->round, &round);
-    return 0;
 }
 
-static int count_rollback(struct money *m, struct fault *fault)
+static void count_rollback(struct money *m)
 {
     const struct record *original = &m->original.record;
     struct entry_ref bet;
-    int rc;
 
-    if (original->type != COMMAND_BET && original->type != COMMAND_SETTLE &&
-        !counts_as_win(m->state, original)) {
-        return 0;
+    if (original->type != COMMAND_BET && !counts_as_win(m->state, original)) {
+        return;
     }
-    rc = original->type == COMMAND_WIN
-             ? settlement_find_bet(m->state, m->ids, original, &bet, fault)
-             : 0;
-    if (rc == 1 && bet.record.seq > original->seq) {
-        rc = count_rollback_in(m, &bet.record, fault);
+    if (original->type == COMMAND_WIN &&
+        TRY(settlement_find_bet, m->state, m->ids, original, &bet) &&
+        bet.record.seq > original->seq) {
+        money_count_reversal(m, &bet.record);
     }
-    return rc < 0 ? -1 : count_rollback_in(m, original, fault);
+    money_count_reversal(m, original);
 }
 
-int money_count_round(struct money *m, struct fault *fault)
+void money_count_round(struct money *m)
 {
     const struct record *r = &m->record;
 
     if (m->reverses) {
-        return count_rollback(m, fault);
+        count_rollback(m);
+        return;
     }
-    if (r->round.len == 0 ||
-        (r->type != COMMAND_BET && r->type != COMMAND_WIN && r->type != COMMAND_SETTLE)) {
-        return 0;
+    if (r->round.len == 0 || (r->type != COMMAND_BET && r->type != COMMAND_WIN)) {
+        return;
     }
     if (!m->has_round) {
         m->round = round_begin(m->state, r->currency);
@@ -150,11 +143,8 @@ int money_count_round(struct money *m, struct fault *fault)
     } else if (counts_as_win(m->state, r)) {
         m->round.wins++;
         m->round.leg.wins++;
-    } else if (r->type == COMMAND_SETTLE) { /* not in `wins`, which would bar the provider's */
-        m->round.leg.wins++;
     } else if (m->has_round) {
-        return 0;
+        return;
     }
     state_put_round(m->state, r->principal, r->player, r->round, &m->round);
-    return 0;
 }

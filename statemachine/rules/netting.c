@@ -40,18 +40,19 @@ int64_t netting_uncovered(struct netting *n, struct slice currency, int64_t miss
     return uncovered_minor;
 }
 
-int netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context)
+bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context)
 {
+    bool nets = !is_legacy(s, LEGACY_NO_NETTING) && !MUTANT(s, MUTANT_SKIP_NETTING);
     struct netting n; /* `nets` is large and mostly unused, so it is not cleared */
-    int rc;
 
     n.first_seq = s->seq + 1;
     n.provisional = n.measured = false;
     n.n_nets = 0;
     draft_begin(s, draft);
-    rc = steps(context, s->level >= FEATURE_LEVEL_3 && !MUTANT(s, MUTANT_SKIP_NETTING) ? &n : NULL);
-    if (rc != 1 || !n.provisional) {
-        return rc;
+    bool succeeded = steps(context, nets ? &n : NULL);
+
+    if (!succeeded || !n.provisional) {
+        return succeeded;
     }
     draft_drop(s, draft);
     draft_begin(s, draft);

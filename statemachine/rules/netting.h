@@ -23,11 +23,11 @@ struct netting {
 };
 
 /* Decides all steps from the start, with `netting` in each step's command. Below level 3 it is
- * NULL, and each step stands alone. Returns 1 if all succeeded, 0 if one was rejected, or -1. */
-typedef int netted_steps(void *context, struct netting *netting);
+ * NULL, and each step stands alone. Returns whether all succeeded. */
+typedef bool netted_steps(void *context, struct netting *netting);
 
 /* Begins *draft and decides the steps in it. Returns their result; the caller ends the draft. */
-int netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context);
+bool netting_decide(struct state *s, struct draft *draft, netted_steps *steps, void *context);
 
 /* Adds to the uncovered amount in the first pass. Does nothing in the second. */
 void netting_measure(struct netting *n, struct slice currency, wide_sum change_minor);

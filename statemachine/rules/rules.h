@@ -2,7 +2,9 @@
 #ifndef FLORIN_RULES_H
 #define FLORIN_RULES_H
 
-#include "statemachine/state/state.h"
+#include "statemachine/rules/exit.h"
+#include "statemachine/rules/legacy/legacy.h"
+#include "statemachine/rules/mode.h"
 
 /* What the rules decide about one command. Zero is: applied, no record. */
 struct decision {
@@ -27,6 +29,33 @@ struct decision {
     struct slice detail;        /* replaces action_describe's text; not in s->spare */
 };
 
+/* What a rule adds to each command that it is made of. The command borrows it. */
+struct step_options {
+    bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
+    bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
+    bool may_overdraw;      /* a fee: not all of its command's credits have become available */
+    bool needs_review;      /* a credit: it is held whatever its size */
+    bool returns_fee;       /* rollback: its atomic command returns the fee of its original */
+    bool is_only_win;       /* that its round may have */
+    bool takes_game;        /* its record gets the game of its round, so a replay compares none */
+    /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
+     * round. A chargeback or refund has already happened, so its deposit does not cap it. */
+    bool of_dialect;
+    struct netting *netting; /* of the operation that it is a step of, or NULL (netting.h) */
+};
+
+static inline struct step_options step_options_of(const struct command *c)
+{
+    return c->options != NULL ? *c->options : (struct step_options){0};
+}
+
+static inline const struct step_options *step_of_dialect(void)
+{
+    static const struct step_options options = {.of_dialect = true};
+
+    return &options;
+}
+
 /* Appends the decision as an outcome. */
 void decision_append(const struct state *s, const struct decision *d, struct bytes *out);
 
@@ -42,82 +71,61 @@ void draft_begin(struct state *s, struct draft *draft);
 void draft_keep(struct state *s);
 void draft_drop(struct state *s, const struct draft *draft);
 
-/* The rules, one function for each kind of command. 0 with the decision made and all its changes
- * put, or -1: this replica is broken. */
-int rules_money(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
-int rules_atomic(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
-int rules_hold_end(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault);
-int rules_round_close(struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault);
-int rules_reversal(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault);
-int rules_win_release(struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault);
-int rules_void(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
-int rules_round_void(struct state *s, const struct command *c, struct decision *d,
-                     struct fault *fault);
-int rules_settle(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
-int rules_currency_create(struct state *s, const struct command *c, struct decision *d,
-                          struct fault *fault);
-int rules_principal_create(struct state *s, const struct command *c, struct decision *d,
-                           struct fault *fault);
-int rules_principal_update(struct state *s, const struct command *c, struct decision *d,
-                           struct fault *fault);
+/* The rules, one function for each kind of command. Each makes the decision and puts all its
+ * changes. If the replica is broken, it leaves by exit.h. */
+typedef void rule_fn(struct state *s, const struct command *c, struct decision *d);
+
+/* dispatch.c: the rule by which a merge books a record of this type again, or NULL. */
+rule_fn *rule_for_adoption(enum command_type type);
+
+rule_fn rules_money;
+rule_fn rules_atomic;
+rule_fn rules_hold_end;
+rule_fn rules_round_close;
+rule_fn rules_reversal;
+rule_fn rules_win_release;
+rule_fn rules_void;
+rule_fn rules_round_void;
+rule_fn rules_currency_create;
+rule_fn rules_principal_create;
+rule_fn rules_principal_update;
 /* The command's rights, with each allowance at its currency's scale, or a rejection. */
-int rules_read_rights(struct state *s, const struct command *c, struct rights *r,
-                      enum verdict *verdict, struct fault *fault);
-int rules_key_create(struct state *s, const struct command *c, struct decision *d,
-                     struct fault *fault);
-int rules_key_update(struct state *s, const struct command *c, struct decision *d,
-                     struct fault *fault);
-int rules_player_create(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault);
-int rules_player_tighten(struct state *s, const struct command *c, struct decision *d,
-                         struct fault *fault);
-int rules_player_update(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault);
-int rules_password_set(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault);
-int rules_session_open(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault);
-int rules_session_close(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault);
-int rules_session_rotate(struct state *s, const struct command *c, struct decision *d,
-                         struct fault *fault);
-int rules_session_authenticate(struct state *s, const struct command *c, struct decision *d,
-                               struct fault *fault);
+void rules_read_rights(struct state *s, const struct command *c, struct rights *r,
+                       enum verdict *verdict);
+rule_fn rules_key_create;
+rule_fn rules_key_update;
+rule_fn rules_session_open;
+rule_fn rules_session_close;
+rule_fn rules_session_rotate;
+rule_fn rules_session_authenticate;
 
-int rules_action(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
+/* For a command whose log entry or audit event is all its effect. */
+rule_fn rules_nothing;
 
-/* A command that says by whom it came: 1 when it was decided before (our own nodes repeat commands)
- * and d is how, 0, or -1; and, once it is decided, its action. */
-int rules_acted_before(const struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault);
-/* 1 when the key that it came under still counts; 0 with it refused: a node that had not heard yet
- * took the call. */
-int rules_may_act(const struct state *s, const struct command *c, struct decision *d,
-                  struct fault *fault);
+/* A command that says by whom it came: whether it was decided before (our own nodes repeat
+ * commands), and d is how; and, once it is decided, its action. */
+bool rules_acted_before(const struct state *s, const struct command *c, struct decision *d);
+/* True when the key that it came under still counts; false with it refused: a node that had not
+ * heard yet took the call. */
+bool rules_may_act(const struct state *s, const struct command *c, struct decision *d);
 void rules_write_action(struct state *s, const struct command *c, const struct decision *d);
 
 /* What rules_atomic and rules_player_update are made of. */
 
 /* A money command of which nothing remains. */
-int rules_dry_run(struct state *s, const struct command *c, struct decision *d,
-                  struct fault *fault);
+rule_fn rules_dry_run;
 /* Decides c as refused with the verdict of `r`, a record that was made of it in a dropped draft. */
-int rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
-                       struct decision *d, struct fault *fault);
+void rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
+                        struct decision *d);
 /* Closes c's round by the newest record. */
-int rules_round_end(struct state *s, const struct command *c, struct fault *fault);
+void rules_round_end(struct state *s, const struct command *c);
 /* Whether the round may have been closed right after record `seq`. */
 bool rules_round_was_closed(const struct state *s, const struct round *round, uint64_t seq);
 /* Brings the amount to its currency's scale, or sets *verdict. */
-int rules_scale_limit(struct state *s, struct limit_change *change, enum verdict *verdict,
-                      struct fault *fault);
+void rules_scale_limit(struct state *s, struct limit_change *change, enum verdict *verdict);
 /* Applies c's changes to *l; what they borrow of c stays borrowed. A rise waits under `terms`. */
-int rules_change_limits(struct state *s, const struct command *c, struct terms terms,
-                        struct limits *l, enum verdict *verdict, struct fault *fault);
+void rules_change_limits(struct state *s, const struct command *c, struct terms terms,
+                         struct limits *l, enum verdict *verdict);
 /* Replaces the defaults in *l by those of `set`, which it then borrows from. A looser one waits
  * under `terms`. Pending rises also become subject to the set's. */
 enum verdict rules_change_defaults(struct limits *l, const struct rule_set *set, struct terms terms,

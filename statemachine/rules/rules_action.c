@@ -1,52 +1,40 @@
 /* Actions: a command that says by whom it came leaves one, in the same step. */
 #include "statemachine/rules/rules.h"
 
-int rules_action(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_nothing(struct state *s, const struct command *c, struct decision *d)
 {
-    (void)s;
-    (void)c;
-    (void)d; /* it is written down, and that is all */
-    (void)fault;
-    return 0;
+    (void)s, (void)c, (void)d;
 }
 
-int rules_acted_before(const struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault)
+bool rules_acted_before(const struct state *s, const struct command *c, struct decision *d)
 {
     struct action before;
     uint64_t number;
-    int rc = state_origin(s, c->origin, &number, fault);
 
-    if (rc != 1) {
-        return rc;
+    if (!TRY(state_origin, s, c->origin, &number)) {
+        return false;
     }
-    if (state_action(s, number, &before, fault) != 0) {
-        return -1;
-    }
+    TRY(state_action, s, number, &before);
     d->verdict = before.verdict;
     d->repeats = true;
-    return 1;
+    return true;
 }
 
-int rules_may_act(const struct state *s, const struct command *c, struct decision *d,
-                  struct fault *fault)
+bool rules_may_act(const struct state *s, const struct command *c, struct decision *d)
 {
     struct principal p = {.disabled = false};
     struct key k;
-    int rc = state_key(s, c->by[0].key, &k, fault);
 
-    if (rc < 1) {
-        return rc < 0 ? -1 : 1; /* keys are never removed: this is florind's own configuration */
+    if (!TRY(state_key, s, c->by[0].key, &k)) {
+        return true; /* keys are never removed: this is florind's own configuration */
     }
-    if (state_principal(s, k.principal, &p, fault) < 0) {
-        return -1;
-    }
+    TRY(state_principal, s, k.principal, &p);
     if (k.disabled || p.disabled ||
         (c->type != COMMAND_SIGN_ON && rights_expired(&k.rights, s->clock_ms))) {
         d->verdict = VERDICT_KEY_DISABLED;
-        return 0;
+        return false;
     }
-    return 1;
+    return true;
 }
 
 void rules_write_action(struct state *s, const struct command *c, const struct decision *d)

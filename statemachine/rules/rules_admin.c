@@ -12,34 +12,27 @@ static enum verdict taken(uint64_t origin, const struct command *c)
     return origin == c->origin ? VERDICT_APPLIED : VERDICT_ALREADY_EXISTS;
 }
 
-int rules_currency_create(struct state *s, const struct command *c, struct decision *d,
-                          struct fault *fault)
+void rules_currency_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct currency *currency;
-    int rc = state_currency(s, c->name, &currency, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 1) {
+    if (TRY(state_currency, s, c->name, &currency)) {
         d->verdict = taken(currency->origin, c);
-        return 0;
+        return;
     }
     state_put_currency(s, c->name, c->scale, c->origin);
-    return 0;
 }
 
-static int set_max_wins(struct state *s, struct policy *p, const struct command *c,
-                        enum verdict *verdict, struct fault *fault)
+static void set_max_wins(struct state *s, struct policy *p, const struct command *c,
+                         enum verdict *verdict)
 {
     for (uint8_t i = 0; i < c->n_max_wins; i++) {
         struct max_win *max = &p->max_wins[i];
         struct currency *currency;
-        int rc = state_currency(s, c->max_wins[i].currency, &currency, fault);
 
-        if (rc < 1) {
+        if (!TRY(state_currency, s, c->max_wins[i].currency, &currency)) {
             *verdict = VERDICT_UNKNOWN_CURRENCY;
-            return rc;
+            return;
         }
         max->currency = c->max_wins[i].currency;
         max->scale = currency->scale;
@@ -47,22 +40,19 @@ static int set_max_wins(struct state *s, struct policy *p, const struct command 
             *verdict = VERDICT_BAD_AMOUNT;
         }
     }
-    return 0;
 }
 
 /* Applies the fields in `sets` and stores the principal, unless *verdict becomes a rejection. */
-static int put_policy(struct state *s, const struct command *c, uint32_t sets, struct principal *p,
-                      enum verdict *verdict, struct fault *fault)
+static void put_policy(struct state *s, const struct command *c, uint32_t sets, struct principal *p,
+                       enum verdict *verdict)
 {
     struct policy *policy = &p->policy;
     struct currency *currency;
 
     for (uint8_t i = 0; i < c->n_currencies; i++) {
-        int rc = state_currency(s, c->currencies[i], &currency, fault);
-
-        if (rc < 1) {
+        if (!TRY(state_currency, s, c->currencies[i], &currency)) {
             *verdict = VERDICT_UNKNOWN_CURRENCY;
-            return rc;
+            return;
         }
     }
     /* Another scope would free ids that were decided, or take some that were not. */
@@ -70,37 +60,31 @@ static int put_policy(struct state *s, const struct command *c, uint32_t sets, s
         *verdict = VERDICT_IDS_SCOPE_FIXED;
     } else if ((sets & SET_SHARED_IDS) && policy->shared_ids && !c->shared_ids) {
         *verdict = VERDICT_SHARED_IDS_FIXED;
-    } else if ((sets & SET_MAX_WINS) && set_max_wins(s, policy, c, verdict, fault) != 0) {
-        return -1;
+    } else if (sets & SET_MAX_WINS) {
+        set_max_wins(s, policy, c, verdict);
     }
-    if (*verdict == VERDICT_APPLIED && rules_dialect_change(s, c, policy, verdict, fault) != 0) {
-        return -1;
+    if (*verdict == VERDICT_APPLIED) {
+        rules_dialect_change(s, c, policy, verdict);
     }
     if (*verdict != VERDICT_APPLIED) {
-        return 0;
+        return;
     }
     p->disabled = sets & SET_DISABLED ? c->disabled : p->disabled;
     policy_update(policy, c, sets);
     state_put_principal(s, c->name, p);
-    return 0;
 }
 
-int rules_principal_create(struct state *s, const struct command *c, struct decision *d,
-                           struct fault *fault)
+void rules_principal_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct principal p;
-    int rc = state_principal(s, c->name, &p, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 1) {
+    if (TRY(state_principal, s, c->name, &p)) {
         d->verdict = taken(p.origin, c);
-        return 0;
+        return;
     }
     p = (struct principal){
         .role = c->role, .origin = c->origin, .policy = {.ids_scope = c->ids_scope}};
-    return put_policy(s, c, UINT32_MAX, &p, &d->verdict, fault);
+    put_policy(s, c, UINT32_MAX, &p, &d->verdict);
 }
 
 /* A key needs a principal of its role. Providers and gateways are created on purpose, because money
@@ -117,86 +101,70 @@ static enum verdict no_principal(enum role role)
     }
 }
 
-int rules_principal_update(struct state *s, const struct command *c, struct decision *d,
-                           struct fault *fault)
+void rules_principal_update(struct state *s, const struct command *c, struct decision *d)
 {
     struct principal p;
-    int rc = state_principal(s, c->name, &p, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 0 || p.role != c->role) {
+    if (!TRY(state_principal, s, c->name, &p) || p.role != c->role) {
         d->verdict = no_principal(c->role);
-        return 0;
+        return;
     }
     /* `once` relies on the backfill having counted the provider's level 1 wins. */
     if ((c->sets & SET_SETTLEMENT) && c->settlement == SETTLEMENT_ONCE) {
         struct index_progress progress;
 
-        if (index_progress(s, &progress, fault) != 0) {
-            return -1;
-        }
+        TRY(index_progress, s, &progress);
         if (!index_is_complete(&progress)) {
             d->verdict = VERDICT_INDEXING;
-            return 0;
+            return;
         }
     }
-    return put_policy(s, c, c->sets, &p, &d->verdict, fault);
+    put_policy(s, c, c->sets, &p, &d->verdict);
 }
 
-int rules_read_rights(struct state *s, const struct command *c, struct rights *r,
-                      enum verdict *verdict, struct fault *fault)
+void rules_read_rights(struct state *s, const struct command *c, struct rights *r,
+                       enum verdict *verdict)
 {
     if (rights_decode(c->rights, r) != 0) {
-        return fault_set(fault, "state machine: a key's rights are malformed");
+        EXIT_FAIL(s, "state machine: a key's rights are malformed");
     }
     for (struct allowance *a = r->allowances; a < r->allowances + r->n_allowances; a++) {
         struct currency *currency;
-        int rc = state_currency(s, slice_of(a->currency), &currency, fault);
 
-        if (rc < 1) {
+        if (!TRY(state_currency, s, slice_of(a->currency), &currency)) {
             *verdict = VERDICT_UNKNOWN_CURRENCY;
-            return rc;
+            return;
         }
         if (decimal_to_minor(a->amount, currency->scale, &a->amount.digits) != 0) {
             *verdict = VERDICT_BAD_AMOUNT;
         }
         a->amount.after_point = currency->scale;
     }
-    return 0;
 }
 
-int rules_key_create(struct state *s, const struct command *c, struct decision *d,
-                     struct fault *fault)
+void rules_key_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct key k;
     struct principal p;
     struct rights rights;
-    int rc = state_key(s, c->name, &k, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 1) {
+    if (TRY(state_key, s, c->name, &k)) {
         d->verdict = taken(k.origin, c);
-        return 0;
+        return;
     }
-    rc = rules_read_rights(s, c, &rights, &d->verdict, fault);
-    if (rc != 0 || d->verdict != VERDICT_APPLIED) {
-        return rc;
+    rules_read_rights(s, c, &rights, &d->verdict);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
     }
-    rc = state_principal(s, c->principal, &p, fault);
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 0 || p.role != c->role) {
+    bool exists = TRY(state_principal, s, c->principal, &p);
+
+    if (!exists || p.role != c->role) {
         d->verdict = no_principal(c->role);
-        if (d->verdict == VERDICT_APPLIED && rc == 1) {
+        if (d->verdict == VERDICT_APPLIED && exists) {
             d->verdict = VERDICT_ALREADY_EXISTS; /* under another role */
         }
         if (d->verdict != VERDICT_APPLIED) {
-            return 0;
+            return;
         }
         state_put_principal(s, c->principal,
                             &(struct principal){.role = c->role, .origin = c->origin});
@@ -204,31 +172,28 @@ int rules_key_create(struct state *s, const struct command *c, struct decision *
     k = (struct key){c->role,      false,     c->origin,       c->secret_hash,
                      c->principal, c->sealed, .rights = rights};
     state_put_key(s, c->name, &k);
-    return 0;
 }
 
-int rules_key_update(struct state *s, const struct command *c, struct decision *d,
-                     struct fault *fault)
+void rules_key_update(struct state *s, const struct command *c, struct decision *d)
 {
     struct rights rights;
     struct key k;
-    int rc = state_key(s, c->name, &k, fault);
 
-    if (rc < 1) {
+    if (!TRY(state_key, s, c->name, &k)) {
         d->verdict = VERDICT_UNKNOWN_KEY;
-        return rc;
+        return;
     }
-    rc = rules_read_rights(s, c, &rights, &d->verdict, fault);
-    if (rc != 0 || d->verdict != VERDICT_APPLIED) {
-        return rc;
+    rules_read_rights(s, c, &rights, &d->verdict);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
     }
     if (rights_are_staff(&rights) && k.role != ROLE_PLATFORM) {
         d->verdict = VERDICT_NOT_PLATFORM_KEY;
-        return 0;
+        return;
     }
     if (key_kind_of(&k) == KEY_SSO && c->rights.len > 0) { /* its groups decide them */
         d->verdict = VERDICT_INVALID_STATE;
-        return 0;
+        return;
     }
     bool was_lasting = key_is_lasting_operator(&k);
 
@@ -237,13 +202,9 @@ int rules_key_update(struct state *s, const struct command *c, struct decision *
     if (k.disabled) {
         key_end_session(s, &k);
     }
-    if (was_lasting && !key_is_lasting_operator(&k)) {
-        rc = state_other_operator(s, c->name, fault);
-        if (rc < 1) {
-            d->verdict = VERDICT_LAST_OPERATOR;
-            return rc;
-        }
+    if (was_lasting && !key_is_lasting_operator(&k) && !TRY(state_other_operator, s, c->name)) {
+        d->verdict = VERDICT_LAST_OPERATOR;
+        return;
     }
     state_put_key(s, c->name, &k);
-    return 0;
 }

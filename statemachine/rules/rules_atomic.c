@@ -10,17 +10,15 @@
 #include "statemachine/rules/rules_money.h"
 
 /* A new record will not be there: without place and hash, in memory that outlives the draft. */
-static int make_dry(struct state *s, struct decision *d, struct fault *fault)
+static void make_dry(struct state *s, struct decision *d)
 {
     struct record r;
 
     d->dry_run = true;
     if (!d->has_record) {
-        return 0;
+        return;
     }
-    if (record_unseal(d->sealed.base, d->sealed.len, &r, fault) != 0) {
-        return -1;
-    }
+    exit_check(s, record_unseal(d->sealed.base, d->sealed.len, &r, s->exit->fault));
     r.seq = 0;
     r.previous = 0;
     r.action = 0;
@@ -29,22 +27,19 @@ static int make_dry(struct state *s, struct decision *d, struct fault *fault)
     bytes_clear(&s->spare);
     record_seal(&r, &s->spare);
     d->sealed = (struct slice){(const char *)s->spare.base, s->spare.len};
-    return 0;
 }
 
-int rules_dry_run(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_dry_run(struct state *s, const struct command *c, struct decision *d)
 {
     struct draft draft;
-    int rc;
 
     draft_begin(s, &draft);
-    rc = rules_money(s, c, d, fault);
+    rules_money(s, c, d);
     d->dry_run = true;
-    if (rc == 0 && s->seq > draft.seq) {
-        rc = make_dry(s, d, fault);
+    if (s->seq > draft.seq) {
+        make_dry(s, d);
     }
     draft_drop(s, &draft);
-    return rc;
 }
 
 /* ---- answers ---- */
@@ -122,23 +117,23 @@ struct known {
     struct transaction of_call;
 };
 
-/* What stands under the call's own id, if it is no call. 1: another transaction, which decides the
- * whole. */
-static int look_at_place(const struct command *c, struct known *known, const struct record *r,
-                         struct decision *d)
+/* What stands under the call's own id, if it is no call. True: another transaction, which decides
+ * the whole. */
+static bool look_at_place(const struct command *c, struct known *known, const struct record *r,
+                          struct decision *d)
 {
     known->call = !slice_equal(r->id, c->id);
     if (known->call || is_an_items(c)) {
-        return 0;
+        return false;
     }
     d->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
     d->conflicts = CONFLICT_TYPE;
-    return 1;
+    return true;
 }
 
-/* The call was refused, and this is the record. 1: as always, the same again or a conflict. */
-static int repeat_refusal(struct state *s, const struct command *c, const struct record *r,
-                          struct decision *d, struct fault *fault)
+/* The call was refused, and this is the record: as always, the same again or a conflict. */
+static void repeat_refusal(struct state *s, const struct command *c, const struct record *r,
+                           struct decision *d)
 {
     struct decision of_item = {.verdict = VERDICT_APPLIED};
     struct command item;
@@ -148,42 +143,37 @@ static int repeat_refusal(struct state *s, const struct command *c, const struct
     }
     if (i == c->n_items) {
         conflict(d, CONFLICT_ITEMS, 0);
-        return 1;
+        return;
     }
     command_of_item(c, i, &item);
-    if (rules_money(s, &item, &of_item, fault) != 0) {
-        return -1;
-    }
+    rules_money(s, &item, &of_item);
     refuse(d, &of_item, i);
-    return 1;
 }
 
-static int look_at_call(struct state *s, const struct command *c, struct known *known,
-                        struct decision *d, struct fault *fault)
+static bool look_at_call(struct state *s, const struct command *c, struct known *known,
+                         struct decision *d)
 {
-    const struct transaction *t = &known->of_call;
+    struct transaction *t = &known->of_call;
     char name[RECORD_ID_MAX];
     struct record r;
-    int rc = state_transaction(s, derived_ids(known->ids), beside(c, name), &known->of_call, fault);
 
-    known->call = rc == 1;
-    if (rc == 0 && c->enters_id) {
-        rc = state_transaction(s, known->ids, c->id, &known->of_call, fault);
-    }
-    if (rc < 1) {
-        return rc;
+    known->call = TRY(state_transaction, s, derived_ids(known->ids), beside(c, name), t);
+    if (!known->call && !(c->enters_id && TRY(state_transaction, s, known->ids, c->id, t))) {
+        return false;
     }
     if (t->seq == 0) {
         known->rolled_by = is_an_items(c) ? 0 : t->rolled_by; /* else it is for that item */
-        return 0;
+        return false;
     }
-    if (state_record(s, t->seq, &r, fault) != 0) {
-        return -1;
+    TRY(state_record, s, t->seq, &r);
+    if (!known->call && look_at_place(c, known, &r, d)) {
+        return true;
     }
-    if (!known->call && look_at_place(c, known, &r, d) == 1) {
-        return 1;
+    if (!known->call || verdict_is_success(r.verdict)) {
+        return false;
     }
-    return known->call && !verdict_is_success(r.verdict) ? repeat_refusal(s, c, &r, d, fault) : 0;
+    repeat_refusal(s, c, &r, d);
+    return true;
 }
 
 /* ---- the same items again ---- */
@@ -203,31 +193,27 @@ static void repeat_item(struct state *s, const struct command *c, unsigned i,
     refuse(d, of_item, i);
 }
 
-/* One item. 1: it decides the whole. */
-static int look_at_item(struct state *s, const struct command *c, unsigned i, struct known *known,
-                        struct decision *d, struct fault *fault)
+/* One item. True: it decides the whole. */
+static bool look_at_item(struct state *s, const struct command *c, unsigned i, struct known *known,
+                         struct decision *d)
 {
     struct command item;
     struct decision of_item = {.verdict = VERDICT_APPLIED};
     struct transaction t;
-    int rc;
 
     command_of_item(c, i, &item);
-    rc = state_transaction(s, known->ids, item.id, &t, fault);
-    if (rc < 1 || t.seq == 0) {
-        return rc < 0 ? -1 : 0;
+    if (!TRY(state_transaction, s, known->ids, item.id, &t) || t.seq == 0) {
+        return false;
     }
     /* Known: the rules answer from the table and change nothing. */
-    if (rules_money(s, &item, &of_item, fault) != 0) {
-        return -1;
-    }
+    rules_money(s, &item, &of_item);
     if (of_item.verdict == VERDICT_IDEMPOTENCY_CONFLICT) {
         refuse(d, &of_item, i);
-        return 1;
+        return true;
     }
     if (!verdict_is_success(of_item.verdict)) {
         repeat_item(s, c, i, &t, known, &of_item, d);
-        return 1;
+        return true;
     }
     if (known->n++ == 0) {
         known->first = i;
@@ -237,25 +223,26 @@ static int look_at_item(struct state *s, const struct command *c, unsigned i, st
     }
     known->last_seq = t.seq;
     append_item(s, &of_item);
-    return 0;
+    return false;
 }
 
 /* An applied call with close_round left its round closed. If the round has been open ever since,
  * these items were decided without it. If the last item closed the round, they were decided with
  * it. */
-static int check_close(struct state *s, const struct command *c, const struct known *known,
-                       struct decision *d, struct fault *fault)
+static void check_close(struct state *s, const struct command *c, const struct known *known,
+                        struct decision *d)
 {
     struct round round = {.closed_by = 0};
-    int rc =
-        c->round.len == 0 ? 0 : state_round(s, c->principal, c->player, c->round, &round, fault);
+
+    if (c->round.len > 0) {
+        TRY(state_round, s, c->principal, c->player, c->round, &round);
+    }
     bool same = c->close_round ? rules_round_was_closed(s, &round, known->last_seq)
                                : !c->enters_id || round.closed_by != known->last_seq;
 
     if (!same) {
         conflict(d, CONFLICT_CLOSE_ROUND, 0);
     }
-    return rc < 0 ? -1 : 0;
 }
 
 /* All items are known. Are they this call's, or may they be? */
@@ -269,38 +256,35 @@ static bool are_the_calls(const struct command *c, const struct known *known)
     return !c->enters_id || (!known->apart && known->rolled_by == 0);
 }
 
-/* 1: decided. */
-static int look_at_ids(struct state *s, const struct command *c, struct known *known,
-                       struct decision *d, struct fault *fault)
+/* True: decided. */
+static bool look_at_ids(struct state *s, const struct command *c, struct known *known,
+                        struct decision *d)
 {
-    unsigned i;
-    int rc = c->id.len == 0 ? 0 : look_at_call(s, c, known, d, fault);
+    bool decided = c->id.len > 0 && look_at_call(s, c, known, d);
 
-    for (i = 0; rc == 0 && i < c->n_items; i++) {
-        rc = look_at_item(s, c, i, known, d, fault);
+    for (unsigned i = 0; !decided && i < c->n_items; i++) {
+        decided = look_at_item(s, c, i, known, d);
     }
-    if (rc != 0 || (known->n == 0 && !known->call)) {
-        return rc;
+    if (decided || (known->n == 0 && !known->call)) {
+        return decided;
     }
     if (known->n < c->n_items || !are_the_calls(c, known)) {
         conflict(d, CONFLICT_ITEMS, known->first);
-        return 1;
+        return true;
     }
     d->n_items = (uint16_t)known->n;
-    if (check_close(s, c, known, d, fault) != 0) {
-        return -1;
-    }
+    check_close(s, c, known, d);
     if (d->verdict == VERDICT_APPLIED && c->enters_id && !known->call && !c->dry_run) {
         enter_call(s, c, known->ids, known->first_seq, known->last_seq);
     }
-    return 1;
+    return true;
 }
 
 /* ---- new ones ---- */
 
-/* Decides the items in the draft. 1: all applied, 0: one was refused and *d says which. */
-static int decide_items(struct state *s, const struct command *c, struct netting *netting,
-                        const struct fees *fees, struct decision *d, struct fault *fault)
+/* Decides the items in the draft. True: all applied; else one was refused and *d says which. */
+static bool decide_items(struct state *s, const struct command *c, struct netting *netting,
+                         const struct fees *fees, struct decision *d)
 {
     bool withheld = false;
     unsigned i;
@@ -310,60 +294,51 @@ static int decide_items(struct state *s, const struct command *c, struct netting
         struct decision of_item = {.verdict = VERDICT_APPLIED};
 
         command_of_item(c, i, &item);
-        item.netting = netting;
-        item.is_fee = item.negative && fees->covered;
-        item.may_overdraw = item.is_fee && withheld;
-        item.needs_review = item.type == COMMAND_ADJUST && fees->in_doubt;
-        item.returns_fee = fees->returned;
-        if (rules_money(s, &item, &of_item, fault) != 0) {
-            return -1;
-        }
+        item.options = &(struct step_options){
+            .netting = netting,
+            .is_fee = item.negative && fees->covered,
+            .may_overdraw = item.negative && fees->covered && withheld,
+            .needs_review = item.type == COMMAND_ADJUST && fees->in_doubt,
+            .returns_fee = fees->returned,
+        };
+        rules_money(s, &item, &of_item);
         if (!verdict_is_success(of_item.verdict)) {
             refuse(d, &of_item, i);
-            return 0;
+            return false;
         }
-        if (c->dry_run && make_dry(s, &of_item, fault) != 0) {
-            return -1;
+        if (c->dry_run) {
+            make_dry(s, &of_item);
         }
         append_item(s, &of_item);
         withheld |= of_item.withheld;
     }
     d->n_items = c->n_items;
-    return 1;
+    return true;
 }
 
 /* The draft is gone; its refusal is recorded as if only that item had come. */
-static int record_refusal(struct state *s, const struct command *c, struct decision *d,
-                          struct fault *fault)
+static void record_refusal(struct state *s, const struct command *c, struct decision *d)
 {
     struct command item;
     struct record r;
 
-    if (!d->has_record) {
-        return 0;
+    if (d->has_record) {
+        command_of_item(c, d->item, &item);
+        exit_check(s, record_unseal(s->spare.base, s->spare.len, &r, s->exit->fault));
+        rules_money_refuse(s, &item, &r, d);
     }
-    command_of_item(c, d->item, &item);
-    if (record_unseal(s->spare.base, s->spare.len, &r, fault) != 0) {
-        return -1;
-    }
-    return rules_money_refuse(s, &item, &r, d, fault);
 }
 
 /* The same without leaving it there: the items before it are taken back first here too, so that a
  * dry run shows the balance that the refusal would. */
-static int show_refusal(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault)
+static void show_refusal(struct state *s, const struct command *c, struct decision *d)
 {
     struct draft draft;
-    int rc;
 
     draft_begin(s, &draft);
-    rc = record_refusal(s, c, d, fault);
-    if (rc == 0) {
-        rc = make_dry(s, d, fault);
-    }
+    record_refusal(s, c, d);
+    make_dry(s, d);
     draft_drop(s, &draft);
-    return rc;
 }
 
 /* Into the draft, before its items, for a rollback among them may name the call. */
@@ -384,61 +359,58 @@ struct call {
     const struct known *known;
     const struct fees *fees;
     struct decision *decision;
-    struct fault *fault;
 };
 
-static int decide_call(void *context, struct netting *netting)
+static bool decide_call(void *context, struct netting *netting)
 {
     const struct call *call = context;
 
     bytes_clear(&call->state->items);
     enter(call->state, call->command, call->known);
-    return decide_items(call->state, call->command, netting, call->fees, call->decision,
-                        call->fault);
+    return decide_items(call->state, call->command, netting, call->fees, call->decision);
 }
 
-int rules_atomic(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_atomic(struct state *s, const struct command *c, struct decision *d)
 {
     struct known known = {.n = 0};
     struct fees fees;
     struct draft draft;
-    int rc;
 
     bytes_clear(&s->items);
-    if (state_id_space(s, c->principal, c->player, &known.ids, fault) != 0) {
-        return -1;
-    }
-    rc = look_at_ids(s, c, &known, d, fault);
+    TRY(state_id_space, s, c->principal, c->player, &known.ids);
+    bool decided = look_at_ids(s, c, &known, d);
+
     d->dry_run = c->dry_run;
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (decided) {
+        return;
     }
-    if (fees_plan(&fees, s, c, known.ids, fault) != 0) {
-        return -1;
+    fees_plan(&fees, s, c, known.ids);
+    bool applied = netting_decide(s, &draft, decide_call, &(struct call){s, c, &known, &fees, d});
+
+    if (applied) {
+        fees_bind(&fees, s, c, known.ids);
     }
-    rc = netting_decide(s, &draft, decide_call, &(struct call){s, c, &known, &fees, d, fault});
-    if (rc == 1 && (fees_bind(&fees, s, c, known.ids, fault) != 0 ||
-                    (c->close_round && rules_round_end(s, c, fault) != 0))) {
-        rc = -1;
+    if (applied && c->close_round) {
+        rules_round_end(s, c);
     }
-    if (rc >= 0 && !c->dry_run && (rc == 1 || MUTANT(s, MUTANT_HALF_ATOMIC))) {
+    if (!c->dry_run && (applied || MUTANT(s, MUTANT_HALF_ATOMIC))) {
         draft_keep(s);
-        return 0;
+        return;
     }
-    if (rc == 0 && d->has_record) {
+    if (!applied && d->has_record) {
         bytes_clear(&s->spare);
         bytes_append(&s->spare, d->sealed.base, d->sealed.len);
     }
     draft_drop(s, &draft);
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (applied) {
+        return;
     }
     if (c->dry_run) {
-        return show_refusal(s, c, d, fault);
+        show_refusal(s, c, d);
+        return;
     }
-    rc = record_refusal(s, c, d, fault);
-    if (rc == 0 && s->seq > draft.seq && c->enters_id) {
+    record_refusal(s, c, d);
+    if (s->seq > draft.seq && c->enters_id) {
         enter_call(s, c, known.ids, s->seq, known.rolled_by);
     }
-    return rc;
 }

@@ -15,7 +15,6 @@ struct call {
     const struct command *command;
     struct id_space ids;
     struct fees *fees;
-    struct fault *fault;
     struct principal provider;
     uint8_t scale;
     wide_sum adjusted_minor; /* the net of its adjustments, without those above max_win */
@@ -47,25 +46,23 @@ static bool has_item(const struct command *c, struct slice id)
     return false;
 }
 
-static int add_rollback(struct call *call, unsigned i)
+static void add_rollback(struct call *call, unsigned i)
 {
     struct slice id = call->command->items[i].original;
     struct entry_ref original;
 
     if (rolls_back(call->command, i, id) || has_item(call->command, id)) {
-        return 0;
+        return;
     }
-    int rc = state_entry(call->state, call->ids, id, &original, call->fault);
-
-    if (rc < 1 || original.transaction.rolled_by != 0 ||
-        original.record.verdict != VERDICT_APPLIED) {
+    if (!TRY(state_entry, call->state, call->ids, id, &original) ||
+        original.transaction.rolled_by != 0 || original.record.verdict != VERDICT_APPLIED) {
         call->fees->in_doubt = true;
-        return rc < 0 ? -1 : 0;
+        return;
     }
     call->bound_minor += original.transaction.fee_minor;
-    return original.record.type == COMMAND_BET
-               ? rules_stake_paid(call->state, &original, &call->fees->credit_minor[i], call->fault)
-               : 0;
+    if (original.record.type == COMMAND_BET) {
+        call->fees->credit_minor[i] = rules_stake_paid(call->state, &original);
+    }
 }
 
 /* The credits before a bet may have made room for it in a limit, so they cover no fee as well. */
@@ -113,8 +110,8 @@ static void add_item(struct call *call, unsigned i)
     }
 }
 
-/* Whether the player is protected from staking the fees on top of the bets: 1, 0 or -1. */
-static int is_protected(const struct call *call)
+/* Whether the player is protected from staking the fees on top of the bets. */
+static bool is_protected(const struct call *call)
 {
     wide_sum amount_minor = call->staked_minor - call->spare_minor;
     struct decision d = {.verdict = VERDICT_APPLIED};
@@ -126,9 +123,7 @@ static int is_protected(const struct call *call)
     }
     command_of_item(call->command, i, &stake);
     stake.amount = (struct decimal){(int64_t)MIN(amount_minor, INT64_MAX), call->scale};
-    if (rules_dry_run(call->state, &stake, &d, call->fault) != 0) {
-        return -1;
-    }
+    rules_dry_run(call->state, &stake, &d);
     return d.verdict != VERDICT_APPLIED && d.verdict != VERDICT_INSUFFICIENT_FUNDS;
 }
 
@@ -142,25 +137,23 @@ static bool adjusts(const struct command *c)
     return false;
 }
 
-int fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids,
-              struct fault *fault)
+void fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids)
 {
-    struct call call = {s, c, ids, fees, fault, .scale = 0};
-    struct currency *currency = NULL;
-    int rc = s->level >= FEATURE_LEVEL_3 && adjusts(c)
-                 ? state_currency(s, c->currency, &currency, fault)
-                 : 0;
+    struct call call = {s, c, ids, fees, .scale = 0};
+    struct currency *currency;
 
     fees->covered = fees->returned = fees->in_doubt = false;
     fees->to_bind_minor = 0;
-    if (rc < 1 || (rc = state_principal(s, c->principal, &call.provider, fault)) < 1) {
-        return rc;
+    if (is_legacy(s, LEGACY_FREE_ADJUSTMENTS) || !adjusts(c) ||
+        !TRY(state_currency, s, c->currency, &currency) ||
+        !TRY(state_principal, s, c->principal, &call.provider)) {
+        return;
     }
     call.scale = currency->scale;
     for (unsigned i = 0; i < c->n_items; i++) {
         fees->credit_minor[i] = 0;
-        if (c->items[i].type == COMMAND_ROLLBACK && add_rollback(&call, i) != 0) {
-            return -1;
+        if (c->items[i].type == COMMAND_ROLLBACK) {
+            add_rollback(&call, i);
         }
     }
     for (unsigned i = 0; i < c->n_items; i++) {
@@ -169,25 +162,22 @@ int fees_plan(struct fees *fees, struct state *s, const struct command *c, struc
     }
     fees->covered = call.credits_minor + call.spare_minor >= 0;
     fees->returned = call.adjusted_minor >= call.bound_minor;
-    rc = fees->covered && call.spare_minor < 0 ? is_protected(&call) : 0;
-    fees->to_bind_minor = rc == 1 ? -call.spare_minor : 0;
-    return rc < 0 ? -1 : 0;
+    if (fees->covered && call.spare_minor < 0 && is_protected(&call)) {
+        fees->to_bind_minor = -call.spare_minor;
+    }
 }
 
-int fees_bind(const struct fees *fees, struct state *s, const struct command *c,
-              struct id_space ids, struct fault *fault)
+void fees_bind(const struct fees *fees, struct state *s, const struct command *c,
+               struct id_space ids)
 {
     wide_sum left_minor = fees->to_bind_minor;
 
     for (unsigned i = 0; left_minor > 0; i++) {
         struct transaction row = {0};
 
-        if (state_transaction(s, ids, c->items[i].id, &row, fault) < 0) {
-            return -1;
-        }
+        TRY(state_transaction, s, ids, c->items[i].id, &row);
         row.fee_minor = (int64_t)MIN(left_minor, fees->credit_minor[i]);
         left_minor -= row.fee_minor;
         state_put_transaction(s, ids, c->items[i].id, &row);
     }
-    return 0;
 }

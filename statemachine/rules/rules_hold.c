@@ -3,52 +3,59 @@
  * Guarantees: what is held can be neither bet nor withdrawn again, and stays in the balance until
  * it is confirmed; a withdrawal ends once, whoever asks how often. A hold that is over by the
  * ledger's clock needs no record and no timer: whoever looks compares the clock. */
-#include "statemachine/rules/bonus/rules_bonus.h"
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
-int rules_withdraw(struct money *m, enum verdict *verdict, struct fault *fault)
+static uint64_t new_expiry_ms(const struct money *m)
+{
+    struct protection protection;
+
+    if (mode_adoption(m->state) != NULL) {
+        return mode_adoption(m->state)->hold_expires_ms;
+    }
+    TRY(state_protection, m->state, m->record.player, &protection);
+    if (m->command->expires_s == 0 &&
+        protection_terms_at(&protection, m->state->clock_ms).withdrawals_no_expiry) {
+        return HOLD_NEVER;
+    }
+    return hold_expiry_ms(m->command, m->state->clock_ms);
+}
+
+enum verdict rules_withdraw(struct money *m)
 {
     struct purse *p = &m->purse;
     struct record *r = &m->record;
+    enum verdict verdict = VERDICT_APPLIED;
     struct hold h = {.seq = money_seq(m),
-                     .expires_at_ms = hold_expiry_ms(m->command, m->state->clock_ms),
+                     .expires_at_ms = new_expiry_ms(m),
                      .amount_minor = r->requested_minor,
                      .player = r->player,
                      .currency = r->currency,
                      .gateway = r->gateway};
-    struct protection protection;
 
-    if (state_protection(m->state, r->player, &protection, fault) < 0) {
-        return -1;
-    }
-    if (m->state->adoption != NULL) {
-        h.expires_at_ms = m->state->adoption->hold_expires_ms;
-    } else if (m->command->expires_s == 0 &&
-               protection_terms_at(&protection, m->state->clock_ms).withdrawals_no_expiry) {
-        h.expires_at_ms = HOLD_NEVER;
-    }
     if (h.expires_at_ms <= m->state->clock_ms) { /* it has expired before its adoption */
         state_put_hold(m->state, m->ids, r->id, &h);
-        return 0;
+        return VERDICT_APPLIED;
     }
     /* A new one would be paid out of a balance that may lack an earlier payout. */
     if (state_is_reopening(m->state) && !m->command->resent) {
-        *verdict = VERDICT_CLUSTER_CLOSED;
-    } else if (p->n_holds == HOLDS_MAX) {
-        *verdict = VERDICT_LIMIT_REACHED;
-    } else if (!m->state->has_waiver && purse_available(p) < r->requested_minor) {
-        *verdict = VERDICT_INSUFFICIENT_FUNDS;
-    } else if (m->state->has_waiver && money_overdraw(m, verdict, fault) != 0) {
-        return -1;
+        return VERDICT_CLUSTER_CLOSED;
     }
-    if (*verdict != VERDICT_APPLIED) {
-        return 0;
+    if (p->n_holds == HOLDS_MAX) {
+        return VERDICT_LIMIT_REACHED;
+    }
+    if (!mode_lends(m->state) && purse_available(p) < r->requested_minor) {
+        return VERDICT_INSUFFICIENT_FUNDS;
+    }
+    money_overdraw(m, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
     p->holds[p->n_holds++] = (struct active_hold){h.seq, h.amount_minor, h.expires_at_ms};
     state_put_hold(m->state, m->ids, r->id, &h);
     m->holds_changed = true;
-    return bonus_withdraw(m, verdict, fault);
+    bonus_withdraw(m, &verdict);
+    return verdict;
 }
 
 static void free_hold(struct money *m, uint64_t seq)
@@ -83,53 +90,52 @@ static enum verdict part(const struct money *m, int64_t *minor)
 }
 
 /* The amount of a hold that has expired is available again, and may have been spent. */
-static int pay_out(struct money *m, bool expired, enum verdict *verdict, struct fault *fault)
+static void pay_out(struct money *m, bool expired, enum verdict *verdict)
 {
     struct record *r = &m->record;
 
     if (expired) {
         m->waived = VERDICT_HOLD_CLOSED;
-        return money_transfer(m, SHORTFALL_REJECT, verdict, fault);
+        money_transfer(m, SHORTFALL_REJECT, verdict);
+    } else {
+        r->amount_minor = r->requested_minor;
+        money_plan(m, r->debit, r->credit, r->amount_minor, verdict);
     }
-    r->amount_minor = r->requested_minor;
-    return money_plan(m, r->debit, r->credit, r->amount_minor, verdict, fault);
 }
 
-static int end_hold(struct money *m, struct hold *h, struct decision *d, struct fault *fault)
+static void end_hold(struct money *m, struct hold *h, struct decision *d)
 {
     struct record *r = &m->record;
     enum verdict verdict = part(m, &r->requested_minor);
-    bool is_adopted = m->state->adoption != NULL;
+    bool is_exempt = mode_is_exempt(m->state);
     bool expired = h->expires_at_ms <= m->state->clock_ms;
 
     /* A hold may have expired only because its end was lost in a restore. */
     if (verdict == VERDICT_APPLIED &&
-        (h->closed_by != 0 || (expired && !state_is_reopening(m->state) && !is_adopted))) {
+        (h->closed_by != 0 || (expired && !state_is_reopening(m->state) && !is_exempt))) {
         verdict = VERDICT_HOLD_CLOSED;
     }
     if (verdict != VERDICT_APPLIED) {
         d->verdict = verdict;
-        return 0;
+        return;
     }
     if (r->type == COMMAND_WITHDRAW_CONFIRM) {
-        if (m->player.frozen && !is_adopted) {
+        if (m->player.frozen && !is_exempt) {
             money_decline(m, VERDICT_PLAYER_FROZEN, d);
-            return 0;
+            return;
         }
-        if (pay_out(m, expired, &verdict, fault) != 0) {
-            return -1;
-        }
+        pay_out(m, expired, &verdict);
     }
     if (verdict == VERDICT_APPLIED) {
         free_hold(m, h->seq);
         h->closed_by = m->state->seq + 1;
         state_put_hold(m->state, m->ids, r->original, h);
     }
-    return money_book(m, verdict, d, fault);
+    money_book(m, verdict, d);
 }
 
-/* The caller's own withdrawal or, under shared_ids or for staff, another reporter's. 1, 0 or -1. */
-static int find_withdrawal(struct money *m, struct hold *h, struct fault *fault)
+/* The caller's own withdrawal or, under shared_ids or for staff, another reporter's. */
+static bool find_withdrawal(struct money *m, struct hold *h)
 {
     const struct command *c = m->command;
     struct payment_name name = {.principal = c->principal,
@@ -138,27 +144,22 @@ static int find_withdrawal(struct money *m, struct hold *h, struct fault *fault)
                                 .player = c->player,
                                 .any_reporter = c->staff,
                                 .same_player = c->staff};
-    int rc = m->state->level >= FEATURE_LEVEL_2
-                 ? state_payment(m->state, &name, &m->original, fault)
-                 : state_entry(m->state, m->ids, c->original, &m->original, fault);
+    bool found = is_legacy(m->state, LEGACY_OWN_PAYMENTS)
+                     ? TRY(state_entry, m->state, m->ids, c->original, &m->original)
+                     : TRY(state_payment, m->state, &name, &m->original);
 
-    return rc == 1 ? state_hold(m->state, m->original.ids, c->original, h, fault) : rc;
+    return found && TRY(state_hold, m->state, m->original.ids, c->original, h);
 }
 
-int rules_hold_end(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault)
+void rules_hold_end(struct state *s, const struct command *c, struct decision *d)
 {
     struct money m;
     struct hold h;
-    int rc = money_begin(&m, s, c, fault) != 0 ? -1 : find_withdrawal(&m, &h, fault);
 
-    if (rc != 1) {
+    money_begin(&m, s, c);
+    if (!find_withdrawal(&m, &h)) {
         d->verdict = VERDICT_UNKNOWN_TRANSACTION;
-        return rc;
+    } else if (money_begin_derived(&m, d)) {
+        end_hold(&m, &h, d);
     }
-    rc = money_begin_derived(&m, d, fault);
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
-    }
-    return end_hold(&m, &h, d, fault);
 }

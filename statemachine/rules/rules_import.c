@@ -28,16 +28,16 @@ static bool tightens_status(struct player p, const struct command *c, uint64_t c
     return ends_later(c->until_ms, player_until_at(&p, clock_ms));
 }
 
-/* 1, 0 or -1. An invalid change counts as tightening, so that the update rejects it. */
-static int tightens_limit(struct state *s, const struct limits *limits,
-                          const struct limit_change *change, struct fault *fault)
+/* An invalid change counts as tightening, so that the update rejects it. */
+static bool tightens_limit(struct state *s, const struct limits *limits,
+                           const struct limit_change *change)
 {
     struct currency *currency;
     int64_t minor;
-    int rc = state_currency(s, change->currency, &currency, fault);
 
-    if (rc != 1 || decimal_to_minor(change->amount, currency->scale, &minor) != 0) {
-        return rc < 0 ? -1 : 1;
+    if (!TRY(state_currency, s, change->currency, &currency) ||
+        decimal_to_minor(change->amount, currency->scale, &minor) != 0) {
+        return true;
     }
     const struct limit *current = rules_current_limit(limits, change);
 
@@ -68,23 +68,18 @@ static bool tightens_exclusion(const struct player *p, const struct exclusion *e
 }
 
 /* Drops a rule set and a status that are no stricter. Another set may be looser in some field. */
-static int filter_controls(struct state *s, struct player p, struct command *update,
-                           struct fault *fault)
+static void filter_controls(struct state *s, struct player p, struct command *update)
 {
     enum verdict unknown = VERDICT_APPLIED; /* the update rejects it */
     struct protection protection;
     struct rule_set set;
 
-    if (state_protection(s, update->player, &protection, fault) < 0) {
-        return -1;
-    }
+    TRY(state_protection, s, update->player, &protection);
     if (protection.rule_set.len > 0 || update->rule_set.len == 0) {
         update->sets &= ~(uint32_t)SET_RULE_SET;
         update->rule_set = slice_of("");
     }
-    if (rules_find_rule_set(s, update->rule_set, &set, &unknown, fault) != 0) {
-        return -1;
-    }
+    rules_find_rule_set(s, update->rule_set, &set, &unknown);
     struct terms terms = terms_strictest(set.terms, rules_terms_of_update(s, update, &protection));
     const struct exclusion *e = &protection.exclusion;
     bool running = player_returns_on_request(&p, e, s->clock_ms), tightens;
@@ -98,38 +93,29 @@ static int filter_controls(struct state *s, struct player p, struct command *upd
     }
     if (!tightens) {
         update->sets &= ~(uint32_t)(SET_STATUS | SET_KEEPS_BLOCK);
-    } else if (update->status == PLAYER_BLOCKED && s->level >= FEATURE_LEVEL_3 &&
+    } else if (update->status == PLAYER_BLOCKED && !is_legacy(s, LEGACY_DROPS_BLOCKS) &&
                player_status_if_open(&p, s->clock_ms) == PLAYER_SELF_EXCLUDED) {
         update->sets |= SET_KEEPS_BLOCK;
     }
-    return 0;
 }
 
-int rules_player_tighten(struct state *s, const struct command *c, struct decision *d,
-                         struct fault *fault)
+void rules_player_tighten(struct state *s, const struct command *c, struct decision *d)
 {
     struct command update = *c;
     struct limits limits;
     struct player p;
-    int rc = state_player(s, c->player, &p, fault);
 
-    if (rc < 1) {
+    if (!TRY(state_player, s, c->player, &p)) {
         d->verdict = VERDICT_UNKNOWN_PLAYER;
-        return rc;
+        return;
     }
-    if (filter_controls(s, p, &update, fault) != 0 ||
-        state_limits(s, c->player, &limits, fault) < 0) {
-        return -1;
-    }
+    filter_controls(s, p, &update);
+    TRY(state_limits, s, c->player, &limits);
     update.n_limits = 0;
     for (uint8_t i = 0; i < c->n_limits; i++) {
-        rc = tightens_limit(s, &limits, &c->limits[i], fault);
-        if (rc < 0) {
-            return -1;
-        }
-        if (rc == 1) {
+        if (tightens_limit(s, &limits, &c->limits[i])) {
             update.limits[update.n_limits++] = c->limits[i];
         }
     }
-    return rules_player_update(s, &update, d, fault);
+    rules_player_update(s, &update, d);
 }

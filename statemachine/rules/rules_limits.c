@@ -4,35 +4,23 @@
  * so the lowest decides. */
 #include "statemachine/rules/rules_money.h"
 
-int rules_limit(struct money *m, enum limit_kind kind, enum verdict *verdict, struct fault *fault)
+struct reached_limit rules_limit(const struct money *m, enum limit_kind kind)
 {
     const struct record *r = &m->record;
     int64_t minor = r->requested_minor - (kind == LIMIT_LOSS ? m->bonus.covered_minor : 0);
     struct limits limits;
-    uint8_t i;
 
-    if (!m->player.has_limits || minor == 0 || *verdict != VERDICT_APPLIED) {
-        return 0;
+    if (minor == 0) {
+        return (struct reached_limit){0};
     }
-    if (state_limits(m->state, r->player, &limits, fault) < 0) {
-        return -1;
-    }
-    for (i = 0; i < limits.n; i++) {
-        const struct limit *l = &limits.of[i];
-
-        if (l->kind != kind || !slice_equal(l->currency, r->currency) ||
-            !limit_applies(&limits, l)) {
-            continue;
-        }
-        if (minor > l->amount_minor - purse_used(&m->purse, kind, l->period)) {
-            *verdict = VERDICT_LIMIT_REACHED;
-            if (m->state->level >= FEATURE_LEVEL_2) {
-                m->transaction.limit = (struct reached_limit){true, l->kind, l->period};
-            }
-            return 0;
+    TRY(state_limits, m->state, r->player, &limits);
+    for (const struct limit *l = limits.of; l < limits.of + limits.n; l++) {
+        if (l->kind == kind && slice_equal(l->currency, r->currency) && limit_applies(&limits, l) &&
+            minor > l->amount_minor - purse_used(&m->purse, kind, l->period)) {
+            return (struct reached_limit){true, l->kind, l->period};
         }
     }
-    return 0;
+    return (struct reached_limit){0};
 }
 
 /* ---- changing them ---- */
@@ -103,38 +91,32 @@ static enum verdict change_one(struct limits *l, const struct limit_change *chan
     return VERDICT_APPLIED;
 }
 
-int rules_scale_limit(struct state *s, struct limit_change *change, enum verdict *verdict,
-                      struct fault *fault)
+void rules_scale_limit(struct state *s, struct limit_change *change, enum verdict *verdict)
 {
     struct currency *currency;
     int64_t minor = 0;
-    int rc = state_currency(s, change->currency, &currency, fault);
 
-    if (rc < 1) {
+    if (!TRY(state_currency, s, change->currency, &currency)) {
         *verdict = VERDICT_UNKNOWN_CURRENCY;
-        return rc;
+        return;
     }
     if (!change->none && decimal_to_minor(change->amount, currency->scale, &minor) != 0) {
         *verdict = VERDICT_BAD_AMOUNT;
     }
     change->amount = (struct decimal){minor, currency->scale};
-    return 0;
 }
 
-int rules_change_limits(struct state *s, const struct command *c, struct terms terms,
-                        struct limits *l, enum verdict *verdict, struct fault *fault)
+void rules_change_limits(struct state *s, const struct command *c, struct terms terms,
+                         struct limits *l, enum verdict *verdict)
 {
     for (uint8_t i = 0; i < c->n_limits && *verdict == VERDICT_APPLIED; i++) {
         struct limit_change change = c->limits[i];
 
-        if (rules_scale_limit(s, &change, verdict, fault) != 0) {
-            return -1;
-        }
+        rules_scale_limit(s, &change, verdict);
         if (*verdict == VERDICT_APPLIED) {
             *verdict = change_one(l, &change, terms, s->clock_ms);
         }
     }
-    return 0;
 }
 
 static void tighten_pending(struct limit *l, struct terms terms)

@@ -9,31 +9,26 @@
  * postings is made on copies of the balances, with checked sums; only a plan that holds is booked
  * (book.c). So nothing is ever half moved, and nothing is undone. */
 #include "statemachine/rules/rules_money.h"
-#include "statemachine/rules/bonus/rules_bonus.h"
 #include "statemachine/state/settlement.h"
 
 /* A bet's session must be this player's with this provider; others only carry its name. */
-static int named_session(struct money *m, enum verdict *verdict, struct fault *fault)
+static enum verdict named_session(struct money *m)
 {
     const struct command *c = m->command;
     struct session session;
-    int rc = state_session(m->state, c->session, &session, fault);
 
-    if (rc < 0) {
-        return -1;
+    if (!TRY(state_session, m->state, c->session, &session)) {
+        /* It may have been lost with the bet. */
+        return mode_is_late(m->state) ? VERDICT_APPLIED : VERDICT_UNKNOWN_SESSION;
     }
-    if (rc == 0 && state_is_resending(m->state)) { /* it was lost with the bet */
-        return 0;
-    }
-    if (rc == 0 || !slice_equal(session.info.player, c->player) ||
+    if (!slice_equal(session.info.player, c->player) ||
         !slice_equal(session.info.provider, c->principal)) {
-        *verdict = VERDICT_UNKNOWN_SESSION;
-        return 0;
+        return VERDICT_UNKNOWN_SESSION;
     }
-    m->session_over = !state_is_resending(m->state) && session_is_over(m->state, &session);
+    m->session_over = !mode_is_late(m->state) && session_is_over(m->state, &session);
     m->session_in_other_currency =
         session.info.currency.len > 0 && !slice_equal(session.info.currency, c->currency);
-    return 0;
+    return VERDICT_APPLIED;
 }
 
 static bool takes_back(const struct command *c)
@@ -42,100 +37,100 @@ static bool takes_back(const struct command *c)
 }
 
 /* Also true where the ledger supplies the amount. */
-static bool may_be_zero(const struct command *c)
+static bool may_be_zero(const struct money *m)
 {
+    const struct command *c = m->command;
+
     return c->type == COMMAND_WIN || c->type == COMMAND_ROLLBACK || c->win_kind == WIN_FREESPIN ||
-           c->type == COMMAND_BONUS_GRANT || (c->type == COMMAND_BET && c->of_dialect) ||
+           c->type == COMMAND_BONUS_GRANT || (c->type == COMMAND_BET && m->options.of_dialect) ||
            (takes_back(c) && !command_has_amount(c));
+}
+
+static enum verdict named_by_type(struct money *m)
+{
+    const struct command *c = m->command;
+
+    switch (c->type) {
+    case COMMAND_BET:
+        return c->session.len > 0 && !mode_is_exempt(m->state) ? named_session(m) : VERDICT_APPLIED;
+    case COMMAND_OPENING_BALANCE:
+        return m->purse.migrated ? VERDICT_ALREADY_EXISTS : VERDICT_APPLIED;
+    case COMMAND_BONUS_GRANT:
+        return bonus_name_terms(m);
+    case COMMAND_CHARGEBACK:
+    case COMMAND_REFUND:
+        return rules_find_payment(m) ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION;
+    default:
+        return VERDICT_APPLIED;
+    }
 }
 
 /* Finds everything that is named; the first that does not exist is the verdict, and nothing is
  * recorded then. */
-static int named(struct money *m, enum verdict *verdict, struct fault *fault)
+static enum verdict named(struct money *m)
 {
     const struct command *c = m->command;
-    struct record *r = &m->record;
+    enum verdict verdict = VERDICT_APPLIED;
 
-    if (money_currency(m, c->currency, verdict, fault) != 0) {
-        return -1;
+    money_currency(m, c->currency, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
-    if (*verdict == VERDICT_APPLIED &&
-        (decimal_to_minor(c->amount, m->currency->scale, &r->requested_minor) != 0 ||
-         (r->requested_minor == 0 && !may_be_zero(c)))) {
-        *verdict = VERDICT_BAD_AMOUNT;
+    if (decimal_to_minor(c->amount, m->currency->scale, &m->record.requested_minor) != 0 ||
+        (m->record.requested_minor == 0 && !may_be_zero(m))) {
+        return VERDICT_BAD_AMOUNT;
     }
-    if (*verdict == VERDICT_APPLIED && money_principal(m, verdict, fault) != 0) {
-        return -1;
+    money_principal(m, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
-    if (*verdict == VERDICT_APPLIED && c->type == COMMAND_ADJUST &&
-        m->principal.policy.deny_adjust && m->state->adoption == NULL) {
-        *verdict = VERDICT_ADJUST_FORBIDDEN;
+    if (c->type == COMMAND_ADJUST && m->principal.policy.deny_adjust && !mode_is_exempt(m->state)) {
+        return VERDICT_ADJUST_FORBIDDEN;
     }
-    if (*verdict == VERDICT_APPLIED && money_player(m, verdict, fault) != 0) {
-        return -1;
-    }
-    if (*verdict == VERDICT_APPLIED && c->type == COMMAND_BET && c->session.len > 0 &&
-        m->state->adoption == NULL) {
-        return named_session(m, verdict, fault);
-    }
-    if (*verdict == VERDICT_APPLIED && c->type == COMMAND_OPENING_BALANCE && m->purse.migrated) {
-        *verdict = VERDICT_ALREADY_EXISTS;
-    }
-    if (*verdict == VERDICT_APPLIED && c->type == COMMAND_BONUS_GRANT) {
-        return bonus_name_terms(m, verdict, fault);
-    }
-    if (*verdict == VERDICT_APPLIED && takes_back(c)) {
-        int rc = rules_find_payment(m, fault);
-
-        *verdict = rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_TRANSACTION;
-        return rc < 0 ? -1 : 0;
-    }
-    return 0;
+    money_player(m, &verdict);
+    return verdict == VERDICT_APPLIED ? named_by_type(m) : verdict;
 }
 
 /* Only bets and wins have to do with the round that they name. */
-static int find_play(struct money *m, struct fault *fault)
+static void find_play(struct money *m)
 {
     if (m->command->type == COMMAND_WIN) {
-        int rc = settlement_find_bet(m->state, m->ids, &m->record, &m->original, fault);
-
-        m->has_bet = rc == 1;
-        return rc < 0 ? -1 : rules_find_round(m, fault);
+        m->has_bet = TRY(settlement_find_bet, m->state, m->ids, &m->record, &m->original);
+        rules_find_round(m);
+    } else if (m->command->type == COMMAND_BET) {
+        rules_find_round(m);
+        if (m->purse.has_had_bonus) {
+            bonus_split_bet(m);
+        }
     }
-    if (m->command->type != COMMAND_BET) {
-        return 0;
-    }
-    if (rules_find_round(m, fault) != 0) {
-        return -1;
-    }
-    return m->purse.has_had_bonus ? bonus_split_bet(m, fault) : 0;
 }
 
-static int decide(struct money *m, enum verdict *verdict, struct fault *fault)
+static enum verdict decide(struct money *m)
 {
-    if (find_play(m, fault) != 0 || rules_eligible(m, verdict, fault) != 0) {
-        return -1;
-    }
-    if (*verdict != VERDICT_APPLIED) {
-        return 0;
+    find_play(m);
+    enum verdict verdict = rules_eligible(m);
+
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
     switch (m->effect) {
     case COMMAND_ROLLBACK:
-        return rules_rollback(m, verdict, fault);
+        return rules_rollback(m);
     case COMMAND_WITHDRAW:
-        return rules_withdraw(m, verdict, fault);
+        return rules_withdraw(m);
     case COMMAND_BET:
-        return rules_bet(m, verdict, fault);
+        return rules_bet(m);
     case COMMAND_WIN:
-        return rules_win(m, verdict, fault);
+        return rules_win(m);
     case COMMAND_BONUS_GRANT:
-        return bonus_grant(m, verdict, fault);
+        return bonus_grant(m);
     case COMMAND_CHARGEBACK:
     case COMMAND_REFUND:
-        return rules_take_back(m, verdict, fault);
+        return rules_take_back(m);
     default:
         m->purse.migrated |= m->command->type == COMMAND_OPENING_BALANCE;
-        return money_transfer(m, SHORTFALL_REJECT, verdict, fault);
+        money_transfer(m, SHORTFALL_REJECT, &verdict);
+        return verdict;
     }
 }
 
@@ -145,56 +140,47 @@ static bool stays_payable(const struct money *m)
 {
     const struct command *c = m->command;
 
-    if (m->state->level < FEATURE_LEVEL_3 || m->tombstoned ||
+    if (is_legacy(m->state, LEGACY_RECORDS_REJECTIONS) || m->tombstoned ||
         MUTANT(m->state, MUTANT_RECORD_REJECTION)) {
         return false;
     }
-    if (c->of_dialect) {
+    if (m->options.of_dialect) {
         return c->type != COMMAND_BET;
     }
     return c->staff ? c->gateway.len > 0 : takes_back(c) && m->principal.policy.shared_ids;
 }
 
-int rules_money(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_money(struct state *s, const struct command *c, struct decision *d)
 {
-    enum verdict verdict = VERDICT_APPLIED;
     struct money m;
-    int rc = money_begin_new(&m, s, c, named, d, fault);
 
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (!money_begin_new(&m, s, c, named, d)) {
+        return;
     }
-    if (decide(&m, &verdict, fault) != 0) {
-        return -1;
-    }
+    enum verdict verdict = decide(&m);
+
     if (verdict != VERDICT_APPLIED && !verdict_is_recorded(verdict)) {
         d->verdict = verdict;
-        return 0;
-    }
-    if (verdict != VERDICT_APPLIED && verdict != VERDICT_TOMBSTONE && stays_payable(&m)) {
+    } else if (verdict != VERDICT_APPLIED && verdict != VERDICT_TOMBSTONE && stays_payable(&m)) {
         money_decline(&m, verdict, d);
-        return 0;
+    } else {
+        money_book(&m, verdict, d);
     }
-    return money_book(&m, verdict, d, fault);
 }
 
-int rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
-                       struct decision *d, struct fault *fault)
+void rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
+                        struct decision *d)
 {
     enum verdict verdict = r->verdict;
     struct money m;
 
-    if (money_begin(&m, s, c, fault) != 0) {
-        return -1;
-    }
-    if (money_repeat(&m, d, fault) != 0) {
-        return fault_set(fault, "state machine: an item that was free is taken");
+    money_begin(&m, s, c);
+    if (money_repeat(&m, d)) {
+        EXIT_FAIL(s, "state machine: an item that was free is taken");
     }
     m.record = *r;
     m.transaction.limit = d->limit;
-    if (money_currency(&m, c->currency, &verdict, fault) != 0 ||
-        money_player(&m, &verdict, fault) != 0) {
-        return -1;
-    }
-    return money_book(&m, verdict, d, fault);
+    money_currency(&m, c->currency, &verdict);
+    money_player(&m, &verdict);
+    money_book(&m, verdict, d);
 }

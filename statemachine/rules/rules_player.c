@@ -1,5 +1,5 @@
 /* The rules for players: created, their state and limits changed, a password set. */
-#include "statemachine/rules/bonus/rules_bonus.h"
+#include "statemachine/rules/hooks_bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/protection/rule_sets.h"
 #include "statemachine/rules/protection/status.h"
@@ -7,31 +7,26 @@
 #include "statemachine/types/zone_rules.h"
 
 /* Replaces the player's list of allowed currencies with the command's. */
-static int set_currencies(struct state *s, const struct command *c, struct player *p,
-                          enum verdict *verdict, struct fault *fault)
+static enum verdict set_currencies(struct state *s, const struct command *c, struct player *p)
 {
     struct currency *currency;
 
     p->n_allowed = 0;
     for (uint8_t i = 0; i < c->n_currencies; i++) {
-        int rc = state_currency(s, c->currencies[i], &currency, fault);
-
-        if (rc < 1) {
-            *verdict = VERDICT_UNKNOWN_CURRENCY;
-            return rc;
+        if (!TRY(state_currency, s, c->currencies[i], &currency)) {
+            return VERDICT_UNKNOWN_CURRENCY;
         }
         /* A currency named twice is allowed once. */
         if (p->n_allowed == 0 || !player_may_hold(p, c->currencies[i])) {
             p->allowed[p->n_allowed++] = c->currencies[i];
         }
     }
-    return 0;
+    return VERDICT_APPLIED;
 }
 
 /* Limit usage carries over into the new zone's current period. After the first zone the date never
  * moves back, so that hopping between zones cannot produce one midnight after another. */
-static int set_time_zone(struct state *s, const struct command *c, struct player *p,
-                         struct fault *fault)
+static void set_time_zone(struct state *s, const struct command *c, struct player *p)
 {
     uint32_t today = zone_rules_day(c->zone_rules, s->clock_ms);
 
@@ -41,10 +36,8 @@ static int set_time_zone(struct state *s, const struct command *c, struct player
         struct purse purse;
 
         purse_key(s, c->player, p->held[i], &key);
-        if (state_currency(s, p->held[i], &currency, fault) != 1 ||
-            state_purse_at(s, &key, p, &purse, fault) < 0) {
-            return -1;
-        }
+        NEED(state_currency, s, p->held[i], &currency);
+        TRY(state_purse_at, s, &key, p, &purse);
         if (p->time_zone.len == 0 || today > purse.day) {
             purse.day = today;
         }
@@ -55,18 +48,17 @@ static int set_time_zone(struct state *s, const struct command *c, struct player
     if (c->time_zone.len > 0) {
         state_put_zone_rules(s, c->time_zone, c->zone_rules);
     }
-    return 0;
 }
 
 /* An import takes `already_exists` for success, so it must learn that its segment was not set. */
-static int reject_existing(const struct state *s, const struct command *c, enum verdict *verdict,
-                           struct fault *fault)
+static enum verdict reject_existing(const struct state *s, const struct command *c)
 {
     struct slice segment = c->segment;
-    int rc = segment.len == 0 ? 0 : state_player_segment(s, c->player, &segment, fault);
 
-    *verdict = slice_equal(segment, c->segment) ? VERDICT_ALREADY_EXISTS : VERDICT_OTHER_SEGMENT;
-    return rc < 0 ? -1 : 0;
+    if (segment.len > 0) {
+        TRY(state_player_segment, s, c->player, &segment);
+    }
+    return slice_equal(segment, c->segment) ? VERDICT_ALREADY_EXISTS : VERDICT_OTHER_SEGMENT;
 }
 
 /* A new player has no earlier terms to wait for. */
@@ -84,31 +76,24 @@ static void begin_protection(struct state *s, const struct command *c, const str
     }
 }
 
-int rules_player_create(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault)
+void rules_player_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct rule_set set;
     struct player p;
-    int rc = state_player(s, c->player, &p, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 1) {
-        d->verdict = VERDICT_APPLIED;
-        return p.origin == c->origin ? 0 : reject_existing(s, c, &d->verdict, fault);
+    if (TRY(state_player, s, c->player, &p)) {
+        d->verdict = p.origin == c->origin ? VERDICT_APPLIED : reject_existing(s, c);
+        return;
     }
     p = (struct player){.created_at_ms = s->clock_ms, .origin = c->origin};
-    rc = set_currencies(s, c, &p, &d->verdict, fault);
-    if (rc == 0 && d->verdict == VERDICT_APPLIED) {
-        rc = rules_find_rule_set(s, c->rule_set, &set, &d->verdict, fault);
+    d->verdict = set_currencies(s, c, &p);
+    if (d->verdict == VERDICT_APPLIED) {
+        rules_find_rule_set(s, c->rule_set, &set, &d->verdict);
     }
-    if (rc != 0 || d->verdict != VERDICT_APPLIED) {
-        return rc;
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
     }
-    if (set_time_zone(s, c, &p, fault) != 0) {
-        return -1;
-    }
+    set_time_zone(s, c, &p);
     if (c->metadata.len > 0) {
         state_put_player_metadata(s, c->player, c->metadata);
     }
@@ -119,7 +104,6 @@ int rules_player_create(struct state *s, const struct command *c, struct decisio
         begin_protection(s, c, &set, &p);
     }
     state_put_player(s, c->player, &p);
-    return 0;
 }
 
 static bool sets_status(const struct command *c, enum player_status status)
@@ -128,39 +112,36 @@ static bool sets_status(const struct command *c, enum player_status status)
 }
 
 /* An expired hold can leave a balance beside an equal debt. Then neither side is owed anything. */
-static int check_closable(const struct state *s, const struct command *c, const struct player *p,
-                          enum verdict *verdict, struct fault *fault)
+static enum verdict check_closable(const struct state *s, const struct command *c,
+                                   const struct player *p)
 {
     for (uint8_t i = 0; i < p->n_held; i++) {
         struct purse purse;
 
-        if (state_purse(s, c->player, p->held[i], &purse, fault) < 0) {
-            return -1;
-        }
+        TRY(state_purse, s, c->player, p->held[i], &purse);
         if (purse.balance_minor != purse.debt_minor || purse_held(&purse) != 0) {
-            *verdict = VERDICT_BALANCE_NOT_ZERO;
+            return VERDICT_BALANCE_NOT_ZERO;
         }
     }
-    return 0;
+    return VERDICT_APPLIED;
 }
 
-static int check_update(const struct state *s, const struct command *c, const struct player *p,
-                        const struct exclusion *e, enum verdict *verdict, struct fault *fault)
+static enum verdict check_update(const struct state *s, const struct command *c,
+                                 const struct player *p, const struct exclusion *e)
 {
     bool closes = sets_status(c, PLAYER_CLOSED);
 
     if (status_is_forbidden(p, e, c, s->clock_ms)) {
-        *verdict = VERDICT_FORBIDDEN_CHANGE;
-    } else if (s->level >= FEATURE_LEVEL_2 && sets_status(c, PLAYER_SELF_EXCLUDED) &&
-               c->until_ms != 0 && c->until_ms <= s->clock_ms &&
-               (c->sets & SET_TIGHTEN_ONLY) == 0) {
-        *verdict = VERDICT_UNTIL_IN_PAST;
-    } else if (c->metadata.len > 0 && (closes || (p->closed && !sets_status(c, PLAYER_ACTIVE)))) {
-        *verdict = VERDICT_PLAYER_CLOSED;
-    } else if (closes && !p->closed) {
-        return check_closable(s, c, p, verdict, fault);
+        return VERDICT_FORBIDDEN_CHANGE;
     }
-    return 0;
+    if (!is_legacy(s, LEGACY_PAST_EXCLUSIONS) && sets_status(c, PLAYER_SELF_EXCLUDED) &&
+        c->until_ms != 0 && c->until_ms <= s->clock_ms && (c->sets & SET_TIGHTEN_ONLY) == 0) {
+        return VERDICT_UNTIL_IN_PAST;
+    }
+    if (c->metadata.len > 0 && (closes || (p->closed && !sets_status(c, PLAYER_ACTIVE)))) {
+        return VERDICT_PLAYER_CLOSED;
+    }
+    return closes && !p->closed ? check_closable(s, c, p) : VERDICT_APPLIED;
 }
 
 /* Closing keeps the status beneath it, so closing and reopening does not end a self-exclusion. */
@@ -179,7 +160,7 @@ static void change_status(struct state *s, const struct command *c, struct playe
                       s->clock_ms);
         p->closed = p->closed && c->status != PLAYER_ACTIVE;
     }
-    if (s->level >= FEATURE_LEVEL_2 &&
+    if (!is_legacy(s, LEGACY_LASTING_SESSIONS) &&
         (c->status == PLAYER_CLOSED || c->status == PLAYER_SELF_EXCLUDED)) {
         state_end_sessions(s, c->player, p);
     }
@@ -187,17 +168,17 @@ static void change_status(struct state *s, const struct command *c, struct playe
 
 /* A set's defaults come before the limits that are requested with it. Those of an import come
  * first, because the player already has them. */
-static int change_protection(struct state *s, const struct command *c,
-                             struct protection *protection, struct limits *limits,
-                             enum verdict *verdict, struct fault *fault)
+static void change_protection(struct state *s, const struct command *c,
+                              struct protection *protection, struct limits *limits,
+                              enum verdict *verdict)
 {
     struct terms before = protection_terms_at(protection, s->clock_ms), carried;
     bool imports = (c->sets & SET_TIGHTEN_ONLY) != 0;
     struct rule_set set;
 
-    if (rules_find_rule_set(s, c->rule_set, &set, verdict, fault) != 0 ||
-        (imports && rules_change_limits(s, c, before, limits, verdict, fault) != 0)) {
-        return -1;
+    rules_find_rule_set(s, c->rule_set, &set, verdict);
+    if (imports) {
+        rules_change_limits(s, c, before, limits, verdict);
     }
     if (*verdict == VERDICT_APPLIED && (c->sets & SET_RULE_SET)) {
         protection_assign(protection, c->rule_set, set.terms, s->clock_ms);
@@ -206,26 +187,23 @@ static int change_protection(struct state *s, const struct command *c,
     if (terms_decode(c->payload, &carried)) {
         protection_retain(protection, carried, s->clock_ms);
     }
-    return imports ? 0
-                   : rules_change_limits(s, c, protection_terms_at(protection, s->clock_ms), limits,
-                                         verdict, fault);
+    if (!imports) {
+        rules_change_limits(s, c, protection_terms_at(protection, s->clock_ms), limits, verdict);
+    }
 }
 
 /* The last step of an update that can reject, and the first that writes. */
-static int change_limits(struct state *s, const struct command *c, struct player *p,
-                         struct protection *protection, enum verdict *verdict, struct fault *fault)
+static void change_limits(struct state *s, const struct command *c, struct player *p,
+                          struct protection *protection, enum verdict *verdict)
 {
     struct limits limits;
 
-    if (state_limits(s, c->player, &limits, fault) < 0 ||
-        change_protection(s, c, protection, &limits, verdict, fault) != 0) {
-        return -1;
-    }
+    TRY(state_limits, s, c->player, &limits);
+    change_protection(s, c, protection, &limits, verdict);
     if (*verdict == VERDICT_APPLIED && (c->n_limits > 0 || (c->sets & SET_RULE_SET))) {
         state_put_limits(s, c->player, &limits);
         p->has_limits = limits.n > 0;
     }
-    return 0;
 }
 
 /* The audit event of a request to return must not read as if the player were active. */
@@ -245,33 +223,31 @@ static void describe_return(struct state *s, const struct command *c, const stru
 }
 
 /* Nothing is changed unless all of it can be. */
-int rules_player_update(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault)
+void rules_player_update(struct state *s, const struct command *c, struct decision *d)
 {
-    struct player p;
-    int rc = state_player(s, c->player, &p, fault);
-
-    if (rc < 1) {
-        d->verdict = VERDICT_UNKNOWN_PLAYER;
-        return rc;
-    }
     char rule_set[ID_MAX];
     struct protection protection;
-    int had_rule_set = state_protection(s, c->player, &protection, fault);
+    struct player p;
+
+    if (!TRY(state_player, s, c->player, &p)) {
+        d->verdict = VERDICT_UNKNOWN_PLAYER;
+        return;
+    }
+    bool had_rule_set = TRY(state_protection, s, c->player, &protection);
 
     protection.rule_set = id_copy(protection.rule_set, rule_set);
-    rc = had_rule_set < 0 ? -1 : check_update(s, c, &p, &protection.exclusion, &d->verdict, fault);
-    if (rc == 0 && d->verdict == VERDICT_APPLIED && (c->sets & SET_CURRENCIES)) {
-        rc = set_currencies(s, c, &p, &d->verdict, fault);
+    d->verdict = check_update(s, c, &p, &protection.exclusion);
+    if (d->verdict == VERDICT_APPLIED && (c->sets & SET_CURRENCIES)) {
+        d->verdict = set_currencies(s, c, &p);
     }
-    if (rc == 0 && d->verdict == VERDICT_APPLIED) {
-        rc = change_limits(s, c, &p, &protection, &d->verdict, fault);
+    if (d->verdict == VERDICT_APPLIED) {
+        change_limits(s, c, &p, &protection, &d->verdict);
     }
-    if (rc != 0 || d->verdict != VERDICT_APPLIED) {
-        return rc;
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
     }
-    if ((c->sets & SET_TIME_ZONE) && set_time_zone(s, c, &p, fault) != 0) {
-        return -1;
+    if (c->sets & SET_TIME_ZONE) {
+        set_time_zone(s, c, &p);
     }
     if (c->sets & SET_STATUS) {
         change_status(s, c, &p, &protection);
@@ -294,32 +270,28 @@ int rules_player_update(struct state *s, const struct command *c, struct decisio
     }
     state_put_player(s, c->player, &p);
     if (sets_status(c, PLAYER_CLOSED)) {
-        return bonus_forfeit_all(s, c->player, "account closed", fault);
+        bonus_forfeit_all(s, c->player, "account closed");
+    } else if (sets_status(c, PLAYER_SELF_EXCLUDED)) {
+        bonus_forfeit_all(s, c->player, "self-exclusion");
     }
-    return sets_status(c, PLAYER_SELF_EXCLUDED)
-               ? bonus_forfeit_all(s, c->player, "self-exclusion", fault)
-               : 0;
 }
 
-int rules_password_set(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault)
+void rules_password_set(struct state *s, const struct command *c, struct decision *d)
 {
     struct player p;
-    int rc = state_player(s, c->player, &p, fault);
 
-    if (rc < 1) {
+    if (!TRY(state_player, s, c->player, &p)) {
         d->verdict = VERDICT_UNKNOWN_PLAYER;
-        return rc;
+        return;
     }
     if (p.closed) {
         d->verdict = VERDICT_PLAYER_CLOSED;
-        return 0;
+        return;
     }
-    if (s->level >= FEATURE_LEVEL_2 && p.has_password) {
+    if (!is_legacy(s, LEGACY_LASTING_SESSIONS) && p.has_password) {
         state_end_sessions(s, c->player, &p);
     }
     state_put_password(s, c->player, c->password_hash);
     p.has_password = true;
     state_put_player(s, c->player, &p);
-    return 0;
 }

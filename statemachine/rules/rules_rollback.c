@@ -24,11 +24,7 @@
  * tombstone, at that player's. */
 #include <sys/param.h>
 
-#include "statemachine/rules/bonus/rules_bonus.h"
 #include "statemachine/rules/rules_money.h"
-#include "statemachine/rules/shard/decided.h"
-#include "statemachine/rules/staff/settle.h"
-#include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/settlement.h"
 
 /* Marks the original's id as reversed by this rollback, unless an earlier one did. */
@@ -42,75 +38,62 @@ static void mark_original(struct money *m)
     }
 }
 
-/* The record that last moved the original's money, or made it available. Level 2 did not note a
- * reinstatement in the bet's row; it differs from the bet only if it was clamped. */
-static int find_movement(const struct state *s, const struct entry_ref *entry, uint64_t *seq,
-                         struct fault *fault)
+/* The record that last moved the original's money, or made it available. */
+static uint64_t find_movement(const struct state *s, const struct entry_ref *entry)
 {
-    const struct record *original = &entry->record;
     const struct transaction *t = &entry->transaction;
-    const struct account house = {ACCOUNT_HOUSE, slice_of("shortfall")};
-    wide_sum written_off = 0;
+    uint64_t seq = MAX(entry->record.seq, MAX(t->released_by, t->reinstated_by));
 
-    *seq = MAX(original->seq, MAX(t->released_by, t->reinstated_by));
-    if (original->type == COMMAND_BET && s->level >= FEATURE_LEVEL_3 &&
-        !state_is_level_3(s, *seq) &&
-        state_balance(s, house, original->currency, &written_off, fault) < 0) {
-        return -1;
-    }
-    return written_off == 0 ? 0 : rules_find_old_reinstatement(s, original, seq, fault);
+    return entry->record.type == COMMAND_BET ? legacy_find_stake(s, &entry->record, seq) : seq;
 }
 
-int rules_stake_paid(const struct state *s, const struct entry_ref *bet, int64_t *minor,
-                     struct fault *fault)
+int64_t rules_stake_paid(const struct state *s, const struct entry_ref *bet)
 {
     struct record stake;
-    uint64_t seq;
 
-    if (find_movement(s, bet, &seq, fault) != 0 || state_record(s, seq, &stake, fault) != 0) {
-        return -1;
-    }
-    *minor = stake.requested_minor - money_house_part(&stake);
-    return 0;
+    TRY(state_record, s, find_movement(s, bet), &stake);
+    return stake.requested_minor - money_house_part(&stake);
 }
 
-static int undo_bonus_part(struct money *m, enum verdict *verdict, struct fault *fault)
-{
-    return m->original.record.type == COMMAND_BET
-               ? bonus_return_stake(m, &m->original.record, verdict, fault)
-               : bonus_undo_win(m, 0, verdict, fault);
-}
-
-int rules_reverse(struct money *m, enum verdict *verdict, struct fault *fault)
+static void plan_undo(struct money *m, enum verdict *verdict)
 {
     const struct record *original = &m->original.record;
-    struct record *r = &m->record;
-    int rc;
+    const int64_t amount_minor = m->record.requested_minor;
 
-    if (original->type == COMMAND_SETTLE || m->original.transaction.settle_seq != 0) {
-        rc = settle_undo(m, verdict, fault);
-    } else if (m->purse.has_had_bonus && undo_bonus_part(m, verdict, fault) != 0) {
-        return -1;
-    } else if (entry_is_held(&m->original)) {
-        /* A held win is all still there, whatever the player has spent or owes. */
-        m->purse.review_minor -= r->requested_minor;
-        rc = money_take_back(m,
-                             &(struct claim_back){original->seq, .held_minor = r->requested_minor},
-                             verdict, fault);
-    } else {
-        uint64_t seq;
-
-        rc = find_movement(m->state, &m->original, &seq, fault) != 0
-                 ? -1
-                 : money_undo(m, seq, verdict, fault);
+    if (m->purse.has_had_bonus && original->type == COMMAND_BET) {
+        bonus_return_stake(m, original, verdict);
+    } else if (m->purse.has_had_bonus) {
+        bonus_undo_win(m, 0, verdict);
     }
-    if (rc != 0 || (rc = bonus_collect(m, verdict, fault)) != 0 || *verdict != VERDICT_APPLIED) {
-        return rc;
+    if (entry_is_held(&m->original)) {
+        /* A held win is all still there, whatever the player has spent or owes. */
+        m->purse.review_minor -= amount_minor;
+        money_take_back(m, &(struct claim_back){original->seq, .held_minor = amount_minor},
+                        verdict);
+    } else {
+        money_undo(m, find_movement(m->state, &m->original), verdict);
+    }
+}
+
+enum verdict rules_reverse(struct money *m)
+{
+    const struct record *original = &m->original.record;
+    enum verdict verdict = VERDICT_APPLIED;
+
+    assert(original->verdict == VERDICT_APPLIED);
+    if (!hook_undo_win(m, &verdict)) {
+        plan_undo(m, &verdict);
+    }
+    bonus_collect(m, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
     m->reverses = true;
     mark_original(m);
-    return original->type == COMMAND_WIN ? settlement_remove_win(m->state, m->ids, original, fault)
-                                         : 0;
+    if (original->type == COMMAND_WIN) {
+        TRY(settlement_remove_win, m->state, m->ids, original);
+    }
+    return VERDICT_APPLIED;
 }
 
 /* The original is a call's id, and this the record of its first item, or of the one that refused.
@@ -128,71 +111,71 @@ static enum verdict of_call(struct money *m, const struct record *item)
 }
 
 /* Under settlement once, a win or a rollback ends a bet. A protocol that can undo the first
- * rollback needs the second. 1, 0 or -1. */
-static int has_ended(const struct money *m, struct fault *fault)
+ * rollback needs the second. */
+static bool has_ended(const struct money *m)
 {
     const struct record *original = &m->original.record;
     const struct transaction *row = &m->original.transaction;
     struct bet_standing bet = {original->verdict == VERDICT_APPLIED, .wins = (int64_t)row->wins};
 
     if (original->type != COMMAND_BET || m->principal.policy.settlement != SETTLEMENT_ONCE ||
-        (m->state->adoption != NULL && m->state->adoption->verdict == VERDICT_APPLIED)) {
-        return 0;
+        mode_was_applied(m->state)) {
+        return false;
     }
     if (bet.exists && row->rolled_by != 0) {
-        return !m->command->reverses_rollback || m->state->level < FEATURE_LEVEL_3;
+        return !m->options.reverses_rollback || is_legacy(m->state, LEGACY_FIRST_ROLLBACK);
     }
-    if (decided_amend_bet(m, original->id, &bet, fault) != 0) {
-        return -1;
-    }
+    hook_amend_bet(m, original->id, &bet);
     return bet.exists && bet.wins > 0 && !MUTANT(m->state, MUTANT_SETTLE_TWICE);
 }
 
+/* The original is this player's bet or win. */
+static enum verdict of_play(struct money *m, const struct record *original)
+{
+    m->record.requested_minor = original->amount_minor;
+    if (has_ended(m)) {
+        return VERDICT_ALREADY_SETTLED;
+    }
+    if (original->verdict != VERDICT_APPLIED) {
+        mark_original(m);
+        return VERDICT_TOMBSTONE;
+    }
+    if (m->original.transaction.rolled_by == 0 || MUTANT(m->state, MUTANT_ROLLBACK_TWICE)) {
+        return rules_reverse(m);
+    }
+    if (original->type == COMMAND_BET && !is_legacy(m->state, LEGACY_FIRST_ROLLBACK)) {
+        m->original.transaction.repeats++;
+        money_put_original(m);
+    }
+    return VERDICT_APPLIED;
+}
+
 /* The original is there, as a record. */
-static int of_record(struct money *m, const struct record *original, enum verdict *verdict,
-                     struct fault *fault)
+static enum verdict of_record(struct money *m, const struct record *original)
 {
     const struct transaction *t = &m->original.transaction;
-    bool undoes = original->type == COMMAND_ROLLBACK && m->command->reverses_rollback;
+    bool undoes = original->type == COMMAND_ROLLBACK && m->options.reverses_rollback;
 
     if (original->type != COMMAND_BET && original->type != COMMAND_WIN && !undoes) {
-        *verdict = VERDICT_NOT_REVERSIBLE;
-        return 0;
+        return VERDICT_NOT_REVERSIBLE;
     }
     if (original->type == COMMAND_WIN) {
         money_turn_around(m);
     }
-    *verdict = money_check_owner(m);
-    if (*verdict != VERDICT_APPLIED) {
-        return 0;
-    }
-    if (t->fee_minor > 0 && t->rolled_by == 0 && !m->command->returns_fee) {
-        *verdict = VERDICT_NOT_REVERSIBLE;
-        return 0;
-    }
-    if (undoes) { /* it would leave out a decision that the rollback has reversed */
-        int rc = decided_find(m->state, decided_id(m, original->original), fault);
+    enum verdict verdict = money_check_owner(m);
 
-        *verdict = rc == 1 ? VERDICT_NOT_REVERSIBLE : VERDICT_APPLIED;
-        return rc < 0 ? -1 : rc == 1 ? 0 : rules_reinstate(m, verdict, fault);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
-    m->record.requested_minor = original->amount_minor;
-    int ended = has_ended(m, fault);
-
-    if (ended != 0) {
-        *verdict = VERDICT_ALREADY_SETTLED;
-        return ended < 0 ? -1 : 0;
+    if (t->fee_minor > 0 && t->rolled_by == 0 && !m->options.returns_fee) {
+        return VERDICT_NOT_REVERSIBLE;
     }
-    if (original->verdict != VERDICT_APPLIED) {
-        mark_original(m);
-        *verdict = VERDICT_TOMBSTONE;
-    } else if (t->rolled_by == 0 || MUTANT(m->state, MUTANT_ROLLBACK_TWICE)) {
-        return rules_reverse(m, verdict, fault);
-    } else if (original->type == COMMAND_BET && m->state->level >= FEATURE_LEVEL_3) {
-        m->original.transaction.repeats++;
-        money_put_original(m);
+    if (!undoes) {
+        return of_play(m, original);
     }
-    return 0;
+    /* The rollback has reversed that amendment too, and nothing would bring it back. */
+    return hook_is_amended(m->state, money_name(m, original->original)) ? VERDICT_NOT_REVERSIBLE
+                                                                        : rules_reinstate(m);
 }
 
 static void inherit(struct money *m, struct slice *own, struct slice originals)
@@ -203,64 +186,43 @@ static void inherit(struct money *m, struct slice *own, struct slice originals)
     }
 }
 
-/* A tombstone would reject a resent original with all that belongs to it: its win, or the other
- * items of its call. The rollback therefore waits for a waiver, and then for a listed original. */
-static int awaits_original(const struct money *m, struct fault *fault)
+static enum verdict of_nothing(struct money *m)
 {
-    struct rejection_name name = {m->ids, .id = m->command->original};
-    uint64_t number;
-
-    if (!state_is_reopening(m->state) || m->original.transaction.rolled_by != 0 ||
-        m->state->adoption != NULL) {
-        return 0;
-    }
-    int rc = m->state->has_waiver ? state_find_rejection(m->state, &name, &number, fault) : 1;
-
-    name.step = STEP_OF_ITEM;
-    return rc != 0 ? rc : state_find_rejection(m->state, &name, &number, fault);
-}
-
-static int leave_tombstone(struct money *m, enum verdict *verdict, struct fault *fault)
-{
-    int rc = awaits_original(m, fault);
-
-    if (rc != 0) {
-        *verdict = VERDICT_UNKNOWN_TRANSACTION;
-        return rc < 0 ? -1 : 0;
+    if (mode_awaits_original(m)) {
+        return VERDICT_UNKNOWN_TRANSACTION;
     }
     if (!MUTANT(m->state, MUTANT_LOSE_TOMBSTONE)) {
         mark_original(m);
     }
-    *verdict = VERDICT_TOMBSTONE;
-    return 0;
+    return VERDICT_TOMBSTONE;
 }
 
-int rules_rollback(struct money *m, enum verdict *verdict, struct fault *fault)
+enum verdict rules_rollback(struct money *m)
 {
     const struct command *c = m->command;
     const struct record *original = &m->original.record;
     struct transaction *t = &m->original.transaction;
-    int rc = decided_stops(m->state, decided_id(m, c->original), verdict, fault);
+    enum verdict verdict = VERDICT_APPLIED;
 
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (hook_stops_undo(m->state, money_name(m, c->original), &verdict)) {
+        return verdict;
     }
     *t = (struct transaction){0};
-    rc = state_entry(m->state, m->ids, c->original, &m->original, fault);
-    if (rc < 0) {
-        return -1;
-    }
+    bool is_entry = TRY(state_entry, m->state, m->ids, c->original, &m->original);
+
     if (slice_equal(c->id, c->original) || t->seq > m->state->seq) { /* itself, or its own call */
-        *verdict = VERDICT_NOT_REVERSIBLE;
-    } else if (t->seq == 0) {
-        return leave_tombstone(m, verdict, fault);
-    } else if (rc == 0) {
-        *verdict = of_call(m, original);
-    } else if (of_record(m, original, verdict, fault) != 0) {
-        return -1;
-    } else if (verdict_is_success(*verdict) && m->state->level >= FEATURE_LEVEL_2) {
+        return VERDICT_NOT_REVERSIBLE;
+    }
+    if (t->seq == 0) {
+        return of_nothing(m);
+    }
+    if (!is_entry) {
+        return of_call(m, original);
+    }
+    verdict = of_record(m, original);
+    if (verdict_is_success(verdict) && !is_legacy(m->state, LEGACY_BARE_ROLLBACKS)) {
         inherit(m, &m->record.round, original->round);
         inherit(m, &m->record.game, original->game);
     }
-    return 0;
+    return verdict;
 }

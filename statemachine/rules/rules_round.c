@@ -11,15 +11,12 @@ static struct slice provider_of(const struct command *c)
     return c->provider.len > 0 ? c->provider : c->principal;
 }
 
-int rules_round_end(struct state *s, const struct command *c, struct fault *fault)
+void rules_round_end(struct state *s, const struct command *c)
 {
     struct round round;
-    int rc = state_round(s, provider_of(c), c->player, c->round, &round, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 0) { /* only rollbacks and adjustments named it: it opens and closes at once */
+    if (!TRY(state_round, s, provider_of(c), c->player, c->round, &round)) {
+        /* only rollbacks and adjustments named it: it opens and closes at once */
         round = round_begin(s, c->currency);
     }
     if (round.closed_by == 0 || (c->type == COMMAND_ROUND_VOID && !round.voided)) {
@@ -31,98 +28,82 @@ int rules_round_end(struct state *s, const struct command *c, struct fault *faul
         round.closed_at_ms = s->clock_ms;
         state_put_round(s, provider_of(c), c->player, c->round, &round);
     }
-    return 0;
 }
 
-int rules_find_round(struct money *m, struct fault *fault)
+void rules_find_round(struct money *m)
 {
     const struct command *c = m->command;
-    bool follows_bet = m->has_bet && m->state->level >= FEATURE_LEVEL_3;
+    bool follows_bet = m->has_bet && !is_legacy(m->state, LEGACY_UNLINKED_WINS);
     struct slice of_bet = follows_bet ? m->original.record.round : slice_of("");
-    int rc = 0;
 
     if (of_bet.len > 0) {
-        rc = state_round(m->state, c->principal, c->player, of_bet, &m->round, fault);
-        m->bet_voided = rc == 1 && m->round.voided;
+        m->has_round = TRY(state_round, m->state, c->principal, c->player, of_bet, &m->round);
+        m->bet_voided = m->has_round && m->round.voided;
     }
-    if (rc >= 0 && c->round.len > 0 && !slice_equal(c->round, of_bet)) {
+    if (c->round.len > 0 && !slice_equal(c->round, of_bet)) {
         m->bet_in_other_round = of_bet.len > 0;
-        rc = state_round(m->state, c->principal, c->player, c->round, &m->round, fault);
+        m->has_round = TRY(state_round, m->state, c->principal, c->player, c->round, &m->round);
     }
-    m->has_round = rc == 1;
-    return rc < 0 ? -1 : 0;
 }
 
 /* No dialect can report a closed round, and some have bets after the win that ended it. Their bets
- * therefore reopen a round, unless staff have voided it. A resent bet may follow its round's end.
+ * therefore reopen a round, unless staff have voided it. A late bet may follow its round's end.
  */
 bool rules_round_rejects(const struct money *m)
 {
     bool needs_open =
-        m->command->type == COMMAND_BET && !m->command->of_dialect && !state_is_resending(m->state);
+        m->command->type == COMMAND_BET && !m->options.of_dialect && !mode_is_late(m->state);
 
     return m->bet_voided ||
            (m->has_round && (m->round.voided || (needs_open && m->round.closed_by != 0)));
 }
 
-/* Level 2 kept no trace of a reopening, so its records get the benefit of the doubt. */
+/* Without legs, a round kept no trace of being opened again, so it gets the benefit of the doubt.
+ */
 bool rules_round_was_closed(const struct state *s, const struct round *round, uint64_t seq)
 {
     return round->closed_by != 0 || round->reopened_by > seq ||
-           (s->level >= FEATURE_LEVEL_3 && !state_is_level_3(s, seq));
+           (!is_legacy(s, LEGACY_NO_LEGS) && was_legacy(s, seq, LEGACY_NO_LEGS));
 }
 
 /* What it names; the round's currency is that of its record. */
-static int named(struct money *m, enum verdict *verdict, struct fault *fault)
+static enum verdict named(struct money *m)
 {
     const struct command *c = m->command;
-    int rc;
+    enum verdict verdict = VERDICT_APPLIED;
 
-    if (money_principal(m, verdict, fault) != 0) {
-        return -1;
+    money_principal(m, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
     }
-    if (*verdict != VERDICT_APPLIED) {
-        return 0;
+    if (!TRY(state_player, m->state, c->player, &m->player)) {
+        return VERDICT_UNKNOWN_PLAYER;
     }
-    rc = state_player(m->state, c->player, &m->player, fault);
-    if (rc < 1) {
-        *verdict = VERDICT_UNKNOWN_PLAYER;
-        return rc;
-    }
-    rc = state_round(m->state, provider_of(c), c->player, c->round, &m->round, fault);
-    if (rc < 1) {
-        *verdict = VERDICT_UNKNOWN_ROUND;
-        return rc;
+    if (!TRY(state_round, m->state, provider_of(c), c->player, c->round, &m->round)) {
+        return VERDICT_UNKNOWN_ROUND;
     }
     m->record.currency = m->round.currency;
-    if (money_currency(m, m->round.currency, verdict, fault) != 0 ||
-        round_guard_check(m->state, c, verdict, fault) != 0) {
-        return -1;
-    }
-    return money_player(m, verdict, fault);
+    money_currency(m, m->round.currency, &verdict);
+    round_guard_check(m->state, c, &verdict);
+    money_player(m, &verdict);
+    return verdict;
 }
 
-int rules_round_begin(struct money *m, struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault)
+bool rules_round_begin(struct money *m, struct state *s, const struct command *c,
+                       struct decision *d)
 {
-    return money_begin_new(m, s, c, named, d, fault);
+    return money_begin_new(m, s, c, named, d);
 }
 
-int rules_round_close(struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault)
+void rules_round_close(struct state *s, const struct command *c, struct decision *d)
 {
-    enum verdict verdict = VERDICT_APPLIED;
     struct money m;
-    int rc = rules_round_begin(&m, s, c, d, fault);
 
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (!rules_round_begin(&m, s, c, d)) {
+        return;
     }
-    if (m.tombstoned) {
-        verdict = VERDICT_ROLLED_BACK;
+    money_book(&m, m.tombstoned ? VERDICT_ROLLED_BACK : VERDICT_APPLIED, d);
+    if (!m.tombstoned) {
+        rules_round_end(s, c);
     }
-    if (money_book(&m, verdict, d, fault) != 0) {
-        return -1;
-    }
-    return verdict == VERDICT_APPLIED ? rules_round_end(s, c, fault) : 0;
 }

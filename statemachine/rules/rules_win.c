@@ -1,24 +1,48 @@
-/* Bets, wins and the adjustments that act as them: the settlement and max_win policies. */
-#include "statemachine/rules/bonus/rules_bonus.h"
+/* Bets, wins and the adjustments that act as them: the settlement and max_win policies.
+ *
+ * A win moves its amount from the provider to the player. A held win is in the player's balance,
+ * but is not available until staff release it. */
 #include "statemachine/rules/rules_money.h"
-#include "statemachine/rules/staff/settle.h"
-#include "statemachine/state/index.h"
-#include "statemachine/state/provisional.h"
-#include "statemachine/state/related.h"
 #include "statemachine/state/settlement.h"
-#include "statemachine/rules/shard/decided.h"
 
-int rules_bet(struct money *m, enum verdict *verdict, struct fault *fault)
+enum verdict rules_bet(struct money *m)
 {
+    enum verdict verdict = VERDICT_APPLIED;
+
+    assert(m->record.debit.kind == ACCOUNT_PLAYER);
     /* A zero bet opens the balance, so that narrowing the currencies cannot stop its win. */
     m->holds_changed = m->record.requested_minor == 0;
-    if ((m->bonus.is_begun ? bonus_bet(m, verdict, fault)
-                           : money_transfer(m, SHORTFALL_REJECT, verdict, fault)) != 0) {
-        return -1;
+    if (m->bonus.is_begun) {
+        bonus_bet(m, &verdict);
+    } else {
+        money_transfer(m, SHORTFALL_REJECT, &verdict);
     }
-    return m->player.has_early_wins && m->record.type == COMMAND_BET && *verdict == VERDICT_APPLIED
-               ? settlement_early_wins(m->state, &m->record, &m->transaction.wins, fault)
-               : 0;
+    if (verdict == VERDICT_APPLIED && m->record.type == COMMAND_BET && m->player.has_early_wins) {
+        TRY(settlement_early_wins, m->state, &m->record, &m->transaction.wins);
+    }
+    return verdict;
+}
+
+static struct slice round_of_win(const struct money *m)
+{
+    return m->record.round.len == 0 && m->has_round ? m->original.record.round : m->record.round;
+}
+
+/* Some protocols allow a round only one win. */
+static enum verdict check_round(const struct money *m)
+{
+    if (!m->options.is_only_win || !win_settles(&m->record)) {
+        return VERDICT_APPLIED;
+    }
+    if (m->has_round) {
+        enum verdict verdict =
+            m->round.wins > 0 ? VERDICT_ALREADY_SETTLED : legacy_check_round(m, round_of_win(m));
+
+        if (verdict != VERDICT_APPLIED) {
+            return verdict;
+        }
+    }
+    return hook_round_has_win(m, round_of_win(m)) ? VERDICT_ALREADY_SETTLED : VERDICT_APPLIED;
 }
 
 static enum verdict check_settlement(enum settlement settlement, const struct bet_standing *bet)
@@ -32,28 +56,30 @@ static enum verdict check_settlement(enum settlement settlement, const struct be
     return bet->exists && !bet->reversed ? VERDICT_APPLIED : VERDICT_INVALID_BET;
 }
 
-static int check_bet(const struct money *m, enum verdict *verdict, struct fault *fault)
+static bool is_voided(const struct money *m, struct slice name)
+{
+    struct round round;
+
+    return name.len > 0 &&
+           TRY(state_round, m->state, m->record.principal, m->record.player, name, &round) &&
+           round.voided;
+}
+
+/* The provider's settlement policy says what a win needs of the bet that it names. */
+static enum verdict check_bet(const struct money *m)
 {
     enum settlement settlement = m->principal.policy.settlement;
-    const struct record *r = &m->record;
     const struct transaction *row = &m->original.transaction;
     struct bet_standing bet = {0};
-    struct round round = {.voided = false};
 
-    if (r->bet.len == 0 || r->type == COMMAND_SETTLE ||
-        (m->has_bet && settlement == SETTLEMENT_UNCHECKED)) {
-        return 0;
+    if (m->record.bet.len == 0 || (m->has_bet && settlement == SETTLEMENT_UNCHECKED)) {
+        return VERDICT_APPLIED;
     }
     if (m->has_bet) {
         bet = (struct bet_standing){true, row->rolled_by != 0, .wins = (int64_t)row->wins};
     }
-    int rc = decided_amend_bet(m, r->bet, &bet, fault);
-
-    if (rc == 0 && bet.round.len > 0) {
-        rc = state_round(m->state, r->principal, r->player, bet.round, &round, fault);
-    }
-    *verdict = rc == 1 && round.voided ? VERDICT_ROUND_CLOSED : check_settlement(settlement, &bet);
-    return rc < 0 ? -1 : 0;
+    hook_amend_bet(m, m->record.bet, &bet);
+    return is_voided(m, bet.round) ? VERDICT_ROUND_CLOSED : check_settlement(settlement, &bet);
 }
 
 bool rules_exceeds_max_win(const struct policy *policy, struct slice currency, int64_t minor)
@@ -66,41 +92,33 @@ bool rules_exceeds_max_win(const struct policy *policy, struct slice currency, i
     return false;
 }
 
-static struct slice round_of_win(const struct money *m)
+static bool needs_review(const struct money *m)
 {
-    return m->record.round.len == 0 && m->has_round ? m->original.record.round : m->record.round;
-}
-
-/* 1, 0 or -1. A round that was opened below level 3 has not counted its first wins. */
-static int round_is_settled(const struct money *m, struct fault *fault)
-{
-    struct related related;
-    struct record r;
-    int rc;
-
-    if (m->round.wins > 0 || m->round.leg.since != 0) {
-        return m->round.wins > 0;
+    if (mode_is_exempt(m->state)) {
+        return mode_holds(m->state);
     }
-    related_open_old(&related, m->state, &m->record, INDEX_ROUND, round_of_win(m));
-    do {
-        rc = related_next(&related, &r, fault);
-    } while (rc == 1 && (r.type != COMMAND_WIN || related.rolled_by != 0 || !win_settles(&r)));
-    related_close(&related);
-    return rc;
+    return m->options.needs_review ||
+           rules_exceeds_max_win(&m->principal.policy, m->record.currency, m->record.amount_minor);
 }
 
-/* Whether round_is_settled may miss a win that is not yet indexed: 1, 0 or -1. */
-static int awaits_index(const struct money *m, struct fault *fault)
+void rules_place_credit(struct money *m, bool in_doubt, enum verdict *verdict)
 {
-    struct index_progress progress;
+    struct record *r = &m->record;
+    /* What was paid in advance cannot be held: it may be spent. */
+    int64_t added_minor = r->amount_minor - m->transaction.prepaid_minor;
 
-    if (m->round.leg.since != 0) {
-        return 0;
+    assert(added_minor >= 0);
+    r->held = added_minor > 0 && (in_doubt || needs_review(m));
+    m->purse.review_minor += r->held ? added_minor : 0;
+    m->lost_minor = r->held ? 0 : -added_minor;
+    m->withheld |= in_doubt;
+    if (m->purse.has_had_bonus && r->type != COMMAND_ADJUST) {
+        bonus_win(m, verdict);
     }
-    return index_progress(m->state, &progress, fault) != 0 ? -1 : progress.records_left > 0;
 }
 
-static int link_to_bet(struct money *m, struct fault *fault)
+/* The bet counts its wins. If it has not arrived, it takes the count when it does. */
+static void link_to_bet(struct money *m)
 {
     struct record *r = &m->record;
 
@@ -108,82 +126,32 @@ static int link_to_bet(struct money *m, struct fault *fault)
         m->transaction.inherited = r->round.len == 0 && m->has_round;
         r->round = round_of_win(m);
         settlement_add_win(m->state, &m->original);
-    } else if (r->bet.len > 0 && m->state->level >= FEATURE_LEVEL_3) {
+    } else if (r->bet.len > 0 && !is_legacy(m->state, LEGACY_UNLINKED_WINS)) {
         m->player.has_early_wins = true;
-        return settlement_add_early_win(m->state, r, fault);
+        TRY(settlement_add_early_win, m->state, r);
     }
-    return 0;
 }
 
-/* What a settle has already made available cannot be held: it may be spent. */
-static void hold_for_review(struct money *m, bool in_doubt)
+enum verdict rules_win(struct money *m)
 {
-    struct record *r = &m->record;
-    int64_t added_minor = r->amount_minor - m->transaction.prepaid_minor;
+    assert(m->record.credit.kind == ACCOUNT_PLAYER && m->n_planned == 0);
+    enum verdict verdict = check_round(m);
 
-    r->held = added_minor > 0 &&
-              (in_doubt || (m->state->adoption != NULL
-                                ? m->state->adoption->held
-                                : m->command->needs_review ||
-                                      rules_exceeds_max_win(&m->principal.policy, r->currency,
-                                                            r->amount_minor)));
-    m->purse.review_minor += r->held ? added_minor : 0;
-    m->lost_minor = r->held ? 0 : -added_minor;
-}
+    if (verdict == VERDICT_APPLIED) {
+        verdict = check_bet(m);
+    }
+    if (verdict != VERDICT_APPLIED) {
+        verdict = mode_waive_bet(m, verdict);
+    }
+    money_transfer(m, SHORTFALL_REJECT, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    bool in_doubt = hook_win_planned(m, &verdict); /* takes back what was paid in advance */
 
-int rules_win(struct money *m, enum verdict *verdict, struct fault *fault)
-{
-    struct record *r = &m->record;
-    const struct adoption *adoption = m->state->adoption;
-    bool only_one = m->command->settles_round && win_settles(r);
-    int settled = only_one && m->has_round ? round_is_settled(m, fault) : 0;
-    int waits = settled == 0 && only_one && m->has_round ? awaits_index(m, fault) : 0;
-
-    if (waits != 0) {
-        *verdict = VERDICT_INDEXING;
-        return waits < 0 ? -1 : 0;
+    rules_place_credit(m, in_doubt || hook_doubts_win(m, round_of_win(m)), &verdict);
+    if (verdict == VERDICT_APPLIED) {
+        link_to_bet(m);
     }
-    if (settled == 0 && (only_one || (r->type == COMMAND_SETTLE && !settle_is_rebooked(m)))) {
-        settled = decided_win_in_round(m, round_of_win(m), fault);
-    }
-    *verdict = settled == 1 ? VERDICT_ALREADY_SETTLED : VERDICT_APPLIED;
-    if (settled < 0 || (settled == 0 && check_bet(m, verdict, fault) != 0)) {
-        return -1;
-    }
-    /* The bet's rollback, or a win that replaced this one, may have overtaken it. */
-    if (m->state->has_waiver && *verdict != VERDICT_ROUND_CLOSED &&
-        (m->has_bet || r->bet.len == 0 || adoption != NULL)) {
-        m->waived = *verdict;
-        *verdict = VERDICT_APPLIED;
-    }
-    if (money_transfer(m, SHORTFALL_REJECT, verdict, fault) != 0) {
-        return -1;
-    }
-    if (*verdict != VERDICT_APPLIED) {
-        return 0;
-    }
-    struct unmatched unmatched = {.n = 0};
-
-    if ((settle_may_concern(m) && settle_replace(m, verdict, fault) != 0) ||
-        (m->purse.has_had_settle && r->type != COMMAND_SETTLE &&
-         settle_match_credit(m, &unmatched, fault) != 0)) {
-        return -1;
-    }
-    int in_doubt = r->type == COMMAND_SETTLE ? m->command->needs_review : unmatched.in_doubt;
-
-    if (in_doubt == 0 && m->purse.has_had_bonus) {
-        in_doubt = decided_doubts_win(m, round_of_win(m), fault);
-    }
-    m->withheld = in_doubt == 1 || record_provisional_minor(r) > 0;
-    hold_for_review(m, in_doubt == 1);
-    if (in_doubt < 0 || (m->purse.has_had_bonus && r->type != COMMAND_ADJUST &&
-                         bonus_win(m, verdict, fault) != 0)) {
-        return -1;
-    }
-    if (*verdict == VERDICT_APPLIED && unmatched.n > 0 &&
-        settle_note_unmatched(m, &unmatched, fault) != 0) {
-        return -1;
-    }
-    /* A settle is not its bet's result: under `once`, that would bar the provider's. */
-    return *verdict == VERDICT_APPLIED && r->type != COMMAND_SETTLE ? link_to_bet(m, fault) : 0;
+    return verdict;
 }

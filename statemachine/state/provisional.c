@@ -201,14 +201,14 @@ int state_last_unmatched(const struct state *s, const struct record *settle, uin
     return 0;
 }
 
-int state_note_unmatched(struct state *s, const struct record *r, int64_t amount_minor,
-                         struct fault *fault)
+int state_note_unmatched(struct state *s, const struct record *r, uint64_t seq,
+                         int64_t amount_minor, struct fault *fault)
 {
     struct settles settles;
     int rc = state_settles(s, r, amount_minor, &settles, fault);
 
     if (rc == 1) {
-        settles.unmatched_seq = s->seq + 1;
+        settles.unmatched_seq = seq;
         put_settles(s, r, amount_minor, settles);
     }
     return rc < 0 ? -1 : 0;

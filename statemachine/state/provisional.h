@@ -71,9 +71,9 @@ int state_recount_settle(struct state *s, const struct record *settle, struct pr
 /* The newest credit that may be the money of this settle, or 0. */
 int state_last_unmatched(const struct state *s, const struct record *settle, uint64_t *seq,
                          struct fault *fault);
-/* Notes that the next record, r, may be the money of these settles. Writes nothing if there are
+/* Notes that record `seq` may be the money of these settles. Writes nothing if there are
  * none. */
-int state_note_unmatched(struct state *s, const struct record *r, int64_t amount_minor,
-                         struct fault *fault);
+int state_note_unmatched(struct state *s, const struct record *r, uint64_t seq,
+                         int64_t amount_minor, struct fault *fault);
 
 #endif

@@ -44,27 +44,6 @@ struct approved_by {
     struct slice approver, approval;
 };
 
-/* What postings credit to a provider or gateway, and to house:shortfall. */
-struct outside {
-    wide_sum counterparty_minor, shortfall_minor;
-};
-
-/* What another shard has decided about the command that a merge is booking. Nothing but a tombstone
- * or a voided round stops that command, and it may overdraw. */
-struct adoption {
-    enum verdict verdict;
-    bool counted; /* that shard's books have its effect, so the records here are `adopted` */
-    bool held;
-    bool old; /* decided below level 3, where a win did not belong to the round of its bet */
-    bool is_distinct; /* from any other sender's report under its id */
-    uint64_t at_ms;
-    uint64_t hold_expires_ms;
-    uint64_t bonus_leg;     /* of a settle that is booked again: its round's, when it was paid */
-    int64_t forgiven_minor; /* by house:shortfall */
-    struct slice deposit;   /* the id of an assignment, or empty */
-    struct outside taken;   /* what the `adopted` records so far have left to that shard's books */
-};
-
 /* How the command that is being decided stands to the decisions of merges (shard/decided.h). */
 struct due_decision {
     bool is_due;     /* the decision `name` must be reversed first */
@@ -83,9 +62,10 @@ struct state {
     unsigned level;       /* the feature level: selects rules and formats */
     uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
 
+    struct exit *exit; /* while rules run; see rules/exit.h */
+
     struct reopening reopening; /* the phase after a restore; see state_reopening.h */
-    bool has_waiver;            /* of the command that is being decided; see resend.h */
-    struct adoption *adoption;  /* likewise, or NULL */
+    const struct mode *mode;    /* of the command that is being decided; see rules/mode.h */
     struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
     struct due_decision undoing;
     uint64_t deferred_from; /* no reversal of this command below this seq is deferred; 0: none is */

@@ -3,6 +3,7 @@
  * A payment's row is always among its reporter's ids. `shared_ids` only widens the search, so it
  * also covers the payments made before it was turned on. What staff report is among
  * the gateway's ids, and every reporter finds it there. */
+#include "statemachine/state/hooks.h"
 #include "statemachine/state/reopening/state_reopening.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/state/state_private.h"
@@ -72,8 +73,7 @@ static int reported_by(const struct state *s, struct slice reporter,
 /* Whether only the sender's own ids count. A refund still finds any sender's deposit. */
 static bool is_distinct(const struct state *s, const struct payment_name *name)
 {
-    return s->adoption != NULL && s->adoption->is_distinct &&
-           (!name->any_reporter || name->same_player);
+    return hook_is_distinct(s) && (!name->any_reporter || name->same_player);
 }
 
 int state_staff_payment(const struct state *s, const struct payment_name *name,

@@ -365,17 +365,7 @@ struct command {
     struct slice category; /* correction: its account in the journal */
     uint64_t if_seq;       /* the last seq of its round that the caller saw, or 0 (round_guard.h) */
 
-    /* Never encoded: a rule sets these on the steps that it is made of. */
-    bool reverses_rollback; /* rollback: may name a bet's rollback, which reinstates the bet */
-    bool is_fee;            /* adjust: it takes no more than its atomic command pays the player */
-    bool may_overdraw;      /* a fee: a settle has kept its credits from becoming available */
-    bool needs_review;      /* positive adjust, settle: it is held whatever its size */
-    bool returns_fee;       /* rollback: its atomic command returns the fee of its original */
-    bool settles_round;     /* win: the only one that its round may have */
-    /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
-     * round. A chargeback or refund has already happened, so its deposit does not cap it. */
-    bool of_dialect;
-    struct netting *netting; /* of the operation that it is a step of, or NULL (rules/netting.h) */
+    const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 
     /* Lists at the end, so that what has none need not clear them: see command_init. */
     uint8_t n_items;

@@ -141,17 +141,29 @@ static void reverse_win(struct trial *t, struct casino *c, struct stake *s)
            "a win can be rolled back");
 }
 
+struct guarded {
+    const struct command *command;
+    uint64_t seq;
+};
+
+static void find_guard(struct state *s, void *context)
+{
+    struct guarded *g = context;
+
+    round_guard_seq(s, g->command, &g->seq);
+}
+
 static unsigned long long last_seq(struct trial *t, const struct stake *s)
 {
     const struct command close = {.type = COMMAND_ROUND_CLOSE,
                                   .provider = slice_of("game"),
                                   .player = slice_of("ann"),
                                   .round = slice_of(s->round.chars)};
-    uint64_t seq;
-    int rc = round_guard_seq(&t->run.memory.machine->state, &close, &seq, &t->run.memory.fault);
+    struct guarded guarded = {.command = &close};
+    int rc = exit_catch(&t->run.memory.machine->state, find_guard, &guarded, &t->run.memory.fault);
 
     assert(rc == 0);
-    return seq;
+    return guarded.seq;
 }
 
 /* Staff miss a win that came under other names. They may leave out the bet, unless another bet of

@@ -333,7 +333,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         model_bonus_command(m, c, o);
         break;
     case COMMAND_REVERSAL:
-        model_reversal(m, c, o);
+        model_reversal(m, c, false, o);
         break;
     case COMMAND_VOID:
     case COMMAND_WIN_RELEASE:

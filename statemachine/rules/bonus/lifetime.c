@@ -1,183 +1,149 @@
 /* How a bonus begins and ends: grant, forfeit and expiry. Also the game weights that it names. */
-#include "statemachine/rules/bonus/rules_bonus.h"
+#include "statemachine/rules/bonus/plan.h"
 #include "statemachine/rules/protection/rule_sets.h"
 
 /* ---- Ends ---- */
 
-/* Continues after money_begin. Returns 0, or 1 with *d final. */
-static int begin_end(struct money *m, uint64_t seq, struct decision *d, struct fault *fault)
+/* Continues after money_begin. Returns false if *d is final. */
+static bool begin_end(struct money *m, uint64_t seq, struct decision *d)
 {
     struct entry_ref *grant = &m->original;
 
-    if (state_record(m->state, seq, &grant->record, fault) != 0) {
-        return -1;
-    }
+    TRY(state_record, m->state, seq, &grant->record);
     grant->ids = (struct id_space){.principal = grant->record.principal};
-    return money_begin_derived(m, d, fault);
+    return money_begin_derived(m, d);
 }
 
 /* Plans the end of the purse's active bonus. */
-static int plan_end(struct money *m, enum bonus_state state, enum verdict *verdict,
-                    struct fault *fault)
+static void plan_end(struct money *m, enum bonus_state state, enum verdict *verdict)
 {
     const struct bonus_change change = {.amount_minor = m->purse.bonus.funds_minor, .state = state};
 
-    if (bonus_load(m, m->purse.bonus.seq, fault) != 0 ||
-        bonus_plan(m, &change, verdict, fault) != 0) {
-        return -1;
-    }
-    return bonus_collect(m, verdict, fault);
+    bonus_load(m, m->purse.bonus.seq);
+    bonus_plan(m, &change, verdict);
+    bonus_collect(m, verdict);
 }
 
-static int book_end(struct money *m, enum bonus_state state, struct decision *d,
-                    struct fault *fault)
+static void book_end(struct money *m, enum bonus_state state, struct decision *d)
 {
     enum verdict verdict = VERDICT_APPLIED;
 
     bonus_begin(m);
     money_turn_around(m);
     m->record.requested_minor = m->purse.bonus.funds_minor;
-    return plan_end(m, state, &verdict, fault) != 0 ? -1 : money_book(m, verdict, d, fault);
+    plan_end(m, state, &verdict);
+    money_book(m, verdict, d);
 }
 
 /* Ends an active bonus for the ledger's own reasons, which a merge does not suspend. Without a
  * reason it has expired. */
-static int end(struct state *s, uint64_t seq, const char *reason, struct fault *fault)
+static void end(struct state *s, uint64_t seq, const char *reason)
 {
     struct decision d = {.verdict = VERDICT_APPLIED};
     struct record grant;
     struct command c;
     struct money m;
 
-    if (state_record(s, seq, &grant, fault) != 0) {
-        return -1;
-    }
+    TRY(state_record, s, seq, &grant);
     command_init(&c);
     c.type = COMMAND_BONUS_END;
     c.principal = grant.principal;
     c.player = grant.player;
     c.original = grant.id;
     c.reason = slice_of(reason);
-    if (money_begin(&m, s, &c, fault) != 0 || begin_end(&m, seq, &d, fault) < 0) {
-        return -1;
-    }
+    money_begin(&m, s, &c);
+    begin_end(&m, seq, &d);
     if (d.has_record || (d.verdict != VERDICT_APPLIED && d.verdict != VERDICT_MERGING)) {
-        return fault_set(fault, "state machine: an active bonus cannot end");
+        EXIT_FAIL(s, "state machine: an active bonus cannot end");
     }
-    return book_end(&m, reason == NULL ? BONUS_EXPIRED : BONUS_FORFEITED, &d, fault);
+    book_end(&m, reason == NULL ? BONUS_EXPIRED : BONUS_FORFEITED, &d);
 }
 
-int rules_bonus_end(struct state *s, const struct command *c, struct decision *d,
-                    struct fault *fault)
+void rules_bonus_end(struct state *s, const struct command *c, struct decision *d)
 {
     struct bonus bonus;
     struct money m;
     uint64_t seq;
 
-    if (money_begin(&m, s, c, fault) != 0 || money_principal(&m, &d->verdict, fault) != 0 ||
-        state_find_bonus(s, c->player, c->original, &seq, fault) != 0 ||
-        (seq != 0 && state_bonus(s, seq, &bonus, fault) != 0)) {
-        return -1;
-    }
+    money_begin(&m, s, c);
+    money_principal(&m, &d->verdict);
     if (d->verdict != VERDICT_APPLIED) {
-        return 0;
+        return;
     }
-    if (seq == 0 || bonus.state == BONUS_EXPIRED) {
-        int rc = state_player(s, c->player, &m.player, fault);
+    TRY(state_find_bonus, s, c->player, c->original, &seq);
+    if (seq == 0) {
+        bool has_player = TRY(state_player, s, c->player, &m.player);
 
-        d->verdict = rc == 0    ? VERDICT_UNKNOWN_PLAYER
-                     : seq == 0 ? VERDICT_UNKNOWN_BONUS
-                                : VERDICT_INVALID_STATE;
-        return rc < 0 ? -1 : 0;
+        d->verdict = has_player ? VERDICT_UNKNOWN_BONUS : VERDICT_UNKNOWN_PLAYER;
+        return;
     }
-    int rc = begin_end(&m, seq, d, fault);
-
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    TRY(state_bonus, s, seq, &bonus);
+    if (bonus.state != BONUS_EXPIRED && !begin_end(&m, seq, d)) {
+        return;
     }
     if (bonus.state != BONUS_ACTIVE || state_is_past(s, bonus.expires_at_ms)) {
         d->verdict = VERDICT_INVALID_STATE;
-        return 0;
+        return;
     }
-    return book_end(&m, BONUS_FORFEITED, d, fault);
+    book_end(&m, BONUS_FORFEITED, d);
 }
 
-int bonus_withdraw(struct money *m, enum verdict *verdict, struct fault *fault)
+void bonus_withdraw(struct money *m, enum verdict *verdict)
 {
     /* An adopted withdrawal has not met this bonus. */
-    if (!purse_has_live_bonus(m->state, &m->purse) || m->state->adoption != NULL) {
-        return 0;
+    if (!purse_has_live_bonus(m->state, &m->purse) || mode_is_exempt(m->state)) {
+        return;
     }
     bonus_begin(m);
-    if (bonus_load(m, m->purse.bonus.seq, fault) != 0) {
-        return -1;
+    bonus_load(m, m->purse.bonus.seq);
+    if (!m->bonus.bonus.terms.keeps_on_withdrawal) {
+        plan_end(m, BONUS_FORFEITED, verdict);
     }
-    return m->bonus.bonus.terms.keeps_on_withdrawal ? 0
-                                                    : plan_end(m, BONUS_FORFEITED, verdict, fault);
 }
 
 /* Ends the purse's active bonus as expired if it is due, and otherwise if there is a reason. */
-static int end_in(struct state *s, struct slice player, struct slice currency, const char *reason,
-                  struct fault *fault)
+static void end_in(struct state *s, struct slice player, struct slice currency, const char *reason)
 {
     struct purse purse;
 
-    if (state_purse(s, player, currency, &purse, fault) < 0) {
-        return -1;
-    }
+    TRY(state_purse, s, player, currency, &purse);
     if (!purse.has_had_bonus || purse.bonus.seq == 0) {
-        return 0;
+        return;
     }
     if (purse.bonus.expires_at_ms <= s->clock_ms) {
-        return end(s, purse.bonus.seq, NULL, fault);
+        end(s, purse.bonus.seq, NULL);
+    } else if (reason != NULL) {
+        end(s, purse.bonus.seq, reason);
     }
-    return reason == NULL ? 0 : end(s, purse.bonus.seq, reason, fault);
 }
 
-int bonus_forfeit_all(struct state *s, struct slice player, const char *reason, struct fault *fault)
+void bonus_forfeit_all(struct state *s, struct slice player, const char *reason)
 {
     struct player p;
 
-    for (unsigned i = 0; s->level >= FEATURE_LEVEL_3; i++) {
-        int rc = state_player(s, player, &p, fault); /* each end replaces the row */
-
-        if (rc < 1 || i == p.n_held) {
-            return rc < 0 ? -1 : 0;
-        }
-        if (end_in(s, player, p.held[i], reason, fault) != 0) {
-            return -1;
-        }
+    /* Each end replaces the player's row. */
+    for (unsigned i = 0; TRY(state_player, s, player, &p) && i < p.n_held; i++) {
+        end_in(s, player, p.held[i], reason);
     }
-    return 0;
 }
 
-int bonus_expire_due(struct state *s, struct fault *fault)
+void bonus_expire_due(struct state *s)
 {
     struct expiry next;
     struct bonus bonus;
 
     for (unsigned n = 0; !state_is_reopening(s); n++) {
-        if (state_next_expiry(s, &next, fault) != 0) {
-            return -1;
-        }
+        TRY(state_next_expiry, s, &next);
         s->expiry_ms = next.at_ms;
         if (next.at_ms > s->clock_ms || n == EXPIRIES_PER_ENTRY) {
             break;
         }
-        if (state_pop_expiry(s, fault) != 0 || state_bonus(s, next.seq, &bonus, fault) != 0 ||
-            (bonus.state == BONUS_ACTIVE && end(s, next.seq, NULL, fault) != 0)) {
-            return -1;
+        TRY(state_pop_expiry, s);
+        TRY(state_bonus, s, next.seq, &bonus);
+        if (bonus.state == BONUS_ACTIVE) {
+            end(s, next.seq, NULL);
         }
     }
-    return 0;
-}
-
-/* Its log entry has done the work. */
-int rules_bonus_expire(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault)
-{
-    (void)s, (void)c, (void)d, (void)fault;
-    return 0;
 }
 
 /* ---- Grants ---- */
@@ -190,38 +156,32 @@ static bool rescale(struct decimal *amount, uint8_t scale)
     return fits;
 }
 
-static int check_names(const struct money *m, enum verdict *verdict, struct fault *fault)
+static enum verdict check_names(const struct money *m)
 {
     const struct bonus_terms *t = &m->record.terms;
-    struct principal provider = {.role = ROLE_NONE};
+    struct principal provider;
     struct slice weights;
     uint64_t taken_by;
-    int has_weights =
-        t->weights.len == 0 ? 1 : state_weights(m->state, t->weights, &weights, &taken_by, fault);
 
-    if (has_weights < 0 ||
-        (t->spins_provider.len > 0 &&
-         state_principal(m->state, t->spins_provider, &provider, fault) < 0) ||
-        state_find_bonus(m->state, m->record.player, m->record.id, &taken_by, fault) != 0) {
-        return -1;
+    if (t->weights.len > 0 && !TRY(state_weights, m->state, t->weights, &weights, &taken_by)) {
+        return VERDICT_UNKNOWN_WEIGHTS;
     }
-    if (has_weights == 0) {
-        *verdict = VERDICT_UNKNOWN_WEIGHTS;
-    } else if (t->spins_provider.len > 0 && provider.role != ROLE_PROVIDER) {
-        *verdict = VERDICT_UNKNOWN_PROVIDER;
-    } else if (taken_by != 0) {
-        *verdict = VERDICT_ALREADY_EXISTS;
+    if (t->spins_provider.len > 0 &&
+        (!TRY(state_principal, m->state, t->spins_provider, &provider) ||
+         provider.role != ROLE_PROVIDER)) {
+        return VERDICT_UNKNOWN_PROVIDER;
     }
-    return 0;
+    TRY(state_find_bonus, m->state, m->record.player, m->record.id, &taken_by);
+    return taken_by != 0 ? VERDICT_ALREADY_EXISTS : VERDICT_APPLIED;
 }
 
-int bonus_name_terms(struct money *m, enum verdict *verdict, struct fault *fault)
+enum verdict bonus_name_terms(struct money *m)
 {
     struct record *r = &m->record;
     struct bonus_terms *t = &r->terms;
 
     if (bonus_terms_decode(m->command->payload, t) != 0) {
-        return fault_set(fault, "state machine: the terms of a bonus were not validated");
+        EXIT_FAIL(m->state, "state machine: the terms of a bonus were not validated");
     }
     r->debit = r->credit;
     r->credit = (struct account){ACCOUNT_BONUS, r->player};
@@ -229,16 +189,15 @@ int bonus_name_terms(struct money *m, enum verdict *verdict, struct fault *fault
         !rescale(&t->max_conversion, m->currency->scale) ||
         !wide_fits_64((wide_sum)r->requested_minor * t->wagering) ||
         (r->requested_minor == 0 && t->spins_provider.len == 0)) {
-        *verdict = VERDICT_BAD_AMOUNT;
-        return 0;
+        return VERDICT_BAD_AMOUNT;
     }
-    return rules_check_wagering(m->state, r->player, t->wagering, verdict, fault) != 0
-               ? -1
-               : check_names(m, verdict, fault);
+    return rules_allows_wagering(m->state, r->player, t->wagering) ? check_names(m)
+                                                                   : VERDICT_WAGERING_TOO_HIGH;
 }
 
-int bonus_grant(struct money *m, enum verdict *verdict, struct fault *fault)
+enum verdict bonus_grant(struct money *m)
 {
+    enum verdict verdict = VERDICT_APPLIED;
     const struct record *r = &m->record;
     const uint64_t now_ms = m->state->clock_ms;
     const struct bonus_change change = {
@@ -249,9 +208,10 @@ int bonus_grant(struct money *m, enum verdict *verdict, struct fault *fault)
     };
 
     if (m->purse.debt_minor != 0) {
-        *verdict = VERDICT_PLAYER_IN_DEBT;
-    } else if (change.state == BONUS_ACTIVE && purse_has_live_bonus(m->state, &m->purse)) {
-        *verdict = VERDICT_BONUS_ACTIVE;
+        return VERDICT_PLAYER_IN_DEBT;
+    }
+    if (change.state == BONUS_ACTIVE && purse_has_live_bonus(m->state, &m->purse)) {
+        return VERDICT_BONUS_ACTIVE;
     }
     bonus_begin(m);
     m->bonus.bonus = (struct bonus){.seq = money_seq(m),
@@ -264,51 +224,45 @@ int bonus_grant(struct money *m, enum verdict *verdict, struct fault *fault)
                                     .granted_at_ms = now_ms,
                                     .expires_at_ms = now_ms + 1000 * (uint64_t)r->terms.expires_s,
                                     .terms = r->terms};
-    if (state_newest_bonus(m->state, r->player, &m->bonus.bonus.previous, fault) != 0) {
-        return -1;
-    }
-    return bonus_plan(m, &change, verdict, fault);
+    TRY(state_newest_bonus, m->state, r->player, &m->bonus.bonus.previous);
+    bonus_plan(m, &change, &verdict);
+    return verdict;
 }
 
 /* The queue may not have reached the player's last bonus yet. A retry leaves that one alone: after
  * a restore, its bets may still be resent. */
-static int grant(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+static void grant(struct state *s, const struct command *c, struct decision *d)
 {
     uint64_t known;
 
-    if (state_find_bonus(s, c->player, c->id, &known, fault) != 0 ||
-        (known == 0 && end_in(s, c->player, c->currency, NULL, fault) != 0)) {
-        return -1;
+    TRY(state_find_bonus, s, c->player, c->id, &known);
+    if (known == 0) {
+        end_in(s, c->player, c->currency, NULL);
     }
-    return c->dry_run ? rules_dry_run(s, c, d, fault) : rules_money(s, c, d, fault);
+    (c->dry_run ? rules_dry_run : rules_money)(s, c, d);
 }
 
-int rules_bonus_grant(struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault)
+void rules_bonus_grant(struct state *s, const struct command *c, struct decision *d)
 {
     struct draft draft;
 
     if (!c->dry_run) {
-        return grant(s, c, d, fault);
+        grant(s, c, d);
+        return;
     }
     draft_begin(s, &draft);
-    int rc = grant(s, c, d, fault);
-
+    grant(s, c, d);
     draft_drop(s, &draft);
-    return rc;
 }
 
-int rules_weights_create(struct state *s, const struct command *c, struct decision *d,
-                         struct fault *fault)
+void rules_weights_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct slice weights;
     uint64_t origin;
-    int rc = state_weights(s, c->name, &weights, &origin, fault);
 
-    if (rc == 0) {
+    if (!TRY(state_weights, s, c->name, &weights, &origin)) {
         state_put_weights(s, c->name, c->payload, c->origin);
-    } else if (rc == 1 && origin != c->origin) {
+    } else if (origin != c->origin) {
         d->verdict = VERDICT_ALREADY_EXISTS;
     }
-    return rc < 0 ? -1 : 0;
 }

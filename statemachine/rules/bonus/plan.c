@@ -1,6 +1,6 @@
 #include <sys/param.h>
 
-#include "statemachine/rules/book.h"
+#include "statemachine/rules/bonus/plan.h"
 
 /* Bounds the time of one rollback. Older wins of the leg keep their split. */
 enum { SPLIT_AGAIN_MAX = 256 };
@@ -20,9 +20,11 @@ void bonus_begin(struct money *m)
     m->bonus = (struct bonus_plan){.is_begun = true};
 }
 
-int bonus_load(struct money *m, uint64_t seq, struct fault *fault)
+void bonus_load(struct money *m, uint64_t seq)
 {
-    return m->bonus.bonus.seq == seq ? 0 : state_bonus(m->state, seq, &m->bonus.bonus, fault);
+    if (m->bonus.bonus.seq != seq) {
+        TRY(state_bonus, m->state, seq, &m->bonus.bonus);
+    }
 }
 
 /* ---- Planning ---- */
@@ -87,8 +89,7 @@ static bool is_empty(const struct bonus_change *c)
            c->state == 0 && c->exception == BONUS_NO_EXCEPTION;
 }
 
-int bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verdict,
-               struct fault *fault)
+void bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verdict)
 {
     struct bonus_plan *p = &m->bonus;
     struct bonus *b = &p->bonus;
@@ -97,7 +98,7 @@ int bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verd
                   cash_before = cash_of(m->state, b);
 
     if (*verdict != VERDICT_APPLIED || is_empty(c)) {
-        return 0;
+        return;
     }
     bool fits = advance(m->state, b, c);
 
@@ -106,7 +107,7 @@ int bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verd
     if (!fits || MAX(p->to_player_minor, -p->to_player_minor) > INT64_MAX ||
         MAX(p->from_house_minor, -p->from_house_minor) > INT64_MAX) {
         *verdict = VERDICT_BALANCE_OVERFLOW;
-        return 0;
+        return;
     }
     int64_t paid = (int64_t)MAX(p->to_player_minor, 0), returned = MIN(paid, p->returned_minor);
 
@@ -115,21 +116,18 @@ int bonus_plan(struct money *m, const struct bonus_change *c, enum verdict *verd
     if (m->record.type != COMMAND_BET) { /* a bet may not spend the cash that it converts */
         p->covered_minor = paid - returned;
     }
-    if (money_plan(m, house("bonus"), own, (int64_t)MAX(p->from_house_minor, 0), verdict, fault) !=
-            0 ||
-        money_plan(m, own, house("shortfall"), returned, verdict, fault) != 0) {
-        return -1;
-    }
-    return money_plan(m, own, account_of(m, ACCOUNT_PLAYER), paid - returned, verdict, fault);
+    money_plan(m, house("bonus"), own, (int64_t)MAX(p->from_house_minor, 0), verdict);
+    money_plan(m, own, house("shortfall"), returned, verdict);
+    money_plan(m, own, account_of(m, ACCOUNT_PLAYER), paid - returned, verdict);
 }
 
-int bonus_collect(struct money *m, enum verdict *verdict, struct fault *fault)
+void bonus_collect(struct money *m, enum verdict *verdict)
 {
     struct bonus_plan *p = &m->bonus;
     const struct account own = account_of(m, ACCOUNT_BONUS);
 
     if (!p->is_begun || *verdict != VERDICT_APPLIED) {
-        return 0;
+        return;
     }
     int64_t owed = (int64_t)MAX(-p->to_player_minor, 0);
     int64_t paid = MIN(owed, money_planned_balance(m) - purse_held(&m->purse));
@@ -139,39 +137,33 @@ int bonus_collect(struct money *m, enum verdict *verdict, struct fault *fault)
 
     m->withheld |= owed > 0;
     p->borrowed_minor = owed - paid - uncovered;
-    if (money_plan(m, account_of(m, ACCOUNT_PLAYER), own, paid, verdict, fault) != 0 ||
-        money_plan(m, account_of(m, ACCOUNT_DEBT), own, p->borrowed_minor, verdict, fault) != 0 ||
-        money_plan(m, house("shortfall"), own, uncovered, verdict, fault) != 0) {
-        return -1;
-    }
-    return money_plan(m, own, house("bonus"), (int64_t)MAX(-p->from_house_minor, 0), verdict,
-                      fault);
+    money_plan(m, account_of(m, ACCOUNT_PLAYER), own, paid, verdict);
+    money_plan(m, account_of(m, ACCOUNT_DEBT), own, p->borrowed_minor, verdict);
+    money_plan(m, house("shortfall"), own, uncovered, verdict);
+    money_plan(m, own, house("bonus"), (int64_t)MAX(-p->from_house_minor, 0), verdict);
 }
 
 /* A split depends only on which stakes stand, so the order of their reversals does not matter. */
-int bonus_split_again(struct money *m, bool writes, wide_sum *won_minor, struct fault *fault)
+wide_sum bonus_split_again(struct money *m, bool writes)
 {
     const struct restake *restake = &m->bonus.restake;
     struct share share = {.previous = m->bonus.leg.last_share};
+    wide_sum won_minor = 0;
 
     if (MUTANT(m->state, MUTANT_KEEP_SPLIT)) {
         return 0;
     }
     for (unsigned n = 0; n < SPLIT_AGAIN_MAX && share.previous > restake->seq; n++) {
-        int rc = state_share(m->state, share.previous, &share, fault);
-
-        if (rc != 1) {
-            return rc < 0 ? -1 : fault_set(fault, "state: the bonus part of a win is missing");
-        }
-        *won_minor -= share_part(&share, share.paid_minor);
+        NEED(state_share, m->state, share.previous, &share);
+        won_minor -= share_part(&share, share.paid_minor);
         share.standing.all_minor += restake->change.all_minor;
         share.standing.bonus_minor += restake->change.bonus_minor;
-        *won_minor += share_part(&share, share.paid_minor);
+        won_minor += share_part(&share, share.paid_minor);
         if (writes) {
             state_put_share(m->state, &share);
         }
     }
-    return 0;
+    return won_minor;
 }
 
 /* ---- Booking ---- */
@@ -213,14 +205,16 @@ static void mirror(struct purse *purse, const struct bonus *b, bool is_new)
     }
 }
 
-int bonus_book(struct money *m, struct fault *fault)
+void bonus_book(struct money *m)
 {
     const struct bonus_plan *p = &m->bonus;
     bool is_new = m->record.type == COMMAND_BONUS_GRANT;
 
-    if ((p->restake.seq != 0 && bonus_split_again(m, true, &(wide_sum){0}, fault) != 0) ||
-        (is_new && state_add_bonus(m->state, &p->bonus, fault) != 0)) {
-        return -1;
+    if (p->restake.seq != 0) {
+        bonus_split_again(m, true);
+    }
+    if (is_new) {
+        TRY(state_add_bonus, m->state, &p->bonus);
     }
     book_leg(m);
     for (unsigned i = 0; i < p->n_shares; i++) {
@@ -231,5 +225,4 @@ int bonus_book(struct money *m, struct fault *fault)
         m->holds_changed = true;
         state_put_bonus(m->state, &p->bonus); /* last: the record borrows from its old row */
     }
-    return 0;
 }

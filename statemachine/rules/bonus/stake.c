@@ -1,7 +1,7 @@
 /* Bets: which may use bonus funds, what they contribute, and how that is undone. */
 #include <sys/param.h>
 
-#include "statemachine/rules/bonus/rules_bonus.h"
+#include "statemachine/rules/bonus/plan.h"
 #include "statemachine/types/bonus/weights.h"
 
 static uint64_t live_bonus(const struct money *m)
@@ -34,7 +34,7 @@ static bool goes_on(const struct money *m, const struct bonus_leg *leg)
 }
 
 /* A bet of zero joins no leg, so its win is split by the stakes before it. */
-static int find_leg(struct money *m, struct fault *fault)
+static void find_leg(struct money *m)
 {
     const struct round *round = m->has_round ? &m->round : NULL;
     struct bonus_plan *p = &m->bonus;
@@ -43,11 +43,9 @@ static int find_leg(struct money *m, struct fault *fault)
     if (m->record.requested_minor == 0 || m->record.round.len == 0 ||
         (round != NULL &&
          (round->leg.since == 0 || !slice_equal(round->currency, m->record.currency)))) {
-        return 0;
+        return;
     }
-    if (state_bonus_leg(m->state, round != NULL ? round->bonus_leg : 0, &last, fault) != 0) {
-        return -1;
-    }
+    TRY(state_bonus_leg, m->state, round != NULL ? round->bonus_leg : 0, &last);
     p->begins_leg =
         round == NULL ||
         (!goes_on(m, &last) && (round_leg_is_over(round) || (last.first_bet < round->leg.since &&
@@ -55,17 +53,15 @@ static int find_leg(struct money *m, struct fault *fault)
     p->leg = p->begins_leg ? new_leg(m, &last) : last;
     p->is_late = p->leg.bonus_seq != live_bonus(m);
     p->leg.in_doubt |= p->is_late && p->leg.standing.bonus_minor > 0;
-    return 0;
 }
 
-static int find_weight(struct money *m, struct fault *fault)
+static unsigned find_weight(const struct money *m)
 {
     struct slice id = m->bonus.bonus.terms.weights, weights;
-    int rc = id.len == 0 ? 0 : state_weights(m->state, id, &weights, &(uint64_t){0}, fault);
 
-    m->bonus.weight =
-        rc == 1 ? weights_percent(weights, m->record.principal, m->record.game) : WEIGHT_FULL;
-    return rc < 0 ? -1 : 0;
+    return id.len > 0 && TRY(state_weights, m->state, id, &weights, &(uint64_t){0})
+               ? weights_percent(weights, m->record.principal, m->record.game)
+               : WEIGHT_FULL;
 }
 
 static int64_t largest_bet(const struct bonus_terms *terms)
@@ -78,29 +74,25 @@ static bool may_use_funds(const struct money *m)
     return m->bonus.weight > 0 && m->record.requested_minor <= largest_bet(&m->bonus.bonus.terms);
 }
 
-int bonus_split_bet(struct money *m, struct fault *fault)
+void bonus_split_bet(struct money *m)
 {
     struct bonus_plan *p = &m->bonus;
     int64_t stake = m->record.requested_minor;
 
     bonus_begin(m);
-    if (find_leg(m, fault) != 0) {
-        return -1;
-    }
+    find_leg(m);
     /* Another shard has taken an adopted bet from cash. */
     if (p->leg.first_bet == 0 || p->is_late || m->purse.debt_minor != 0 ||
-        m->state->adoption != NULL) {
-        return 0;
+        mode_is_exempt(m->state)) {
+        return;
     }
-    if (bonus_load(m, p->leg.bonus_seq, fault) != 0 || find_weight(m, fault) != 0) {
-        return -1;
-    }
+    bonus_load(m, p->leg.bonus_seq);
+    p->weight = find_weight(m);
     if (may_use_funds(m)) {
         int64_t cash = p->bonus.terms.bonus_first ? 0 : MIN(stake, purse_available(&m->purse));
 
         p->covered_minor = MIN(stake - cash, m->purse.bonus.funds_minor);
     }
-    return 0;
 }
 
 static int64_t contribution(const struct money *m)
@@ -119,7 +111,7 @@ static void add_stakes(struct stakes *sum, struct stakes change)
     sum->bonus_minor += change.bonus_minor;
 }
 
-int bonus_bet(struct money *m, enum verdict *verdict, struct fault *fault)
+void bonus_bet(struct money *m, enum verdict *verdict)
 {
     struct bonus_plan *p = &m->bonus;
     const int64_t stake = m->record.requested_minor, part = p->covered_minor;
@@ -128,62 +120,52 @@ int bonus_bet(struct money *m, enum verdict *verdict, struct fault *fault)
 
     if (stake > INT64_MAX - p->leg.placed.all_minor) { /* it bounds every other sum of stakes */
         *verdict = VERDICT_BALANCE_OVERFLOW;
-        return 0;
+        return;
     }
     add_stakes(&p->leg.placed, (struct stakes){stake, part});
     add_stakes(&p->leg.standing, (struct stakes){stake, part});
-    if (bonus_plan(m, &change, verdict, fault) != 0 ||
-        money_transfer(m, SHORTFALL_REJECT, verdict, fault) != 0) {
-        return -1;
-    }
+    bonus_plan(m, &change, verdict);
+    money_transfer(m, SHORTFALL_REJECT, verdict);
     if (*verdict == VERDICT_INSUFFICIENT_FUNDS &&
         stake - purse_available(&m->purse) <=
             purse_bonus_balance(m->state, &m->purse).funds_minor) {
         *verdict = VERDICT_BONUS_RESTRICTED;
     }
-    return bonus_collect(m, verdict, fault);
+    bonus_collect(m, verdict);
 }
 
 /* `sign` is -1 if the stake leaves its leg, and 1 if it rejoins it. */
-static int restake(struct money *m, const struct record *bet, int64_t sign, enum verdict *verdict,
-                   struct fault *fault)
+static void restake(struct money *m, const struct record *bet, int64_t sign, enum verdict *verdict)
 {
     struct bonus_plan *p = &m->bonus;
     struct bonus_change change = {.staked = (wide_sum)sign * bet->bonus.amount_minor,
                                   .wagered = (wide_sum)sign * bet->bonus.wagered_minor,
                                   .amount_minor = bet->bonus.amount_minor};
 
-    if (state_leg_of_bet(m->state, bet->seq, &p->leg, &p->is_late, fault) != 0) {
-        return -1;
-    }
+    TRY(state_leg_of_bet, m->state, bet->seq, &p->leg, &p->is_late);
     if (p->leg.first_bet == 0) {
-        return 0;
+        return;
     }
     p->restake =
         (struct restake){bet->seq, {sign * bet->amount_minor, sign * bet->bonus.amount_minor}};
     add_stakes(&p->leg.standing, p->restake.change);
-    if (bonus_load(m, p->leg.bonus_seq, fault) != 0 ||
-        bonus_split_again(m, false, &change.won, fault) != 0) {
-        return -1;
-    }
-    return bonus_plan(m, &change, verdict, fault);
+    bonus_load(m, p->leg.bonus_seq);
+    change.won = bonus_split_again(m, false);
+    bonus_plan(m, &change, verdict);
 }
 
-int bonus_return_stake(struct money *m, const struct record *bet, enum verdict *verdict,
-                       struct fault *fault)
+void bonus_return_stake(struct money *m, const struct record *bet, enum verdict *verdict)
 {
     bonus_begin(m);
-    return restake(m, bet, -1, verdict, fault);
+    restake(m, bet, -1, verdict);
 }
 
-int bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undone_seq,
-                       enum verdict *verdict, struct fault *fault)
+void bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undone_seq,
+                        enum verdict *verdict)
 {
     struct record undone;
 
-    if (state_record(m->state, undone_seq, &undone, fault) != 0) {
-        return -1;
-    }
+    TRY(state_record, m->state, undone_seq, &undone);
     bonus_begin(m);
     for (const struct posting *p = undone.postings; p < undone.postings + undone.n_postings; p++) {
         if (p->credit.kind == ACCOUNT_BONUS && p->debit.kind == ACCOUNT_HOUSE &&
@@ -191,5 +173,5 @@ int bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undon
             m->bonus.returned_minor = p->amount_minor;
         }
     }
-    return restake(m, bet, 1, verdict, fault);
+    restake(m, bet, 1, verdict);
 }

@@ -38,47 +38,50 @@ static bool agrees(const struct event *e, const struct record *report, int64_t l
 }
 
 /* The lowest amount of any event counts, so no rest is added after a reversal. */
-static int decide_rest(struct event *e, event_rule *rule, const struct entry_ref *report,
-                       int64_t lost)
+static void decide_rest(struct event *e, event_rule *rule, const struct entry_ref *report,
+                        int64_t lost)
 {
     const struct decimal rest = {lost - report->record.requested_minor, report->record.scale};
     bool whole = report->transaction.rolled_by == 0 && report->transaction.taken_minor == 0;
     char storage[ID_MAX + 1];
     struct slice id = foreign_id_derive(e->command->id, slice_of("rest"), storage);
-    int booked = event_is_booked(e, id);
+    bool booked = event_is_booked(e, id);
 
-    if (booked < 0 ||
-        (booked == 0 && (!whole || rest.digits < 0 || agrees(e, &report->record, lost)))) {
-        return booked;
+    if (!booked && (!whole || rest.digits < 0 || agrees(e, &report->record, lost))) {
+        return;
     }
     if (rest.digits <= 0) {
-        return event_decide_as(e, rule, id, PAYMENT_REINSTATED, (struct decimal){0});
+        event_decide_as(e, rule, id, PAYMENT_REINSTATED, (struct decimal){0});
+    } else {
+        event_decide_as(e, rule, id, booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record),
+                        rest);
     }
-    return event_decide_as(e, rule, id,
-                           booked ? PAYMENT_PARTLY_REINSTATED : event_of(&report->record), rest);
 }
 
-int amend_decide(struct event *e, event_rule *rule)
+void amend_decide(struct event *e, event_rule *rule)
 {
     const struct command *c = e->command;
     struct entry_ref report;
-    int rc = c->original.len > 0 ? event_find(e, c->id, &report) : 0;
+    bool found = c->original.len > 0 && event_find(e, c->id, &report);
     /* Staff may have corrected a report from below level 3. */
     bool by_platform =
-        rc == 1 && event_concerns(e, &report) && state_is_level_3(e->state, report.record.seq) &&
+        found && event_concerns(e, &report) &&
+        !was_legacy(e->state, report.record.seq, LEGACY_UNRELATED_REPORTS) &&
         (report.record.actor.len > 0 || !slice_equal(report.record.principal, c->principal));
     int64_t lost = by_platform ? lost_minor(e, &report.record) : -1;
 
     if (lost < 0) {
-        return rc < 0 ? -1 : rule(e);
+        rule(e);
+        return;
     }
-    rc = decide_rest(e, rule, &report, lost);
-    if (rc != 0 || event_rejected(e)) {
-        return rc;
+    decide_rest(e, rule, &report, lost);
+    if (event_rejected(e)) {
+        return;
     }
     if (agrees(e, &report.record, lost)) {
-        return event_decide_other(e, c, rule); /* a replay */
+        event_decide_other(e, c, rule); /* a replay */
+    } else {
+        event_decide_as(e, rule, c->id, lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED,
+                        c->amount);
     }
-    return event_decide_as(e, rule, c->id,
-                           lost == 0 ? PAYMENT_REINSTATED : PAYMENT_PARTLY_REINSTATED, c->amount);
 }

@@ -9,7 +9,6 @@ struct event {
     struct state *state;
     const struct command *command;
     struct decision *decision;
-    struct fault *fault;
     bool is_unallocated; /* now or in the past */
     struct unallocated payment;
     struct command step; /* for the ordinary money rules */
@@ -18,11 +17,10 @@ struct event {
 
 enum direction { TO_HOUSE, TO_GATEWAY };
 
-/* Ends the decision with a verdict, or passes on the failure of a look-up. */
-static inline int event_conclude(struct event *e, int rc, enum verdict verdict)
+/* Ends the decision with a verdict. */
+static inline void event_conclude(struct event *e, enum verdict verdict)
 {
     *e->decision = (struct decision){.verdict = verdict};
-    return rc < 0 ? -1 : 0;
 }
 
 static inline bool event_rejected(const struct event *e)
@@ -30,12 +28,12 @@ static inline bool event_rejected(const struct event *e)
     return !verdict_is_success(e->decision->verdict);
 }
 
-static inline int event_id_taken(struct event *e, struct slice id)
+static inline bool event_id_taken(struct event *e, struct slice id)
 {
     struct id_space ids = {.principal = e->command->principal};
     struct transaction t;
 
-    return state_transaction(e->state, ids, id, &t, e->fault);
+    return TRY(state_transaction, e->state, ids, id, &t);
 }
 
 static inline struct command *event_begin_step(struct event *e, enum command_type type,
@@ -57,12 +55,12 @@ static inline struct command *event_begin_step(struct event *e, enum command_typ
 }
 
 /* Also finds what a platform has reported for this gateway, and what the payment's former shards
- * have booked. 1, 0 or -1. */
-int event_find(struct event *e, struct slice id, struct entry_ref *found);
+ * have booked. */
+bool event_find(struct event *e, struct slice id, struct entry_ref *found);
 /* The same for a deposit that the player has received. */
-int event_find_deposit(struct event *e, struct slice id, struct entry_ref *deposit);
-/* Whether the gateway has used the id, here or on the payment's former shards. 1, 0 or -1. */
-int event_is_booked(struct event *e, struct slice id);
+bool event_find_deposit(struct event *e, struct slice id, struct entry_ref *deposit);
+/* Whether the gateway has used the id, here or on the payment's former shards. */
+bool event_is_booked(struct event *e, struct slice id);
 
 /* Whether the entry is an applied refund or chargeback of the event's payment. */
 bool event_concerns(const struct event *e, const struct entry_ref *entry);
@@ -75,60 +73,60 @@ int64_t event_left_minor(const struct entry_ref *taken);
 /* The gateway has an outcome under this id once it has returned money by the alias `id`. */
 struct slice event_returned_id(struct slice id, char out[static ID_MAX + 1]);
 
-typedef int event_rule(struct event *e);
+typedef void event_rule(struct event *e);
 
 /* Decides a further event of the same payment, and replaces the decision of `e`. */
-int event_decide_other(const struct event *e, const struct command *c, event_rule *rule);
+void event_decide_other(const struct event *e, const struct command *c, event_rule *rule);
 /* The same for a copy of the event with another id, kind and amount. */
-int event_decide_as(const struct event *e, event_rule *rule, struct slice id,
-                    enum payment_event kind, struct decimal amount);
+void event_decide_as(const struct event *e, event_rule *rule, struct slice id,
+                     enum payment_event kind, struct decimal amount);
 
 /* Decides a level 3 event with `rule`. If /v1 has reversed more of a dispute than the gateway
  * returns, `rule` also gets a chargeback of the difference. */
-int outcome_decide(struct event *e, event_rule *rule);
+void outcome_decide(struct event *e, event_rule *rule);
 
 /* Decides a level 3 event with `rule`. If a platform has reported another amount for it, `rule`
  * gets the events that correct that instead. */
-int amend_decide(struct event *e, event_rule *rule);
+void amend_decide(struct event *e, event_rule *rule);
 
 /* Decides a level 3 event with `rule`, but keeps the release of an uncaptured amount from moving
  * money. For that it may give `rule` a further command. */
-int capture_decide(struct event *e, event_rule *rule);
+void capture_decide(struct event *e, event_rule *rule);
 
 /* Decides a level 3 event with `rule`. If staff have used its id for something else, that is
  * undone, and `rule` gets this and all later events of the id as ID:gateway. */
-int replace_decide(struct event *e, event_rule *rule);
+void replace_decide(struct event *e, event_rule *rule);
 /* For a received payment whose id conflicts. If staff took the id, undoes their deposit and books
  * the payment as unallocated. Otherwise the decision stands. */
-int replace_payment(struct event *e);
+void replace_payment(struct event *e);
 
 /* Decides PAYMENT_CAPTURED, and events with PAYMENT_CAPPED or PAYMENT_CHECKED. `rule` gets the
  * events that keep the cap. `notes` is the payment's row, in memory that its writes leave alone. */
-int refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes);
+void refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes);
 
 /* Decides a level 3 event with `rule`. With PAYMENT_KEEP, a final rejection becomes a success, and
  * the event is kept. */
-int kept_decide(struct event *e, event_rule *rule);
+void kept_decide(struct event *e, event_rule *rule);
 
 /* Moves money between the gateway and house:unallocated, and stores the payment. That ends the
  * slices of e->payment. */
-int unallocated_book(struct event *e, struct slice id, enum direction direction,
-                     int64_t amount_minor, struct slice metadata);
+void unallocated_book(struct event *e, struct slice id, enum direction direction,
+                      int64_t amount_minor, struct slice metadata);
 /* Books the received payment as unallocated. */
-int unallocated_set_aside(struct event *e, enum verdict cause);
+void unallocated_set_aside(struct event *e, enum verdict cause);
 /* What staff do with e->payment. */
-int unallocated_assign(struct event *e);
-int unallocated_refund(struct event *e);
+void unallocated_assign(struct event *e);
+void unallocated_refund(struct event *e);
 
 /* If the event has raised the house's share of an assigned payment above `before_minor`, assigns
  * that share to the same player. A rejected deposit leaves the payment open for staff. */
-int unallocated_pass_on(const struct event *e, int64_t before_minor);
+void unallocated_pass_on(const struct event *e, int64_t before_minor);
 
-/* Appends the entries of e->payment, as a handover has them. Returns 1, or 0 if a later command has
- * to continue indexing those of level 2, or -1. */
-int handover_list_entries(struct event *e, struct bytes *out);
+/* Appends the entries of e->payment, as a handover has them. Returns false if a later command has
+ * to continue indexing those of level 2. */
+bool handover_list_entries(struct event *e, struct bytes *out);
 /* Gives e->payment, which is unassigned, to the player. If it has left this shard, it returns as
  * it was then. */
-int handover_recall(struct event *e, struct slice player);
+void handover_recall(struct event *e, struct slice player);
 
 #endif

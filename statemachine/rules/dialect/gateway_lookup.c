@@ -1,29 +1,27 @@
 /* Looks up the ids that a payment event names. */
 #include "statemachine/rules/dialect/gateway_event.h"
 
-int event_find(struct event *e, struct slice id, struct entry_ref *found)
+bool event_find(struct event *e, struct slice id, struct entry_ref *found)
 {
     struct payment_name name = {e->command->principal, id, .gateway = e->command->principal};
     struct carried_entry carried;
-    int rc = state_carried(e->state, name.gateway, id, &carried, e->fault);
 
-    if (rc == 1) {
-        *found = (struct entry_ref){.transaction.taken_minor = carried.entry.returned_minor,
-                                    .record = {.type = COMMAND_UNALLOCATED,
-                                               .original = carried.payment,
-                                               .currency = e->payment.currency,
-                                               .scale = e->payment.scale,
-                                               .metadata = carried.entry.metadata}};
+    if (!TRY(state_carried, e->state, name.gateway, id, &carried)) {
+        return TRY(state_payment, e->state, &name, found);
     }
-    return rc != 0 ? rc : state_payment(e->state, &name, found, e->fault);
+    *found = (struct entry_ref){.transaction.taken_minor = carried.entry.returned_minor,
+                                .record = {.type = COMMAND_UNALLOCATED,
+                                           .original = carried.payment,
+                                           .currency = e->payment.currency,
+                                           .scale = e->payment.scale,
+                                           .metadata = carried.entry.metadata}};
+    return true;
 }
 
-int event_is_booked(struct event *e, struct slice id)
+bool event_is_booked(struct event *e, struct slice id)
 {
-    int rc =
-        state_carried(e->state, e->command->principal, id, &(struct carried_entry){0}, e->fault);
-
-    return rc != 0 ? rc : event_id_taken(e, id);
+    return TRY(state_carried, e->state, e->command->principal, id, &(struct carried_entry){0}) ||
+           event_id_taken(e, id);
 }
 
 bool event_concerns(const struct event *e, const struct entry_ref *entry)

@@ -3,16 +3,17 @@
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/state/state_kept.h"
 
-/* Finds the earlier delivery of the same event. 1, 0 or -1. */
-static int find_twin(const struct event *e, const struct kept_event *event, struct kept_event *twin)
+/* Finds the earlier delivery of the same event. */
+static bool find_twin(const struct event *e, const struct kept_event *event,
+                      struct kept_event *twin)
 {
-    int rc;
-
     twin->number = 0;
-    do {
-        rc = state_next_kept(e->state, event->gateway, kept_payment(event), twin, e->fault);
-    } while (rc == 1 && !kept_events_equal(twin, event));
-    return rc;
+    while (TRY(state_next_kept, e->state, event->gateway, kept_payment(event), twin)) {
+        if (kept_events_equal(twin, event)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A temporary rejection is the gateway's to retry. After a restore, so is one that the resend phase
@@ -25,77 +26,78 @@ static bool is_kept(const struct state *s, enum verdict cause)
     return verdict_status(cause) < 500;
 }
 
-static int keep(struct event *e)
+static void keep(struct event *e)
 {
     struct kept_event event = kept_event_of(e->command), twin;
-    int rc = find_twin(e, &event, &twin);
+    bool kept = find_twin(e, &event, &twin);
 
-    if (rc < 0) {
-        return -1;
-    }
     if (!event_rejected(e)) {
-        return rc == 1 ? state_end_kept(e->state, twin.number, KEPT_APPLIED, e->fault) : 0;
+        if (kept) {
+            TRY(state_end_kept, e->state, twin.number, KEPT_APPLIED);
+        }
+        return;
     }
     if (!is_kept(e->state, e->decision->verdict)) {
-        return 0;
+        return;
     }
-    event.cause = e->decision->verdict;
-    event.at_ms = e->state->clock_ms;
-    rc = rc == 1 ? rc : state_add_kept(e->state, event, KEPT_MAX, e->fault);
-    return event_conclude(e, rc, rc == 1 ? VERDICT_APPLIED : VERDICT_TOO_MANY_KEPT);
+    if (!kept) {
+        event.cause = e->decision->verdict;
+        event.at_ms = e->state->clock_ms;
+        kept = TRY(state_add_kept, e->state, event, KEPT_MAX);
+    }
+    event_conclude(e, kept ? VERDICT_APPLIED : VERDICT_TOO_MANY_KEPT);
 }
 
-int kept_decide(struct event *e, event_rule *rule)
+void kept_decide(struct event *e, event_rule *rule)
 {
     const struct command *c = e->command;
     enum payment_event kind = (uint8_t)c->payload.base[0];
     unsigned flags = payment_flags(c);
 
     if ((flags & PAYMENT_KEEP) == 0) {
-        return rule(e);
+        rule(e);
+        return;
     }
     if (kind == PAYMENT_NOTICE) {
-        event_conclude(e, 0, VERDICT_NEEDS_REVIEW);
+        event_conclude(e, VERDICT_NEEDS_REVIEW);
     } else if (flags & PAYMENT_OF_DISPUTE) { /* its payment may be on any shard */
-        event_conclude(e, 0, VERDICT_UNKNOWN_TRANSACTION);
-    } else if (rule(e) != 0) {
-        return -1;
+        event_conclude(e, VERDICT_UNKNOWN_TRANSACTION);
+    } else {
+        rule(e);
     }
-    if (keep(e) != 0) {
-        return -1;
-    }
+    keep(e);
     if (kind == PAYMENT_DISPUTED && (flags & PAYMENT_OF_DISPUTE) == 0 && !event_rejected(e)) {
         state_put_dispute(e->state, c->principal, c->id, c->original);
     }
-    return 0;
 }
 
-/* Returns an enum kept_state, or -1. */
-static int find_named(const struct state *s, const struct command *c, struct kept_event *k,
-                      struct fault *fault)
+static enum kept_state find_named(const struct state *s, const struct command *c,
+                                  struct kept_event *k)
 {
     uint64_t number;
 
-    return slice_number(c->name, &number) != 0 ? KEPT_NONE : state_kept(s, number, k, fault);
+    if (slice_number(c->name, &number) != 0) {
+        return KEPT_NONE;
+    }
+    return (enum kept_state)TRY(state_kept, s, number, k);
 }
 
-int rules_kept_retried(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault)
+void rules_kept_retried(struct state *s, const struct command *c, struct decision *d)
 {
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct kept_event k;
-    int rc = find_named(s, c, &k, fault);
+    enum kept_state state = find_named(s, c, &k);
 
     (void)d;
-    if (rc != KEPT_WAITING || !slice_equal(k.id, c->id)) { /* a restore reuses numbers */
-        return rc < 0 ? -1 : 0;
+    if (state != KEPT_WAITING || !slice_equal(k.id, c->id)) { /* a restore reuses numbers */
+        return;
     }
     k.cause = (enum verdict)cursor_u16(&in);
     if (verdict_is_success(k.cause)) {
-        return state_end_kept(s, k.number, KEPT_APPLIED, fault);
+        TRY(state_end_kept, s, k.number, KEPT_APPLIED);
+    } else {
+        state_put_kept(s, &k);
     }
-    state_put_kept(s, &k);
-    return 0;
 }
 
 static void describe(struct bytes *out, const char *name, struct slice value)
@@ -108,17 +110,16 @@ static void describe(struct bytes *out, const char *name, struct slice value)
     }
 }
 
-int rules_kept_dismiss(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault)
+void rules_kept_dismiss(struct state *s, const struct command *c, struct decision *d)
 {
     char amount[AMOUNT_TEXT_MAX];
     struct kept_event k;
-    int rc = find_named(s, c, &k, fault);
+    enum kept_state state = find_named(s, c, &k);
 
-    if (rc != KEPT_WAITING) {
-        d->replayed = rc == KEPT_DISMISSED;
+    if (state != KEPT_WAITING) {
+        d->replayed = state == KEPT_DISMISSED;
         d->verdict = d->replayed ? VERDICT_APPLIED : VERDICT_UNKNOWN_KEPT_EVENT;
-        return rc < 0 ? -1 : 0;
+        return;
     }
     money_format(k.amount.digits, k.amount.after_point, amount);
     bytes_clear(&s->items);
@@ -130,5 +131,5 @@ int rules_kept_dismiss(struct state *s, const struct command *c, struct decision
     describe(&s->items, "amount", slice_of(amount));
     describe(&s->items, "reason", c->reason);
     d->detail = slice_of_bytes(&s->items);
-    return state_end_kept(s, k.number, KEPT_DISMISSED, fault);
+    TRY(state_end_kept, s, k.number, KEPT_DISMISSED);
 }

@@ -19,94 +19,88 @@ struct standing {
     bool reversed; /* one of them, at level 3. Staff may have corrected an older reversal. */
 };
 
-static int read_standing(struct event *e, const struct slice *ids, struct standing *standing)
+static struct standing read_standing(struct event *e, const struct slice *ids)
 {
-    *standing = (struct standing){0};
+    struct standing standing = {0};
+
     for (int part = REST; part >= REPORT; part--) {
         struct entry_ref taken;
-        int rc = event_find(e, ids[part], &taken);
 
-        if (rc < 0) {
-            return -1;
-        }
-        if (rc == 0) {
+        if (!event_find(e, ids[part], &taken)) {
             continue;
         }
         uint64_t rolled_by = taken.transaction.rolled_by;
 
-        if (!money_add(standing->minor, event_left_minor(&taken), &standing->minor)) {
-            standing->minor = INT64_MAX;
+        if (!money_add(standing.minor, event_left_minor(&taken), &standing.minor)) {
+            standing.minor = INT64_MAX;
         }
-        standing->scale = taken.record.scale;
-        standing->currency_len = id_copy(taken.record.currency, standing->currency).len;
-        standing->reversed |= rolled_by != 0 && state_is_level_3(e->state, rolled_by);
+        standing.scale = taken.record.scale;
+        standing.currency_len = id_copy(taken.record.currency, standing.currency).len;
+        standing.reversed |=
+            rolled_by != 0 && !was_legacy(e->state, rolled_by, LEGACY_UNRELATED_REPORTS);
     }
-    return 0;
+    return standing;
 }
 
 /* Books or lowers ID:lost, so that all parts come to what stays lost. */
-static int make_up(struct event *e, event_rule *rule, const struct slice *ids, bool partial,
-                   bool booked)
+static void make_up(struct event *e, event_rule *rule, const struct slice *ids, bool partial,
+                    bool booked)
 {
     const struct command *c = e->command;
-    struct standing now;
     int64_t lost_minor = 0;
 
-    if (state_unallocated(e->state, c->principal, c->original, &e->payment, e->fault) < 0 ||
-        read_standing(e, ids, &now) != 0) {
-        return -1;
-    }
+    TRY(state_unallocated, e->state, c->principal, c->original, &e->payment);
+    const struct standing now = read_standing(e, ids);
+
     if (partial && !event_read_amount(e, (struct slice){now.currency, now.currency_len}, now.scale,
                                       &lost_minor)) {
-        return 0;
+        return;
     }
     if (lost_minor > now.minor) {
-        return event_decide_as(e, rule, ids[LOST],
-                               booked ? PAYMENT_PARTLY_REINSTATED : PAYMENT_DISPUTED,
-                               (struct decimal){lost_minor - now.minor, now.scale});
+        event_decide_as(e, rule, ids[LOST], booked ? PAYMENT_PARTLY_REINSTATED : PAYMENT_DISPUTED,
+                        (struct decimal){lost_minor - now.minor, now.scale});
+    } else if (booked) {
+        event_decide_as(e, rule, ids[LOST], PAYMENT_REINSTATED, (struct decimal){0});
     }
-    return booked ? event_decide_as(e, rule, ids[LOST], PAYMENT_REINSTATED, (struct decimal){0})
-                  : 0;
 }
 
-static int mark_deposit(struct event *e)
+static void mark_deposit(struct event *e)
 {
     char id[ID_MAX + 1];
     struct entry_ref taken;
-    int rc = event_find(e, e->command->id, &taken);
 
-    if (rc == 1 && taken.record.type == COMMAND_CHARGEBACK) {
+    if (event_find(e, e->command->id, &taken) && taken.record.type == COMMAND_CHARGEBACK) {
         state_put_outcome(e->state, e->command->principal,
                           foreign_id_derive(taken.record.original, slice_of("disputed"), id));
     }
-    return rc < 0 ? -1 : 0;
 }
 
-int outcome_decide(struct event *e, event_rule *rule)
+void outcome_decide(struct event *e, event_rule *rule)
 {
     const struct command *c = e->command;
     enum payment_event kind = (uint8_t)c->payload.base[0];
     bool partial = kind == PAYMENT_PARTLY_REINSTATED;
     char rest[ID_MAX + 1], lost[ID_MAX + 1];
-    struct standing before;
 
     if (!partial && kind != PAYMENT_REINSTATED) {
-        return rule(e);
+        rule(e);
+        return;
     }
     const struct slice ids[PARTS] = {c->id, foreign_id_derive(c->id, slice_of("rest"), rest),
                                      foreign_id_derive(c->id, slice_of("lost"), lost)};
-    int known = state_outcome(e->state, c->principal, c->id, e->fault);
-    int booked = known < 0 ? -1 : event_is_booked(e, ids[LOST]);
+    bool known = TRY(state_outcome, e->state, c->principal, c->id);
+    bool booked = event_is_booked(e, ids[LOST]);
+    const struct standing before = read_standing(e, ids);
 
-    if (booked < 0 || read_standing(e, ids, &before) != 0 || rule(e) != 0) {
-        return -1;
+    rule(e);
+    if (!event_rejected(e) && (booked || (!known && before.reversed))) {
+        make_up(e, rule, ids, partial, booked);
     }
-    if (!event_rejected(e) && (booked || (!known && before.reversed)) &&
-        make_up(e, rule, ids, partial, booked) != 0) {
-        return -1;
+    if (event_rejected(e)) {
+        return;
     }
-    for (int part = REPORT; part <= (partial ? LOST : REPORT) && !event_rejected(e); part++) {
+    for (int part = REPORT; part <= (partial ? LOST : REPORT); part++) {
         state_put_outcome(e->state, c->principal, ids[part]);
     }
-    return event_rejected(e) ? 0 : mark_deposit(e);
+    mark_deposit(e);
 }

@@ -65,25 +65,22 @@ static struct capture_note *make_room(struct capture *capture, const struct capt
     return latest;
 }
 
-/* An enum refund_status, or -1. */
-static int status_of(struct event *e, struct slice refund)
+static enum refund_status status_of(struct event *e, struct slice refund)
 {
     char id[ID_MAX + 1];
     struct entry_ref known;
-    int rc = event_is_booked(e, foreign_id_derive(refund, slice_of("reverse"), id));
 
-    if (rc != 0) {
-        return rc < 0 ? -1 : REFUND_REVERSED;
+    if (event_is_booked(e, foreign_id_derive(refund, slice_of("reverse"), id))) {
+        return REFUND_REVERSED;
     }
-    rc = event_find(e, refund, &known);
-    if (rc < 1) {
-        return rc < 0 ? -1 : REFUND_UNSEEN;
+    if (!event_find(e, refund, &known)) {
+        return REFUND_UNSEEN;
     }
     return known.transaction.rolled_by != 0 ? REFUND_REVERSED : REFUND_BOOKED;
 }
 
 /* Replaces the event's decision. After a rejection, the resent event tries again. */
-static int release(struct search *s, struct capture_note *refund)
+static void release(struct search *s, struct capture_note *refund)
 {
     static const char kind = PAYMENT_REINSTATED;
     const struct event *e = s->event;
@@ -95,14 +92,11 @@ static int release(struct search *s, struct capture_note *refund)
                               .reason = slice_of(CAPTURE_REASON),
                               .payload = {&kind, 1}};
 
-    if (event_decide_other(e, &c, s->rule) != 0) {
-        return -1;
-    }
+    event_decide_other(e, &c, s->rule);
     refund->role = event_rejected(e) ? CAPTURE_CANDIDATE : CAPTURE_RELEASE;
-    return 0;
 }
 
-static int release_and_store(struct search *s)
+static void release_and_store(struct search *s)
 {
     struct event *e = s->event;
     struct capture *capture = &s->capture;
@@ -111,50 +105,44 @@ static int release_and_store(struct search *s)
          i++) {
         struct capture_note *refund = &capture->refunds[i];
 
-        if (!matches(&capture->payment, refund)) {
-            continue;
-        }
-        int status = status_of(e, refund->id);
-
-        if (status < 0 || (status != REFUND_REVERSED && release(s, refund) != 0)) {
-            return -1;
+        if (matches(&capture->payment, refund) && status_of(e, refund->id) != REFUND_REVERSED) {
+            release(s, refund);
         }
     }
     if (!event_rejected(e)) {
         state_put_capture(e->state, e->command->principal, s->payment, capture);
     }
-    return 0;
 }
 
-/* 1 if the event has a hint whose amount exists in its currency; else 0 or -1. */
-static int read_note(struct event *e, struct capture_note *note)
+/* Whether the event has a hint whose amount exists in its currency. */
+static bool read_note(struct event *e, struct capture_note *note)
 {
     const struct command *c = e->command;
     struct currency *currency;
     struct capture_hint hint;
 
-    if (!payment_command_hint(c, &hint)) {
-        return 0;
+    if (!payment_command_hint(c, &hint) || !TRY(state_currency, e->state, c->currency, &currency)) {
+        return false;
     }
     struct decimal amount = hint.uncaptured.digits > 0 ? hint.uncaptured : c->amount;
-    int rc = state_currency(e->state, c->currency, &currency, e->fault);
 
     *note = (struct capture_note){c->id, c->currency, hint.request, .automatic = hint.automatic,
                                   .made_s = hint.made_s};
-    return rc < 1 ? rc : decimal_to_minor(amount, currency->scale, &note->amount_minor) == 0;
+    return decimal_to_minor(amount, currency->scale, &note->amount_minor) == 0;
 }
 
-/* The level 3 deposit of the platform or its staff for the payment. 1, 0 or -1. */
-static int find_platform_report(const struct search *s, struct entry_ref *deposit)
+/* The level 3 deposit of the platform or its staff for the payment. */
+static bool find_platform_report(const struct search *s, struct entry_ref *deposit)
 {
     struct event *e = s->event;
-    int rc = e->is_unallocated ? 0 : event_find(e, s->payment, deposit);
+    const struct record *r = &deposit->record;
 
-    return rc < 1 ? rc
-                  : deposit->record.type == COMMAND_DEPOSIT &&
-                        (deposit->record.actor.len > 0 ||
-                         !slice_equal(deposit->record.principal, e->command->principal)) &&
-                        state_is_level_3(e->state, deposit->record.seq);
+    if (e->is_unallocated || !event_find(e, s->payment, deposit)) {
+        return false;
+    }
+    return r->type == COMMAND_DEPOSIT &&
+           (r->actor.len > 0 || !slice_equal(r->principal, e->command->principal)) &&
+           !was_legacy(e->state, r->seq, LEGACY_UNRELATED_REPORTS);
 }
 
 /* Marks a platform's deposit that the gateway has reported too. */
@@ -163,52 +151,46 @@ static struct slice confirmation_id(const struct search *s, char out[static ID_M
     return foreign_id_derive(s->payment, slice_of("confirmed"), out);
 }
 
-static int confirm_platform_report(const struct search *s)
+static void confirm_platform_report(const struct search *s)
 {
     char id[ID_MAX + 1];
     struct entry_ref deposit;
-    int rc = find_platform_report(s, &deposit);
 
-    if (rc == 1) {
+    if (find_platform_report(s, &deposit)) {
         state_put_outcome(s->event->state, s->event->command->principal, confirmation_id(s, id));
     }
-    return rc < 0 ? -1 : 0;
 }
 
 /* A release is made with the capture, so before a platform can report the payment. Only the
- * gateway's report can tell such a refund from the release. 1, 0 or -1. */
-static int awaits_payment(const struct search *s, const struct capture_note *refund)
+ * gateway's report can tell such a refund from the release. */
+static bool awaits_payment(const struct search *s, const struct capture_note *refund)
 {
     struct event *e = s->event;
     char id[ID_MAX + 1];
     struct entry_ref deposit;
-    int rc = refund->made_s == 0 ? 0 : find_platform_report(s, &deposit);
 
-    if (rc < 1 || refund->made_s >= deposit.record.at_ms / 1000) {
-        return rc < 0 ? -1 : 0;
+    if (refund->made_s == 0 || !find_platform_report(s, &deposit)) {
+        return false;
     }
-    rc = state_outcome(e->state, e->command->principal, confirmation_id(s, id), e->fault);
-    return rc < 0 ? -1 : !rc;
+    return refund->made_s < deposit.record.at_ms / 1000 &&
+           !TRY(state_outcome, e->state, e->command->principal, confirmation_id(s, id));
 }
 
 /* A repeated event adds nothing, as the payment may have been handed over. Nor does one for a
  * payment from before level 3, which staff may have corrected. */
-static int on_payment(struct search *s, const struct capture_note *note)
+static void on_payment(struct search *s, const struct capture_note *note)
 {
     struct event *e = s->event;
     struct entry_ref known;
-    int rc = event_find(e, note->id, &known);
+    bool found = event_find(e, note->id, &known);
     bool ignored = e->is_unallocated || s->capture.payment.id.len > 0 ||
-                   (rc == 1 && !state_is_level_3(e->state, known.record.seq));
+                   (found && was_legacy(e->state, known.record.seq, LEGACY_UNRELATED_REPORTS));
 
-    if (rc < 0 || s->rule(e) != 0) {
-        return -1;
+    s->rule(e);
+    if (!ignored) {
+        s->capture.payment = *note;
+        release_and_store(s);
     }
-    if (ignored) {
-        return 0;
-    }
-    s->capture.payment = *note;
-    return release_and_store(s);
 }
 
 /* Whether a refund that does not match may still be the release, and must not be booked.
@@ -228,49 +210,49 @@ static bool must_wait(const struct search *s, const struct capture_note *note)
 }
 
 /* A refund is booked only after its payment, so one of an unknown payment has another's id. Its
- * release would fail after the payment had been credited. 1, 0 or -1. */
-static int reuses_id(const struct search *s, int status)
+ * release would fail after the payment had been credited. */
+static bool reuses_id(const struct search *s, enum refund_status status)
 {
     struct entry_ref payment;
-    int rc = status != REFUND_BOOKED || s->event->is_unallocated
-                 ? 1
-                 : event_find(s->event, s->payment, &payment);
 
-    return rc < 0 ? -1 : rc == 0;
+    return status == REFUND_BOOKED && !s->event->is_unallocated &&
+           !event_find(s->event, s->payment, &payment);
 }
 
 /* `noted` is what earlier events said about this refund, or NULL. */
-static int on_refund(struct search *s, const struct capture_note *note, struct capture_note *noted)
+static void on_refund(struct search *s, const struct capture_note *note, struct capture_note *noted)
 {
     struct capture *capture = &s->capture;
+    struct capture_note *place = NULL;
     bool match = matches(&capture->payment, note);
-    int status = status_of(s->event, note->id);
-    int waits = status != REFUND_UNSEEN || match ? 0
-                : must_wait(s, note)             ? 1
-                                                 : awaits_payment(s, note);
+    enum refund_status status = status_of(s->event, note->id);
 
-    if (status < 0 || waits != 0) {
-        return event_conclude(s->event, MIN(status, waits), VERDICT_UNKNOWN_TRANSACTION);
+    if (status == REFUND_UNSEEN && !match && (must_wait(s, note) || awaits_payment(s, note))) {
+        event_conclude(s->event, VERDICT_UNKNOWN_TRANSACTION);
+        return;
     }
-    struct capture_note *place = noted;
-    int is_foreign = reuses_id(s, status);
-
-    if (is_foreign < 0) {
-        return -1;
+    if (!reuses_id(s, status) && (capture->payment.id.len == 0 || match)) {
+        place = noted;
+        if (place == NULL) {
+            place = make_room(capture, note);
+        }
     }
-    if (is_foreign || (capture->payment.id.len > 0 && !match) ||
-        (place == NULL && (place = make_room(capture, note)) == NULL)) {
-        return s->rule(s->event);
+    if (place == NULL) {
+        s->rule(s->event);
+        return;
     }
     if (noted == NULL || note->request.len > 0 || note->automatic) {
         *place = *note;
     }
     bool bars = match && status == REFUND_UNSEEN && !is_released(capture);
 
-    return !bars && s->rule(s->event) != 0 ? -1 : release_and_store(s);
+    if (!bars) {
+        s->rule(s->event);
+    }
+    release_and_store(s);
 }
 
-static int decide(struct search *s)
+static void decide(struct search *s)
 {
     struct event *e = s->event;
     enum payment_event kind = (uint8_t)e->command->payload.base[0];
@@ -279,40 +261,35 @@ static int decide(struct search *s)
 
     if (kind == PAYMENT_CAPTURED ||
         (payment_flags(e->command) & (PAYMENT_CAPPED | PAYMENT_CHECKED))) {
-        return refund_cap_decide(e, s->rule, &s->capture);
-    }
-    if (set_aside && kind == PAYMENT_REFUNDED) {
-        return event_conclude(e, 0, VERDICT_APPLIED);
-    }
-    if (set_aside && (kind == PAYMENT_REFUND_FAILED || kind == PAYMENT_REINSTATED)) {
+        refund_cap_decide(e, s->rule, &s->capture);
+    } else if (set_aside && kind == PAYMENT_REFUNDED) {
+        event_conclude(e, VERDICT_APPLIED);
+    } else if (set_aside && (kind == PAYMENT_REFUND_FAILED || kind == PAYMENT_REINSTATED)) {
         noted->role = CAPTURE_FAILED_RELEASE; /* it was a real refund of the same amount */
-        return release_and_store(s);
+        release_and_store(s);
+    } else if (!read_note(e, &note)) {
+        s->rule(e);
+    } else if (kind == PAYMENT_RECEIVED) {
+        on_payment(s, &note);
+    } else {
+        on_refund(s, &note, noted);
     }
-    int rc = read_note(e, &note);
-
-    if (rc < 1) {
-        return rc < 0 ? -1 : s->rule(e);
-    }
-    return kind == PAYMENT_RECEIVED ? on_payment(s, &note) : on_refund(s, &note, noted);
 }
 
-int capture_decide(struct event *e, event_rule *rule)
+void capture_decide(struct event *e, event_rule *rule)
 {
     const struct command *c = e->command;
     struct search s = {e, rule, .payment = c->original.len > 0 ? c->original : c->id};
-    struct bytes copy = {0}; /* the notes must outlive the rule's writes */
+    struct bytes *copy = exit_buffer(e->state); /* the notes must outlive the rule's writes */
     struct slice row;
-    int rc;
 
-    if (state_capture(e->state, c->principal, s.payment, &row, e->fault) < 0) {
-        return -1;
+    TRY(state_capture, e->state, c->principal, s.payment, &row);
+    bytes_append(copy, row.base, row.len);
+    if (!capture_decode(slice_of_bytes(copy), &s.capture)) {
+        EXIT_FAIL(e->state, "state: the capture of a payment is corrupt");
     }
-    bytes_append(&copy, row.base, row.len);
-    rc = capture_decode(slice_of_bytes(&copy), &s.capture)
-             ? decide(&s)
-             : fault_set(e->fault, "state: the capture of a payment is corrupt");
-    bytes_release(&copy);
-    return rc == 0 && c->payload.base[0] == PAYMENT_RECEIVED && !event_rejected(e)
-               ? confirm_platform_report(&s)
-               : rc;
+    decide(&s);
+    if (c->payload.base[0] == PAYMENT_RECEIVED && !event_rejected(e)) {
+        confirm_platform_report(&s);
+    }
 }

@@ -45,23 +45,18 @@ static enum turn turn_of(const struct play *p, const struct record *target)
     return target->type == COMMAND_BET ? TURN_BETS : TURN_OTHERS;
 }
 
-static int order_steps(struct list *list, struct cursor steps)
+static void order_steps(struct list *list, struct cursor steps)
 {
-    bool sorted = list->play->state->level >= FEATURE_LEVEL_3;
+    bool sorted = !is_legacy(list->play->state, LEGACY_NO_NETTING);
 
     for (list->n = 0; steps.left > 0; list->n++) {
         struct place place = {TURN_UNKNOWN, list->n, .step = steps};
         struct play_step step = play_step_take(&steps);
         struct transaction row;
         struct record target;
-        int rc;
 
         sorted = sorted && step.type == COMMAND_ROLLBACK;
-        rc = sorted ? play_lookup(list->play, step.target, &row, &target) : 0;
-        if (rc < 0) {
-            return -1;
-        }
-        if (rc == 1) {
+        if (sorted && play_lookup(list->play, step.target, &row, &target)) {
             place.turn = turn_of(list->play, &target);
             place.target_seq = target.seq;
         }
@@ -70,38 +65,35 @@ static int order_steps(struct list *list, struct cursor steps)
     if (sorted) {
         qsort(list->order, list->n, sizeof *list->order, compare_places);
     }
-    return 0;
 }
 
-static int decide_steps(void *context, struct netting *netting)
+static bool decide_steps(void *context, struct netting *netting)
 {
     struct list *list = context;
     uint64_t newest_seq = 0;
 
-    list->play->netting = netting;
+    list->play->options.netting = netting;
     for (unsigned i = 0; i < list->n; i++) {
         struct place place = list->order[i];
         struct play_step step = play_step_take(&place.step);
         struct step_result *result = &list->results[place.index];
         struct decision latest;
 
-        if (play_step_decide(list->play, &step, &latest, result) != 0) {
-            return -1;
-        }
+        play_step_decide(list->play, &step, &latest, result);
         if (!verdict_is_success(latest.verdict)) {
             *list->decision = latest;
-            return 0;
+            return false;
         }
         if (result->seq > newest_seq) {
             newest_seq = result->seq;
             *list->decision = latest;
         }
     }
-    return 1;
+    return true;
 }
 
 /* Drops the draft, and records the rejected step as if it had come alone. */
-static int keep_only_rejection(struct play *p, const struct draft *draft, struct decision *d)
+static void keep_only_rejection(struct play *p, const struct draft *draft, struct decision *d)
 {
     struct state *s = p->state;
     struct record rejection;
@@ -110,38 +102,31 @@ static int keep_only_rejection(struct play *p, const struct draft *draft, struct
     bytes_append(&s->spare, d->sealed.base, d->has_record ? d->sealed.len : 0);
     draft_drop(s, draft);
     if (!d->has_record) {
-        return 0;
+        return;
     }
-    if (record_unseal(s->spare.base, s->spare.len, &rejection, p->fault) != 0) {
-        return -1;
+    exit_check(s, record_unseal(s->spare.base, s->spare.len, &rejection, s->exit->fault));
+    if (rejection.seq > draft->seq) {
+        rules_money_refuse(s, &p->step, &rejection, d);
     }
-    return rejection.seq > draft->seq ? rules_money_refuse(s, &p->step, &rejection, d, p->fault)
-                                      : 0;
 }
 
-int play_list_decide(struct play *p, struct cursor steps, struct decision *d)
+void play_list_decide(struct play *p, struct cursor steps, struct decision *d)
 {
     struct list list; /* its arrays are large and mostly unused, so it is not cleared */
     struct draft draft;
-    int rc;
 
     list.play = p;
     list.decision = d;
-    if (order_steps(&list, steps) != 0) {
-        return -1;
-    }
-    rc = netting_decide(p->state, &draft, decide_steps, &list);
-    p->netting = p->step.netting = NULL;
-    if (rc < 0) {
-        draft_drop(p->state, &draft);
-        return -1;
-    }
-    if (rc == 0) {
-        return keep_only_rejection(p, &draft, d);
+    order_steps(&list, steps);
+    bool succeeded = netting_decide(p->state, &draft, decide_steps, &list);
+
+    p->options.netting = NULL;
+    if (!succeeded) {
+        keep_only_rejection(p, &draft, d);
+        return;
     }
     draft_keep(p->state);
     for (unsigned i = 0; i < list.n; i++) {
         step_result_append(&p->state->items, &list.results[i]);
     }
-    return 0;
 }

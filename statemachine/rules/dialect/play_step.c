@@ -3,7 +3,7 @@
  * The checks in this file leave no record when they reject. A win that overtakes its bet is
  * therefore paid when the provider sends it again. */
 #include "statemachine/rules/dialect/play_step.h"
-#include "statemachine/rules/shard/decided.h"
+#include "statemachine/rules/book.h"
 
 /* The state of one step while it is decided. */
 struct attempt {
@@ -16,38 +16,32 @@ struct attempt {
     struct slice referenced;    /* the bet behind the step's reference, or empty */
 };
 
-int play_lookup(const struct play *p, struct slice id, struct transaction *t, struct record *r)
+bool play_lookup(const struct play *p, struct slice id, struct transaction *t, struct record *r)
 {
-    int rc = state_transaction(p->state, p->ids, id, t, p->fault);
-
-    if (rc < 1) {
+    if (!TRY(state_transaction, p->state, p->ids, id, t)) {
         *t = (struct transaction){0};
-        return rc;
     }
     if (t->seq == 0) {
-        return 0;
+        return false;
     }
-    return state_record(p->state, t->seq, r, p->fault) == 0 ? 1 : -1;
+    TRY(state_record, p->state, t->seq, r);
+    return true;
 }
 
-static int reject(struct attempt *a, enum verdict verdict)
+static void reject(struct attempt *a, enum verdict verdict)
 {
     a->decision->verdict = verdict;
-    return 0;
 }
 
-static int apply(struct attempt *a)
+static void apply(struct attempt *a)
 {
     struct play *p = a->play;
 
-    if (rules_money(p->state, &p->step, a->decision, p->fault) != 0) {
-        return -1;
-    }
+    rules_money(p->state, &p->step, a->decision);
     a->result->seq = a->result->first_seq = a->known_seq != 0 ? a->known_seq : p->state->seq;
     a->result->repeated = a->decision->replayed;
     a->result->bonus_minor = a->decision->bonus_minor;
     a->result->tombstone = a->decision->verdict == VERDICT_TOMBSTONE;
-    return 0;
 }
 
 /* Gives the step's reference to a bet, unless the reference is taken. */
@@ -87,18 +81,18 @@ static bool set_amount(struct attempt *a)
 /* ---- Bets ---- */
 
 /* A second bet under one reference moves nothing. */
-static int repeat_reference(struct attempt *a)
+static void repeat_reference(struct attempt *a)
 {
     struct transaction first;
     struct record record;
-    int rc = play_lookup(a->play, a->referenced, &first, &record);
 
-    if (rc < 1 || record.verdict != VERDICT_APPLIED) {
-        return rc < 0 ? -1 : reject(a, VERDICT_ROLLED_BACK);
+    if (!play_lookup(a->play, a->referenced, &first, &record) ||
+        record.verdict != VERDICT_APPLIED) {
+        reject(a, VERDICT_ROLLED_BACK);
+        return;
     }
     *a->result = (struct step_result){first.seq, first.seq, .repeated = true,
                                       .bonus_minor = record.bonus.amount_minor};
-    return 0;
 }
 
 /* -1 if the text is not an amount. */
@@ -131,84 +125,93 @@ static bool repeats_free_bet(const struct attempt *a)
                stake_minor(metadata_get(a->step->metadata, PLAY_FREE_STAKE), first->scale);
 }
 
-static int decide_bet(struct attempt *a)
+static void decide_bet(struct attempt *a)
 {
     struct play *p = a->play;
 
     if (repeats_free_bet(a)) {
         p->step.amount = (struct decimal){a->known->requested_minor, a->known->scale};
     } else if (!set_amount(a)) {
-        return reject(a, VERDICT_BAD_AMOUNT);
+        reject(a, VERDICT_BAD_AMOUNT);
+        return;
     }
     if (a->referenced.len > 0 && !slice_equal(a->referenced, a->step->id)) {
-        return repeat_reference(a);
+        repeat_reference(a);
+        return;
     }
     if (a->known_seq != 0) {
-        if (apply(a) != 0) {
-            return -1;
-        }
+        apply(a);
         if (a->decision->verdict == VERDICT_APPLIED && a->step->reference.len > 0 &&
             a->referenced.len == 0) { /* it was applied under another reference */
             *a->decision =
                 (struct decision){VERDICT_IDEMPOTENCY_CONFLICT, .conflicts = CONFLICT_BET};
         }
-        return 0;
+        return;
     }
     /* The token of a resent bet may have been lost with it, or replaced since. */
     enum token_status token = state_is_resending(p->state) ? TOKEN_CURRENT : p->token;
 
     if (token == TOKEN_UNKNOWN && (p->flags & PLAY_NEEDS_TOKEN)) {
-        return reject(a, VERDICT_UNKNOWN_SESSION);
+        reject(a, VERDICT_UNKNOWN_SESSION);
+    } else if (token == TOKEN_ROTATED) {
+        reject(a, VERDICT_SESSION_EXPIRED);
+    } else {
+        apply(a);
+        bind_reference(a, a->step->id);
     }
-    if (token == TOKEN_ROTATED) {
-        return reject(a, VERDICT_SESSION_EXPIRED);
-    }
-    if (apply(a) != 0) {
-        return -1;
-    }
-    bind_reference(a, a->step->id);
-    return 0;
 }
 
 /* ---- Wins ---- */
 
-static int decide_win(struct attempt *a)
+static enum verdict check_bet(const struct attempt *a)
+{
+    const struct play *p = a->play;
+    struct transaction bet;
+    struct record record;
+
+    if (p->step.bet.len == 0) {
+        return a->step->reference.len > 0 ? VERDICT_INVALID_BET : VERDICT_APPLIED;
+    }
+    if (a->known_seq != 0) {
+        return VERDICT_APPLIED;
+    }
+    if (!play_lookup(p, p->step.bet, &bet, &record)) {
+        return VERDICT_INVALID_BET;
+    }
+    if (!slice_equal(record.player, p->player) || slice_equal(record.currency, p->currency)) {
+        return VERDICT_APPLIED;
+    }
+    bool stands =
+        record.verdict == VERDICT_APPLIED || hook_is_amended(p->state, entry_name_of(&record));
+
+    return stands ? VERDICT_CURRENCY_MISMATCH : VERDICT_APPLIED;
+}
+
+static void decide_win(struct attempt *a)
 {
     struct play *p = a->play;
     bool by_reference = a->step->reference.len > 0;
-    struct transaction bet;
-    struct record record;
-    int rc;
 
     if (!set_amount(a)) {
-        return reject(a, VERDICT_BAD_AMOUNT);
+        reject(a, VERDICT_BAD_AMOUNT);
+        return;
     }
-    p->step.settles_round = (p->flags & PLAY_SETTLES_ROUND) != 0;
+    p->options.is_only_win = (p->flags & PLAY_SETTLES_ROUND) != 0;
     p->step.bet = by_reference ? a->referenced : a->step->target;
     if (a->known != NULL && a->step->kind == WIN_PROMO) { /* adapters need not link a prize */
         p->step.bet = a->known->bet;
     }
-    if (p->step.bet.len == 0) {
-        return by_reference ? reject(a, VERDICT_INVALID_BET) : apply(a);
+    enum verdict verdict = check_bet(a);
+
+    if (verdict != VERDICT_APPLIED) {
+        reject(a, verdict);
+        return;
     }
-    if (a->known_seq != 0) {
-        rc = apply(a);
-        if (by_reference && a->decision->conflicts == CONFLICT_AMOUNT) { /* a second win */
-            *a->decision = (struct decision){.verdict = VERDICT_ALREADY_SETTLED};
-        }
-        return rc;
+    apply(a);
+    if (a->known_seq != 0 && by_reference &&
+        a->decision->conflicts == CONFLICT_AMOUNT) { /* a second win */
+        *a->decision = (struct decision){.verdict = VERDICT_ALREADY_SETTLED};
     }
-    rc = play_lookup(p, p->step.bet, &bet, &record);
-    if (rc < 1) {
-        return rc < 0 ? -1 : reject(a, VERDICT_INVALID_BET);
-    }
-    if (!slice_equal(record.player, p->player) || slice_equal(record.currency, p->currency)) {
-        return apply(a);
-    }
-    rc = record.verdict == VERDICT_APPLIED
-             ? 1
-             : decided_find(p->state, decided_id_of(&record), p->fault);
-    return rc < 0 ? -1 : rc == 1 ? reject(a, VERDICT_CURRENCY_MISMATCH) : apply(a);
 }
 
 /* ---- Rollbacks ---- */
@@ -241,44 +244,35 @@ static enum verdict check_original(const struct attempt *a, const struct record 
     return VERDICT_APPLIED;
 }
 
-static int decide_rollback(struct attempt *a)
+static void decide_rollback(struct attempt *a)
 {
     struct play *p = a->play;
     struct command *c = &p->step;
     struct transaction original;
     struct record record;
-    int rc;
 
     c->original = a->referenced.len > 0 ? a->referenced : a->step->target;
     c->round = c->game = c->session = slice_of("");
-    c->reverses_rollback = (p->flags & PLAY_REVERSES_ROLLBACKS) != 0;
-    rc = play_lookup(p, c->original, &original, &record);
-    if (rc == 1 && a->known_seq == 0) {
-        const struct decided_id id = {c->principal, p->player, c->original};
+    a->play->options.reverses_rollback = (p->flags & PLAY_REVERSES_ROLLBACKS) != 0;
+    if (play_lookup(p, c->original, &original, &record) && a->known_seq == 0) {
+        const struct entry_name id = {c->principal, p->player, c->original};
         enum verdict verdict = check_original(a, &record);
         /* After a merge's decision, the record does not say what the player has paid. */
-        int decided = verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_TOMBSTONE
-                          ? decided_find(p->state, id, p->fault)
-                          : 0;
+        bool decided = (verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_TOMBSTONE) &&
+                       hook_is_amended(p->state, id);
 
-        if (decided < 0) {
-            return -1;
-        }
         a->decision->verdict = decided ? VERDICT_APPLIED : verdict;
     }
     if (a->decision->verdict != VERDICT_APPLIED) {
         *a->result = (struct step_result){original.seq, original.seq, .tombstone = true};
-        return 0;
+        return;
     }
-    if (rc < 0 || apply(a) != 0) {
-        return -1;
-    }
+    apply(a);
     if (original.rolled_by != 0 && original.rolled_by < a->result->seq) {
         a->result->first_seq = original.rolled_by;
         a->result->repeated = true;
     }
     bind_reference(a, c->original);
-    return 0;
 }
 
 static void begin_command(struct play *p, const struct play_step *step)
@@ -287,8 +281,8 @@ static void begin_command(struct play *p, const struct play_step *step)
 
     command_init(c);
     c->type = step->type;
-    c->of_dialect = true;
-    c->netting = p->netting;
+    c->options = &p->options;
+    p->options = (struct step_options){.of_dialect = true, .netting = p->options.netting};
     c->win_kind = step->kind;
     c->id = step->id;
     c->metadata = step->metadata;
@@ -301,34 +295,33 @@ static void begin_command(struct play *p, const struct play_step *step)
     c->session = p->session.info.id;
 }
 
-int play_step_decide(struct play *p, const struct play_step *step, struct decision *d,
-                     struct step_result *result)
+void play_step_decide(struct play *p, const struct play_step *step, struct decision *d,
+                      struct step_result *result)
 {
     struct attempt a = {p, step, d, result, .known_seq = 0};
     struct transaction known;
     struct record record;
-    int rc = play_lookup(p, step->id, &known, &record);
 
     *d = (struct decision){.verdict = VERDICT_APPLIED};
     *result = (struct step_result){0};
     begin_command(p, step);
-    if (rc == 1) { /* a retry may come with another token */
+    if (play_lookup(p, step->id, &known, &record)) { /* a retry may come with another token */
         a.known_seq = known.seq;
-        a.known = p->state->level >= FEATURE_LEVEL_3 ? &record : NULL;
+        a.known = is_legacy(p->state, LEGACY_RECOMPUTES_RETRIES) ? NULL : &record;
         p->step.session = id_copy(record.session, p->storage.session);
     }
-    if (rc >= 0 && step->reference.len > 0) {
+    if (step->reference.len > 0) {
         struct slice bet;
+        bool found =
+            TRY(state_reference, p->state, p->step.principal, p->player, step->reference, &bet);
 
-        rc = state_reference(p->state, p->step.principal, p->player, step->reference, &bet,
-                             p->fault);
-        a.referenced = id_copy(rc == 1 ? bet : slice_of(""), p->storage.target);
-    }
-    if (rc < 0) {
-        return -1;
+        a.referenced = id_copy(found ? bet : slice_of(""), p->storage.target);
     }
     if (step->type == COMMAND_BET) {
-        return decide_bet(&a);
+        decide_bet(&a);
+    } else if (step->type == COMMAND_WIN) {
+        decide_win(&a);
+    } else {
+        decide_rollback(&a);
     }
-    return step->type == COMMAND_WIN ? decide_win(&a) : decide_rollback(&a);
 }

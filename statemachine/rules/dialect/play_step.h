@@ -9,13 +9,12 @@
 struct play {
     struct state *state;
     const struct command *command;
-    struct fault *fault;
     unsigned flags;
     struct id_space ids;
     struct slice player, currency, game;
     uint8_t scale;
     enum settlement settlement;
-    struct netting *netting; /* while a list is decided */
+    struct step_options options; /* of `step` */
     enum token_status token;
     struct session session;
 
@@ -25,15 +24,15 @@ struct play {
     } storage;
 };
 
-/* Decides a step into *d, and fills *result if it succeeds. 0, or -1 if the replica is broken. */
-int play_step_decide(struct play *p, const struct play_step *step, struct decision *d,
-                     struct step_result *result);
+/* Decides a step into *d, and fills *result if it succeeds. */
+void play_step_decide(struct play *p, const struct play_step *step, struct decision *d,
+                      struct step_result *result);
 
 /* Decides all steps or none, and appends their results to state.items. *d is then the decision of
  * the rejected step, or of the step with the newest record. */
-int play_list_decide(struct play *p, struct cursor steps, struct decision *d);
+void play_list_decide(struct play *p, struct cursor steps, struct decision *d);
 
-/* The transaction under an id, zero if there is none: 1 if it has a record, 0 if not, or -1. */
-int play_lookup(const struct play *p, struct slice id, struct transaction *t, struct record *r);
+/* The transaction under an id, zero if there is none. Returns whether it has a record. */
+bool play_lookup(const struct play *p, struct slice id, struct transaction *t, struct record *r);
 
 #endif

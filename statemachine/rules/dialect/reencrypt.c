@@ -13,17 +13,17 @@ static bool replace(struct slice *stored, const struct reencryption *change)
     return found;
 }
 
-static int reencrypt_key(struct state *s, struct slice id, const struct reencryption *change,
-                         struct fault *fault)
+static void reencrypt_key(struct state *s, struct slice id, const struct reencryption *change)
 {
     struct key key;
-    int rc = state_key(s, id, &key, fault);
 
-    if (rc < 1 || !replace(&key.sealed, change)) {
-        return rc < 0 ? -1 : 0;
+    if (!TRY(state_key, s, id, &key)) {
+        return;
     }
-    state_put_key(s, id, &key);
-    return state_publish(s, CATALOGUE_KEY, id, fault);
+    if (replace(&key.sealed, change)) {
+        state_put_key(s, id, &key);
+        TRY(state_publish, s, CATALOGUE_KEY, id);
+    }
 }
 
 static bool replace_in_dialect(struct dialect_settings *settings, const struct reencryption *change)
@@ -36,29 +36,32 @@ static bool replace_in_dialect(struct dialect_settings *settings, const struct r
     return found;
 }
 
-static int reencrypt_dialect(struct state *s, struct slice principal,
-                             const struct reencryption *change, struct fault *fault)
+static void reencrypt_dialect(struct state *s, struct slice principal,
+                              const struct reencryption *change)
 {
     struct dialect_settings settings;
-    int rc = state_dialect(s, principal, &settings, fault);
 
-    if (rc < 1 || !replace_in_dialect(&settings, change)) {
-        return rc < 0 ? -1 : 0;
+    if (!TRY(state_dialect, s, principal, &settings)) {
+        return;
     }
-    state_put_dialect(s, principal, &settings);
-    s->directory++;
-    return state_publish(s, CATALOGUE_DIALECT, principal, fault);
+    if (replace_in_dialect(&settings, change)) {
+        state_put_dialect(s, principal, &settings);
+        s->directory++;
+        TRY(state_publish, s, CATALOGUE_DIALECT, principal);
+    }
 }
 
-int rules_reencrypt(struct state *s, const struct command *c, struct decision *d,
-                    struct fault *fault)
+void rules_reencrypt(struct state *s, const struct command *c, struct decision *d)
 {
     struct reencryption change;
 
     (void)d;
     if (reencryption_decode(c->payload, &change) != 0) {
-        return fault_set(fault, "state machine: a re-encryption was not validated");
+        EXIT_FAIL(s, "state machine: a re-encryption was not validated");
     }
-    return change.kind == SECRET_OF_KEY ? reencrypt_key(s, c->name, &change, fault)
-                                        : reencrypt_dialect(s, c->name, &change, fault);
+    if (change.kind == SECRET_OF_KEY) {
+        reencrypt_key(s, c->name, &change);
+    } else {
+        reencrypt_dialect(s, c->name, &change);
+    }
 }

@@ -21,8 +21,8 @@ struct cap {
     bool by_staff; /* they booked or decided the deposit, so the gateway's amount may be higher */
 };
 
-/* Reads the amounts of the payment and the event. Returns 1, or 0 after a rejection, or -1. */
-static int read_amounts(struct cap *cap)
+/* Reads the amounts of the payment and the event. Returns false after a rejection. */
+static bool read_amounts(struct cap *cap)
 {
     struct event *e = cap->event;
     struct slice currency = e->payment.currency;
@@ -32,17 +32,16 @@ static int read_amounts(struct cap *cap)
     if (!e->is_unallocated) {
         struct entry_ref deposit;
         int64_t decided_minor = 0;
-        int rc = event_find_deposit(e, e->command->original, &deposit);
 
-        if (rc < 1) {
-            return event_conclude(e, rc, VERDICT_UNKNOWN_TRANSACTION);
+        if (!event_find_deposit(e, e->command->original, &deposit)) {
+            event_conclude(e, VERDICT_UNKNOWN_TRANSACTION);
+            return false;
         }
         currency = deposit.record.currency;
         cap->payment_minor = deposit.record.requested_minor;
         cap->scale = deposit.record.scale;
-        if (deposit.record.verdict == VERDICT_APPLIED &&
-            state_refundable(e->state, deposit.record.seq, &decided_minor, e->fault) < 0) {
-            return -1;
+        if (deposit.record.verdict == VERDICT_APPLIED) {
+            TRY(state_refundable, e->state, deposit.record.seq, &decided_minor);
         }
         cap->payment_minor = MAX(cap->payment_minor + MIN(decided_minor, 0), 0);
         cap->by_staff = deposit.record.actor.len > 0 || decided_minor != 0;
@@ -72,14 +71,14 @@ static int64_t due_minor(const struct cap *cap)
     return sum;
 }
 
-static int book(const struct cap *cap, struct slice id, enum payment_event kind, int64_t minor)
+static void book(const struct cap *cap, struct slice id, enum payment_event kind, int64_t minor)
 {
-    return event_decide_as(cap->event, cap->rule, id, minor > 0 ? kind : PAYMENT_REINSTATED,
-                           (struct decimal){minor, cap->scale});
+    event_decide_as(cap->event, cap->rule, id, minor > 0 ? kind : PAYMENT_REINSTATED,
+                    (struct decimal){minor, cap->scale});
 }
 
 /* After a rejection, the resent event continues. */
-static int return_excess(const struct cap *cap)
+static void return_excess(const struct cap *cap)
 {
     int64_t excess_minor = taken_minor(cap) - due_minor(cap);
 
@@ -87,9 +86,8 @@ static int return_excess(const struct cap *cap)
         struct capped_refund *refund = &cap->notes->capped[i];
         int64_t back_minor = refund->failed ? MIN(refund->taken_minor, excess_minor) : 0;
 
-        if (back_minor > 0 && book(cap, refund->id, PAYMENT_PARTLY_REINSTATED,
-                                   refund->taken_minor - back_minor) != 0) {
-            return -1;
+        if (back_minor > 0) {
+            book(cap, refund->id, PAYMENT_PARTLY_REINSTATED, refund->taken_minor - back_minor);
         }
         if (event_rejected(cap->event)) {
             break;
@@ -97,46 +95,39 @@ static int return_excess(const struct cap *cap)
         refund->taken_minor -= back_minor;
         excess_minor -= back_minor;
     }
-    return 0;
 }
 
-/* What the ledger holds under the id and its rest (amend.c). 0 or -1. */
-static int read_left(struct event *e, struct slice id, int64_t *minor)
+/* What the ledger holds under the id and its rest (amend.c). */
+static int64_t read_left(struct event *e, struct slice id)
 {
     char rest[ID_MAX + 1];
     const struct slice parts[] = {id, foreign_id_derive(id, slice_of("rest"), rest)};
+    int64_t minor = 0;
 
-    *minor = 0;
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         struct entry_ref taken;
-        int rc = event_find(e, parts[i], &taken);
 
-        if (rc < 0) {
-            return -1;
+        if (event_find(e, parts[i], &taken)) {
+            minor += MIN(event_left_minor(&taken), INT64_MAX - minor);
         }
-        *minor += rc == 1 ? MIN(event_left_minor(&taken), INT64_MAX - *minor) : 0;
     }
-    return 0;
+    return minor;
 }
 
-/* Whether the cap may count money that staff or a platform have given back: 1, 0 or -1. */
-static int is_outdated(const struct cap *cap)
+/* Whether the cap may count money that staff or a platform have given back. */
+static bool is_outdated(const struct cap *cap)
 {
     for (unsigned i = 0; i < cap->notes->n_capped; i++) {
         const struct capped_refund *refund = &cap->notes->capped[i];
-        int64_t left_minor;
 
-        if (read_left(cap->event, refund->id, &left_minor) != 0) {
-            return -1;
-        }
-        if (left_minor < refund->taken_minor) {
-            return 1;
+        if (read_left(cap->event, refund->id) < refund->taken_minor) {
+            return true;
         }
     }
-    return 0;
+    return false;
 }
 
-static int add_refund(const struct cap *cap, bool failed)
+static void add_refund(const struct cap *cap, bool failed)
 {
     struct event *e = cap->event;
     struct capture *notes = cap->notes;
@@ -144,23 +135,26 @@ static int add_refund(const struct cap *cap, bool failed)
     const struct capped_refund refund = {e->command->id, cap->event_minor,
                                          failed ? 0 : MIN(cap->event_minor, left_minor), failed,
                                          (payment_flags(e->command) & PAYMENT_UNCAPTURED) != 0};
-    int rc = failed || cap->event_minor <= left_minor ? 0 : cap->by_staff ? 1 : is_outdated(cap);
+    bool exceeds = !failed && cap->event_minor > left_minor;
+    bool in_doubt = exceeds && (cap->by_staff || is_outdated(cap));
 
-    if (rc != 0 || notes->doubted || notes->n_capped == CAPPED_REFUNDS_MAX) {
-        return event_conclude(e, rc, VERDICT_NEEDS_REVIEW);
+    if (in_doubt || notes->doubted || notes->n_capped == CAPPED_REFUNDS_MAX) {
+        event_conclude(e, VERDICT_NEEDS_REVIEW);
+        return;
     }
-    rc = failed ? book(cap, refund.id, PAYMENT_REFUND_FAILED, refund.amount_minor)
-                : book(cap, refund.id, PAYMENT_REFUNDED, refund.taken_minor);
-
-    if (rc == 0 && !event_rejected(e)) {
+    if (failed) {
+        book(cap, refund.id, PAYMENT_REFUND_FAILED, refund.amount_minor);
+    } else {
+        book(cap, refund.id, PAYMENT_REFUNDED, refund.taken_minor);
+    }
+    if (!event_rejected(e)) {
         notes->capped[notes->n_capped++] = refund;
         state_put_capture(e->state, e->command->principal, e->command->original, notes);
     }
-    return rc;
 }
 
 /* The ledger has booked the whole payment, so another capture, or one after a failure, is news. */
-static int check_capture(const struct cap *cap)
+static void check_capture(const struct cap *cap)
 {
     struct event *e = cap->event;
     struct capture *notes = cap->notes;
@@ -172,78 +166,83 @@ static int check_capture(const struct cap *cap)
     notes->captured = true;
     notes->doubted |= !expected;
     state_put_capture(e->state, e->command->principal, e->command->original, notes);
-    return event_conclude(e, 0, expected ? VERDICT_APPLIED : VERDICT_NEEDS_REVIEW);
+    event_conclude(e, expected ? VERDICT_APPLIED : VERDICT_NEEDS_REVIEW);
 }
 
-/* With PAYMENT_CHECKED, compares an undo with the ledger. Returns 1, or 0 after a rejection, or -1.
+/* With PAYMENT_CHECKED, compares an undo with the ledger. Returns false after a rejection.
  * A repeat finds nothing left, and has the first amount. */
-static int check_undo(const struct cap *cap)
+static bool check_undo(const struct cap *cap)
 {
     struct event *e = cap->event;
     struct entry_ref taken;
-    int64_t left_minor;
 
     if ((payment_flags(e->command) & PAYMENT_CHECKED) == 0) {
-        return 1;
+        return true;
     }
-    int rc =
-        read_left(e, e->command->id, &left_minor) != 0 ? -1 : event_find(e, e->command->id, &taken);
+    int64_t left_minor = read_left(e, e->command->id);
 
-    if (rc < 1) {
-        return event_conclude(e, rc, VERDICT_UNKNOWN_TRANSACTION);
+    if (!event_find(e, e->command->id, &taken)) {
+        event_conclude(e, VERDICT_UNKNOWN_TRANSACTION);
+        return false;
     }
     if (left_minor == 0) {
         left_minor = event_left_minor(&(struct entry_ref){.record = taken.record});
     }
-    return left_minor == 0 || left_minor == cap->event_minor
-               ? 1
-               : event_conclude(e, 0, VERDICT_NEEDS_REVIEW);
+    if (left_minor != 0 && left_minor != cap->event_minor) {
+        event_conclude(e, VERDICT_NEEDS_REVIEW);
+        return false;
+    }
+    return true;
 }
 
-static int fail_known(const struct cap *cap, struct capped_refund *known)
+static void fail_known(const struct cap *cap, struct capped_refund *known)
 {
     struct event *e = cap->event;
     const struct command *c = e->command;
 
     if ((cap->notes->doubted && !known->failed) ||
         ((payment_flags(c) & PAYMENT_CHECKED) && known->amount_minor != cap->event_minor)) {
-        return event_conclude(e, 0, VERDICT_NEEDS_REVIEW);
+        event_conclude(e, VERDICT_NEEDS_REVIEW);
+        return;
     }
     known->failed = true;
-    event_conclude(e, 0, VERDICT_APPLIED);
-    int rc = cap->notes->doubted ? 0 : return_excess(cap);
-
+    event_conclude(e, VERDICT_APPLIED);
+    if (!cap->notes->doubted) {
+        return_excess(cap);
+    }
     state_put_capture(e->state, c->principal, c->original, cap->notes);
-    return rc;
 }
 
-int refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes)
+void refund_cap_decide(struct event *e, event_rule *rule, struct capture *notes)
 {
     const struct command *c = e->command;
     enum payment_event kind = (uint8_t)c->payload.base[0];
     struct capped_refund *known = capture_find_capped(notes, c->id);
     struct cap cap = {e, rule, .notes = notes};
-    int rc = read_amounts(&cap);
 
-    if (rc < 1 || kind == PAYMENT_CAPTURED) {
-        return rc < 1 ? rc : check_capture(&cap);
+    if (!read_amounts(&cap)) {
+        return;
     }
-    if ((payment_flags(c) & PAYMENT_CAPPED) == 0) {
-        return (rc = check_undo(&cap)) < 1 ? rc : rule(e);
-    }
-    /* This may be the failure of that capture, or one that the capture has since made good. */
-    if ((payment_flags(c) & PAYMENT_UNCAPTURED) && notes->captured) {
+    if (kind == PAYMENT_CAPTURED) {
+        check_capture(&cap);
+    } else if ((payment_flags(c) & PAYMENT_CAPPED) == 0) {
+        if (check_undo(&cap)) {
+            rule(e);
+        }
+    } else if ((payment_flags(c) & PAYMENT_UNCAPTURED) && notes->captured) {
+        /* This may be the failure of that capture, or one that the capture has since made good. */
         notes->doubted = true;
         state_put_capture(e->state, c->principal, c->original, notes);
-        return event_conclude(e, 0, VERDICT_NEEDS_REVIEW);
-    }
-    if (known == NULL) {
-        return (rc = check_undo(&cap)) < 1 ? rc : add_refund(&cap, kind == PAYMENT_REFUND_FAILED);
-    }
-    if (kind == PAYMENT_REFUND_FAILED) {
-        return fail_known(&cap, known);
-    }
-    bool repeats = known->failed || known->amount_minor == cap.event_minor;
+        event_conclude(e, VERDICT_NEEDS_REVIEW);
+    } else if (known == NULL) {
+        if (check_undo(&cap)) {
+            add_refund(&cap, kind == PAYMENT_REFUND_FAILED);
+        }
+    } else if (kind == PAYMENT_REFUND_FAILED) {
+        fail_known(&cap, known);
+    } else {
+        bool repeats = known->failed || known->amount_minor == cap.event_minor;
 
-    return event_conclude(e, 0, repeats ? VERDICT_APPLIED : VERDICT_IDEMPOTENCY_CONFLICT);
+        event_conclude(e, repeats ? VERDICT_APPLIED : VERDICT_IDEMPOTENCY_CONFLICT);
+    }
 }

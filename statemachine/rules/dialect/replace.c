@@ -6,62 +6,58 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/rules/shard/decided.h"
+#include "statemachine/rules/book.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 enum { SEARCHED_MAX = 10000 }; /* records of a player; bounds the time of one apply */
 
-/* 1 if staff have booked something under the event's id; else 0 or -1. */
-static int find_staff_entry(struct event *e, struct entry_ref *entry)
+/* Whether staff have booked something under the event's id. */
+static bool find_staff_entry(struct event *e, struct entry_ref *entry)
 {
-    int rc = e->state->level < FEATURE_LEVEL_3 ? 0 : event_find(e, e->command->id, entry);
-
+    if (is_legacy(e->state, LEGACY_UNRELATED_REPORTS) || !event_find(e, e->command->id, entry)) {
+        return false;
+    }
     /* The house's entries are the gateway's, even if they have an actor. */
-    return rc < 1 ? rc
-                  : entry->transaction.seq != 0 && entry->record.actor.len > 0 &&
-                        entry->record.type != COMMAND_UNALLOCATED;
+    return entry->transaction.seq != 0 && entry->record.actor.len > 0 &&
+           entry->record.type != COMMAND_UNALLOCATED;
 }
 
 /* Keeps the draft unless the event is rejected. */
-static int all_or_nothing(struct event *e, int rc, struct draft *draft)
+static void all_or_nothing(struct event *e, struct draft *draft)
 {
-    if (rc == 0 && !event_rejected(e)) {
-        draft_keep(e->state);
-    } else {
+    if (event_rejected(e)) {
         draft_drop(e->state, draft);
+    } else {
+        draft_keep(e->state);
     }
-    return event_conclude(e, rc, e->decision->verdict);
+    event_conclude(e, e->decision->verdict);
 }
 
 /* ---- Payments ---- */
 
-/* Whether a refund or dispute may have reached the deposit's player: 1, 0 or -1. A tombstone does
+/* Whether a refund or dispute may have reached the deposit's player. A tombstone does
  * not name its payment. */
-static int has_followers(const struct event *e, struct slice player, uint64_t deposit_seq)
+static bool has_followers(const struct event *e, struct slice player, uint64_t deposit_seq)
 {
     const struct command *c = e->command;
     struct player p;
 
-    if (state_player(e->state, player, &p, e->fault) != 1) {
-        return -1;
-    }
+    NEED(state_player, e->state, player, &p);
     struct record r = {.previous = p.last_seq};
 
     for (unsigned n = 0; r.previous > deposit_seq; n++) {
-        if (state_record(e->state, r.previous, &r, e->fault) != 0) {
-            return -1;
-        }
+        TRY(state_record, e->state, r.previous, &r);
         if (n == SEARCHED_MAX ||
             (slice_equal(r.gateway, c->principal) &&
              (r.verdict == VERDICT_TOMBSTONE || slice_equal(r.original, c->id)))) {
-            return 1;
+            return true;
         }
     }
-    return 0;
+    return false;
 }
 
 /* Takes back the deposit, as debt if it is spent. Nobody can reverse that. */
-static int undo_deposit(struct event *e, const struct record *deposit)
+static void undo_deposit(struct event *e, const struct record *deposit)
 {
     char id[ID_MAX + 1];
     struct command *refund = event_begin_step(
@@ -72,58 +68,59 @@ static int undo_deposit(struct event *e, const struct record *deposit)
     refund->amount = (struct decimal){deposit->requested_minor, deposit->scale};
     refund->original = e->command->id;
     refund->reason = slice_of("The gateway has reported this payment differently.");
-    refund->of_dialect = true;
+    refund->options = step_of_dialect();
     state_put_outcome(e->state, refund->gateway, refund->id);
-    return rules_money(e->state, refund, e->decision, e->fault);
+    rules_money(e->state, refund, e->decision);
 }
 
-/* Whether a merge's decision about the entry or its undo has given the player the gateway's amount:
- * 1, 0 or -1. */
-static int is_decided(const struct event *e, const struct record *entry)
+/* Whether a merge's decision about the entry or its undo has given the player the gateway's amount.
+ */
+static bool is_decided(const struct event *e, const struct record *entry)
 {
     char undo[ID_MAX + 1];
-    struct decided_id id = decided_id_of(entry);
-    int rc = decided_find(e->state, id, e->fault);
+    struct entry_name id = entry_name_of(entry);
 
+    if (hook_is_amended(e->state, id)) {
+        return true;
+    }
     id.id = foreign_id_derive(id.id, slice_of("replaced"), undo);
-    return rc != 0 ? rc : decided_find(e->state, id, e->fault);
+    return hook_is_amended(e->state, id);
 }
 
 /* The payment is not credited at once, because staff may have made up the difference already. */
-int replace_payment(struct event *e)
+void replace_payment(struct event *e)
 {
     struct entry_ref entry;
     struct draft draft;
-    int rc = find_staff_entry(e, &entry);
 
-    if (rc < 1) {
-        return rc;
+    if (!find_staff_entry(e, &entry)) {
+        return;
     }
-    if ((rc = is_decided(e, &entry.record)) != 0) {
-        return event_conclude(e, rc, VERDICT_APPLIED);
+    event_conclude(e, VERDICT_APPLIED);
+    if (is_decided(e, &entry.record)) {
+        return;
     }
     bool credited = entry.record.type == COMMAND_DEPOSIT;
-    int bound = credited ? has_followers(e, entry.record.player, entry.record.seq) : 0;
+    bool bound = credited && has_followers(e, entry.record.player, entry.record.seq);
 
-    if (event_conclude(e, bound, VERDICT_APPLIED) != 0) {
-        return -1;
-    }
     draft_begin(e->state, &draft);
-    rc = credited ? undo_deposit(e, &entry.record) : 0;
-    if (rc == 0 && !event_rejected(e)) {
-        rc = unallocated_set_aside(e, VERDICT_IDEMPOTENCY_CONFLICT);
+    if (credited) {
+        undo_deposit(e, &entry.record);
     }
-    if (rc == 0 && !event_rejected(e) && bound) { /* a payment has one player */
+    if (!event_rejected(e)) {
+        unallocated_set_aside(e, VERDICT_IDEMPOTENCY_CONFLICT);
+    }
+    if (!event_rejected(e) && bound) { /* a payment has one player */
         e->payment.player = e->step.player;
         state_put_unallocated(e->state, &e->payment);
     }
-    return all_or_nothing(e, rc, &draft);
+    all_or_nothing(e, &draft);
 }
 
 /* ---- Refunds and chargebacks ---- */
 
-/* Whether staff have reversed their entry, and the event has another amount: 1, 0 or -1. */
-static int is_withdrawn(struct event *e, const struct entry_ref *entry)
+/* Whether staff have reversed their entry, and the event has another amount. */
+static bool is_withdrawn(struct event *e, const struct entry_ref *entry)
 {
     const struct command *c = e->command;
     char rest[ID_MAX + 1];
@@ -134,98 +131,89 @@ static int is_withdrawn(struct event *e, const struct entry_ref *entry)
         c->payload.base[0] == PAYMENT_PARTLY_REINSTATED ||
         decimal_to_minor(c->amount, entry->record.scale, &minor) != 0 ||
         minor == entry->record.requested_minor) {
-        return 0;
+        return false;
     }
-    int amended = event_is_booked(e, foreign_id_derive(c->id, slice_of("rest"), rest));
+    bool amended = event_is_booked(e, foreign_id_derive(c->id, slice_of("rest"), rest));
 
-    if (amended < 0 ||
-        state_record(e->state, entry->transaction.rolled_by, &reversal, e->fault) != 0) {
-        return -1;
-    }
+    TRY(state_record, e->state, entry->transaction.rolled_by, &reversal);
     return !amended && reversal.actor.len > 0;
 }
 
-/* Whether the entry takes from the event's payment, or from an assignment of it: 1, 0 or -1. The
+/* Whether the entry takes from the event's payment, or from an assignment of it. The
  * house's release follows an assignment's deposit. */
-static int takes_from_payment(const struct event *e, const struct entry_ref *entry)
+static bool takes_from_payment(const struct event *e, const struct entry_ref *entry)
 {
     struct record next;
 
     if (!event_concerns(e, entry) || slice_equal(entry->record.original, e->command->original)) {
         return event_concerns(e, entry);
     }
-    if (state_record(e->state, entry->transaction.deposit_seq + 1, &next, e->fault) != 0) {
-        return -1;
-    }
+    TRY(state_record, e->state, entry->transaction.deposit_seq + 1, &next);
     return next.type == COMMAND_UNALLOCATED && next.credit.kind == ACCOUNT_GATEWAY &&
            slice_equal(next.original, e->command->original);
 }
 
-/* Whether the entry is beyond amending: 1, 0 or -1. */
-static int is_wrong(struct event *e, const struct entry_ref *entry)
+/* Whether the entry is beyond amending. */
+static bool is_wrong(struct event *e, const struct entry_ref *entry)
 {
     const struct command *c = e->command;
-    int rc = takes_from_payment(e, entry);
 
-    if (rc < 1) {
-        return rc < 0 ? -1 : 1;
+    if (!takes_from_payment(e, entry)) {
+        return true;
     }
-    int decided = state_outcome(e->state, c->principal, c->id, e->fault);
+    bool decided = TRY(state_outcome, e->state, c->principal, c->id);
 
-    if (decided != 0 || c->payload.base[0] == PAYMENT_REINSTATED) { /* which has no amount */
-        return decided < 0 ? -1 : 0;
+    if (decided || c->payload.base[0] == PAYMENT_REINSTATED) { /* which has no amount */
+        return false;
     }
-    return slice_equal(c->currency, entry->record.currency) ? is_withdrawn(e, entry) : 1;
+    return !slice_equal(c->currency, entry->record.currency) || is_withdrawn(e, entry);
 }
 
-/* Whether an earlier event has got this id, here or on the payment's former shards: 1, 0 or -1. */
-static int is_in_use(struct event *e, struct slice id)
+/* Whether an earlier event has got this id, here or on the payment's former shards. */
+static bool is_in_use(struct event *e, struct slice id)
 {
     char reversal[ID_MAX + 1];
-    int rc = event_is_booked(e, id);
 
-    return rc != 0 ? rc : event_is_booked(e, foreign_id_derive(id, slice_of("reverse"), reversal));
+    return event_is_booked(e, id) ||
+           event_is_booked(e, foreign_id_derive(id, slice_of("reverse"), reversal));
 }
 
-static int undo_and_decide(struct event *e, const struct entry_ref *entry,
-                           const struct command *renamed, event_rule *rule)
+static void undo_and_decide(struct event *e, const struct entry_ref *entry,
+                            const struct command *renamed, event_rule *rule)
 {
     struct command *reversal = event_begin_step(e, COMMAND_REVERSAL, slice_of(""));
     struct draft draft;
-    int rc = 0;
 
     reversal->player = id_copy(entry->record.player, e->player);
     reversal->original = e->command->id;
     reversal->amount = (struct decimal){0};
-    reversal->of_dialect = true;
+    reversal->options = step_of_dialect();
     draft_begin(e->state, &draft);
     if (entry->transaction.deposit_seq != 0 && entry->transaction.rolled_by == 0) {
-        rc = rules_reversal(e->state, reversal, e->decision, e->fault);
+        rules_reversal(e->state, reversal, e->decision);
     }
-    if (rc == 0 && !event_rejected(e)) {
-        rc = event_decide_other(e, renamed, rule);
+    if (!event_rejected(e)) {
+        event_decide_other(e, renamed, rule);
     }
-    return all_or_nothing(e, rc, &draft);
+    all_or_nothing(e, &draft);
 }
 
-int replace_decide(struct event *e, event_rule *rule)
+void replace_decide(struct event *e, event_rule *rule)
 {
     struct command renamed = *e->command;
     char id[ID_MAX + 1];
     struct entry_ref entry;
 
     if (renamed.original.len == 0) {
-        return rule(e);
+        rule(e);
+        return;
     }
     renamed.id = foreign_id_derive(renamed.id, slice_of("gateway"), id);
-    int rc = is_in_use(e, renamed.id);
-
-    if (rc != 0) {
-        return rc < 0 ? -1 : event_decide_other(e, &renamed, rule);
+    if (is_in_use(e, renamed.id)) {
+        event_decide_other(e, &renamed, rule);
+    } else if (find_staff_entry(e, &entry) && is_wrong(e, &entry)) {
+        undo_and_decide(e, &entry, &renamed, rule);
+    } else {
+        rule(e);
     }
-    rc = find_staff_entry(e, &entry);
-    if (rc == 1) {
-        rc = is_wrong(e, &entry);
-    }
-    return rc < 0 ? -1 : rc == 1 ? undo_and_decide(e, &entry, &renamed, rule) : rule(e);
 }

@@ -6,22 +6,18 @@
 #include "statemachine/rules/rules.h"
 #include "statemachine/state/state_dialect.h"
 
-int rules_play(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
-int rules_gateway_event(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault);
-int rules_handover(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault);
-int rules_grant(struct state *s, const struct command *c, struct decision *d, struct fault *fault);
+rule_fn rules_play;
+rule_fn rules_gateway_event;
+rule_fn rules_handover;
+rule_fn rules_grant;
 
 /* Applies the payload, if any, of a principal's creation or update. Call it after every other
  * check: it either rejects the command or writes the settings. */
-int rules_dialect_change(struct state *s, const struct command *c, const struct policy *policy,
-                         enum verdict *verdict, struct fault *fault);
+void rules_dialect_change(struct state *s, const struct command *c, const struct policy *policy,
+                          enum verdict *verdict);
 
 /* See types/dialect/kept.h. */
-int rules_kept_retried(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault);
-int rules_kept_dismiss(struct state *s, const struct command *c, struct decision *d,
-                       struct fault *fault);
+rule_fn rules_kept_retried;
+rule_fn rules_kept_dismiss;
 
 #endif

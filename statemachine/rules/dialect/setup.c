@@ -2,51 +2,43 @@
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/rules/shard/rules_shard.h"
 
-int rules_dialect_change(struct state *s, const struct command *c, const struct policy *policy,
-                         enum verdict *verdict, struct fault *fault)
+void rules_dialect_change(struct state *s, const struct command *c, const struct policy *policy,
+                          enum verdict *verdict)
 {
     struct dialect_settings settings = {0};
     struct dialect_change change;
-    int rc;
 
     if (c->payload.len == 0) {
-        return 0;
+        return;
     }
     if (dialect_change_decode(c->payload, &change) != 0) {
-        return fault_set(fault, "state machine: a dialect change was not validated");
-    }
-    rc = state_dialect(s, c->name, &settings, fault);
-    if (rc < 0) {
-        return -1;
+        EXIT_FAIL(s, "state machine: a dialect change was not validated");
     }
     /* Another dialect would map retries of old transactions to other ids. */
-    if (rc == 1 && !slice_equal(settings.name, change.to.name)) {
+    if (TRY(state_dialect, s, c->name, &settings) && !slice_equal(settings.name, change.to.name)) {
         *verdict = VERDICT_ALREADY_EXISTS;
-        return 0;
+        return;
     }
     /* A gateway's events need not name a player. */
     if (c->role == ROLE_GATEWAY && policy->ids_scope == IDS_PER_PLAYER) {
         *verdict = VERDICT_IDS_SCOPE_FIXED;
-        return 0;
+        return;
     }
     dialect_settings_apply(&settings, &change, s->clock_ms);
     state_put_dialect(s, c->name, &settings);
-    return 0;
 }
 
-static int create_grant(struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault)
+static void create_grant(struct state *s, const struct command *c, struct decision *d)
 {
     struct principal provider;
     struct currency *currency;
     struct player player;
-    int rc = state_principal(s, c->principal, &provider, fault);
 
-    if (rc < 1 || provider.role != ROLE_PROVIDER) {
+    if (!TRY(state_principal, s, c->principal, &provider) || provider.role != ROLE_PROVIDER) {
         d->verdict = VERDICT_UNKNOWN_PROVIDER;
-    } else if ((rc = state_currency(s, c->currency, &currency, fault)) < 1) {
+    } else if (!TRY(state_currency, s, c->currency, &currency)) {
         d->verdict = VERDICT_UNKNOWN_CURRENCY;
-    } else if ((rc = state_player(s, c->player, &player, fault)) < 1) {
+    } else if (!TRY(state_player, s, c->player, &player)) {
         d->verdict = VERDICT_UNKNOWN_PLAYER;
     } else if (!player_may_hold(&player, c->currency)) {
         d->verdict = VERDICT_CURRENCY_MISMATCH;
@@ -56,26 +48,21 @@ static int create_grant(struct state *s, const struct command *c, struct decisio
         state_put_grant(s, c->principal, c->id,
                         &(struct grant){GRANT_OPEN, c->player, c->currency, .game = c->game});
     }
-    return rc < 0 ? -1 : 0;
 }
 
 /* Creates a grant or, with `disabled`, cancels it. Both may be repeated. */
-int rules_grant(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_grant(struct state *s, const struct command *c, struct decision *d)
 {
     struct grant grant;
-    int rc = state_grant(s, c->principal, c->id, &grant, fault);
+    bool found = TRY(state_grant, s, c->principal, c->id, &grant);
 
-    if (rc < 0 ||
-        rules_check_suspension(s, rc == 1 ? grant.player : c->player, &d->verdict, fault) != 0) {
-        return -1;
-    }
+    rules_check_suspension(s, found ? grant.player : c->player, &d->verdict);
     if (d->verdict == VERDICT_MERGING) {
-        return 0;
+        return;
     }
-    if (rc == 0 && !c->disabled) {
-        return create_grant(s, c, d, fault);
-    }
-    if (rc == 0) {
+    if (!found && !c->disabled) {
+        create_grant(s, c, d);
+    } else if (!found) {
         d->verdict = VERDICT_UNKNOWN_GRANT;
     } else if (!c->disabled) {
         d->conflicts |= slice_equal(c->player, grant.player) ? 0 : CONFLICT_PLAYER;
@@ -89,5 +76,4 @@ int rules_grant(struct state *s, const struct command *c, struct decision *d, st
         grant.status = GRANT_CANCELLED;
         state_put_grant(s, c->principal, c->id, &grant);
     }
-    return 0;
 }

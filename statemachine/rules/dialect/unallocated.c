@@ -9,10 +9,11 @@
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/shard/merge.h"
 
-int unallocated_book(struct event *e, struct slice id, enum direction direction,
-                     int64_t amount_minor, struct slice metadata)
+void unallocated_book(struct event *e, struct slice id, enum direction direction,
+                      int64_t amount_minor, struct slice metadata)
 {
     struct unallocated *payment = &e->payment;
+    const struct id_space ids = {.principal = payment->gateway};
     const struct account gateway = {ACCOUNT_GATEWAY, payment->gateway};
     const struct account house = {ACCOUNT_HOUSE, slice_of("unallocated")};
     struct record r = {.type = COMMAND_UNALLOCATED,
@@ -27,42 +28,40 @@ int unallocated_book(struct event *e, struct slice id, enum direction direction,
                        .key = e->command->key,
                        .reason = e->command->reason,
                        .metadata = metadata};
-    int rc = state_transaction(e->state, (struct id_space){.principal = payment->gateway}, id,
-                               &(struct transaction){0}, e->fault);
 
-    if (rc != 0) {
-        return event_conclude(e, rc, VERDICT_IDEMPOTENCY_CONFLICT);
+    if (TRY(state_transaction, e->state, ids, id, &(struct transaction){0})) {
+        event_conclude(e, VERDICT_IDEMPOTENCY_CONFLICT);
+        return;
     }
     if (!money_add(payment->remaining_minor, direction == TO_HOUSE ? amount_minor : -amount_minor,
                    &payment->remaining_minor)) {
-        return event_conclude(e, 0, VERDICT_BALANCE_OVERFLOW);
+        event_conclude(e, VERDICT_BALANCE_OVERFLOW);
+        return;
     }
-    if (money_book_house(e->state, &r, e->command->origin, e->fault) != 0) {
-        return -1;
-    }
-    if (e->state->level >= FEATURE_LEVEL_3 && e->command->type != COMMAND_HANDOVER &&
-        state_add_entry_id(e->state, payment->gateway, payment->id, id, e->fault) != 0) {
-        return -1;
+    money_book_house(e->state, &r, e->command->origin);
+    if (!is_legacy(e->state, LEGACY_UNLINKED_HOUSE_ENTRIES) &&
+        e->command->type != COMMAND_HANDOVER) {
+        TRY(state_add_entry_id, e->state, payment->gateway, payment->id, id);
     }
     state_put_unallocated(e->state, payment);
-    return event_conclude(e, 0, VERDICT_APPLIED);
+    event_conclude(e, VERDICT_APPLIED);
 }
 
 /* The record takes the payment's id, so that a platform cannot credit it as well, unless a rejected
  * deposit or an entry by staff has that id already. */
-int unallocated_set_aside(struct event *e, enum verdict cause)
+void unallocated_set_aside(struct event *e, enum verdict cause)
 {
     const struct command *c = e->command;
     struct currency *currency;
     char derived[ID_MAX + 1];
-    int taken = state_is_reopening(e->state) /* it records no rejection */
-                    ? event_find(e, c->id, &(struct entry_ref){0})
-                    : verdict_is_recorded(cause) || cause == VERDICT_IDEMPOTENCY_CONFLICT;
+    bool taken = state_is_reopening(e->state) /* it records no rejection */
+                     ? event_find(e, c->id, &(struct entry_ref){0})
+                     : verdict_is_recorded(cause) || cause == VERDICT_IDEMPOTENCY_CONFLICT;
     struct slice id = taken ? foreign_id_derive(c->id, slice_of("unallocated"), derived) : c->id;
-    int rc = taken < 0 ? -1 : state_currency(e->state, c->currency, &currency, e->fault);
 
-    if (rc < 1) {
-        return event_conclude(e, rc, VERDICT_UNKNOWN_CURRENCY);
+    if (!TRY(state_currency, e->state, c->currency, &currency)) {
+        event_conclude(e, VERDICT_UNKNOWN_CURRENCY);
+        return;
     }
     e->payment = (struct unallocated){.gateway = c->principal,
                                       .id = c->id,
@@ -73,14 +72,15 @@ int unallocated_set_aside(struct event *e, enum verdict cause)
                                       .seq = e->state->seq + 1,
                                       .at_ms = e->state->clock_ms};
     if (decimal_to_minor(c->amount, currency->scale, &e->payment.amount_minor) != 0) {
-        return event_conclude(e, 0, VERDICT_BAD_AMOUNT);
+        event_conclude(e, VERDICT_BAD_AMOUNT);
+        return;
     }
-    return unallocated_book(e, id, TO_HOUSE, e->payment.amount_minor, slice_of(""));
+    unallocated_book(e, id, TO_HOUSE, e->payment.amount_minor, slice_of(""));
 }
 
 /* Whether the player still has the payment by a platform's report, which a restore or a merge has
- * made the same payment (see book_replay.c). 1, 0 or -1. */
-static int is_rebooked(const struct event *e, struct slice player)
+ * made the same payment (see book_replay.c). */
+static bool is_rebooked(const struct event *e, struct slice player)
 {
     const struct unallocated *p = &e->payment;
     const struct payment_name name = {
@@ -88,110 +88,109 @@ static int is_rebooked(const struct event *e, struct slice player)
     struct state *s = e->state;
     struct entry_ref other;
     const struct record *r = &other.record;
-    int rc = s->level < FEATURE_LEVEL_3 || s->adoption != NULL || p->player.len > 0
-                 ? 0
-                 : state_others_payment(s, &name, &other, e->fault);
 
-    if (rc < 1 || r->type != COMMAND_DEPOSIT || r->amount_minor != p->amount_minor ||
+    if (is_legacy(s, LEGACY_UNRELATED_REPORTS) || mode_is_exempt(s) || p->player.len > 0) {
+        return false;
+    }
+    if (!TRY(state_others_payment, s, &name, &other)) {
+        return false;
+    }
+    if (r->type != COMMAND_DEPOSIT || r->amount_minor != p->amount_minor ||
         !slice_equal(r->currency, p->currency) ||
         other.transaction.taken_minor >= r->amount_minor) {
-        return rc < 0 ? -1 : 0;
+        return false;
     }
-    return state_precedes_opening(s, r->seq)
-               ? 1
-               : state_merge_status(s, player, &(struct merge_status){0}, e->fault);
+    return state_precedes_opening(s, r->seq) ||
+           TRY(state_merge_status, s, player, &(struct merge_status){0});
 }
 
 /* If a merge has taken a duplicate of the payment back, notes that for its new deposit `id`. */
-static int note_duplicate(const struct event *e, struct slice id)
+static void note_duplicate(const struct event *e, struct slice id)
 {
     const struct unallocated *p = &e->payment;
     char mark[ID_MAX + 1];
-    int rc = e->state->level < FEATURE_LEVEL_3 || p->player.len == 0
-                 ? 0
-                 : state_outcome(e->state, p->gateway,
-                                 merge_take_back_id(p->deposit.len > 0 ? p->deposit : p->id, mark),
-                                 e->fault);
 
-    if (rc == 1) {
+    if (is_legacy(e->state, LEGACY_NO_MERGES) || p->player.len == 0) {
+        return;
+    }
+    struct slice taken_back = merge_take_back_id(p->deposit.len > 0 ? p->deposit : p->id, mark);
+
+    if (TRY(state_outcome, e->state, p->gateway, taken_back)) {
         state_put_outcome(e->state, e->command->principal, merge_take_back_id(id, mark));
     }
-    return rc < 0 ? -1 : 0;
 }
 
 /* An ordinary deposit, so that limits, exclusions, reports and later chargebacks apply. The house
  * pays the gateway's account the same amount. */
-int unallocated_assign(struct event *e)
+void unallocated_assign(struct event *e)
 {
     struct unallocated *payment = &e->payment;
     char deposit_id[ID_MAX + 1], release_id[ID_MAX + 1];
     struct command *deposit = event_begin_step(
         e, COMMAND_DEPOSIT, id_for_next_record(e->state, payment->id, "assign", deposit_id));
     struct draft draft;
-    int rc;
 
     /* A payment has one player, who also bears its refunds and chargebacks. */
     if (payment->player.len > 0 && !slice_equal(payment->player, deposit->player)) {
-        return event_conclude(e, 0, VERDICT_PAYMENT_RESOLVED);
+        event_conclude(e, VERDICT_PAYMENT_RESOLVED);
+        return;
     }
     if (payment->remaining_minor <= 0) {
-        return event_conclude(e, 0,
-                              payment->player.len > 0 ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+        event_conclude(e, payment->player.len > 0 ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+        return;
     }
-    if ((rc = is_rebooked(e, deposit->player)) != 0) {
-        return event_conclude(e, rc, VERDICT_PAYMENT_RESOLVED);
+    if (is_rebooked(e, deposit->player)) {
+        event_conclude(e, VERDICT_PAYMENT_RESOLVED);
+        return;
     }
-    const struct adoption *adoption = e->state->adoption;
+    const struct adoption *adoption = mode_adoption(e->state);
 
-    if (adoption != NULL && adoption->deposit.len > 0 &&
-        event_id_taken(e, adoption->deposit) == 0) {
+    if (adoption != NULL && adoption->deposit.len > 0 && !event_id_taken(e, adoption->deposit)) {
         deposit->id = adoption->deposit;
     }
-    rc = event_id_taken(e, deposit->id);
-    if (rc != 0) {
-        return event_conclude(e, rc, VERDICT_IDEMPOTENCY_CONFLICT);
+    if (event_id_taken(e, deposit->id)) {
+        event_conclude(e, VERDICT_IDEMPOTENCY_CONFLICT);
+        return;
     }
     deposit->currency = payment->currency;
     deposit->amount = (struct decimal){payment->remaining_minor, payment->scale};
     draft_begin(e->state, &draft);
-    rc = note_duplicate(e, deposit->id);
+    note_duplicate(e, deposit->id);
     payment->player = deposit->player;
     payment->deposit = deposit->id;
-    rc = rc != 0 ? rc : rules_money(e->state, deposit, e->decision, e->fault);
-    if (rc == 0 && !event_rejected(e)) {
-        rc = unallocated_book(e, id_for_next_record(e->state, payment->id, "release", release_id),
-                              TO_GATEWAY, payment->remaining_minor, slice_of(""));
+    rules_money(e->state, deposit, e->decision);
+    if (!event_rejected(e)) {
+        unallocated_book(e, id_for_next_record(e->state, payment->id, "release", release_id),
+                         TO_GATEWAY, payment->remaining_minor, slice_of(""));
     }
-    if (rc == 0 && !event_rejected(e)) {
-        draft_keep(e->state);
-    } else {
+    if (event_rejected(e)) {
         draft_drop(e->state, &draft);
+    } else {
+        draft_keep(e->state);
     }
-    return event_conclude(e, rc, e->decision->verdict);
+    event_conclude(e, e->decision->verdict);
 }
 
-int unallocated_pass_on(const struct event *e, int64_t before_minor)
+void unallocated_pass_on(const struct event *e, int64_t before_minor)
 {
     const struct command *c = e->command;
     struct decision ignored = {.verdict = VERDICT_APPLIED};
     struct command assign = *c;
-    struct event next = {e->state, &assign, &ignored, e->fault, .is_unallocated = true};
+    struct event next = {e->state, &assign, &ignored, .is_unallocated = true};
 
     /* A replaced deposit can give the payment a player before anyone has assigned it. */
     if (event_rejected(e) || e->payment.deposit.len == 0 ||
         e->payment.remaining_minor <= before_minor) {
-        return 0;
+        return;
     }
-    if (state_unallocated(e->state, c->principal, c->original.len > 0 ? c->original : c->id,
-                          &next.payment, e->fault) != 1) {
-        return -1;
-    }
+    NEED(state_unallocated, e->state, c->principal, c->original.len > 0 ? c->original : c->id,
+         &next.payment);
     *e->decision = ignored; /* a record in it would not outlive the deposit */
     assign.player = id_copy(next.payment.player, next.player);
-    return unallocated_assign(&next);
+    unallocated_assign(&next);
 }
 
-int unallocated_refund(struct event *e)
+void unallocated_refund(struct event *e)
 {
     struct unallocated *payment = &e->payment;
     char id[ID_MAX + 1];
@@ -199,12 +198,14 @@ int unallocated_refund(struct event *e)
     if (payment->remaining_minor <= 0) {
         bool refunded = payment->player.len == 0 || payment->unconfirmed_minor > 0;
 
-        return event_conclude(e, 0, refunded ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+        event_conclude(e, refunded ? VERDICT_APPLIED : VERDICT_PAYMENT_RESOLVED);
+        return;
     }
     if (!money_add(payment->unconfirmed_minor, payment->remaining_minor,
                    &payment->unconfirmed_minor)) {
-        return event_conclude(e, 0, VERDICT_BALANCE_OVERFLOW);
+        event_conclude(e, VERDICT_BALANCE_OVERFLOW);
+        return;
     }
-    return unallocated_book(e, id_for_next_record(e->state, payment->id, "refund", id), TO_GATEWAY,
-                            payment->remaining_minor, slice_of(""));
+    unallocated_book(e, id_for_next_record(e->state, payment->id, "refund", id), TO_GATEWAY,
+                     payment->remaining_minor, slice_of(""));
 }

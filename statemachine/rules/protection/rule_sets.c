@@ -3,39 +3,33 @@
 #include "statemachine/state/profile.h"
 #include "statemachine/state/protection/state_rule_set.h"
 
-int rules_rule_set_create(struct state *s, const struct command *c, struct decision *d,
-                          struct fault *fault)
+void rules_rule_set_create(struct state *s, const struct command *c, struct decision *d)
 {
     struct rule_set set;
-    int rc = state_rule_set(s, c->name, &set, fault);
 
-    if (rc != 0) {
-        d->verdict = rc == 1 && set.origin == c->origin ? VERDICT_APPLIED : VERDICT_ALREADY_EXISTS;
-        return rc < 0 ? -1 : 0;
+    if (TRY(state_rule_set, s, c->name, &set)) {
+        d->verdict = set.origin == c->origin ? VERDICT_APPLIED : VERDICT_ALREADY_EXISTS;
+        return;
     }
     set = (struct rule_set){c->origin, .n_limits = c->n_limits};
     terms_decode(c->payload, &set.terms);
     for (uint8_t i = 0; i < c->n_limits; i++) {
         set.limits[i] = c->limits[i];
-        rc = rules_scale_limit(s, &set.limits[i], &d->verdict, fault);
-        if (rc != 0 || d->verdict != VERDICT_APPLIED) {
-            return rc;
+        rules_scale_limit(s, &set.limits[i], &d->verdict);
+        if (d->verdict != VERDICT_APPLIED) {
+            return;
         }
     }
     state_put_rule_set(s, c->name, &set);
-    return 0;
 }
 
-int rules_find_rule_set(const struct state *s, struct slice id, struct rule_set *set,
-                        enum verdict *verdict, struct fault *fault)
+void rules_find_rule_set(const struct state *s, struct slice id, struct rule_set *set,
+                         enum verdict *verdict)
 {
     *set = (struct rule_set){.terms = terms_default()};
-    int rc = id.len == 0 ? 1 : state_rule_set(s, id, set, fault);
-
-    if (rc == 0) {
+    if (id.len > 0 && !TRY(state_rule_set, s, id, set)) {
         *verdict = VERDICT_UNKNOWN_RULE_SET;
     }
-    return rc < 0 ? -1 : 0;
 }
 
 void protection_retain(struct protection *p, struct terms terms, uint64_t clock_ms)
@@ -68,16 +62,10 @@ struct terms rules_terms_of_update(const struct state *s, const struct command *
     return terms_decode(c->payload, &carried) ? terms_strictest(terms, carried) : terms;
 }
 
-int rules_check_wagering(const struct state *s, struct slice player, uint32_t wagering,
-                         enum verdict *verdict, struct fault *fault)
+bool rules_allows_wagering(const struct state *s, struct slice player, uint32_t wagering)
 {
     struct protection p;
 
-    if (state_protection(s, player, &p, fault) < 0) {
-        return -1;
-    }
-    if (wagering > protection_terms_at(&p, s->clock_ms).max_wagering) {
-        *verdict = VERDICT_WAGERING_TOO_HIGH;
-    }
-    return 0;
+    TRY(state_protection, s, player, &p);
+    return wagering <= protection_terms_at(&p, s->clock_ms).max_wagering;
 }

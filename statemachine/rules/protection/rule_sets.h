@@ -1,4 +1,4 @@
-/* The rules of rule sets. Return values and threads are as in rules.h.
+/* Players, their statuses and limits, and rule sets. Return values and threads are as in rules.h.
  *
  * A change of set applies at once where it is stricter. Where it is looser, the earlier terms and
  * default limits stay for the cooling-off period that was in force. A removal is such a change. */
@@ -7,12 +7,16 @@
 
 #include "statemachine/rules/rules.h"
 
-int rules_rule_set_create(struct state *s, const struct command *c, struct decision *d,
-                          struct fault *fault);
+rule_fn rules_rule_set_create;
+rule_fn rules_player_create;
+rule_fn rules_player_update;
+/* An update that lifts no restriction. */
+rule_fn rules_player_tighten;
+rule_fn rules_password_set;
 
 /* Loads set `id`, or the terms of a player without one if `id` is empty. May set *verdict. */
-int rules_find_rule_set(const struct state *s, struct slice id, struct rule_set *set,
-                        enum verdict *verdict, struct fault *fault);
+void rules_find_rule_set(const struct state *s, struct slice id, struct rule_set *set,
+                         enum verdict *verdict);
 
 /* Keeps `terms` in force for one cooling-off period, unless the player's own are as strict. */
 void protection_retain(struct protection *p, struct terms terms, uint64_t clock_ms);
@@ -25,8 +29,7 @@ void protection_assign(struct protection *p, struct slice id, struct terms terms
 struct terms rules_terms_of_update(const struct state *s, const struct command *c,
                                    const struct protection *p);
 
-/* Sets *verdict to VERDICT_WAGERING_TOO_HIGH if the player may not get such a bonus. */
-int rules_check_wagering(const struct state *s, struct slice player, uint32_t wagering,
-                         enum verdict *verdict, struct fault *fault);
+/* Whether the player may get a bonus with this multiple. */
+bool rules_allows_wagering(const struct state *s, struct slice player, uint32_t wagering);
 
 #endif

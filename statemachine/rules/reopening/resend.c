@@ -37,8 +37,7 @@ static void describe_play(const struct command *c, struct attempt *a)
 }
 
 /* a->name.id is empty if the command books nothing. */
-static int describe(const struct state *s, const struct command *c, struct attempt *a,
-                    struct fault *fault)
+static void describe(const struct state *s, const struct command *c, struct attempt *a)
 {
     a->name = (struct rejection_name){.provider = c->provider, .id = c->id};
     a->shown = (struct rejection){.type = c->type,
@@ -62,7 +61,7 @@ static int describe(const struct state *s, const struct command *c, struct attem
         a->name.id = c->original;
     }
     a->shown.id = a->name.id;
-    return state_id_space(s, c->principal, c->player, &a->name.ids, fault);
+    TRY(state_id_space, s, c->principal, c->player, &a->name.ids);
 }
 
 /* The transaction is booked, was decided before the restore, or has been cancelled. A rollback may
@@ -85,86 +84,80 @@ static bool passes_through(enum verdict verdict)
 }
 
 /* Lets a rollback of one of the call's items find out that it has to wait. */
-static int name_items(struct state *s, const struct command *c, struct rejection_name name,
-                      struct fault *fault)
+static void name_items(struct state *s, const struct command *c, struct rejection_name name)
 {
     uint64_t number;
-    int rc = state_find_rejection(s, &name, &number, fault);
 
+    if (!TRY(state_find_rejection, s, &name, &number)) {
+        return;
+    }
     name.step = STEP_OF_ITEM;
-    if (rc == 1 && c->type == COMMAND_ATOMIC) {
+    if (c->type == COMMAND_ATOMIC) {
         for (unsigned i = 0; i < c->n_items; i++) {
             name.id = c->items[i].id;
             state_name_rejection(s, &name, number);
         }
-    } else if (rc == 1 && c->type == COMMAND_PLAY) {
+    } else if (c->type == COMMAND_PLAY) {
         for (struct cursor steps = steps_of(c); steps.left > 0;) {
             name.id = play_step_take(&steps).id;
             state_name_rejection(s, &name, number);
         }
     }
-    return rc < 0 ? -1 : 0;
 }
 
 /* A command that is routed by what it refers to goes to any shard while no shard has that. Its
- * next attempt may go to another one, and so would never take it off this list. 1, 0 or -1. */
-static int is_stray(const struct state *s, const struct command *c, enum verdict cause,
-                    struct fault *fault)
+ * next attempt may go to another one, and so would never take it off this list. */
+static bool is_stray(const struct state *s, const struct command *c, enum verdict cause)
 {
     struct shard_identity shard;
 
     if ((c->player.len > 0 && c->type != COMMAND_PAYMENT) ||
         (cause != VERDICT_UNKNOWN_TRANSACTION && cause != VERDICT_UNKNOWN_GRANT)) {
-        return 0;
+        return false;
     }
-    return state_shard_identity(s, &shard, fault) < 0 ? -1 : shard.epoch != 0;
+    TRY(state_shard_identity, s, &shard);
+    return shard.epoch != 0;
 }
 
-static int conclude(struct state *s, const struct command *c, struct attempt *a, struct decision *d,
-                    struct fault *fault)
+static void conclude(struct state *s, const struct command *c, struct attempt *a,
+                     struct decision *d)
 {
     if (c->dry_run || passes_through(d->verdict)) {
-        return 0;
+        return;
     }
     if (has_outcome(c, d)) {
-        return state_resolve_rejection(s, &a->name, fault);
+        TRY(state_resolve_rejection, s, &a->name);
+        return;
     }
     a->shown.cause = d->verdict;
     *d = (struct decision){.verdict = d->verdict == VERDICT_CLUSTER_CLOSED ? d->verdict
                                                                            : VERDICT_DEFERRED};
-    int unlisted = a->name.id.len == 0 ? 1 : is_stray(s, c, a->shown.cause, fault);
-
-    if (unlisted != 0) {
-        return unlisted < 0 ? -1 : 0;
+    if (a->name.id.len > 0 && !is_stray(s, c, a->shown.cause)) {
+        TRY(state_add_rejection, s, &a->name, &a->shown);
+        name_items(s, c, a->name);
     }
-    return state_add_rejection(s, &a->name, &a->shown, fault) != 0
-               ? -1
-               : name_items(s, c, a->name, fault);
 }
 
-int resend_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
-                  struct fault *fault)
+void resend_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d)
 {
     struct attempt a;
     uint64_t number;
-    int rc = describe(s, c, &a, fault) != 0 ? -1 : state_find_rejection(s, &a.name, &number, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    s->has_waiver = rc == 1 && number <= s->reopening.waived;
-    rc = rules_on_shard(rule, s, c, d, fault);
-    s->has_waiver = false;
-    return rc != 0 ? -1 : conclude(s, c, &a, d, fault);
+    describe(s, c, &a);
+    bool has_waiver =
+        TRY(state_find_rejection, s, &a.name, &number) && number <= s->reopening.waived;
+    const struct mode *outer = mode_set(s, &(struct mode){MODE_RESENT, .has_waiver = has_waiver});
+
+    rules_on_shard(rule, s, c, d);
+    mode_set(s, outer);
+    conclude(s, c, &a, d);
 }
 
-int resend_note_player(struct state *s, struct slice player, struct fault *fault)
+void resend_note_player(struct state *s, struct slice player)
 {
     struct player p;
-    int rc = state_player(s, player, &p, fault);
 
-    if (rc == 1 && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
+    if (TRY(state_player, s, player, &p) && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
         state_put_unrestricted(s, player);
     }
-    return rc < 0 ? -1 : 0;
 }

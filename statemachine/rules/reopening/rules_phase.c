@@ -26,28 +26,28 @@ static void enter(struct state *s, const struct command *c, enum cluster_phase p
     state_put_reopening(s);
 }
 
-int rules_restore(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_restore(struct state *s, const struct command *c, struct decision *d)
 {
     struct restoration restoration;
 
     (void)d;
     if (!restoration_decode(c->payload, &restoration)) {
-        return fault_set(fault, "state machine: a restore was not validated");
+        EXIT_FAIL(s, "state machine: a restore was not validated");
     }
     enter(s, c,
           restoration.closed || s->reopening.phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN);
     /* The lost tail may have paid or rejected what is pending here. */
-    return state_expire_approvals(s, s->clock_ms, fault) != 0 ? -1 : rules_end_sign_ons(s, fault);
+    TRY(state_expire_approvals, s, s->clock_ms);
+    rules_end_sign_ons(s);
 }
 
 /* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */
-int rules_open(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_open(struct state *s, const struct command *c, struct decision *d)
 {
     struct reopening *r = &s->reopening;
     enum opening opening = (uint8_t)c->payload.base[0];
     bool open = r->phase == CLUSTER_OPEN;
 
-    (void)fault;
     if (phase_after(opening) == CLUSTER_RESEND && open && slice_is(c->name, r->cluster)) {
         d->verdict = VERDICT_ALREADY_OPEN;
     } else if (opening == OPENING_PLAIN && !open && (r->unresolved > 0 || r->overflowed)) {
@@ -56,11 +56,9 @@ int rules_open(struct state *s, const struct command *c, struct decision *d, str
         r->waived = opening == OPENING_WAIVE ? r->listed : r->waived;
         enter(s, c, phase_after(opening));
     }
-    return 0;
 }
 
-/* 1, 0 or -1. */
-static int must_wait(const struct state *s, const struct command *c, struct fault *fault)
+static bool must_wait(const struct state *s, const struct command *c)
 {
     enum traffic traffic = command_traffic(c);
     struct principal caller;
@@ -72,23 +70,23 @@ static int must_wait(const struct state *s, const struct command *c, struct faul
         return command_waits_while_closed(c); /* a payment names its gateway, not its caller */
     }
     /* A gateway has the same commands for withdrawals as staff have. */
-    int rc = state_principal(s, c->principal, &caller, fault);
-
-    return rc == 1 ? caller.role != ROLE_PLATFORM && !c->staff : rc;
+    return TRY(state_principal, s, c->principal, &caller) && caller.role != ROLE_PLATFORM &&
+           !c->staff;
 }
 
-int rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,
-                          struct decision *d, struct fault *fault)
+void rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,
+                           struct decision *d)
 {
-    int rc = must_wait(s, c, fault);
-
-    if (rc != 0) {
+    if (must_wait(s, c)) {
         d->verdict = VERDICT_CLUSTER_CLOSED;
-        return rc < 0 ? -1 : 0;
+        return;
     }
-    if (c->type == COMMAND_PLAYER_UPDATE && resend_note_player(s, c->player, fault) != 0) {
-        return -1;
+    if (c->type == COMMAND_PLAYER_UPDATE) {
+        resend_note_player(s, c->player);
     }
-    return command_traffic(c) == TRAFFIC_ADMIN ? rules_on_shard(rule, s, c, d, fault)
-                                               : resend_decide(rule, s, c, d, fault);
+    if (command_traffic(c) == TRAFFIC_ADMIN) {
+        rules_on_shard(rule, s, c, d);
+    } else {
+        resend_decide(rule, s, c, d);
+    }
 }

@@ -10,7 +10,7 @@ rule_fn rules_restore;
 rule_fn rules_open;
 
 /* rules_on_shard for a cluster that is not open. */
-int rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,
-                          struct decision *d, struct fault *fault);
+void rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,
+                           struct decision *d);
 
 #endif

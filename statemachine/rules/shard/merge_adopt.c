@@ -1,6 +1,6 @@
 /* The owner adopts a stray's records.
  *
- * A record becomes the command that made it, and the ordinary rules book that with state.adoption
+ * A record becomes the command that made it, and the ordinary rules book that with MODE_ADOPTED
  * set. If the owner has another outcome under that id, staff must decide. Only such an item is
  * tried again by a later merge. */
 #include "statemachine/rules/book.h"
@@ -33,8 +33,9 @@ static void name_subject(const struct record *r, struct command *c)
     }
 }
 
-static void make_command(const struct record *r, uint64_t origin, struct command *c)
+static void make_command(struct adoptee *a, const struct record *r, uint64_t origin)
 {
+    struct command *c = &a->step;
     bool has_amount = r->type != COMMAND_ROLLBACK && r->type != COMMAND_REVERSAL &&
                       r->type != COMMAND_WITHDRAW_CANCEL;
 
@@ -60,20 +61,20 @@ static void make_command(const struct record *r, uint64_t origin, struct command
     c->metadata = r->metadata;
     c->category = r->category;
     c->resent = true;
-    c->reverses_rollback = c->returns_fee = r->verdict == VERDICT_APPLIED;
+    c->options = &a->options;
+    a->options = (struct step_options){.reverses_rollback = r->verdict == VERDICT_APPLIED,
+                                       .returns_fee = r->verdict == VERDICT_APPLIED};
     name_subject(r, c);
 }
 
 /* A dialect's bet reopens its round, and its refunds have no cap. */
-static int note_dialect(struct adoptee *a)
+static void note_dialect(struct adoptee *a)
 {
     const struct record *r = a->record;
-    int rc = r->type != COMMAND_BET || r->requested_minor == 0
-                 ? 1
-                 : state_dialect(a->state, r->principal, &(struct dialect_settings){0}, a->fault);
 
-    a->step.of_dialect = rc == 1;
-    return rc < 0 ? -1 : 0;
+    a->options.of_dialect =
+        r->type != COMMAND_BET || r->requested_minor == 0 ||
+        TRY(state_dialect, a->state, r->principal, &(struct dialect_settings){0});
 }
 
 /* Whether the stray's books have the effect that the record will have here. They lack it if a
@@ -87,99 +88,70 @@ static bool is_counted(const struct record *r)
 }
 
 /* A retry must get the same rejection. */
-static int keep_rejection(struct adoptee *a)
+static void keep_rejection(struct adoptee *a)
 {
     enum verdict verdict = a->record->verdict;
     struct money m;
-    int rc = money_begin(&m, a->state, &a->step, a->fault) != 0
-                 ? -1
-                 : money_repeat(&m, &a->decision, a->fault);
 
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    money_begin(&m, a->state, &a->step);
+    if (money_repeat(&m, &a->decision)) {
+        return;
     }
     m.record = *a->record;
-    if (money_currency(&m, m.record.currency, &verdict, a->fault) != 0 ||
-        (verdict_is_recorded(verdict) && money_player(&m, &verdict, a->fault) != 0)) {
-        return -1;
+    money_currency(&m, m.record.currency, &verdict);
+    if (verdict_is_recorded(verdict)) {
+        money_player(&m, &verdict);
     }
-    return verdict_is_recorded(verdict) ? money_book(&m, verdict, &a->decision, a->fault) : 0;
+    if (verdict_is_recorded(verdict)) {
+        money_book(&m, verdict, &a->decision);
+    }
 }
 
-static int leave_to_staff(struct state *s, const struct command *c, struct decision *d,
-                          struct fault *fault)
+static void leave_to_staff(struct state *s, const struct command *c, struct decision *d)
 {
-    (void)s, (void)c, (void)fault;
+    (void)s, (void)c;
     d->verdict = VERDICT_INVALID_STATE;
-    return 0;
 }
 
 static rule_fn *rule_of(enum command_type type)
 {
-    switch (type) {
-    case COMMAND_WITHDRAW_CONFIRM:
-    case COMMAND_WITHDRAW_CANCEL:
-        return rules_hold_end;
-    case COMMAND_ROUND_CLOSE:
-        return rules_round_close;
-    case COMMAND_ROUND_VOID:
-        return rules_round_void;
-    case COMMAND_REVERSAL:
-        return rules_reversal;
-    case COMMAND_WIN_RELEASE:
-        return rules_win_release;
-    case COMMAND_SETTLE:
-        return rules_settle;
-    case COMMAND_VOID:
-        return rules_void;
-    case COMMAND_BET:
-    case COMMAND_WIN:
-    case COMMAND_ROLLBACK:
-    case COMMAND_ADJUST:
-    case COMMAND_DEPOSIT:
-    case COMMAND_WITHDRAW:
-    case COMMAND_CHARGEBACK:
-    case COMMAND_REFUND:
-    case COMMAND_CORRECTION:
-    case COMMAND_OPENING_BALANCE:
-        return rules_money;
-    default:
-        return leave_to_staff;
-    }
+    return rule_for_adoption(type) != NULL ? rule_for_adoption(type) : leave_to_staff;
 }
 
-int merge_reject(struct adoptee *a)
+void merge_reject(struct adoptee *a)
 {
     struct record r = *a->record;
-    struct adoptee rejected = {a->state, &r, .fault = a->fault};
+    struct adoptee rejected = {a->state, .record = &r};
 
-    make_command(&r, a->step.origin, &rejected.step);
+    make_command(&rejected, &r, a->step.origin);
     if (rule_of(rejected.step.type) != rules_money) {
-        return 0;
+        return;
     }
     r.verdict =
         r.type == COMMAND_WIN && r.round.len > 0 ? VERDICT_ROUND_CLOSED : VERDICT_ROLLED_BACK;
     r.held = r.reinstates = false;
-    a->state->adoption = &(struct adoption){r.verdict, .counted = true, .at_ms = r.at_ms};
-    int rc = keep_rejection(&rejected);
+    const struct mode *outer = mode_set(
+        a->state, &(struct mode){MODE_ADOPTED, .adoption = &(struct adoption){
+                                                   r.verdict, .counted = true, .at_ms = r.at_ms}});
 
-    a->state->adoption = NULL;
-    return rc;
+    keep_rejection(&rejected);
+    mode_set(a->state, outer);
 }
 
-int merge_find_own(struct adoptee *a, struct entry_ref *own)
+bool merge_find_own(struct adoptee *a, struct entry_ref *own)
 {
     const struct record *r = a->record;
     const struct payment_name name = {r->principal, r->id, r->gateway, .player = r->player};
-    int rc = state_transaction_of(a->state, r, &own->transaction, a->fault);
 
-    if (rc == 1 && own->transaction.seq != 0) {
-        return state_record(a->state, own->transaction.seq, &own->record, a->fault) != 0 ? -1 : 1;
+    if (!TRY(state_transaction_of, a->state, r, &own->transaction)) {
+        return r->gateway.len > 0 && record_id_suffix(r) == NULL &&
+               TRY(state_payment, a->state, &name, own) && own->transaction.seq != 0;
     }
-    if (rc == 0 && r->gateway.len > 0 && record_id_suffix(r) == NULL) {
-        rc = state_payment(a->state, &name, own, a->fault);
+    if (own->transaction.seq == 0) {
+        return false;
     }
-    return rc < 1 ? rc : own->transaction.seq != 0;
+    TRY(state_record, a->state, own->transaction.seq, &own->record);
+    return true;
 }
 
 static bool agree(const struct record *own, const struct record *r)
@@ -200,24 +172,25 @@ static bool agree(const struct record *own, const struct record *r)
 }
 
 /* Completes the row of a new record, and closes the round that the record closed. */
-static int complete(struct adoptee *a)
+static void complete(struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct merge_record *context = a->context;
     struct entry_ref own;
-    int rc = record_id_suffix(r) != NULL ? 0
-             : state_id_space(a->state, r->principal, r->player, &own.ids, a->fault) != 0
-                 ? -1
-                 : state_entry(a->state, own.ids, r->id, &own, a->fault);
 
-    if (rc < 1 || own.record.seq != a->state->seq) {
-        return rc < 0 ? -1 : 0;
+    if (record_id_suffix(r) != NULL || !merge_find_entry(a->state, r, r->id, &own)) {
+        return;
+    }
+    if (own.record.seq != a->state->seq) {
+        return;
     }
     own.transaction.inherited |= context->inherited;
     own.transaction.fee_minor = context->fee_minor;
     own.transaction.limit = context->limit;
     state_put_transaction(a->state, own.ids, r->id, &own.transaction);
-    return context->closes_round ? rules_round_end(a->state, &a->step, a->fault) : 0;
+    if (context->closes_round) {
+        rules_round_end(a->state, &a->step);
+    }
 }
 
 /* Whether the decision leaves the owner with the effect that the record had. */
@@ -232,8 +205,8 @@ static bool has_effect(const struct adoptee *a)
            (verdict == VERDICT_UNKNOWN_ROUND && a->record->type == COMMAND_ROUND_CLOSE);
 }
 
-/* The result for a record that is not to be booked, ADOPTION_BOOKED for any other, or -1. */
-static int screen(struct adoptee *a)
+/* The result for a record that is not to be booked, or ADOPTION_BOOKED for any other. */
+static enum adoption_result screen(struct adoptee *a)
 {
     const struct record *r = a->record;
 
@@ -251,100 +224,106 @@ static int screen(struct adoptee *a)
     if (merge_is_take_back(r) && slice_equal(r->principal, r->gateway)) {
         return ADOPTION_KNOWN;
     }
-    int rc = merge_must_wait(a);
-
-    if (rc != 0) {
+    if (merge_must_wait(a)) {
         a->is_awaited = true;
-        return rc < 0 ? -1 : ADOPTION_WAITS;
+        return ADOPTION_WAITS;
     }
-    if ((rc = merge_is_superseded(a)) != 0) {
-        return rc < 0 ? -1 : a->context->unsettled ? ADOPTION_DIFFERS : ADOPTION_KNOWN;
+    if (merge_is_superseded(a)) {
+        return a->context->unsettled ? ADOPTION_DIFFERS : ADOPTION_KNOWN;
     }
-    rc = is_void(r) ? merge_voids_other_settle(a) : merge_may_overlap(a);
-    rc = rc != 0 ? rc : merge_may_repeat_take_back(a);
-    rc = rc != 0 ? rc : merge_may_echo_house(a);
-    rc = rc != 0 ? rc : merge_may_reverse_too_much(a);
-    if (rc == 0) {
-        rc = merge_find_other_report(a, &(struct entry_ref){0});
-        a->is_awaited = rc == 1;
+    if (is_void(r) ? merge_voids_other_settle(a) : merge_may_overlap(a)) {
+        return ADOPTION_DIFFERS;
     }
-    return rc < 0 ? -1 : rc == 1 ? ADOPTION_DIFFERS : ADOPTION_BOOKED;
+    if (merge_may_repeat_take_back(a) || merge_may_echo_house(a) || merge_may_reverse_too_much(a)) {
+        return ADOPTION_DIFFERS;
+    }
+    a->is_awaited = merge_find_other_report(a, &(struct entry_ref){0});
+    return a->is_awaited ? ADOPTION_DIFFERS : ADOPTION_BOOKED;
 }
 
-/* Returns an enum adoption_result, or -1. */
-static int adopt_record(struct adoptee *a)
+/* Books a->step unless the owner has an outcome for it. Returns false if staff must decide. */
+static bool book_step(struct adoptee *a)
 {
     const struct record *r = a->record;
-    uint64_t seq_before = a->state->seq;
     struct entry_ref own;
-    int rc = screen(a);
 
-    if (rc != ADOPTION_BOOKED) {
-        return rc;
+    if (merge_adopt_payment(a)) {
+        return true;
     }
-    rc = note_dialect(a) != 0 ? -1 : merge_adopt_payment(a);
-    if (rc == 0 && (rc = merge_find_own(a, &own)) == 1 && !agree(&own.record, r)) {
+    if (merge_find_own(a, &own)) {
+        return agree(&own.record, r);
+    }
+    if (merge_plays_with_bonus(a->context, r)) {
+        return false;
+    }
+    if (verdict_is_success(r->verdict)) {
+        decided_run(rule_of(a->step.type), a->state, &a->step, &a->decision);
+    } else if (record_id_suffix(r) == NULL) {
+        keep_rejection(a);
+    }
+    return true;
+}
+
+static enum adoption_result adopt_record(struct adoptee *a)
+{
+    const uint64_t seq_before = a->state->seq;
+    const enum adoption_result screened = screen(a);
+
+    if (screened != ADOPTION_BOOKED) {
+        return screened;
+    }
+    note_dialect(a);
+    if (!book_step(a)) {
         return ADOPTION_DIFFERS;
     }
-    if (rc == 0 && merge_plays_with_bonus(a->context, r)) {
-        return ADOPTION_DIFFERS;
+    if (a->state->seq > seq_before) {
+        complete(a);
     }
-    if (rc == 0 && verdict_is_success(r->verdict)) {
-        rc = decided_run(rule_of(a->step.type), a->state, &a->step, &a->decision, a->fault);
-    } else if (rc == 0 && record_id_suffix(r) == NULL) {
-        rc = keep_rejection(a);
-    }
-    if (rc < 0 || (a->state->seq > seq_before && complete(a) != 0)) {
-        return -1;
-    }
-    if (r->type == COMMAND_WITHDRAW_CONFIRM && a->decision.verdict == VERDICT_HOLD_CLOSED &&
-        merge_adopt_payout(a) != 0) {
-        return -1;
+    if (a->record->type == COMMAND_WITHDRAW_CONFIRM && a->decision.verdict == VERDICT_HOLD_CLOSED) {
+        merge_adopt_payout(a);
     }
     if (!has_effect(a)) {
         return ADOPTION_DIFFERS;
     }
-    if (merge_adopt_payment_notes(a) != 0) {
-        return -1;
-    }
+    merge_adopt_payment_notes(a);
     if (a->context->unsettled) {
         return ADOPTION_DIFFERS;
     }
     return a->state->seq > seq_before ? ADOPTION_BOOKED : ADOPTION_KNOWN;
 }
 
-static int adopt_reference(struct state *s, struct slice player, const struct merge_item *item,
-                           struct fault *fault)
+static enum adoption_result adopt_reference(struct state *s, struct slice player,
+                                            const struct merge_item *item)
 {
     struct slice bet;
-    int rc = state_reference(s, item->provider, player, item->id, &bet, fault);
 
-    if (rc == 0) {
-        state_put_reference(s, item->provider, player, item->id, item->bet);
-        return ADOPTION_BOOKED;
+    if (TRY(state_reference, s, item->provider, player, item->id, &bet)) {
+        return slice_equal(bet, item->bet) ? ADOPTION_KNOWN : ADOPTION_DIFFERS;
     }
-    return rc < 0 ? -1 : slice_equal(bet, item->bet) ? ADOPTION_KNOWN : ADOPTION_DIFFERS;
+    state_put_reference(s, item->provider, player, item->id, item->bet);
+    return ADOPTION_BOOKED;
 }
 
 /* A payout outranks a cancellation, and either outranks an open grant. */
-static int adopt_grant(struct state *s, const struct merge_item *item, struct fault *fault)
+static enum adoption_result adopt_grant(struct state *s, const struct merge_item *item)
 {
     const struct grant *given = &item->grant;
     struct grant own;
-    int rc = state_grant(s, item->provider, item->id, &own, fault);
 
-    if (rc < 0 || (rc == 1 && !slice_equal(own.player, given->player))) {
-        return rc < 0 ? -1 : ADOPTION_DIFFERS;
-    }
-    if (rc == 1 &&
-        (own.status == given->status || own.status == GRANT_PAID || given->status == GRANT_OPEN)) {
-        return ADOPTION_KNOWN;
+    if (TRY(state_grant, s, item->provider, item->id, &own)) {
+        if (!slice_equal(own.player, given->player)) {
+            return ADOPTION_DIFFERS;
+        }
+        if (own.status == given->status || own.status == GRANT_PAID ||
+            given->status == GRANT_OPEN) {
+            return ADOPTION_KNOWN;
+        }
     }
     state_put_grant(s, item->provider, item->id, given);
     return ADOPTION_BOOKED;
 }
 
-int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
+enum adoption_result merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
 {
     const struct record *r = a->record;
     struct state *s = a->state;
@@ -360,74 +339,69 @@ int merge_adopt_record(struct adoptee *a, uint64_t origin, bool is_unseen)
         .hold_expires_ms = a->context->hold_expires_ms,
         .forgiven_minor = r->type == COMMAND_ROLLBACK && is_counted(r) ? money_house_part(r) : 0,
     };
-    make_command(r, origin, &a->step);
-    s->adoption = &a->adoption;
-    s->has_waiver = true;
+    make_command(a, r, origin);
+    const struct mode *outer =
+        mode_set(s, &(struct mode){MODE_ADOPTED, true, .adoption = &a->adoption});
+
     s->actor = r->actor;
     s->approved = &(struct approved_by){r->approver, r->approval};
-    int rc = adopt_record(a);
+    enum adoption_result result = adopt_record(a);
 
     s->undoing.is_due = false; /* what a decision has stopped is a difference */
-    s->adoption = NULL;
-    s->has_waiver = false;
+    mode_set(s, outer);
     s->actor = slice_of(NULL);
     s->approved = NULL;
     if (s->seq == seq_before) { /* a draft may have been dropped */
         a->adoption.taken = (struct outside){0};
     }
-    return rc < 0 || merge_offset(a, is_unseen) != 0 ? -1 : rc;
+    merge_offset(a, is_unseen);
+    return result;
 }
 
-static int adopt_item(struct state *s, const struct command *c, struct cursor *items,
-                      struct fault *fault)
+static enum adoption_result adopt_item(struct state *s, const struct command *c,
+                                       struct cursor *items)
 {
     uint8_t bytes[MERGE_DIGEST_BYTES];
     const struct slice digest = {(const char *)bytes, sizeof bytes};
     struct record r;
     const struct merge_item item = merge_item_take(items, &r);
-    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
+    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin};
+    enum adoption_result result;
 
     /* The stray has held a settle after its last call. If the owner must, it now gets the same id.
      */
-    if (item.kind == MERGE_RECORD && settle_is_automatic(&r) &&
-        settle_hold_deferred(s, fault) != 0) {
-        return -1;
+    if (item.kind == MERGE_RECORD && settle_is_automatic(&r)) {
+        settle_hold_deferred(s);
     }
     merge_item_digest(&item, bytes);
-    if (item.kind == MERGE_RECORD && merge_count(&a, digest) != 0) {
-        return -1;
+    if (item.kind == MERGE_RECORD) {
+        merge_count(&a, digest);
     }
-    int progress = state_merge_progress(s, digest, fault);
+    int progress = TRY(state_merge_progress, s, digest);
 
-    if (progress < 0 || progress == MERGE_DONE_AS_TWIN ||
-        progress == (int)merge_done(&item.record)) {
-        return progress < 0 ? -1 : ADOPTION_KNOWN;
+    if (progress == MERGE_DONE_AS_TWIN || progress == (int)merge_done(&item.record)) {
+        return ADOPTION_KNOWN;
     }
-    if ((progress == MERGE_DONE || (progress == MERGE_UNSEEN && item.record.has_twin)) &&
-        merge_withdraw_decision(&a) != 0) {
-        return -1;
+    if (progress == MERGE_DONE || (progress == MERGE_UNSEEN && item.record.has_twin)) {
+        merge_withdraw_decision(&a);
     }
-    int rc = item.kind == MERGE_RECORD ? merge_adopt_record(&a, c->origin, progress == MERGE_UNSEEN)
-             : item.kind == MERGE_GRANT ? adopt_grant(s, &item, fault)
-                                        : adopt_reference(s, c->player, &item, fault);
-
+    if (item.kind == MERGE_RECORD) {
+        result = merge_adopt_record(&a, c->origin, progress == MERGE_UNSEEN);
+    } else if (item.kind == MERGE_GRANT) {
+        result = adopt_grant(s, &item);
+    } else {
+        result = adopt_reference(s, c->player, &item);
+    }
     state_put_merge_progress(s, digest,
-                             a.is_awaited             ? MERGE_AWAITED
-                             : rc == ADOPTION_DIFFERS ? MERGE_UNDECIDED
-                                                      : merge_done(&item.record));
-    return rc;
+                             a.is_awaited                 ? MERGE_AWAITED
+                             : result == ADOPTION_DIFFERS ? MERGE_UNDECIDED
+                                                          : merge_done(&item.record));
+    return result;
 }
 
-int merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out,
-                struct fault *fault)
+void merge_adopt(struct state *s, const struct command *c, struct cursor items, struct bytes *out)
 {
     while (items.left > 0) {
-        int result = adopt_item(s, c, &items, fault);
-
-        if (result < 0) {
-            return -1;
-        }
-        bytes_append_u8(out, (uint8_t)result);
+        bytes_append_u8(out, (uint8_t)adopt_item(s, c, &items));
     }
-    return 0;
 }

@@ -13,17 +13,17 @@ static bool is_applied_deposit(const struct record *r)
     return r->type == COMMAND_DEPOSIT && r->verdict == VERDICT_APPLIED;
 }
 
-/* The player's assignment of `payment`. 1, 0 or -1. */
-static int find_assignment(const struct adoptee *a, struct slice payment, struct entry_ref *found)
+/* The player's assignment of `payment`. */
+static bool find_assignment(const struct adoptee *a, struct slice payment, struct entry_ref *found)
 {
     const struct payment_name name = {
         .id = payment, .gateway = a->record->gateway, .player = a->record->player};
 
-    return state_assignment(a->state, &name, found, a->fault);
+    return TRY(state_assignment, a->state, &name, found);
 }
 
-/* The owner's deposit of the record's payment. Its id may differ from the stray's. 1, 0 or -1. */
-static int find_deposit(const struct adoptee *a, struct entry_ref *found)
+/* The owner's deposit of the record's payment. Its id may differ from the stray's. */
+static bool find_deposit(const struct adoptee *a, struct entry_ref *found)
 {
     const struct record *r = a->record;
     const struct slice id = r->type == COMMAND_DEPOSIT ? r->id : r->original;
@@ -31,55 +31,48 @@ static int find_deposit(const struct adoptee *a, struct entry_ref *found)
         r->principal,         a->context->payment.len > 0 ? a->context->payment : id,
         r->gateway,           r->player,
         .any_reporter = true, .same_player = true};
-    int rc = state_payment(a->state, &name, found, a->fault);
 
-    if (rc < 0 || (rc == 1 && is_applied_deposit(&found->record)) ||
-        (rc = find_assignment(a, name.id, found)) != 0) {
-        return rc;
+    if (TRY(state_payment, a->state, &name, found) && is_applied_deposit(&found->record)) {
+        return true;
+    }
+    if (find_assignment(a, name.id, found)) {
+        return true;
     }
     name.id = id;
-    return state_payment(a->state, &name, found, a->fault);
+    return TRY(state_payment, a->state, &name, found);
 }
 
-static int add_to_cap(const struct adoptee *a, uint64_t seq, int64_t minor)
+static void add_to_cap(const struct adoptee *a, uint64_t seq, int64_t minor)
 {
     int64_t cap_minor;
 
-    if (state_refundable(a->state, seq, &cap_minor, a->fault) < 0) {
-        return -1;
-    }
+    TRY(state_refundable, a->state, seq, &cap_minor);
     if (money_add(cap_minor, minor, &cap_minor)) {
         state_put_refundable(a->state, seq, cap_minor);
     }
-    return 0;
 }
 
-int merge_move_cap(const struct adoptee *a, int64_t minor)
+void merge_move_cap(const struct adoptee *a, int64_t minor)
 {
     const struct record *r = a->record;
     struct entry_ref deposit;
-    int rc =
-        r->type == COMMAND_DEPOSIT || r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK
-            ? find_deposit(a, &deposit)
-            : 0;
 
-    if (rc < 1 || deposit.record.type != COMMAND_DEPOSIT ||
-        !slice_equal(deposit.record.currency, r->currency)) {
-        return rc < 0 ? -1 : 0;
+    if (r->type != COMMAND_DEPOSIT && r->type != COMMAND_REFUND && r->type != COMMAND_CHARGEBACK) {
+        return;
     }
-    return add_to_cap(a, deposit.record.seq, minor);
+    if (find_deposit(a, &deposit) && deposit.record.type == COMMAND_DEPOSIT &&
+        slice_equal(deposit.record.currency, r->currency)) {
+        add_to_cap(a, deposit.record.seq, minor);
+    }
 }
 
 /* What a decision of `minor` about the deposit pays back of corrections. */
-static int find_repaid(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor,
-                       int64_t *repaid_minor)
+static int64_t find_repaid(const struct adoptee *a, const struct entry_ref *deposit, int64_t minor)
 {
     const struct record *r = a->record, *own = &deposit->record;
     struct merge_comparison c = {.amount_minor = own->requested_minor};
 
-    if (merge_describe_deposit(a, own, &c) < 0) {
-        return -1;
-    }
+    merge_describe_deposit(a, own, &c);
     const bool has_gateways_figure =
         slice_equal(own->principal, r->gateway) && !slice_equal(r->principal, r->gateway);
     /* What exceeds the difference pays back refunds or corrections. Either can be unrelated. */
@@ -91,30 +84,28 @@ static int find_repaid(const struct adoptee *a, const struct entry_ref *deposit,
         c.corrected_minor == back_minor || (c.corrected_minor < back_minor && unexplained > 0);
     const wide_sum repaid = MAX(unexplained, pays_corrections ? c.corrected_minor : 0);
 
-    *repaid_minor = (int64_t)MIN(repaid, INT64_MAX);
-    return 0;
+    return (int64_t)MIN(repaid, INT64_MAX);
 }
 
-int merge_find_repaid(struct adoptee *a, int64_t minor)
+void merge_find_repaid(struct adoptee *a, int64_t minor)
 {
     struct entry_ref own;
-    int rc = a->record->type == COMMAND_DEPOSIT && minor > 0 ? find_deposit(a, &own) : 0;
 
-    if (rc < 1 || !is_applied_deposit(&own.record)) {
-        return rc < 0 ? -1 : 0;
+    if (a->record->type != COMMAND_DEPOSIT || minor <= 0) {
+        return;
     }
-    return find_repaid(a, &own, minor, &a->repaid_minor);
+    if (find_deposit(a, &own) && is_applied_deposit(&own.record)) {
+        a->repaid_minor = find_repaid(a, &own, minor);
+    }
 }
 
-int merge_mark_payment(const struct adoptee *a)
+void merge_mark_payment(const struct adoptee *a)
 {
     struct entry_ref deposit;
     char id[ID_MAX + 1];
-    int rc = find_assignment(a, a->context->payment, &deposit);
 
-    if (rc == 1) {
+    if (find_assignment(a, a->context->payment, &deposit)) {
         state_put_outcome(a->state, a->record->gateway, merge_take_back_id(deposit.record.id, id));
     }
     state_put_outcome(a->state, a->record->gateway, merge_take_back_id(a->context->payment, id));
-    return rc < 0 ? -1 : 0;
 }

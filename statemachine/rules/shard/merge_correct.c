@@ -16,29 +16,32 @@ struct correction {
     bool has_bonus; /* later wins must look for the decision */
 };
 
-static int plan_credit(struct money *m, struct account account, wide_sum minor,
-                       enum verdict *verdict, struct fault *fault)
+static void plan_credit(struct money *m, struct account account, wide_sum minor,
+                        enum verdict *verdict)
 {
     const struct account house = {ACCOUNT_HOUSE, slice_of("adjustment")};
 
     if (!wide_fits_64(minor) || !wide_fits_64(-minor)) {
         *verdict = VERDICT_BALANCE_OVERFLOW;
-        return 0;
+    } else if (minor < 0) {
+        money_plan(m, account, house, (int64_t)-minor, verdict);
+    } else {
+        money_plan(m, house, account, (int64_t)minor, verdict);
     }
-    return minor < 0 ? money_plan(m, account, house, (int64_t)-minor, verdict, fault)
-                     : money_plan(m, house, account, (int64_t)minor, verdict, fault);
 }
 
-static int find_names(struct money *m, enum verdict *verdict, struct fault *fault)
+static enum verdict find_names(struct money *m)
 {
-    if (money_currency(m, m->record.currency, verdict, fault) != 0) {
-        return -1;
+    enum verdict verdict = VERDICT_APPLIED;
+
+    money_currency(m, m->record.currency, &verdict);
+    if (verdict == VERDICT_APPLIED) {
+        money_player(m, &verdict);
     }
-    return *verdict == VERDICT_APPLIED ? money_player(m, verdict, fault) : 0;
+    return verdict;
 }
 
-static int plan(struct money *m, const struct correction *k, enum verdict *verdict,
-                struct fault *fault)
+static void plan(struct money *m, const struct correction *k, enum verdict *verdict)
 {
     const struct record *r = &m->record;
     const struct account shortfall = {ACCOUNT_HOUSE, slice_of("shortfall")};
@@ -49,28 +52,27 @@ static int plan(struct money *m, const struct correction *k, enum verdict *verdi
     if ((k->player_minor != 0 || k->has_bonus) && !player_holds(&m->player, r->currency) &&
         m->player.n_held == BALANCES_MAX) {
         *verdict = VERDICT_CURRENCY_MISMATCH;
-        return 0;
+        return;
     }
     if (k->has_bonus && !m->purse.has_had_bonus) {
         m->purse.bonus = (struct purse_bonus){0};
         m->purse.has_had_bonus = m->holds_changed = true;
     }
     if (k->player_minor == 0) {
-        return plan_credit(m, other, k->outside.counterparty_minor, verdict, fault) != 0
-                   ? -1
-                   : plan_credit(m, shortfall, k->outside.shortfall_minor, verdict, fault);
+        plan_credit(m, other, k->outside.counterparty_minor, verdict);
+        plan_credit(m, shortfall, k->outside.shortfall_minor, verdict);
+        return;
     }
     m->record.requested_minor = k->player_minor < 0 ? -k->player_minor : k->player_minor;
-    return money_transfer(m, SHORTFALL_DEBT, verdict, fault);
+    money_transfer(m, SHORTFALL_DEBT, verdict);
 }
 
-/* Sets *verdict. The id is "ID:WORD:SEQ", where ID is that of the stray's record. */
-static int book(const struct adoptee *a, struct correction *k, const char *word,
-                enum verdict *verdict)
+/* The id is "ID:WORD:SEQ", where ID is that of the stray's record. */
+static enum verdict book(const struct adoptee *a, struct correction *k, const char *word)
 {
     const struct record *r = a->record;
     struct command *c = &k->command;
-    struct adoption *outer = a->state->adoption;
+    const struct mode *outer = mode_set(a->state, MERGE_OWN_MODE(a->state));
     struct decision d = {.verdict = VERDICT_APPLIED};
     char id[ID_MAX + 1];
     struct money m;
@@ -81,17 +83,14 @@ static int book(const struct adoptee *a, struct correction *k, const char *word,
     c->player = r->player;
     c->currency = r->currency;
     c->negative = k->player_minor < 0;
-    a->state->adoption = &(struct adoption){.at_ms = a->state->clock_ms};
-    int rc = money_begin_new(&m, a->state, c, find_names, &d, a->fault);
-
-    if (rc == 0) {
-        rc = plan(&m, k, &d.verdict, a->fault) != 0 ? -1
-             : d.verdict == VERDICT_APPLIED         ? money_book(&m, d.verdict, &d, a->fault)
-                                                    : 0;
+    if (money_begin_new(&m, a->state, c, find_names, &d)) {
+        plan(&m, k, &d.verdict);
+        if (d.verdict == VERDICT_APPLIED) {
+            money_book(&m, d.verdict, &d);
+        }
     }
-    a->state->adoption = outer;
-    *verdict = d.repeats ? VERDICT_IDEMPOTENCY_CONFLICT : d.verdict;
-    return rc < 0 ? -1 : 0;
+    mode_set(a->state, outer);
+    return d.repeats ? VERDICT_IDEMPOTENCY_CONFLICT : d.verdict;
 }
 
 struct outside merge_outside(const struct record *r)
@@ -99,13 +98,13 @@ struct outside merge_outside(const struct record *r)
     struct outside sum = {0};
 
     for (unsigned i = 0; i < r->n_postings; i++) {
-        money_add_outside(&sum, r->postings[i].debit, -r->postings[i].amount_minor);
-        money_add_outside(&sum, r->postings[i].credit, r->postings[i].amount_minor);
+        merge_add_outside(&sum, r->postings[i].debit, -r->postings[i].amount_minor);
+        merge_add_outside(&sum, r->postings[i].credit, r->postings[i].amount_minor);
     }
     return sum;
 }
 
-int merge_offset(struct adoptee *a, bool with_postings)
+void merge_offset(struct adoptee *a, bool with_postings)
 {
     const struct record *r = a->record;
     struct correction k = {{.principal = r->principal,
@@ -114,7 +113,6 @@ int merge_offset(struct adoptee *a, bool with_postings)
                             .category = a->context->offset,
                             .reason = slice_of("Two copies of the player were merged.")},
                            .outside = a->adoption.taken};
-    enum verdict verdict;
 
     if (with_postings) {
         const struct outside booked = merge_outside(r);
@@ -124,25 +122,23 @@ int merge_offset(struct adoptee *a, bool with_postings)
     }
     if (a->context->offset.len == 0 ||
         (k.outside.counterparty_minor == 0 && k.outside.shortfall_minor == 0)) {
-        return 0;
+        return;
     }
-    return book(a, &k, "offset", &verdict);
+    book(a, &k, "offset");
 }
 
 /* The provider or gateway has the other side of a correction to the player. */
-static int correct_player(struct adoptee *a, struct correction *k, const char *word)
+static void correct_player(struct adoptee *a, struct correction *k, const char *word)
 {
     k->command.category = slice_of(MERGE_CATEGORY);
-    int rc = book(a, k, word, &a->decision.verdict);
-
+    a->decision.verdict = book(a, k, word);
     if (a->decision.verdict == VERDICT_APPLIED) {
         a->adoption.taken.counterparty_minor -= k->player_minor;
     }
-    return rc;
 }
 
 /* A withdrawal ends only once in a ledger, so this cannot be a confirmation. */
-int merge_adopt_payout(struct adoptee *a)
+void merge_adopt_payout(struct adoptee *a)
 {
     const struct record *r = a->record;
     struct correction k = {{.principal = r->principal,
@@ -153,17 +149,13 @@ int merge_adopt_payout(struct adoptee *a)
     struct decided earlier;
     struct bytes item = {0};
 
-    decided_name(decided_id_of(r), name);
-    if (state_decided(a->state, name, &earlier, a->fault) < 0) {
-        return -1;
-    }
+    decided_name(entry_name_of(r), name);
+    TRY(state_decided, a->state, name, &earlier);
     if (decided_stands(earlier)) {
         a->decision.verdict = VERDICT_APPLIED;
-        return 0;
+        return;
     }
-    if (correct_player(a, &k, "paid") != 0) {
-        return -1;
-    }
+    correct_player(a, &k, "paid");
     if (a->decision.verdict == VERDICT_APPLIED) {
         merge_item_append(&item, &(struct merge_item){MERGE_RECORD, .record = *a->context});
         state_put_decided(a->state, name,
@@ -171,10 +163,9 @@ int merge_adopt_payout(struct adoptee *a)
         state_put_decided_by(a->state, seq, name);
         bytes_release(&item);
     }
-    return 0;
 }
 
-int merge_book_decision(struct adoptee *a, const struct command *staff, int64_t minor)
+void merge_book_decision(struct adoptee *a, const struct command *staff, int64_t minor)
 {
     struct correction k = {{.principal = a->record->principal,
                             .reason = slice_of("The decided transaction was undone.")},
@@ -186,8 +177,8 @@ int merge_book_decision(struct adoptee *a, const struct command *staff, int64_t 
     }
     k.has_bonus = a->bonus_minor != 0;
     a->adoption.taken = (struct outside){.counterparty_minor = -(wide_sum)a->bonus_minor};
-    if (correct_player(a, &k, staff != NULL ? "decided" : "undone") != 0) {
-        return -1;
+    correct_player(a, &k, staff != NULL ? "decided" : "undone");
+    if (a->decision.verdict == VERDICT_APPLIED) {
+        merge_offset(a, false);
     }
-    return a->decision.verdict == VERDICT_APPLIED ? merge_offset(a, false) : 0;
 }

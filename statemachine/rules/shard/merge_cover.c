@@ -8,7 +8,7 @@
 
 enum { ITEMS_PER_COMMAND = 256 };
 
-int merge_count(struct adoptee *a, struct slice digest)
+void merge_count(struct adoptee *a, struct slice digest)
 {
     const struct outside booked = merge_outside(a->record);
     const struct merge_item item = {
@@ -19,63 +19,54 @@ int merge_count(struct adoptee *a, struct slice digest)
     struct bytes encoded = {0};
 
     if (booked.counterparty_minor == 0 && booked.shortfall_minor == 0) {
-        return 0;
+        return;
     }
-    if (state_counted(a->state, player, digest, &before, a->fault) < 0 ||
-        state_merge_status(a->state, player, &status, a->fault) < 0) {
-        return -1;
-    }
+    TRY(state_counted, a->state, player, digest, &before);
+    TRY(state_merge_status, a->state, player, &status);
     merge_item_append(&encoded, &item);
     state_put_counted(a->state, player, digest,
                       (struct counted_item){status.pass, .item = slice_of_bytes(&encoded)});
     bytes_release(&encoded);
-    return before.lost ? merge_offset(a, true) : 0;
+    if (before.lost) {
+        merge_offset(a, true);
+    }
 }
 
-static int cover_item(struct state *s, const struct command *c, struct slice digest, uint32_t pass,
-                      struct fault *fault)
+static void cover_item(struct state *s, const struct command *c, struct slice digest, uint32_t pass)
 {
     struct counted_item counted;
-    struct bytes copy = {0};
     struct record r;
 
-    if (state_counted(s, c->player, digest, &counted, fault) != 1) {
-        return -1;
-    }
+    NEED(state_counted, s, c->player, digest, &counted);
     if (counted.lost || counted.pass >= pass) {
-        return 0;
+        return;
     }
-    bytes_append(&copy, counted.item.base, counted.item.len);
+    const struct slice copy = exit_copy(s, counted.item);
     struct cursor in = cursor_of(copy.base, copy.len);
     const struct merge_item item = merge_item_take(&in, &r);
-    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
-    int rc = in.failed ? fault_set(fault, "state: an item of a merge is corrupt") : 0;
+    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin};
 
-    if (rc == 0) {
-        state_put_counted(s, c->player, digest,
-                          (struct counted_item){counted.pass, true, item.encoded});
-        a.adoption.taken = merge_outside(&r);
-        rc = merge_offset(&a, false);
+    if (in.failed) {
+        EXIT_FAIL(s, "state: an item of a merge is corrupt");
     }
-    bytes_release(&copy);
-    return rc;
+    state_put_counted(s, c->player, digest,
+                      (struct counted_item){counted.pass, true, item.encoded});
+    a.adoption.taken = merge_outside(&r);
+    merge_offset(&a, false);
 }
 
-int merge_cover(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
-                struct fault *fault)
+void merge_cover(struct state *s, const struct command *c, struct cursor in, struct bytes *out)
 {
     uint32_t pass = cursor_u32(&in);
     struct slice digest = {(const char *)in.at, in.left};
-    struct bytes digests = {0};
-    int rc = state_list_counted(s, c->player, digest, ITEMS_PER_COMMAND, &digests, fault);
+    struct bytes *digests = exit_buffer(s);
 
-    for (size_t at = 0; rc == 0 && at < digests.len; at += MERGE_DIGEST_BYTES) {
-        digest = (struct slice){(const char *)digests.base + at, MERGE_DIGEST_BYTES};
-        rc = cover_item(s, c, digest, pass, fault);
+    TRY(state_list_counted, s, c->player, digest, ITEMS_PER_COMMAND, digests);
+    for (size_t at = 0; at < digests->len; at += MERGE_DIGEST_BYTES) {
+        digest = (struct slice){(const char *)digests->base + at, MERGE_DIGEST_BYTES};
+        cover_item(s, c, digest, pass);
     }
-    if (digests.len / MERGE_DIGEST_BYTES == ITEMS_PER_COMMAND) {
+    if (digests->len / MERGE_DIGEST_BYTES == ITEMS_PER_COMMAND) {
         bytes_append(out, digest.base, digest.len);
     }
-    bytes_release(&digests);
-    return rc;
 }

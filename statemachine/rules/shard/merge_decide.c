@@ -10,125 +10,116 @@
 #include "statemachine/state/state_shard.h"
 #include "statemachine/state/settlement.h"
 
-static int add_wins(struct state *s, enum decided_wins of, struct decided_id id, int change,
-                    struct fault *fault)
+static void add_wins(struct state *s, enum decided_wins of, struct entry_name id, int change)
 {
     uint8_t name[HASH_BYTES];
     int64_t wins;
 
     decided_name(id, name);
-    if (state_decided_wins(s, of, name, &wins, fault) < 0) {
-        return -1;
-    }
+    TRY(state_decided_wins, s, of, name, &wins);
     state_put_decided_wins(s, of, name, wins + change);
-    return 0;
 }
 
-static int count_win(const struct adoptee *a, const struct record *win, int change)
+static void count_win(const struct adoptee *a, const struct record *win, int change)
 {
-    const struct decided_id bet = {win->principal, win->player, win->bet};
-    const struct decided_id round = {win->principal, win->player, win->round};
+    const struct entry_name bet = {win->principal, win->player, win->bet};
+    const struct entry_name round = {win->principal, win->player, win->round};
 
     if (win->type != COMMAND_WIN || win->verdict != VERDICT_APPLIED || !win_settles(win)) {
-        return 0;
+        return;
     }
-    if (bet.id.len > 0 && add_wins(a->state, DECIDED_OF_BET, bet, change, a->fault) != 0) {
-        return -1;
+    if (bet.id.len > 0) {
+        add_wins(a->state, DECIDED_OF_BET, bet, change);
     }
-    return round.id.len > 0 ? add_wins(a->state, DECIDED_OF_ROUND, round, change, a->fault) : 0;
+    if (round.id.len > 0) {
+        add_wins(a->state, DECIDED_OF_ROUND, round, change);
+    }
 }
 
 /* While a decision stands, the stray's win counts in place of the owner's. `change` is 1 or -1. */
-static int replace_win(struct adoptee *a, int change)
+static void replace_win(struct adoptee *a, int change)
 {
     struct entry_ref own;
-    int rc = merge_find_own(a, &own);
 
-    if (rc == 1 && own.transaction.rolled_by == 0) {
-        rc = count_win(a, &own.record, -change);
+    if (merge_find_own(a, &own) && own.transaction.rolled_by == 0) {
+        count_win(a, &own.record, -change);
     }
-    return rc < 0 ? -1 : count_win(a, a->record, change);
+    count_win(a, a->record, change);
 }
 
-static int unblock(const struct adoptee *a)
+static void unblock(const struct adoptee *a)
 {
     struct merge_status status;
-    int rc = state_merge_status(a->state, a->record->player, &status, a->fault);
 
-    if (rc == 1 && slice_equal(status.blocked, a->record->id)) {
+    if (TRY(state_merge_status, a->state, a->record->player, &status) &&
+        slice_equal(status.blocked, a->record->id)) {
         status.blocked = slice_of("");
         state_put_merge_status(a->state, a->record->player, &status);
     }
-    return rc < 0 ? -1 : 0;
 }
 
-int merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, uint64_t origin,
-                          struct fault *fault)
+bool merge_revise_decision(struct state *s, const uint8_t *name, int64_t minor, uint64_t origin)
 {
-    struct bytes copy = {0};
     struct decided decided;
     struct record r;
 
-    if (state_decided(s, name, &decided, fault) != 1) {
-        return -1;
-    }
-    bytes_append(&copy, decided.item.base, decided.item.len);
+    NEED(state_decided, s, name, &decided);
+    const struct slice copy = exit_copy(s, decided.item);
     struct cursor in = cursor_of(copy.base, copy.len);
     const struct merge_item item = merge_item_take(&in, &r);
-    struct adoptee a = {s,
-                        &r,
-                        &item.record,
-                        .step.origin = origin,
-                        .bonus_minor = -decided.bonus_minor,
-                        .fault = fault};
-    int rc = in.failed ? fault_set(fault, "state: the decision of a merge is corrupt")
-                       : merge_book_decision(&a, NULL, minor - decided.minor);
+    struct adoptee a = {s, &r, &item.record, .step.origin = origin,
+                        .bonus_minor = -decided.bonus_minor};
 
-    if (rc == 0 && a.decision.verdict == VERDICT_APPLIED) {
-        state_put_decided(s, name, (struct decided){minor, .item = item.encoded});
-        bool failed = merge_move_cap(&a, minor - (decided.minor - decided.repaid_minor)) != 0 ||
-                      (minor == 0 && replace_win(&a, -1) != 0) || unblock(&a) != 0;
-
-        rc = failed ? -1 : 1;
+    if (in.failed) {
+        EXIT_FAIL(s, "state: the decision of a merge is corrupt");
     }
-    bytes_release(&copy);
-    return rc;
+    merge_book_decision(&a, NULL, minor - decided.minor);
+    if (a.decision.verdict != VERDICT_APPLIED) {
+        return false;
+    }
+    state_put_decided(s, name, (struct decided){minor, .item = item.encoded});
+    merge_move_cap(&a, minor - (decided.minor - decided.repaid_minor));
+    if (minor == 0) {
+        replace_win(&a, -1);
+    }
+    unblock(&a);
+    return true;
 }
 
 /* Names the decision about the record by the transaction that has its id at the owner. All
- * assignments of a payment share that payment's. Returns 1 if it is another sender's, 0 or -1. */
-static int name_decision(const struct adoptee *a, uint8_t name[static HASH_BYTES])
+ * assignments of a payment share that payment's. Returns whether it is another sender's. */
+static bool name_decision(const struct adoptee *a, uint8_t name[static HASH_BYTES])
 {
     struct record r = *a->record;
-    struct adoptee reported = {a->state, &r, .fault = a->fault};
+    struct adoptee reported = {a->state, .record = &r};
     struct entry_ref own;
 
     r.id = a->context->payment_minor > 0 ? a->context->payment : r.id;
-    int rc = merge_find_own(&reported, &own);
-    const struct slice principal = rc == 1 ? own.record.principal : r.principal;
+    const struct slice principal =
+        merge_find_own(&reported, &own) ? own.record.principal : r.principal;
 
-    decided_name((struct decided_id){principal, r.player, r.id}, name);
-    return rc < 0 ? -1 : !slice_equal(principal, r.principal);
+    decided_name((struct entry_name){principal, r.player, r.id}, name);
+    return !slice_equal(principal, r.principal);
 }
 
-int merge_withdraw_decision(struct adoptee *a)
+void merge_withdraw_decision(struct adoptee *a)
 {
     uint8_t name[HASH_BYTES];
     struct decided decided;
     struct record subject;
-    int rc = name_decision(a, name);
 
-    if (rc < 1 || (rc = state_decided(a->state, name, &decided, a->fault)) < 1 ||
-        !decided_stands(decided)) {
-        return rc < 0 ? -1 : 0;
+    if (!name_decision(a, name)) {
+        return;
+    }
+    if (!TRY(state_decided, a->state, name, &decided) || !decided_stands(decided)) {
+        return;
     }
     struct cursor in = cursor_of(decided.item.base, decided.item.len);
 
     merge_item_take(&in, &subject);
     if (!in.failed && slice_equal(subject.principal, a->record->principal)) {
-        rc = merge_revise_decision(a->state, name, 0, a->step.origin, a->fault);
+        merge_revise_decision(a->state, name, 0, a->step.origin);
     }
-    return rc < 0 ? -1 : 0;
 }
 
 static int64_t whole_amount(const struct record *r)
@@ -161,7 +152,7 @@ static void note_bonus_stake(const struct adoptee *a)
     uint8_t name[HASH_BYTES];
 
     if (r->type == COMMAND_BET && a->bonus_minor != 0) {
-        decided_name((struct decided_id){r->principal, r->player, r->round}, name);
+        decided_name((struct entry_name){r->principal, r->player, r->round}, name);
         state_put_decided_wins(a->state, DECIDED_BONUS_STAKE, name, (int64_t)a->state->seq);
     }
 }
@@ -175,14 +166,13 @@ static bool pays_win(const struct record *r, struct decided decided)
 }
 
 /* Books the correction, and notes it with the transaction that now has the id. */
-static int correct(struct adoptee *a, const struct command *c, struct slice item, int64_t minor)
+static bool correct(struct adoptee *a, const struct command *c, struct slice item, int64_t minor)
 {
     uint8_t name[HASH_BYTES];
     struct decided earlier;
 
-    if (name_decision(a, name) < 0 || state_decided(a->state, name, &earlier, a->fault) < 0) {
-        return -1;
-    }
+    name_decision(a, name);
+    TRY(state_decided, a->state, name, &earlier);
     if (decided_stands(earlier) || (minor == 0 && earlier.item.len > 0)) {
         a->bonus_minor = 0; /* it is counted already, or the owner has undone it */
     }
@@ -191,146 +181,144 @@ static int correct(struct adoptee *a, const struct command *c, struct slice item
     /* A withdrawal moves nothing until its confirmation, which is decided by itself. */
     if (minor != 0 && (decided_stands(earlier) || a->record->type == COMMAND_WITHDRAW ||
                        !merge_takes_amount(a->record))) {
-        return 0;
+        return false;
     }
     const uint64_t seq = a->state->seq + 1;
 
-    if (merge_book_decision(a, c, minor) != 0) {
-        return -1;
+    merge_book_decision(a, c, minor);
+    if (a->decision.verdict != VERDICT_APPLIED) {
+        return false;
     }
     /* No amount can say that a free bet stands, and a win for it shows that it does. */
     bool is_free_bet = a->record->type == COMMAND_BET && a->record->requested_minor == 0 &&
                        a->record->verdict == VERDICT_APPLIED && !decided_stands(earlier);
 
-    if (a->decision.verdict != VERDICT_APPLIED || !(decided_stands(decided) || is_free_bet)) {
-        return a->decision.verdict == VERDICT_APPLIED ? merge_hold_voided(a, c) : 0;
+    if (!decided_stands(decided) && !is_free_bet) {
+        return merge_hold_voided(a, c);
     }
     state_put_decided(a->state, name, decided);
     state_put_decided_by(a->state, seq, name);
     note_bonus_stake(a);
-    if (merge_move_cap(a, minor - decided.repaid_minor) != 0 ||
-        (decided_stands(decided) && replace_win(a, 1) != 0)) {
-        return -1;
+    merge_move_cap(a, minor - decided.repaid_minor);
+    if (decided_stands(decided)) {
+        replace_win(a, 1);
     }
-    return pays_win(a->record, decided) ? merge_hold_settles(a, c) : 1;
+    if (!pays_win(a->record, decided)) {
+        return true;
+    }
+    return merge_hold_settles(a, c);
 }
 
 /* A decision that takes a payout replaces the owner's withdrawal, if that is still pending. */
-static int cancel_withdrawal(const struct adoptee *a)
+static void cancel_withdrawal(const struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct command c = {
         COMMAND_WITHDRAW_CANCEL, a->step.origin,        r->principal,
         .player = r->player,     .gateway = r->gateway, .original = r->original};
 
-    a->state->adoption = &(struct adoption){.at_ms = a->state->clock_ms};
-    int rc = rules_hold_end(a->state, &c, &(struct decision){.verdict = VERDICT_APPLIED}, a->fault);
-
-    a->state->adoption = NULL;
-    return rc;
+    merge_run_exempt(rules_hold_end, a->state, &c, &(struct decision){.verdict = VERDICT_APPLIED});
 }
 
 /* The owner adopts the record in place of `other`. Returns as decide_record does. */
-static int decide_same(struct adoptee *a, const struct command *c, struct slice item,
-                       const struct record *other, int64_t minor)
+static bool decide_same(struct adoptee *a, const struct command *c, struct slice item,
+                        const struct record *other, int64_t minor)
 {
-    int rc = merge_adopt_same(a, other, &minor);
-
+    if (!merge_adopt_same(a, other, &minor)) {
+        return false;
+    }
     a->repaid_minor = minor;
-    return rc < 1 ? rc : correct(a, c, item, minor);
+    return correct(a, c, item, minor);
 }
 
 /* The owner adopts nothing of the record. `other` is the report that it then stands for, or 0. */
-static int decide_amount(struct adoptee *a, const struct command *c, struct slice item,
-                         uint64_t other, int64_t minor)
+static bool decide_amount(struct adoptee *a, const struct command *c, struct slice item,
+                          uint64_t other, int64_t minor)
 {
-    const struct record *r = a->record;
     struct entry_ref own = {.transaction.rolled_by = 0};
-    int rc = other == 0 ? merge_find_own(a, &own) : 0;
+    const bool has_outcome = other == 0 && merge_find_own(a, &own);
 
-    if (rc < 0) {
-        return -1;
-    }
-    take_over_bonus_part(a, &own, rc == 1, minor);
-    if (rc == 1) {
+    take_over_bonus_part(a, &own, has_outcome, minor);
+    if (has_outcome) {
         return correct(a, c, item, minor);
     }
-    if (r->type == COMMAND_WITHDRAW_CONFIRM) {
-        rc = minor != 0 ? cancel_withdrawal(a) : 0;
+    if (a->record->type == COMMAND_WITHDRAW_CONFIRM) {
+        if (minor != 0) {
+            cancel_withdrawal(a);
+        }
     } else if (other != 0) {
-        rc = merge_equate_reports(a, other) != 0 || merge_adopt_payment_notes(a) != 0
-                 ? -1
-                 : merge_reject_entries(a);
+        merge_equate_reports(a, other);
+        merge_adopt_payment_notes(a);
+        merge_reject_entries(a);
     } else {
-        rc = merge_reject(a);
+        merge_reject(a);
     }
-    return rc != 0 ? -1 : correct(a, c, item, minor);
+    return correct(a, c, item, minor);
 }
 
-/* Returns 1, or 0 if the decision is rejected, or -1. */
-static int decide_record(struct adoptee *a, const struct command *c, struct slice item,
-                         struct merge_decision decision)
+/* Returns false if the decision is rejected. */
+static bool decide_record(struct adoptee *a, const struct command *c, struct slice item,
+                          struct merge_decision decision)
 {
     struct merge_comparison comparison;
     struct entry_ref other;
-    int rc = merge_compare(a, &comparison);
 
-    if (rc != 0 || !merge_offers(&comparison, decision.choice)) {
-        return rc;
+    merge_compare(a, &comparison);
+    if (!merge_offers(&comparison, decision.choice)) {
+        return false;
     }
     if (decision.choice == MERGE_OTHER) { /* if the rules reject it, a correction has its effect */
-        rc = merge_adopt_other(a);
-        return rc < 0    ? -1
-               : rc == 1 ? correct(a, c, item, 0)
-                         : decide_amount(
-                               a, c, item, 0,
-                               a->record->type == COMMAND_WITHDRAW ? 0 : whole_amount(a->record));
+        if (merge_adopt_other(a)) {
+            return correct(a, c, item, 0);
+        }
+        return decide_amount(a, c, item, 0,
+                             a->record->type == COMMAND_WITHDRAW ? 0 : whole_amount(a->record));
     }
-    if (decision.choice != MERGE_AMOUNT && (rc = merge_was_unallocated(a)) != 0) {
-        return rc < 0 || merge_find_other_report(a, &other) != 1
-                   ? -1
-                   : decide_same(a, c, item, &other.record, decision.minor);
+    if (decision.choice != MERGE_AMOUNT && merge_was_unallocated(a)) {
+        if (!merge_find_other_report(a, &other)) {
+            EXIT_FAIL(a->state, "state machine: the report that a merge has compared is missing");
+        }
+        return decide_same(a, c, item, &other.record, decision.minor);
     }
     if (merge_is_take_back(a->record)) {
-        return merge_repeat_take_back(a) != 0 ? -1 : decide_amount(a, c, item, 0, decision.minor);
+        merge_repeat_take_back(a);
+        return decide_amount(a, c, item, 0, decision.minor);
     }
-    return merge_find_repaid(a, decision.minor) != 0
-               ? -1
-               : decide_amount(a, c, item, comparison.seq, decision.minor);
+    merge_find_repaid(a, decision.minor);
+    return decide_amount(a, c, item, comparison.seq, decision.minor);
 }
 
 /* The assignments of one payment are listed separately, and the decision about one of them answers
  * the others. Returns as decide_record does. */
-static int decide_awaited(struct adoptee *a, const struct command *c, struct slice item,
-                          struct merge_decision decision)
+static bool decide_awaited(struct adoptee *a, const struct command *c, struct slice item,
+                           struct merge_decision decision)
 {
-    int rc = merge_adopt_record(a, c->origin, false);
+    enum adoption_result result = merge_adopt_record(a, c->origin, false);
 
-    if (rc == ADOPTION_DIFFERS) {
+    if (result == ADOPTION_DIFFERS) {
         return decide_record(a, c, item, decision);
     }
-    return rc < 0 ? -1 : rc != ADOPTION_WAITS;
+    return result != ADOPTION_WAITS;
 }
 
 /* Lets a record stand for a grant or reference, so that the ledger has the decision. */
-static int decide_other(struct adoptee *a, const struct command *c, const struct merge_item *item,
-                        struct record *r, enum merge_choice choice)
+static bool decide_other(struct adoptee *a, const struct command *c, const struct merge_item *item,
+                         struct record *r, enum merge_choice choice)
 {
     char currency[ID_MAX];
     struct player p;
 
     if (choice != MERGE_AMOUNT) {
-        return 0;
+        return false;
     }
-    if (state_player(a->state, c->player, &p, a->fault) != 1) {
-        return -1;
-    }
+    NEED(state_player, a->state, c->player, &p);
     if (p.n_held == 0) {
-        return 1;
+        return true;
     }
     *r = (struct record){.type = COMMAND_WIN, .id = item->id, .player = c->player};
     r->currency = id_copy(p.held[0], currency);
-    return merge_book_decision(a, c, 0) != 0 ? -1 : a->decision.verdict == VERDICT_APPLIED;
+    merge_book_decision(a, c, 0);
+    return a->decision.verdict == VERDICT_APPLIED;
 }
 
 /* An earlier merge's decision is made again, so that an undo of its transaction finds it. */
@@ -344,56 +332,56 @@ static void take_subject(const struct merge_record *listed, struct merge_item *i
     }
 }
 
-int merge_explain(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
-                  struct fault *fault)
+void merge_explain(struct state *s, const struct command *c, struct cursor in, struct bytes *out)
 {
     struct merge_comparison comparison = {.choices = 1U << MERGE_AMOUNT};
     struct record r;
     struct merge_item item = merge_item_take(&in, &r);
     const struct merge_record listed = item.record;
-    const struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
+    const struct adoptee a = {s, &r, &item.record, .step.origin = c->origin};
 
     take_subject(&listed, &item, &r);
-    if (item.kind == MERGE_RECORD && merge_compare(&a, &comparison) != 0) {
-        return -1;
+    if (item.kind == MERGE_RECORD) {
+        merge_compare(&a, &comparison);
     }
     merge_comparison_append(out, &comparison);
-    return 0;
 }
 
-int merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out,
-                 struct fault *fault)
+void merge_decide(struct state *s, const struct command *c, struct cursor in, struct bytes *out)
 {
     const struct merge_decision decision = merge_decision_take(&in);
     uint8_t bytes[MERGE_DIGEST_BYTES];
     const struct slice digest = {(const char *)bytes, sizeof bytes};
     struct record r;
     struct merge_item item = merge_item_take(&in, &r);
-    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin, .fault = fault};
+    struct adoptee a = {s, &r, &item.record, .step.origin = c->origin};
     struct draft draft;
+    bool is_decided;
 
     merge_item_digest(&item, bytes);
-    int progress = state_merge_progress(s, digest, fault);
+    int progress = TRY(state_merge_progress, s, digest);
 
     if (progress != MERGE_UNDECIDED && progress != MERGE_AWAITED) {
         bytes_append_u8(out, progress == MERGE_UNSEEN ? ADOPTION_DIFFERS : ADOPTION_KNOWN);
-        return progress < 0 ? -1 : 0;
+        return;
     }
     const struct merge_record listed = item.record;
 
     a.earlier = listed.subject.len > 0 ? &listed : NULL;
     take_subject(&listed, &item, &r);
     draft_begin(s, &draft);
-    int rc = item.kind != MERGE_RECORD   ? decide_other(&a, c, &item, &r, decision.choice)
-             : progress == MERGE_AWAITED ? decide_awaited(&a, c, item.encoded, decision)
-                                         : decide_record(&a, c, item.encoded, decision);
-
-    if (rc == 1) {
+    if (item.kind != MERGE_RECORD) {
+        is_decided = decide_other(&a, c, &item, &r, decision.choice);
+    } else if (progress == MERGE_AWAITED) {
+        is_decided = decide_awaited(&a, c, item.encoded, decision);
+    } else {
+        is_decided = decide_record(&a, c, item.encoded, decision);
+    }
+    if (is_decided) {
         state_put_merge_progress(s, digest, merge_done(&listed));
         draft_keep(s);
     } else {
         draft_drop(s, &draft);
     }
-    bytes_append_u8(out, rc == 1 ? ADOPTION_BOOKED : ADOPTION_DIFFERS);
-    return rc < 0 ? -1 : 0;
+    bytes_append_u8(out, is_decided ? ADOPTION_BOOKED : ADOPTION_DIFFERS);
 }

@@ -24,13 +24,13 @@ static struct command event_of(const struct adoptee *a, struct slice id)
 }
 
 /* Does nothing after a rejection. */
-static int send_event(struct adoptee *a, enum payment_event kind, struct slice id, int64_t minor)
+static void send_event(struct adoptee *a, enum payment_event kind, struct slice id, int64_t minor)
 {
     const char payload = (char)kind;
     struct command c = event_of(a, id);
 
     if (!verdict_is_success(a->decision.verdict)) {
-        return 0;
+        return;
     }
     c.payload = (struct slice){&payload, 1};
     c.amount = (struct decimal){minor, a->record->scale};
@@ -40,52 +40,52 @@ static int send_event(struct adoptee *a, enum payment_event kind, struct slice i
         c.original = a->context->payment;
     }
     a->decision = (struct decision){.verdict = VERDICT_APPLIED};
-    return kind == PAYMENT_REINSTATED || kind == PAYMENT_PARTLY_REINSTATED
-               ? decided_run(rules_gateway_event, a->state, &c, &a->decision, a->fault)
-               : rules_gateway_event(a->state, &c, &a->decision, a->fault);
+    if (kind == PAYMENT_REINSTATED || kind == PAYMENT_PARTLY_REINSTATED) {
+        decided_run(rules_gateway_event, a->state, &c, &a->decision);
+    } else {
+        rules_gateway_event(a->state, &c, &a->decision);
+    }
 }
 
 /* Whether a platform's entry under `id` is this refund or chargeback. Unless staff have said that
- * the two senders' payments are one, it must be of the gateway's own deposit, and agree in full.
- * 1, 0 or -1. */
-static int is_echoed(const struct adoptee *a, enum command_type type, struct slice id,
-                     int64_t minor)
+ * the two senders' payments are one, it must be of the gateway's own deposit, and agree in full. */
+static bool is_echoed(const struct adoptee *a, enum command_type type, struct slice id,
+                      int64_t minor)
 {
     const struct id_space ids = {.principal = a->record->gateway};
     struct entry_ref taken;
     struct record deposit;
-    int rc = merge_find_platforms(a, id, &taken);
 
-    if (rc < 1 || taken.transaction.deposit_seq == 0 || taken.record.type != type) {
-        return rc < 0 ? -1 : 0;
+    if (!merge_find_platforms(a, id, &taken) || taken.transaction.deposit_seq == 0 ||
+        taken.record.type != type) {
+        return false;
     }
-    if ((rc = state_alias(a->state, ids, a->context->payment, &deposit, a->fault)) != 0 ||
-        (rc = merge_was_taken_back(a)) != 0) {
-        return rc;
+    if (TRY(state_alias, a->state, ids, a->context->payment, &deposit) || merge_was_taken_back(a)) {
+        return true;
     }
-    return state_record(a->state, taken.transaction.deposit_seq, &deposit, a->fault) != 0
-               ? -1
-               : slice_equal(deposit.principal, ids.principal) &&
-                     taken.record.requested_minor == minor && event_left_minor(&taken) == minor;
+    TRY(state_record, a->state, taken.transaction.deposit_seq, &deposit);
+    return slice_equal(deposit.principal, ids.principal) && taken.record.requested_minor == minor &&
+           event_left_minor(&taken) == minor;
 }
 
 /* The player may have paid it by another sender's report. Its event would not find that once the
  * house has the id. If the stray has both reports, the owner needs both. */
-static int send_take_back(struct adoptee *a, enum command_type type, struct slice id, int64_t minor,
-                          bool has_twin)
+static void send_take_back(struct adoptee *a, enum command_type type, struct slice id,
+                           int64_t minor, bool has_twin)
 {
     const struct command c = event_of(a, id);
-    struct event e = {a->state, &c, .fault = a->fault};
+    struct event e = {a->state, .command = &c};
     struct entry_ref own;
-    int rc = a->adoption.is_distinct || has_twin ? 0 : is_echoed(a, type, id, minor);
 
-    rc = rc < 0 || (rc == 1 && merge_equate_entry(a, id) != 0) ? -1 : event_find(&e, id, &own);
-    if (rc < 0 || (rc == 1 && own.record.type == type && own.transaction.deposit_seq != 0 &&
-                   own.record.requested_minor == minor &&
-                   slice_equal(own.record.original, a->context->payment))) {
-        return rc < 0 ? -1 : 0;
+    if (!a->adoption.is_distinct && !has_twin && is_echoed(a, type, id, minor)) {
+        merge_equate_entry(a, id);
     }
-    return send_event(a, type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED, id, minor);
+    if (event_find(&e, id, &own) && own.record.type == type && own.transaction.deposit_seq != 0 &&
+        own.record.requested_minor == minor &&
+        slice_equal(own.record.original, a->context->payment)) {
+        return;
+    }
+    send_event(a, type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED, id, minor);
 }
 
 /* Whether a house entry stands for a refund or chargeback. Gives its type and amount. */
@@ -102,31 +102,34 @@ static bool read_entry(struct handover_entry entry, uint8_t scale, enum command_
 }
 
 /* Sends the events that a house entry stands for. Those of staff and of handovers have none. */
-static int send_entry(struct adoptee *a, struct handover_entry entry, bool has_twin)
+static void send_entry(struct adoptee *a, struct handover_entry entry, bool has_twin)
 {
     struct slice stem = {entry.id.base, entry.id.len - strlen(REVERSE_SUFFIX)};
     enum command_type type;
     int64_t minor;
 
     if (!read_entry(entry, a->record->scale, &type, &minor)) {
-        bool reverses = entry.id.len > strlen(REVERSE_SUFFIX) &&
-                        memcmp(stem.base + stem.len, REVERSE_SUFFIX, strlen(REVERSE_SUFFIX)) == 0;
-
-        return reverses ? send_event(a, PAYMENT_REINSTATED, stem, 0) : 0;
+        if (entry.id.len > strlen(REVERSE_SUFFIX) &&
+            memcmp(stem.base + stem.len, REVERSE_SUFFIX, strlen(REVERSE_SUFFIX)) == 0) {
+            send_event(a, PAYMENT_REINSTATED, stem, 0);
+        }
+        return;
     }
     int64_t lost_minor = entry.returned_minor < minor ? minor - entry.returned_minor : 0;
 
-    if ((has_twin && merge_separate_entry(a, entry.id, &lost_minor) != 0) ||
-        send_take_back(a, type, entry.id, minor, has_twin) != 0) {
-        return -1;
+    if (has_twin) {
+        merge_separate_entry(a, entry.id, &lost_minor);
     }
-    return lost_minor == 0       ? send_event(a, PAYMENT_REINSTATED, entry.id, 0)
-           : lost_minor == minor ? 0
-                                 : send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, lost_minor);
+    send_take_back(a, type, entry.id, minor, has_twin);
+    if (lost_minor == 0) {
+        send_event(a, PAYMENT_REINSTATED, entry.id, 0);
+    } else if (lost_minor != minor) {
+        send_event(a, PAYMENT_PARTLY_REINSTATED, entry.id, lost_minor);
+    }
 }
 
 /* One that the owner rejects leaves the record to staff, but does not stop the others. */
-static int send_entries(struct adoptee *a)
+static void send_entries(struct adoptee *a)
 {
     struct cursor in = cursor_of(a->context->entries.base, a->context->entries.len);
     struct cursor twins = cursor_of(a->context->twins.base, a->context->twins.len);
@@ -134,16 +137,13 @@ static int send_entries(struct adoptee *a)
 
     while (in.left > 0) {
         a->decision = (struct decision){.verdict = VERDICT_APPLIED};
-        if (send_entry(a, handover_entry_take(&in), cursor_u8(&twins) != 0) != 0) {
-            return -1;
-        }
+        send_entry(a, handover_entry_take(&in), cursor_u8(&twins) != 0);
         verdict = verdict_is_success(a->decision.verdict) ? verdict : a->decision.verdict;
     }
     a->decision = (struct decision){.verdict = verdict};
-    return 0;
 }
 
-int merge_reject_entries(struct adoptee *a)
+void merge_reject_entries(struct adoptee *a)
 {
     const struct merge_record *context = a->context;
     const struct record *deposit = a->record;
@@ -156,19 +156,20 @@ int merge_reject_entries(struct adoptee *a)
                        .debit = {ACCOUNT_PLAYER, deposit->player},
                        .credit = {ACCOUNT_GATEWAY, deposit->gateway},
                        .at_ms = deposit->at_ms};
-    struct adoptee entry = {a->state, &r, .step.origin = a->step.origin, .fault = a->fault};
-    /* The gateway's events of a payment that the owner's house has do not reach the player. */
-    int rc = state_unallocated(a->state, r.gateway, context->payment, &(struct unallocated){0},
-                               a->fault);
+    struct adoptee entry = {a->state, &r, .step.origin = a->step.origin};
 
-    for (struct cursor in = cursor_of(context->entries.base, context->entries.len);
-         rc == 0 && in.left > 0;) {
+    /* The gateway's events of a payment that the owner's house has do not reach the player. */
+    if (TRY(state_unallocated, a->state, r.gateway, context->payment, &(struct unallocated){0})) {
+        return;
+    }
+    for (struct cursor in = cursor_of(context->entries.base, context->entries.len); in.left > 0;) {
         const struct handover_entry borne = handover_entry_take(&in);
 
         r.id = borne.id;
-        rc = read_entry(borne, r.scale, &r.type, &r.requested_minor) ? merge_reject(&entry) : 0;
+        if (read_entry(borne, r.scale, &r.type, &r.requested_minor)) {
+            merge_reject(&entry);
+        }
     }
-    return rc < 0 ? -1 : 0;
 }
 
 struct slice merge_replaced_id(const struct record *r)
@@ -192,23 +193,22 @@ static bool has_same_money(const struct record *own, const struct record *r, int
            own->requested_minor == minor;
 }
 
-int merge_is_superseded(struct adoptee *a)
+bool merge_is_superseded(struct adoptee *a)
 {
     const struct record *r = a->record;
     struct command c = event_of(a, r->id);
-    struct event e = {a->state, &c, .fault = a->fault};
+    struct event e = {a->state, .command = &c};
     struct entry_ref own;
 
     if (a->context->replaced) {
         c.id = merge_replaced_id(r);
     } else if (r->gateway.len == 0 || !foreign_id_strip(&c.id, slice_of("rest"))) {
-        return 0;
+        return false;
     }
-    int rc = event_find(&e, c.id, &own);
-
-    if (rc < 1) { /* a payment that was handed to the owner has no record under its id */
-        rc = rc < 0 ? -1 : state_unallocated(a->state, r->gateway, c.id, &e.payment, a->fault);
-        return rc != 0 || !a->context->replaced ? rc : merge_has_platforms_deposit(a, c.id);
+    if (!event_find(&e, c.id, &own)) {
+        /* A payment that was handed to the owner has no record under its id. */
+        return TRY(state_unallocated, a->state, r->gateway, c.id, &e.payment) ||
+               (a->context->replaced && merge_has_platforms_deposit(a, c.id));
     }
     if (is_by_staff(&own.record)) {
         return a->context->replaced && !has_same_money(&own.record, r, r->requested_minor);
@@ -218,66 +218,63 @@ int merge_is_superseded(struct adoptee *a)
 }
 
 /* The owner has the payment's id. Unless that is the payment, an entry by staff gives way. */
-static int match_entry(struct adoptee *a, struct event *e, const struct record *own, int64_t minor)
+static void match_entry(struct adoptee *a, struct event *e, const struct record *own, int64_t minor)
 {
     const char kind = PAYMENT_RECEIVED;
     struct command c = *e->command;
-    struct event received = {a->state, &c, &a->decision, a->fault, .is_unallocated = false};
-    int rc = state_is_replaced(a->state, c.principal, c.id, a->fault);
+    struct event received = {a->state, &c, &a->decision, .is_unallocated = false};
 
-    if (rc < 0 ||
-        (rc == 0 && own->type == COMMAND_DEPOSIT && has_same_money(own, a->record, minor))) {
-        return event_conclude(e, rc, VERDICT_APPLIED);
+    if (!TRY(state_is_replaced, a->state, c.principal, c.id) && own->type == COMMAND_DEPOSIT &&
+        has_same_money(own, a->record, minor)) {
+        event_conclude(e, VERDICT_APPLIED);
+        return;
     }
     c.payload = (struct slice){&kind, 1};
     c.amount = (struct decimal){minor, a->record->scale};
-    event_conclude(e, 0, VERDICT_PAYMENT_RESOLVED);
-    return replace_payment(&received);
+    event_conclude(e, VERDICT_PAYMENT_RESOLVED);
+    replace_payment(&received);
 }
 
 /* Makes the owner's payment the player's, or rejects it. e->payment is valid if is_unallocated. */
-static int claim_payment(struct adoptee *a, struct event *e)
+static void claim_payment(struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
-    int64_t amount_minor =
-        a->context->payment_minor > 0 ? a->context->payment_minor : r->requested_minor;
+    const int64_t amount_minor = merge_reported_minor(a);
     struct entry_ref deposit;
-    int rc = e->is_unallocated ? 0 : event_find(e, e->command->id, &deposit);
+    const bool is_taken = !e->is_unallocated && event_find(e, e->command->id, &deposit) &&
+                          verdict_is_success(deposit.record.verdict);
 
-    bool is_taken = rc == 1 && verdict_is_success(deposit.record.verdict);
-
-    if (rc < 0 || (is_taken ? match_entry(a, e, &deposit.record, amount_minor) != 0
-                            : !e->is_unallocated && send_event(a, PAYMENT_RECEIVED, e->command->id,
-                                                               amount_minor) != 0)) {
-        return -1;
+    if (is_taken) {
+        match_entry(a, e, &deposit.record, amount_minor);
+    } else if (!e->is_unallocated) {
+        send_event(a, PAYMENT_RECEIVED, e->command->id, amount_minor);
     }
-    rc = state_unallocated(a->state, r->gateway, e->command->id, &e->payment, a->fault);
-    e->is_unallocated = rc == 1;
-    if (rc == 0 && is_taken) {
-        return 0;
+    e->is_unallocated = TRY(state_unallocated, a->state, r->gateway, e->command->id, &e->payment);
+    if (!e->is_unallocated && is_taken) {
+        return;
     }
-    if (rc < 1 || e->payment.amount_minor != amount_minor ||
+    if (!e->is_unallocated || e->payment.amount_minor != amount_minor ||
         !slice_equal(e->payment.currency, r->currency) ||
         (e->payment.player.len > 0 ? !slice_equal(e->payment.player, r->player)
                                    : e->payment.unconfirmed_minor > 0)) {
-        return event_conclude(e, rc, VERDICT_PAYMENT_RESOLVED);
+        event_conclude(e, VERDICT_PAYMENT_RESOLVED);
+    } else if (e->payment.player.len == 0) {
+        handover_recall(e, r->player);
     }
-    return e->payment.player.len > 0 ? 0 : handover_recall(e, r->player);
 }
 
 /* After a rejection: whether the player has the payment with another amount. Staff decide only
- * that, so its refunds and disputes are adopted like any others. 1, 0 or -1. */
-static int differs_in_amount(const struct adoptee *a, struct event *e)
+ * that, so its refunds and disputes are adopted like any others. */
+static bool differs_in_amount(const struct adoptee *a, struct event *e)
 {
     struct entry_ref own;
-    int rc = e->is_unallocated ? 0 : event_find_deposit(e, e->command->id, &own);
 
-    return rc < 1 ? rc
-                  : slice_equal(own.record.player, a->record->player) &&
-                        slice_equal(own.record.currency, a->record->currency);
+    return !e->is_unallocated && event_find_deposit(e, e->command->id, &own) &&
+           slice_equal(own.record.player, a->record->player) &&
+           slice_equal(own.record.currency, a->record->currency);
 }
 
-static int adopt_deposit(struct adoptee *a, struct event *e)
+static void adopt_deposit(struct adoptee *a, struct event *e)
 {
     const struct merge_record *context = a->context;
     struct state *s = a->state;
@@ -290,17 +287,19 @@ static int adopt_deposit(struct adoptee *a, struct event *e)
 
     s->actor = slice_of(NULL);
     s->approved = NULL;
-    int rc = claim_payment(a, e) != 0 ? -1 : event_rejected(e) ? differs_in_amount(a, e) : 1;
-
-    rc = rc == 1 ? send_entries(a) : rc;
+    claim_payment(a, e);
+    if (!event_rejected(e) || differs_in_amount(a, e)) {
+        send_entries(a);
+    }
     s->actor = a->record->actor;
     s->approved = approved;
-    return rc != 0 || !e->is_unallocated ? rc
-                                         : send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
+    if (e->is_unallocated) {
+        send_event(a, PAYMENT_STAFF_ASSIGN, context->payment, 0);
+    }
 }
 
-/* A refund or chargeback names a deposit, which may have another id here. 1, 0 or -1. */
-static int adopt_take_back(struct adoptee *a, struct event *e)
+/* A refund or chargeback names a deposit, which may have another id here. */
+static bool adopt_take_back(struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
     const struct payment_name name = {r->principal, r->original, r->gateway, r->player,
@@ -308,33 +307,32 @@ static int adopt_take_back(struct adoptee *a, struct event *e)
     struct entry_ref found;
     struct slice id = r->id;
     bool is_renamed = foreign_id_strip(&id, slice_of("gateway")); /* see dialect/replace.c */
-    int rc = is_renamed ? event_find(e, id, &found) : 0;
 
-    if (rc == 1 && is_by_staff(&found.record) && found.transaction.rolled_by != 0) {
+    if (is_renamed && event_find(e, id, &found) && is_by_staff(&found.record) &&
+        found.transaction.rolled_by != 0) {
         id = r->id; /* it has given way here too */
     }
-    rc = rc < 0 ? -1 : e->is_unallocated ? event_find(e, r->id, &found) : 0;
-    if (rc != 0) { /* the house may have borne it */
-        return rc < 0 ? -1 : found.record.type == COMMAND_UNALLOCATED;
+    if (e->is_unallocated && event_find(e, r->id, &found)) { /* the house may have borne it */
+        return found.record.type == COMMAND_UNALLOCATED;
     }
     if ((e->is_unallocated || is_renamed) && slice_equal(r->principal, r->gateway) &&
         r->metadata.len == 0) {
         enum payment_event kind = r->type == COMMAND_REFUND ? PAYMENT_REFUNDED : PAYMENT_DISPUTED;
 
-        return send_event(a, kind, id, r->requested_minor) != 0 ? -1 : 1;
+        send_event(a, kind, id, r->requested_minor);
+        return true;
     }
-    rc = state_payment(a->state, &name, &found, a->fault);
-    if (rc == 0 || (rc == 1 && (found.record.type != COMMAND_DEPOSIT ||
-                                (e->is_unallocated && found.record.verdict != VERDICT_APPLIED &&
-                                 slice_equal(found.record.principal, r->gateway))))) {
+    if (!TRY(state_payment, a->state, &name, &found) || found.record.type != COMMAND_DEPOSIT ||
+        (e->is_unallocated && found.record.verdict != VERDICT_APPLIED &&
+         slice_equal(found.record.principal, r->gateway))) {
         a->step.original =
             e->is_unallocated ? id_copy(e->payment.deposit, a->deposit) : a->context->payment;
     }
-    return rc < 0 ? -1 : 0;
+    return false;
 }
 
 /* A partial reversal has an id of its shard's making, but its event says what stays lost. */
-static int adopt_reversal(struct adoptee *a, struct event *e)
+static bool adopt_reversal(struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
     struct entry_ref taken;
@@ -343,37 +341,35 @@ static int adopt_reversal(struct adoptee *a, struct event *e)
     bool is_renamed = foreign_id_strip(&id, slice_of("gateway"));
 
     /* The stray's gateway has found the platform's chargeback under its own id. */
-    if (lost_minor > 0 && !slice_equal(r->principal, r->gateway) &&
-        merge_equate_entry(a, id) != 0) {
-        return -1;
+    if (lost_minor > 0 && !slice_equal(r->principal, r->gateway)) {
+        merge_equate_entry(a, id);
     }
-    int rc = e->is_unallocated ? event_find(e, r->original, &taken) : 0;
+    const bool is_players = !e->is_unallocated || (event_find(e, r->original, &taken) &&
+                                                   taken.record.type != COMMAND_UNALLOCATED);
 
-    if (rc < 0 || (lost_minor == 0 && !is_renamed && e->is_unallocated == (rc == 1) &&
-                   (rc == 0 || taken.record.type != COMMAND_UNALLOCATED))) {
-        return rc < 0 ? -1 : 0;
+    if (lost_minor == 0 && !is_renamed && is_players) {
+        return false;
     }
-    return send_event(a, lost_minor > 0 ? PAYMENT_PARTLY_REINSTATED : PAYMENT_REINSTATED, id,
-                      lost_minor) != 0
-               ? -1
-               : 1;
+    send_event(a, lost_minor > 0 ? PAYMENT_PARTLY_REINSTATED : PAYMENT_REINSTATED, id, lost_minor);
+    return true;
 }
 
-/* Whether the record's id is one of its gateway's. 1, 0 or -1. */
-static int has_gateways_id(const struct adoptee *a)
+/* Whether the record's id is one of its gateway's. */
+static bool has_gateways_id(const struct adoptee *a)
 {
     const struct record *r = a->record;
     struct principal gateway;
-    int rc = state_principal(a->state, r->gateway, &gateway, a->fault);
 
-    return rc < 1 ? rc
-                  : (gateway.policy.shared_ids && !a->adoption.is_distinct) ||
-                        slice_equal(r->principal, r->gateway);
+    if (!TRY(state_principal, a->state, r->gateway, &gateway)) {
+        return false;
+    }
+    return (gateway.policy.shared_ids && !a->adoption.is_distinct) ||
+           slice_equal(r->principal, r->gateway);
 }
 
 /* A reversal that preceded its refund or chargeback names no payment. The owner's house may have
  * borne that refund. */
-static int adopt_tombstone(struct adoptee *a)
+static bool adopt_tombstone(struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct payment_name name = {r->gateway, r->original, .gateway = r->gateway};
@@ -381,81 +377,73 @@ static int adopt_tombstone(struct adoptee *a)
     const struct merge_record *given = a->context;
     struct carried_entry carried;
     struct entry_ref taken;
-    int rc = state_carried(a->state, r->gateway, r->original, &carried, a->fault);
 
-    if (rc == 0 && (rc = state_payment(a->state, &name, &taken, a->fault)) == 1) {
-        rc = taken.record.type == COMMAND_UNALLOCATED;
+    if (!TRY(state_carried, a->state, r->gateway, r->original, &carried)) {
+        if (!TRY(state_payment, a->state, &name, &taken) ||
+            taken.record.type != COMMAND_UNALLOCATED) {
+            return false;
+        }
         carried.payment = taken.record.original;
-    }
-    if (rc < 1) {
-        return rc;
     }
     context.payment = id_copy(carried.payment, a->deposit);
     a->context = &context;
-    rc = send_event(a, PAYMENT_REINSTATED, r->original, 0);
+    send_event(a, PAYMENT_REINSTATED, r->original, 0);
     a->context = given;
-    return rc != 0 ? -1 : 1;
+    return true;
 }
 
-/* Whether the owner has this deposit by staff too, and has taken it back: 1, 0 or -1. */
-static int is_replaced_here(const struct adoptee *a, struct event *e)
+/* Whether the owner has this deposit by staff too, and has taken it back. */
+static bool is_replaced_here(const struct adoptee *a, struct event *e)
 {
     const struct record *r = a->record;
     struct entry_ref own;
-    int rc = event_find(e, r->id, &own);
 
-    return rc < 1 ? rc
-                  : is_by_staff(&own.record) && has_same_money(&own.record, r, r->requested_minor);
+    return event_find(e, r->id, &own) && is_by_staff(&own.record) &&
+           has_same_money(&own.record, r, r->requested_minor);
 }
 
 /* Whether the owner has a platform's deposit, or what its record takes back or reverses, among that
- * platform's ids. What the house holds under the id is then something else. 1, 0 or -1. */
-static int is_platforms_own(const struct adoptee *a)
+ * platform's ids. What the house holds under the id is then something else. */
+static bool is_platforms_own(const struct adoptee *a)
 {
     const struct record *r = a->record;
     struct slice id = r->type == COMMAND_DEPOSIT ? r->id : r->original;
     struct entry_ref own;
 
     if (slice_equal(r->principal, r->gateway) || a->context->lost_minor > 0) {
-        return 0;
+        return false;
     }
-    int rc = state_id_space(a->state, r->principal, r->player, &own.ids, a->fault) != 0
-                 ? -1
-                 : state_entry(a->state, own.ids, id, &own, a->fault);
-
-    return rc < 1 ? rc : own.record.verdict == VERDICT_APPLIED;
+    return merge_find_entry(a->state, r, id, &own) && own.record.verdict == VERDICT_APPLIED;
 }
 
-int merge_adopt_payment(struct adoptee *a)
+bool merge_adopt_payment(struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct command c = event_of(a, a->context->payment);
-    struct event e = {a->state, &c, &a->decision, a->fault, .is_unallocated = false};
+    struct event e = {a->state, &c, &a->decision, .is_unallocated = false};
 
     if (r->type == COMMAND_REVERSAL && r->verdict == VERDICT_TOMBSTONE) {
         return adopt_tombstone(a);
     }
-    int rc = c.id.len == 0 ? 1 : is_platforms_own(a);
-
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (c.id.len == 0 || is_platforms_own(a)) {
+        return false;
     }
-    rc = r->type == COMMAND_DEPOSIT ? has_gateways_id(a) : 1;
-    if (rc < 1 || (rc = state_unallocated(a->state, r->gateway, c.id, &e.payment, a->fault)) < 0) {
-        return rc;
+    if (r->type == COMMAND_DEPOSIT && !has_gateways_id(a)) {
+        return false;
     }
-    e.is_unallocated = rc == 1;
-    if (r->type == COMMAND_DEPOSIT && a->context->payment_minor == 0 && e.is_unallocated &&
-        r->actor.len > 0 && (rc = is_replaced_here(a, &e)) != 0) {
-        return rc < 0 ? -1 : 0;
+    e.is_unallocated = TRY(state_unallocated, a->state, r->gateway, c.id, &e.payment);
+    if (r->type != COMMAND_DEPOSIT) {
+        e.is_unallocated = e.is_unallocated && slice_equal(e.payment.player, r->player);
+        return r->type == COMMAND_REVERSAL ? adopt_reversal(a, &e) : adopt_take_back(a, &e);
     }
-    if (r->type == COMMAND_DEPOSIT) {
-        return !e.is_unallocated && a->context->payment_minor == 0 ? 0
-               : adopt_deposit(a, &e) != 0                         ? -1
-                                                                   : 1;
+    if (a->context->payment_minor == 0 && !e.is_unallocated) {
+        return false;
     }
-    e.is_unallocated = e.is_unallocated && slice_equal(e.payment.player, r->player);
-    return r->type == COMMAND_REVERSAL ? adopt_reversal(a, &e) : adopt_take_back(a, &e);
+    if (a->context->payment_minor == 0 && r->actor.len > 0 && is_replaced_here(a, &e)) {
+        return false;
+    }
+    adopt_deposit(a, &e);
+    return true;
 }
 
 /* Adds the stray's capped refunds. Returns whether any was news to the owner. */
@@ -481,7 +469,7 @@ static bool join_capped(struct capture *own, const struct capture *stray)
 
 /* Each copy has capped only its own refunds. Their total is right if no cap was needed, and no
  * capture has both failed and succeeded. Otherwise staff get a notice. */
-static int join_captures(struct adoptee *a, struct capture *own, const struct capture *stray)
+static void join_captures(struct adoptee *a, struct capture *own, const struct capture *stray)
 {
     const struct record *r = a->record;
     const struct merge_record *context = a->context;
@@ -498,7 +486,7 @@ static int join_captures(struct adoptee *a, struct capture *own, const struct ca
     own->doubted |= doubted;
     state_put_capture(a->state, r->gateway, context->payment, own);
     if (!doubted) {
-        return 0;
+        return;
     }
     const struct kept_event notice = {.at_ms = a->state->clock_ms,
                                       .cause = VERDICT_NEEDS_REVIEW,
@@ -511,34 +499,32 @@ static int join_captures(struct adoptee *a, struct capture *own, const struct ca
                                       .reason = slice_of("MERGED_REFUNDS"),
                                       .amount = {paid_minor, r->scale}};
 
-    return state_add_kept(a->state, notice, UINT_MAX, a->fault);
+    TRY(state_add_kept, a->state, notice, UINT_MAX);
 }
 
-int merge_may_overlap(struct adoptee *a)
+bool merge_may_overlap(struct adoptee *a)
 {
     const struct record *r = a->record;
     const struct command c = event_of(a, a->context->payment);
-    struct event e = {a->state, &c, .fault = a->fault};
+    struct event e = {a->state, .command = &c};
     struct capture joined;
     struct slice row;
-    int rc = r->type != COMMAND_REFUND || c.id.len == 0
-                 ? 0
-                 : state_capture(a->state, r->gateway, c.id, &row, a->fault);
 
-    if (rc < 1 || !capture_decode(row, &joined) || !joined.doubted ||
-        capture_find_capped(&joined, r->id) == NULL) {
-        return rc < 0 ? -1 : 0;
+    if (r->type != COMMAND_REFUND || c.id.len == 0) {
+        return false;
     }
-    rc = event_find(&e, r->id, &(struct entry_ref){0});
-    return rc < 0 ? -1 : !rc;
+    if (!TRY(state_capture, a->state, r->gateway, c.id, &row) || !capture_decode(row, &joined)) {
+        return false;
+    }
+    return joined.doubted && capture_find_capped(&joined, r->id) != NULL &&
+           !event_find(&e, r->id, &(struct entry_ref){0});
 }
 
-int merge_adopt_payment_notes(struct adoptee *a)
+void merge_adopt_payment_notes(struct adoptee *a)
 {
     const struct merge_record *context = a->context;
     struct slice gateway = a->record->gateway, own;
     struct capture capture, joined;
-    struct bytes copy = {0}; /* the row must outlive the write */
 
     for (unsigned part = 0; part < MERGE_DISPUTE_PARTS && context->payment.len > 0; part++) {
         char id[ID_MAX + 1];
@@ -547,23 +533,20 @@ int merge_adopt_payment_notes(struct adoptee *a)
             state_put_outcome(a->state, gateway, merge_dispute_part(a->record->id, part, id));
         }
     }
-    if (context->replaces_duplicate && merge_mark_payment(a) != 0) {
-        return -1;
+    if (context->replaces_duplicate) {
+        merge_mark_payment(a);
     }
     if (context->capture.len == 0 || context->payment.len == 0) {
-        return 0;
+        return;
     }
-    int rc = state_capture(a->state, gateway, context->payment, &own, a->fault);
+    const bool has_own = TRY(state_capture, a->state, gateway, context->payment, &own);
 
-    if (rc < 0 || !capture_decode(context->capture, &capture)) {
-        return rc < 0 ? -1 : 0;
+    if (!capture_decode(context->capture, &capture)) {
+        return;
     }
-    if (rc == 0) {
+    if (!has_own) {
         state_put_capture(a->state, gateway, context->payment, &capture);
-        return 0;
+    } else if (capture_decode(exit_copy(a->state, own), &joined)) {
+        join_captures(a, &joined, &capture);
     }
-    bytes_append(&copy, own.base, own.len);
-    rc = capture_decode(slice_of_bytes(&copy), &joined) ? join_captures(a, &joined, &capture) : 0;
-    bytes_release(&copy);
-    return rc < 0 ? -1 : 0;
 }

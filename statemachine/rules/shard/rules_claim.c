@@ -3,25 +3,23 @@
 #include "statemachine/state/state_handover.h"
 #include "statemachine/state/state_shard.h"
 
-int rules_claim(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_claim(struct state *s, const struct command *c, struct decision *d)
 {
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     const struct claim_page page = claim_page_take(&in);
     struct shard_identity shard;
-    int rc = state_shard_identity(s, &shard, fault);
 
+    TRY(state_shard_identity, s, &shard);
     if (shard.self != SHARD_HOME || page.epoch != shard.epoch || page.shard > shard.count) {
         d->verdict = VERDICT_UNCLAIMED;
-        return rc;
+        return;
     }
     bytes_clear(&s->spare);
     while (in.left > 0) {
         const struct claimed_id claim = claim_take(&in);
         unsigned owner;
 
-        if (state_claim(s, &claim, SHARD_HOME, &owner, fault) != 0) {
-            return -1;
-        }
+        TRY(state_claim, s, &claim, SHARD_HOME, &owner);
         if (owner == SHARD_NONE) {
             owner = page.shard;
             state_put_claim(s, &claim, owner);
@@ -32,85 +30,76 @@ int rules_claim(struct state *s, const struct command *c, struct decision *d, st
         state_put_sweep(s, &page);
     }
     d->payload = slice_of_bytes(&s->spare);
-    return 0;
 }
 
 /* Whether a handover has brought the id of a native command here, without its record. */
-static int is_carried(struct state *s, const struct command *c, struct fault *fault)
+static bool is_carried(struct state *s, const struct command *c)
 {
     const struct payment_name name = {c->principal, c->id, .gateway = c->gateway};
-    int rc = state_carried(s, c->gateway, c->id, &(struct carried_entry){0}, fault);
 
-    rc = rc != 0 ? rc : state_handover(s, c->gateway, c->id, &(struct handover){0}, fault);
-    if (rc > 0 && !slice_equal(c->principal, c->gateway)) {
-        rc = state_claims_payments(s, c->gateway, fault);
+    if (!TRY(state_carried, s, c->gateway, c->id, &(struct carried_entry){0}) &&
+        TRY(state_handover, s, c->gateway, c->id, &(struct handover){0}) == HANDOVER_NONE) {
+        return false;
     }
-    if (rc < 1) {
-        return rc;
+    if (!slice_equal(c->principal, c->gateway) && !TRY(state_claims_payments, s, c->gateway)) {
+        return false;
     }
-    rc = state_payment(s, &name, &(struct entry_ref){0}, fault);
-    return rc < 0 ? -1 : rc == 0;
+    return !TRY(state_payment, s, &name, &(struct entry_ref){0});
 }
 
-/* Tries the command and discards the result. A retry or an unrecorded rejection gives 0. */
-static int would_use_id(rule_fn *rule, struct state *s, const struct command *c,
-                        struct fault *fault)
+/* Tries the command and discards the result. A retry or an unrecorded rejection gives false. */
+static bool would_use_id(rule_fn *rule, struct state *s, const struct command *c)
 {
     struct decision d = {.verdict = VERDICT_APPLIED};
     struct draft draft;
 
     draft_begin(s, &draft);
-    int rc = rule(s, c, &d, fault);
+    rule(s, c, &d);
     bool used = c->type == COMMAND_GRANT ? d.verdict == VERDICT_APPLIED : s->seq != draft.seq;
 
     draft_drop(s, &draft);
-    return rc != 0 ? -1 : used;
+    return used;
 }
 
-/* Returns 1 and sets *d if the command may not use its id on this shard. */
-static int check_id(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
-                    struct fault *fault)
+/* Returns true and sets *d if the command may not use its id on this shard. */
+static bool check_id(rule_fn *rule, struct state *s, const struct command *c, struct decision *d)
 {
     struct shard_identity shard;
     struct claimed_id claim;
-    int rc = state_shard_identity(s, &shard, fault);
 
+    TRY(state_shard_identity, s, &shard);
     if (shard.count == 0) {
-        return rc;
+        return false;
     }
-    if (c->type != COMMAND_PAYMENT && c->gateway.len > 0 && (rc = is_carried(s, c, fault)) != 0) {
+    if (c->type != COMMAND_PAYMENT && c->gateway.len > 0 && is_carried(s, c)) {
         d->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
         d->conflicts = CONFLICT_TYPE | CONFLICT_PLAYER;
         d->dry_run = c->dry_run;
-        return rc;
+        return true;
     }
     if (!claim_of_command(c, &claim) || c->claim_epoch >= shard.epoch) {
-        return 0;
+        return false;
     }
-    if (claim.kind == CLAIM_PAYMENT) {
-        rc = state_claims_payment(s, claim.principal, c->staff, fault);
-    } else if ((rc = state_grant(s, c->principal, c->id, &(struct grant){0}, fault)) >= 0) {
-        rc = !rc;
+    const bool needs_claim = claim.kind == CLAIM_PAYMENT
+                                 ? TRY(state_claims_payment, s, claim.principal, c->staff)
+                                 : !TRY(state_grant, s, c->principal, c->id, &(struct grant){0});
+
+    if (!needs_claim || !would_use_id(rule, s, c)) {
+        return false;
     }
-    if (rc == 1 && (rc = would_use_id(rule, s, c, fault)) == 1) {
-        d->verdict = VERDICT_UNCLAIMED;
-    }
-    return rc;
+    d->verdict = VERDICT_UNCLAIMED;
+    return true;
 }
 
-int rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault)
+void rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d)
 {
-    int rc = s->level < FEATURE_LEVEL_3 ? 0 : check_id(rule, s, c, d, fault);
-
-    if (rc != 0) {
-        return rc < 0 ? -1 : 0;
+    if (!is_legacy(s, LEGACY_NO_CLAIMS) && check_id(rule, s, c, d)) {
+        return;
     }
-    rc = rule(s, c, d, fault);
+    rule(s, c, d);
     /* The player is another shard's, and the request that claimed the id has not arrived. */
     if (c->claim_epoch != 0 && d->verdict == VERDICT_UNKNOWN_PLAYER) {
         d->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
         d->conflicts = CONFLICT_PLAYER;
     }
-    return rc;
 }

@@ -4,21 +4,18 @@
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/shard/roster.h"
 
-int rules_roster(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_roster(struct state *s, const struct command *c, struct decision *d)
 {
     struct roster stored, given;
     struct slice encoded;
 
-    if (state_roster(s, &encoded, fault) < 0) {
-        return -1;
-    }
+    TRY(state_roster, s, &encoded);
     if (roster_decode(encoded, &stored) != 0 || roster_decode(c->payload, &given) != 0) {
-        return fault_set(fault, "state: the roster is corrupt");
+        EXIT_FAIL(s, "state: the roster is corrupt");
     }
     if (given.revision == stored.revision + 1) {
         state_put_roster(s, c->payload);
     } else {
         d->verdict = VERDICT_SHARD_MAP_CHANGED;
     }
-    return 0;
 }

@@ -5,9 +5,6 @@
 #include "statemachine/rules/rules.h"
 #include "statemachine/types/shard/shard.h"
 
-typedef int rule_fn(struct state *s, const struct command *c, struct decision *d,
-                    struct fault *fault);
-
 /* Replaces the shard map by its next revision. The first map makes this cluster the home shard. */
 rule_fn rules_shard_update;
 /* Makes an empty cluster a shard, and disables its own keys. */
@@ -22,46 +19,46 @@ rule_fn rules_claim;
 rule_fn rules_merge;
 
 /* Sets *verdict to VERDICT_MERGING if a merge has suspended the player, which may be empty. */
-int rules_check_suspension(const struct state *s, struct slice player, enum verdict *verdict,
-                           struct fault *fault);
+void rules_check_suspension(const struct state *s, struct slice player, enum verdict *verdict);
 
 /* Runs the rule of a payment or grant, unless it would take an id that may be another shard's. */
-int rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
-                      struct fault *fault);
+void rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, struct decision *d);
 
-/* Sets *verdict to VERDICT_WRONG_SHARD if the directory places the player on another shard. */
+/* Sets *verdict to VERDICT_WRONG_SHARD if the directory places the player on another shard. Queries
+ * call it too, so it returns 0 or -1. */
 int rules_check_placement(const struct state *s, struct slice player, enum verdict *verdict,
                           struct fault *fault);
 
 /* rules_on_shard for the commands that change the state even without a local player. */
-int rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,
-                            struct decision *d, struct fault *fault);
+void rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,
+                             struct decision *d);
 
 /* Runs any rule. In a sharded deployment it also logs catalogue changes, and rejects a command
  * that a node with an outdated shard map has sent to the wrong shard. */
-static inline int rules_on_shard(rule_fn *rule, struct state *s, const struct command *c,
-                                 struct decision *d, struct fault *fault)
+static inline void rules_on_shard(rule_fn *rule, struct state *s, const struct command *c,
+                                  struct decision *d)
 {
     if ((command_changes_catalogue(c->type) || c->type == COMMAND_PLAYER_CREATE ||
          c->type == COMMAND_PAYMENT || c->type == COMMAND_UPGRADE) &&
-        s->level >= FEATURE_LEVEL_2) {
-        return rules_check_and_publish(rule, s, c, d, fault);
+        !is_legacy(s, LEGACY_NO_SHARDS)) {
+        rules_check_and_publish(rule, s, c, d);
+        return;
     }
-    int rc = (c->gateway.len > 0 && c->id.len > 0) || c->type == COMMAND_GRANT
-                 ? rules_check_claim(rule, s, c, d, fault)
-                 : rule(s, c, d, fault);
-
-    if (rc != 0 || d->verdict == VERDICT_APPLIED || d->has_record) {
-        return rc;
+    if ((c->gateway.len > 0 && c->id.len > 0) || c->type == COMMAND_GRANT) {
+        rules_check_claim(rule, s, c, d);
+    } else {
+        rule(s, c, d);
+    }
+    if (d->verdict == VERDICT_APPLIED || d->has_record) {
+        return;
     }
     /* Another copy of the player may have what the command refers to. */
-    if (c->type < COMMAND_CURRENCY_CREATE && !d->repeats &&
-        rules_check_suspension(s, c->player, &d->verdict, fault) != 0) {
-        return -1;
+    if (c->type < COMMAND_CURRENCY_CREATE && !d->repeats) {
+        rules_check_suspension(s, c->player, &d->verdict);
     }
-    return verdict_status(d->verdict) == 404
-               ? rules_check_placement(s, c->player, &d->verdict, fault)
-               : 0;
+    if (verdict_status(d->verdict) == 404) {
+        TRY(rules_check_placement, s, c->player, &d->verdict);
+    }
 }
 
 #endif

@@ -15,7 +15,6 @@ struct request {
     struct state *state;
     const struct command *command;
     struct decision *decision;
-    struct fault *fault;
     struct slice key_id;
     struct key key;
     uint8_t name[HASH_BYTES]; /* the same for all of the principal's retries */
@@ -38,15 +37,14 @@ static struct slice owner_of_id(const struct command *c)
     return c->staff && c->gateway.len > 0 ? c->gateway : c->principal;
 }
 
-static int name_operation(struct request *r)
+static void name_operation(struct request *r)
 {
     const struct command *c = r->command;
     struct bytes *name = &r->state->spare;
     struct id_space ids = {0};
 
-    if (owner_of_id(c).len > 0 &&
-        state_id_space(r->state, owner_of_id(c), c->player, &ids, r->fault) != 0) {
-        return -1;
+    if (owner_of_id(c).len > 0) {
+        TRY(state_id_space, r->state, owner_of_id(c), c->player, &ids);
     }
     bytes_clear(name);
     text_append(name, r->key.principal);
@@ -62,7 +60,7 @@ static int name_operation(struct request *r)
         text_append(name, c->type == COMMAND_PAYMENT ? ids.player : c->player);
         bytes_append(name, c->payload.base, c->payload.len);
     }
-    return crypto_generichash(r->name, sizeof r->name, name->base, name->len, NULL, 0);
+    crypto_generichash(r->name, sizeof r->name, name->base, name->len, NULL, 0);
 }
 
 /* A payment's payload is its kind of event, and a bonus's is its terms. */
@@ -133,29 +131,31 @@ static bool asks_anew(const struct command *c, const struct approval *a,
            (a->verdict == VERDICT_STALE && c->if_seq > first->if_seq);
 }
 
-/* Returns 1 with the decision made if an earlier approval answers the request, else 0 or -1. */
-static int answer_retry(struct request *r)
+/* Returns true with the decision made if an earlier approval answers the request. */
+static bool answer_retry(struct request *r)
 {
+    struct state *s = r->state;
     const struct command *c = r->command;
     struct command first;
     struct approval a;
-    int rc = state_approval_by_name(r->state, r->name, &a, r->fault);
 
-    if (rc < 1 || a.status == APPROVAL_APPROVED || a.status == APPROVAL_SUPERSEDED) {
-        return rc < 0 ? -1 : 0;
+    if (!TRY(state_approval_by_name, s, r->name, &a)) {
+        return false;
     }
-    if (command_decode(a.operation.base, a.operation.len, &first, r->fault) != 0) {
-        return -1;
+    if (a.status == APPROVAL_APPROVED || a.status == APPROVAL_SUPERSEDED) {
+        return false;
     }
+    exit_check(s, command_decode(a.operation.base, a.operation.len, &first, s->exit->fault));
     const enum approval_status stored = a.status;
     unsigned conflicts = differences(c, &first);
+    bool answered = true;
 
-    a.status = approval_status_at(&a, r->state->clock_ms);
+    a.status = approval_status_at(&a, s->clock_ms);
     if (r->rehearsal.has_outcome) {
         a.status = a.status == APPROVAL_PENDING && conflicts == 0 ? APPROVAL_SUPERSEDED : a.status;
-        rc = 0;
+        answered = false;
     } else if (a.status != APPROVAL_PENDING && asks_anew(c, &a, &first)) {
-        rc = 0;
+        answered = false;
     } else if (conflicts != 0) {
         r->decision->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
         r->decision->conflicts = conflicts;
@@ -163,59 +163,53 @@ static int answer_retry(struct request *r)
         respond(r, verdict_of(&a), a.id);
     }
     if (a.status != stored) {
-        state_put_approval(r->state, &a);
+        state_put_approval(s, &a);
     }
-    return rc;
+    return answered;
 }
 
 /* A claim binds an id to this shard for good, so a request that may be rejected takes none. */
-static int rehearse_as_claimed(rule_fn *execute, struct request *r)
+static void rehearse_as_claimed(rule_fn *execute, struct request *r)
 {
-    if (rehearse(execute, r->state, r->command, &r->rehearsal, r->fault) != 0) {
-        return -1;
-    }
+    rehearse(execute, r->state, r->command, &r->rehearsal);
     r->lacks_claim = r->rehearsal.verdict == VERDICT_UNCLAIMED;
-    if (!r->lacks_claim) {
-        return 0;
-    }
-    struct command claimed = *r->command;
+    if (r->lacks_claim) {
+        struct command claimed = *r->command;
 
-    claimed.claim_epoch = UINT32_MAX;
-    return rehearse(execute, r->state, &claimed, &r->rehearsal, r->fault);
+        claimed.claim_epoch = UINT32_MAX;
+        rehearse(execute, r->state, &claimed, &r->rehearsal);
+    }
 }
 
-/* Charges the allowance and returns 1 if all of the charge fits; else 0 or -1. */
-static int use_allowance(const struct request *r)
+/* Charges the allowance and returns true if all of the charge fits. */
+static bool use_allowance(const struct request *r)
 {
     const struct charge *charge = &r->rehearsal.charge;
     int64_t used_minor[BALANCES_MAX];
 
     if (charge->unbounded) {
-        return 0;
+        return false;
     }
     for (unsigned i = 0; i < charge->n_amounts; i++) {
         struct slice currency = slice_of(charge->amounts[i].currency);
 
-        if (state_allowance_used(r->state, r->key.principal, currency, &used_minor[i], r->fault) !=
-            0) {
-            return -1;
-        }
+        TRY(state_allowance_used, r->state, r->key.principal, currency, &used_minor[i]);
         if (used_minor[i] + charge->amounts[i].amount_minor >
             rights_allowance(&r->key.rights, currency).digits) {
-            return 0;
+            return false;
         }
     }
     if (r->lacks_claim || MUTANT(r->state, MUTANT_FORGET_USAGE)) {
-        return 1;
+        return true;
     }
     for (unsigned i = 0; i < charge->n_amounts; i++) {
         state_put_allowance_used(r->state, r->key.principal, slice_of(charge->amounts[i].currency),
                                  (int64_t)(used_minor[i] + charge->amounts[i].amount_minor));
     }
-    return 1;
+    return true;
 }
 
-/* Leaves only the pending approvals in the queue. Returns how many are the principal's, or -1. */
+/* Leaves only the pending approvals in the queue. Returns how many are the principal's. */
 static int prune(const struct request *r, struct approval_queue *queue)
 {
     unsigned n = queue->n;
@@ -225,9 +219,7 @@ static int prune(const struct request *r, struct approval_queue *queue)
     for (unsigned i = 0; i < n; i++) {
         struct approval a;
 
-        if (state_approval(r->state, queue->numbers[i], &a, r->fault) != 0) {
-            return -1;
-        }
+        TRY(state_approval, r->state, queue->numbers[i], &a);
         if (approval_status_at(&a, r->state->clock_ms) == APPROVAL_PENDING) {
             queue->numbers[queue->n++] = a.number;
             own += slice_equal(a.requester, r->key.principal);
@@ -239,14 +231,14 @@ static int prune(const struct request *r, struct approval_queue *queue)
     return own;
 }
 
-static int put_approval(const struct request *r, uint64_t number, struct slice id)
+static void put_approval(const struct request *r, uint64_t number, struct slice id)
 {
     struct state *s = r->state;
     struct command guarded = *r->command;
     struct bytes charge = {0}, operation = {0};
 
-    if (guarded.if_seq == 0 && round_guard_seq(s, r->command, &guarded.if_seq, r->fault) != 0) {
-        return -1;
+    if (guarded.if_seq == 0) {
+        round_guard_seq(s, r->command, &guarded.if_seq);
     }
     charge_append(&charge, &r->rehearsal.charge);
     command_encode(&guarded, &operation);
@@ -261,27 +253,25 @@ static int put_approval(const struct request *r, uint64_t number, struct slice i
     state_name_approval(s, r->name, number);
     bytes_release(&charge);
     bytes_release(&operation);
-    return 0;
 }
 
-static int ask_for_approval(const struct request *r)
+static void ask_for_approval(const struct request *r)
 {
     struct approval_queue queue;
     struct shard_identity shard;
     char storage[SHORT_ID_MAX + 1];
-    int own;
 
     if (command_spec(r->command->type)->bulk) {
         r->decision->verdict = VERDICT_ALLOWANCE_EXCEEDED;
-        return 0;
+        return;
     }
-    if (state_shard_identity(r->state, &shard, r->fault) != 0 ||
-        state_approval_queue(r->state, &queue, r->fault) != 0 || (own = prune(r, &queue)) < 0) {
-        return -1;
-    }
+    TRY(state_shard_identity, r->state, &shard);
+    TRY(state_approval_queue, r->state, &queue);
+    int own = prune(r, &queue);
+
     if (own >= PENDING_PER_PRINCIPAL_MAX || queue.n == PENDING_MAX) {
         r->decision->verdict = VERDICT_TOO_MANY_APPROVALS;
-        return 0;
+        return;
     }
     queue.numbers[queue.n++] = ++queue.last;
     struct slice id = approval_id_make(shard.self > SHARD_HOME ? shard.self : SHARD_HOME,
@@ -289,22 +279,20 @@ static int ask_for_approval(const struct request *r)
 
     state_put_approval_queue(r->state, &queue);
     respond(r, VERDICT_PENDING, id);
-    return put_approval(r, queue.last, id);
+    put_approval(r, queue.last, id);
 }
 
 /* Another shard may not have received a new key yet, and so cannot know its allowance. */
-static int decide_without_key(rule_fn *execute, const struct request *r)
+static void decide_without_key(rule_fn *execute, const struct request *r)
 {
     struct shard_identity shard;
 
-    if (state_shard_identity(r->state, &shard, r->fault) != 0) {
-        return -1;
-    }
+    TRY(state_shard_identity, r->state, &shard);
     if (shard.self > SHARD_HOME) {
         r->decision->verdict = VERDICT_WRONG_SHARD;
-        return 0;
+    } else {
+        execute(r->state, r->command, r->decision);
     }
-    return execute(r->state, r->command, r->decision, r->fault);
 }
 
 /* Whether the command yields a token or a password, with which its sender could bet a balance. */
@@ -314,42 +302,40 @@ static bool acts_as_player(const struct command *c)
                               c->type == COMMAND_SESSION_ROTATE || c->type == COMMAND_PASSWORD_SET);
 }
 
-int rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
-                           struct decision *d, struct fault *fault)
+void rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
+                            struct decision *d)
 {
     /* A dry run moves nothing, and `disabled` cancels a grant. */
     if (!acts_as_player(c) &&
         (command_spec(c->type)->charge <= CHARGE_NOTHING || c->dry_run || c->disabled)) {
-        return execute(s, c, d, fault);
+        execute(s, c, d);
+        return;
     }
-    struct request r = {s, c, d, fault, .key_id = c->key.len > 0 ? c->key : c->by[0].key};
-    int rc = state_key(s, r.key_id, &r.key, fault);
+    struct request r = {s, c, d, .key_id = c->key.len > 0 ? c->key : c->by[0].key};
 
-    if (rc < 1) {
-        return rc < 0 ? -1 : decide_without_key(execute, &r);
+    if (!TRY(state_key, s, r.key_id, &r.key)) {
+        decide_without_key(execute, &r);
+        return;
     }
     if (!r.key.rights.limited) {
-        return execute(s, c, d, fault);
+        execute(s, c, d);
+        return;
     }
     if (acts_as_player(c)) {
         d->verdict = VERDICT_ACTS_AS_PLAYER;
-        return 0;
+        return;
     }
-    if (name_operation(&r) != 0 || rehearse_as_claimed(execute, &r) != 0 ||
-        (rc = answer_retry(&r)) < 0) {
-        return -1;
-    }
-    if (rc == 1) {
-        return 0;
+    name_operation(&r);
+    rehearse_as_claimed(execute, &r);
+    if (answer_retry(&r)) {
+        return;
     }
     if (!r.rehearsal.has_outcome &&
         (r.key.disabled || rights_expired(&r.key.rights, s->clock_ms))) {
         d->verdict = VERDICT_KEY_DISABLED;
-        return 0;
+    } else if (use_allowance(&r)) {
+        execute(s, c, d);
+    } else {
+        ask_for_approval(&r);
     }
-    rc = use_allowance(&r);
-    if (rc < 0) {
-        return -1;
-    }
-    return rc == 1 ? execute(s, c, d, fault) : ask_for_approval(&r);
 }

@@ -10,11 +10,11 @@
 #include "statemachine/rules/shard/rules_shard.h"
 
 /* For a command that names its key. Executes it, or makes it wait for an approval. */
-int rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
-                           struct decision *d, struct fault *fault);
+void rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
+                            struct decision *d);
 
 /* COMMAND_APPROVE and COMMAND_REJECT. */
-int rules_decide_approval(rule_fn *execute, struct state *s, const struct command *c,
-                          struct decision *d, struct fault *fault);
+void rules_decide_approval(rule_fn *execute, struct state *s, const struct command *c,
+                           struct decision *d);
 
 #endif

@@ -10,7 +10,6 @@ struct review {
     rule_fn *execute;
     struct state *state;
     const struct command *command;
-    struct fault *fault;
     struct approval approval; /* borrows from a copy of its row */
     struct command operation;
 };
@@ -60,46 +59,42 @@ static bool is_as_shown(const struct review *r, const struct charge *charge)
     return same;
 }
 
-static int check_and_execute(struct review *r, struct decision *d)
+static void check_and_execute(struct review *r, struct decision *d)
 {
     struct decision own = {.verdict = VERDICT_APPLIED};
     struct state *s = r->state;
     const uint64_t seq_before = s->seq;
     struct rehearsal rehearsal;
 
-    if (rehearse(r->execute, s, &r->operation, &rehearsal, r->fault) != 0) {
-        return -1;
-    }
+    rehearse(r->execute, s, &r->operation, &rehearsal);
     if (rehearsal.has_outcome) {
         own.verdict = VERDICT_APPROVAL_CLOSED;
     } else if (verdict_is_success(rehearsal.verdict) && !is_as_shown(r, &rehearsal.charge)) {
         own.verdict = VERDICT_APPROVAL_STALE;
-    } else if (r->execute(s, &r->operation, &own, r->fault) != 0) {
-        return -1;
+    } else {
+        r->execute(s, &r->operation, &own);
     }
     r->approval.seq = s->seq > seq_before ? s->seq : 0;
     d->verdict = own.verdict;
-    return 0;
 }
 
 /* Sets d->verdict. A disabled key may have been stolen, so its requests end with it. One that has
  * merely expired, as every sign-on does, leaves them valid. Linking a sign-on to a new name
  * ends them too, or its holder could approve them. */
-static int apply(struct review *r, struct decision *d)
+static void apply(struct review *r, struct decision *d)
 {
     const struct approved_by approved = {r->command->by[0].principal, r->approval.id};
     struct key key;
-    int rc = state_key(r->state, r->approval.key, &key, r->fault);
+    bool found = TRY(state_key, r->state, r->approval.key, &key);
 
-    if (rc < 1 || key.disabled || !slice_equal(key.principal, r->approval.requester)) {
+    if (!found || key.disabled || !slice_equal(key.principal, r->approval.requester)) {
         d->verdict = VERDICT_REQUESTER_DISABLED;
-        return rc < 0 ? -1 : 0;
+        return;
     }
     r->operation.claim_epoch = MAX(r->operation.claim_epoch, r->command->claim_epoch);
     r->state->approved = &approved;
-    rc = check_and_execute(r, d);
+    check_and_execute(r, d);
     r->state->approved = NULL;
-    return rc;
 }
 
 static enum approval_status status_after(enum verdict verdict)
@@ -125,28 +120,28 @@ static enum verdict verdict_when_over(const struct approval *a, const struct com
     return repeats ? a->verdict : VERDICT_APPROVAL_CLOSED;
 }
 
-static int decide(struct review *r, struct decision *d)
+static void decide(struct review *r, struct decision *d)
 {
     const struct command *c = r->command;
     struct approval *a = &r->approval;
     struct key key;
-    int rc = state_key(r->state, c->by[0].key, &key, r->fault);
+    bool found = TRY(state_key, r->state, c->by[0].key, &key);
 
-    if (rc < 1 || key.role != ROLE_PLATFORM || !rights_grant(&key.rights, SCOPE_APPROVE)) {
+    if (!found || key.role != ROLE_PLATFORM || !rights_grant(&key.rights, SCOPE_APPROVE)) {
         d->verdict = VERDICT_NOT_APPROVER;
-        return rc < 0 ? -1 : 0;
+        return;
     }
     if (slice_equal(key.principal, a->requester)) {
         d->verdict = VERDICT_OWN_REQUEST;
-        return 0;
+        return;
     }
     a->status = approval_status_at(a, r->state->clock_ms);
     if (a->status != APPROVAL_PENDING) {
         d->verdict = verdict_when_over(a, c);
-        return 0;
+        return;
     }
-    if (c->type == COMMAND_APPROVE && apply(r, d) != 0) {
-        return -1;
+    if (c->type == COMMAND_APPROVE) {
+        apply(r, d);
     }
     a->status = c->type == COMMAND_REJECT ? APPROVAL_REJECTED : status_after(d->verdict);
     if (a->status != APPROVAL_PENDING) {
@@ -155,34 +150,32 @@ static int decide(struct review *r, struct decision *d)
         a->decided_at_ms = r->state->clock_ms;
         a->reason = c->reason;
     }
-    return 0;
 }
 
-int rules_decide_approval(rule_fn *execute, struct state *s, const struct command *c,
-                          struct decision *d, struct fault *fault)
+void rules_decide_approval(rule_fn *execute, struct state *s, const struct command *c,
+                           struct decision *d)
 {
-    struct review r = {execute, s, c, .fault = fault};
-    struct bytes copy = {0};
-    int rc = state_approval_by_id(s, c->name, &r.approval, fault);
+    struct review r = {execute, s, .command = c};
+    struct approval *a = &r.approval;
+    struct bytes *copy = exit_buffer(s); /* the operation may use s->spare */
+    bool found = TRY(state_approval_by_id, s, c->name, a);
 
-    if (rc < 1 || (c->payload.len > 0 && !slice_equal(c->payload, r.approval.operation))) {
+    if (!found || (c->payload.len > 0 && !slice_equal(c->payload, a->operation))) {
         d->verdict = VERDICT_UNKNOWN_APPROVAL;
-        return rc < 0 ? -1 : 0;
+        return;
     }
-    const enum approval_status stored = r.approval.status;
+    const enum approval_status stored = a->status;
 
-    approval_append(&copy, &r.approval);
-    struct cursor in = cursor_of(copy.base, copy.len);
+    approval_append(copy, a);
+    struct cursor in = cursor_of(copy->base, copy->len);
 
-    r.approval = approval_take(&in);
-    rc = command_decode(r.approval.operation.base, r.approval.operation.len, &r.operation, fault);
-    if (rc == 0 && (rc = decide(&r, d)) == 0) {
-        if (r.approval.status != stored) {
-            state_put_approval(s, &r.approval);
-        }
-        describe(&r, &s->items);
-        d->detail = slice_of_bytes(&s->items);
+    *a = approval_take(&in);
+    exit_check(s,
+               command_decode(a->operation.base, a->operation.len, &r.operation, s->exit->fault));
+    decide(&r, d);
+    if (a->status != stored) {
+        state_put_approval(s, a);
     }
-    bytes_release(&copy);
-    return rc;
+    describe(&r, &s->items);
+    d->detail = slice_of_bytes(&s->items);
 }

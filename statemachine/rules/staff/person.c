@@ -3,26 +3,25 @@
 #include <stdio.h>
 
 /* The principal of the platform key with which staff resolve an unallocated payment, or "". */
-static int find_resolver(const struct state *s, const struct command *c,
-                         char person[static ID_MAX + 1], struct fault *fault)
+static void find_resolver(const struct state *s, const struct command *c,
+                          char person[static ID_MAX + 1])
 {
     struct key key;
-    int rc = c->type == COMMAND_PAYMENT ? state_key(s, c->key, &key, fault) : 0;
 
-    if (rc == 1 && key.role == ROLE_PLATFORM) {
+    if (c->type == COMMAND_PAYMENT && TRY(state_key, s, c->key, &key) &&
+        key.role == ROLE_PLATFORM) {
         snprintf(person, ID_MAX + 1, "%.*s", (int)key.principal.len, key.principal.base);
     }
-    return rc < 0 ? -1 : 0;
 }
 
-/* 1, 0 or -1. The rule itself rejects a name that is no gateway's. */
-static int takes_gateway_id(const struct state *s, const struct command *c, struct fault *fault)
+/* The rule itself rejects a name that is no gateway's. */
+static bool takes_gateway_id(const struct state *s, const struct command *c)
 {
     struct principal gateway;
     bool is_new_payment = c->staff && c->id.len > 0 && c->gateway.len > 0;
-    int rc = is_new_payment ? state_principal(s, c->gateway, &gateway, fault) : 0;
 
-    return rc == 1 ? gateway.role == ROLE_GATEWAY : rc;
+    return is_new_payment && TRY(state_principal, s, c->gateway, &gateway) &&
+           gateway.role == ROLE_GATEWAY;
 }
 
 /* Whether a gateway's events or a merge give such ids to their records. Taking one bars them. */
@@ -41,23 +40,21 @@ static bool is_reserved(struct slice id)
     return false;
 }
 
-int rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const struct command *c,
-                     struct decision *d, struct fault *fault)
+void rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const struct command *c,
+                      struct decision *d)
 {
     struct command as_gateway = *c;
     char resolver[ID_MAX + 1] = "";
-    int rc = find_resolver(s, c, resolver, fault) != 0 ? -1 : takes_gateway_id(s, c, fault);
 
-    if (rc < 0) {
-        return -1;
-    }
-    if (rc == 1 && is_reserved(c->id)) {
+    find_resolver(s, c, resolver);
+    bool for_gateway = takes_gateway_id(s, c);
+
+    if (for_gateway && is_reserved(c->id)) {
         d->verdict = VERDICT_RESERVED_ID;
-        return 0;
+        return;
     }
     as_gateway.principal = c->gateway;
-    s->actor = rc == 1 ? c->principal : slice_of(resolver);
-    rc = run(rule, s, rc == 1 ? &as_gateway : c, d, fault);
+    s->actor = for_gateway ? c->principal : slice_of(resolver);
+    run(rule, s, for_gateway ? &as_gateway : c, d);
     s->actor = slice_of(NULL);
-    return rc;
 }

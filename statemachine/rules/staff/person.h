@@ -4,13 +4,13 @@
 
 #include "statemachine/rules/shard/rules_shard.h"
 
-typedef int rule_runner(rule_fn *rule, struct state *s, const struct command *c, struct decision *d,
-                        struct fault *fault);
+typedef void rule_runner(rule_fn *rule, struct state *s, const struct command *c,
+                         struct decision *d);
 
 /* Calls `run`. A new payment with `staff` is decided as the gateway's own, so that its id has one
  * outcome whoever reports it. Its records name the person as their actor, as do those of a
  * resolved unallocated payment. */
-int rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const struct command *c,
-                     struct decision *d, struct fault *fault);
+void rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const struct command *c,
+                      struct decision *d);
 
 #endif

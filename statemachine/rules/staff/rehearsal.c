@@ -49,32 +49,26 @@ static void add_accounts(struct charge *charge, const struct record *r)
 }
 
 /* Confirming a part of a withdrawal releases the rest, so all of it counts. */
-static int count_whole_hold(const struct state *s, struct record *confirmation, struct fault *fault)
+static void count_whole_hold(const struct state *s, struct record *confirmation)
 {
     struct id_space ids;
     struct hold hold;
 
-    if (state_id_space(s, confirmation->principal, confirmation->player, &ids, fault) != 0 ||
-        state_hold(s, ids, confirmation->original, &hold, fault) != 1) {
-        return -1;
-    }
+    TRY(state_id_space, s, confirmation->principal, confirmation->player, &ids);
+    NEED(state_hold, s, ids, confirmation->original, &hold);
     confirmation->requested_minor = hold.amount_minor;
-    return 0;
 }
 
 /* An assigned player also gets what the gateway returns later, such as a dispute that is won. So
  * assigning less than the whole payment commits to more than it moves. */
-static int count_assignment(const struct state *s, const struct record *release,
-                            struct charge *charge, struct fault *fault)
+static void count_assignment(const struct state *s, const struct record *release,
+                             struct charge *charge)
 {
     const int64_t assigned_minor = release->requested_minor;
     struct unallocated payment;
 
-    if (state_unallocated(s, release->gateway, release->original, &payment, fault) != 1) {
-        return -1;
-    }
+    NEED(state_unallocated, s, release->gateway, release->original, &payment);
     charge->unbounded |= assigned_minor < payment.amount_minor;
-    return 0;
 }
 
 /* Free spins commit to their cap, a withdrawal also moves what it forfeits, and the void of a stake
@@ -94,16 +88,16 @@ static void count_bonus(struct record *r)
     }
 }
 
-static int measure_records(const struct state *s, enum charge_kind kind, uint64_t from_seq,
-                           struct charge *charge, struct fault *fault)
+static void measure_records(const struct state *s, enum charge_kind kind, uint64_t from_seq,
+                            struct charge *charge)
 {
     bool deposited = false;
     struct record r;
 
     for (uint64_t seq = from_seq; seq <= s->seq; seq++) {
-        if (state_record(s, seq, &r, fault) != 0 ||
-            (r.type == COMMAND_WITHDRAW_CONFIRM && count_whole_hold(s, &r, fault) != 0)) {
-            return -1;
+        TRY(state_record, s, seq, &r);
+        if (r.type == COMMAND_WITHDRAW_CONFIRM) {
+            count_whole_hold(s, &r);
         }
         add_player(charge, r.player);
         count_bonus(&r);
@@ -113,43 +107,40 @@ static int measure_records(const struct state *s, enum charge_kind kind, uint64_
             add_accounts(charge, &r);
             add_amount(charge, kind, &r);
         }
-        if (deposited && r.type == COMMAND_UNALLOCATED &&
-            count_assignment(s, &r, charge, fault) != 0) {
-            return -1;
+        if (deposited && r.type == COMMAND_UNALLOCATED) {
+            count_assignment(s, &r, charge);
         }
         deposited = r.type == COMMAND_DEPOSIT && r.verdict == VERDICT_APPLIED;
     }
-    return 0;
 }
 
-/* A dismissal books nothing, but writes off its event. Returns an enum kept_state, or -1. */
-static int count_dismissal(struct state *s, const struct command *c, struct charge *charge,
-                           struct fault *fault)
+/* A dismissal books nothing, but writes off its event. Returns whether c has one that waits. */
+static bool count_dismissal(struct state *s, const struct command *c, struct charge *charge)
 {
     struct kept_event k;
     struct currency *currency;
     struct record r = {0};
     uint64_t number;
-    int rc = c->type != COMMAND_KEPT_DISMISS || slice_number(c->name, &number) != 0
-                 ? KEPT_NONE
-                 : state_kept(s, number, &k, fault);
 
-    if (rc != KEPT_WAITING) {
-        return rc;
+    if (c->type != COMMAND_KEPT_DISMISS || slice_number(c->name, &number) != 0) {
+        return false;
     }
-    rc = k.amount.digits > 0 ? state_currency(s, k.currency, &currency, fault) : 0;
-    if (rc == 1 && decimal_to_minor(k.amount, currency->scale, &r.requested_minor) == 0) {
+    if (TRY(state_kept, s, number, &k) != KEPT_WAITING) {
+        return false;
+    }
+    bool has_amount = k.amount.digits > 0 && TRY(state_currency, s, k.currency, &currency);
+
+    if (has_amount && decimal_to_minor(k.amount, currency->scale, &r.requested_minor) == 0) {
         r.currency = k.currency;
         r.scale = currency->scale;
         add_amount(charge, CHARGE_RECORDS, &r);
     } else {
         charge->unbounded = true;
     }
-    return rc < 0 ? -1 : KEPT_WAITING;
+    return true;
 }
 
-int rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r,
-             struct fault *fault)
+void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r)
 {
     const enum charge_kind kind = command_spec(c->type)->charge;
     const struct reopening reopening = s->reopening;
@@ -159,25 +150,20 @@ int rehearse(rule_fn *execute, struct state *s, const struct command *c, struct 
 
     *r = (struct rehearsal){0};
     add_player(&r->charge, c->player);
-    int dismissed = count_dismissal(s, c, &r->charge, fault);
+    bool dismisses = count_dismissal(s, c, &r->charge);
 
-    if (dismissed < 0) {
-        return -1;
-    }
     s->expected = NULL; /* a rule uses up the keys that were made ahead */
     draft_begin(s, &draft);
-    int rc = execute(s, c, &d, fault) != 0
-                 ? -1
-                 : measure_records(s, kind, draft.seq + 1, &r->charge, fault);
+    execute(s, c, &d);
+    measure_records(s, kind, draft.seq + 1, &r->charge);
     bool succeeds = verdict_is_success(d.verdict);
 
     r->verdict = d.verdict;
     r->charge.unbounded |= kind == CHARGE_UNBOUNDED && succeeds && !d.repeats;
-    r->has_outcome = d.verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
-                     (s->seq == draft.seq && dismissed != KEPT_WAITING && !r->charge.unbounded &&
-                      (succeeds || d.repeats));
+    r->has_outcome =
+        d.verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
+        (s->seq == draft.seq && !dismisses && !r->charge.unbounded && (succeeds || d.repeats));
     draft_drop(s, &draft);
     s->reopening = reopening;
     s->actions = actions;
-    return rc;
 }

@@ -12,7 +12,6 @@ struct rehearsal {
     struct charge charge;
 };
 
-int rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r,
-             struct fault *fault);
+void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r);
 
 #endif

@@ -34,25 +34,22 @@ static void stage(struct state *s, const struct save_step *step, struct reconcil
     state_put_reconciliation(s, r);
 }
 
-int rules_reconciliation_step(struct state *s, const struct command *c, struct decision *d,
-                              struct fault *fault)
+void rules_reconciliation_step(struct state *s, const struct command *c, struct decision *d)
 {
     const struct save_step step = save_step_decode(c->payload);
     struct reconciliation_totals totals;
     struct reconciliation r;
 
-    if (state_reconciliation(s, c->name, &r, fault) < 0 ||
-        state_reconciliation_totals(s, &totals, fault) != 0) {
-        return -1;
-    }
+    TRY(state_reconciliation, s, c->name, &r);
+    TRY(state_reconciliation_totals, s, &totals);
     if (r.number != 0) {
         d->replayed = memcmp(r.request, step.request, HASH_BYTES) == 0;
         d->verdict = d->replayed ? VERDICT_APPLIED : VERDICT_OTHER_STATEMENT;
-        return 0;
+        return;
     }
     d->verdict = admit(&step, &totals, &r);
     if (d->verdict != VERDICT_APPLIED) {
-        return 0;
+        return;
     }
     if (c->type == COMMAND_RECONCILIATION_PART) {
         stage(s, &step, &r, &totals);
@@ -65,56 +62,50 @@ int rules_reconciliation_step(struct state *s, const struct command *c, struct d
         totals.bytes_today += step.data.len;
     }
     state_put_reconciliation_totals(s, &totals);
-    return 0;
 }
 
 /* A difference that has this person's same note already is a retry. */
-static int check_resolvable(const struct state *s, const struct command *c,
-                            const struct reconciliation *r, struct decision *d, struct fault *fault)
+static enum verdict check_resolvable(const struct state *s, const struct command *c,
+                                     const struct reconciliation *r)
 {
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct saved_difference difference;
 
-    while (d->verdict == VERDICT_APPLIED && in.left > 0) {
+    if (r->number == 0) {
+        return VERDICT_UNKNOWN_RECONCILIATION;
+    }
+    while (in.left > 0) {
         unsigned number = cursor_u16(&in);
 
         if (number > r->n_differences) {
-            d->verdict = VERDICT_UNKNOWN_DIFFERENCE;
-        } else if (state_difference(s, r->id, number, &difference, fault) != 0) {
-            return -1;
-        } else if (difference.resolved_by.len > 0 &&
-                   !(slice_equal(difference.resolved_by, c->by[0].principal) &&
-                     slice_equal(difference.note, c->reason))) {
-            d->verdict = VERDICT_DIFFERENCE_RESOLVED;
+            return VERDICT_UNKNOWN_DIFFERENCE;
+        }
+        TRY(state_difference, s, r->id, number, &difference);
+        if (difference.resolved_by.len > 0 &&
+            !(slice_equal(difference.resolved_by, c->by[0].principal) &&
+              slice_equal(difference.note, c->reason))) {
+            return VERDICT_DIFFERENCE_RESOLVED;
         }
     }
-    return 0;
+    return VERDICT_APPLIED;
 }
 
-int rules_reconciliation_resolve(struct state *s, const struct command *c, struct decision *d,
-                                 struct fault *fault)
+void rules_reconciliation_resolve(struct state *s, const struct command *c, struct decision *d)
 {
     struct cursor in = cursor_of(c->payload.base, c->payload.len);
     struct saved_difference difference;
     struct reconciliation r;
 
-    if (state_reconciliation(s, c->name, &r, fault) < 0) {
-        return -1;
-    }
-    d->verdict = r.number != 0 ? VERDICT_APPLIED : VERDICT_UNKNOWN_RECONCILIATION;
-    if (check_resolvable(s, c, &r, d, fault) != 0) {
-        return -1;
-    }
+    TRY(state_reconciliation, s, c->name, &r);
+    d->verdict = check_resolvable(s, c, &r);
     if (d->verdict != VERDICT_APPLIED) {
-        return 0;
+        return;
     }
     d->replayed = true;
     while (in.left > 0) {
         unsigned number = cursor_u16(&in);
 
-        if (state_difference(s, r.id, number, &difference, fault) != 0) {
-            return -1;
-        }
+        TRY(state_difference, s, r.id, number, &difference);
         if (difference.resolved_by.len == 0) {
             difference = (struct saved_difference){difference.fields, s->clock_ms,
                                                    c->by[0].principal, c->reason};
@@ -124,5 +115,4 @@ int rules_reconciliation_resolve(struct state *s, const struct command *c, struc
         }
     }
     state_put_reconciliation(s, &r);
-    return 0;
 }

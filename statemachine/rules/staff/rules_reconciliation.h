@@ -5,9 +5,7 @@
 #include "statemachine/rules/rules.h"
 
 /* COMMAND_RECONCILIATION_PART and COMMAND_RECONCILIATION_SAVE. */
-int rules_reconciliation_step(struct state *s, const struct command *c, struct decision *d,
-                              struct fault *fault);
-int rules_reconciliation_resolve(struct state *s, const struct command *c, struct decision *d,
-                                 struct fault *fault);
+rule_fn rules_reconciliation_step;
+rule_fn rules_reconciliation_resolve;
 
 #endif

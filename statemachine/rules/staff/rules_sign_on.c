@@ -14,23 +14,19 @@ void key_end_session(const struct state *s, struct key *k)
     }
 }
 
-int rules_sso_link(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault)
+void rules_sso_link(struct state *s, const struct command *c, struct decision *d)
 {
     struct key old = {0};
     struct principal p;
-    int has_key = state_key(s, c->name, &old, fault);
-    int has_principal = has_key < 0 ? -1 : state_principal(s, c->principal, &p, fault);
+    bool has_key = TRY(state_key, s, c->name, &old);
+    bool has_principal = TRY(state_principal, s, c->principal, &p);
 
-    if (has_principal < 0) {
-        return -1;
-    }
-    if ((has_key == 1 && !(old.disabled && key_kind_of(&old) == KEY_SSO)) ||
-        (has_principal == 1 && p.role != c->role)) {
+    if ((has_key && !(old.disabled && key_kind_of(&old) == KEY_SSO)) ||
+        (has_principal && p.role != c->role)) {
         d->verdict = VERDICT_ALREADY_EXISTS;
-        return 0;
+        return;
     }
-    if (has_principal == 0) {
+    if (!has_principal) {
         state_put_principal(s, c->principal,
                             &(struct principal){.role = c->role, .origin = c->origin});
     }
@@ -44,83 +40,75 @@ int rules_sso_link(struct state *s, const struct command *c, struct decision *d,
 
     key_end_session(s, &k);
     state_put_key(s, c->name, &k);
-    return 0;
 }
 
-/* 1, or 0 with a rejection, or -1. */
-static int find_key(const struct state *s, const struct command *c, struct key *k,
-                    struct decision *d, struct fault *fault)
+/* False with a rejection. */
+static bool find_key(const struct state *s, const struct command *c, struct key *k,
+                     struct decision *d)
 {
-    int rc = state_key(s, c->name, k, fault);
+    bool found = TRY(state_key, s, c->name, k);
 
-    if (rc == 1 && key_kind_of(k) == KEY_SSO) {
-        return 1;
+    if (found && key_kind_of(k) == KEY_SSO) {
+        return true;
     }
-    d->verdict = rc == 1 ? VERDICT_INVALID_STATE : VERDICT_UNKNOWN_KEY;
-    return rc < 0 ? -1 : 0;
+    d->verdict = found ? VERDICT_INVALID_STATE : VERDICT_UNKNOWN_KEY;
+    return false;
 }
 
-int rules_sign_on(struct state *s, const struct command *c, struct decision *d, struct fault *fault)
+void rules_sign_on(struct state *s, const struct command *c, struct decision *d)
 {
     struct key k;
-    int rc = find_key(s, c, &k, d, fault);
 
-    if (rc < 1) {
-        return rc;
+    if (!find_key(s, c, &k, d)) {
+        return;
     }
     if (k.role != c->role || !slice_equal(k.principal, c->principal)) {
         d->verdict = VERDICT_ALREADY_EXISTS;
     } else if (c->until_ms <= k.signed_on_ms) {
         d->verdict = VERDICT_INVALID_STATE;
-    } else if (rules_read_rights(s, c, &k.rights, &d->verdict, fault) != 0) {
-        return -1;
+    } else {
+        rules_read_rights(s, c, &k.rights, &d->verdict);
     }
     if (d->verdict == VERDICT_APPLIED) {
         k.secret_hash = c->secret_hash;
         k.signed_on_ms = c->until_ms;
         state_put_key(s, c->name, &k);
     }
-    return 0;
 }
 
-int rules_sign_out(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault)
+void rules_sign_out(struct state *s, const struct command *c, struct decision *d)
 {
     struct key k;
-    int rc = find_key(s, c, &k, d, fault);
 
-    if (rc == 1) {
+    if (find_key(s, c, &k, d)) {
         key_end_session(s, &k);
         state_put_key(s, c->name, &k);
     }
-    return rc < 0 ? -1 : 0;
 }
 
 /* Copies the names first, because nothing may be written during a scan. */
-int rules_end_sign_ons(struct state *s, struct fault *fault)
+void rules_end_sign_ons(struct state *s)
 {
-    struct bytes names = {0};
+    struct bytes *names = &s->spare;
     struct slice name, value;
     struct scan scan;
     struct key k;
-    int rc;
 
+    bytes_clear(names);
     scan_open(&scan, &s->layers, TABLE_KEY);
-    while ((rc = scan_next(&scan, &name, &value, fault)) == 1 &&
-           (rc = key_decode(name, value, &k, fault)) == 0) {
+    exit_guard(s, &scan);
+    while (exit_next(s, &scan, &name, &value)) {
+        exit_check(s, key_decode(name, value, &k, s->exit->fault));
         if (key_kind_of(&k) == KEY_SSO) {
-            text_append(&names, name);
+            text_append(names, name);
         }
     }
-    scan_close(&scan);
-    for (struct cursor in = cursor_of(names.base, names.len); rc >= 0 && in.left > 0;) {
+    exit_close(s, &scan);
+    for (struct cursor in = cursor_of(names->base, names->len); in.left > 0;) {
         name = text_take(&in);
-        rc = state_key(s, name, &k, fault);
-        if (rc == 1) {
+        if (TRY(state_key, s, name, &k)) {
             key_end_session(s, &k);
             state_put_key(s, name, &k);
         }
     }
-    bytes_release(&names);
-    return rc < 0 ? -1 : 0;
 }

@@ -11,17 +11,14 @@
 
 #include "statemachine/rules/rules.h"
 
-int rules_sso_link(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault);
-int rules_sign_on(struct state *s, const struct command *c, struct decision *d,
-                  struct fault *fault);
-int rules_sign_out(struct state *s, const struct command *c, struct decision *d,
-                   struct fault *fault);
+rule_fn rules_sso_link;
+rule_fn rules_sign_on;
+rule_fn rules_sign_out;
 
 /* Ends the session of a sign-on key that the caller then stores. Other keys are left alone. */
 void key_end_session(const struct state *s, struct key *k);
 
 /* Ends every session, because a restored state may have some that had ended. */
-int rules_end_sign_ons(struct state *s, struct fault *fault);
+void rules_end_sign_ons(struct state *s);
 
 #endif

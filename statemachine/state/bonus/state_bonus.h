@@ -18,33 +18,7 @@
 #ifndef FLORIN_STATE_BONUS_H
 #define FLORIN_STATE_BONUS_H
 
-#include "statemachine/state/state.h"
-
-/* A resent bet or win may precede the expiry. */
-static inline bool state_is_past(const struct state *s, uint64_t expires_at_ms)
-{
-    return expires_at_ms <= s->clock_ms && !state_is_resending(s);
-}
-
-/* Whether the purse has an active bonus that has not reached its expiry. */
-static inline bool purse_has_live_bonus(const struct state *s, const struct purse *p)
-{
-    return p->has_had_bonus && p->bonus.seq != 0 && !state_is_past(s, p->bonus.expires_at_ms);
-}
-
-static inline struct bonus_balance purse_bonus_balance(const struct state *s, const struct purse *p)
-{
-    return purse_has_live_bonus(s, p) ? (struct bonus_balance){true, p->bonus.funds_minor}
-                                      : (struct bonus_balance){0};
-}
-
-/* What bonus funds add to the available balance. */
-static inline int64_t purse_bonus_playable(const struct state *s, const struct purse *p)
-{
-    int64_t available = purse_available(p);
-
-    return bonus_playable(available, p->debt_minor, purse_bonus_balance(s, p)) - available;
-}
+#include "statemachine/rules/hooks_bonus.h"
 
 static inline bool is_bonus_key(struct slice key)
 {
@@ -64,20 +38,6 @@ int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq
 /* Enters a new bonus under its id, as its player's newest and, if it is active, in the queue. */
 int state_add_bonus(struct state *s, const struct bonus *b, struct fault *fault);
 
-struct stakes {
-    int64_t all_minor, bonus_minor;
-};
-
-/* The stakes of a round that belong to a bonus, up to its close. It can span several of struct leg.
- * All zero: there is none. */
-struct bonus_leg {
-    uint64_t first_bet;             /* the first with a stake */
-    uint64_t bonus_seq;             /* of the grant */
-    struct stakes standing, placed; /* the second includes those that were reversed */
-    uint64_t last_share;            /* seq of the newest win that its stakes split, or 0 */
-    bool in_doubt;                  /* a stake has joined bonus stakes after their bonus ended */
-};
-
 /* The leg of a bet with a stake, or all zero. *is_late: the bet was placed after the bonus had
  * ended. 0 or -1. */
 int state_leg_of_bet(const struct state *s, uint64_t seq, struct bonus_leg *leg, bool *is_late,
@@ -87,16 +47,6 @@ void state_put_leg_of_bet(struct state *s, uint64_t seq, uint64_t first_bet, boo
 int state_bonus_leg(const struct state *s, uint64_t first_bet, struct bonus_leg *leg,
                     struct fault *fault);
 void state_put_bonus_leg(struct state *s, const struct bonus_leg *leg);
-
-/* How a win or settle is split. */
-struct share {
-    uint64_t seq, bonus_seq;
-    uint64_t previous;      /* the leg's share before it, or 0 */
-    int64_t paid_minor;     /* of its amount: what is neither held, replaced nor reversed */
-    struct stakes standing; /* the leg's stakes before it that stand */
-    struct stakes fallback; /* what splits it if none stands; all_minor is above zero */
-    bool is_free_spin;
-};
 
 static inline struct stakes share_stakes(const struct share *share)
 {

@@ -280,12 +280,11 @@ enum verdict return_to_player(struct m_event *e, const struct record *owner, str
     struct command reversal = native(e, COMMAND_REVERSAL);
 
     reversal.id = id;
-    reversal.of_dialect = true;
     reversal.original = e->c->id;
     reversal.player = owner->player;
     reversal.currency = owner->currency;
     reversal.amount = (struct decimal){.digits = minor};
-    model_reversal(e->m, &reversal, e->o);
+    model_reversal(e->m, &reversal, true, e->o);
     return e->o->verdict;
 }
 

@@ -281,7 +281,7 @@ bool *model_has_outcome(struct model *m, struct slice gateway, struct slice id)
     return table_at(&m->outcomes, &key);
 }
 
-void model_reversal(struct model *m, const struct command *c, struct outcome *o)
+void model_reversal(struct model *m, const struct command *c, bool of_dialect, struct outcome *o)
 {
     struct m_transaction *t = model_payment(m, c, c->original, true);
     bool is_part = command_has_amount(c);
@@ -302,7 +302,7 @@ void model_reversal(struct model *m, const struct command *c, struct outcome *o)
     } else if (d.own->seq != 0) {
         model_first_answer(m, d.own, c->origin, o);
     } else if (!takes_back_deposit(original.type) || original.verdict != VERDICT_APPLIED ||
-               (!c->of_dialect && *model_has_outcome(m, original.gateway, c->original))) {
+               (!of_dialect && *model_has_outcome(m, original.gateway, c->original))) {
         o->verdict = VERDICT_INVALID_STATE;
     } else {
         d.debit = original.credit;

@@ -77,7 +77,7 @@ int64_t model_returned(const struct model *m, const struct record *charge);
 /* Whether the gateway has reported how the chargeback ended. */
 bool *model_has_outcome(struct model *m, struct slice gateway, struct slice id);
 /* With an id and an amount in minor units, it reverses that part. */
-void model_reversal(struct model *m, const struct command *c, struct outcome *o);
+void model_reversal(struct model *m, const struct command *c, bool of_dialect, struct outcome *o);
 
 /* policies.c */
 /* Changes the level 2 fields: all that `c` sets, or none. */

@@ -3,6 +3,11 @@
 
 #include "statemachine/rules/book.h"
 
+static void book_house(struct state *s, void *record)
+{
+    money_book_house(s, record, 1);
+}
+
 static void a_payment_without_a_player_cannot_be_reversed(void **state)
 {
     struct fixture *f = *state;
@@ -17,7 +22,7 @@ static void a_payment_without_a_player_cannot_be_reversed(void **state)
                        .credit = {ACCOUNT_HOUSE, slice_of("unallocated")}};
 
     assert_int_equal(fixture_upgrade(f, 2), 0);
-    assert_int_equal(money_book_house(&f->machine->state, &r, 1, &f->fault), 0);
+    assert_int_equal(exit_catch(&f->machine->state, book_house, &r, &f->fault), 0);
     assert_int_equal(fixture_checkpoint(f), 0);
     apply(f, (struct command){.type = COMMAND_REVERSAL, .principal = bank, .original = id});
     assert_int_equal(f->outcome.verdict, VERDICT_INVALID_STATE);

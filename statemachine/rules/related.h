@@ -5,8 +5,8 @@
 #ifndef FLORIN_RELATED_H
 #define FLORIN_RELATED_H
 
+#include "statemachine/rules/exit.h"
 #include "statemachine/state/index.h"
-#include "statemachine/store/scan.h"
 
 struct related {
     const struct state *state;
@@ -30,12 +30,12 @@ void related_seek(struct related *r, enum index_kind kind, struct slice name);
 void related_open_old(struct related *r, const struct state *s, const struct record *of,
                       enum index_kind kind, struct slice name);
 
-/* The next one, oldest first, that was applied; r->rolled_by is its reversal or 0. Returns 1, 0 at
- * the end, or -1 if the replica is broken. */
-int related_next(struct related *r, struct record *record, struct fault *fault);
+/* The next one, oldest first, that was applied; r->rolled_by is its reversal or 0. False at the
+ * end. */
+bool related_next(struct related *r, struct record *record);
 
 /* Instead of related_next: the newest selected seq up to `most`, or 0. It reads only the index, so
  * it also finds rejections, and the records of other principals under the same names. */
-int related_last_seq(struct related *r, uint64_t most, uint64_t *seq, struct fault *fault);
+uint64_t related_last_seq(struct related *r, uint64_t most);
 
 #endif

@@ -1,4 +1,4 @@
-#include "statemachine/state/related.h"
+#include "statemachine/rules/related.h"
 
 static bool is_players(const void *start, struct slice key)
 {
@@ -14,11 +14,12 @@ void related_open(struct related *r, const struct state *s, struct slice provide
                           .start = index_key(INDEX_ROUND, slice_of(""), player, 0)};
     scan_open_filtered(&r->scan, &s->layers, TABLE_INDEX,
                        (struct scan_filter){is_players, r->start.bytes});
+    exit_guard(s, &r->scan);
 }
 
 void related_close(struct related *r)
 {
-    scan_close(&r->scan);
+    exit_close(r->state, &r->scan);
 }
 
 void related_seek(struct related *r, enum index_kind kind, struct slice name)
@@ -44,6 +45,7 @@ void related_open_old(struct related *r, const struct state *s, const struct rec
         scan_open_filtered(&r->scan, &s->layers, TABLE_INDEX,
                            (struct scan_filter){has_names, r->start.bytes});
     }
+    exit_guard(s, &r->scan);
     related_seek(r, kind, name);
 }
 
@@ -56,40 +58,36 @@ static bool matches(const struct related *r, const struct record *record)
            slice_equal(r->start.bytes[0] == INDEX_ROUND ? record->round : named, r->name);
 }
 
-int related_next(struct related *r, struct record *record, struct fault *fault)
+bool related_next(struct related *r, struct record *record)
 {
     struct slice key, value;
-    int rc;
 
-    while ((rc = scan_next(&r->scan, &key, &value, fault)) == 1) {
+    while (exit_next(r->state, &r->scan, &key, &value)) {
         struct transaction row = {0};
 
         if (index_position(key) <= r->after_seq) {
             continue;
         }
         if (r->only_old && state_is_level_3(r->state, index_position(key))) {
-            return 0;
+            return false;
         }
-        if (state_record(r->state, index_position(key), record, fault) != 0 ||
-            state_transaction_of(r->state, record, &row, fault) < 0) {
-            return -1;
-        }
+        TRY(state_record, r->state, index_position(key), record);
+        TRY(state_transaction_of, r->state, record, &row);
         if (record->verdict == VERDICT_APPLIED && matches(r, record)) {
             r->rolled_by = row.rolled_by;
-            return 1;
+            return true;
         }
     }
-    return rc;
+    return false;
 }
 
-int related_last_seq(struct related *r, uint64_t most, uint64_t *seq, struct fault *fault)
+uint64_t related_last_seq(struct related *r, uint64_t most)
 {
     struct slice key, value;
-    int rc;
+    uint64_t seq = 0;
 
-    *seq = 0;
-    while ((rc = scan_next(&r->scan, &key, &value, fault)) == 1 && index_position(key) <= most) {
-        *seq = index_position(key);
+    while (exit_next(r->state, &r->scan, &key, &value) && index_position(key) <= most) {
+        seq = index_position(key);
     }
-    return rc < 0 ? -1 : 0;
+    return seq;
 }

@@ -1,0 +1,125 @@
+/* The steps that bonus funds add to ordinary commands. features/bonus defines them.
+ *
+ * Those of bets, wins and their reversals are only for a purse that has_had_bonus, so every other
+ * player pays for one test of that flag. Loop thread. */
+#ifndef FLORIN_HOOKS_BONUS_H
+#define FLORIN_HOOKS_BONUS_H
+
+#include "statemachine/state/state.h"
+
+struct money;
+
+/* A resent bet or win may precede the expiry. */
+static inline bool state_is_past(const struct state *s, uint64_t expires_at_ms)
+{
+    return expires_at_ms <= s->clock_ms && !state_is_resending(s);
+}
+
+/* Whether the purse has an active bonus that has not reached its expiry. */
+static inline bool purse_has_live_bonus(const struct state *s, const struct purse *p)
+{
+    return p->has_had_bonus && p->bonus.seq != 0 && !state_is_past(s, p->bonus.expires_at_ms);
+}
+
+static inline struct bonus_balance purse_bonus_balance(const struct state *s, const struct purse *p)
+{
+    return purse_has_live_bonus(s, p) ? (struct bonus_balance){true, p->bonus.funds_minor}
+                                      : (struct bonus_balance){0};
+}
+
+/* What bonus funds add to the available balance. */
+static inline int64_t purse_bonus_playable(const struct state *s, const struct purse *p)
+{
+    int64_t available = purse_available(p);
+
+    return bonus_playable(available, p->debt_minor, purse_bonus_balance(s, p)) - available;
+}
+
+struct stakes {
+    int64_t all_minor, bonus_minor;
+};
+
+/* The stakes of a round that belong to a bonus, up to its close. It can span several of struct leg.
+ * All zero: there is none. */
+struct bonus_leg {
+    uint64_t first_bet;             /* the first with a stake */
+    uint64_t bonus_seq;             /* of the grant */
+    struct stakes standing, placed; /* the second includes those that were reversed */
+    uint64_t last_share;            /* seq of the newest win that its stakes split, or 0 */
+    bool in_doubt;                  /* a stake has joined bonus stakes after their bonus ended */
+};
+
+/* How a win or settle is split. */
+struct share {
+    uint64_t seq, bonus_seq;
+    uint64_t previous;      /* the leg's share before it, or 0 */
+    int64_t paid_minor;     /* of its amount: what is neither held, replaced nor reversed */
+    struct stakes standing; /* the leg's stakes before it that stand */
+    struct stakes fallback; /* what splits it if none stands; all_minor is above zero */
+    bool is_free_spin;
+};
+
+/* A stake that leaves or rejoins its leg. */
+struct restake {
+    uint64_t seq; /* of the bet; 0: none */
+    struct stakes change;
+};
+
+/* The bonus's side of one money command. */
+struct bonus_plan {
+    /* What the other rules read. money_begin clears these. */
+    int64_t covered_minor;  /* of the record's debit, what does not need cash */
+    int64_t loss_minor;     /* what the loss limit counts on top of the record's amount */
+    int64_t borrowed_minor; /* new debt, on top of money.borrowed_minor */
+    bool is_begun;          /* by bonus_begin; the rest is unset until then */
+
+    struct bonus bonus; /* as the record leaves it; seq 0: none is loaded */
+    wide_sum to_player_minor, from_house_minor;
+    int64_t returned_minor; /* what house:shortfall gets of to_player_minor, at most */
+    int64_t repaid_minor;   /* the debt that the record being undone has repaid */
+    unsigned weight;        /* of a bet that qualifies; else 0 */
+
+    struct bonus_leg leg; /* as the record leaves it; all zero: it changes none */
+    bool begins_leg;      /* the bet makes `leg` its round's, even if that is none */
+    bool is_late;         /* the bet follows the end of its leg's bonus */
+    struct restake restake;
+    struct share shares[2]; /* a win's, and that of the settle which it follows */
+    unsigned n_shares;
+};
+
+/* Before a bet's limits are checked: sets m->bonus.covered_minor to its bonus part. */
+void bonus_split_bet(struct money *m);
+/* Plans the whole bet, in place of money_transfer. */
+void bonus_bet(struct money *m, enum verdict *verdict);
+
+/* After a win, or the release of m->original, has been planned with its holds: the bonus takes the
+ * part of it that its stakes have earned. */
+void bonus_win(struct money *m, enum verdict *verdict);
+void bonus_release(struct money *m, enum verdict *verdict);
+
+/* Before the postings of a bet's reversal, or of the reinstatement that undoes rollback
+ * `undone_seq`. */
+void bonus_return_stake(struct money *m, const struct record *bet, enum verdict *verdict);
+void bonus_retake_stake(struct money *m, const struct record *bet, uint64_t undone_seq,
+                        enum verdict *verdict);
+/* Before the postings that reverse m->original, a win or settle. `restored_minor` is what that
+ * makes available again of the settle that the win had replaced. */
+void bonus_undo_win(struct money *m, int64_t restored_minor, enum verdict *verdict);
+/* After the postings of those three: plans those away from the player. Cash that the player lacks
+ * becomes debt; in a rollback it falls under the shortfall policy. */
+void bonus_collect(struct money *m, enum verdict *verdict);
+
+/* The parts of a grant: its terms and what they name; then, if the player is eligible, the rest. */
+enum verdict bonus_name_terms(struct money *m);
+enum verdict bonus_grant(struct money *m);
+
+/* Lets an accepted withdrawal forfeit the active bonus, if its terms say so. */
+void bonus_withdraw(struct money *m, enum verdict *verdict);
+
+/* Ends the player's active bonuses, each by a record with this reason. Changes the player's row. */
+void bonus_forfeit_all(struct state *s, struct slice player, const char *reason);
+
+/* Part of money_book, for an applied record that has been counted in its round. */
+void bonus_book(struct money *m);
+
+#endif

@@ -1,0 +1,68 @@
+/* How the rules of older feature levels differ from today's. A log must replay to the same chain,
+ * so these are frozen, mistakes included. Loop thread. */
+#ifndef FLORIN_LEGACY_H
+#define FLORIN_LEGACY_H
+
+#include "statemachine/state/state.h"
+
+/* The value of each difference is the level that ended it. */
+enum legacy {
+    LEGACY_NARROW_ACCOUNTS = FEATURE_LEVEL_2, /* every account has 64 bits */
+    LEGACY_NO_INDEX = FEATURE_LEVEL_2,        /* records and sessions are not indexed */
+    LEGACY_SHORT_OUTCOMES =
+        FEATURE_LEVEL_2, /* they lack the funds and the limit that was reached */
+    LEGACY_BARE_ROLLBACKS = FEATURE_LEVEL_2,   /* they lack the round and game of their original */
+    LEGACY_OWN_PAYMENTS = FEATURE_LEVEL_2,     /* only its sender can end a withdrawal */
+    LEGACY_LASTING_SESSIONS = FEATURE_LEVEL_2, /* they outlive an exclusion or a new password */
+    LEGACY_PAST_EXCLUSIONS = FEATURE_LEVEL_2,  /* one that is already over is accepted */
+    LEGACY_NO_SHARDS = FEATURE_LEVEL_2,        /* there is no directory or catalogue */
+
+    LEGACY_FREE_ADJUSTMENTS = FEATURE_LEVEL_3,   /* no limit or status applies to them */
+    LEGACY_UNDOES_BY_AMOUNT = FEATURE_LEVEL_3,   /* not by what the original did */
+    LEGACY_NO_NETTING = FEATURE_LEVEL_3,         /* each step meets the shortfall policy alone */
+    LEGACY_FIRST_ROLLBACK = FEATURE_LEVEL_3,     /* a bet's later rollbacks leave no trace */
+    LEGACY_NO_LEGS = FEATURE_LEVEL_3,            /* a round counts only its bets */
+    LEGACY_UNLINKED_WINS = FEATURE_LEVEL_3,      /* a win has nothing to do with its bet's round */
+    LEGACY_COUNTS_HELD_WINS = FEATURE_LEVEL_3,   /* they lower the loss before their release */
+    LEGACY_NO_NET_DEPOSITS = FEATURE_LEVEL_3,    /* payouts are not counted */
+    LEGACY_PERIODS_BY_DATE = FEATURE_LEVEL_3,    /* a purse does not know where its periods began */
+    LEGACY_RECORDS_REJECTIONS = FEATURE_LEVEL_3, /* even if the caller cannot choose another id */
+    LEGACY_UNRELATED_REPORTS = FEATURE_LEVEL_3,  /* a gateway's events bar no platform's report */
+    LEGACY_DROPS_BLOCKS = FEATURE_LEVEL_3,       /* an import loses one beside a self-exclusion */
+    LEGACY_RECOMPUTES_RETRIES = FEATURE_LEVEL_3, /* a dialect's retry ignores the first record */
+    LEGACY_PRIZES_KEEP_ROUNDS = FEATURE_LEVEL_3, /* a prize does not close a round without bets */
+    LEGACY_UNLINKED_HOUSE_ENTRIES = FEATURE_LEVEL_3, /* to their unallocated payment */
+    LEGACY_DROPS_EVENTS = FEATURE_LEVEL_3,           /* a rejected payment event is not kept */
+    LEGACY_NO_ALLOWANCES = FEATURE_LEVEL_3,          /* a key is not a person */
+    LEGACY_NO_CLAIMS = FEATURE_LEVEL_3,              /* two shards may take one payment's id */
+    LEGACY_NO_MERGES = FEATURE_LEVEL_3,              /* so no decision or alias of one exists */
+};
+
+/* Whether the command that is being decided has the difference. */
+static inline bool is_legacy(const struct state *s, enum legacy difference)
+{
+    return s->level < (unsigned)difference;
+}
+
+/* Whether record `seq` had it. Not for those that level 2 ended. */
+static inline bool was_legacy(const struct state *s, uint64_t seq, enum legacy difference)
+{
+    (void)difference;
+    return !state_is_level_3(s, seq);
+}
+
+struct money;
+
+/* Searches that only records from below level 3 need (search.c). */
+
+/* For the only win of m->round: already_settled if the round has an uncounted win, or indexing if
+ * that cannot be known yet. */
+enum verdict legacy_check_round(const struct money *m, struct slice round);
+/* The record that last took the stake of a bet. Its row says `seq`. */
+uint64_t legacy_find_stake(const struct state *s, const struct record *bet, uint64_t seq);
+/* Whether a rollback other than m->original keeps the bet reversed. */
+bool legacy_has_other_rollback(const struct money *m, const struct entry_ref *bet);
+/* Whether the purse's usage in a period still includes m->original. */
+bool legacy_counted_by_date(const struct money *m, enum limit_period period);
+
+#endif

@@ -1,0 +1,64 @@
+/* The answers that several modes share. Features define those that only their mode gives. */
+#include <sys/param.h>
+
+#include "statemachine/rules/book.h"
+
+enum verdict mode_waive_bet(struct money *m, enum verdict failed)
+{
+    /* The bet's rollback, or a win that replaced this one, may have overtaken the win. */
+    bool may_be_overtaken = m->has_bet || m->record.bet.len == 0 || mode_is_exempt(m->state);
+
+    if (!mode_lends(m->state) || !may_be_overtaken || failed == VERDICT_ROUND_CLOSED ||
+        failed == VERDICT_INDEXING) {
+        return failed;
+    }
+    m->waived = failed;
+    return VERDICT_APPLIED;
+}
+
+bool mode_was_applied(const struct state *s)
+{
+    return mode_adoption(s) != NULL ? mode_adoption(s)->verdict == VERDICT_APPLIED
+                                    : mode_is_exempt(s);
+}
+
+bool mode_holds(const struct state *s)
+{
+    return mode_adoption(s) != NULL ? mode_adoption(s)->held : mode_kind(s) == MODE_REBOOKED;
+}
+
+int64_t mode_forgiven_minor(const struct state *s, const struct claim_back *claim)
+{
+    if (!mode_is_exempt(s)) {
+        return 0;
+    }
+    int64_t minor = mode_adoption(s) != NULL ? mode_adoption(s)->forgiven_minor : 0;
+
+    return MAX(MIN(minor - claim->house_minor, claim->owed_minor + claim->held_minor), 0);
+}
+
+bool mode_records(const struct state *s, enum verdict rejection)
+{
+    if (mode_is_exempt(s)) {
+        return mode_adoption(s) != NULL && mode_adoption(s)->verdict == rejection;
+    }
+    return !state_is_reopening(s);
+}
+
+void mode_mark(struct money *m)
+{
+    m->record.adopted = mode_is_counted_elsewhere(m->state) ||
+                        (mode_is_exempt(m->state) && m->record.verdict == VERDICT_TOMBSTONE);
+}
+
+void mode_note(struct money *m)
+{
+    struct adoption *adoption = mode_adoption(m->state);
+
+    if (adoption != NULL) {
+        adoption->taken.counterparty_minor += m->outside.counterparty_minor;
+        adoption->taken.shortfall_minor += m->outside.shortfall_minor;
+    } else if (!mode_is_exempt(m->state) && m->waived != VERDICT_APPLIED) {
+        hook_list_waived(m);
+    }
+}
