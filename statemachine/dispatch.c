@@ -1,17 +1,17 @@
 /* Selects a command's rule, and runs it behind the checks that all commands share: feature level,
  * allowances, approvals, reopening and shards. */
 #include "statemachine/machine_private.h"
-#include "statemachine/rules/bonus/rules_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
-#include "statemachine/rules/protection/rule_sets.h"
-#include "statemachine/rules/reopening/rules_phase.h"
+#include "statemachine/features/protection/protection.h"
+#include "statemachine/features/reopening/reopening.h"
 #include "statemachine/rules/rules_cluster.h"
-#include "statemachine/rules/shard/decided.h"
-#include "statemachine/rules/staff/allowance.h"
-#include "statemachine/rules/staff/person.h"
-#include "statemachine/rules/staff/rules_reconciliation.h"
+#include "statemachine/features/merge/merge.h"
+#include "statemachine/features/approval/approval.h"
+#include "statemachine/features/approval/person.h"
+#include "statemachine/features/reconciliation/reconciliation.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
-#include "statemachine/rules/staff/settle.h"
+#include "statemachine/features/settle/settle.h"
 #include "statemachine/types/level.h"
 
 static rule_fn execute;

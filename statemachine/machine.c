@@ -8,8 +8,8 @@
 #include <stdlib.h>
 
 #include "statemachine/machine_private.h"
-#include "statemachine/rules/bonus/rules_bonus.h"
-#include "statemachine/rules/staff/settle.h"
+#include "statemachine/features/bonus/bonus.h"
+#include "statemachine/features/settle/settle.h"
 #include "statemachine/state/backfill.h"
 
 /* The stopped nodes may be the majority, and the leader may be the node that is wrong. */

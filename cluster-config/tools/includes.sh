@@ -9,7 +9,7 @@ set -euo pipefail
 # folder belongs to the layer above it unless it is listed. Under "NAME/*", every subfolder is a
 # layer of its own that may include NAME but no sibling.
 layers='
-statemachine   base types store store/lmdb state rules . queries verify files
+statemachine   base types store store/lmdb state rules features . queries verify files
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect launch monitor v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .

@@ -3,8 +3,8 @@
  * Every answer is bounded: in records by QUERY_RECORDS_MAX, in steps by HISTORY_STEPS_MAX. */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/queries_dialect.h"
-#include "statemachine/queries/queries_reopening.h"
-#include "statemachine/state/bonus/state_bonus.h"
+#include "statemachine/features/reopening/queries_reopening.h"
+#include "statemachine/features/bonus/state_bonus.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/queries/queries_secret.h"
 #include "statemachine/queries/queries_shard.h"

@@ -1,8 +1,8 @@
 /* Opening and closing the state, and the meta table that ties a checkpoint to its index. */
 #include <stdlib.h>
 
-#include "statemachine/state/bonus/state_bonus.h"
-#include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/reopening/state_reopening.h"
 
 static void put_meta(struct state *s, const char *name)
 {

@@ -1,6 +1,6 @@
 #include "statemachine/state/rewind.h"
 
-#include "statemachine/state/staff/state_approval.h"
+#include "statemachine/features/approval/state_approval.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
 

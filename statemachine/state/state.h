@@ -66,7 +66,7 @@ struct state {
 
     struct reopening reopening; /* the phase after a restore; see state_reopening.h */
     const struct mode *mode;    /* of the command that is being decided; see rules/mode.h */
-    struct slice actor;         /* for its records, or empty; see rules/staff/person.h */
+    struct slice actor;         /* for its records, or empty; see features/approval/person.h */
     struct due_decision undoing;
     uint64_t deferred_from; /* no reversal of this command below this seq is deferred; 0: none is */
 

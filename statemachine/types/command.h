@@ -71,7 +71,7 @@ enum command_type {
     COMMAND_PLAY = 20,        /* a game dialect's request */
     COMMAND_PAYMENT = 21,     /* a payment dialect's event */
     COMMAND_GRANT = 22,       /* a grant of free spins */
-    COMMAND_SETTLE = 23,      /* level 3: staff pay a missing win (state/provisional.h) */
+    COMMAND_SETTLE = 23,      /* level 3: staff pay a missing win (features/settle/provisional.h) */
     COMMAND_BONUS_GRANT = 24, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_END = 25,
     COMMAND_CURRENCY_CREATE = 32,

@@ -10,7 +10,7 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/shard/rules_shard.h"
-#include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/features/reopening/state_reopening.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 

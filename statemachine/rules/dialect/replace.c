@@ -2,7 +2,7 @@
  *
  * The gateway has moved the money, so its event must succeed. amend.c corrects the amount of a
  * refund or chargeback. In the other cases the entry of staff is undone, and the event gets an id
- * of its own. rules/staff/person.c keeps those ids free. */
+ * of its own. features/approval/person.c keeps those ids free. */
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"

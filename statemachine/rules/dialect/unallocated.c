@@ -4,7 +4,7 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/state/reopening/state_reopening.h"
+#include "statemachine/features/reopening/state_reopening.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/shard/merge.h"

@@ -1,10 +1,10 @@
 /* A win that cannot be matched with a settle may still be the one that it paid. Whichever of the
  * two comes second is held for review. So is a settle whose split depends on the bet it is for. */
-#include "statemachine/rules/staff/settle.h"
+#include "statemachine/features/settle/settle.h"
 
 #include <sys/param.h>
 
-#include "statemachine/rules/bonus/rules_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/state/settlement.h"
 #include "statemachine/types/shard/merge.h"
 

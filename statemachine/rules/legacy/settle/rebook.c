@@ -1,7 +1,7 @@
 /* A settle whose money another credit may have paid is voided, and booked again as a held one.
  *
  * Guarantee: the player never has both available, and loses neither without a review. */
-#include "statemachine/rules/staff/settle.h"
+#include "statemachine/features/settle/settle.h"
 
 #include <sys/param.h>
 

@@ -1,0 +1,341 @@
+/* A pending approval does not take its operation's id. The ledger alone gives an id its outcome, so
+ * a gateway or a colleague may still use it, and the approval is then superseded. */
+#include "statemachine/features/approval/approval.h"
+
+#include <sodium.h>
+
+#include "statemachine/features/approval/rehearsal.h"
+#include "statemachine/rules/staff/round_guard.h"
+#include "statemachine/features/approval/state_approval.h"
+#include "statemachine/state/state_shard.h"
+#include "statemachine/types/command_spec.h"
+#include "statemachine/types/texts.h"
+
+struct request {
+    struct state *state;
+    const struct command *command;
+    struct decision *decision;
+    struct slice key_id;
+    struct key key;
+    uint8_t name[HASH_BYTES]; /* the same for all of the principal's retries */
+    struct rehearsal rehearsal;
+    bool lacks_claim; /* executing it now would only ask for one */
+};
+
+/* Whether `id` names the command itself, as opposed to what it acts on. */
+static bool has_own_id(const struct command *c)
+{
+    return c->id.len > 0 && c->type != COMMAND_PAYMENT;
+}
+
+/* The principal among whose ids the ledger will keep the command's. */
+static struct slice owner_of_id(const struct command *c)
+{
+    if (c->type == COMMAND_SETTLE) {
+        return c->provider;
+    }
+    return c->staff && c->gateway.len > 0 ? c->gateway : c->principal;
+}
+
+static void name_operation(struct request *r)
+{
+    const struct command *c = r->command;
+    struct bytes *name = &r->state->spare;
+    struct id_space ids = {0};
+
+    if (owner_of_id(c).len > 0) {
+        TRY(state_id_space, r->state, owner_of_id(c), c->player, &ids);
+    }
+    bytes_clear(name);
+    text_append(name, r->key.principal);
+    text_append(name, ids.principal);
+    text_append(name, c->id);
+    if (has_own_id(c)) {
+        text_append(name, ids.player);
+    } else {
+        text_append(name, slice_of(operation_name(c)));
+        text_append(name, c->type == COMMAND_KEPT_DISMISS ? c->name : c->original);
+        text_append(name, c->provider);
+        text_append(name, c->gateway);
+        text_append(name, c->type == COMMAND_PAYMENT ? ids.player : c->player);
+        bytes_append(name, c->payload.base, c->payload.len);
+    }
+    crypto_generichash(r->name, sizeof r->name, name->base, name->len, NULL, 0);
+}
+
+/* A payment's payload is its kind of event, and a bonus's is its terms. */
+static unsigned payload_differences(const struct command *a, const struct command *b)
+{
+    struct bonus_terms ours, theirs;
+
+    if (a->type != COMMAND_BONUS_GRANT) {
+        return slice_equal(a->payload, b->payload) ? 0 : CONFLICT_TYPE;
+    }
+    return bonus_terms_decode(a->payload, &ours) == 0 &&
+                   bonus_terms_decode(b->payload, &theirs) == 0 && bonus_terms_equal(&ours, &theirs)
+               ? 0
+               : CONFLICT_TERMS;
+}
+
+/* Bits of enum conflict_field. As in the ledger, reason and metadata are not compared. */
+static unsigned differences(const struct command *a, const struct command *b)
+{
+    bool same_amount = decimal_at_largest_scale(a->amount) == decimal_at_largest_scale(b->amount) &&
+                       a->negative == b->negative;
+    bool same_round = slice_equal(a->round, b->round) && slice_equal(a->provider, b->provider);
+
+    return (a->type == b->type ? payload_differences(a, b) : CONFLICT_TYPE) |
+           (slice_equal(a->player, b->player) ? 0 : CONFLICT_PLAYER) |
+           (slice_equal(a->currency, b->currency) ? 0 : CONFLICT_CURRENCY) |
+           (same_amount ? 0 : CONFLICT_AMOUNT) | (same_round ? 0 : CONFLICT_ROUND) |
+           (slice_equal(a->game, b->game) ? 0 : CONFLICT_GAME) |
+           (slice_equal(a->bet, b->bet) ? 0 : CONFLICT_BET) |
+           (slice_equal(a->original, b->original) ? 0 : CONFLICT_ORIGINAL) |
+           (slice_equal(a->gateway, b->gateway) ? 0 : CONFLICT_GATEWAY) |
+           (slice_equal(a->category, b->category) ? 0 : CONFLICT_CATEGORY) |
+           (a->expires_s == b->expires_s && a->no_expiry == b->no_expiry ? 0 : CONFLICT_EXPIRES_S);
+}
+
+static void respond(const struct request *r, enum verdict verdict, struct slice approval)
+{
+    struct bytes *id = &r->state->spare;
+
+    bytes_clear(id);
+    bytes_append(id, approval.base, approval.len);
+    r->decision->verdict = verdict;
+    r->decision->payload = slice_of_bytes(id);
+}
+
+static enum verdict verdict_of(const struct approval *a)
+{
+    switch (a->status) {
+    case APPROVAL_PENDING:
+        return VERDICT_PENDING;
+    case APPROVAL_REJECTED:
+        return VERDICT_APPROVAL_REJECTED;
+    case APPROVAL_EXPIRED:
+        return VERDICT_APPROVAL_EXPIRED;
+    default:
+        return a->verdict;
+    }
+}
+
+/* Money that is owed stays payable. Where the caller has no other id, a new reason or other content
+ * makes a new request. So does a newer view of a round that had changed. */
+static bool asks_anew(const struct command *c, const struct approval *a,
+                      const struct command *first)
+{
+    bool differs = !slice_equal(c->reason, first->reason) || differences(c, first) != 0;
+
+    return (differs && (!has_own_id(c) || c->gateway.len > 0)) ||
+           (a->verdict == VERDICT_STALE && c->if_seq > first->if_seq);
+}
+
+/* Returns true with the decision made if an earlier approval answers the request. */
+static bool answer_retry(struct request *r)
+{
+    struct state *s = r->state;
+    const struct command *c = r->command;
+    struct command first;
+    struct approval a;
+
+    if (!TRY(state_approval_by_name, s, r->name, &a)) {
+        return false;
+    }
+    if (a.status == APPROVAL_APPROVED || a.status == APPROVAL_SUPERSEDED) {
+        return false;
+    }
+    exit_check(s, command_decode(a.operation.base, a.operation.len, &first, s->exit->fault));
+    const enum approval_status stored = a.status;
+    unsigned conflicts = differences(c, &first);
+    bool answered = true;
+
+    a.status = approval_status_at(&a, s->clock_ms);
+    if (r->rehearsal.has_outcome) {
+        a.status = a.status == APPROVAL_PENDING && conflicts == 0 ? APPROVAL_SUPERSEDED : a.status;
+        answered = false;
+    } else if (a.status != APPROVAL_PENDING && asks_anew(c, &a, &first)) {
+        answered = false;
+    } else if (conflicts != 0) {
+        r->decision->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
+        r->decision->conflicts = conflicts;
+    } else {
+        respond(r, verdict_of(&a), a.id);
+    }
+    if (a.status != stored) {
+        state_put_approval(s, &a);
+    }
+    return answered;
+}
+
+/* A claim binds an id to this shard for good, so a request that may be rejected takes none. */
+static void rehearse_as_claimed(rule_fn *execute, struct request *r)
+{
+    rehearse(execute, r->state, r->command, &r->rehearsal);
+    r->lacks_claim = r->rehearsal.verdict == VERDICT_UNCLAIMED;
+    if (r->lacks_claim) {
+        struct command claimed = *r->command;
+
+        claimed.claim_epoch = UINT32_MAX;
+        rehearse(execute, r->state, &claimed, &r->rehearsal);
+    }
+}
+
+/* Charges the allowance and returns true if all of the charge fits. */
+static bool use_allowance(const struct request *r)
+{
+    const struct charge *charge = &r->rehearsal.charge;
+    int64_t used_minor[BALANCES_MAX];
+
+    if (charge->unbounded) {
+        return false;
+    }
+    for (unsigned i = 0; i < charge->n_amounts; i++) {
+        struct slice currency = slice_of(charge->amounts[i].currency);
+
+        TRY(state_allowance_used, r->state, r->key.principal, currency, &used_minor[i]);
+        if (used_minor[i] + charge->amounts[i].amount_minor >
+            rights_allowance(&r->key.rights, currency).digits) {
+            return false;
+        }
+    }
+    if (r->lacks_claim || MUTANT(r->state, MUTANT_FORGET_USAGE)) {
+        return true;
+    }
+    for (unsigned i = 0; i < charge->n_amounts; i++) {
+        state_put_allowance_used(r->state, r->key.principal, slice_of(charge->amounts[i].currency),
+                                 (int64_t)(used_minor[i] + charge->amounts[i].amount_minor));
+    }
+    return true;
+}
+
+/* Leaves only the pending approvals in the queue. Returns how many are the principal's. */
+static int prune(const struct request *r, struct approval_queue *queue)
+{
+    unsigned n = queue->n;
+    int own = 0;
+
+    queue->n = 0;
+    for (unsigned i = 0; i < n; i++) {
+        struct approval a;
+
+        TRY(state_approval, r->state, queue->numbers[i], &a);
+        if (approval_status_at(&a, r->state->clock_ms) == APPROVAL_PENDING) {
+            queue->numbers[queue->n++] = a.number;
+            own += slice_equal(a.requester, r->key.principal);
+        } else if (a.status == APPROVAL_PENDING) {
+            a.status = APPROVAL_EXPIRED;
+            state_put_approval(r->state, &a);
+        }
+    }
+    return own;
+}
+
+static void put_approval(const struct request *r, uint64_t number, struct slice id)
+{
+    struct state *s = r->state;
+    struct command guarded = *r->command;
+    struct bytes charge = {0}, operation = {0};
+
+    if (guarded.if_seq == 0) {
+        round_guard_seq(s, r->command, &guarded.if_seq);
+    }
+    charge_append(&charge, &r->rehearsal.charge);
+    command_encode(&guarded, &operation);
+    state_put_approval(s, &(struct approval){.number = number,
+                                             .requested_at_ms = s->clock_ms,
+                                             .expires_at_ms = s->clock_ms + APPROVAL_TTL_MS,
+                                             .id = id,
+                                             .requester = r->key.principal,
+                                             .key = r->key_id,
+                                             .charge = slice_of_bytes(&charge),
+                                             .operation = slice_of_bytes(&operation)});
+    state_name_approval(s, r->name, number);
+    bytes_release(&charge);
+    bytes_release(&operation);
+}
+
+static void ask_for_approval(const struct request *r)
+{
+    struct approval_queue queue;
+    struct shard_identity shard;
+    char storage[SHORT_ID_MAX + 1];
+
+    if (command_spec(r->command->type)->bulk) {
+        r->decision->verdict = VERDICT_ALLOWANCE_EXCEEDED;
+        return;
+    }
+    TRY(state_shard_identity, r->state, &shard);
+    TRY(state_approval_queue, r->state, &queue);
+    int own = prune(r, &queue);
+
+    if (own >= PENDING_PER_PRINCIPAL_MAX || queue.n == PENDING_MAX) {
+        r->decision->verdict = VERDICT_TOO_MANY_APPROVALS;
+        return;
+    }
+    queue.numbers[queue.n++] = ++queue.last;
+    struct slice id = approval_id_make(shard.self > SHARD_HOME ? shard.self : SHARD_HOME,
+                                       queue.last, r->command->origin, storage);
+
+    state_put_approval_queue(r->state, &queue);
+    respond(r, VERDICT_PENDING, id);
+    put_approval(r, queue.last, id);
+}
+
+/* Another shard may not have received a new key yet, and so cannot know its allowance. */
+static void decide_without_key(rule_fn *execute, const struct request *r)
+{
+    struct shard_identity shard;
+
+    TRY(state_shard_identity, r->state, &shard);
+    if (shard.self > SHARD_HOME) {
+        r->decision->verdict = VERDICT_WRONG_SHARD;
+    } else {
+        execute(r->state, r->command, r->decision);
+    }
+}
+
+/* Whether the command yields a token or a password, with which its sender could bet a balance. */
+static bool acts_as_player(const struct command *c)
+{
+    return c->key.len > 0 && (c->type == COMMAND_SESSION_OPEN ||
+                              c->type == COMMAND_SESSION_ROTATE || c->type == COMMAND_PASSWORD_SET);
+}
+
+void rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
+                            struct decision *d)
+{
+    /* A dry run moves nothing, and `disabled` cancels a grant. */
+    if (!acts_as_player(c) &&
+        (command_spec(c->type)->charge <= CHARGE_NOTHING || c->dry_run || c->disabled)) {
+        execute(s, c, d);
+        return;
+    }
+    struct request r = {s, c, d, .key_id = c->key.len > 0 ? c->key : c->by[0].key};
+
+    if (!TRY(state_key, s, r.key_id, &r.key)) {
+        decide_without_key(execute, &r);
+        return;
+    }
+    if (!r.key.rights.limited) {
+        execute(s, c, d);
+        return;
+    }
+    if (acts_as_player(c)) {
+        d->verdict = VERDICT_ACTS_AS_PLAYER;
+        return;
+    }
+    name_operation(&r);
+    rehearse_as_claimed(execute, &r);
+    if (answer_retry(&r)) {
+        return;
+    }
+    if (!r.rehearsal.has_outcome &&
+        (r.key.disabled || rights_expired(&r.key.rights, s->clock_ms))) {
+        d->verdict = VERDICT_KEY_DISABLED;
+    } else if (use_allowance(&r)) {
+        execute(s, c, d);
+    } else {
+        ask_for_approval(&r);
+    }
+}

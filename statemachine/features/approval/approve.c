@@ -1,0 +1,181 @@
+/* The second person's decision. */
+#include "statemachine/features/approval/approval.h"
+
+#include <sys/param.h>
+
+#include "statemachine/features/approval/rehearsal.h"
+#include "statemachine/features/approval/state_approval.h"
+
+struct review {
+    rule_fn *execute;
+    struct state *state;
+    const struct command *command;
+    struct approval approval; /* borrows from a copy of its row */
+    struct command operation;
+};
+
+static void append_word(struct bytes *out, const char *name, struct slice value)
+{
+    if (value.len > 0) {
+        bytes_append(out, " ", out->len > 0);
+        bytes_append(out, name, strlen(name));
+        bytes_append_u8(out, '=');
+        bytes_append(out, value.base, value.len);
+    }
+}
+
+/* The audit event's detail. Its actor is the approver, so it names the requester. */
+static void describe(const struct review *r, struct bytes *out)
+{
+    const struct command *operation = &r->operation;
+    struct cursor in = cursor_of(r->approval.charge.base, r->approval.charge.len);
+    struct charge charge;
+
+    charge_take(&in, &charge);
+    bytes_clear(out);
+    append_word(out, "requested_by", r->approval.requester);
+    append_word(out, "operation", slice_of(operation_name(operation)));
+    append_word(out, "id", operation->id.len > 0 ? operation->id : operation->original);
+    append_word(out, "player", slice_of(charge.player));
+    for (unsigned i = 0; i < charge.n_amounts; i++) {
+        char amount[AMOUNT_TEXT_MAX];
+        int len = money_format(charge.amounts[i].amount_minor, charge.amounts[i].scale, amount);
+
+        append_word(out, "amount", slice_of(charge.amounts[i].currency));
+        bytes_append_u8(out, ':');
+        bytes_append(out, amount, (size_t)len);
+    }
+    append_word(out, "reason", r->command->reason);
+}
+
+static bool is_as_shown(const struct review *r, const struct charge *charge)
+{
+    struct bytes encoded = {0};
+
+    charge_append(&encoded, charge);
+    bool same = slice_equal(slice_of_bytes(&encoded), r->approval.charge);
+
+    bytes_release(&encoded);
+    return same;
+}
+
+static void check_and_execute(struct review *r, struct decision *d)
+{
+    struct decision own = {.verdict = VERDICT_APPLIED};
+    struct state *s = r->state;
+    const uint64_t seq_before = s->seq;
+    struct rehearsal rehearsal;
+
+    rehearse(r->execute, s, &r->operation, &rehearsal);
+    if (rehearsal.has_outcome) {
+        own.verdict = VERDICT_APPROVAL_CLOSED;
+    } else if (verdict_is_success(rehearsal.verdict) && !is_as_shown(r, &rehearsal.charge)) {
+        own.verdict = VERDICT_APPROVAL_STALE;
+    } else {
+        r->execute(s, &r->operation, &own);
+    }
+    r->approval.seq = s->seq > seq_before ? s->seq : 0;
+    d->verdict = own.verdict;
+}
+
+/* Sets d->verdict. A disabled key may have been stolen, so its requests end with it. One that has
+ * merely expired, as every sign-on does, leaves them valid. Linking a sign-on to a new name
+ * ends them too, or its holder could approve them. */
+static void apply(struct review *r, struct decision *d)
+{
+    const struct approved_by approved = {r->command->by[0].principal, r->approval.id};
+    struct key key;
+    bool found = TRY(state_key, r->state, r->approval.key, &key);
+
+    if (!found || key.disabled || !slice_equal(key.principal, r->approval.requester)) {
+        d->verdict = VERDICT_REQUESTER_DISABLED;
+        return;
+    }
+    r->operation.claim_epoch = MAX(r->operation.claim_epoch, r->command->claim_epoch);
+    r->state->approved = &approved;
+    check_and_execute(r, d);
+    r->state->approved = NULL;
+}
+
+static enum approval_status status_after(enum verdict verdict)
+{
+    if (verdict_is_success(verdict)) {
+        return APPROVAL_APPROVED;
+    }
+    if (verdict_status(verdict) >= 500) {
+        return APPROVAL_PENDING;
+    }
+    return verdict == VERDICT_APPROVAL_CLOSED ? APPROVAL_SUPERSEDED : APPROVAL_FAILED;
+}
+
+/* The person who decided may repeat the call, and gets the same result. */
+static enum verdict verdict_when_over(const struct approval *a, const struct command *c)
+{
+    bool repeats = slice_equal(a->decider, c->by[0].principal) &&
+                   (a->status == APPROVAL_REJECTED) == (c->type == COMMAND_REJECT);
+
+    if (a->status == APPROVAL_EXPIRED) {
+        return VERDICT_APPROVAL_EXPIRED;
+    }
+    return repeats ? a->verdict : VERDICT_APPROVAL_CLOSED;
+}
+
+static void decide(struct review *r, struct decision *d)
+{
+    const struct command *c = r->command;
+    struct approval *a = &r->approval;
+    struct key key;
+    bool found = TRY(state_key, r->state, c->by[0].key, &key);
+
+    if (!found || key.role != ROLE_PLATFORM || !rights_grant(&key.rights, SCOPE_APPROVE)) {
+        d->verdict = VERDICT_NOT_APPROVER;
+        return;
+    }
+    if (slice_equal(key.principal, a->requester)) {
+        d->verdict = VERDICT_OWN_REQUEST;
+        return;
+    }
+    a->status = approval_status_at(a, r->state->clock_ms);
+    if (a->status != APPROVAL_PENDING) {
+        d->verdict = verdict_when_over(a, c);
+        return;
+    }
+    if (c->type == COMMAND_APPROVE) {
+        apply(r, d);
+    }
+    a->status = c->type == COMMAND_REJECT ? APPROVAL_REJECTED : status_after(d->verdict);
+    if (a->status != APPROVAL_PENDING) {
+        d->verdict = a->verdict = a->status == APPROVAL_APPROVED ? VERDICT_APPLIED : d->verdict;
+        a->decider = c->by[0].principal;
+        a->decided_at_ms = r->state->clock_ms;
+        a->reason = c->reason;
+    }
+}
+
+void rules_decide_approval(rule_fn *execute, struct state *s, const struct command *c,
+                           struct decision *d)
+{
+    struct review r = {execute, s, .command = c};
+    struct approval *a = &r.approval;
+    struct bytes *copy = exit_buffer(s); /* the operation may use s->spare */
+    bool found = TRY(state_approval_by_id, s, c->name, a);
+
+    if (!found || (c->payload.len > 0 && !slice_equal(c->payload, a->operation))) {
+        d->verdict = VERDICT_UNKNOWN_APPROVAL;
+        return;
+    }
+    const enum approval_status stored = a->status;
+
+    approval_append(copy, a);
+    struct cursor in = cursor_of(copy->base, copy->len);
+
+    *a = approval_take(&in);
+    exit_check(s,
+               command_decode(a->operation.base, a->operation.len, &r.operation, s->exit->fault));
+    decide(&r, d);
+    if (a->status != stored) {
+        state_put_approval(s, a);
+    }
+    describe(&r, &s->items);
+    d->detail = slice_of_bytes(&s->items);
+}

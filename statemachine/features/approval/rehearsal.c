@@ -1,0 +1,169 @@
+#include "statemachine/features/approval/rehearsal.h"
+
+#include <stdio.h>
+#include <sys/param.h>
+
+#include "statemachine/state/state_kept.h"
+#include "statemachine/types/command_spec.h"
+
+static void add_player(struct charge *charge, struct slice player)
+{
+    if (charge->player[0] == '\0' && player.len > 0) {
+        snprintf(charge->player, sizeof charge->player, "%.*s", (int)player.len, player.base);
+    }
+}
+
+static void add_amount(struct charge *charge, enum charge_kind kind, const struct record *r)
+{
+    int64_t minor = MAX(r->requested_minor, r->amount_minor);
+    struct charged *at = charge->amounts, *end = at + charge->n_amounts;
+
+    while (at < end && !slice_is(r->currency, at->currency)) {
+        at++;
+    }
+    if (at == charge->amounts + BALANCES_MAX) {
+        charge->unbounded = true;
+        return;
+    }
+    if (at == end) {
+        *at = (struct charged){.scale = r->scale};
+        snprintf(at->currency, sizeof at->currency, "%.*s", (int)r->currency.len, r->currency.base);
+        charge->n_amounts++;
+    }
+    at->amount_minor =
+        kind == CHARGE_LARGEST ? MAX(at->amount_minor, minor) : at->amount_minor + minor;
+}
+
+static void add_accounts(struct charge *charge, const struct record *r)
+{
+    char debit[ACCOUNT_TEXT_MAX], credit[ACCOUNT_TEXT_MAX];
+
+    account_format(r->debit, debit);
+    account_format(r->credit, credit);
+    if (charge->n_amounts == 0) {
+        memcpy(charge->debit, debit, sizeof debit);
+        memcpy(charge->credit, credit, sizeof credit);
+    } else if (strcmp(debit, charge->debit) != 0 || strcmp(credit, charge->credit) != 0) {
+        charge->debit[0] = charge->credit[0] = '\0';
+    }
+}
+
+/* Confirming a part of a withdrawal releases the rest, so all of it counts. */
+static void count_whole_hold(const struct state *s, struct record *confirmation)
+{
+    struct id_space ids;
+    struct hold hold;
+
+    TRY(state_id_space, s, confirmation->principal, confirmation->player, &ids);
+    NEED(state_hold, s, ids, confirmation->original, &hold);
+    confirmation->requested_minor = hold.amount_minor;
+}
+
+/* An assigned player also gets what the gateway returns later, such as a dispute that is won. So
+ * assigning less than the whole payment commits to more than it moves. */
+static void count_assignment(const struct state *s, const struct record *release,
+                             struct charge *charge)
+{
+    const int64_t assigned_minor = release->requested_minor;
+    struct unallocated payment;
+
+    NEED(state_unallocated, s, release->gateway, release->original, &payment);
+    charge->unbounded |= assigned_minor < payment.amount_minor;
+}
+
+/* Free spins commit to their cap, a withdrawal also moves what it forfeits, and the void of a stake
+ * what it splits again. An expiry that a grant books on its way is nobody's doing. */
+static void count_bonus(struct record *r)
+{
+    if (r->type == COMMAND_BONUS_GRANT && r->terms.spins_provider.len > 0) {
+        r->requested_minor = MAX(r->requested_minor, r->terms.max_conversion.digits);
+    } else if (r->type == COMMAND_BONUS_END && r->bonus.state == BONUS_EXPIRED) {
+        r->requested_minor = 0;
+    } else if (r->type == COMMAND_WITHDRAW) {
+        r->requested_minor += MIN(r->bonus.amount_minor, INT64_MAX - r->requested_minor);
+    } else if (r->type == COMMAND_ROLLBACK && r->credit.kind == ACCOUNT_PLAYER) {
+        wide_sum won = r->bonus.won_minor;
+
+        r->requested_minor = (int64_t)MIN(r->requested_minor + MAX(won, -won), INT64_MAX);
+    }
+}
+
+static void measure_records(const struct state *s, enum charge_kind kind, uint64_t from_seq,
+                            struct charge *charge)
+{
+    bool deposited = false;
+    struct record r;
+
+    for (uint64_t seq = from_seq; seq <= s->seq; seq++) {
+        TRY(state_record, s, seq, &r);
+        if (r.type == COMMAND_WITHDRAW_CONFIRM) {
+            count_whole_hold(s, &r);
+        }
+        add_player(charge, r.player);
+        count_bonus(&r);
+        /* A tombstone bars a later transaction of any amount. */
+        charge->unbounded |= r.verdict == VERDICT_TOMBSTONE;
+        if (r.verdict == VERDICT_APPLIED && (r.requested_minor > 0 || r.amount_minor > 0)) {
+            add_accounts(charge, &r);
+            add_amount(charge, kind, &r);
+        }
+        if (deposited && r.type == COMMAND_UNALLOCATED) {
+            count_assignment(s, &r, charge);
+        }
+        deposited = r.type == COMMAND_DEPOSIT && r.verdict == VERDICT_APPLIED;
+    }
+}
+
+/* A dismissal books nothing, but writes off its event. Returns whether c has one that waits. */
+static bool count_dismissal(struct state *s, const struct command *c, struct charge *charge)
+{
+    struct kept_event k;
+    struct currency *currency;
+    struct record r = {0};
+    uint64_t number;
+
+    if (c->type != COMMAND_KEPT_DISMISS || slice_number(c->name, &number) != 0) {
+        return false;
+    }
+    if (TRY(state_kept, s, number, &k) != KEPT_WAITING) {
+        return false;
+    }
+    bool has_amount = k.amount.digits > 0 && TRY(state_currency, s, k.currency, &currency);
+
+    if (has_amount && decimal_to_minor(k.amount, currency->scale, &r.requested_minor) == 0) {
+        r.currency = k.currency;
+        r.scale = currency->scale;
+        add_amount(charge, CHARGE_RECORDS, &r);
+    } else {
+        charge->unbounded = true;
+    }
+    return true;
+}
+
+void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r)
+{
+    const enum charge_kind kind = command_spec(c->type)->charge;
+    const struct reopening reopening = s->reopening;
+    const struct action_head actions = s->actions;
+    struct decision d = {.verdict = VERDICT_APPLIED};
+    struct draft draft;
+
+    *r = (struct rehearsal){0};
+    add_player(&r->charge, c->player);
+    bool dismisses = count_dismissal(s, c, &r->charge);
+
+    s->expected = NULL; /* a rule uses up the keys that were made ahead */
+    draft_begin(s, &draft);
+    execute(s, c, &d);
+    measure_records(s, kind, draft.seq + 1, &r->charge);
+    bool succeeds = verdict_is_success(d.verdict);
+
+    r->verdict = d.verdict;
+    r->charge.unbounded |= kind == CHARGE_UNBOUNDED && succeeds && !d.repeats;
+    r->has_outcome =
+        d.verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
+        (s->seq == draft.seq && !dismisses && !r->charge.unbounded && (succeeds || d.repeats));
+    draft_drop(s, &draft);
+    s->reopening = reopening;
+    s->actions = actions;
+}

@@ -1,0 +1,268 @@
+/* How a bonus begins and ends: grant, forfeit and expiry. Also the game weights that it names. */
+#include "statemachine/features/bonus/plan.h"
+#include "statemachine/features/protection/protection.h"
+
+/* ---- Ends ---- */
+
+/* Continues after money_begin. Returns false if *d is final. */
+static bool begin_end(struct money *m, uint64_t seq, struct decision *d)
+{
+    struct entry_ref *grant = &m->original;
+
+    TRY(state_record, m->state, seq, &grant->record);
+    grant->ids = (struct id_space){.principal = grant->record.principal};
+    return money_begin_derived(m, d);
+}
+
+/* Plans the end of the purse's active bonus. */
+static void plan_end(struct money *m, enum bonus_state state, enum verdict *verdict)
+{
+    const struct bonus_change change = {.amount_minor = m->purse.bonus.funds_minor, .state = state};
+
+    bonus_load(m, m->purse.bonus.seq);
+    bonus_plan(m, &change, verdict);
+    bonus_collect(m, verdict);
+}
+
+static void book_end(struct money *m, enum bonus_state state, struct decision *d)
+{
+    enum verdict verdict = VERDICT_APPLIED;
+
+    bonus_begin(m);
+    money_turn_around(m);
+    m->record.requested_minor = m->purse.bonus.funds_minor;
+    plan_end(m, state, &verdict);
+    money_book(m, verdict, d);
+}
+
+/* Ends an active bonus for the ledger's own reasons, which a merge does not suspend. Without a
+ * reason it has expired. */
+static void end(struct state *s, uint64_t seq, const char *reason)
+{
+    struct decision d = {.verdict = VERDICT_APPLIED};
+    struct record grant;
+    struct command c;
+    struct money m;
+
+    TRY(state_record, s, seq, &grant);
+    command_init(&c);
+    c.type = COMMAND_BONUS_END;
+    c.principal = grant.principal;
+    c.player = grant.player;
+    c.original = grant.id;
+    c.reason = slice_of(reason);
+    money_begin(&m, s, &c);
+    begin_end(&m, seq, &d);
+    if (d.has_record || (d.verdict != VERDICT_APPLIED && d.verdict != VERDICT_MERGING)) {
+        EXIT_FAIL(s, "state machine: an active bonus cannot end");
+    }
+    book_end(&m, reason == NULL ? BONUS_EXPIRED : BONUS_FORFEITED, &d);
+}
+
+void rules_bonus_end(struct state *s, const struct command *c, struct decision *d)
+{
+    struct bonus bonus;
+    struct money m;
+    uint64_t seq;
+
+    money_begin(&m, s, c);
+    money_principal(&m, &d->verdict);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    TRY(state_find_bonus, s, c->player, c->original, &seq);
+    if (seq == 0) {
+        bool has_player = TRY(state_player, s, c->player, &m.player);
+
+        d->verdict = has_player ? VERDICT_UNKNOWN_BONUS : VERDICT_UNKNOWN_PLAYER;
+        return;
+    }
+    TRY(state_bonus, s, seq, &bonus);
+    if (bonus.state != BONUS_EXPIRED && !begin_end(&m, seq, d)) {
+        return;
+    }
+    if (bonus.state != BONUS_ACTIVE || state_is_past(s, bonus.expires_at_ms)) {
+        d->verdict = VERDICT_INVALID_STATE;
+        return;
+    }
+    book_end(&m, BONUS_FORFEITED, d);
+}
+
+void bonus_withdraw(struct money *m, enum verdict *verdict)
+{
+    /* An adopted withdrawal has not met this bonus. */
+    if (!purse_has_live_bonus(m->state, &m->purse) || mode_is_exempt(m->state)) {
+        return;
+    }
+    bonus_begin(m);
+    bonus_load(m, m->purse.bonus.seq);
+    if (!m->bonus.bonus.terms.keeps_on_withdrawal) {
+        plan_end(m, BONUS_FORFEITED, verdict);
+    }
+}
+
+/* Ends the purse's active bonus as expired if it is due, and otherwise if there is a reason. */
+static void end_in(struct state *s, struct slice player, struct slice currency, const char *reason)
+{
+    struct purse purse;
+
+    TRY(state_purse, s, player, currency, &purse);
+    if (!purse.has_had_bonus || purse.bonus.seq == 0) {
+        return;
+    }
+    if (purse.bonus.expires_at_ms <= s->clock_ms) {
+        end(s, purse.bonus.seq, NULL);
+    } else if (reason != NULL) {
+        end(s, purse.bonus.seq, reason);
+    }
+}
+
+void bonus_forfeit_all(struct state *s, struct slice player, const char *reason)
+{
+    struct player p;
+
+    /* Each end replaces the player's row. */
+    for (unsigned i = 0; TRY(state_player, s, player, &p) && i < p.n_held; i++) {
+        end_in(s, player, p.held[i], reason);
+    }
+}
+
+void bonus_expire_due(struct state *s)
+{
+    struct expiry next;
+    struct bonus bonus;
+
+    for (unsigned n = 0; !state_is_reopening(s); n++) {
+        TRY(state_next_expiry, s, &next);
+        s->expiry_ms = next.at_ms;
+        if (next.at_ms > s->clock_ms || n == EXPIRIES_PER_ENTRY) {
+            break;
+        }
+        TRY(state_pop_expiry, s);
+        TRY(state_bonus, s, next.seq, &bonus);
+        if (bonus.state == BONUS_ACTIVE) {
+            end(s, next.seq, NULL);
+        }
+    }
+}
+
+/* ---- Grants ---- */
+
+static bool rescale(struct decimal *amount, uint8_t scale)
+{
+    bool fits = decimal_to_minor(*amount, scale, &amount->digits) == 0;
+
+    amount->after_point = scale;
+    return fits;
+}
+
+static enum verdict check_names(const struct money *m)
+{
+    const struct bonus_terms *t = &m->record.terms;
+    struct principal provider;
+    struct slice weights;
+    uint64_t taken_by;
+
+    if (t->weights.len > 0 && !TRY(state_weights, m->state, t->weights, &weights, &taken_by)) {
+        return VERDICT_UNKNOWN_WEIGHTS;
+    }
+    if (t->spins_provider.len > 0 &&
+        (!TRY(state_principal, m->state, t->spins_provider, &provider) ||
+         provider.role != ROLE_PROVIDER)) {
+        return VERDICT_UNKNOWN_PROVIDER;
+    }
+    TRY(state_find_bonus, m->state, m->record.player, m->record.id, &taken_by);
+    return taken_by != 0 ? VERDICT_ALREADY_EXISTS : VERDICT_APPLIED;
+}
+
+enum verdict bonus_name_terms(struct money *m)
+{
+    struct record *r = &m->record;
+    struct bonus_terms *t = &r->terms;
+
+    if (bonus_terms_decode(m->command->payload, t) != 0) {
+        EXIT_FAIL(m->state, "state machine: the terms of a bonus were not validated");
+    }
+    r->debit = r->credit;
+    r->credit = (struct account){ACCOUNT_BONUS, r->player};
+    if (!rescale(&t->max_bet, m->currency->scale) ||
+        !rescale(&t->max_conversion, m->currency->scale) ||
+        !wide_fits_64((wide_sum)r->requested_minor * t->wagering) ||
+        (r->requested_minor == 0 && t->spins_provider.len == 0)) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    return rules_allows_wagering(m->state, r->player, t->wagering) ? check_names(m)
+                                                                   : VERDICT_WAGERING_TOO_HIGH;
+}
+
+enum verdict bonus_grant(struct money *m)
+{
+    enum verdict verdict = VERDICT_APPLIED;
+    const struct record *r = &m->record;
+    const uint64_t now_ms = m->state->clock_ms;
+    const struct bonus_change change = {
+        .granted = r->requested_minor,
+        .required = (wide_sum)r->requested_minor * r->terms.wagering,
+        .amount_minor = r->requested_minor,
+        .state = r->terms.wagering == 0 ? BONUS_CONVERTED : BONUS_ACTIVE,
+    };
+
+    if (m->purse.debt_minor != 0) {
+        return VERDICT_PLAYER_IN_DEBT;
+    }
+    if (change.state == BONUS_ACTIVE && purse_has_live_bonus(m->state, &m->purse)) {
+        return VERDICT_BONUS_ACTIVE;
+    }
+    bonus_begin(m);
+    m->bonus.bonus = (struct bonus){.seq = money_seq(m),
+                                    .id = r->id,
+                                    .player = r->player,
+                                    .currency = r->currency,
+                                    .scale = m->currency->scale,
+                                    .state = BONUS_ACTIVE,
+                                    .amount_minor = r->requested_minor,
+                                    .granted_at_ms = now_ms,
+                                    .expires_at_ms = now_ms + 1000 * (uint64_t)r->terms.expires_s,
+                                    .terms = r->terms};
+    TRY(state_newest_bonus, m->state, r->player, &m->bonus.bonus.previous);
+    bonus_plan(m, &change, &verdict);
+    return verdict;
+}
+
+/* The queue may not have reached the player's last bonus yet. A retry leaves that one alone: after
+ * a restore, its bets may still be resent. */
+static void grant(struct state *s, const struct command *c, struct decision *d)
+{
+    uint64_t known;
+
+    TRY(state_find_bonus, s, c->player, c->id, &known);
+    if (known == 0) {
+        end_in(s, c->player, c->currency, NULL);
+    }
+    (c->dry_run ? rules_dry_run : rules_money)(s, c, d);
+}
+
+void rules_bonus_grant(struct state *s, const struct command *c, struct decision *d)
+{
+    struct draft draft;
+
+    if (!c->dry_run) {
+        grant(s, c, d);
+        return;
+    }
+    draft_begin(s, &draft);
+    grant(s, c, d);
+    draft_drop(s, &draft);
+}
+
+void rules_weights_create(struct state *s, const struct command *c, struct decision *d)
+{
+    struct slice weights;
+    uint64_t origin;
+
+    if (!TRY(state_weights, s, c->name, &weights, &origin)) {
+        state_put_weights(s, c->name, c->payload, c->origin);
+    } else if (origin != c->origin) {
+        d->verdict = VERDICT_ALREADY_EXISTS;
+    }
+}

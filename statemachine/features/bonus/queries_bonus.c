@@ -1,0 +1,115 @@
+/* QUERY_BONUSES and QUERY_WEIGHTS (types/bonus). */
+#include "statemachine/machine_private.h"
+#include "statemachine/features/bonus/state_bonus.h"
+
+enum { BONUSES_SCANNED_MAX = 2000 }; /* for one page */
+
+/* An expiry shows before it is booked. */
+static int read_bonus(const struct state *s, uint64_t seq, struct bonus *b, struct fault *fault)
+{
+    if (state_bonus(s, seq, b, fault) != 0) {
+        return -1;
+    }
+    if (b->state == BONUS_ACTIVE && state_is_past(s, b->expires_at_ms)) {
+        b->state = BONUS_EXPIRED;
+        b->ended_at_ms = b->expires_at_ms;
+    }
+    return 0;
+}
+
+/* The bonus before grant `after`, or 0 if that is not a grant of the player. */
+static int find_start(const struct state *s, struct slice player, uint64_t after, uint64_t *seq,
+                      struct fault *fault)
+{
+    struct record grant = {.seq = 0};
+    struct bonus b;
+
+    *seq = 0;
+    if (after == 0) {
+        return state_newest_bonus(s, player, seq, fault);
+    }
+    if (after <= s->seq && state_record(s, after, &grant, fault) != 0) {
+        return -1;
+    }
+    if (grant.type != COMMAND_BONUS_GRANT || grant.verdict != VERDICT_APPLIED ||
+        !slice_equal(grant.player, player)) {
+        return 0;
+    }
+    int rc = state_bonus(s, after, &b, fault);
+
+    *seq = b.previous;
+    return rc;
+}
+
+static int list_bonuses(const struct state *s, const struct query *q, struct bytes *out,
+                        struct fault *fault)
+{
+    const unsigned state = (unsigned)(q->seq >> BONUS_QUERY_STATE_SHIFT);
+    struct bonus b = {.seq = 0};
+    uint32_t n = 0;
+
+    if (find_start(s, q->player, q->seq - bonus_query_seq(0, state), &b.previous, fault) != 0) {
+        return -1;
+    }
+    for (unsigned i = 0; b.previous != 0 && n < q->limit && i < BONUSES_SCANNED_MAX; i++) {
+        if (read_bonus(s, b.previous, &b, fault) != 0) {
+            return -1;
+        }
+        if ((state == 0 || b.state == state) &&
+            (q->name.len == 0 || slice_equal(q->name, b.currency))) {
+            bonus_append(out, &b);
+            n++;
+        }
+    }
+    store_le64(out->base, b.previous == 0 ? 0 : b.seq);
+    return 0;
+}
+
+static int show_bonus(const struct state *s, const struct query *q, struct bytes *out,
+                      enum verdict *verdict, struct fault *fault)
+{
+    struct bonus b;
+    uint64_t seq;
+
+    if (state_find_bonus(s, q->player, q->id, &seq, fault) != 0 ||
+        (seq != 0 && read_bonus(s, seq, &b, fault) != 0)) {
+        return -1;
+    }
+    if (seq == 0) {
+        *verdict = VERDICT_UNKNOWN_BONUS;
+    } else {
+        bonus_append(out, &b);
+    }
+    return 0;
+}
+
+static int query_bonuses(struct machine *m, const struct query *q, struct answer *a,
+                         struct fault *fault)
+{
+    struct player p;
+    int rc = state_player(&m->state, q->player, &p, fault);
+
+    if (rc < 1) {
+        a->verdict = VERDICT_UNKNOWN_PLAYER;
+        return rc;
+    }
+    bytes_append_u64(&m->records, 0);
+    rc = q->id.len > 0 ? show_bonus(&m->state, q, &m->records, &a->verdict, fault)
+                       : list_bonuses(&m->state, q, &m->records, fault);
+    a->payload = slice_of_bytes(&m->records);
+    return rc;
+}
+
+static int query_weights(struct machine *m, const struct query *q, struct answer *a,
+                         struct fault *fault)
+{
+    int rc = state_weights(&m->state, q->name, &a->payload, &(uint64_t){0}, fault);
+
+    a->verdict = rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_WEIGHTS;
+    return rc < 0 ? -1 : 0;
+}
+
+int query_for_bonus(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+{
+    return (q->type == QUERY_BONUSES ? query_bonuses : query_weights)(m, q, a, fault);
+}

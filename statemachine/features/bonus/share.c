@@ -1,0 +1,210 @@
+/* Wins and settles: their bonus parts, and what a release or reversal does to those.
+ *
+ * A share keeps its stakes and how much of the amount has reached the player. Every step changes
+ * that amount, and the bonus moves by the difference in its part.
+ *
+ * A settle never decides how a win is split. The split decides whether the win follows it. */
+#include "statemachine/features/bonus/plan.h"
+
+/* Adds the share to the plan, with `more_minor` paid. */
+static void pay(struct money *m, struct share share, int64_t more_minor,
+                struct bonus_change *change)
+{
+    struct bonus_plan *p = &m->bonus;
+    wide_sum won = -(wide_sum)share_part(&share, share.paid_minor);
+
+    bonus_load(m, share.bonus_seq);
+    share.paid_minor += more_minor;
+    won += share_part(&share, share.paid_minor);
+    change->won += won;
+    change->required += share.is_free_spin ? won * p->bonus.terms.wagering : 0;
+    p->shares[p->n_shares++] = share;
+}
+
+static void pay_settle(struct money *m, uint64_t seq, int64_t more_minor,
+                       struct bonus_change *change)
+{
+    struct share share;
+
+    if (more_minor == 0 || !TRY(state_share, m->state, seq, &share)) {
+        return;
+    }
+    if (m->bonus.n_shares > 0 && share.bonus_seq != m->bonus.shares[0].bonus_seq) {
+        EXIT_FAIL(m->state, "state: a win follows a settle of another bonus");
+    }
+    pay(m, share, more_minor, change);
+}
+
+/* ---- New wins ---- */
+
+/* Whose money a new win or settle is. */
+struct basis {
+    struct share share; /* its fallback is zero if the win is all cash and stays so */
+    uint64_t
+        since; /* the seq at which its leg began or its spins were granted; 0 without a bonus */
+    uint64_t doubted; /* a bonus that may be owed some of its cash part, or 0 */
+};
+
+uint64_t bonus_leg_of_round(const struct money *m, const struct round *round)
+{
+    return mode_kind(m->state) == MODE_REBOOKED ? m->state->mode->bonus_leg : round->bonus_leg;
+}
+
+/* The round of the win's bet, else its own. */
+static void find_round(const struct money *m, struct slice *name, struct round *round)
+{
+    const struct record *r = &m->record;
+
+    *name = m->has_bet && m->original.record.round.len > 0 ? m->original.record.round : r->round;
+    if (name->len == 0 || !TRY(state_round, m->state, r->principal, r->player, *name, round) ||
+        !slice_equal(round->currency, r->currency)) {
+        *round = (struct round){0};
+    }
+}
+
+static void split_by_leg(struct money *m, struct bonus_leg leg, bool names_stake,
+                         struct share *share)
+{
+    const struct record *bet = &m->original.record;
+
+    share->bonus_seq = leg.bonus_seq;
+    share->fallback =
+        names_stake ? (struct stakes){bet->amount_minor, bet->bonus.amount_minor} : leg.placed;
+    if (names_stake && (m->bonus.is_late || m->principal.policy.settlement == SETTLEMENT_ONCE)) {
+        return;
+    }
+    share->standing = leg.standing;
+    share->previous = leg.last_share;
+    leg.last_share = share->seq;
+    m->bonus.leg = leg;
+}
+
+/* Whether the win is one of the player's free spins, going by its kind, provider and game. */
+static bool matches_spins(struct money *m)
+{
+    const struct purse_bonus *p = &m->purse.bonus;
+    const struct bonus_terms *terms = &m->bonus.bonus.terms;
+
+    if (m->record.win_kind != WIN_FREESPIN || p->spins_seq == 0 ||
+        state_is_past(m->state, p->spins_until_ms)) {
+        return false;
+    }
+    bonus_load(m, p->spins_seq);
+    return slice_equal(terms->spins_provider, m->record.principal) &&
+           (terms->spins_game.len == 0 || slice_equal(terms->spins_game, m->record.game));
+}
+
+static void find_basis(struct money *m, struct basis *basis)
+{
+    const struct record *bet = &m->original.record;
+    const struct purse_bonus *p = &m->purse.bonus;
+    const bool has_stake = m->has_bet && bet->amount_minor > 0;
+    struct share *share = &basis->share;
+    struct bonus_leg leg;
+    struct slice name;
+    struct round round;
+
+    bonus_begin(m);
+    *basis = (struct basis){.share.seq = money_seq(m)};
+    if (m->record.amount_minor == 0 || m->record.win_kind == WIN_PROMO) {
+        return;
+    }
+    const bool is_spin = !has_stake && matches_spins(m);
+
+    find_round(m, &name, &round);
+    bool names_stake = has_stake && slice_equal(bet->round, name);
+    bool is_staked =
+        has_stake || round.leg.stake_minor > 0 || (round.leg.since == 0 && round.bets > 0);
+
+    if (names_stake) {
+        TRY(state_leg_of_bet, m->state, bet->seq, &leg, &m->bonus.is_late);
+    } else {
+        TRY(state_bonus_leg, m->state, bonus_leg_of_round(m, &round), &leg);
+    }
+    if (is_spin && !is_staked && leg.first_bet < p->spins_seq) {
+        *share = (struct share){share->seq, p->spins_seq, .fallback = {1, 1}, .is_free_spin = true};
+        basis->since = p->spins_seq;
+    } else if (leg.first_bet != 0) {
+        split_by_leg(m, leg, names_stake, share);
+        basis->since = leg.first_bet;
+    } else if (!is_staked && m->record.win_kind == WIN_PLAIN &&
+               purse_has_live_bonus(m->state, &m->purse)) {
+        basis->doubted = p->seq;
+    }
+    if (is_spin) {
+        basis->doubted = p->spins_seq;
+    } else if (leg.in_doubt &&
+               !(names_stake && m->principal.policy.settlement == SETTLEMENT_ONCE)) {
+        basis->doubted = leg.bonus_seq;
+    }
+}
+
+bool bonus_may_follow(struct money *m, uint64_t settle_seq)
+{
+    struct share settle;
+    struct basis win;
+    bool has_share = TRY(state_share, m->state, settle_seq, &settle);
+
+    find_basis(m, &win);
+    return win.since == 0 ||
+           (win.since <= settle_seq && (!has_share || settle.bonus_seq == win.share.bonus_seq));
+}
+
+void bonus_win(struct money *m, enum verdict *verdict)
+{
+    const struct record *r = &m->record;
+    const int64_t prepaid = m->transaction.prepaid_minor;
+    struct bonus_change change = {0};
+    struct basis basis;
+
+    find_basis(m, &basis);
+    if (basis.doubted != 0) {
+        bonus_load(m, basis.doubted);
+    }
+    if (basis.share.fallback.all_minor > 0) {
+        change.amount_minor = share_part(&basis.share, r->amount_minor);
+        pay(m, basis.share, r->held ? prepaid : r->amount_minor, &change);
+    }
+    if (basis.doubted != 0 && change.amount_minor < r->amount_minor) {
+        change.exception = BONUS_UNMATCHED_WIN;
+    }
+    pay_settle(m, m->transaction.settle_seq, -prepaid, &change);
+    bonus_plan(m, &change, verdict);
+    bonus_collect(m, verdict);
+}
+
+/* ---- Releases and reversals ---- */
+
+void bonus_release(struct money *m, enum verdict *verdict)
+{
+    struct bonus_change change = {0};
+    struct share share;
+
+    if (!TRY(state_share, m->state, m->original.record.seq, &share)) {
+        return;
+    }
+    bonus_begin(m);
+    pay(m, share, m->record.requested_minor, &change);
+    change.amount_minor = (int64_t)change.won;
+    bonus_plan(m, &change, verdict);
+    bonus_collect(m, verdict);
+}
+
+void bonus_undo_win(struct money *m, int64_t restored_minor, enum verdict *verdict)
+{
+    const struct entry_ref *win = &m->original;
+    const int64_t gained =
+        win->record.held ? 0 : win->record.amount_minor - win->transaction.prepaid_minor;
+    struct bonus_change change = {0};
+    struct share share;
+
+    bonus_begin(m);
+    if (TRY(state_share, m->state, win->record.seq, &share)) {
+        change.amount_minor = share_part(&share, m->record.requested_minor);
+        pay(m, share, -share.paid_minor, &change);
+    }
+    /* A win without a share has moved bonus funds too if it replaced a settle that had one. */
+    money_repaid(m->state, &win->record, gained, &m->bonus.repaid_minor);
+    pay_settle(m, win->transaction.settle_seq, restored_minor, &change);
+    bonus_plan(m, &change, verdict);
+}

@@ -1,0 +1,233 @@
+/* Two senders' reports under one id, at a gateway without shared_ids.
+ *
+ * If each copy has one of them, only staff can tell whether they are the same payment. If the stray
+ * has both, its later entries count on both, so the owner gets both. */
+#include <sys/param.h>
+
+#include "statemachine/rules/dialect/gateway_event.h"
+#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/state/state_dialect.h"
+#include "statemachine/state/state_shard.h"
+
+/* The id that the record's sender has reported: for an assignment, that of its payment. */
+static struct slice reported_id(const struct record *r, const struct merge_record *m)
+{
+    return m->payment_minor > 0 ? m->payment : r->id;
+}
+
+/* Finds another sender's applied report of the same type, id, gateway and player. */
+static bool find_twin(struct state *s, const struct record *r, const struct merge_record *m,
+                      struct entry_ref *found)
+{
+    const struct payment_name name = {r->principal, reported_id(r, m),    r->gateway,
+                                      r->player,    .any_reporter = true, .same_player = true};
+
+    if (r->gateway.len == 0 || record_id_suffix(r) != NULL || r->verdict != VERDICT_APPLIED) {
+        return false;
+    }
+    bool exists = TRY(state_others_payment, s, &name, found);
+
+    /* The gateway's deposit may have been rejected first. */
+    if (r->type == COMMAND_DEPOSIT && (!exists || found->record.verdict != VERDICT_APPLIED)) {
+        exists = TRY(state_assignment, s, &name, found);
+    }
+    return exists && found->transaction.seq != 0 && found->record.type == r->type &&
+           found->record.verdict == VERDICT_APPLIED;
+}
+
+void merge_describe_twin(struct state *s, const struct record *r, struct merge_record *m)
+{
+    struct entry_ref twin;
+
+    m->has_twin = find_twin(s, r, m, &twin);
+    if (m->has_twin && twin.record.seq > r->seq) {
+        m->later_twin = twin.record.principal;
+    } else if (!m->has_twin && (r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK) &&
+               !slice_equal(r->principal, r->gateway)) {
+        /* The house may have borne the gateway's report. */
+        m->has_twin =
+            TRY(state_entry, s, (struct id_space){.principal = r->gateway}, r->id, &twin) &&
+            twin.record.type == COMMAND_UNALLOCATED &&
+            slice_equal(twin.record.original, m->payment);
+    }
+}
+
+/* Whether the owner has an outcome for the record's sender. An open payment is none, and neither is
+ * the rejection that preceded an assignment. */
+static bool has_senders_report(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    const struct payment_name name = {r->principal, reported_id(r, a->context), r->gateway,
+                                      .player = r->player};
+    struct unallocated payment;
+    struct entry_ref own;
+
+    if (r->type == COMMAND_DEPOSIT && slice_equal(r->principal, r->gateway) &&
+        TRY(state_unallocated, a->state, r->gateway, name.id, &payment)) {
+        return payment.player.len > 0;
+    }
+    if (TRY(state_transaction_of, a->state, r, &(struct transaction){0})) {
+        return true;
+    }
+    if (a->context->has_twin || !TRY(state_payment, a->state, &name, &own)) {
+        return false;
+    }
+    return a->context->payment_minor == 0 || verdict_is_success(own.record.verdict);
+}
+
+enum report_end merge_report_end(const struct adoptee *a, const struct entry_ref *report)
+{
+    struct record end;
+    struct hold hold;
+
+    if (report->record.type != COMMAND_WITHDRAW) {
+        return report->transaction.rolled_by != 0 ? REPORT_REVERSED : REPORT_STANDS;
+    }
+    NEED(state_hold, a->state, report->ids, report->record.id, &hold);
+    if (hold.closed_by == 0) {
+        return REPORT_STANDS;
+    }
+    TRY(state_record, a->state, hold.closed_by, &end);
+    return end.type == COMMAND_WITHDRAW_CONFIRM ? REPORT_PAID : REPORT_CANCELLED;
+}
+
+/* The gateway's own deposit beside the open payment: a restored shard has credited it before a
+ * repair has told it of the handover. */
+static bool find_deposit_beside_house(const struct adoptee *a, struct entry_ref *found)
+{
+    const struct record *r = a->record;
+    struct slice id = reported_id(r, a->context);
+
+    if (r->type != COMMAND_DEPOSIT || r->verdict != VERDICT_APPLIED ||
+        !slice_equal(r->principal, r->gateway)) {
+        return false;
+    }
+    if (!TRY(state_unallocated, a->state, r->gateway, id, &(struct unallocated){0}) ||
+        TRY(state_is_replaced, a->state, r->gateway, id)) {
+        return false;
+    }
+    return TRY(state_entry, a->state, (struct id_space){.principal = r->gateway}, id, found) &&
+           found->record.type == COMMAND_DEPOSIT && found->record.verdict == VERDICT_APPLIED &&
+           slice_equal(found->record.player, r->player);
+}
+
+bool merge_find_other_report(const struct adoptee *a, struct entry_ref *found)
+{
+    const struct merge_record *m = a->context;
+
+    if (a->is_distinct || has_senders_report(a)) {
+        return false;
+    }
+    if (find_deposit_beside_house(a, found)) {
+        return true;
+    }
+    if (!find_twin(a->state, a->record, m, found)) {
+        return false;
+    }
+    if (!m->has_twin) {
+        return true;
+    }
+    /* A third sender's report may be one of the two. An end of one may be meant for the other. */
+    if (m->later_twin.len > 0 && !slice_equal(found->record.principal, m->later_twin)) {
+        return true;
+    }
+    const enum report_end end = merge_report_end(a, found);
+
+    return end == REPORT_REVERSED || end == REPORT_PAID;
+}
+
+bool merge_may_reverse_too_much(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct entry_ref own;
+
+    if (r->type != COMMAND_REVERSAL || !a->context->has_twin || a->context->lost_minor > 0) {
+        return false;
+    }
+    return merge_find_entry(a->state, r, r->original, &own) && own.transaction.deposit_seq != 0 &&
+           r->requested_minor == own.record.requested_minor && own.transaction.taken_minor > 0 &&
+           own.transaction.rolled_by == 0;
+}
+
+bool merge_must_wait(const struct adoptee *a)
+{
+    return a->context->follows.len > 0 &&
+           TRY(state_merge_progress, a->state, a->context->follows) == MERGE_AWAITED;
+}
+
+static void alias(const struct adoptee *a, struct slice sender, struct slice id, uint64_t seq)
+{
+    struct id_space ids;
+
+    TRY(state_id_space, a->state, sender, a->record->player, &ids);
+    state_put_alias(a->state, ids, id, seq);
+}
+
+bool merge_find_platforms(const struct adoptee *a, struct slice id, struct entry_ref *found)
+{
+    const struct record *r = a->record;
+    const struct payment_name name = {
+        r->gateway, id, r->gateway, r->player, .any_reporter = true, .same_player = true};
+
+    return TRY(state_others_payment, a->state, &name, found);
+}
+
+bool merge_has_platforms_deposit(const struct adoptee *a, struct slice id)
+{
+    struct entry_ref other;
+
+    return merge_find_platforms(a, id, &other) && other.record.type == COMMAND_DEPOSIT &&
+           other.record.verdict == VERDICT_APPLIED;
+}
+
+void merge_equate_entry(const struct adoptee *a, struct slice id)
+{
+    struct entry_ref other;
+
+    if (merge_find_platforms(a, id, &other) && other.transaction.deposit_seq != 0 &&
+        slice_equal(other.record.original, a->context->payment)) {
+        alias(a, a->record->gateway, id, other.record.seq);
+    }
+}
+
+void merge_separate_entry(const struct adoptee *a, struct slice id, int64_t *lost_minor)
+{
+    const struct id_space ids = {.principal = a->record->gateway};
+    char storage[ID_MAX + 1];
+    struct entry_ref other, part;
+
+    if (!TRY(state_alias, a->state, ids, id, &other.record)) {
+        return;
+    }
+    const bool has_returned =
+        TRY(state_outcome, a->state, ids.principal, event_returned_id(id, storage)) &&
+        TRY(state_transaction_of, a->state, &other.record, &other.transaction);
+
+    /* If the platform had reversed its entry, what the gateway has kept is a part of its own. */
+    if (TRY(state_entry, a->state, ids, merge_dispute_part(id, MERGE_PART_LOST, storage), &part)) {
+        *lost_minor = MIN(*lost_minor, event_left_minor(&part));
+    } else if (has_returned) {
+        *lost_minor = MIN(*lost_minor, event_left_minor(&other));
+    }
+    state_put_alias(a->state, ids, id, 0);
+}
+
+/* An assignment's id is never resent, but its payment's is. */
+void merge_equate_reports(const struct adoptee *a, uint64_t seq)
+{
+    const struct record *r = a->record;
+    const struct payment_name name = {r->gateway, a->context->payment, .gateway = r->gateway};
+    struct entry_ref own;
+
+    if (a->context->payment_minor != 0 &&
+        !TRY(state_unallocated, a->state, r->gateway, name.id, &(struct unallocated){0})) {
+        if (!TRY(state_payment, a->state, &name, &own)) {
+            alias(a, r->gateway, name.id, seq);
+        } else if (own.record.type == COMMAND_DEPOSIT && !verdict_is_success(own.record.verdict)) {
+            /* It counts as credited now, or its resend would be set aside. */
+            state_put_refundable(a->state, own.record.seq, r->requested_minor);
+        }
+    }
+    alias(a, r->principal, r->id, seq);
+}

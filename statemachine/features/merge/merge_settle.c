@@ -1,0 +1,136 @@
+/* The owner's settles, when a decision pays a win that may be the one they stand for, or when the
+ * stray's staff have voided a settle that the owner has in another form.
+ *
+ * A decision is a correction, so it can neither replace a settle nor be held. The settle is held
+ * instead (staff/settle_rebook.c). */
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/features/settle/settle.h"
+#include "statemachine/features/settle/provisional.h"
+#include "statemachine/state/settlement.h"
+#include "statemachine/types/dialect/foreign_id.h"
+
+static const char hold_reason[] = "A decision in a merge may have paid the settled win.";
+
+/* Whether the record is the void with which `hold` begins. */
+static bool is_hold(const struct record *r)
+{
+    return r->type == COMMAND_ROLLBACK && r->actor.len > 0 && slice_is(r->reason, hold_reason);
+}
+
+/* Returns false if a rule rejects it. */
+static bool hold(const struct adoptee *a, const struct command *staff, const struct settle *settle)
+{
+    const int64_t left = provisional_left(settle->provisional);
+    const struct command common = {.origin = staff->origin,
+                                   .principal = staff->principal,
+                                   .key = staff->key,
+                                   .provider = a->record->principal,
+                                   .player = a->record->player,
+                                   .reason = slice_of(hold_reason)};
+    char storage[ID_MAX + 1];
+
+    if (!settle_suspend(a->state, &common, settle)) {
+        return false;
+    }
+    if (left == 0) {
+        return true;
+    }
+    struct slice id = id_for_next_record(a->state, slice_of(MERGE_CATEGORY), "held", storage);
+
+    return settle_book_held(a->state, &common, id, settle->entry.record.seq, left);
+}
+
+static bool hold_in_round(const struct adoptee *a, const struct command *staff, struct slice name)
+{
+    const struct record *win = a->record;
+    struct settle settle;
+    struct round round;
+
+    if (name.len == 0 || !TRY(state_round, a->state, win->principal, win->player, name, &round)) {
+        return true;
+    }
+    if (round.provisional.amount_minor == 0 || !slice_equal(round.currency, win->currency)) {
+        return true;
+    }
+    TRY(state_settle, a->state, round.provisional.seq, &settle);
+    return hold(a, staff, &settle);
+}
+
+/* Holds each available settle of the win's provider and currency that has this amount, or
+ * SETTLES_ALL. Its work grows only with the settles that staff have paid to this player. */
+static bool hold_all(const struct adoptee *a, const struct command *staff, int64_t amount_minor)
+{
+    struct settles settles;
+    struct settle settle;
+
+    if (!TRY(state_settles, a->state, a->record, amount_minor, &settles)) {
+        return true;
+    }
+    /* A settle that is replaced now must not become available with the rollback of its win. */
+    TRY(state_note_unmatched, a->state, a->record, a->state->seq + 1, amount_minor);
+    for (uint64_t seq = settles.last_seq; settles.n_open > 0 && seq != 0;
+         seq = settle.previous_seq) {
+        TRY(state_settle, a->state, seq, &settle);
+        if (provisional_left(settle.provisional) > 0 &&
+            (amount_minor == SETTLES_ALL || amount_minor == settle.entry.record.amount_minor)) {
+            settles.n_open--;
+            if (!entry_is_held(&settle.entry) && !hold(a, staff, &settle)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+bool merge_hold_settles(const struct adoptee *a, const struct command *staff)
+{
+    struct record win = *a->record;
+    struct slice of_bet = slice_of("");
+    char name[ID_MAX];
+    struct principal provider;
+    struct entry_ref bet;
+    struct id_space ids;
+
+    win.seq = 0; /* the stray's means nothing here */
+    TRY(state_id_space, a->state, win.principal, win.player, &ids);
+    const bool has_bet = TRY(settlement_find_bet, a->state, ids, &win, &bet);
+
+    if (has_bet && bet.record.round.len > 0 && !slice_equal(bet.record.round, win.round)) {
+        of_bet = id_copy(bet.record.round, name);
+    }
+    NEED(state_principal, a->state, win.principal, &provider);
+    const bool attributed =
+        !provider.policy.review_settles && settle_attributes(a->state, &win, has_bet);
+
+    return hold_in_round(a, staff, win.round) && hold_in_round(a, staff, of_bet) &&
+           hold_all(a, staff, attributed ? win.requested_minor : SETTLES_ALL);
+}
+
+bool merge_voids_other_settle(const struct adoptee *a)
+{
+    const struct record *r = a->record;
+    struct entry_ref own;
+
+    if (!merge_find_entry(a->state, r, r->original, &own) || own.record.type != COMMAND_SETTLE) {
+        return false;
+    }
+    if (own.transaction.rolled_by == 0) {
+        return is_hold(r) ||
+               (settle_is_automatic(&own.record) && own.record.amount_minor != r->requested_minor);
+    }
+    TRY(state_record, a->state, own.transaction.rolled_by, &own.record);
+    return settle_is_automatic(&own.record) || (is_hold(&own.record) && !is_hold(r));
+}
+
+bool merge_hold_voided(const struct adoptee *a, const struct command *staff)
+{
+    const struct record *r = a->record;
+    struct slice id = r->original;
+
+    if (r->type != COMMAND_ROLLBACK || r->actor.len == 0 ||
+        !foreign_id_strip(&id, slice_of(SETTLE_ID_SUFFIX))) {
+        return true;
+    }
+    return hold_in_round(a, staff, r->round);
+}

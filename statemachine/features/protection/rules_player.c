@@ -1,0 +1,297 @@
+/* The rules for players: created, their state and limits changed, a password set. */
+#include "statemachine/rules/hooks_bonus.h"
+#include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/features/protection/protection.h"
+#include "statemachine/features/protection/status.h"
+#include "statemachine/state/profile.h"
+#include "statemachine/types/zone_rules.h"
+
+/* Replaces the player's list of allowed currencies with the command's. */
+static enum verdict set_currencies(struct state *s, const struct command *c, struct player *p)
+{
+    struct currency *currency;
+
+    p->n_allowed = 0;
+    for (uint8_t i = 0; i < c->n_currencies; i++) {
+        if (!TRY(state_currency, s, c->currencies[i], &currency)) {
+            return VERDICT_UNKNOWN_CURRENCY;
+        }
+        /* A currency named twice is allowed once. */
+        if (p->n_allowed == 0 || !player_may_hold(p, c->currencies[i])) {
+            p->allowed[p->n_allowed++] = c->currencies[i];
+        }
+    }
+    return VERDICT_APPLIED;
+}
+
+/* Limit usage carries over into the new zone's current period. After the first zone the date never
+ * moves back, so that hopping between zones cannot produce one midnight after another. */
+static void set_time_zone(struct state *s, const struct command *c, struct player *p)
+{
+    uint32_t today = zone_rules_day(c->zone_rules, s->clock_ms);
+
+    for (uint8_t i = 0; i < p->n_held; i++) {
+        struct currency *currency;
+        struct layers_key key;
+        struct purse purse;
+
+        purse_key(s, c->player, p->held[i], &key);
+        NEED(state_currency, s, p->held[i], &currency);
+        TRY(state_purse_at, s, &key, p, &purse);
+        if (p->time_zone.len == 0 || today > purse.day) {
+            purse.day = today;
+        }
+        state_put_purse_at(s, &key, currency, purse.balance_minor, &purse);
+    }
+    p->time_zone = c->time_zone;
+    p->zone_rules = c->zone_rules;
+    if (c->time_zone.len > 0) {
+        state_put_zone_rules(s, c->time_zone, c->zone_rules);
+    }
+}
+
+/* An import takes `already_exists` for success, so it must learn that its segment was not set. */
+static enum verdict reject_existing(const struct state *s, const struct command *c)
+{
+    struct slice segment = c->segment;
+
+    if (segment.len > 0) {
+        TRY(state_player_segment, s, c->player, &segment);
+    }
+    return slice_equal(segment, c->segment) ? VERDICT_ALREADY_EXISTS : VERDICT_OTHER_SEGMENT;
+}
+
+/* A new player has no earlier terms to wait for. */
+static void begin_protection(struct state *s, const struct command *c, const struct rule_set *set,
+                             struct player *p)
+{
+    struct limits limits = {.n = 0};
+
+    state_put_protection(s, c->player,
+                         &(struct protection){c->rule_set, set->terms, .former = set->terms});
+    rules_change_defaults(&limits, set, set->terms, s->clock_ms);
+    p->has_limits = limits.n > 0;
+    if (p->has_limits) {
+        state_put_limits(s, c->player, &limits);
+    }
+}
+
+void rules_player_create(struct state *s, const struct command *c, struct decision *d)
+{
+    struct rule_set set;
+    struct player p;
+
+    if (TRY(state_player, s, c->player, &p)) {
+        d->verdict = p.origin == c->origin ? VERDICT_APPLIED : reject_existing(s, c);
+        return;
+    }
+    p = (struct player){.created_at_ms = s->clock_ms, .origin = c->origin};
+    d->verdict = set_currencies(s, c, &p);
+    if (d->verdict == VERDICT_APPLIED) {
+        rules_find_rule_set(s, c->rule_set, &set, &d->verdict);
+    }
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    set_time_zone(s, c, &p);
+    if (c->metadata.len > 0) {
+        state_put_player_metadata(s, c->player, c->metadata);
+    }
+    if (c->segment.len > 0) {
+        state_put_player_segment(s, c->player, c->segment);
+    }
+    if (c->rule_set.len > 0) {
+        begin_protection(s, c, &set, &p);
+    }
+    state_put_player(s, c->player, &p);
+}
+
+static bool sets_status(const struct command *c, enum player_status status)
+{
+    return (c->sets & SET_STATUS) != 0 && c->status == status;
+}
+
+/* An expired hold can leave a balance beside an equal debt. Then neither side is owed anything. */
+static enum verdict check_closable(const struct state *s, const struct command *c,
+                                   const struct player *p)
+{
+    for (uint8_t i = 0; i < p->n_held; i++) {
+        struct purse purse;
+
+        TRY(state_purse, s, c->player, p->held[i], &purse);
+        if (purse.balance_minor != purse.debt_minor || purse_held(&purse) != 0) {
+            return VERDICT_BALANCE_NOT_ZERO;
+        }
+    }
+    return VERDICT_APPLIED;
+}
+
+static enum verdict check_update(const struct state *s, const struct command *c,
+                                 const struct player *p, const struct exclusion *e)
+{
+    bool closes = sets_status(c, PLAYER_CLOSED);
+
+    if (status_is_forbidden(p, e, c, s->clock_ms)) {
+        return VERDICT_FORBIDDEN_CHANGE;
+    }
+    if (!is_legacy(s, LEGACY_PAST_EXCLUSIONS) && sets_status(c, PLAYER_SELF_EXCLUDED) &&
+        c->until_ms != 0 && c->until_ms <= s->clock_ms && (c->sets & SET_TIGHTEN_ONLY) == 0) {
+        return VERDICT_UNTIL_IN_PAST;
+    }
+    if (c->metadata.len > 0 && (closes || (p->closed && !sets_status(c, PLAYER_ACTIVE)))) {
+        return VERDICT_PLAYER_CLOSED;
+    }
+    return closes && !p->closed ? check_closable(s, c, p) : VERDICT_APPLIED;
+}
+
+/* Closing keeps the status beneath it, so closing and reopening does not end a self-exclusion. */
+static void change_status(struct state *s, const struct command *c, struct player *p,
+                          struct protection *protection)
+{
+    if (c->status == PLAYER_CLOSED) {
+        if (p->has_password) {
+            state_put_password(s, c->player, slice_of(""));
+        }
+        state_put_player_metadata(s, c->player, slice_of(NULL));
+        p->has_password = false;
+        p->closed = true;
+    } else {
+        status_change(p, &protection->exclusion, c, rules_terms_of_update(s, c, protection),
+                      s->clock_ms);
+        p->closed = p->closed && c->status != PLAYER_ACTIVE;
+    }
+    if (!is_legacy(s, LEGACY_LASTING_SESSIONS) &&
+        (c->status == PLAYER_CLOSED || c->status == PLAYER_SELF_EXCLUDED)) {
+        state_end_sessions(s, c->player, p);
+    }
+}
+
+/* A set's defaults come before the limits that are requested with it. Those of an import come
+ * first, because the player already has them. */
+static void change_protection(struct state *s, const struct command *c,
+                              struct protection *protection, struct limits *limits,
+                              enum verdict *verdict)
+{
+    struct terms before = protection_terms_at(protection, s->clock_ms), carried;
+    bool imports = (c->sets & SET_TIGHTEN_ONLY) != 0;
+    struct rule_set set;
+
+    rules_find_rule_set(s, c->rule_set, &set, verdict);
+    if (imports) {
+        rules_change_limits(s, c, before, limits, verdict);
+    }
+    if (*verdict == VERDICT_APPLIED && (c->sets & SET_RULE_SET)) {
+        protection_assign(protection, c->rule_set, set.terms, s->clock_ms);
+        *verdict = rules_change_defaults(limits, &set, before, s->clock_ms);
+    }
+    if (terms_decode(c->payload, &carried)) {
+        protection_retain(protection, carried, s->clock_ms);
+    }
+    if (!imports) {
+        rules_change_limits(s, c, protection_terms_at(protection, s->clock_ms), limits, verdict);
+    }
+}
+
+/* The last step of an update that can reject, and the first that writes. */
+static void change_limits(struct state *s, const struct command *c, struct player *p,
+                          struct protection *protection, enum verdict *verdict)
+{
+    struct limits limits;
+
+    TRY(state_limits, s, c->player, &limits);
+    change_protection(s, c, protection, &limits, verdict);
+    if (*verdict == VERDICT_APPLIED && (c->n_limits > 0 || (c->sets & SET_RULE_SET))) {
+        state_put_limits(s, c->player, &limits);
+        p->has_limits = limits.n > 0;
+    }
+}
+
+/* The audit event of a request to return must not read as if the player were active. */
+static void describe_return(struct state *s, const struct command *c, const struct player *p,
+                            struct decision *d)
+{
+    static const char name[] = "returns_at_ms=";
+
+    bytes_clear(&s->spare);
+    action_describe(c, &s->spare);
+    bytes_clear(&s->items);
+    bytes_append(&s->items, name, sizeof name - 1);
+    bytes_append_decimal(&s->items, p->until_ms);
+    bytes_append_u8(&s->items, ' ');
+    bytes_append(&s->items, s->spare.base, s->spare.len);
+    d->detail = slice_of_bytes(&s->items);
+}
+
+/* Nothing is changed unless all of it can be. */
+void rules_player_update(struct state *s, const struct command *c, struct decision *d)
+{
+    char rule_set[ID_MAX];
+    struct protection protection;
+    struct player p;
+
+    if (!TRY(state_player, s, c->player, &p)) {
+        d->verdict = VERDICT_UNKNOWN_PLAYER;
+        return;
+    }
+    bool had_rule_set = TRY(state_protection, s, c->player, &protection);
+
+    protection.rule_set = id_copy(protection.rule_set, rule_set);
+    d->verdict = check_update(s, c, &p, &protection.exclusion);
+    if (d->verdict == VERDICT_APPLIED && (c->sets & SET_CURRENCIES)) {
+        d->verdict = set_currencies(s, c, &p);
+    }
+    if (d->verdict == VERDICT_APPLIED) {
+        change_limits(s, c, &p, &protection, &d->verdict);
+    }
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    if (c->sets & SET_TIME_ZONE) {
+        set_time_zone(s, c, &p);
+    }
+    if (c->sets & SET_STATUS) {
+        change_status(s, c, &p, &protection);
+    }
+    if (sets_status(c, PLAYER_ACTIVE) &&
+        player_returns_on_request(&p, &protection.exclusion, s->clock_ms)) {
+        describe_return(s, c, &p, d);
+    }
+    if (had_rule_set || c->rule_set.len > 0 || c->payload.len > 0) {
+        state_put_protection(s, c->player, &protection);
+    }
+    if (c->sets & SET_METADATA) {
+        state_put_player_metadata(s, c->player, c->metadata);
+    }
+    if (c->sets & SET_FROZEN) {
+        p.frozen = c->frozen;
+    }
+    if (c->sets & SET_REMINDER) {
+        p.reminder_s = c->reminder_s;
+    }
+    state_put_player(s, c->player, &p);
+    if (sets_status(c, PLAYER_CLOSED)) {
+        bonus_forfeit_all(s, c->player, "account closed");
+    } else if (sets_status(c, PLAYER_SELF_EXCLUDED)) {
+        bonus_forfeit_all(s, c->player, "self-exclusion");
+    }
+}
+
+void rules_password_set(struct state *s, const struct command *c, struct decision *d)
+{
+    struct player p;
+
+    if (!TRY(state_player, s, c->player, &p)) {
+        d->verdict = VERDICT_UNKNOWN_PLAYER;
+        return;
+    }
+    if (p.closed) {
+        d->verdict = VERDICT_PLAYER_CLOSED;
+        return;
+    }
+    if (!is_legacy(s, LEGACY_LASTING_SESSIONS) && p.has_password) {
+        state_end_sessions(s, c->player, &p);
+    }
+    state_put_password(s, c->player, c->password_hash);
+    p.has_password = true;
+    state_put_player(s, c->player, &p);
+}

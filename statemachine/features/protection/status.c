@@ -1,0 +1,66 @@
+#include "statemachine/features/protection/status.h"
+
+#include <sys/param.h>
+
+/* A block that is to follow a running self-exclusion. Only rules_player_tighten makes one. */
+static bool queues_block(const struct command *c)
+{
+    return c->status == PLAYER_BLOCKED && (c->sets & SET_KEEPS_BLOCK) != 0;
+}
+
+bool status_is_forbidden(const struct player *p, const struct exclusion *e, const struct command *c,
+                         uint64_t clock_ms)
+{
+    if ((c->sets & SET_STATUS) == 0 || c->status == PLAYER_CLOSED || queues_block(c) ||
+        player_status_if_open(p, clock_ms) != PLAYER_SELF_EXCLUDED) {
+        return false;
+    }
+    uint64_t until_ms = e->on_request ? e->until_ms : p->until_ms;
+
+    if (c->status != PLAYER_SELF_EXCLUDED) {
+        return !(c->status == PLAYER_ACTIVE && e->on_request && until_ms <= clock_ms);
+    }
+    return c->until_ms != 0 && (until_ms == 0 || c->until_ms < until_ms);
+}
+
+/* Who is blocked, and excludes himself for a day, is not free to play after that day. */
+static void set_status(struct player *p, const struct command *c, uint64_t clock_ms)
+{
+    enum player_status before = player_status_if_open(p, clock_ms);
+
+    if ((c->sets & SET_KEEPS_BLOCK) == 0 || before == PLAYER_ACTIVE) {
+        p->blocked = false;
+        p->blocked_until_ms = 0;
+    } else if (before == PLAYER_BLOCKED) {
+        p->blocked_until_ms = player_until_at(p, clock_ms);
+        p->blocked = true;
+    } /* else what is beneath a self-exclusion is beneath a longer one */
+    p->status = c->status;
+    p->until_ms = c->until_ms;
+}
+
+void status_change(struct player *p, struct exclusion *e, const struct command *c,
+                   struct terms terms, uint64_t clock_ms)
+{
+    bool running = player_returns_on_request(p, e, clock_ms);
+
+    if (queues_block(c)) {
+        p->blocked = true;
+        p->blocked_until_ms = c->until_ms;
+        return;
+    }
+    if (running && c->status == PLAYER_ACTIVE) {
+        if (p->until_ms == 0) { /* a repeated request does not restart the wait */
+            p->until_ms = clock_ms + 1000 * (uint64_t)e->return_wait_s;
+        }
+        return;
+    }
+    set_status(p, c, clock_ms);
+    e->on_request = c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
+                    (running || terms.return_on_request);
+    if (e->on_request) {
+        e->until_ms = c->until_ms;
+        e->return_wait_s = MAX(running ? e->return_wait_s : 0, terms.return_wait_s);
+        p->until_ms = 0;
+    }
+}

@@ -1,0 +1,163 @@
+#include "statemachine/features/reopening/resend.h"
+
+#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/state/state_shard.h"
+#include "statemachine/types/command_spec.h"
+#include "statemachine/types/dialect/play.h"
+
+/* A payment's events are numbered apart from the command types. */
+enum { STEP_OF_PAYMENT = STEP_OF_ITEM + 1 };
+
+struct attempt {
+    struct rejection_name name;
+    struct rejection shown;
+    char amount[AMOUNT_TEXT_MAX];
+};
+
+static struct cursor steps_of(const struct command *play)
+{
+    return cursor_of(play->payload.base + 1, play->payload.len - 1);
+}
+
+static void describe_play(const struct command *c, struct attempt *a)
+{
+    struct cursor steps = steps_of(c);
+
+    if (steps.left == 0) {
+        a->shown.type = COMMAND_ROUND_CLOSE;
+        a->name.step = COMMAND_ROUND_CLOSE;
+        a->name.id = c->close_round ? c->round : slice_of("");
+        return;
+    }
+    struct play_step first = play_step_take(&steps);
+
+    a->shown.type = first.type;
+    a->shown.amount = first.amount;
+    a->name.id = first.id;
+}
+
+/* a->name.id is empty if the command books nothing. */
+static void describe(const struct state *s, const struct command *c, struct attempt *a)
+{
+    a->name = (struct rejection_name){.provider = c->provider, .id = c->id};
+    a->shown = (struct rejection){.type = c->type,
+                                  .at_ms = s->clock_ms,
+                                  .principal = c->principal,
+                                  .player = c->player,
+                                  .currency = c->currency};
+    if (command_has_amount(c)) {
+        money_format(c->negative ? -c->amount.digits : c->amount.digits, c->amount.after_point,
+                     a->amount);
+        a->shown.amount = slice_of(a->amount);
+    }
+    if (c->type == COMMAND_PLAY) {
+        describe_play(c, a);
+    } else if (c->type == COMMAND_PAYMENT) {
+        a->name.step = STEP_OF_PAYMENT + (uint8_t)c->payload.base[0];
+    } else if (c->type == COMMAND_ATOMIC && c->id.len == 0) {
+        a->name.id = c->items[0].id;
+    } else if (command_spec(c->type)->id_suffix != NULL) {
+        a->name.step = (uint8_t)c->type;
+        a->name.id = c->original;
+    }
+    a->shown.id = a->name.id;
+    TRY(state_id_space, s, c->principal, c->player, &a->name.ids);
+}
+
+/* The transaction is booked, was decided before the restore, or has been cancelled. A rollback may
+ * also leave staff nothing to release or void. */
+static bool has_outcome(const struct command *c, const struct decision *d)
+{
+    return verdict_is_success(d->verdict) || d->repeats || d->verdict == VERDICT_ROLLED_BACK ||
+           d->verdict == VERDICT_WIN_NOT_HELD ||
+           (d->verdict == VERDICT_INVALID_STATE &&
+            (c->type == COMMAND_VOID || c->type == COMMAND_BONUS_END));
+}
+
+/* No other transaction can change these, or the API acts on them itself. */
+static bool passes_through(enum verdict verdict)
+{
+    return verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
+           verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_STALE ||
+           verdict == VERDICT_SETTLE_STANDS ||
+           (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
+}
+
+/* Lets a rollback of one of the call's items find out that it has to wait. */
+static void name_items(struct state *s, const struct command *c, struct rejection_name name)
+{
+    uint64_t number;
+
+    if (!TRY(state_find_rejection, s, &name, &number)) {
+        return;
+    }
+    name.step = STEP_OF_ITEM;
+    if (c->type == COMMAND_ATOMIC) {
+        for (unsigned i = 0; i < c->n_items; i++) {
+            name.id = c->items[i].id;
+            state_name_rejection(s, &name, number);
+        }
+    } else if (c->type == COMMAND_PLAY) {
+        for (struct cursor steps = steps_of(c); steps.left > 0;) {
+            name.id = play_step_take(&steps).id;
+            state_name_rejection(s, &name, number);
+        }
+    }
+}
+
+/* A command that is routed by what it refers to goes to any shard while no shard has that. Its
+ * next attempt may go to another one, and so would never take it off this list. */
+static bool is_stray(const struct state *s, const struct command *c, enum verdict cause)
+{
+    struct shard_identity shard;
+
+    if ((c->player.len > 0 && c->type != COMMAND_PAYMENT) ||
+        (cause != VERDICT_UNKNOWN_TRANSACTION && cause != VERDICT_UNKNOWN_GRANT)) {
+        return false;
+    }
+    TRY(state_shard_identity, s, &shard);
+    return shard.epoch != 0;
+}
+
+static void conclude(struct state *s, const struct command *c, struct attempt *a,
+                     struct decision *d)
+{
+    if (c->dry_run || passes_through(d->verdict)) {
+        return;
+    }
+    if (has_outcome(c, d)) {
+        TRY(state_resolve_rejection, s, &a->name);
+        return;
+    }
+    a->shown.cause = d->verdict;
+    *d = (struct decision){.verdict = d->verdict == VERDICT_CLUSTER_CLOSED ? d->verdict
+                                                                           : VERDICT_DEFERRED};
+    if (a->name.id.len > 0 && !is_stray(s, c, a->shown.cause)) {
+        TRY(state_add_rejection, s, &a->name, &a->shown);
+        name_items(s, c, a->name);
+    }
+}
+
+void resend_decide(rule_fn *rule, struct state *s, const struct command *c, struct decision *d)
+{
+    struct attempt a;
+    uint64_t number;
+
+    describe(s, c, &a);
+    bool has_waiver =
+        TRY(state_find_rejection, s, &a.name, &number) && number <= s->reopening.waived;
+    const struct mode *outer = mode_set(s, &(struct mode){MODE_RESENT, .has_waiver = has_waiver});
+
+    rules_on_shard(rule, s, c, d);
+    mode_set(s, outer);
+    conclude(s, c, &a, d);
+}
+
+void resend_note_player(struct state *s, struct slice player)
+{
+    struct player p;
+
+    if (TRY(state_player, s, player, &p) && player_status_at(&p, s->clock_ms) == PLAYER_ACTIVE) {
+        state_put_unrestricted(s, player);
+    }
+}

@@ -1,0 +1,92 @@
+#include "statemachine/features/reopening/reopening.h"
+
+#include <stdio.h>
+
+#include "statemachine/features/reopening/resend.h"
+#include "statemachine/rules/staff/rules_sign_on.h"
+#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/features/approval/state_approval.h"
+#include "statemachine/types/reopening/restoration.h"
+
+static void enter(struct state *s, const struct command *c, enum cluster_phase phase)
+{
+    struct reopening *r = &s->reopening;
+
+    if (r->phase == CLUSTER_OPEN && phase != CLUSTER_OPEN) {
+        *r = (struct reopening){.closings = r->closings + 1};
+    }
+    if (r->phase != CLUSTER_OPEN && phase == CLUSTER_OPEN) {
+        r->opened_seq = s->seq;
+    }
+    if (phase == CLUSTER_CLOSED) { /* the tail that staff had reviewed is lost again */
+        r->waived = 0;
+    }
+    r->phase = phase;
+    snprintf(r->cluster, sizeof r->cluster, "%.*s", (int)c->name.len, c->name.base);
+    state_put_reopening(s);
+}
+
+void rules_restore(struct state *s, const struct command *c, struct decision *d)
+{
+    struct restoration restoration;
+
+    (void)d;
+    if (!restoration_decode(c->payload, &restoration)) {
+        EXIT_FAIL(s, "state machine: a restore was not validated");
+    }
+    enter(s, c,
+          restoration.closed || s->reopening.phase != CLUSTER_OPEN ? CLUSTER_CLOSED : CLUSTER_OPEN);
+    /* The lost tail may have paid or rejected what is pending here. */
+    TRY(state_expire_approvals, s, s->clock_ms);
+    rules_end_sign_ons(s);
+}
+
+/* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */
+void rules_open(struct state *s, const struct command *c, struct decision *d)
+{
+    struct reopening *r = &s->reopening;
+    enum opening opening = (uint8_t)c->payload.base[0];
+    bool open = r->phase == CLUSTER_OPEN;
+
+    if (phase_after(opening) == CLUSTER_RESEND && open && slice_is(c->name, r->cluster)) {
+        d->verdict = VERDICT_ALREADY_OPEN;
+    } else if (opening == OPENING_PLAIN && !open && (r->unresolved > 0 || r->overflowed)) {
+        d->verdict = VERDICT_UNRESOLVED;
+    } else {
+        r->waived = opening == OPENING_WAIVE ? r->listed : r->waived;
+        enter(s, c, phase_after(opening));
+    }
+}
+
+static bool must_wait(const struct state *s, const struct command *c)
+{
+    enum traffic traffic = command_traffic(c);
+    struct principal caller;
+
+    if (state_is_resending(s)) { /* a dry run asks about new business */
+        return traffic == TRAFFIC_SESSION || (traffic == TRAFFIC_EXTERNAL && c->dry_run);
+    }
+    if (traffic != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT) {
+        return command_waits_while_closed(c); /* a payment names its gateway, not its caller */
+    }
+    /* A gateway has the same commands for withdrawals as staff have. */
+    return TRY(state_principal, s, c->principal, &caller) && caller.role != ROLE_PLATFORM &&
+           !c->staff;
+}
+
+void rules_while_reopening(rule_fn *rule, struct state *s, const struct command *c,
+                           struct decision *d)
+{
+    if (must_wait(s, c)) {
+        d->verdict = VERDICT_CLUSTER_CLOSED;
+        return;
+    }
+    if (c->type == COMMAND_PLAYER_UPDATE) {
+        resend_note_player(s, c->player);
+    }
+    if (command_traffic(c) == TRAFFIC_ADMIN) {
+        rules_on_shard(rule, s, c, d);
+    } else {
+        resend_decide(rule, s, c, d);
+    }
+}

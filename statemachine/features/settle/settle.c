@@ -1,0 +1,125 @@
+/* The rule of a new settle. */
+#include "statemachine/features/settle/settle.h"
+
+#include "statemachine/features/bonus/bonus.h"
+#include "statemachine/rules/related.h"
+#include "statemachine/rules/rules_money.h"
+#include "statemachine/rules/staff/round_guard.h"
+#include "statemachine/state/settlement.h"
+
+static enum verdict find_names(struct money *m)
+{
+    const struct command *c = m->command;
+    enum verdict verdict = VERDICT_APPLIED;
+    struct record *r = &m->record;
+
+    money_currency(m, c->currency, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    if (decimal_to_minor(c->amount, m->currency->scale, &r->requested_minor) != 0 ||
+        r->requested_minor == 0) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    money_player(m, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    rules_find_round(m);
+    m->has_bet = TRY(settlement_find_bet, m->state, m->ids, r, &m->original) &&
+                 slice_equal(m->original.record.round, c->round);
+    return m->has_round ? VERDICT_APPLIED : VERDICT_UNKNOWN_ROUND;
+}
+
+/* Reports count the settle under the game of its bet, or else of its round's first record. Returns
+ * the seq of that record, or 0 if only a tombstone has closed the round. */
+static uint64_t find_game(struct money *m)
+{
+    struct record *r = &m->record, first;
+    struct related related;
+
+    related_open(&related, m->state, r->principal, r->player);
+    related_seek(&related, INDEX_ROUND, r->round);
+    bool found = related_next(&related, &first);
+
+    related_close(&related);
+    if (!found) {
+        return 0;
+    }
+    r->game = m->has_bet && m->original.record.game.len > 0 ? m->original.record.game : first.game;
+    return first.seq;
+}
+
+static enum verdict check(struct money *m)
+{
+    bool has_valid_bet = m->has_bet && m->original.transaction.rolled_by == 0;
+
+    if (!slice_equal(m->round.currency, m->record.currency)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    enum verdict verdict = rules_eligible(m);
+
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    if (m->record.bet.len > 0 && !has_valid_bet && !mode_is_exempt(m->state)) {
+        return VERDICT_INVALID_BET;
+    }
+    if (m->round.provisional.amount_minor != 0) {
+        return VERDICT_SETTLE_STANDS;
+    }
+    if (mode_kind(m->state) == MODE_REBOOKED) { /* the wins that the round has had do not stop it */
+        return VERDICT_APPLIED;
+    }
+    round_guard_check(m->state, m->command, &verdict);
+    if (verdict == VERDICT_APPLIED && hook_round_has_win(m, m->record.round)) {
+        return mode_waive_bet(m, VERDICT_ALREADY_SETTLED);
+    }
+    return verdict;
+}
+
+/* A settle is not its bet's result: under `once`, that would bar the provider's. */
+static enum verdict pay(struct money *m)
+{
+    enum verdict verdict = check(m);
+
+    money_transfer(m, SHORTFALL_REJECT, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    struct provisional p = {.seq = money_seq(m), .amount_minor = m->record.amount_minor};
+    bool in_doubt = legacy_begin_settle(m, find_game(m), &p);
+
+    rules_place_credit(m, in_doubt, &verdict);
+    if (verdict == VERDICT_APPLIED) {
+        m->round.provisional = p;
+        m->purse.has_had_settle = true;
+        TRY(state_add_settle, m->state, &m->record, bonus_leg_of_round(m, &m->round));
+    }
+    return verdict;
+}
+
+/* The record is the provider's, so that staff release and void it like any win. Its id has a
+ * suffix, because staff may well choose the id of the missing win. A rejection leaves the id free.
+ */
+void rules_settle(struct state *s, const struct command *c, struct decision *d)
+{
+    struct command as_provider = *c;
+    char id[RECORD_ID_MAX];
+    struct money m;
+
+    money_begin(&m, s, c);
+    money_principal(&m, &d->verdict);
+    as_provider.principal = c->provider;
+    as_provider.id = id_with_suffix(c->id, ':', SETTLE_ID_SUFFIX, id);
+    as_provider.options = &(struct step_options){.takes_game = true};
+    if (d->verdict != VERDICT_APPLIED || !money_begin_new(&m, s, &as_provider, find_names, d)) {
+        return;
+    }
+    m.effect = COMMAND_WIN;
+    m.record.actor = c->principal;
+    d->verdict = pay(&m);
+    if (d->verdict == VERDICT_APPLIED) {
+        money_book(&m, VERDICT_APPLIED, d);
+    }
+}
