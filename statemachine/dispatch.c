@@ -8,13 +8,12 @@
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/features/merge/merge.h"
 #include "statemachine/features/approval/approval.h"
-#include "statemachine/features/approval/person.h"
 #include "statemachine/features/reconciliation/reconciliation.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/types/level.h"
 
-static rule_fn execute;
+static void execute(struct state *s, const struct command *c, struct decision *d);
 
 static void decide_approval(struct state *s, const struct command *c, struct decision *d)
 {

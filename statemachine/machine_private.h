@@ -36,18 +36,6 @@ struct machine {
 /* dispatch.c: decides and books one command. It may leave by rules/exit.h. */
 void machine_decide(struct state *s, const struct command *c, struct decision *d);
 
-/* queries_approval.c */
-int query_approvals(struct machine *m, const struct query *q, struct answer *a,
-                    struct fault *fault);
-
-/* queries_reconciliation.c */
-int query_reconciliations(struct machine *m, const struct query *q, struct answer *a,
-                          struct fault *fault);
-
-/* queries_bonus.c */
-int query_for_bonus(struct machine *m, const struct query *q, struct answer *a,
-                    struct fault *fault);
-
 /* queries_events.c */
 int query_events(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);
 

@@ -4,12 +4,15 @@
 #   cluster-config/tools/includes.sh      in the root of the tree to check
 set -euo pipefail
 
+features='features/protection|features/reconciliation|features/approval|features/reopening features/bonus'
+features+=' features/settle rules/legacy/settle features/merge'
+
 # Each top folder's subfolders, lowest layer first; "." is the top folder itself. A file may include
 # its own layer and the layers before it. Layers joined by "|" may not include each other. A deeper
 # folder belongs to the layer above it unless it is listed. Under "NAME/*", every subfolder is a
-# layer of its own that may include NAME but no sibling.
+# layer of its own that may include NAME but no sibling. From outside, a feature has one header.
 layers='
-statemachine   base types store store/lmdb state rules features . queries verify files
+statemachine   base types store store/lmdb state rules '"$features"' . queries verify files
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect launch monitor v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
@@ -56,6 +59,7 @@ grep -rnE --include='*.[ch]' "^\s*#\s*include\s*(\"|<($own)/)" "${tops[@]}" |
         if (top_of(file) != top_of(target)) return 1
         from = layer_of(file)
         to = layer_of(target)
+        if (from != to && to ~ /features/ && target != to "/" substr(to, length(parent(to)) + 2) ".h") return 0
         if (from != to) return (to in rank) && rank[to] < rank[from]
         if (!(from in isolated)) return 1
         file = subfolder(file, from)

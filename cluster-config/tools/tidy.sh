@@ -94,6 +94,21 @@ while IFS= read -r line; do
     found "$line: not in the state machine"
 done < <(without_comments $(below '*.[ch]' statemachine) | grep -E "$banned")
 
+# --- the path of an ordinary bet, win or refund reaches features and older levels only through
+# rules/mode.h, rules/hooks*.h and rules/legacy/, and its functions stay simple.
+ordinary=(statemachine/rules/book*.c statemachine/rules/rules_{money,win,rollback,eligible,round,chargeback}.c)
+special='adopt|has_waiver|decided_|provisional|COMMAND_SETTLE|\<settle[._]|MERG|merge|reopening|resending|FEATURE_LEVEL_|level_[0-9]|->level\>'
+while IFS= read -r line; do
+    found "$line: not on the ordinary path; ask the mode, or call a hook"
+done < <(without_comments "${ordinary[@]}" | grep -E "$special")
+if command -v pmccabe >/dev/null; then
+    while IFS= read -r line; do
+        found "$line; at most 15 on the ordinary path"
+    done < <(pmccabe "${ordinary[@]}" | awk '$2 > 15 { print $6, $7 ": a complexity of " $2 }')
+else
+    echo "tidy: complexity not checked: pmccabe is missing"
+fi
+
 # --- no unbounded string functions.
 while IFS= read -r line; do
     found "$line: unbounded"

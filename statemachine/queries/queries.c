@@ -3,8 +3,10 @@
  * Every answer is bounded: in records by QUERY_RECORDS_MAX, in steps by HISTORY_STEPS_MAX. */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/queries_dialect.h"
-#include "statemachine/features/reopening/queries_reopening.h"
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/approval/approval.h"
+#include "statemachine/features/reconciliation/reconciliation.h"
+#include "statemachine/features/reopening/reopening.h"
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/queries/queries_secret.h"
 #include "statemachine/queries/queries_shard.h"
@@ -304,14 +306,14 @@ static int ask_for_payload(struct machine *m, const struct query *q, struct answ
         return query_for_shard(m, q, a, fault);
     case QUERY_REOPENING:
     case QUERY_WAIVED:
-        return query_reopening(m, q, a, fault);
+        return query_reopening(&m->state, q, &m->records, a, fault);
     case QUERY_APPROVALS:
-        return query_approvals(m, q, a, fault);
+        return query_approvals(&m->state, q, &m->records, a, fault);
     case QUERY_RECONCILIATIONS:
-        return query_reconciliations(m, q, a, fault);
+        return query_reconciliations(&m->state, q, &m->records, a, fault);
     case QUERY_BONUSES:
     case QUERY_WEIGHTS:
-        return query_for_bonus(m, q, a, fault);
+        return query_for_bonus(&m->state, q, &m->records, a, fault);
     case QUERY_SECRETS:
         return query_secrets(m, q, a, fault);
     default:

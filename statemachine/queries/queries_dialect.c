@@ -3,7 +3,7 @@
 #include <sodium.h>
 
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/state/state_kept.h"

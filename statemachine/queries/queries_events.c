@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "statemachine/machine_private.h"
-#include "statemachine/features/approval/state_approval.h"
+#include "statemachine/features/approval/approval.h"
 #include "statemachine/types/event_feed.h"
 
 /* The sources whose items are numbered from 1 without gaps. */

@@ -1,7 +1,7 @@
 /* Answers QUERY_FEED (types/feed.h). */
 #include "statemachine/machine_private.h"
 #include "statemachine/queries/feed_round.h"
-#include "statemachine/features/settle/provisional.h"
+#include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 #include "statemachine/types/feed.h"

@@ -1,7 +1,7 @@
 /* Whose an id is on this shard. See types/shard/holding.h. */
 #include "statemachine/queries/queries_shard.h"
 #include "statemachine/state/state_dialect.h"
-#include "statemachine/state/state_shard.h"
+#include "statemachine/features/merge/merge.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 /* 1, 0 or -1. */

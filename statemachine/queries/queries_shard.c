@@ -3,7 +3,7 @@
 #include <sys/param.h>
 
 #include "statemachine/state/state_handover.h"
-#include "statemachine/state/state_shard.h"
+#include "statemachine/features/merge/merge.h"
 
 static int read_state(const struct state *s, struct bytes *out, struct fault *fault)
 {

@@ -65,7 +65,7 @@ struct money {
     int64_t lost_minor;     /* negative for a gain */
     int64_t borrowed_minor; /* new debt */
     struct outside outside; /* what mode_redirect has left to other books */
-    struct settle_plan settle;
+    struct hook_plan hooks;
     struct bonus_plan bonus;
 };
 

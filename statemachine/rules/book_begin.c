@@ -35,7 +35,7 @@ void money_begin(struct money *m, struct state *s, const struct command *c)
     m->holds_changed = m->withheld = m->reverses = m->is_netted = false;
     m->borrowed_minor = 0;
     m->outside = (struct outside){0};
-    m->settle.n_unmatched = 0;
+    m->hooks.n_unmatched = 0;
     m->bonus.covered_minor = m->bonus.loss_minor = m->bonus.borrowed_minor = 0;
     m->bonus.is_begun = false;
     m->waived = VERDICT_APPLIED;

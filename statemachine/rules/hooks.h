@@ -12,7 +12,7 @@ struct decision;
 /* ---- features/settle: staff have paid a missing win in advance ---- */
 
 /* Its side of a command. money_begin clears n_unmatched. */
-struct settle_plan {
+struct hook_plan {
     int64_t taken_minor; /* of a reversal: the new settle.taken_minor */
     /* The settles whose money a credit may be, although it follows none (legacy/settle). */
     int64_t unmatched_minor[3];
@@ -75,8 +75,8 @@ bool hook_reverse_nothing(struct money *m, struct decision *d);
 
 /* Whether a refund of m->original must state its amount. */
 bool hook_needs_amount(const struct money *m);
-/* Whether decisions have changed what can be refunded of m->original, and by how much. */
-bool hook_amend_deposit(const struct money *m, int64_t *more_minor);
+/* Whether decisions have changed what can be refunded of deposit `seq`, and by how much. */
+bool hook_amend_deposit(const struct state *s, uint64_t seq, int64_t *more_minor);
 /* For a record whose postings do not show it: sets what house:shortfall has paid. */
 bool hook_house_part(const struct record *r, int64_t *minor);
 

@@ -97,7 +97,7 @@ enum verdict rules_take_back(struct money *m)
     if (m->record.requested_minor == 0 && hook_needs_amount(m)) {
         return VERDICT_BAD_AMOUNT;
     }
-    bool is_amended = hook_amend_deposit(m, &cap_minor);
+    bool is_amended = hook_amend_deposit(m->state, deposit->seq, &cap_minor);
 
     if (deposit->type != COMMAND_DEPOSIT || (deposit->verdict != VERDICT_APPLIED && !is_amended)) {
         return VERDICT_INVALID_DEPOSIT;

@@ -1,8 +1,7 @@
 /* Opening and closing the state, and the meta table that ties a checkpoint to its index. */
 #include <stdlib.h>
 
-#include "statemachine/features/bonus/state_bonus.h"
-#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/state/hooks.h"
 
 static void put_meta(struct state *s, const char *name)
 {
@@ -137,12 +136,9 @@ static int read_level(struct state *s, struct fault *fault)
             return -1;
         }
         s->level_3_seq = cursor_u64(&in);
-        struct expiry next;
-
-        if (state_load_reopening(s, fault) != 0 || state_next_expiry(s, &next, fault) != 0) {
+        if (state_load_reopening(s, fault) != 0 || state_load_expiry(s, fault) != 0) {
             return -1;
         }
-        s->expiry_ms = next.at_ms;
     }
     if (meta(s, "resets", 4 + CLOCK_RESETS_MAX * 16, &in, fault) != 0) {
         return -1;

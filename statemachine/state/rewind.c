@@ -1,8 +1,9 @@
 #include "statemachine/state/rewind.h"
 
-#include "statemachine/features/approval/state_approval.h"
+#include "statemachine/state/hooks.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
+#include "statemachine/types/staff/approval.h"
 
 /* s->clock_ms is the new time already. */
 struct rewind {

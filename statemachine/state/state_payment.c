@@ -4,7 +4,6 @@
  * also covers the payments made before it was turned on. What staff report is among
  * the gateway's ids, and every reporter finds it there. */
 #include "statemachine/state/hooks.h"
-#include "statemachine/features/reopening/state_reopening.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"

@@ -6,14 +6,7 @@
  *                    "version"                 u64: the length of the catalogue log
  *                    'c', u64 big-endian       a catalogue entry
  *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
- *                    'x', player               u64 last_seq, u8 retired: a struct stray
- *                    'u', player               a struct merge_status
- *                    'z', player, a digest     u32 pass, u8 lost, item: a struct counted_item
- *                    'd', a name               i64 minor, item: a struct decided
- *                    'e', u64 big-endian       the name of the decision that this entry has booked
- *                    'r', u64 big-endian       i64: see state_refundable
- *                    'w' or 'v', a name        i64: see state_decided_wins
- *                    'y', an item's digest     u8 enum merge_progress
+ *                    other letters             see features/merge/state_merge.h
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
  *                    an encoded claim          likewise; no player id begins with such a byte
  *                    a duplicate_mark          likewise, on any shard
@@ -24,7 +17,6 @@
 
 #include "statemachine/state/state.h"
 #include "statemachine/types/shard/claim.h"
-#include "statemachine/types/shard/merge.h"
 
 /* Fills all but `empty`. Returns 0 in an unsharded cluster. */
 int state_shard(const struct state *s, struct shard_state *shard, struct fault *fault);
@@ -40,86 +32,6 @@ int state_is_empty(const struct state *s, struct fault *fault);
 int state_locate(const struct state *s, struct slice player, unsigned *shard, struct fault *fault);
 /* 1 if a repair has marked this copy of the player as a stray. */
 int state_is_stray(const struct state *s, struct slice player, struct fault *fault);
-
-/* A copy of a player that a merge has sealed. */
-struct stray {
-    uint64_t last_seq; /* of its history, which ends before the retirement */
-    bool retired;
-};
-
-int state_sealed_stray(const struct state *s, struct slice player, struct stray *stray,
-                       struct fault *fault);
-void state_put_sealed_stray(struct state *s, struct slice player, struct stray stray);
-
-/* What an owner has done with an item of a stray. Values are stored. */
-enum merge_progress {
-    MERGE_UNSEEN,
-    MERGE_UNDECIDED,
-    MERGE_DONE,    /* tried again if a longer history gives it a twin */
-    MERGE_AWAITED, /* undecided too, and the records that follow it wait */
-    MERGE_DONE_AS_TWIN,
-};
-
-/* An enum merge_progress, or -1. */
-int state_merge_progress(const struct state *s, struct slice digest, struct fault *fault);
-void state_put_merge_progress(struct state *s, struct slice digest, enum merge_progress progress);
-/* Returns 1 for an owner that a merge has suspended, now or earlier. Else *status is zero. */
-int state_merge_status(const struct state *s, struct slice player, struct merge_status *status,
-                       struct fault *fault);
-void state_put_merge_status(struct state *s, struct slice player,
-                            const struct merge_status *status);
-/* Appends the first such owner after `after`, if there is one. */
-int state_next_merged(const struct state *s, struct slice after, struct bytes *player,
-                      struct fault *fault);
-
-/* A stray's record whose postings the owner's books rely on. */
-struct counted_item {
-    uint32_t pass; /* that last brought it */
-    bool lost;     /* no stray has it now, so the owner has booked those postings */
-    struct slice item;
-};
-
-int state_counted(const struct state *s, struct slice player, struct slice digest,
-                  struct counted_item *counted, struct fault *fault);
-void state_put_counted(struct state *s, struct slice player, struct slice digest,
-                       struct counted_item counted);
-/* Appends the digests of up to `most` of them, from after the digest `after`, which may be empty.
- */
-int state_list_counted(const struct state *s, struct slice player, struct slice after, size_t most,
-                       struct bytes *digests, struct fault *fault);
-
-/* A decision of staff that has moved money, or has accepted a free bet. */
-struct decided {
-    int64_t minor; /* what the player has gained by it; 0 once it is reversed */
-    struct slice item;
-    int64_t bonus_minor; /* the same for the stray's bonus, whose part the house has taken over */
-    int64_t
-        repaid_minor; /* the part of `minor` that concerns a duplicate, so no refund can take it */
-};
-
-static inline bool decided_stands(struct decided decided)
-{
-    return decided.minor != 0 || decided.bonus_minor != 0;
-}
-
-/* `name` has HASH_BYTES. */
-int state_decided(const struct state *s, const uint8_t *name, struct decided *decided,
-                  struct fault *fault);
-void state_put_decided(struct state *s, const uint8_t *name, struct decided decided);
-/* The decision whose correction is record `seq`. Zero if the result is 0. */
-int state_decided_by(const struct state *s, uint64_t seq, struct decided *decided,
-                     struct fault *fault);
-void state_put_decided_by(struct state *s, uint64_t seq, const uint8_t *name);
-/* What decisions add to the number of wins of a bet or round. Zero if the result is 0.
- * DECIDED_BONUS_STAKE is instead the seq of the last decision about a bonus stake of the round. */
-enum decided_wins { DECIDED_OF_BET = 'w', DECIDED_OF_ROUND = 'v', DECIDED_BONUS_STAKE = 'b' };
-int state_decided_wins(const struct state *s, enum decided_wins of, const uint8_t *name,
-                       int64_t *wins, struct fault *fault);
-void state_put_decided_wins(struct state *s, enum decided_wins of, const uint8_t *name,
-                            int64_t wins);
-/* What decisions add to the refundable amount of deposit `seq`. Zero if the result is 0. */
-int state_refundable(const struct state *s, uint64_t seq, int64_t *minor, struct fault *fault);
-void state_put_refundable(struct state *s, uint64_t seq, int64_t minor);
 
 void state_put_placement(struct state *s, struct placement placement);
 

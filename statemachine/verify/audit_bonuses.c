@@ -1,5 +1,5 @@
 /* Recomputes every bonus from the ledger, and compares its row, its purse and the expiry queue. */
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 #include "statemachine/types/texts.h"
 #include "statemachine/verify/audit_private.h"
 

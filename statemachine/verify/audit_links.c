@@ -1,7 +1,7 @@
 /* Verifies the links between transactions: reversals, held wins and chargebacks. */
 #include "statemachine/verify/audit_private.h"
 
-#include "statemachine/features/settle/provisional.h"
+#include "statemachine/features/settle/settle.h"
 #include "statemachine/types/dialect/payment.h"
 
 static struct slice seq_key(const uint64_t *seq)

@@ -2,7 +2,7 @@
  * resolved ones. */
 #include <sodium.h>
 
-#include "statemachine/features/reconciliation/state_reconciliation.h"
+#include "statemachine/features/reconciliation/reconciliation.h"
 #include "statemachine/verify/audit_private.h"
 
 static int audit_reconciliation(struct audit *a, const struct reconciliation *r,

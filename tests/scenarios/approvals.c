@@ -1,6 +1,6 @@
 /* The lines about allowances and approvals. An approval is named by its number, or as `last`. */
 #include "statemachine/machine_private.h"
-#include "statemachine/features/approval/state_approval.h"
+#include "statemachine/features/approval/approval.h"
 #include "tests/scenarios/run.h"
 
 /* allow KEY [CODE AMOUNT ...] */

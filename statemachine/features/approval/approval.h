@@ -4,9 +4,10 @@
  * Guarantees: what a principal's keys with an allowance move on one UTC day of ledger time never
  * exceeds the largest of those allowances. An approval applies its operation at most once, and only
  * with the charge that it shows. A key with an allowance gets no means to bet as a player. */
-#ifndef FLORIN_RULES_ALLOWANCE_H
-#define FLORIN_RULES_ALLOWANCE_H
+#ifndef FLORIN_FEATURE_APPROVAL_H
+#define FLORIN_FEATURE_APPROVAL_H
 
+#include "statemachine/features/approval/state_approval.h"
 #include "statemachine/rules/shard/rules_shard.h"
 
 /* For a command that names its key. Executes it, or makes it wait for an approval. */
@@ -16,5 +17,18 @@ void rules_within_allowance(rule_fn *execute, struct state *s, const struct comm
 /* COMMAND_APPROVE and COMMAND_REJECT. */
 void rules_decide_approval(rule_fn *execute, struct state *s, const struct command *c,
                            struct decision *d);
+
+typedef void rule_runner(rule_fn *rule, struct state *s, const struct command *c,
+                         struct decision *d);
+
+/* Calls `run`. A new payment with `staff` is decided as the gateway's own, so that its id has one
+ * outcome whoever reports it. Its records name the person as their actor, as do those of a
+ * resolved unallocated payment. */
+void rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const struct command *c,
+                      struct decision *d);
+
+/* QUERY_APPROVALS. The payload is appended to `out`. 0, or -1 if the replica is broken. */
+int query_approvals(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                    struct fault *fault);
 
 #endif

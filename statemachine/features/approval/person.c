@@ -1,4 +1,4 @@
-#include "statemachine/features/approval/person.h"
+#include "statemachine/features/approval/approval.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,5 @@
 /* QUERY_APPROVALS: see types/staff/approval.h. */
-#include "statemachine/machine_private.h"
-#include "statemachine/features/approval/state_approval.h"
+#include "statemachine/features/approval/approval.h"
 
 static int count_pending(const struct state *s, const struct approval_queue *queue,
                          struct fault *fault)
@@ -72,19 +71,20 @@ static int list(const struct state *s, const struct query *q, struct bytes *out,
     return 0;
 }
 
-int query_approvals(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+int query_approvals(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                    struct fault *fault)
 {
     struct approval approval;
     int rc;
 
     if (q->name.len == 0) {
-        rc = list(&m->state, q, &m->records, fault);
-    } else if ((rc = state_approval_by_id(&m->state, q->name, &approval, fault)) == 1) {
-        approval.status = approval_status_at(&approval, m->state.clock_ms);
-        approval_append(&m->records, &approval);
+        rc = list(s, q, out, fault);
+    } else if ((rc = state_approval_by_id(s, q->name, &approval, fault)) == 1) {
+        approval.status = approval_status_at(&approval, s->clock_ms);
+        approval_append(out, &approval);
     } else {
         a->verdict = VERDICT_UNKNOWN_APPROVAL;
     }
-    a->payload = slice_of_bytes(&m->records);
+    a->payload = slice_of_bytes(out);
     return rc < 0 ? -1 : 0;
 }

@@ -10,7 +10,7 @@
 #ifndef FLORIN_STATE_APPROVAL_H
 #define FLORIN_STATE_APPROVAL_H
 
-#include "statemachine/state/state.h"
+#include "statemachine/state/hooks.h"
 #include "statemachine/types/staff/approval.h"
 
 struct approval_queue {
@@ -32,9 +32,6 @@ void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64
 /* 0 or -1. */
 int state_approval_queue(const struct state *s, struct approval_queue *queue, struct fault *fault);
 void state_put_approval_queue(struct state *s, const struct approval_queue *queue);
-
-/* No approval stays pending beyond `latest_ms`. 0 or -1. */
-int state_expire_approvals(struct state *s, uint64_t latest_ms, struct fault *fault);
 
 /* Usage on the UTC day of ledger time. Each day has its own row, so a day that a clock reset
  * returns to keeps its usage. 0 or -1. */

@@ -1,7 +1,7 @@
 /* Bonus funds (level 3). types/bonus/bonus.h has the model, and rules/hooks_bonus.h the steps
  * within ordinary commands. Loop thread. */
-#ifndef FLORIN_RULES_BONUS_H
-#define FLORIN_RULES_BONUS_H
+#ifndef FLORIN_FEATURE_BONUS_H
+#define FLORIN_FEATURE_BONUS_H
 
 #include "statemachine/rules/rules.h"
 #include "statemachine/features/bonus/state_bonus.h"
@@ -19,5 +19,10 @@ uint64_t bonus_leg_of_round(const struct money *m, const struct round *round);
 /* Whether a new win may follow a settle. It may not if its leg or free spins began after the
  * settle, or if the two belong to different bonuses. */
 bool bonus_may_follow(struct money *m, uint64_t settle_seq);
+
+/* QUERY_BONUSES and QUERY_WEIGHTS. The payload is appended to `out`. 0, or -1 if the replica is
+ * broken. */
+int query_for_bonus(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                    struct fault *fault);
 
 #endif

@@ -1,6 +1,5 @@
 /* QUERY_BONUSES and QUERY_WEIGHTS (types/bonus). */
-#include "statemachine/machine_private.h"
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 
 enum { BONUSES_SCANNED_MAX = 2000 }; /* for one page */
 
@@ -83,33 +82,34 @@ static int show_bonus(const struct state *s, const struct query *q, struct bytes
     return 0;
 }
 
-static int query_bonuses(struct machine *m, const struct query *q, struct answer *a,
-                         struct fault *fault)
+static int query_bonuses(struct state *s, const struct query *q, struct bytes *out,
+                         struct answer *a, struct fault *fault)
 {
     struct player p;
-    int rc = state_player(&m->state, q->player, &p, fault);
+    int rc = state_player(s, q->player, &p, fault);
 
     if (rc < 1) {
         a->verdict = VERDICT_UNKNOWN_PLAYER;
         return rc;
     }
-    bytes_append_u64(&m->records, 0);
-    rc = q->id.len > 0 ? show_bonus(&m->state, q, &m->records, &a->verdict, fault)
-                       : list_bonuses(&m->state, q, &m->records, fault);
-    a->payload = slice_of_bytes(&m->records);
+    bytes_append_u64(out, 0);
+    rc = q->id.len > 0 ? show_bonus(s, q, out, &a->verdict, fault) : list_bonuses(s, q, out, fault);
+    a->payload = slice_of_bytes(out);
     return rc;
 }
 
-static int query_weights(struct machine *m, const struct query *q, struct answer *a,
+static int query_weights(struct state *s, const struct query *q, struct answer *a,
                          struct fault *fault)
 {
-    int rc = state_weights(&m->state, q->name, &a->payload, &(uint64_t){0}, fault);
+    int rc = state_weights(s, q->name, &a->payload, &(uint64_t){0}, fault);
 
     a->verdict = rc == 1 ? VERDICT_APPLIED : VERDICT_UNKNOWN_WEIGHTS;
     return rc < 0 ? -1 : 0;
 }
 
-int query_for_bonus(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+int query_for_bonus(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                    struct fault *fault)
 {
-    return (q->type == QUERY_BONUSES ? query_bonuses : query_weights)(m, q, a, fault);
+    return q->type == QUERY_BONUSES ? query_bonuses(s, q, out, a, fault)
+                                    : query_weights(s, q, a, fault);
 }

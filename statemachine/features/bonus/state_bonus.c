@@ -133,6 +133,15 @@ int state_next_expiry(const struct state *s, struct expiry *next, struct fault *
     return state_expiry_at(s, 1, next, fault) < 0 ? -1 : 0;
 }
 
+int state_load_expiry(struct state *s, struct fault *fault)
+{
+    struct expiry next = {.at_ms = UINT64_MAX};
+    int rc = state_next_expiry(s, &next, fault);
+
+    s->expiry_ms = next.at_ms;
+    return rc;
+}
+
 int state_pop_expiry(struct state *s, struct fault *fault)
 {
     char key[NUMBER_KEY_BYTES];

@@ -19,6 +19,7 @@
 #define FLORIN_STATE_BONUS_H
 
 #include "statemachine/rules/hooks_bonus.h"
+#include "statemachine/state/hooks.h"
 
 static inline bool is_bonus_key(struct slice key)
 {

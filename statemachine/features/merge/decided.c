@@ -1,9 +1,7 @@
-#include "statemachine/features/merge/merge.h"
-
+/* What the decisions of staff mean for later commands. */
 #include <sodium.h>
 
 #include "statemachine/features/merge/merge_private.h"
-#include "statemachine/state/state_shard.h"
 #include "statemachine/state/settlement.h"
 
 void decided_name(struct entry_name id, uint8_t out[static HASH_BYTES])

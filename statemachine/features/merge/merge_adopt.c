@@ -3,12 +3,9 @@
  * A record becomes the command that made it, and the ordinary rules book that with MODE_ADOPTED
  * set. If the owner has another outcome under that id, staff must decide. Only such an item is
  * tried again by a later merge. */
-#include "statemachine/rules/book.h"
-#include "statemachine/features/merge/merge.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_dialect.h"
-#include "statemachine/state/state_shard.h"
 
 static bool is_void(const struct record *r)
 {

@@ -4,7 +4,6 @@
  * amount, it does not offer that choice. */
 #include <sys/param.h>
 
-#include "statemachine/rules/book.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
 

@@ -2,11 +2,8 @@
  *
  * Guarantee: over both shards, a provider's or gateway's account has each transaction as often as
  * the player's balance has it. */
-#include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge.h"
 #include "statemachine/features/merge/merge_private.h"
-#include "statemachine/state/state_shard.h"
 
 /* A correction that concerns a record of the stray. */
 struct correction {

@@ -2,9 +2,7 @@
  *
  * The owner's entries leave the provider's or gateway's side to the stray's books. Each pass marks
  * the records that the strays still have, and the owner then books that side of the others. */
-#include "statemachine/rules/book.h"
 #include "statemachine/features/merge/merge_private.h"
-#include "statemachine/state/state_shard.h"
 
 enum { ITEMS_PER_COMMAND = 256 };
 

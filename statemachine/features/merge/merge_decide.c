@@ -4,10 +4,8 @@
  * with the transaction, for its undo (decided.h), for the cap on a deposit's refunds, and for the
  * number of a bet's or round's wins. */
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
-#include "statemachine/state/state_shard.h"
 #include "statemachine/state/settlement.h"
 
 static void add_wins(struct state *s, enum decided_wins of, struct entry_name id, int change)

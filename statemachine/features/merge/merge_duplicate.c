@@ -3,12 +3,9 @@
  * The assignment must be the one that stays, because the gateway's events go to the house's row.
  * Staff on another copy may have taken the same duplicate back under any id, so a later merge lists
  * the two for a decision. */
-#include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge.h"
 #include "statemachine/features/merge/merge_private.h"
-#include "statemachine/state/state_shard.h"
 #include "statemachine/types/texts.h"
 
 #define TAKE_BACK_REASON "The merged copies had this payment twice."

@@ -1,6 +1,5 @@
 /* What an adoption means for the money rules (rules/mode.h), and those of rules/hooks.h that need
  * no decision's row. */
-#include "statemachine/rules/book.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/hooks.h"
 #include "statemachine/state/state_dialect.h"
@@ -100,9 +99,9 @@ bool hook_needs_amount(const struct money *m)
            TRY(state_outcome, m->state, deposit->gateway, merge_take_back_id(deposit->id, id));
 }
 
-bool hook_amend_deposit(const struct money *m, int64_t *more_minor)
+bool hook_amend_deposit(const struct state *s, uint64_t seq, int64_t *more_minor)
 {
-    return TRY(state_refundable, m->state, m->original.record.seq, more_minor);
+    return TRY(state_refundable, s, seq, more_minor);
 }
 
 bool hook_reverse_nothing(struct money *m, struct decision *d)

@@ -7,9 +7,8 @@
 
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge.h"
 #include "statemachine/features/merge/merge_private.h"
-#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/features/reopening/reopening.h"
 #include "statemachine/state/state_kept.h"
 #include "statemachine/types/dialect/foreign_id.h"
 

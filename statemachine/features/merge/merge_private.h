@@ -2,9 +2,10 @@
 #ifndef FLORIN_RULES_MERGE_PRIVATE_H
 #define FLORIN_RULES_MERGE_PRIVATE_H
 
-#include "statemachine/rules/shard/rules_shard.h"
-#include "statemachine/state/state_shard.h"
-#include "statemachine/types/shard/merge.h"
+#include "statemachine/features/merge/merge.h"
+#include "statemachine/rules/book.h"
+
+void decided_name(struct entry_name id, uint8_t out[static HASH_BYTES]);
 
 /* Appends the next position and a page of the player's items. The history ends at `last_seq`. */
 void merge_export(struct state *s, struct slice player, uint64_t last_seq, struct merge_position at,

@@ -6,9 +6,8 @@
 
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/features/merge/merge_private.h"
-#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/features/reopening/reopening.h"
 #include "statemachine/state/state_dialect.h"
-#include "statemachine/state/state_shard.h"
 
 /* The id that the record's sender has reported: for an assignment, that of its payment. */
 static struct slice reported_id(const struct record *r, const struct merge_record *m)

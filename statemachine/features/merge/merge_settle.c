@@ -6,7 +6,6 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
-#include "statemachine/features/settle/provisional.h"
 #include "statemachine/state/settlement.h"
 #include "statemachine/types/dialect/foreign_id.h"
 

@@ -3,8 +3,7 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/index.h"
-#include "statemachine/features/settle/provisional.h"
-#include "statemachine/state/state_shard.h"
+#include "statemachine/features/settle/settle.h"
 #include "statemachine/store/scan.h"
 
 struct retirement {

@@ -2,8 +2,8 @@
  *
  * A change of set applies at once where it is stricter. Where it is looser, the earlier terms and
  * default limits stay for the cooling-off period that was in force. A removal is such a change. */
-#ifndef FLORIN_RULE_SETS_H
-#define FLORIN_RULE_SETS_H
+#ifndef FLORIN_FEATURE_PROTECTION_H
+#define FLORIN_FEATURE_PROTECTION_H
 
 #include "statemachine/rules/rules.h"
 
@@ -31,5 +31,10 @@ struct terms rules_terms_of_update(const struct state *s, const struct command *
 
 /* Whether the player may get a bonus with this multiple. */
 bool rules_allows_wagering(const struct state *s, struct slice player, uint32_t wagering);
+
+/* TABLE_RULE_SET has each set under its id. Return values and borrowing are as in state.h. */
+int state_rule_set(const struct state *s, struct slice id, struct rule_set *set,
+                   struct fault *fault);
+void state_put_rule_set(struct state *s, struct slice id, const struct rule_set *set);
 
 #endif

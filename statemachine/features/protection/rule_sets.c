@@ -1,7 +1,6 @@
 #include "statemachine/features/protection/protection.h"
 
 #include "statemachine/state/profile.h"
-#include "statemachine/features/protection/state_rule_set.h"
 
 void rules_rule_set_create(struct state *s, const struct command *c, struct decision *d)
 {

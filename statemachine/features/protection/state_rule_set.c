@@ -1,4 +1,4 @@
-#include "statemachine/features/protection/state_rule_set.h"
+#include "statemachine/features/protection/protection.h"
 
 #include "statemachine/state/state_private.h"
 

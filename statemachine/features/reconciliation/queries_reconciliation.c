@@ -1,6 +1,5 @@
 /* QUERY_RECONCILIATIONS: see types/staff/reconciliation.h. */
-#include "statemachine/machine_private.h"
-#include "statemachine/features/reconciliation/state_reconciliation.h"
+#include "statemachine/features/reconciliation/reconciliation.h"
 
 static int append_with_summary(const struct state *s, const struct reconciliation *r,
                                struct bytes *out, struct fault *fault)
@@ -53,19 +52,19 @@ static int show(const struct state *s, const struct query *q, const struct recon
     return 0;
 }
 
-int query_reconciliations(struct machine *m, const struct query *q, struct answer *a,
-                          struct fault *fault)
+int query_reconciliations(struct state *s, const struct query *q, struct bytes *out,
+                          struct answer *a, struct fault *fault)
 {
     struct reconciliation r;
     int rc;
 
     if (q->name.len == 0) {
-        rc = list(&m->state, q, &m->records, fault);
-    } else if ((rc = state_reconciliation(&m->state, q->name, &r, fault)) == 1 && r.number != 0) {
-        rc = show(&m->state, q, &r, &m->records, fault);
+        rc = list(s, q, out, fault);
+    } else if ((rc = state_reconciliation(s, q->name, &r, fault)) == 1 && r.number != 0) {
+        rc = show(s, q, &r, out, fault);
     } else {
         a->verdict = VERDICT_UNKNOWN_RECONCILIATION;
     }
-    a->payload = slice_of_bytes(&m->records);
+    a->payload = slice_of_bytes(out);
     return rc < 0 ? -1 : 0;
 }

@@ -1,8 +1,6 @@
-#include "statemachine/features/reopening/queries_reopening.h"
+#include "statemachine/features/reopening/reopening.h"
 
 #include <sys/param.h>
-
-#include "statemachine/features/reopening/state_reopening.h"
 
 enum { REJECTIONS_READ_MAX = 10000, WAIVED_PAGE_MAX = 1000 }; /* for one page */
 
@@ -64,14 +62,15 @@ static int list_waived(const struct state *s, const struct query *q, struct byte
     return n < 0 ? -1 : 0;
 }
 
-int query_reopening(struct machine *m, const struct query *q, struct answer *a, struct fault *fault)
+int query_reopening(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                    struct fault *fault)
 {
-    reopening_append(&m->records, &m->state.reopening);
-    int rc = q->type == QUERY_WAIVED ? list_waived(&m->state, q, &m->records, fault)
-             : q->limit > 0          ? list_rejections(&m->state, q, &m->records, fault)
+    reopening_append(out, &s->reopening);
+    int rc = q->type == QUERY_WAIVED ? list_waived(s, q, out, fault)
+             : q->limit > 0          ? list_rejections(s, q, out, fault)
                                      : 0;
 
-    a->payload = slice_of_bytes(&m->records);
+    a->payload = slice_of_bytes(out);
     return rc;
 }
 

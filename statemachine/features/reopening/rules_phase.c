@@ -5,7 +5,6 @@
 #include "statemachine/features/reopening/resend.h"
 #include "statemachine/rules/staff/rules_sign_on.h"
 #include "statemachine/features/reopening/state_reopening.h"
-#include "statemachine/features/approval/state_approval.h"
 #include "statemachine/types/reopening/restoration.h"
 
 static void enter(struct state *s, const struct command *c, enum cluster_phase phase)

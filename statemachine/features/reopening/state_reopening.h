@@ -13,7 +13,7 @@
 #ifndef FLORIN_STATE_REOPENING_H
 #define FLORIN_STATE_REOPENING_H
 
-#include "statemachine/state/state.h"
+#include "statemachine/state/hooks.h"
 #include "statemachine/types/reopening/rejection.h"
 
 /* What the attempts of one transaction have in common. */
@@ -33,8 +33,6 @@ struct waived {
     enum verdict check;
 };
 
-/* Fills s->reopening. 0 or -1. */
-int state_load_reopening(struct state *s, struct fault *fault);
 void state_put_reopening(struct state *s);
 
 /* `number` is from 1 to s->reopening.listed. 0 or -1. */
@@ -57,17 +55,8 @@ void state_put_waived(struct state *s, struct waived waived);
 int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out, unsigned most,
                       struct fault *fault);
 
-/* The record that stands for a payment which this principal has resent after another booked it. */
-int state_alias(const struct state *s, struct id_space ids, struct slice id, struct record *r,
-                struct fault *fault);
-/* A `seq` of 0 ends the alias. */
+/* See state_alias. A `seq` of 0 ends it. */
 void state_put_alias(struct state *s, struct id_space ids, struct slice id, uint64_t seq);
-
-/* A closing or a merge makes them. */
-static inline bool state_may_have_aliases(const struct state *s)
-{
-    return s->reopening.closings > 0 || s->level >= FEATURE_LEVEL_3;
-}
 
 int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);

@@ -99,9 +99,9 @@ static void take_from_settle(struct money *m, const struct settle *settle, int64
 {
     const struct payout payout = find_payout(m->state, &settle->entry);
 
-    m->settle.taken_minor = settle->taken_minor + minor;
+    m->hooks.taken_minor = settle->taken_minor + minor;
     claim->repaid_minor +=
-        debt_after(&payout, m->settle.taken_minor) - debt_after(&payout, settle->taken_minor);
+        debt_after(&payout, m->hooks.taken_minor) - debt_after(&payout, settle->taken_minor);
 }
 
 /* What a reversal takes from the player's holds and available money. */
@@ -214,7 +214,7 @@ static bool count_reversal(struct money *m, struct settle *settle)
     struct state *s = m->state;
     bool deferred = original->type != COMMAND_SETTLE && legacy_defers(m, settle);
 
-    settle->taken_minor = m->settle.taken_minor;
+    settle->taken_minor = m->hooks.taken_minor;
     settle->deferred_minor += deferred ? original->amount_minor : 0;
     if (original->type == COMMAND_SETTLE && mode_holds(s)) { /* settle_suspend */
         settle->is_suspended = true;
@@ -257,7 +257,7 @@ void hook_record_booked(struct money *m)
 {
     const struct record *r = &m->record;
 
-    if (m->settle.n_unmatched > 0) {
+    if (m->hooks.n_unmatched > 0) {
         legacy_note_credit(m);
     }
     if (r->type == COMMAND_SETTLE) { /* not in round.wins, which would bar the provider's */

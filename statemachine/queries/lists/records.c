@@ -3,7 +3,7 @@
 
 #include "statemachine/queries/lists/step.h"
 #include "statemachine/state/lifecycle.h"
-#include "statemachine/features/settle/provisional.h"
+#include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/texts.h"
 

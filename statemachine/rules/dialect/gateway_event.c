@@ -10,7 +10,7 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/shard/rules_shard.h"
-#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/state/hooks.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
@@ -20,7 +20,7 @@
 static bool is_credited(const struct event *e, const struct record *deposit)
 {
     return verdict_is_success(deposit->verdict) ||
-           TRY(state_refundable, e->state, deposit->seq, &(int64_t){0});
+           hook_amend_deposit(e->state, deposit->seq, &(int64_t){0});
 }
 
 static void receive(struct event *e)

@@ -2,7 +2,7 @@
  * available balance. See statemachine/types/dialect/play.h. */
 #include "statemachine/rules/dialect/play_step.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/rules/hooks_bonus.h"
 
 static enum verdict find_grant(struct play *p, struct slice id)
 {

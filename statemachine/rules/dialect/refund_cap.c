@@ -8,6 +8,7 @@
  * Where the right total is not certain, the event is rejected for staff to review. */
 #include <sys/param.h>
 
+#include "statemachine/rules/hooks.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -41,7 +42,7 @@ static bool read_amounts(struct cap *cap)
         cap->payment_minor = deposit.record.requested_minor;
         cap->scale = deposit.record.scale;
         if (deposit.record.verdict == VERDICT_APPLIED) {
-            TRY(state_refundable, e->state, deposit.record.seq, &decided_minor);
+            hook_amend_deposit(e->state, deposit.record.seq, &decided_minor);
         }
         cap->payment_minor = MAX(cap->payment_minor + MIN(decided_minor, 0), 0);
         cap->by_staff = deposit.record.actor.len > 0 || decided_minor != 0;

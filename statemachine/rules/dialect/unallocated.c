@@ -4,7 +4,7 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/reopening/state_reopening.h"
+#include "statemachine/state/hooks.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/shard/merge.h"
@@ -100,8 +100,7 @@ static bool is_rebooked(const struct event *e, struct slice player)
         other.transaction.taken_minor >= r->amount_minor) {
         return false;
     }
-    return state_precedes_opening(s, r->seq) ||
-           TRY(state_merge_status, s, player, &(struct merge_status){0});
+    return state_precedes_opening(s, r->seq) || hook_was_merged(s, player);
 }
 
 /* If a merge has taken a duplicate of the payment back, notes that for its new deposit `id`. */

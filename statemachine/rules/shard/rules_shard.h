@@ -15,8 +15,6 @@ rule_fn rules_catalogue;
 rule_fn rules_place;
 /* Likewise for the ids of payments and grants. */
 rule_fn rules_claim;
-/* See types/shard/merge.h. */
-rule_fn rules_merge;
 
 /* Sets *verdict to VERDICT_MERGING if a merge has suspended the player, which may be empty. */
 void rules_check_suspension(const struct state *s, struct slice player, enum verdict *verdict);

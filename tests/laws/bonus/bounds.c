@@ -4,7 +4,7 @@
 #include <sys/param.h>
 
 #include "statemachine/machine_private.h"
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 
 struct range {
     int64_t low, high;

@@ -7,7 +7,7 @@
 #include <sys/param.h>
 
 #include "statemachine/machine_private.h"
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 #include "tests/laws/laws.h"
 
 enum { STEPS = 24, STAKES_MAX = 2 };

@@ -1,7 +1,7 @@
 /* The expiry queue under load, and the audit of bonuses. tests/scenarios has the money rules. */
 #include "tests/unit/support/machine_fixture.h"
 
-#include "statemachine/features/bonus/state_bonus.h"
+#include "statemachine/features/bonus/bonus.h"
 
 static void expect_applied(struct fixture *f, struct command c)
 {

@@ -2,7 +2,7 @@
 #include <sodium.h>
 
 #include "statemachine/machine_private.h"
-#include "statemachine/features/reconciliation/state_reconciliation.h"
+#include "statemachine/features/reconciliation/reconciliation.h"
 #include "tests/unit/support/machine_fixture.h"
 
 static const struct slice one_difference = {"\1\0\0\0x", 5};

@@ -95,7 +95,7 @@ static bool match_round(struct money *m, const struct round *round)
     if (follows && (provisional_left(round->provisional) != 0 || equal.n_standing <= 1)) {
         return false;
     }
-    m->settle.unmatched_minor[m->settle.n_unmatched++] = round->provisional.amount_minor;
+    m->hooks.unmatched_minor[m->hooks.n_unmatched++] = round->provisional.amount_minor;
     return equal.n_open > 0;
 }
 
@@ -126,15 +126,14 @@ bool legacy_match_credit(struct money *m)
                          : SETTLES_ALL;
 
     TRY(state_settles, m->state, r, amount, &settles);
-    m->settle.unmatched_minor[m->settle.n_unmatched++] = amount;
+    m->hooks.unmatched_minor[m->hooks.n_unmatched++] = amount;
     return in_doubt || settles.n_open > 0;
 }
 
 void legacy_note_credit(const struct money *m)
 {
-    for (unsigned i = 0; i < m->settle.n_unmatched; i++) {
-        TRY(state_note_unmatched, m->state, &m->record, m->record.seq,
-            m->settle.unmatched_minor[i]);
+    for (unsigned i = 0; i < m->hooks.n_unmatched; i++) {
+        TRY(state_note_unmatched, m->state, &m->record, m->record.seq, m->hooks.unmatched_minor[i]);
     }
 }
 
