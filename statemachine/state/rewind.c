@@ -70,10 +70,13 @@ static int put_purse(struct state *s, struct slice name, struct slice code, stru
     struct currency *currency;
     struct player player;
     struct layers_key key;
+    int rc = state_currency(s, code, &currency, fault);
 
-    if (state_currency(s, code, &currency, fault) != 1 ||
-        state_player(s, name, &player, fault) != 1) {
-        return state_damaged(fault, "balance of", name);
+    if (rc == 1) {
+        rc = state_player(s, name, &player, fault);
+    }
+    if (rc < 1) {
+        return rc < 0 ? -1 : state_damaged(fault, "balance of", name);
     }
     if (purse->day > player_day(&player, s->clock_ms)) {
         purse->day = player_day(&player, s->clock_ms);

@@ -227,25 +227,6 @@ static const char *check_failure(struct attempt *a, const struct event *e, int r
     return a->replica.output.len > 0 ? "there is an answer" : check_broken(a, e, applied);
 }
 
-/* Defects of the rules that this test has found. Delete each with its fix. */
-static bool is_known_defect(const struct attempt *a, const struct event *e, const char *wrong)
-{
-    const char *text = a->replica.fault.text;
-    struct command c;
-    struct fault ignored;
-
-    if (e->kind != EVENT_COMMAND ||
-        command_decode(e->input.base, e->input.len, &c, &ignored) != 0) {
-        return false;
-    }
-    /* In order: settle_hold_deferred, rules_money_refuse, put_purse and unallocated_assign. */
-    return strcmp(wrong, "there is an answer") == 0 ||
-           strstr(text, "an item that was free is taken") != NULL ||
-           (c.type == COMMAND_CLOCK_RESET && strstr(text, "balance of") != NULL) ||
-           (c.type == COMMAND_MERGE && a->failed_table == TABLE_TRANSACTION &&
-            strcmp(wrong, "the call does not return -1") == 0);
-}
-
 static bool fail_one_read(const struct replica *from, struct log log, uint64_t read)
 {
     uint64_t applied = machine_applied_index(from->machine);
@@ -262,9 +243,6 @@ static bool fail_one_read(const struct replica *from, struct log log, uint64_t r
     const char *wrong = a.failed_call == NULL ? "the step reads less than it did before"
                                               : check_failure(&a, &e, rc, broken, applied);
 
-    if (wrong != NULL && is_known_defect(&a, &e, wrong)) {
-        wrong = NULL;
-    }
     if (wrong != NULL) {
         log_report(&log, &e, "read %" PRIu64 " (%s, table %u) fails, but %s", read,
                    a.failed_call == NULL ? "none" : a.failed_call, a.failed_table, wrong);

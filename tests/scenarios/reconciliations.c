@@ -1,6 +1,7 @@
 /* The lines about saved reconciliations. A difference is one letter, so `abc` is three. */
 #include <sodium.h>
 
+#include "statemachine/features/reconciliation/reconciliation.h"
 #include "statemachine/machine_private.h"
 #include "statemachine/types/staff/reconciliation.h"
 #include "tests/scenarios/run.h"
@@ -65,7 +66,7 @@ bool run_ask_reconciliation(struct run *r, struct fixture *f, struct words *w)
     char letters[64] = "none";
 
     bytes_clear(&f->machine->records);
-    if (query_reconciliations(f->machine, &q, &a, &f->fault) != 0) {
+    if (query_reconciliations(&f->machine->state, &q, &f->machine->records, &a, &f->fault) != 0) {
         return run_fail(r, "%s", f->fault.text);
     }
     if (a.verdict == VERDICT_APPLIED) {
