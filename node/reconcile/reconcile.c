@@ -69,6 +69,15 @@ static void choose_period(struct run *run)
     run->scan_to_ms = run->to_ms < INT64_MAX ? run->to_ms + margin_ms : INT64_MAX;
 }
 
+/* A statement of fees alone would find the counterparty's whole history missing. */
+static bool needs_period(const struct run *run)
+{
+    const struct reconcile_options *given = &run->request->options;
+
+    return run->rows == 0 && given->from == NULL && given->to == NULL &&
+           (run->skipped > 0 || run->statement.columns[COLUMN_TIME] != CSV_NO_COLUMN);
+}
+
 static int load_ledger(struct run *run)
 {
     struct ledger_source *ledger = run->request->ledger;
@@ -85,6 +94,11 @@ static int load_ledger(struct run *run)
     while ((rc = ledger->next(ledger, &record)) == 1) {
         int listed = ledger_item(run, &record, &item);
 
+        if (listed == 1 && needs_period(run)) {
+            return problem_set(run->request->problem, PROBLEM_MALFORMED,
+                               "the statement has no transactions to take the period from; set "
+                               "from and to (--from and --to, or --month)");
+        }
         if (listed < 0 || (listed == 1 && add_item(run, &item) != 0)) {
             return -1;
         }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "api/codec/time.h"
 #include "statemachine/files/period.h"
 
 enum { CUTOFF_S_MAX = 86400, MARGIN_H_MAX = 366 * 24, LIMIT_MAX = 50000 };
@@ -165,6 +166,9 @@ static int read_aliases(struct settings *s, const char *list, struct fault *faul
             return fault_set(fault, "types takes at most %d values of %d bytes", TYPE_ALIASES_MAX,
                              TYPE_ALIAS_MAX);
         }
+        for (size_t i = 0; i < name.len; i++) {
+            s->has_foreign_types |= (name.base[i] & 0x80) != 0;
+        }
         memcpy(s->aliases[s->n_aliases].name, name.base, name.len);
         s->aliases[s->n_aliases++].type = type;
         list += len + (list[len] == ',');
@@ -245,6 +249,7 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
     s->csv = (struct csv_options){o.encoding,   o.separator,   o.decimal,
                                   o.date_order, o.header_line, .is_column = is_column,
                                   .context = s};
+    s->csv.now_ms = (int64_t)time_now_ms();
     s->currency = o.currency;
     s->by_given = o.by != NULL;
     if (o.currency != NULL && !id_valid(slice_of(o.currency))) {

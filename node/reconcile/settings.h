@@ -35,6 +35,7 @@ struct settings {
         enum item_type type;
     } aliases[TYPE_ALIASES_MAX];
     size_t n_aliases;
+    bool has_foreign_types; /* an alias is not ASCII */
     struct csv_options csv;
     const char *profile;            /* or NULL */
     enum account_kind counterparty; /* 0 in a preview without one */

@@ -8,7 +8,8 @@
 static int open_table(struct statement *s, const struct reconcile_request *request,
                       struct fault *fault)
 {
-    *s = (struct statement){.first_ms = INT64_MAX, .date_column = CSV_NO_COLUMN};
+    *s = (struct statement){
+        .first_ms = INT64_MAX, .date_column = CSV_NO_COLUMN, .ledger = request->ledger};
     if (settings_read(&s->settings, request, fault) != 0) {
         return -1;
     }
@@ -52,6 +53,9 @@ static int missing_column(const struct statement *s, enum column c, struct fault
                              ? " or currency (--currency)"
                              : " or profile (--profile stripe, adyen, pragmatic or FILE)";
 
+    if (csv_table_check_header(&s->table, fault) != 0) {
+        return -1;
+    }
     if (s->settings.columns[c].requested) {
         remedy = " to a column that it has";
     } else if (s->settings.profile != NULL && c != COLUMN_CURRENCY) {
@@ -192,7 +196,7 @@ static bool is_count_row(const struct statement *s)
 
 static int read_names(struct statement *s, struct item *item, struct fault *fault)
 {
-    const struct csv_table *t = &s->table;
+    struct csv_table *t = &s->table;
     int id_column = s->columns[s->by_round ? COLUMN_ROUND : COLUMN_ID];
     char folded[ID_MAX + 1];
     struct slice id, player, currency = text(s, COLUMN_CURRENCY);
@@ -215,12 +219,31 @@ static int read_names(struct statement *s, struct item *item, struct fault *faul
     return 0;
 }
 
+/* Asks the ledger once. A failure is left to the comparison, which asks again. */
+static int scale_of(struct statement *s, const char *currency)
+{
+    size_t i = 0;
+
+    while (i < s->n_scales && strcmp(currency, s->scales[i].currency) != 0) {
+        i++;
+    }
+    if (s->ledger == NULL || i == STATEMENT_SCALES_MAX || currency[0] == '\0') {
+        return NANOS_SCALE;
+    }
+    if (i == s->n_scales) {
+        snprintf(s->scales[s->n_scales++].currency, sizeof s->scales[i].currency, "%s", currency);
+        s->scales[i].scale = s->ledger->scale(s->ledger, slice_of(currency));
+    }
+    return s->scales[i].scale < 0 ? NANOS_SCALE : s->scales[i].scale;
+}
+
 static int read_amount(struct statement *s, enum column c, const char *currency, nanos *out,
                        struct fault *fault)
 {
     nanos divisor = nanos_unit(NANOS_SCALE - (unsigned)s->settings.amount_scale);
 
-    if (csv_amount(&s->table, s->columns[c], slice_of(currency), out, fault) != 0) {
+    if (csv_amount(&s->table, s->columns[c], slice_of(currency), scale_of(s, currency), out,
+                   fault) != 0) {
         return -1;
     }
     if (*out % divisor != 0) {
@@ -293,7 +316,10 @@ static int read_item(struct statement *s, struct item *item, struct fault *fault
         item->in_progress = csv_name_in(csv_text(&s->table, s->status_column), "i|in progress");
     } else if (has(s, COLUMN_TYPE)) {
         item->type = settings_type(&s->settings, text(s, COLUMN_TYPE));
-        if (item->type == ITEM_UNTYPED) {
+        /* "*:skip" must not swallow the types that could not be decoded. */
+        if (item->type == ITEM_UNTYPED ||
+            (s->settings.has_foreign_types && text(s, COLUMN_TYPE).len > 0 &&
+             s->table.row.looks[s->columns[COLUMN_TYPE]] == CSV_LOOKS_FOREIGN)) {
             bool gateway = s->settings.counterparty == ACCOUNT_GATEWAY;
 
             return csv_cell_error(

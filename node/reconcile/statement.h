@@ -4,7 +4,7 @@
 
 #include "node/reconcile/settings.h"
 
-enum { STATEMENT_ZONES_MAX = 32 };
+enum { STATEMENT_ZONES_MAX = 32, STATEMENT_SCALES_MAX = 64 };
 
 struct statement {
     struct settings settings;
@@ -24,6 +24,12 @@ struct statement {
         struct zone *zone; /* NULL if tzdata has none of this name */
     } zones[STATEMENT_ZONES_MAX];
     size_t n_zones;
+    struct ledger_source *ledger; /* NULL in a preview */
+    struct {
+        char currency[SHORT_ID_MAX + 1];
+        int scale;
+    } scales[STATEMENT_SCALES_MAX];
+    size_t n_scales;
 
     struct slice skipped_as; /* the category of the latest row, if it is an ITEM_SKIP */
 };

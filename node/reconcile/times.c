@@ -66,7 +66,7 @@ static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, s
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault)
 {
     struct slice value = csv_text(&s->table, s->columns[COLUMN_TIME]);
-    bool split = s->date_column != CSV_NO_COLUMN && strcspn(value.base, ":") <= 2;
+    bool split = s->date_column != CSV_NO_COLUMN && csv_date_is_time(value.base);
     struct csv_date date;
 
     if (value.len == 0) {

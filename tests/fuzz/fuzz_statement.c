@@ -42,7 +42,7 @@ static int keep_going(struct ledger_source *s)
 }
 
 static void check(int (*work)(const struct reconcile_request *), FILE *file, enum account_kind kind,
-                  const char *spreadsheet)
+                  struct reconcile_options options)
 {
     struct tiny_ledger ledger = {
         .source = {.seek = seek, .next = next, .scale = scale, .poll = keep_going}};
@@ -51,7 +51,7 @@ static void check(int (*work)(const struct reconcile_request *), FILE *file, enu
     struct writer w;
     const struct reconcile_request request = {.statement = file,
                                               .counterparty = {kind, slice_of("a")},
-                                              .options.spreadsheet = spreadsheet,
+                                              .options = options,
                                               .ledger = &ledger.source,
                                               .w = &w,
                                               .problem = &problem};
@@ -77,9 +77,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     FILE *file = fmemopen((void *)data, size, "r");
 
     if (file != NULL) {
-        check(reconcile_preview, file, ACCOUNT_PROVIDER, "false");
-        check(reconcile_run, file, ACCOUNT_PROVIDER, "false");
-        check(reconcile_run, file, ACCOUNT_GATEWAY, "true");
+        check(reconcile_preview, file, ACCOUNT_PROVIDER, (struct reconcile_options){0});
+        check(reconcile_run, file, ACCOUNT_PROVIDER, (struct reconcile_options){0});
+        check(reconcile_run, file, ACCOUNT_GATEWAY,
+              (struct reconcile_options){.spreadsheet = "true"});
+        check(reconcile_run, file, ACCOUNT_PROVIDER,
+              (struct reconcile_options){.encoding = "cp949", .date_order = "ymd"});
         fclose(file);
     }
     return 0;

@@ -18,23 +18,29 @@ static void check_rule(const json_t *rule)
     assert(percent >= 0 && percent <= WEIGHT_FULL);
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static void check(FILE *file, struct weights_options options)
 {
-    FILE *file = fmemopen((void *)data, size, "r");
+    json_t *rules = json_array();
     struct fault fault;
 
-    if (file == NULL) {
-        return 0;
-    }
-    json_t *rules = json_array();
-
-    if (weights_file_read(file, (struct csv_options){0}, rules, &fault) == 0) {
+    if (weights_file_read(file, options, rules, &fault) == 0) {
         assert(json_array_size(rules) > 0 && json_array_size(rules) <= WEIGHT_RULES_MAX);
         for (size_t i = 0; i < json_array_size(rules); i++) {
             check_rule(json_array_get(rules, i));
         }
     }
     json_decref(rules);
-    fclose(file);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    FILE *file = fmemopen((void *)data, size, "r");
+
+    if (file != NULL) {
+        check(file, (struct weights_options){0});
+        check(file, (struct weights_options){.unit = "percent", .game_column = "game id"});
+        check(file, (struct weights_options){.csv.encoding = "cp949", .unit = "fraction"});
+        fclose(file);
+    }
     return 0;
 }

@@ -35,10 +35,31 @@ static int read_options(const struct ctl *ctl, json_t *rules)
     return CTL_OK;
 }
 
+static int read_mappings(const struct ctl *ctl, struct weights_options *options)
+{
+    const char *pair;
+
+    for (size_t i = 0; (pair = ctl_option_at(ctl, "map", i)) != NULL; i++) {
+        struct slice field = {pair, strcspn(pair, "=")};
+        const char **column = csv_name_in(field, "provider")  ? &options->provider_column
+                              : csv_name_in(field, "game")    ? &options->game_column
+                              : csv_name_in(field, "percent") ? &options->percent_column
+                                                              : NULL;
+
+        if (column == NULL || pair[field.len] != '=') {
+            return ctl_fail(
+                CTL_USAGE, "--map is '%s'; expected provider, game or percent, then =COLUMN", pair);
+        }
+        *column = pair + field.len + 1;
+    }
+    return CTL_OK;
+}
+
 static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
 {
-    const struct csv_options options = {.encoding = ctl_option(ctl, "encoding"),
-                                        .literal_ids = ctl_flag(ctl, "literal-ids")};
+    struct weights_options options = {.csv.encoding = ctl_option(ctl, "encoding"),
+                                      .csv.literal_ids = ctl_flag(ctl, "literal-ids"),
+                                      .unit = ctl_option(ctl, "unit")};
     struct fault fault;
     struct input in;
     const char *extension = strrchr(path, '.');
@@ -46,9 +67,9 @@ static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
     if (extension != NULL && strcasecmp(extension, ".xlsx") == 0) {
         return ctl_fail(CTL_USAGE, "%s: %s", path, NO_WORKBOOK);
     }
-    int rc = input_open(ctl, path, &in);
+    int rc = read_mappings(ctl, &options);
 
-    if (rc != CTL_OK) {
+    if (rc != CTL_OK || (rc = input_open(ctl, path, &in)) != CTL_OK) {
         return rc;
     }
     rc = in.spreadsheet ? fault_set(&fault, "%s", NO_WORKBOOK)
@@ -132,11 +153,13 @@ static int show(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_game_weight_commands[] = {
     {"game-weights add",
-     "ID [FILE] --default PERCENT [--rule GAME=PERCENT]... [--encoding NAME] [--literal-ids]", 1, 2,
-     CTL_OPERATOR, add,
+     "ID [FILE] --default PERCENT [--rule GAME=PERCENT]... [--map FIELD=COLUMN]... "
+     "[--unit percent|fraction] [--encoding NAME] [--literal-ids]",
+     1, 2, CTL_OPERATOR, add,
      "Create a set of game weights, which says how much of a stake counts towards wagering and "
      "cannot be changed. GAME is PROVIDER/GAME, or PROVIDER for its other games. FILE holds up to "
-     "1,000 rules as CSV, with the columns provider, game and percent."},
+     "1,000 rules as CSV, with the columns provider, game and percent. With --unit fraction, the "
+     "file's 0.1 is 10% and its 1 is 100%."},
     {"game-weights show", "ID", 1, 1, CTL_PLATFORM, show, "Show a set of game weights."},
     {0},
 };

@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "cluster-config/ctl/client/pager.h"
-#include "cluster-config/ctl/files/player_file.h"
+#include "cluster-config/ctl/files/last_row.h"
 #include "cluster-config/ctl/files/workbook.h"
 #include "statemachine/files/sorter.h"
 
@@ -33,7 +33,8 @@ struct import {
     struct player_file file;
     struct ctl_progress progress;
     struct fault fault;
-    uint64_t errors, rows, players, self_excluded, blocked, limits, sent, created;
+    uint64_t errors, rows, players, self_excluded, blocked, ended, limits, sent, created;
+    struct last_rows last_rows;
     struct batch batch;
 };
 
@@ -65,9 +66,12 @@ static void check_total_row(struct import *im, const struct player_row *row)
 /* Adds the row to the control totals, and writes its sort key: player, currency, line, segment. */
 static void count_row(struct import *im, const struct player_row *row, struct bytes *key)
 {
+    bool ended = row->until_ms != 0 && row->until_ms / 1000 <= time(NULL);
+
     im->rows++;
-    im->self_excluded += row->status == PLAYER_SELF_EXCLUDED;
-    im->blocked += row->status == PLAYER_BLOCKED;
+    im->ended += ended;
+    im->self_excluded += row->status == PLAYER_SELF_EXCLUDED && !ended;
+    im->blocked += row->status == PLAYER_BLOCKED && !ended;
     for (int i = 0; i < IMPORT_LIMITS; i++) {
         im->limits += row->limits[i] >= 0;
     }
@@ -96,7 +100,10 @@ static int check_rows(struct import *im, struct sorter *keys)
                 break;
             }
             report_error(im);
-        } else if (row.is_total) {
+            continue;
+        }
+        last_rows_add(&im->last_rows, &im->file, &row);
+        if (row.is_total) {
             check_total_row(im, &row);
         } else {
             count_row(im, &row, &key);
@@ -193,7 +200,9 @@ static int validate(struct import *im, const struct input *input)
 {
     struct sorter *keys = sorter_open(&im->fault);
 
-    if (keys == NULL || check_rows(im, keys) < 0 || check_duplicates(im, keys) < 0) {
+    if (keys == NULL || last_rows_mark(&im->file, &im->fault) != 0 || check_rows(im, keys) < 0 ||
+        check_duplicates(im, keys) < 0 ||
+        last_rows_check(&im->last_rows, &im->file, &im->fault) != 0) {
         report_error(im);
     }
     sorter_close(keys);
@@ -372,10 +381,10 @@ static int show_totals(const struct import *im, bool dry_run)
     const char *const columns[] = {
         "currency", "balances", "total", dry_run ? NULL : "imported", "already_imported", NULL};
     json_t *currencies = currency_totals(&im->file);
-    json_t *totals =
-        json_pack("{sI sI sI sI sI}", "rows", (json_int_t)im->rows, "players",
-                  (json_int_t)im->players, "self_excluded", (json_int_t)im->self_excluded,
-                  "blocked", (json_int_t)im->blocked, "limits", (json_int_t)im->limits);
+    json_t *totals = json_pack(
+        "{sI sI sI sI sI sI}", "rows", (json_int_t)im->rows, "players", (json_int_t)im->players,
+        "self_excluded", (json_int_t)im->self_excluded, "blocked", (json_int_t)im->blocked,
+        "ended_restrictions", (json_int_t)im->ended, "limits", (json_int_t)im->limits);
     int rc;
 
     if (!dry_run) {
@@ -437,13 +446,16 @@ static int import_players(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_import_commands[] = {
-    {"import players", "FILE [--dry-run] [--tz ZONE] [--ignore COLUMN]... " INPUT_USAGE, 1, 1,
-     CTL_PLATFORM, import_players,
+    {"import players",
+     "FILE [--dry-run] [--tz ZONE] [--ignore COLUMN]... [--last-row total|player] "
+     "[--dash zero|none] " INPUT_USAGE,
+     1, 1, CTL_PLATFORM, import_players,
      "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
      "The fields are player, currency, balance, status, until, self_excluded_until, rule_set and "
      "limits such as deposit_limit_day, stake_limit_week or loss_limit_month. The field segment is "
-     "read only with --map segment=COLUMN. See "
+     "read only with --map segment=COLUMN. --last-row says what a last row is that equals the sum "
+     "of those above, and --dash what a dash means as a limit. See "
      "docs/integrating/migration.md."},
     {0},
 };

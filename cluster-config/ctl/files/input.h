@@ -6,8 +6,9 @@
 
 /* The options of every command that reads a table. */
 #define INPUT_USAGE                                                                                \
-    "[--map FIELD=COLUMN]... [--currency CODE] [--decimal point|comma] [--date-order dmy|mdy] "    \
-    "[--encoding NAME] [--separator CHAR] [--header-line N] [--sheet NAME] [--literal-ids]"
+    "[--map FIELD=COLUMN]... [--currency CODE] [--decimal point|comma] "                           \
+    "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] [--sheet "  \
+    "NAME] [--literal-ids]"
 
 struct input {
     FILE *file;       /* seekable CSV */

@@ -122,11 +122,17 @@ static int find_columns(struct player_file *f, struct fault *fault)
             t->amounts.columns[column] = field == IMPORT_BALANCE || field >= IMPORT_FIRST_LIMIT;
             t->dates.columns[column] = field == IMPORT_UNTIL || field == IMPORT_EXCLUDED_UNTIL;
         } else if (field == IMPORT_PLAYER || f->mapped[field] != NULL) {
+            if (csv_table_check_header(t, fault) != 0) {
+                return -1;
+            }
             return fault_set(fault,
                              "the header in line %" PRIu64
                              " has no column '%.*s'; name it with --map FIELD=COLUMN",
                              t->header.line, (int)strcspn(names, "|"), names);
         }
+    }
+    if (csv_table_check_header(t, fault) != 0) {
+        ctl_fail(CTL_OK, "%s", fault->text);
     }
     for (int i = 0; i < t->header.n_cells; i++) {
         if (!used[i] && t->header.cells[i].len > 0 &&
@@ -135,6 +141,16 @@ static int find_columns(struct player_file *f, struct fault *fault)
         }
     }
     return 0;
+}
+
+static int check_choice(const struct ctl *ctl, const char *name, const char *first,
+                        const char *second, struct fault *fault)
+{
+    const char *value = ctl_option(ctl, name);
+
+    return value == NULL || strcmp(value, first) == 0 || strcmp(value, second) == 0
+               ? 0
+               : fault_set(fault, "--%s is '%s'; expected %s or %s", name, value, first, second);
 }
 
 int player_file_open(struct player_file *f, struct ctl *ctl, const struct input *input,
@@ -157,7 +173,9 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct input 
     if (f->zone == NULL) {
         return fault_set(fault, "unknown time zone '%s'; expected a name such as Europe/Malta", tz);
     }
-    if (read_mappings(f, fault) != 0 ||
+    if (check_choice(ctl, "dash", "zero", "none", fault) != 0 ||
+        check_choice(ctl, "last-row", "total", "player", fault) != 0 ||
+        read_mappings(f, fault) != 0 ||
         csv_table_open(&f->table, input->file, &options, fault) != 0) {
         return -1;
     }
@@ -256,6 +274,23 @@ static int check_rule_set(struct player_file *f, struct slice id, struct fault *
     return 0;
 }
 
+/* A dash is no limit, but an accounting format writes a limit of zero as a dash between spaces. */
+static int read_dash(const struct player_file *f, int column, const struct import_currency *c,
+                     nanos *out, struct fault *fault)
+{
+    const char *meaning = ctl_option(f->ctl, "dash");
+
+    if (meaning == NULL && f->table.row.padded_dash && c != NULL) {
+        return csv_cell_error(&f->table, column, fault,
+                              "is ambiguous; set --dash to zero if it allows nothing, as in an "
+                              "accounting format, or to none if there is no limit");
+    }
+    if (meaning != NULL && strcmp(meaning, "zero") == 0 && c != NULL) {
+        *out = 0;
+    }
+    return 0;
+}
+
 /* Leaves *out unchanged if the cell is empty. */
 static int read_amount(struct player_file *f, int field, const struct import_currency *c,
                        nanos *out, struct fault *fault)
@@ -263,6 +298,10 @@ static int read_amount(struct player_file *f, int field, const struct import_cur
     struct csv_table *t = &f->table;
     int column = f->columns[field];
 
+    if (field != IMPORT_BALANCE && column != CSV_NO_COLUMN && column < t->row.n_cells &&
+        slice_is(t->row.cells[column], "-")) {
+        return read_dash(f, column, c, out, fault);
+    }
     if (text(f, field).len == 0 ||
         (field != IMPORT_BALANCE && csv_name_in(text(f, field), "none|no limit|unlimited"))) {
         return 0;
@@ -271,7 +310,7 @@ static int read_amount(struct player_file *f, int field, const struct import_cur
         return csv_cell_error(t, column, fault,
                               "has no currency; add a currency column or use --currency");
     }
-    if (csv_amount(t, column, slice_of(c->code), out, fault) != 0) {
+    if (csv_amount(t, column, slice_of(c->code), c->scale, out, fault) != 0) {
         return -1;
     }
     nanos unit = nanos_unit((unsigned)c->scale);
@@ -362,6 +401,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         read_currency(f, row, fault) != 0) {
         return -1;
     }
+    row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
     if (row->is_total) {
         bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
                        !slice_is(text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
@@ -369,7 +409,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         row->currency = has_sum ? row->currency : NULL;
         return row->currency != NULL
                    ? csv_amount(t, f->columns[IMPORT_BALANCE], slice_of(row->currency->code),
-                                &row->balance, fault)
+                                row->currency->scale, &row->balance, fault)
                    : 0;
     }
     if (!long_id_valid(row->player)) {

@@ -31,6 +31,7 @@ struct import_currency {
     int scale; /* -1: the cluster has no such currency */
     uint64_t balances;
     nanos in_file, imported, already_imported;
+    uint64_t total_line; /* a total row without a known label, by --last-row total; or 0 */
 };
 
 struct player_row {

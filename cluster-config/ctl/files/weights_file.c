@@ -3,15 +3,29 @@
 #include "statemachine/base/id.h"
 #include "statemachine/types/bonus/weights.h"
 
+/* Removes a percent sign and any kind of space beside it. Returns whether there was a sign. */
+static bool strip_sign(struct slice *text)
+{
+    static const char *const marks[] = {"%", "％", " ", "\u00a0", "\u202f", "\u2009"};
+    bool has_sign = text->len > 0 && text->base[0] == '%'; /* Turkish writes %10 */
+
+    *text = (struct slice){text->base + has_sign, text->len - has_sign};
+    for (size_t i = 0; i < sizeof marks / sizeof *marks; i++) {
+        size_t len = strlen(marks[i]);
+
+        while (text->len >= len && memcmp(text->base + text->len - len, marks[i], len) == 0) {
+            text->len -= len;
+            has_sign |= i < 2;
+        }
+    }
+    return has_sign;
+}
+
 json_t *weights_parse_percent(struct slice text)
 {
     static const char *const zero_fractions[] = {".0", ",0", ".00", ",00"};
-    bool has_sign = text.len > 0 && text.base[text.len - 1] == '%';
+    bool has_sign = strip_sign(&text);
     uint64_t percent;
-
-    while (text.len > 0 && (text.base[text.len - 1] == '%' || text.base[text.len - 1] == ' ')) {
-        text.len--;
-    }
     size_t whole = text.len;
 
     for (size_t i = 0; i < sizeof zero_fractions / sizeof *zero_fractions; i++) {
@@ -37,67 +51,170 @@ bool weights_add_rule(json_t *rules, json_t *game, struct slice percent)
 
 enum { PROVIDER, GAME, PERCENT, COLUMNS };
 
-static const char *const column_names[COLUMNS] = {"provider", "game", "percent|weight"};
+static const char *const fields[COLUMNS] = {"provider", "game", "percent"};
+static const char *const column_names[COLUMNS] = {"provider|provider id|provider code",
+                                                  "game|game id|game code", "percent|weight"};
+
+struct weights_file {
+    struct csv_table table;
+    const char *mapped[COLUMNS];
+    int columns[COLUMNS];
+    const char *unit;
+    bool has_bare_one, has_percentage; /* 1 without a sign; a value that no fraction can be */
+};
 
 static bool is_column(const void *context, struct slice name)
 {
-    (void)context;
-    return csv_name_in(name, "provider|game|percent|weight");
-}
-
-static int read_rows(struct csv_table *t, json_t *rules, struct fault *fault)
-{
-    int columns[COLUMNS], rc;
+    const struct weights_file *f = context;
 
     for (int c = 0; c < COLUMNS; c++) {
-        if (csv_table_find(t, column_names[c], &columns[c], fault) != 0) {
+        if (csv_name_in(name, f->mapped[c] != NULL ? f->mapped[c] : column_names[c])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int find_columns(struct weights_file *f, struct fault *fault)
+{
+    for (int c = 0; c < COLUMNS; c++) {
+        const char *names = f->mapped[c] != NULL ? f->mapped[c] : column_names[c];
+
+        if (csv_table_find(&f->table, names, &f->columns[c], fault) != 0) {
             return -1;
         }
         /* A misnamed game column would turn a game's rule into its provider's. */
-        if (columns[c] == CSV_NO_COLUMN) {
-            return fault_set(fault, "expected the columns provider, game and percent");
+        if (f->columns[c] == CSV_NO_COLUMN) {
+            return csv_table_check_header(&f->table, fault) != 0
+                       ? -1
+                       : fault_set(fault,
+                                   "expected the columns provider, game and percent; name "
+                                   "another with --map %s=COLUMN",
+                                   fields[c]);
         }
     }
-    while ((rc = csv_table_next(t, fault)) == 1) {
-        struct slice provider, game;
-
-        if (json_array_size(rules) >= WEIGHT_RULES_MAX) {
-            return fault_set(fault, "a set has at most %d rules", WEIGHT_RULES_MAX);
-        }
-        if (csv_id(t, columns[PROVIDER], &provider, fault) != 0 ||
-            csv_id(t, columns[GAME], &game, fault) != 0) {
-            return -1;
-        }
-        if (!id_valid(provider)) {
-            return csv_cell_error(t, columns[PROVIDER], fault,
-                                  "is not a provider's id; expected " SHORT_ID_RULE);
-        }
-        if (game.len > 0 && !long_id_valid(game)) {
-            return csv_cell_error(t, columns[GAME], fault,
-                                  "is not a game's id; expected " LONG_ID_RULE);
-        }
-        json_t *rule = json_pack("{ss%}", "provider", provider.base, provider.len);
-
-        if (game.len > 0) {
-            json_object_set_new(rule, "game", json_stringn(game.base, game.len));
-        }
-        if (!weights_add_rule(rules, rule, csv_text(t, columns[PERCENT]))) {
-            return csv_cell_error(t, columns[PERCENT], fault, "is not %s", PERCENT_RULE);
-        }
-    }
-    return rc;
+    return 0;
 }
 
-int weights_file_read(FILE *file, struct csv_options options, json_t *rules, struct fault *fault)
+/* Beside game_id, the column game may hold titles, whose rules would match no bet. */
+static int check_rivals(const struct weights_file *f, struct fault *fault)
+{
+    const struct csv_table *t = &f->table;
+
+    for (int c = 0; c < COLUMNS; c++) {
+        for (int i = 0; f->mapped[c] == NULL && i < t->header.n_cells; i++) {
+            if (csv_name_in(t->header.cells[i], column_names[c]) && csv_text(t, i).len > 0 &&
+                !slice_equal(csv_text(t, i), csv_text(t, f->columns[c]))) {
+                struct slice other = t->header.cells[f->columns[c]];
+
+                return csv_cell_error(t, i, fault,
+                                      "differs from column %.*s; choose one with --map %s=COLUMN",
+                                      csv_excerpt(other, 40), other.base, fields[c]);
+            }
+        }
+    }
+    return 0;
+}
+
+/* A new integer for 0.1 or 0,1; NULL unless that is a whole percentage. */
+static json_t *parse_fraction(const char *text)
+{
+    const struct csv_number_style style = {.decimal_mark = strchr(text, ',') != NULL ? ',' : '.'};
+    nanos value, percent = nanos_unit(2);
+
+    return csv_number_parse(text, style, &value) == 0 && value >= 0 && value % percent == 0 &&
+                   value / percent <= WEIGHT_FULL
+               ? json_integer((json_int_t)(value / percent))
+               : NULL;
+}
+
+static int read_weight(struct weights_file *f, json_t *rule, struct fault *fault)
+{
+    char narrow[CSV_NARROW_MAX], with_sign[CSV_NARROW_MAX + 1];
+    const char *text = csv_narrow(csv_text(&f->table, f->columns[PERCENT]).base, narrow);
+    bool bare = strchr(text, '%') == NULL;
+    bool fraction = bare && f->unit != NULL && strcmp(f->unit, "fraction") == 0;
+
+    if (bare && f->unit != NULL && !fraction && strlen(text) < CSV_NARROW_MAX) {
+        snprintf(with_sign, sizeof with_sign, "%s%%", text);
+        text = with_sign;
+    }
+    json_t *weight = fraction ? parse_fraction(text) : weights_parse_percent(slice_of(text));
+
+    f->has_bare_one |= bare && json_integer_value(weight) == 1;
+    f->has_percentage |= bare && json_integer_value(weight) > 1;
+    if (json_object_set_new(rule, "percent", weight) == 0) {
+        return 0;
+    }
+    return csv_cell_error(&f->table, f->columns[PERCENT], fault, "is not %s",
+                          fraction ? "a fraction from 0 to 1 in hundredths, such as 0.1"
+                                   : PERCENT_RULE "; --unit fraction reads 0.1 as 10%");
+}
+
+static int read_rule(struct weights_file *f, json_t *rules, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    struct slice provider, game;
+
+    if (json_array_size(rules) >= WEIGHT_RULES_MAX) {
+        return fault_set(fault, "a set has at most %d rules", WEIGHT_RULES_MAX);
+    }
+    if (check_rivals(f, fault) != 0 || csv_id(t, f->columns[PROVIDER], &provider, fault) != 0 ||
+        csv_id(t, f->columns[GAME], &game, fault) != 0) {
+        return -1;
+    }
+    if (!id_valid(provider)) {
+        return csv_cell_error(t, f->columns[PROVIDER], fault,
+                              "is not a provider's id; expected " SHORT_ID_RULE);
+    }
+    if (game.len > 0 && !long_id_valid(game)) {
+        return csv_cell_error(t, f->columns[GAME], fault,
+                              "is not a game's id; expected " LONG_ID_RULE);
+    }
+    json_t *rule = json_pack("{ss%}", "provider", provider.base, provider.len);
+
+    if (game.len > 0) {
+        json_object_set_new(rule, "game", json_stringn(game.base, game.len));
+    }
+    json_array_append_new(rules, rule);
+    return read_weight(f, rule, fault);
+}
+
+static int read_rules(struct weights_file *f, json_t *rules, struct fault *fault)
 {
     size_t before = json_array_size(rules);
-    struct csv_table table;
+    int rc;
 
-    options.is_column = is_column;
-    int rc =
-        csv_table_open(&table, file, &options, fault) != 0 ? -1 : read_rows(&table, rules, fault);
-
-    csv_table_close(&table);
+    while ((rc = csv_table_next(&f->table, fault)) == 1) {
+        if (read_rule(f, rules, fault) != 0) {
+            return -1;
+        }
+    }
+    if (rc == 0 && f->unit == NULL && f->has_bare_one && !f->has_percentage) {
+        return fault_set(fault, "the weights without a percent sign are all 0 or 1; set --unit to "
+                                "fraction if 1 is 100%%, or to percent if it is 1%%");
+    }
     return rc == 0 && json_array_size(rules) == before ? fault_set(fault, "the file has no rules")
                                                        : rc;
+}
+
+int weights_file_read(FILE *file, struct weights_options options, json_t *rules,
+                      struct fault *fault)
+{
+    struct weights_file f = {
+        .mapped = {options.provider_column, options.game_column, options.percent_column},
+        .unit = options.unit};
+
+    if (f.unit != NULL && strcmp(f.unit, "percent") != 0 && strcmp(f.unit, "fraction") != 0) {
+        return fault_set(fault, "--unit is '%s'; expected percent or fraction", f.unit);
+    }
+    options.csv.is_column = is_column;
+    options.csv.context = &f;
+    int rc =
+        csv_table_open(&f.table, file, &options.csv, fault) != 0 || find_columns(&f, fault) != 0
+            ? -1
+            : read_rules(&f, rules, fault);
+
+    csv_table_close(&f.table);
+    return rc;
 }

@@ -15,8 +15,16 @@ json_t *weights_parse_percent(struct slice text);
  */
 bool weights_add_rule(json_t *rules, json_t *game, struct slice percent);
 
+/* As typed; NULL if absent. */
+struct weights_options {
+    struct csv_options csv;
+    const char *unit; /* "percent" or "fraction" */
+    const char *provider_column, *game_column, *percent_column;
+};
+
 /* Appends the rules of a borrowed, seekable CSV file, up to WEIGHT_RULES_MAX in all. Returns 0, or
  * -1 with the fault set. */
-int weights_file_read(FILE *file, struct csv_options options, json_t *rules, struct fault *fault);
+int weights_file_read(FILE *file, struct weights_options options, json_t *rules,
+                      struct fault *fault);
 
 #endif

@@ -27,9 +27,11 @@ from xml.etree import ElementTree
 
 try:
     from openpyxl.reader.excel import ExcelReader
+    from openpyxl.reader.strings import read_string_table
     from openpyxl.styles.numbers import BUILTIN_FORMATS
     from openpyxl.utils.cell import range_boundaries
     from openpyxl.utils.datetime import from_excel
+    from openpyxl.xml.constants import SHARED_STRINGS
 except ImportError:
     sys.exit("reading a workbook needs the package python3-openpyxl; or save the sheet as CSV")
 
@@ -40,7 +42,7 @@ EXACT_DIGITS = 15  # that a spreadsheet keeps of a number
 UNCALCULATED = "#UNCALCULATED!"
 MERGED = "#MERGED!"  # precedes a value that a merged cell repeats from a row above
 TEXT = "#TEXT!"  # precedes text such as 25.000, whose point may group thousands
-GROUPED = re.compile(r"([A-Z]{3}|R)?\W*\d{1,3}\.\d{3}\W*([A-Z]{3})?")
+GROUPED = re.compile(r"\D*\d{1,3}[.\uff0e]\d{3}\D*")
 
 # Built-in formats that depend on the locale, and are dates or times in all.
 LOCAL_DATE_FORMATS = [*range(27, 37), *range(50, 59)]
@@ -126,7 +128,12 @@ def open_book(file: IO[bytes], values: bool) -> Any:
     """Leaves out styles and properties, where openpyxl refuses much that Excel accepts."""
     reader = ExcelReader(file, read_only=True, data_only=values, keep_links=False)
     reader.read_manifest()
-    reader.read_strings()
+    # Some writers declare the table of strings but leave it out, or spell its name differently.
+    declared = reader.package.find(SHARED_STRINGS)
+    wanted = declared.PartName[1:] if declared is not None else "xl/sharedStrings.xml"
+    for name in reader.archive.namelist():
+        if name.lower() == wanted.lower():
+            reader.shared_strings = read_string_table(reader.archive.open(name))
     reader.read_workbook()
     reader.read_chartsheet = lambda *_: None
     reader.read_worksheets()

@@ -1,11 +1,10 @@
-/* Typed access to the cells of a table's current row. */
+/* Text and ids in the cells of a table's current row. */
 #include "statemachine/files/csv/table.h"
 
 #include <inttypes.h>
 #include <strings.h>
 
-enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
-enum { EXCERPT_MAX = 40 };
+enum { EXCERPT_MAX = 40, UTF8_CELLS_ENOUGH = 100 };
 
 int csv_excerpt(struct slice text, size_t max)
 {
@@ -23,19 +22,47 @@ static struct slice cell_at(const struct csv_row *row, int column)
     return column >= 0 && column < row->n_cells ? row->cells[column] : slice_of("");
 }
 
+static int cell_error(const struct csv_table *t, int column, const char *message,
+                      const char *advice, struct fault *fault)
+{
+    struct slice name = cell_at(&t->header, column), value = cell_at(&t->row, column);
+
+    return fault_set(fault, "line %" PRIu64 ", column %.*s: '%.*s' %s%s", t->row.line,
+                     csv_excerpt(name, EXCERPT_MAX), name.base, csv_excerpt(value, EXCERPT_MAX),
+                     value.base, message, advice);
+}
+
+static int encoding_error(const struct csv_table *t, int column, const struct csv_evidence *e,
+                          struct fault *fault)
+{
+    char advice[CSV_ADVICE_MAX];
+
+    return cell_error(t, column, "is in an unknown encoding; ", csv_encoding_advice(e, advice),
+                      fault);
+}
+
+static enum csv_look look_at(const struct csv_table *t, int column)
+{
+    return cell_at(&t->row, column).len > 0 ? t->row.looks[column] : CSV_LOOKS_ASCII;
+}
+
 int csv_cell_error(const struct csv_table *t, int column, struct fault *fault, const char *format,
                    ...)
 {
-    struct slice name = cell_at(&t->header, column), value = cell_at(&t->row, column);
     char message[sizeof fault->text];
     va_list args;
 
     va_start(args, format);
     vsnprintf(message, sizeof message, format, args);
     va_end(args);
-    return fault_set(fault, "line %" PRIu64 ", column %.*s: '%.*s' %s", t->row.line,
-                     csv_excerpt(name, EXCERPT_MAX), name.base, csv_excerpt(value, EXCERPT_MAX),
-                     value.base, message);
+    /* A no-break space or a currency sign is doubtful in an id, but not beside a number. */
+    bool is_amount = column != CSV_NO_COLUMN && t->amounts.columns[column];
+    bool garbled = look_at(t, column) == CSV_LOOKS_FOREIGN ||
+                   (look_at(t, column) == CSV_LOOKS_DOUBTFUL &&
+                    (!is_amount || csv_reader_evidence(t->reader)->sample_run > 1));
+
+    return garbled ? encoding_error(t, column, csv_reader_evidence(t->reader), fault)
+                   : cell_error(t, column, message, "", fault);
 }
 
 struct slice csv_text(const struct csv_table *t, int column)
@@ -83,28 +110,50 @@ static bool is_formula_error(struct slice s)
     return false;
 }
 
-static int formula_error(const struct csv_table *t, int column, struct fault *fault)
+int csv_check_formula(const struct csv_table *t, int column, struct fault *fault)
 {
-    return csv_cell_error(t, column, fault,
-                          "is a formula without a result; correct or recalculate it in a "
-                          "spreadsheet, and save the file");
+    return is_formula_error(cell_at(&t->row, column))
+               ? csv_cell_error(t, column, fault,
+                                "is a formula without a result; correct or recalculate it in a "
+                                "spreadsheet, and save the file")
+               : 0;
 }
 
-int csv_id(const struct csv_table *t, int column, struct slice *out, struct fault *fault)
+/* A short id can pass for UTF-8 or Windows-1252 by chance, so the rest of the file has a say. */
+static bool file_looks_legacy(struct csv_table *t)
+{
+    if (!t->evidence_scanned) {
+        struct fault ignored; /* left to the main pass */
+        struct csv_reader *r = csv_reader_open(t->file, NULL, t->separator, &ignored);
+        struct csv_row row;
+
+        while (r != NULL && t->evidence.for_utf8 < UTF8_CELLS_ENOUGH &&
+               csv_reader_next(r, &row, &ignored) == 1) {
+            t->evidence = *csv_reader_evidence(r);
+        }
+        csv_reader_close(r);
+        t->evidence_scanned = true;
+    }
+    return t->evidence.for_legacy > t->evidence.for_utf8;
+}
+
+int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fault)
 {
     struct slice s = t->options.literal_ids ? cell_at(&t->row, column) : csv_text(t, column);
+    enum csv_look look = t->options.spreadsheet ? CSV_LOOKS_ASCII : look_at(t, column);
 
     *out = s;
-    if (s.len > 0 && t->row.undecodable[column]) {
-        return csv_cell_error(
-            t, column, fault,
-            "is in an unknown encoding; set encoding (--encoding), for example to windows-1251");
+    if (look >= CSV_LOOKS_DOUBTFUL) {
+        return encoding_error(t, column, csv_reader_evidence(t->reader), fault);
+    }
+    if (look != CSV_LOOKS_ASCII && file_looks_legacy(t)) {
+        return encoding_error(t, column, &t->evidence, fault);
     }
     if (s.len == 0 || t->options.literal_ids) {
         return 0;
     }
-    if (is_formula_error(s)) {
-        return formula_error(t, column, fault);
+    if (csv_check_formula(t, column, fault) != 0) {
+        return -1;
     }
     if (is_scientific(s.base)) {
         return csv_cell_error(t, column, fault,
@@ -121,10 +170,11 @@ int csv_id(const struct csv_table *t, int column, struct slice *out, struct faul
 
 int csv_total_label(const struct csv_table *t)
 {
-    static const char *const labels[] = {"total",          "totals",      "subtotal", "sub-total",
-                                         "gesamtergebnis", "grand total", "sum",      "summe",
-                                         "gesamt",         "totale",      "totaal",   "итого",
-                                         "Итого",          "合计",        "合計",     "합계"};
+    static const char *const labels[] = {
+        "total",  "totals", "subtotal", "sub-total", "gesamtergebnis", "grand total", "sum",
+        "summe",  "gesamt", "totale",   "totaal",    "итого",          "Итого",       "Общий итог",
+        "합계",   "합 계",  "총합계",   "총 합계",   "총계",           "소계",        "合計",
+        "総合計", "総計",   "小計",     "合计",      "总计",           "小计",        "總計"};
     int column = 0;
 
     while (column < t->row.n_cells - 1 && (t->row.cells[column].len == 0 || t->merged[column])) {
@@ -141,132 +191,8 @@ int csv_total_label(const struct csv_table *t)
     }
     /* Excel labels its subtotals "EUR Total". */
     const char *last_word = strrchr(text, ' ');
-    bool subtotal = last_word != NULL && strcasecmp(last_word, " total") == 0;
+    bool subtotal =
+        last_word != NULL && csv_name_in(slice_of(last_word), "total|요약|합계|集計|汇总|合計");
 
     return subtotal && !t->options.literal_ids ? column : CSV_NO_COLUMN;
-}
-
-static unsigned amount_readings(const struct csv_table *t, const char *text, struct slice currency,
-                                nanos out[static 2])
-{
-    struct csv_number_style point = {'.', t->options.spreadsheet, currency},
-                            comma = {',', false, currency};
-
-    return (csv_number_parse(text, point, &out[0]) == 0 ? FIRST : 0U) |
-           (csv_number_parse(text, comma, &out[1]) == 0 ? SECOND : 0U);
-}
-
-static unsigned date_readings(const char *text, struct csv_date out[static 2])
-{
-    return (csv_date_parse(text, false, &out[0]) == 0 ? FIRST : 0U) |
-           (csv_date_parse(text, true, &out[1]) == 0 ? SECOND : 0U);
-}
-
-/* Collects the readings of all values that have only one. Errors are left to the main pass. */
-static void scan(struct csv_table *t, struct csv_convention *c)
-{
-    struct fault ignored;
-    struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, t->separator, &ignored);
-    struct csv_date dates[2];
-    nanos amounts[2];
-    struct csv_row row;
-
-    c->scanned = true;
-    while (r != NULL && c->readings != BOTH && csv_reader_next(r, &row, &ignored) == 1) {
-        for (int i = 0; i < row.n_cells && row.line > t->header.line; i++) {
-            if (c->columns[i]) {
-                const char *text = row.cells[i].base;
-                unsigned valid = c == &t->dates ? date_readings(text, dates)
-                                                : amount_readings(t, text, slice_of(""), amounts);
-
-                c->readings |= valid == BOTH ? 0 : valid;
-            }
-        }
-    }
-    csv_reader_close(r);
-}
-
-/* Narrows a value's valid readings to one, or returns 0 (invalid) or BOTH (ambiguous). `usual`
- * applies if the file gives no evidence. */
-static unsigned choose(struct csv_table *t, struct csv_convention *c, unsigned valid, bool equal,
-                       unsigned usual)
-{
-    if (c->forced) {
-        return valid & c->readings;
-    }
-    if (valid != BOTH) {
-        return valid;
-    }
-    if (equal) {
-        return FIRST;
-    }
-    if (!c->scanned) {
-        scan(t, c);
-    }
-    return c->readings != 0 ? c->readings : usual;
-}
-
-int csv_amount(struct csv_table *t, int column, struct slice currency, nanos *out,
-               struct fault *fault)
-{
-    struct slice text = csv_text(t, column);
-    nanos values[2] = {0, 0};
-    unsigned valid =
-        strlen(text.base) == text.len ? amount_readings(t, text.base, currency, values) : 0;
-    /* Locales that write 1.234 for a thousand do not separate fields with commas. */
-    bool plain = t->separator == ',' && strchr(text.base, ',') == NULL && (valid & FIRST) != 0;
-    unsigned reading =
-        plain && t->options.spreadsheet && !t->typed[column]
-            ? FIRST
-            : choose(t, &t->amounts, valid, values[0] == values[1], plain ? FIRST : BOTH);
-
-    if (reading == BOTH) {
-        return csv_cell_error(t, column, fault,
-                              "is ambiguous; set decimal (--decimal) to point or comma, whichever "
-                              "starts the fraction");
-    }
-    if (reading == 0 && is_formula_error(text)) {
-        return formula_error(t, column, fault);
-    }
-    if (reading == 0) {
-        return csv_cell_error(t, column, fault, "%s",
-                              valid != 0
-                                  ? "contradicts the option decimal (--decimal)"
-                                  : "is not an amount; expected a number such as 1234.50, with at "
-                                    "most 19 digits before the point and 9 after it");
-    }
-    if (t->merged[column] && values[reading == SECOND] != 0) {
-        return csv_cell_error(
-            t, column, fault,
-            "is merged over several rows; unmerge it, and give each row its own amount");
-    }
-    *out = values[reading == SECOND];
-    return 0;
-}
-
-int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault)
-{
-    struct slice text = csv_text(t, column);
-    struct csv_date values[2] = {{0}};
-    unsigned valid = strlen(text.base) == text.len ? date_readings(text.base, values) : 0;
-    bool dotted = strcspn(text.base, ".") <= 2; /* 03.04.2026 starts with the day */
-    unsigned reading =
-        choose(t, &t->dates, valid, values[0].ms == values[1].ms, dotted ? FIRST : BOTH);
-
-    if (reading == BOTH) {
-        return csv_cell_error(t, column, fault,
-                              "is ambiguous; set date_order (--date-order) to dmy or mdy");
-    }
-    if (reading == 0 && is_formula_error(text)) {
-        return formula_error(t, column, fault);
-    }
-    if (reading == 0) {
-        return csv_cell_error(
-            t, column, fault, "%s",
-            valid != 0
-                ? "contradicts the option date_order (--date-order)"
-                : "is not a date; expected a form such as 2026-03-31 or 2026-03-31 14:30:00+02:00");
-    }
-    *out = values[reading == SECOND];
-    return 0;
 }

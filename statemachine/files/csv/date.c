@@ -3,6 +3,8 @@
 #include <ctype.h>
 #include <strings.h>
 
+#include "statemachine/files/csv/encoding.h"
+
 enum { SERIAL_OF_1970 = 25569, DAYS_BEFORE_1970 = 719162, MINUTE_MS = 60000 };
 
 /* A run of digits, or a month's name if `digits` is 0. */
@@ -28,6 +30,22 @@ static bool skip(const char **at, const char *word)
     *at += found ? strlen(word) : 0;
     return found;
 }
+
+/* Skips spaces and one of `words`, or nothing. */
+static bool skip_word(const char **at, const char *const *words)
+{
+    const char *next = *at + strspn(*at, " ");
+
+    for (; (*next & 0x80) != 0 && *words != NULL; words++) {
+        if (skip(&next, *words)) {
+            *at = next + strspn(next, " ");
+            return true;
+        }
+    }
+    return false;
+}
+
+#define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 /* Reads a name, or three or more of its first letters. Returns its position from 1, or 0. */
 static int read_name(const char **at, const char *const *names)
@@ -76,7 +94,44 @@ static int64_t day_number(int64_t year, int64_t month, int64_t day)
     return year * 365 + year / 4 - year / 100 + year / 400 + day - 1 - DAYS_BEFORE_1970;
 }
 
-static int64_t read_day(const char **at, bool month_first)
+/* As in (수), 수요일, (水), 水曜日 or 星期三. */
+static void skip_weekday(const char **at)
+{
+    const char *next = *at + strspn(*at, " .(");
+
+    skip_word(&next, WORDS("星期", "周", "週"));
+    if (skip_word(&next, WORDS("월", "화", "수", "목", "금", "토", "일", "月", "火", "水", "木",
+                               "金", "土", "日", "一", "二", "三", "四", "五", "六", "天"))) {
+        skip_word(&next, WORDS("요일", "曜日"));
+        skip(&next, ")");
+        *at = next;
+    }
+}
+
+/* 2027년 12월 1일, 2027年12月1日 or 令和9年12月1日. Leaves *at unchanged for any other form. */
+static int64_t read_marked_day(const char **at, enum csv_date_order order)
+{
+    const char *next = *at;
+    bool reiwa = skip(&next, "令和");
+    struct part year = read_number(&next, 4);
+
+    if (!skip_word(&next, WORDS("년", "年"))) {
+        return -1;
+    }
+    int64_t month = read_number(&next, 2).value;
+    bool marked = skip_word(&next, WORDS("월", "月"));
+    int64_t day = read_number(&next, 2).value;
+
+    *at = next;
+    if (!marked || !skip_word(at, WORDS("일", "日", "号", "號"))) {
+        return -1;
+    }
+    /* Two digits may count the years of an era. */
+    year.value += reiwa ? 2018 : year.digits == 2 && order == CSV_YMD ? 2000 : 0;
+    return year.value <= 9999 ? day_number(year.value, month, day) : -1;
+}
+
+static int64_t read_day(const char **at, enum csv_date_order order)
 {
     static const char *const weekdays[] = {"monday", "tuesday",  "wednesday", "thursday",
                                            "friday", "saturday", "sunday",    NULL};
@@ -85,6 +140,7 @@ static int64_t read_day(const char **at, bool month_first)
                                          "november", "december", NULL};
     struct part p[3] = {{0}};
     char separator = 0;
+    bool month_first = order == CSV_MDY;
 
     read_name(at, weekdays);
     for (int i = 0; i < 3; i++) {
@@ -105,6 +161,10 @@ static int64_t read_day(const char **at, bool month_first)
     bool named = p[0].digits == 0 || p[1].digits == 0;
     if (named) {
         month_first = p[0].digits == 0;
+    } else if (order == CSV_YMD) {
+        return p[0].digits == 2 && p[2].digits <= 2
+                   ? day_number(2000 + p[0].value, p[1].value, p[2].value)
+                   : -1;
     }
     if (p[2].digits == 2 && (named || separator != '-')) { /* 26-03-04 may start with the year */
         p[2].value += 2000;
@@ -112,24 +172,43 @@ static int64_t read_day(const char **at, bool month_first)
     return day_number(p[2].value, p[!month_first].value, p[month_first].value);
 }
 
+enum half_day { HOURS_24, AM, PM };
+
+static enum half_day read_half_day(const char **at)
+{
+    if (skip(at, "am") || skip_word(at, WORDS("오전", "午前", "上午"))) {
+        return AM;
+    }
+    return skip(at, "pm") || skip_word(at, WORDS("오후", "午後", "下午")) ? PM : HOURS_24;
+}
+
 /* Milliseconds since midnight, or -1. */
 static int64_t read_time(const char **at)
 {
-    int64_t hour = read_number(at, 2).value;
-    skip(at, ":");
+    enum half_day half = read_half_day(at);
+
+    *at += half != HOURS_24 && **at == ' ';
+    struct part hours = read_number(at, 2);
+    bool marked = !skip(at, ":") && skip_word(at, WORDS("시", "時", "时", "点", "點"));
     struct part minute = read_number(at, 2);
+
+    if (marked && (minute.digits == 0 || skip_word(at, WORDS("분", "分")))) {
+        minute.digits = 2;
+    }
     skip(at, ":");
     struct part second = read_number(at, 2);
-    int64_t ms = second.digits > 0 ? read_fraction(at, 1000) : 0;
+    int64_t ms = second.digits > 0 ? read_fraction(at, 1000) : 0, hour = hours.value;
 
+    skip_word(at, WORDS("초", "秒"));
     if (!skip(at, " ")) {
         skip(at, "\u202f");
     }
-    bool pm = skip(at, "pm");
-    if (pm || skip(at, "am")) {
-        hour = hour > 12 ? 24 : hour % 12 + (pm ? 12 : 0);
+    half = half != HOURS_24 ? half : read_half_day(at);
+    if (half != HOURS_24) {
+        hour = hour > 12 ? 24 : hour % 12 + (half == PM ? 12 : 0);
     }
-    if (hour > 23 || minute.digits != 2 || minute.value > 59 || second.value > 60) {
+    if (hours.digits == 0 || hour > 23 || minute.digits != 2 || minute.value > 59 ||
+        second.value > 60) {
         return -1;
     }
     return (hour * 60 + minute.value) * MINUTE_MS + second.value * 1000 + ms;
@@ -185,20 +264,37 @@ static bool read_timestamp(const char *text, struct csv_date *out)
     return *text == '\0';
 }
 
-int csv_date_parse(const char *text, bool month_first, struct csv_date *out)
+int csv_date_parse(const char *text, enum csv_date_order order, struct csv_date *out)
 {
+    char narrow[CSV_NARROW_MAX];
+    const char *start = text = csv_narrow(text, narrow);
+
     if (read_timestamp(text, out)) {
         return 0;
     }
-    int64_t day = read_day(&text, month_first);
+    int64_t day = read_marked_day(&text, order);
+
+    day = text != start ? day : read_day(&text, order);
+    skip_weekday(&text);
     skip(&text, " at ");
     text += strspn(text, " ,.Tt");
     *out = (struct csv_date){.ms = day * ZONE_DAY_MS};
     return day >= 0 && (*text == '\0' || csv_date_set_time(out, text) == 0) ? 0 : -1;
 }
 
+bool csv_date_is_time(const char *text)
+{
+    bool numeric = text[strspn(text, "0123456789 +-.,")] == '\0';
+
+    return strcspn(text, ":") <= 2 ||
+           (!numeric && csv_date_set_time(&(struct csv_date){0}, text) == 0);
+}
+
 int csv_date_set_time(struct csv_date *date, const char *text)
 {
+    char narrow[CSV_NARROW_MAX];
+
+    text = csv_narrow(text, narrow);
     int64_t ms = read_time(&text);
 
     date->has_time = true;
@@ -232,8 +328,8 @@ int csv_date_parse_unambiguous(const char *text, struct csv_date *out)
 {
     struct csv_date swapped;
 
-    return csv_date_parse(text, false, out) == 0 && csv_date_parse(text, true, &swapped) == 0 &&
-                   out->ms == swapped.ms
+    return csv_date_parse(text, CSV_DMY, out) == 0 &&
+                   csv_date_parse(text, CSV_MDY, &swapped) == 0 && out->ms == swapped.ms
                ? 0
                : -1;
 }

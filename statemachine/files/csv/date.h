@@ -10,10 +10,16 @@ struct csv_date {
     bool has_time;
 };
 
-/* Accepts 2026-03-31, 31/03/2026, 31 Mar 2026, March 31, 2026 and 20260331, each with an optional
- * time and offset; Unix seconds or milliseconds; and spreadsheet serial numbers. Years run from
- * 1970 to 9999. `month_first` decides how 03/04/2026 is read. Returns 0 or -1. */
-int csv_date_parse(const char *text, bool month_first, struct csv_date *out);
+enum csv_date_order { CSV_DMY, CSV_MDY, CSV_YMD };
+
+/* Accepts 2026-03-31, 31/03/2026, 31 Mar 2026, March 31, 2026, 20260331 and the Korean, Japanese
+ * and Chinese forms, each with an optional time and offset; Unix seconds or milliseconds; and
+ * spreadsheet serial numbers. Years run from 1970 to 9999. `order` decides how 03/04/2026 and
+ * 28/01/15 are read. Returns 0 or -1. */
+int csv_date_parse(const char *text, enum csv_date_order order, struct csv_date *out);
+
+/* Whether a cell is meant as a time of day without a date. */
+bool csv_date_is_time(const char *text);
 
 /* Replaces the time of day with one such as 14:30 or 2:30:00 PM +02:00. Returns 0 or -1. */
 int csv_date_set_time(struct csv_date *date, const char *text);

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "statemachine/files/csv/encoding.h"
+
 enum { DIGITS_MAX = 36, WHOLE_DIGITS_MAX = 19, BINARY_DIGITS = 15 };
 
 struct number {
@@ -11,7 +13,7 @@ struct number {
     int n_digits; /* significant ones */
     int exponent; /* the value is digits * 10^exponent */
     int signs, parentheses;
-    bool negative;
+    bool negative, has_currency;
 };
 
 static nanos power_of_ten(int n)
@@ -49,8 +51,10 @@ static bool skip_any(const char **at, const char *const *words)
 static void read_affixes(const char **at, char parenthesis, struct slice currency, struct number *n)
 {
     static const char *const minus[] = {"-", "\u2212", "\u2013", NULL};
-    static const char *const ignored[] = {" ", "\u00a0", "\u202f", "$", "R$", "€",
-                                          "£", "¥",      "₩",      "₹", NULL};
+    static const char *const spaces[] = {" ", "\u00a0", "\u202f", NULL};
+    static const char *const symbols[] = {"$",   "R$",  "€",  "£",  "¥",  "₩",  "₹",
+                                          "￥",  "￦",  "원", "円", "元", "₫",  "₺",
+                                          "₽", "Rp.", "Rp", "฿",  "₱",  "zł", NULL};
 
     while (**at != '\0' && !is_digit(*at)) {
         if (skip_any(at, minus)) {
@@ -63,7 +67,13 @@ static void read_affixes(const char **at, char parenthesis, struct slice currenc
             ++*at;
         } else if (currency.len > 0 && strncasecmp(*at, currency.base, currency.len) == 0) {
             *at += currency.len;
-        } else if (!skip_any(at, ignored)) {
+            n->has_currency = true;
+        } else if (**at == '\\' && parenthesis == '(') { /* the won or yen of cp949 and cp932 */
+            ++*at;
+            n->has_currency = true;
+        } else if (skip_any(at, symbols)) {
+            n->has_currency = true;
+        } else if (!skip_any(at, spaces)) {
             return;
         }
     }
@@ -137,8 +147,14 @@ static int to_nanos(struct number n, bool binary, nanos *out)
 int csv_number_parse(const char *text, struct csv_number_style style, nanos *out)
 {
     struct number n = {0};
+    char narrow[CSV_NARROW_MAX];
 
+    text = csv_narrow(text, narrow);
     read_affixes(&text, '(', style.currency, &n);
+    if (*text == '\0' && n.has_currency && n.negative && n.signs == 1 && n.parentheses == 0) {
+        *out = 0;
+        return 0;
+    }
     if (!read_whole_part(&text, style.decimal_mark, &n)) {
         return -1;
     }

@@ -16,7 +16,8 @@ struct csv_number_style {
     struct slice currency; /* a code that may stand beside the number, as may a symbol */
 };
 
-/* Accepts exponents, and negatives written as -1, 1- or (1). Returns 0, or -1 if the text is not a
+/* Accepts exponents, full-width characters, negatives written as -1, 1- or (1), and zero written as
+ * a dash beside a currency. Returns 0, or -1 if the text is not a
  * number in this style, is too large or has more than nine decimal places. */
 int csv_number_parse(const char *text, struct csv_number_style style, nanos *out);
 

@@ -16,11 +16,13 @@ struct csv_reader {
     const char *encoding; /* NULL: each cell is UTF-8 or, failing that, Windows-1252 */
     iconv_t decoder;      /* from `encoding`, or from Windows-1252 */
     bool used_fallback;
+    struct csv_evidence evidence;
 
     char block[UTF8_GROWTH_MAX * BLOCK_BYTES];
     size_t at, len;
     uint64_t line;
-    bool after_cr;
+    char previous;   /* the last byte taken */
+    bool after_dash; /* the last bytes taken are a dash and spaces */
 
     struct csv_parser parser;
     struct csv_row *row;
@@ -120,6 +122,11 @@ const char *csv_reader_encoding(const struct csv_reader *r)
     return r->used_fallback ? "Windows-1252" : "UTF-8";
 }
 
+const struct csv_evidence *csv_reader_evidence(const struct csv_reader *r)
+{
+    return &r->evidence;
+}
+
 /* Reads the next block. Returns 1, 0 at the end of the file, or -1. */
 static int refill(struct csv_reader *r, struct fault *fault)
 {
@@ -144,38 +151,26 @@ static int refill(struct csv_reader *r, struct fault *fault)
         }
     }
     r->at = r->offset == 0 && r->len >= 3 && memcmp(r->block, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+    r->evidence.for_utf8 += r->at > 0;
     r->offset += (off_t)n;
     return n > 0;
 }
 
-static bool is_utf8(struct slice s)
+/* Writes a cell as UTF-8. */
+static size_t decode_cell(struct csv_reader *r, struct slice in, char *out, uint8_t *look)
 {
-    size_t n = 1;
-
-    for (size_t i = 0; i < s.len && n > 0; i += n) {
-        n = utf8_length((const unsigned char *)s.base + i, s.len - i);
-    }
-    return n > 0;
-}
-
-/* Writes a cell as UTF-8. Windows-1252 is assumed only for text that looks Western European, with
- * at most two non-ASCII bytes in a row: other legacy encodings would be misread silently. */
-static size_t decode_cell(struct csv_reader *r, struct slice in, char *out, bool *undecodable)
-{
-    size_t run = 0, longest_run = 0, high = 0;
     struct slice rest = in;
 
-    for (size_t i = 0; i < in.len; i++) {
-        run = (in.base[i] & 0x80) != 0 ? run + 1 : 0;
-        high += run > 0;
-        longest_run = run > longest_run ? run : longest_run;
+    if (r->encoding != NULL) {
+        *look = utf8_valid(in) ? CSV_LOOKS_ASCII : CSV_LOOKS_FOREIGN;
+    } else {
+        *look = (uint8_t)csv_encoding_look(in, &r->evidence);
     }
-    *undecodable = false;
-    if (high == 0 || is_utf8(in)) {
+    if (*look <= CSV_LOOKS_UTF8) {
         memcpy(out, in.base, in.len);
         return in.len;
     }
-    if (r->encoding == NULL && longest_run <= 2 && 2 * high <= in.len + 1) {
+    if (*look != CSV_LOOKS_FOREIGN) {
         size_t len = convert(r->decoder, &rest, out, UTF8_GROWTH_MAX * in.len);
 
         if (rest.len == 0) {
@@ -183,7 +178,7 @@ static size_t decode_cell(struct csv_reader *r, struct slice in, char *out, bool
             return len;
         }
     }
-    *undecodable = true;
+    *look = CSV_LOOKS_FOREIGN;
     for (size_t i = 0; i < in.len; i++) {
         out[i] = (char)((in.base[i] & 0x80) != 0 ? '?' : in.base[i]);
     }
@@ -221,10 +216,11 @@ static void on_field(void *data, size_t len, void *context)
         r->too_wide |= len > 0;
         return;
     }
-    cell.len = decode_cell(r, (struct slice){len > 0 ? data : "", len}, out,
-                           &r->row->undecodable[r->n_fields]);
+    cell.len =
+        decode_cell(r, (struct slice){len > 0 ? data : "", len}, out, &r->row->looks[r->n_fields]);
     while ((n = padding(cell, true)) > 0) {
         cell.len -= n;
+        r->row->padded_dash |= cell.len > 0 && out[cell.len - 1] == '-';
     }
     out[cell.len] = '\0';
     r->text_len += cell.len + 1;
@@ -251,8 +247,13 @@ static struct slice take_line(struct csv_reader *r)
     while (r->at < r->len) {
         char c = r->block[r->at++];
 
-        r->line += c == '\r' || (c == '\n' && !r->after_cr);
-        r->after_cr = c == '\r';
+        r->line += c == '\r' || (c == '\n' && r->previous != '\r');
+        /* libcsv drops the spaces around an unquoted cell. */
+        if (r->after_dash && (c == '\r' || c == '\n' || c == (char)csv_get_delim(&r->parser))) {
+            r->row->padded_dash = true;
+        }
+        r->after_dash = c == ' ' && (r->previous == '-' || r->after_dash);
+        r->previous = c;
         if (c == '\r' || c == '\n') {
             break;
         }
@@ -276,7 +277,7 @@ static int read_row(struct csv_reader *r, struct csv_row *row, struct fault *fau
     r->row = row;
     r->n_fields = row->n_cells = 0;
     r->text_len = 0;
-    r->row_done = false;
+    r->row_done = row->padded_dash = false;
     row->line = r->line;
     while (!r->row_done) {
         int more = r->at < r->len ? 1 : refill(r, fault);
@@ -287,6 +288,7 @@ static int read_row(struct csv_reader *r, struct csv_row *row, struct fault *fau
         /* A stray quote is tolerated within a line, but must not swallow the following rows. */
         csv_set_opts(&r->parser, r->line > row->line || more == 0 ? strict : CSV_REPALL_NL);
         if (more == 0) {
+            row->padded_dash |= r->after_dash;
             return csv_fini(&r->parser, on_field, on_row, r) == 0 ? 0
                                                                   : unbalanced_quote(row, fault);
         }

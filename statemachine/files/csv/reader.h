@@ -9,6 +9,7 @@
 
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
+#include "statemachine/files/csv/encoding.h"
 
 enum { CSV_COLUMNS_MAX = 256, CSV_ROW_BYTES_MAX = 64 << 10 };
 
@@ -17,7 +18,9 @@ struct csv_row {
     int n_cells;   /* without trailing empty cells; at least 1 */
     /* Trimmed, valid UTF-8, each followed by a NUL. Valid until the next row is read. */
     struct slice cells[CSV_COLUMNS_MAX];
-    bool undecodable[CSV_COLUMNS_MAX]; /* the cell's non-ASCII bytes were replaced by '?' */
+    /* Of enum csv_look; ASCII if the encoding is known. A foreign cell has '?' for other bytes. */
+    uint8_t looks[CSV_COLUMNS_MAX];
+    bool padded_dash; /* a cell ends in a dash and spaces, as an accounting format writes zero */
 };
 
 struct csv_reader;
@@ -33,5 +36,6 @@ int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fau
 
 /* The encoding of what has been read so far. */
 const char *csv_reader_encoding(const struct csv_reader *r);
+const struct csv_evidence *csv_reader_evidence(const struct csv_reader *r);
 
 #endif

@@ -72,6 +72,20 @@ int csv_table_find(const struct csv_table *t, const char *names, int *column, st
     return 0;
 }
 
+int csv_table_check_header(const struct csv_table *t, struct fault *fault)
+{
+    char advice[CSV_ADVICE_MAX];
+
+    for (int i = 0; i < t->header.n_cells; i++) {
+        if (t->header.looks[i] >= CSV_LOOKS_DOUBTFUL) {
+            return fault_set(fault, "the header in line %" PRIu64 " is not UTF-8; %s",
+                             t->header.line,
+                             csv_encoding_advice(csv_reader_evidence(t->header_reader), advice));
+        }
+    }
+    return 0;
+}
+
 /* As an amount or a date starts, unlike a name such as "3DS". */
 static bool starts_with_number(const char *text)
 {
@@ -92,7 +106,7 @@ static int header_score(const struct csv_options *o, const struct csv_row *row)
 
         known += o->is_column(o->context, row->cells[i]);
         known -= 2 * (row->n_cells > 1 && starts_with_number(row->cells[i].base));
-        words += first >= 0x80 || isalpha(first);
+        words += first >= 0x80 || isalpha(first) || row->looks[i] == CSV_LOOKS_FOREIGN;
     }
     if (row->n_cells == 1) {
         return 1 + known;
@@ -169,8 +183,10 @@ int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *op
     if (!force(&t->amounts, decimal, "point", "comma") && !force(&t->amounts, decimal, ".", ",")) {
         return fault_set(fault, "decimal is '%s'; expected point or comma", decimal);
     }
-    if (!force(&t->dates, options->date_order, "dmy", "mdy")) {
-        return fault_set(fault, "date_order is '%s'; expected dmy or mdy", options->date_order);
+    t->year_first = options->date_order != NULL && strcasecmp(options->date_order, "ymd") == 0;
+    if (!force(&t->dates, options->date_order, t->year_first ? "ymd" : "dmy", "mdy")) {
+        return fault_set(fault, "date_order is '%s'; expected dmy, mdy or ymd",
+                         options->date_order);
     }
     if (options->header_line != NULL && slice_number(slice_of(options->header_line), &line) != 0) {
         return fault_set(fault, "header_line is '%s'; expected a line number",

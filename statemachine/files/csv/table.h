@@ -24,10 +24,11 @@ struct csv_options {
     const char *encoding;
     const char *separator;  /* one character, or "tab" */
     const char *decimal;    /* "point" or "comma" */
-    const char *date_order; /* "dmy" or "mdy" */
+    const char *date_order; /* "dmy", "mdy" or "ymd" */
     const char *header_line;
     bool literal_ids; /* take ids exactly as written, even 1.23E+17, null or Total */
     bool spreadsheet; /* the file holds a workbook's raw values */
+    int64_t now_ms;   /* Unix time, if all the file's dates are of recent events; else 0 */
 
     /* Recognizes the column names that the caller expects, to locate the header. */
     bool (*is_column)(const void *context, struct slice name);
@@ -38,6 +39,8 @@ struct csv_options {
 struct csv_convention {
     bool columns[CSV_COLUMNS_MAX]; /* the caller marks the columns that follow it */
     unsigned readings;             /* bit 0: the first is in use; bit 1: the second */
+    unsigned thousandths;          /* of amounts: the readings in use with three decimal places */
+    bool year_last;                /* of dates: some date cannot start with its year */
     bool forced, scanned;
 };
 
@@ -47,6 +50,9 @@ struct csv_table {
     bool typed[CSV_COLUMNS_MAX];  /* the cell had the mark CSV_TEXT */
     char separator;
     struct csv_convention amounts, dates;
+    bool year_first;              /* by the option */
+    struct csv_evidence evidence; /* about the encoding, once evidence_scanned */
+    bool evidence_scanned;
 
     FILE *file;
     struct csv_options options;
@@ -70,6 +76,9 @@ bool csv_name_in(struct slice name, const char *names);
 /* Finds the first of `names` that the header has, or CSV_NO_COLUMN. Fails if it has it twice. */
 int csv_table_find(const struct csv_table *t, const char *names, int *column, struct fault *fault);
 
+/* Fails if the header is in an encoding that has to be named, which explains a missing column. */
+int csv_table_check_header(const struct csv_table *t, struct fault *fault);
+
 /* --- Cells of the current row (cells.c). `column` may be CSV_NO_COLUMN. --- */
 
 /* NUL-terminated. Empty if the cell is absent or holds a placeholder: null, \N or a dash. */
@@ -78,9 +87,12 @@ struct slice csv_text(const struct csv_table *t, int column);
 /* False if the cell is empty, or merged with one above. */
 bool csv_has_own_value(const struct csv_table *t, int column);
 
-/* Undoes the ways of protecting text from spreadsheets, and rejects an id that one has rounded. */
-int csv_id(const struct csv_table *t, int column, struct slice *out, struct fault *fault);
-int csv_amount(struct csv_table *t, int column, struct slice currency, nanos *out,
+/* Undoes the ways of protecting text from spreadsheets. Rejects an id that one has rounded, and one
+ * whose encoding is in doubt. */
+int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fault);
+
+/* (values.c) `scale` is the currency's, or NANOS_SCALE if that is not known. */
+int csv_amount(struct csv_table *t, int column, struct slice currency, int scale, nanos *out,
                struct fault *fault);
 int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault);
 
@@ -88,7 +100,11 @@ int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault
  */
 int csv_total_label(const struct csv_table *t);
 
-/* Sets "line 3, column amount: 'x' " followed by the message. Returns -1. */
+/* Fails if the cell is a spreadsheet's error, such as #REF!. */
+int csv_check_formula(const struct csv_table *t, int column, struct fault *fault);
+
+/* Sets "line 3, column amount: 'x' " followed by the message, or by advice on the encoding if the
+ * cell could not be decoded. Returns -1. */
 int csv_cell_error(const struct csv_table *t, int column, struct fault *fault, const char *format,
                    ...) __attribute__((format(printf, 4, 5)));
 

@@ -1,9 +1,13 @@
 // Helpers for the tests and benchmarks of reconciliation, export and import.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 
 import { seededRandom } from '../support/util.js';
 
 export const HEADER = 'id,type,player,currency,amount,time';
+
+/** The text's bytes in an encoding that iconv knows. */
+export const encode = (text, encoding) => execFileSync('iconv', ['-f', 'UTF-8', '-t', encoding], { input: text });
 
 /** Sends `count` transactions in batches; `make(i)` builds one. */
 export async function book(cluster, count, make, who = 'provider') {

@@ -192,3 +192,28 @@ test('a damaged or oversized workbook gets one clear message', async () => {
   writeFileSync(path, file);
   assert.match((await importFile()).stderr, /exceeds 1 GiB when unpacked/);
 });
+
+test('a workbook may lack the table of strings that it declares, or spell its name differently', async () => {
+  const type = 'application/vnd.openxmlformats-officedocument.spreadsheetml.sharedStrings+xml';
+  const declare = (parts) => {
+    parts['[Content_Types].xml'] = parts['[Content_Types].xml']
+      .replace('</Types>', `<Override PartName="/xl/sharedStrings.xml" ContentType="${type}"/>$&`);
+  };
+  await imported([['inline', { number: '7' }]], { edit: declare });
+  assert.equal(await balance('inline'), '7.00000');
+
+  const share = (parts) => {
+    declare(parts);
+    const sheet = 'xl/worksheets/sheet0.xml';
+    parts[sheet] = parts[sheet].replace('"inlineStr"><is><t>x</t></is>', '"s"><v>0</v>');
+  };
+  assert.match((await run([['x', '8']], { edit: share })).stderr, /not a readable xlsx/);
+  await imported([['x', '8']], {
+    edit(parts) {
+      share(parts);
+      parts['xl/SharedStrings.xml'] =
+        '<sst xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><si><t>shared</t></si></sst>';
+    },
+  });
+  assert.equal(await balance('shared'), '8.00000');
+});

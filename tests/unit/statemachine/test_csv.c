@@ -30,6 +30,12 @@ static void amounts_have_their_readings(void **state)
         {"1\u00a0234,5 eur", "", "1234.5"},
         {"-€5", "-5", "-5"},
         {"(.5)", "-0.5", ""},
+        {"1,250,000원", "1250000", ""},
+        {"￥１，２５０，０００", "1250000", ""},
+        {"\\1,250,000", "1250000", ""},
+        {"Rp.500", "500", "500"},
+        {"₩ -", "0", "0"},
+        {"-  €", "0", "0"},
         {"5-", "-5", "-5"},
         {"12,-", "", "12"},
         {"1.5E-05", "0.000015", ""},
@@ -37,9 +43,9 @@ static void amounts_have_their_readings(void **state)
         {"12345678.123456789", "12345678.123456789", ""},
         {"9223372036854775807", "9223372036854775807", "9223372036854775807"},
     };
-    static const char *const invalid[] = {"",      ".",   "NaN",         "--1",   "(1",
-                                          "1)",    "1 2", "1,2,3",       "5 USD", "1e19",
-                                          "1e999", "1e",  "0.0000000001"};
+    static const char *const invalid[] = {"",    ".",     "NaN",     "--1",  "(1",          "1)",
+                                          "1 2", "1,2,3", "5 USD",   "1e19", "1e999",       "-",
+                                          "€",   "1\\",   "125만원", "1e",   "0.0000000001"};
     char out[NANOS_TEXT_MAX];
 
     (void)state;
@@ -66,6 +72,14 @@ static void spellings_of_one_time_agree(void **state)
                                        "29th February 2024 19:00 CET",
                                        "Feb 29th, 2024 at 9:00 PM EEST",
                                        "20240229180000",
+                                       "2024년 2월 29일 목요일 오후 6시",
+                                       "2024. 2. 29. (목) 오후 6:00:00",
+                                       "2024-02-29 6:00:00 오후",
+                                       "2024年2月29日(木) 18時00分00秒",
+                                       "令和6年2月29日 午後6:00",
+                                       "２０２４／０２／２９　１８：００",
+                                       "2024年02月29日星期四 下午6点",
+                                       "2024/3/1 上午3:00 KST",
                                        "1709229600",
                                        "1709229600000",
                                        "45351.75"};
@@ -77,6 +91,11 @@ static void spellings_of_one_time_agree(void **state)
                                           "202401",
                                           "2024011",
                                           "24-02-03",
+                                          "24年2月3日",
+                                          "113年2月29日",
+                                          "2024년 2월",
+                                          "2024-02-29 오후",
+                                          "2024-02-29 오후 13:00",
                                           "1969-12-31",
                                           "2024-02-29 24:00",
                                           "2024-02-29 18",
@@ -85,14 +104,41 @@ static void spellings_of_one_time_agree(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof same / sizeof same[0]; i++) {
-        if (csv_date_parse(same[i], false, &date) != 0 || date.ms != INT64_C(1709229600000)) {
+        if (csv_date_parse(same[i], CSV_DMY, &date) != 0 || date.ms != INT64_C(1709229600000)) {
             fail_msg("misread: %s", same[i]);
         }
     }
     for (size_t i = 0; i < sizeof invalid / sizeof invalid[0]; i++) {
-        if (csv_date_parse(invalid[i], false, &date) == 0) {
+        if (csv_date_parse(invalid[i], CSV_DMY, &date) == 0) {
             fail_msg("accepted: %s", invalid[i]);
         }
+    }
+}
+
+static void only_western_words_pass_for_windows_1252(void **state)
+{
+    static const char *const western[] = {"gagn\xe9",
+                                          "J\xe4\xe4skel\xe4inen",
+                                          "concei\xe7\xe3o",
+                                          "CONCEI\xc7\xc3O",
+                                          "Gr\xf6\xdf"
+                                          "e",
+                                          "\xcd\xf1igo",
+                                          "O\x92Neil",
+                                          "\xc5sa",
+                                          "Starburst\x99"};
+    /* CP949 three times, Shift JIS, half-width katakana, GBK, Big5, Polish, Czech and Turkish. */
+    static const char *const others[] = {
+        "\xbf\xd5king77", "\xc0\xccKING", "king\xc1\xa4", "\x8eRking",    "\xb1king",
+        "\xcd\xf5king",   "\xaaLking",    "Pawe\xb3",     "Dvo\xf8\xe1k", "Y\xfdlmaz"};
+    struct csv_evidence evidence = {0};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof western / sizeof *western; i++) {
+        assert_int_equal(csv_encoding_look(slice_of(western[i]), &evidence), CSV_LOOKS_WESTERN);
+    }
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        assert_int_equal(csv_encoding_look(slice_of(others[i]), &evidence), CSV_LOOKS_DOUBTFUL);
     }
 }
 
@@ -129,6 +175,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(amounts_have_their_readings),
         cmocka_unit_test(spellings_of_one_time_agree),
+        cmocka_unit_test(only_western_words_pass_for_windows_1252),
         cmocka_unit_test(rows_and_lines_survive_block_boundaries),
     };
 

@@ -1,0 +1,203 @@
+#include "statemachine/files/csv/encoding.h"
+
+#include <iconv.h>
+#include <stdio.h>
+
+#include "statemachine/base/utf8.h"
+
+enum { LEGACY_RUN = 4 }; /* non-ASCII bytes in a row, which no Western European word has */
+
+static bool is_one_of(unsigned char c, const char *set)
+{
+    return c != 0 && strchr(set, c) != NULL;
+}
+
+static bool is_ascii_letter(unsigned char c)
+{
+    return (c | 0x20) >= 'a' && (c | 0x20) <= 'z';
+}
+
+/* In Windows-1252. Eth, thorn and y acute are left out: they are Turkish letters more often. */
+static bool is_letter(unsigned char c)
+{
+    return c >= 0xc0 ? !is_one_of(c, "\xd7\xf7\xd0\xdd\xde\xf0\xfd\xfe")
+                     : is_one_of(c, "\x9a\x9c\x9e");
+}
+
+static bool is_small_letter(unsigned char c)
+{
+    return is_letter(c) && (c >= 0xdf || c < 0xc0);
+}
+
+/* One non-ASCII byte between two others, which are 0 at the ends of the cell. */
+static bool is_western_single(unsigned char before, unsigned char c, unsigned char after)
+{
+    bool may_lead = after >= 0x40; /* the two could be one character of Shift JIS or Big5 */
+
+    if (is_one_of(c, "\x8a\x8c\x8e")) { /* capital S caron, OE and Z caron */
+        return !may_lead || is_one_of(after, "aeiout");
+    }
+    if (is_one_of(c, "\x92\x96\xa0\xb4\xb7")) { /* apostrophes, dash, no-break space, dot */
+        return !may_lead || (is_ascii_letter(before) && is_ascii_letter(after));
+    }
+    if (is_one_of(c, "\x80\x97\x99\xa3\xa9\xaa\xae\xb0\xba")) { /* signs such as EUR, TM, degree */
+        return !may_lead;
+    }
+    return is_letter(c);
+}
+
+/* Most common Hangul, kanji and hanzi start with a byte that is a capital or a symbol here. */
+static bool is_western_pair(unsigned char before, const unsigned char *pair, unsigned char after)
+{
+    bool letters = is_letter(pair[0]) && is_letter(pair[1]);
+
+    if (is_small_letter(pair[0]) && is_small_letter(pair[1])) {
+        const char *sociable = "\xe7\xf1\xdf\xe4"; /* c cedilla, n tilde, sharp s, a umlaut */
+
+        return (is_ascii_letter(before) || is_ascii_letter(after)) &&
+               (pair[0] == pair[1] || is_one_of(pair[0], sociable) || is_one_of(pair[1], sociable));
+    }
+    if (before >= 'A' && before <= 'Z') { /* as in CONCEICAO, with its cedilla and tilde */
+        return letters && (pair[0] == pair[1] || memcmp(pair, "\xc7\xc3", 2) == 0 ||
+                           memcmp(pair, "\xc7\xd5", 2) == 0);
+    }
+    return is_ascii_letter(after) &&
+           (memcmp(pair, "\xcd\xf1", 2) == 0 || memcmp(pair, "\xc4\xe4", 2) == 0);
+}
+
+struct runs {
+    size_t bytes, longest, first; /* of the non-ASCII bytes */
+    bool western;
+    bool hangul; /* CP949 that is valid UTF-8 by chance, for rare Latin letters */
+};
+
+static struct runs find_runs(struct slice cell)
+{
+    const unsigned char *at = (const unsigned char *)cell.base;
+    struct runs runs = {.western = true};
+
+    for (size_t i = 0, n; i < cell.len; i += n + 1) {
+        for (n = 0; i + n < cell.len && at[i + n] >= 0x80; n++) {
+        }
+        if (n == 0) {
+            continue;
+        }
+        unsigned char before = i > 0 ? at[i - 1] : 0, after = i + n < cell.len ? at[i + n] : 0;
+
+        runs.western &= n == 1 ? is_western_single(before, at[i], after)
+                               : n == 2 && is_western_pair(before, at + i, after);
+        runs.hangul |= n > 1 && (at[i] == 0xc7 || at[i] == 0xc8) && at[i + 1] > 0xa0;
+        runs.first = runs.bytes == 0 ? i : runs.first;
+        runs.bytes += n;
+        runs.longest = n > runs.longest ? n : runs.longest;
+    }
+    return runs;
+}
+
+enum csv_look csv_encoding_look(struct slice cell, struct csv_evidence *e)
+{
+    struct runs runs = find_runs(cell);
+
+    if (runs.bytes == 0) {
+        return CSV_LOOKS_ASCII;
+    }
+    bool utf8 = utf8_valid(cell);
+
+    if (utf8 && !runs.hangul) {
+        e->for_utf8++;
+        return CSV_LOOKS_UTF8;
+    }
+    if (!runs.western && runs.longest > e->sample_run) {
+        size_t left = cell.len - runs.first;
+
+        e->sample_run = runs.longest;
+        e->sample_len = left < CSV_SAMPLE_MAX ? left : CSV_SAMPLE_MAX;
+        memcpy(e->sample, cell.base + runs.first, e->sample_len);
+    }
+    e->for_legacy += utf8 || runs.longest >= LEGACY_RUN;
+    if (utf8) {
+        return CSV_LOOKS_UTF8;
+    }
+    if (runs.longest > 2 || 2 * runs.bytes > cell.len + 1) {
+        return CSV_LOOKS_FOREIGN;
+    }
+    return runs.western ? CSV_LOOKS_WESTERN : CSV_LOOKS_DOUBTFUL;
+}
+
+static const struct candidate {
+    const char *name;
+    const char *unlikely; /* first bytes in UTF-8 of what its users rarely write, such as hanja */
+    size_t run_min, run_max;
+} candidates[] = {
+    {"cp949", "\xe4\xe5\xe6\xe7\xe8\xe9\xee\xef", 1, SIZE_MAX},
+    {"cp932", "\xee\xef", 1, SIZE_MAX},
+    {"gbk", "\xee", 2, SIZE_MAX},
+    {"cp1252", "", 1, 2},
+    {"cp1250", "", 1, 3},
+    {"cp1254", "", 1, 3},
+    {"big5", "\xee", 1, SIZE_MAX},
+    {"cp1251", "", 1, SIZE_MAX},
+    {"utf-8", "", 2, SIZE_MAX},
+};
+
+/* The sample as the candidate reads it; empty if that is unlikely. */
+static struct slice read_sample(const struct csv_evidence *e, const struct candidate *c,
+                                char out[static 4 * CSV_SAMPLE_MAX])
+{
+    char *from = (char *)e->sample, *to = out;
+    size_t left = e->sample_len, room = 4 * CSV_SAMPLE_MAX;
+    iconv_t decoder = iconv_open("UTF-8", c->name);
+
+    if ((intptr_t)decoder == -1) {
+        return slice_of("");
+    }
+    iconv(decoder, &from, &left, &to, &room);
+    iconv_close(decoder);
+    struct slice text = {out, (size_t)(to - out)};
+    bool likely = left <= (e->sample_len == CSV_SAMPLE_MAX) && utf8_printable(text) &&
+                  e->sample_run >= c->run_min && e->sample_run <= c->run_max;
+
+    for (size_t i = 0; i < text.len; i++) {
+        likely &= !is_one_of((unsigned char)out[i], c->unlikely);
+    }
+    return likely ? text : slice_of("");
+}
+
+const char *csv_encoding_advice(const struct csv_evidence *e, char text[static CSV_ADVICE_MAX])
+{
+    int len = snprintf(text, CSV_ADVICE_MAX, "set encoding (--encoding)");
+    const char *separator = ":";
+
+    for (size_t i = 0; i < sizeof candidates / sizeof *candidates; i++) {
+        char buffer[4 * CSV_SAMPLE_MAX];
+        struct slice read = read_sample(e, &candidates[i], buffer);
+        size_t room = CSV_ADVICE_MAX - (size_t)len;
+
+        if (read.len > 0 && strlen(candidates[i].name) + read.len + sizeof ",  reads ''" <= room) {
+            len += snprintf(text + len, room, "%s %s reads '%.*s'", separator, candidates[i].name,
+                            (int)read.len, read.base);
+            separator = ",";
+        }
+    }
+    return text;
+}
+
+const char *csv_narrow(const char *text, char buffer[static CSV_NARROW_MAX])
+{
+    const unsigned char *at = (const unsigned char *)text;
+    size_t len = 0;
+
+    if (strpbrk(text, "\xef\xe3") == NULL || strlen(text) >= CSV_NARROW_MAX) {
+        return text;
+    }
+    while (*at != '\0') {
+        bool long_form = at[0] >> 4 == 0xe && at[1] != '\0' && at[2] != '\0';
+        int code = long_form ? (at[0] & 0xf) << 12 | (at[1] & 0x3f) << 6 | (at[2] & 0x3f) : 0;
+        bool wide = code == 0x3000 || (code >= 0xff01 && code <= 0xff5e);
+
+        buffer[len++] = (char)(!wide ? *at : code == 0x3000 ? ' ' : code - 0xff01 + '!');
+        at += wide ? 3 : 1;
+    }
+    buffer[len] = '\0';
+    return buffer;
+}

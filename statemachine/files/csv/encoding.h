@@ -1,0 +1,40 @@
+/* Tells what a file of undeclared encoding may be. Pure; any thread.
+ *
+ * Ids are too short for statistical detection. So only UTF-8 and what looks like Western European
+ * text are assumed, and for anything else the user is shown the possible readings. */
+#ifndef FLORIN_CSV_ENCODING_H
+#define FLORIN_CSV_ENCODING_H
+
+#include "statemachine/base/bytes.h"
+
+enum csv_look {
+    CSV_LOOKS_ASCII,
+    CSV_LOOKS_UTF8,
+    CSV_LOOKS_WESTERN,  /* not UTF-8, and a plausible word in Windows-1252 */
+    CSV_LOOKS_DOUBTFUL, /* readable as Windows-1252, but as likely to be something else */
+    CSV_LOOKS_FOREIGN,  /* neither */
+};
+
+enum { CSV_SAMPLE_MAX = 12, CSV_ADVICE_MAX = 176 };
+
+/* What the cells so far say about their file. Starts zeroed. */
+struct csv_evidence {
+    uint64_t for_utf8, for_legacy; /* cells; legacy is any code page but Windows-1252 */
+    char sample[CSV_SAMPLE_MAX];   /* raw bytes, from the cell that is the least like either */
+    size_t sample_len, sample_run;
+};
+
+/* Classifies a cell's raw bytes, and adds them to the evidence. */
+enum csv_look csv_encoding_look(struct slice cell, struct csv_evidence *evidence);
+
+/* Writes "set encoding (--encoding): cp949 reads '...', ...". Returns `text`. */
+const char *csv_encoding_advice(const struct csv_evidence *evidence,
+                                char text[static CSV_ADVICE_MAX]);
+
+enum { CSV_NARROW_MAX = 128 };
+
+/* UTF-8 `text` with its full-width ASCII characters and ideographic spaces replaced by ASCII.
+ * Returns `buffer`, or `text` if it is ASCII or too long for a number or date. */
+const char *csv_narrow(const char *text, char buffer[static CSV_NARROW_MAX]);
+
+#endif

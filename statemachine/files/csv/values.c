@@ -1,0 +1,255 @@
+/* Amounts and dates in the cells of a table's current row. A value with two plausible readings that
+ * differ is settled by an option or by the file's other values, or else it is an error. */
+#include "statemachine/files/csv/table.h"
+
+enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
+
+/* No export is taken to have two-digit years before the first, or only ones before the second. */
+#define YEAR_2010_MS INT64_C(1262304000000)
+#define YEAR_2020_MS INT64_C(1577836800000)
+
+static const char digits[] = "0123456789";
+
+static unsigned amount_readings(const struct csv_table *t, const char *text, struct slice currency,
+                                nanos out[static 2])
+{
+    struct csv_number_style point = {'.', t->options.spreadsheet, currency},
+                            comma = {',', false, currency};
+
+    return (csv_number_parse(text, point, &out[0]) == 0 ? FIRST : 0U) |
+           (csv_number_parse(text, comma, &out[1]) == 0 ? SECOND : 0U);
+}
+
+static unsigned date_readings(const struct csv_table *t, const char *text,
+                              struct csv_date out[static 2])
+{
+    return (csv_date_parse(text, t->year_first ? CSV_YMD : CSV_DMY, &out[0]) == 0 ? FIRST : 0U) |
+           (csv_date_parse(text, CSV_MDY, &out[1]) == 0 ? SECOND : 0U);
+}
+
+/* Whether the date can be read with its year first, and is then one that the file could hold. */
+static bool may_start_with_year(const struct csv_table *t, const char *text, struct csv_date *out)
+{
+    int64_t now_ms = t->options.now_ms;
+
+    if (csv_date_parse(text, CSV_YMD, out) != 0) {
+        return false;
+    }
+    return now_ms == 0 ? out->ms >= YEAR_2010_MS
+                       : out->ms >= YEAR_2020_MS && out->ms <= now_ms + 2 * ZONE_DAY_MS;
+}
+
+static void scan_date(const struct csv_table *t, struct csv_convention *c, const char *text)
+{
+    struct csv_date dates[2], year_first = {.ms = -1};
+    unsigned valid = date_readings(t, text, dates);
+
+    c->readings |= valid == BOTH ? 0 : valid;
+    if (valid != 0 && !c->year_last && !may_start_with_year(t, text, &year_first)) {
+        /* 1999-12-31 says nothing about the order of two-digit years. */
+        c->year_last = valid != BOTH || year_first.ms != dates[0].ms;
+    }
+}
+
+static void scan_amount(const struct csv_table *t, struct csv_convention *c, const char *text)
+{
+    nanos amounts[2];
+    unsigned valid = amount_readings(t, text, slice_of(""), amounts);
+
+    if (valid == FIRST || valid == SECOND) {
+        const char *mark = strchr(text, valid == FIRST ? '.' : ',');
+
+        c->readings |= valid;
+        c->thousandths |= mark != NULL && strspn(mark + 1, digits) == 3 ? valid : 0;
+    }
+}
+
+/* Collects the readings of all values that have only one. Errors are left to the main pass. */
+static void scan(struct csv_table *t, struct csv_convention *c)
+{
+    struct fault ignored;
+    struct csv_row row;
+
+    if (c->scanned) {
+        return;
+    }
+    struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, t->separator, &ignored);
+
+    c->scanned = true;
+    while (r != NULL && c->readings != BOTH && csv_reader_next(r, &row, &ignored) == 1) {
+        for (int i = 0; i < row.n_cells && row.line > t->header.line; i++) {
+            if (c->columns[i]) {
+                (c == &t->dates ? scan_date : scan_amount)(t, c, row.cells[i].base);
+            }
+        }
+    }
+    csv_reader_close(r);
+}
+
+/* Narrows a value's valid readings to one, or returns 0 (invalid) or BOTH (ambiguous). `usual`
+ * applies if the file gives no evidence. */
+static unsigned choose(struct csv_table *t, struct csv_convention *c, unsigned valid, bool equal,
+                       unsigned usual)
+{
+    if (c->forced) {
+        return valid & c->readings;
+    }
+    if (valid != BOTH) {
+        return valid;
+    }
+    if (equal) {
+        return FIRST;
+    }
+    scan(t, c);
+    return c->readings != 0 ? c->readings : usual;
+}
+
+/* People write these without a fraction, whatever scale the ledger gives them. */
+static bool is_whole_currency(struct slice currency, int scale)
+{
+    return scale == 0 || csv_name_in(currency, "IDR|VND|KRW|JPY|CLP|COP|PYG|ISK|HUF");
+}
+
+/* The reading of 1.234 or 1,234 in a file that has no other evidence. */
+static unsigned usual_mark(const struct csv_table *t, const char *text, struct slice currency,
+                           int scale)
+{
+    static const char *const east_asian[] = {"원", "円", "元", "₩", "￦", "¥", "￥", "\\"};
+
+    if (strchr(text, ',') == NULL) {
+        bool bare = text[strspn(text, "0123456789.+-()$£ ")] == '\0';
+
+        /* This is how programs write a fraction, where the currency has thousandths. */
+        return t->separator == ',' && bare && scale >= 3 && !is_whole_currency(currency, scale)
+                   ? FIRST
+                   : BOTH;
+    }
+    for (size_t i = 0; i < sizeof east_asian / sizeof *east_asian; i++) {
+        if (strstr(text, east_asian[i]) != NULL) {
+            return FIRST;
+        }
+    }
+    return BOTH;
+}
+
+static unsigned choose_amount(struct csv_table *t, const char *text, struct slice currency,
+                              int scale, const nanos values[static 2])
+{
+    unsigned reading = choose(t, &t->amounts, BOTH, false, usual_mark(t, text, currency, scale));
+    unsigned as_fraction = (values[0] < values[1]) == (values[0] > 0) ? FIRST : SECOND;
+
+    /* 12.50 euros in another row do not make 50.000 rupiah fifty; 1250.000 or 0.500 do. */
+    if (reading == as_fraction && !t->amounts.forced && is_whole_currency(currency, scale)) {
+        return (t->amounts.thousandths & reading) != 0 ? reading : BOTH;
+    }
+    return reading;
+}
+
+int csv_amount(struct csv_table *t, int column, struct slice currency, int scale, nanos *out,
+               struct fault *fault)
+{
+    struct slice text = csv_text(t, column);
+    nanos values[2] = {0, 0};
+    unsigned valid =
+        strlen(text.base) == text.len ? amount_readings(t, text.base, currency, values) : 0;
+    bool stored = t->options.spreadsheet && t->separator == ',' && !t->typed[column] &&
+                  strchr(text.base, ',') == NULL && (valid & FIRST) != 0;
+    unsigned reading = FIRST;
+
+    if (!stored) {
+        reading = valid == BOTH && values[0] != values[1]
+                      ? choose_amount(t, text.base, currency, scale, values)
+                      : choose(t, &t->amounts, valid, true, BOTH);
+    }
+    if (reading == BOTH) {
+        return csv_cell_error(t, column, fault,
+                              "is ambiguous; set decimal (--decimal) to point or comma, whichever "
+                              "starts the fraction");
+    }
+    if (reading == 0 && csv_check_formula(t, column, fault) != 0) {
+        return -1;
+    }
+    if (reading == 0) {
+        return csv_cell_error(t, column, fault, "%s",
+                              valid != 0
+                                  ? "contradicts the option decimal (--decimal)"
+                                  : "is not an amount; expected a number such as 1234.50, with at "
+                                    "most 19 digits before the point and 9 after it");
+    }
+    if (t->merged[column] && values[reading == SECOND] != 0) {
+        return csv_cell_error(
+            t, column, fault,
+            "is merged over several rows; unmerge it, and give each row its own amount");
+    }
+    *out = values[reading == SECOND];
+    return 0;
+}
+
+/* Whether a date that reads as `date` is as plausible with its year first. */
+static bool has_rival_year(struct csv_table *t, const char *text, struct csv_date date)
+{
+    struct csv_date rival;
+
+    if (t->dates.forced || !may_start_with_year(t, text, &rival) || rival.ms == date.ms) {
+        return false;
+    }
+    /* 28. 1. 15. is Korean, Hungarian or Serbian. Locales that write 28.01.15 or 28/01/15 with the
+     * year first do not separate fields with semicolons. */
+    bool spaced = strstr(text, ". ") != NULL || text[strlen(text) - 1] == '.';
+
+    if (!spaced && (t->separator == ';' || rival.ms < YEAR_2020_MS)) {
+        return false;
+    }
+    scan(t, &t->dates);
+    return !t->dates.year_last;
+}
+
+/* From 2000 to 2055, as Thailand counts. */
+static bool is_buddhist_year(struct csv_date date)
+{
+    return date.ms >= INT64_C(18082137600000) && date.ms < INT64_C(19849363200000);
+}
+
+static int invalid_date(const struct csv_table *t, int column, unsigned valid, struct fault *fault)
+{
+    struct csv_date date;
+    const char *text = csv_text(t, column).base;
+    bool year_first = csv_date_parse(text, CSV_YMD, &date) == 0;
+
+    if (csv_check_formula(t, column, fault) != 0) {
+        return -1;
+    }
+    if (t->dates.forced &&
+        (valid != 0 || year_first || csv_date_parse(text, CSV_DMY, &date) == 0)) {
+        return csv_cell_error(t, column, fault, "contradicts the option date_order (--date-order)");
+    }
+    return csv_cell_error(
+        t, column, fault,
+        "is not a date; expected a form such as 2026-03-31 or 2026-03-31 14:30:00+02:00%s",
+        year_first ? ". If it starts with the year, set date_order (--date-order) to ymd" : "");
+}
+
+int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault)
+{
+    char narrow[CSV_NARROW_MAX];
+    struct slice cell = csv_text(t, column);
+    const char *text = csv_narrow(cell.base, narrow);
+    struct csv_date values[2] = {{0}};
+    unsigned valid = strlen(cell.base) == cell.len ? date_readings(t, text, values) : 0;
+    bool dotted = strcspn(text, ".") <= 2; /* 03.04.2026 starts with the day */
+    unsigned reading =
+        choose(t, &t->dates, valid, values[0].ms == values[1].ms, dotted ? FIRST : BOTH);
+
+    if (reading == 0) {
+        return invalid_date(t, column, valid, fault);
+    }
+    *out = values[reading == SECOND];
+    if (reading == BOTH || has_rival_year(t, text, *out)) {
+        return csv_cell_error(t, column, fault,
+                              "is ambiguous; set date_order (--date-order) to dmy, mdy or ymd");
+    }
+    return is_buddhist_year(*out)
+               ? csv_cell_error(t, column, fault,
+                                "has a year of the Buddhist era; subtract 543 from it")
+               : 0;
+}
