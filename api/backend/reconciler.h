@@ -83,8 +83,9 @@ struct reconcile_request {
     const struct statement_form *form; /* NULL: the counterparty has no dialect */
     struct ledger_source *ledger;
 
-    struct writer *w; /* an open map, which receives the members of the result */
-    FILE *csv;        /* if set, receives all differences, and `w` receives nothing */
+    struct writer *w;        /* an open map, which receives the members of the result */
+    FILE *csv;               /* if set, receives all differences, and `w` receives nothing */
+    uint64_t *n_differences; /* if set, counts the rows of `csv` */
     struct bytes
         *kept; /* if set, receives the listed differences in place of `w`: see blob_append */
     struct problem *problem;

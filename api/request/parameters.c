@@ -239,6 +239,12 @@ static int read_value(struct exchange *x, const struct parameter *p, struct slic
                          &x->problem, PROBLEM_MALFORMED,
                          "%s: expected a date or an RFC 3339 time such as 2026-12-31T23:59:59Z",
                          p->name);
+    case PARAMETER_FLAG:
+        *(bool *)p->out = slice_is(value, "true");
+        return slice_is(value, "true") || slice_is(value, "false")
+                   ? 0
+                   : problem_set(&x->problem, PROBLEM_MALFORMED, "%s: expected true or false",
+                                 p->name);
     case PARAMETER_HASH:
         return parameters_decode_hash(value, p->out) == 0
                    ? 0

@@ -18,6 +18,7 @@ enum parameter_kind {
     PARAMETER_TIME,     /* uint64_t: Unix ms of an RFC 3339 time or a UTC date, at least 1 */
     PARAMETER_END_TIME, /* the same, but a date means its last millisecond */
     PARAMETER_PAIR,     /* struct parameter_pair: two ids with a slash between them */
+    PARAMETER_FLAG,     /* bool: true or false */
     PARAMETER_HASH,     /* struct parameter_hash: a record's hash in hex */
 };
 

@@ -88,6 +88,7 @@ int handle_audit(struct exchange *x)
         {"since", PARAMETER_TIME, &search.since_ms},
         {"until", PARAMETER_END_TIME, &search.until_ms},
         {"format", PARAMETER_ID, format},
+        {"bom", PARAMETER_FLAG, &search.bom},
     };
     struct ticket *held;
     struct answer a;

@@ -94,6 +94,9 @@ static int write_csv(struct run *run)
         rc = scratch_write(run->request->csv, &size, row, &run->fault) == 0
                  ? next_difference(run, &row)
                  : -1;
+        if (rc == 1 && run->request->n_differences != NULL) {
+            ++*run->request->n_differences;
+        }
     }
     return rc == 0 ? 0 : run_storage_failed(run);
 }

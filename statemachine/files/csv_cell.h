@@ -4,6 +4,9 @@
 
 #include "statemachine/base/bytes.h"
 
+/* Without a byte order mark, Excel reads a CSV file in the system's code page. */
+#define CSV_BOM "\xef\xbb\xbf"
+
 /* Appends one cell of user text, without a separator, quoted where necessary. Text that could run
  * as a formula gets a leading apostrophe. So does text that starts with an apostrophe, so removing
  * one leading apostrophe always restores the text. Append numbers directly instead. */

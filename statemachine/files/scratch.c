@@ -10,7 +10,7 @@
 enum { MIB = 1 << 20, CHECK_EVERY = 16 * MIB, RESERVE_MIB = 2048 };
 
 /* The same order as SQLite's, which the sorter uses. */
-static const char *directory(void)
+const char *scratch_directory(void)
 {
     const char *const candidates[] = {getenv("SQLITE_TMPDIR"), getenv("TMPDIR"), "/var/tmp"};
 
@@ -27,14 +27,14 @@ static int write_failed(struct fault *fault)
     int error = errno;
 
     return fault_set(fault, "cannot write a temporary file in %s: %s; free space or set TMPDIR",
-                     directory(), strerror(error));
+                     scratch_directory(), strerror(error));
 }
 
 FILE *scratch_open(struct fault *fault)
 {
     char path[PATH_MAX];
 
-    snprintf(path, sizeof path, "%s/florin.XXXXXX", directory());
+    snprintf(path, sizeof path, "%s/florin.XXXXXX", scratch_directory());
     int fd = mkstemp(path);
     if (fd < 0) {
         write_failed(fault);
@@ -55,7 +55,7 @@ int scratch_account(uint64_t *used, size_t bytes, struct fault *fault)
     struct statvfs disk;
 
     *used += bytes;
-    if (before / CHECK_EVERY == *used / CHECK_EVERY || statvfs(directory(), &disk) != 0) {
+    if (before / CHECK_EVERY == *used / CHECK_EVERY || statvfs(scratch_directory(), &disk) != 0) {
         return 0;
     }
     uint64_t free_mib = (uint64_t)disk.f_bavail * disk.f_frsize / MIB;
@@ -64,7 +64,7 @@ int scratch_account(uint64_t *used, size_t bytes, struct fault *fault)
         return fault_set(fault,
                          "%s has %" PRIu64 " MiB free, but temporary files need at least %" PRIu64
                          "; free space or set TMPDIR",
-                         directory(), free_mib, needed_mib);
+                         scratch_directory(), free_mib, needed_mib);
     }
     return 0;
 }

@@ -10,6 +10,9 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
 
+/* For libraries that create their own files. */
+const char *scratch_directory(void);
+
 /* An empty file for reading and writing, or NULL. */
 FILE *scratch_open(struct fault *fault);
 

@@ -9,6 +9,7 @@
 #include "api/request/parameters.h"
 #include "api/request/route.h"
 #include "api/request/submit.h"
+#include "api/v1/reconcile/differences.h"
 #include "api/v1/reconcile/saved.h"
 #include "api/v1/render.h"
 #include "statemachine/files/scratch.h"
@@ -19,6 +20,8 @@ struct job {
     crypto_generichash_state digest; /* of the statement */
     crypto_hash_sha256_state sha256; /* likewise, if it is to be saved */
     char save[ID_MAX + 1];
+    enum differences_format form;
+    bool bom;
     struct reconcile_request request;
     char provider[ID_MAX + 1], gateway[ID_MAX + 1], format[PARAMETER_TEXT_MAX + 1];
 #define X(name) char name[PARAMETER_TEXT_MAX + 1];
@@ -29,11 +32,10 @@ struct job {
 static int read_parameters(struct exchange *x, struct job *job)
 {
 #define X(name) {#name, PARAMETER_TEXT, job->name},
-    const struct parameter parameters[] = {{"provider", PARAMETER_ID, job->provider},
-                                           {"gateway", PARAMETER_ID, job->gateway},
-                                           {"format", PARAMETER_TEXT, job->format},
-                                           {"save", PARAMETER_ID, job->save},
-                                           RECONCILE_OPTIONS(X)};
+    const struct parameter parameters[] = {
+        {"provider", PARAMETER_ID, job->provider}, {"gateway", PARAMETER_ID, job->gateway},
+        {"format", PARAMETER_TEXT, job->format},   {"save", PARAMETER_ID, job->save},
+        {"bom", PARAMETER_FLAG, &job->bom},        RECONCILE_OPTIONS(X)};
 #undef X
     const char *type = exchange_header(x, "Content-Type");
 
@@ -43,9 +45,8 @@ static int read_parameters(struct exchange *x, struct job *job)
 #define X(name) job->request.options.name = job->name[0] != '\0' ? job->name : NULL;
     RECONCILE_OPTIONS(X)
 #undef X
-    if (job->format[0] != '\0' && strcmp(job->format, "json") != 0 &&
-        strcmp(job->format, "csv") != 0) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED, "format: expected json or csv");
+    if (differences_format(x, job->format, &job->form) != 0) {
+        return -1;
     }
     if (type != NULL && strncasecmp(type, "multipart/", 10) == 0) {
         return problem_set(
@@ -130,39 +131,21 @@ static int receive(struct exchange *x, struct job *job)
     return n == 0 ? flush(x, job->request.statement) : -1;
 }
 
-static void close_file(void *file)
+static int respond_with_file(struct exchange *x, struct job *job)
 {
-    fclose(file);
-}
+    uint64_t n_differences = 0;
+    char count[24];
 
-static void send_file(struct exchange *x, const struct sink *sink)
-{
-    char block[BLOCK_BYTES];
-    size_t n;
+    job->request.n_differences = &n_differences;
+    job->request.csv = differences_open(x, job->bom);
+    int rc = job->request.csv != NULL ? x->api->reconciler->run(&job->request) : -1;
 
-    rewind(x->context);
-    do {
-        n = fread(block, 1, sizeof block, x->context);
-    } while (n > 0 && sink->write(sink->context, block, n));
-}
-
-static int respond_with_csv(struct exchange *x, struct job *job)
-{
-    struct fault fault;
-    FILE *csv = scratch_open(&fault);
-
-    if (csv == NULL) {
-        return storage_failed(x, fault.text);
-    }
-    x->context = job->request.csv = csv;
-    x->release = close_file;
-    if (x->api->reconciler->run(&job->request) != 0 || flush(x, csv) != 0) {
+    job->request.n_differences = NULL;
+    if (rc != 0 || differences_send(x, job->form) != 0) {
         return -1;
     }
-    x->content_type = "text/csv; charset=utf-8";
-    exchange_add_header(x, "Content-Disposition", "attachment; filename=\"differences.csv\"");
-    x->stream_length = (uint64_t)ftello(csv);
-    x->stream = send_file;
+    snprintf(count, sizeof count, "%" PRIu64, n_differences);
+    exchange_add_header(x, "Florin-Differences", count);
     return 0;
 }
 
@@ -261,10 +244,11 @@ static int reconcile_and_save(struct exchange *x, struct job *job)
     struct bytes summary = {0}, differences = {0};
     struct writer w;
 
-    if (job->limit[0] != '\0' || strcmp(job->format, "csv") == 0) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "save takes neither limit nor format=csv. Read the saved differences "
-                           "from /v1/reconciliations/{id} (florinctl reconciliation show).");
+    if (job->limit[0] != '\0' || job->form != DIFFERENCES_JSON) {
+        return problem_set(
+            &x->problem, PROBLEM_MALFORMED,
+            "save takes neither limit nor format=csv or xlsx. Read the saved differences "
+            "from /v1/reconciliations/{id} (florinctl reconciliation show).");
     }
     if (save_authorize(x) != 0 || read_counterparty(x, job) != 0 || receive(x, job) != 0) {
         return -1;
@@ -303,8 +287,8 @@ static int reconcile(struct exchange *x, struct job *job)
         return -1;
     }
     job->request.ledger = &ledger.source;
-    int rc = strcmp(job->format, "csv") == 0 ? respond_with_csv(x, job)
-                                             : respond_with_summary(x, job, &ledger);
+    int rc = job->form != DIFFERENCES_JSON ? respond_with_file(x, job)
+                                           : respond_with_summary(x, job, &ledger);
     job->request.ledger = NULL;
     local_ledger_close(&ledger);
     return rc;

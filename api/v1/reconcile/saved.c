@@ -4,6 +4,7 @@
 #include "api/codec/body.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
+#include "api/v1/reconcile/differences.h"
 #include "api/v1/reconcile/reconcile.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/download.h"
@@ -153,14 +154,6 @@ static void write_csv_header(struct exchange *x, bool by_round)
         bytes_append_u8(x->out, ',');
     }
     bytes_append(x->out, last, strlen(last));
-    x->content_type = "text/csv; charset=utf-8";
-    exchange_add_header(x, "Content-Disposition", "attachment; filename=\"differences.csv\"");
-}
-
-static bool is_amount(const char *column)
-{
-    return strcmp(column, "effect") == 0 ||
-           (strchr(column, '_') != NULL && strstr(column, "_time") == NULL);
 }
 
 static void write_csv_row(struct exchange *x, const struct page *page,
@@ -175,7 +168,7 @@ static void write_csv_row(struct exchange *x, const struct page *page,
 
         if (value_is(v, VALUE_INTEGER)) {
             bytes_append_decimal(x->out, (uint64_t)v->integer);
-        } else if (is_amount(*column)) { /* its minus sign is no formula */
+        } else if (differences_is_number(*column)) { /* its minus sign is no formula */
             bytes_append(x->out, value_text(v).base, value_text(v).len);
         } else {
             csv_cell_append(x->out, value_text(v));
@@ -306,22 +299,27 @@ int handle_reconciliation(struct exchange *x)
 {
     struct page page = {.limit = PAGE_DEFAULT};
     char format[ID_MAX + 1] = "";
+    enum differences_format form;
+    bool bom = false;
     const struct parameter parameters[] = {
         {"status", PARAMETER_ID, page.status},    {"kind", PARAMETER_ID, page.kind},
         {"after", PARAMETER_NUMBER, &page.after}, {"limit", PARAMETER_LIMIT, &page.limit},
-        {"format", PARAMETER_ID, format},
+        {"format", PARAMETER_ID, format},         {"bom", PARAMETER_FLAG, &bom},
     };
 
     if (parameters_read(x, parameters, sizeof parameters / sizeof *parameters) != 0 ||
-        download_is_wanted(x, format, &page.csv) != 0 ||
+        differences_format(x, format, &form) != 0 ||
         check_choice(x, "status", page.status, "open, resolved") != 0 ||
         check_choice(x, "kind", page.kind,
                      "missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off") != 0) {
         return -1;
     }
-    if (page.csv) {
+    if (form != DIFFERENCES_JSON) {
+        page.csv = true;
         page.limit = SAVED_DIFFERENCES_MAX;
-        return write_page(x, slice_of(x->ids[0]), &page);
+        bytes_append(x->out, CSV_BOM, bom ? strlen(CSV_BOM) : 0);
+        return write_page(x, slice_of(x->ids[0]), &page) != 0 ? -1
+                                                              : differences_send_buffer(x, form);
     }
     writer_open_map(&x->w);
     if (write_page(x, slice_of(x->ids[0]), &page) != 0) {

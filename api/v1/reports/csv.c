@@ -46,6 +46,7 @@ static int write_line(void *context, const struct report_row *row)
 
 static int write_all(struct csv_output *csv)
 {
+    bytes_append(&csv->piece, CSV_BOM, csv->run->request->bom ? strlen(CSV_BOM) : 0);
     int rc = write_line(csv, NULL) != 0 || report_each_row(csv->run, write_line, csv) != 0
                  ? -1
                  : csv->flush(csv);

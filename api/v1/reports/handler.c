@@ -12,6 +12,7 @@
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/v1/reports/output.h"
+#include "api/v1/xlsx.h"
 #include "statemachine/files/scratch.h"
 
 enum { SEND_BYTES = 128 << 10 };
@@ -22,8 +23,7 @@ static const struct download {
     int (*write)(struct report_run *run, FILE *file);
 } downloads[] = {
     [REPORT_CSV] = {"csv", "text/csv; charset=utf-8", report_write_csv},
-    [REPORT_XLSX] = {"xlsx", "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
-                     report_write_xlsx},
+    [REPORT_XLSX] = {"xlsx", XLSX_CONTENT_TYPE, report_write_xlsx},
 };
 
 static const struct download shard_part = {"part", "application/octet-stream", report_write_part};

@@ -42,6 +42,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"tz", PARAMETER_PERIOD, texts->tz},
         {"group_by", PARAMETER_TEXT, texts->group_by},
         {"format", PARAMETER_TEXT, texts->format},
+        {"bom", PARAMETER_FLAG, &request->bom},
         {"after", PARAMETER_TEXT, texts->after},
         {"limit", PARAMETER_TEXT, texts->limit},
         {"consistency", PARAMETER_CONSISTENCY, &request->consistency},

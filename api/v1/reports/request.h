@@ -14,6 +14,7 @@ struct report_request {
     struct report_query query;
     struct report_layout layout;
     enum report_format format;
+    bool bom;
     enum ticket_kind consistency;
     uint64_t limit;
     struct slice after;

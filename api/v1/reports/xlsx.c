@@ -1,215 +1,77 @@
-/* A whole report as an Excel workbook, written row by row through libxlsxwriter.
- *
- * Spreadsheets keep numbers as doubles, which preserve 15 significant digits. A figure with more
- * is written as text, so no cell is ever rounded. */
+/* A whole report as an Excel workbook. */
+#include "api/v1/xlsx.h"
+
 #include <inttypes.h>
-#include <stdlib.h>
-#include <sys/param.h>
-#include <xlsxwriter.h>
 
 #include "api/v1/reports/output.h"
 
-enum { EXACT_DIGITS_MAX = 15, COLUMN_WIDTH_MAX = 60, COLUMN_PADDING = 4 };
-enum { CHECK_EVERY_ROWS = 4096, ROW_BYTES = 1024 }; /* for the disk space check; an estimate */
+_Static_assert((int)REPORT_COLUMNS_MAX <= XLSX_COLUMNS_MAX, "a workbook takes every column");
 
-struct xlsx_output {
+struct rows {
     struct report_run *run;
-    const struct report_layout *layout;
-    lxw_workbook *book;
-    lxw_worksheet *sheet;
-    unsigned n_sheets;
-    lxw_row_t n_rows; /* on the current sheet, with its header */
-    size_t widths[REPORT_COLUMNS_MAX];
-    lxw_format *bold, *text, *long_number, *number[SCALE_MAX + 1];
+    struct xlsx_output *out;
 };
-
-static int check(struct xlsx_output *out, lxw_error error)
-{
-    return error == LXW_NO_ERROR
-               ? 0
-               : fault_set(&out->run->fault, "cannot write the workbook: %s", lxw_strerror(error));
-}
-
-static lxw_format *add_format(lxw_workbook *book, const char *pattern)
-{
-    lxw_format *format = workbook_add_format(book);
-
-    format_set_num_format(format, pattern);
-    return format;
-}
-
-static void add_formats(struct xlsx_output *out)
-{
-    out->text = add_format(out->book, "@");
-    out->bold = add_format(out->book, "@");
-    format_set_bold(out->bold);
-    out->long_number = add_format(out->book, "@");
-    format_set_align(out->long_number, LXW_ALIGN_RIGHT);
-    for (int scale = 0; scale <= SCALE_MAX; scale++) {
-        char pattern[32];
-
-        snprintf(pattern, sizeof pattern, "#,##0%.*s", scale == 0 ? 0 : scale + 1, ".000000000");
-        out->number[scale] = add_format(out->book, pattern);
-    }
-}
-
-static int add_sheet(struct xlsx_output *out, const char *name)
-{
-    out->sheet = workbook_add_worksheet(out->book, name);
-    return check(out, out->sheet == NULL ? LXW_ERROR_CREATING_TMPFILE : LXW_NO_ERROR);
-}
-
-static int begin_sheet(struct xlsx_output *out)
-{
-    char name[32];
-
-    out->n_sheets++;
-    snprintf(name, sizeof name, out->n_sheets == 1 ? "%s" : "%s %u",
-             out->run->request->definition->name, out->n_sheets);
-    if (add_sheet(out, name) != 0) {
-        return -1;
-    }
-    for (size_t i = 0; i < out->layout->n_columns; i++) {
-        const char *title = out->layout->columns[i].name;
-
-        worksheet_write_string(out->sheet, 0, (lxw_col_t)i, title, out->bold);
-        out->widths[i] = strlen(title);
-    }
-    worksheet_freeze_panes(out->sheet, 1, 0);
-    out->n_rows = 1;
-    return 0;
-}
-
-/* The library does not check its writes to the sheet's temporary file. */
-static int end_sheet(struct xlsx_output *out)
-{
-    lxw_col_t n_columns = (lxw_col_t)out->layout->n_columns;
-    FILE *rows = out->sheet->optimize_tmpfile;
-
-    for (lxw_col_t i = 0; i < n_columns; i++) {
-        size_t width = MIN(out->widths[i] + COLUMN_PADDING, COLUMN_WIDTH_MAX);
-
-        worksheet_set_column(out->sheet, i, i, (double)width, NULL);
-    }
-    if (out->n_rows == 1) {
-        worksheet_write_string(out->sheet, 1, 0, REPORT_EMPTY_NOTE, NULL);
-    } else {
-        worksheet_autofilter(out->sheet, 0, 0, out->n_rows - 1, n_columns - 1);
-    }
-    long size = ftell(rows);
-
-    if (size < 0 || fflush(rows) != 0 || ferror(rows)) {
-        return check(out, LXW_ERROR_CREATING_TMPFILE);
-    }
-    /* Closing the workbook copies the rows once, then compresses them. */
-    return reports_check_space(out->run->backend, (uint64_t)(size + size / 4), &out->run->fault);
-}
-
-/* Counts the digits from the first non-zero one, without trailing zeros after the point. */
-static size_t significant_digits(const char *decimal)
-{
-    const char *first = decimal + strspn(decimal, "-0.");
-    const char *point = strchr(first, '.');
-    size_t len = strlen(first);
-
-    while (point != NULL && first[len - 1] == '0') {
-        len--;
-    }
-    return len - (point != NULL);
-}
-
-static lxw_error write_cell(struct xlsx_output *out, lxw_col_t column, const char *text)
-{
-    if (out->layout->columns[column].type == REPORT_COLUMN_TEXT) {
-        return worksheet_write_string(out->sheet, out->n_rows, column, text, out->text);
-    }
-    if (significant_digits(text) > EXACT_DIGITS_MAX) {
-        return worksheet_write_string(out->sheet, out->n_rows, column, text, out->long_number);
-    }
-    const char *point = strchr(text, '.');
-
-    return worksheet_write_number(out->sheet, out->n_rows, column, strtod(text, NULL),
-                                  out->number[point == NULL ? 0 : strlen(point + 1)]);
-}
 
 static int write_row(void *context, const struct report_row *row)
 {
-    struct xlsx_output *out = context;
+    const struct rows *rows = context;
+    const struct report_layout *layout = &rows->run->request->layout;
+    char buffers[REPORT_COLUMNS_MAX][AMOUNT_TEXT_MAX];
+    const char *cells[REPORT_COLUMNS_MAX];
 
-    if (out->n_rows == LXW_ROW_MAX && (end_sheet(out) != 0 || begin_sheet(out) != 0)) {
-        return -1;
-    }
-    if (out->n_rows % CHECK_EVERY_ROWS == 1 &&
-        reports_check_space(out->run->backend, CHECK_EVERY_ROWS * ROW_BYTES, &out->run->fault) !=
-            0) {
-        return -1;
-    }
-    for (size_t i = 0; i < out->layout->n_columns; i++) {
-        char buffer[AMOUNT_TEXT_MAX];
-        struct slice text = report_cell(&out->layout->columns[i], row, buffer);
+    for (size_t i = 0; i < layout->n_columns; i++) {
+        struct slice text = report_cell(&layout->columns[i], row, buffers[i]);
 
-        if (text.len > 0 && check(out, write_cell(out, (lxw_col_t)i, text.base)) != 0) {
-            return -1;
-        }
-        out->widths[i] = MAX(out->widths[i], text.len);
+        cells[i] = text.len > 0 ? text.base : "";
     }
-    out->n_rows++;
-    return 0;
+    return xlsx_write_row(rows->out, cells);
 }
 
-static void write_fact(struct xlsx_output *out, const char *name, const char *value)
+static int write_rows(void *run, struct xlsx_output *out)
 {
-    if (value[0] != '\0') {
-        worksheet_write_string(out->sheet, out->n_rows, 0, name, out->bold);
-        worksheet_write_string(out->sheet, out->n_rows++, 1, value, out->text);
-    }
+    return report_each_row(run, write_row, &(struct rows){run, out});
+}
+
+static int check_space(void *context, uint64_t bytes)
+{
+    struct report_run *run = context;
+
+    return reports_check_space(run->backend, bytes, &run->fault);
 }
 
 /* A last sheet records the parameters, so that the file can be reproduced. */
-static int write_parameters(struct xlsx_output *out)
-{
-    const struct report_request *request = out->run->request;
-    char seq[24];
-
-    if (add_sheet(out, "parameters") != 0) {
-        return -1;
-    }
-    out->n_rows = 0;
-    snprintf(seq, sizeof seq, "%" PRIu64, out->run->as_of_seq);
-    write_fact(out, "report", request->definition->name);
-    write_fact(out, "from", request->from);
-    write_fact(out, "to", request->to);
-    write_fact(out, "tz", zone_name(request->zone));
-    write_fact(out, "as_of_seq", seq);
-    for (unsigned key = 0; key < REPORT_KEYS; key++) {
-        write_fact(out, report_key_name(key), request->filters[key]);
-    }
-    write_fact(out, "exclude_segment", request->excluded_segments);
-    return check(out, worksheet_set_column(out->sheet, 0, 1, 24, NULL));
-}
-
 int report_write_xlsx(struct report_run *run, FILE *file)
 {
-    lxw_workbook_options options = {.constant_memory = LXW_TRUE,
-                                    .tmpdir = (char *)run->backend->directory};
-    struct xlsx_output out = {.run = run, .layout = &run->request->layout};
-    char path[32];
+    enum { FIXED = 5 };
+    const struct report_request *request = run->request;
+    char seq[24];
+    struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1] = {
+        {"report", request->definition->name},
+        {"from", request->from},
+        {"to", request->to},
+        {"tz", zone_name(request->zone)},
+        {"as_of_seq", seq},
+        [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments}};
+    struct xlsx_table table = {.name = request->definition->name,
+                               .empty_note = REPORT_EMPTY_NOTE,
+                               .n_columns = request->layout.n_columns,
+                               .parameters = parameters,
+                               .n_parameters = sizeof parameters / sizeof *parameters,
+                               .directory = run->backend->directory,
+                               .check_space = check_space,
+                               .write_rows = write_rows,
+                               .context = run,
+                               .fault = &run->fault};
 
-    snprintf(path, sizeof path, "/proc/self/fd/%d", fileno(file));
-    out.book = workbook_new_opt(path, &options);
-    if (out.book == NULL) {
-        return check(&out, LXW_ERROR_MEMORY_MALLOC_FAILED);
+    snprintf(seq, sizeof seq, "%" PRIu64, run->as_of_seq);
+    for (unsigned key = 0; key < REPORT_KEYS; key++) {
+        parameters[FIXED + key] =
+            (struct xlsx_parameter){report_key_name(key), request->filters[key]};
     }
-    add_formats(&out);
-    if (begin_sheet(&out) == 0 && report_each_row(run, write_row, &out) == 0 &&
-        end_sheet(&out) == 0 && write_parameters(&out) == 0) {
-        return check(&out, workbook_close(out.book));
+    for (size_t i = 0; i < table.n_columns; i++) {
+        const struct report_column *column = &request->layout.columns[i];
+
+        table.columns[i] = (struct xlsx_column){column->name, column->type == REPORT_COLUMN_TEXT};
     }
-    /* Freeing an unfinished workbook leaves its temporary files open. */
-    for (lxw_worksheet *sheet = STAILQ_FIRST(out.book->worksheets); sheet != NULL;
-         sheet = STAILQ_NEXT(sheet, list_pointers)) {
-        fclose(sheet->optimize_tmpfile);
-    }
-    lxw_workbook_free(out.book);
-    return -1;
+    return xlsx_write(&table, file);
 }

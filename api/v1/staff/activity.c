@@ -141,6 +141,7 @@ int handle_activity(struct exchange *x)
 {
     char after[PARAMETER_TEXT_MAX + 1] = "", format[ID_MAX + 1] = "";
     struct listing l;
+    bool csv, bom = false;
     const struct parameter parameters[] = {
         {"principal", PARAMETER_ID, l.provider},
         {"from", PARAMETER_TIME, &l.query.list.from_ms},
@@ -148,8 +149,8 @@ int handle_activity(struct exchange *x)
         {"limit", PARAMETER_LIMIT, &l.query.limit},
         {"after", PARAMETER_TEXT, after},
         {"format", PARAMETER_ID, format},
+        {"bom", PARAMETER_FLAG, &bom},
     };
-    bool csv;
 
     listing_init(&l, x, LIST_ACTIVITY);
     if (listing_parameters(&l, 0, parameters, sizeof parameters / sizeof *parameters) != 0 ||
@@ -158,7 +159,7 @@ int handle_activity(struct exchange *x)
         return -1;
     }
     if (csv) {
-        return download_list(&l, "activity.csv", column_names, COLUMNS, write_csv);
+        return download_list(&l, "activity.csv", bom, column_names, COLUMNS, write_csv);
     }
     writer_open_map(&x->w);
     writer_put_text(&x->w, "principal", l.query.principal);

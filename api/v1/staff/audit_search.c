@@ -50,7 +50,7 @@ int audit_search_respond(struct exchange *x, const struct audit_search *search,
     store_le64(number, page->seq - 1); /* from the newest if seq is 0 */
     l.cursor_len = 16;
     if (search->csv) {
-        return download_list(&l, "audit.csv", columns, COLUMNS, write_csv);
+        return download_list(&l, "audit.csv", search->bom, columns, COLUMNS, write_csv);
     }
     writer_open_map(&x->w);
     if (listing_write(&l, "actions", write_json) != 0) {

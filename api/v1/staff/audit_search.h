@@ -9,7 +9,7 @@ struct audit_search {
     char principal[ID_MAX + 1], subject[ID_MAX + 1];
     char call[ID_MAX + 1];       /* a prefix */
     uint64_t since_ms, until_ms; /* both inclusive */
-    bool csv;
+    bool csv, bom;
 };
 
 static inline bool audit_search_is_set(const struct audit_search *s)

@@ -26,13 +26,14 @@ void download_row(struct exchange *x, const struct slice *cells, size_t n)
     }
 }
 
-int download_list(struct listing *l, const char *file_name, const char *const *columns,
+int download_list(struct listing *l, const char *file_name, bool bom, const char *const *columns,
                   size_t n_columns, listing_visit_fn *write_row)
 {
     uint64_t deadline_us = time_steady_us() + DOWNLOAD_SECONDS_MAX * UINT64_C(1000000);
     struct exchange *x = l->x;
     char disposition[64];
 
+    bytes_append(x->out, CSV_BOM, bom ? strlen(CSV_BOM) : 0);
     for (size_t i = 0; i < n_columns; i++) {
         append_cell(x->out, slice_of(columns[i]), i + 1 == n_columns);
     }

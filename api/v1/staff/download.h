@@ -12,7 +12,7 @@ enum { DOWNLOAD_BYTES_MAX = 32 << 20, DOWNLOAD_SECONDS_MAX = 20 };
 int download_is_wanted(struct exchange *x, const char *format, bool *wanted);
 
 /* Runs the listing to its end; `write_row` calls download_row. 413 beyond the limits above. */
-int download_list(struct listing *l, const char *file_name, const char *const *columns,
+int download_list(struct listing *l, const char *file_name, bool bom, const char *const *columns,
                   size_t n_columns, listing_visit_fn *write_row);
 
 void download_row(struct exchange *x, const struct slice *cells, size_t n);

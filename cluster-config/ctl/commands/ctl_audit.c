@@ -316,7 +316,7 @@ static int ctl_audit(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_audit_commands[] = {
     {"audit",
      "[--before NUMBER | --from NUMBER] [--principal NAME] [--subject ID] [--call PREFIX] [--since "
-     "TIME] [--until TIME] [--format table|json|csv] [--limit N] [--stale] | --verify",
+     "TIME] [--until TIME] [--format table|json|csv] [--bom] [--limit N] [--stale] | --verify",
      0, 0, CTL_OPERATOR, ctl_audit,
      "List the audit log, newest first, or oldest first with --from, which takes no filter. csv "
      "holds all matches. --verify recomputes its hash "

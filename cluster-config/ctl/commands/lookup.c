@@ -151,6 +151,9 @@ int ctl_search_list(struct ctl *ctl, const char *path, const char *member,
     }
     snprintf(download, sizeof download, "%s", path);
     ctl_path_add(download, sizeof download, "format", format);
+    if (ctl_flag(ctl, "bom")) {
+        ctl_path_add(download, sizeof download, "bom", "true");
+    }
     ctl->patient = true;
     int rc = fetch(ctl, download, &reply);
     struct slice csv = ctl_http_answer(ctl);
@@ -353,7 +356,7 @@ const struct ctl_command ctl_lookup_commands[] = {
      "List the changes of a player's status, freeze, rule set and limits, with who made them and "
      "why."},
     {"report activity",
-     "--principal NAME [--from TIME] [--to TIME] [--format table|json|csv] " PAGED, 0, 0,
+     "--principal NAME [--from TIME] [--to TIME] [--format table|json|csv] [--bom] " PAGED, 0, 0,
      CTL_OPERATOR, activity,
      "List all that a principal did, from the ledger and the audit log, newest first on each "
      "shard. "

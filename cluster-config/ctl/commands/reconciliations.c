@@ -30,20 +30,20 @@ static int list(struct ctl *ctl, char **args, int n_args)
     return rc;
 }
 
-static int show_csv(struct ctl *ctl, const char *path)
+static int download(struct ctl *ctl, const char *path)
 {
     struct fault fault;
-    FILE *csv = scratch_open(&fault);
+    FILE *body = scratch_open(&fault);
 
-    if (csv == NULL) {
+    if (body == NULL) {
         return ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
     }
-    int rc = ctl_report_fetch(ctl, path, fileno(csv));
+    int rc = ctl_report_fetch(ctl, path, fileno(body));
 
     if (rc == CTL_OK) {
-        rc = result_show_csv(csv, &(bool){false});
+        rc = result_write_file(ctl, body, &(uint64_t){0});
     }
-    fclose(csv);
+    fclose(body);
     return rc;
 }
 
@@ -60,11 +60,19 @@ static int show(struct ctl *ctl, char **args, int n_args)
     snprintf(path, sizeof path, "/v1/reconciliations/%s?limit=1000", args[0]);
     ctl_path_add_option(ctl, path, "status");
     ctl_path_add_option(ctl, path, "kind");
-    ctl_path_add_option(ctl, path, "format");
     const char *format = ctl_option(ctl, "format");
 
-    if (format != NULL && strcmp(format, "csv") == 0) {
-        return show_csv(ctl, path);
+    if (result_choose_format(ctl, &format) != CTL_OK) {
+        return CTL_USAGE;
+    }
+    if (format != NULL) {
+        ctl_path_add(path, sizeof path, "format", format);
+    }
+    if (ctl_flag(ctl, "bom")) {
+        ctl_path_add(path, sizeof path, "bom", "true");
+    }
+    if (result_is_file(format)) {
+        return download(ctl, path);
     }
     int rc = ctl_pager_all(ctl, &pager, &reply);
 
@@ -122,7 +130,7 @@ const struct ctl_command ctl_reconciliation_commands[] = {
      list,
      "List the saved reconciliations, newest first. STATUS is open, resolved, agrees or "
      "incomplete."},
-    {"reconciliation show", "ID [--status open|resolved] [--kind KIND] [--format json|csv]", 1, 1,
+    {"reconciliation show", "ID [--status open|resolved] [--kind KIND] " RESULT_FILE_USAGE, 1, 1,
      CTL_PLATFORM, show,
      "Show a saved reconciliation, with its numbered differences and their notes."},
     {"reconciliation resolve", "ID NUMBER... --note TEXT", 2, 101, CTL_PLATFORM, resolve,

@@ -59,6 +59,7 @@ static int write_entries(struct export_feed *feed, bool as_csv, int fd)
     int rc;
 
     if (as_csv) {
+        bytes_append(&text, CSV_BOM, ctl_flag(feed->ctl, "bom") ? strlen(CSV_BOM) : 0);
         append_csv(feed->ctl, &text, NULL, &scratch);
     }
     while ((rc = flush(fd, &text)) == CTL_OK && (rc = export_feed_next(feed, &entries)) == CTL_OK &&
@@ -162,7 +163,8 @@ static int export_ledger(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_export_commands[] = {
     {"export",
      "[FILE | --output FILE] [--month YYYY-MM] [--from START] [--to END] [--tz ZONE] "
-     "[--format csv|jsonl] [--details] [--force] [--postgres URL] [--schema NAME] [--follow]",
+     "[--format csv|jsonl] [--bom] [--details] [--force] [--postgres URL] [--schema NAME] "
+     "[--follow]",
      0, 1, CTL_PLATFORM, export_ledger,
      "Write ledger entries to standard output, FILE or PostgreSQL, verifying the hash chain. START "
      "and END are seqs or dates, both inclusive. A PostgreSQL export resumes where it stopped, in "

@@ -82,7 +82,7 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
         "provider",     "gateway",      "tz",       "file-tz",  "by",      "types",      "currency",
         "amount-scale", "reversal-ids", "cutoff-s", "margin-h", "decimal", "date-order", "encoding",
         "separator",    "header-line",  "limit",    "format",   "save"};
-    static const char *const flags[] = {"literal-ids", "signed-amounts"};
+    static const char *const flags[] = {"literal-ids", "signed-amounts", "bom"};
     const char *value = ctl_option(ctl, "profile");
     struct ctl_period period;
 
@@ -109,16 +109,24 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
         }
         set_parameter(parameters, field, "_column", slice_of(value + field.len + 1));
     }
-    return CTL_OK;
+    const char *given = ctl_text_or(parameters, "format", NULL), *format = given;
+    int rc = result_choose_format(ctl, &format);
+
+    set_text(parameters, "format", given == NULL ? format : NULL);
+    return rc;
 }
 
 static int show(const struct ctl *ctl, const char *format, FILE *response)
 {
     bool preview = ctl_flag(ctl, "preview");
 
-    if (!preview && strcmp(format, "csv") == 0) {
-        bool differs;
-        int rc = result_show_csv(response, &differs);
+    if (!preview && result_is_file(format)) {
+        uint64_t lines;
+        int rc = result_write_file(ctl, response, &lines);
+        /* Nodes that write no workbooks do not send the header either. */
+        bool differs = strcmp(format, "csv") == 0
+                           ? lines > 1
+                           : strcmp(ctl_http_header(ctl, "Florin-Differences"), "0") != 0;
 
         return rc == CTL_OK && differs ? CTL_REFUSED : rc;
     }
@@ -218,7 +226,7 @@ static int reconcile(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_reconcile_commands[] = {
     {"reconcile",
      "FILE --provider ID | --gateway ID [--month YYYY-MM] [--from DATE] [--to DATE] [--tz ZONE] "
-     "[--profile NAME|FILE] [--by transaction|round] [--format json|csv] [--limit N] [--preview] "
+     "[--profile NAME|FILE] [--by transaction|round] " RESULT_FILE_USAGE " [--limit N] [--preview] "
      "[--save ID] "
      "[--types VALUE:TYPE,...] [--amount-scale N] [--signed-amounts] [--file-tz ZONE] "
      "[--reversal-ids own|original] [--cutoff-s SECONDS] [--margin-h HOURS] " INPUT_USAGE,
@@ -229,7 +237,8 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "columns with these "
      "names need no --map. The built-in profiles are stripe, adyen and pragmatic. --preview shows "
      "how the "
-     "file is read. --save keeps the result in the cluster. See "
+     "file is read. --save keeps the result in the cluster. --output writes all differences as CSV "
+     "or xlsx. See "
      "docs/integrating/reconciliation.md."},
     {0},
 };

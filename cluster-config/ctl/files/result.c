@@ -1,5 +1,8 @@
 #include "cluster-config/ctl/files/result.h"
 
+#include <strings.h>
+#include <unistd.h>
+
 static long long count(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
@@ -86,17 +89,75 @@ int result_show(const struct ctl *ctl, const json_t *result)
     return rc;
 }
 
-int result_show_csv(FILE *csv, bool *has_rows)
+int result_choose_format(const struct ctl *ctl, const char **format)
 {
-    uint64_t lines = 0;
+    const char *file = ctl_option(ctl, "output");
+    const char *extension = file != NULL ? strrchr(file, '.') : NULL;
+
+    if (*format == NULL && extension != NULL) {
+        *format = strcasecmp(extension, ".xlsx") == 0  ? "xlsx"
+                  : strcasecmp(extension, ".csv") == 0 ? "csv"
+                                                       : NULL;
+    }
+    if (file != NULL && (!result_is_file(*format) || ctl_flag(ctl, "preview"))) {
+        return ctl_fail(CTL_USAGE, "--output writes the differences as csv or xlsx: use one as "
+                                   "the file's extension or as --format");
+    }
+    if (file != NULL && !ctl->options.force && access(file, F_OK) == 0) {
+        return ctl_fail(CTL_USAGE, "%s exists; choose another name or add --force", file);
+    }
+    if (file == NULL && *format != NULL && strcmp(*format, "xlsx") == 0 && isatty(STDOUT_FILENO)) {
+        return ctl_fail(CTL_USAGE, "xlsx is a binary format: add --output FILE.xlsx");
+    }
+    return CTL_OK;
+}
+
+bool result_is_file(const char *format)
+{
+    return format != NULL && (strcmp(format, "csv") == 0 || strcmp(format, "xlsx") == 0);
+}
+
+/* Counts the lines too. */
+static int copy(FILE *from, FILE *to, uint64_t *lines)
+{
     int c;
 
-    while ((c = getc(csv)) != EOF) {
-        putchar(c);
-        lines += c == '\n';
+    while (to != NULL && (c = getc(from)) != EOF) {
+        putc(c, to);
+        *lines += c == '\n';
     }
-    *has_rows = lines > 1;
-    return ferror(csv) || fflush(stdout) != 0 || ferror(stdout)
+    return to == NULL || ferror(from) || fflush(to) != 0 || ferror(to)
                ? ctl_fail(CTL_UNAVAILABLE, "the output could not be written")
                : CTL_OK;
+}
+
+int result_write_file(const struct ctl *ctl, FILE *body, uint64_t *lines)
+{
+    const char *file = ctl_option(ctl, "output");
+    struct ctl_partial partial;
+    struct fault fault;
+
+    *lines = 0;
+    if (file == NULL) {
+        return copy(body, stdout, lines);
+    }
+    if (ctl_partial_begin(&partial, file, &fault) != 0) {
+        return ctl_fail(CTL_USAGE, "%s", fault.text);
+    }
+    FILE *to = fopen(partial.path, "we");
+    int rc = copy(body, to, lines);
+
+    if (to != NULL) {
+        fclose(to);
+    }
+    if (rc != CTL_OK) {
+        ctl_partial_drop(&partial);
+        return rc;
+    }
+    rc = ctl_partial_end(&partial, file, ctl->options.force, &fault);
+    if (rc != CTL_OK) {
+        return ctl_fail(rc, "%s", fault.text);
+    }
+    ctl_say(ctl, "wrote %s", file);
+    return CTL_OK;
 }

@@ -71,6 +71,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
     add_parameter(path, "exclude_segment", ctl_option(ctl, "exclude-segment"));
     add_parameter(path, "stuck_after_s", ctl_option(ctl, "stuck-after"));
     add_parameter(path, "consistency", ctl->options.stale ? "stale" : NULL);
+    add_parameter(path, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
         add_parameter(path, "format", format_names[format]);
     } else if (ctl->options.limit == 0) {
@@ -183,7 +184,8 @@ const struct ctl_command ctl_report_commands[] = {
     {"report",
      "ggr|payments|liability|players|bonuses|statement|journal|trial-balance|exceptions "
      "[--month YYYY-MM] [--from DATE] [--to DATE] [--tz ZONE] [--group-by LIST] "
-     "[--format table|json|csv|xlsx] [--output FILE] [--force] [--currency CODE] [--provider ID] "
+     "[--format table|json|csv|xlsx] [--bom] [--output FILE] [--force] [--currency CODE] "
+     "[--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
      "[--exclude-segment LIST] [--stuck-after SECONDS] "
      "[--limit N] [--after CURSOR] [--stale]",
@@ -192,6 +194,7 @@ const struct ctl_command ctl_report_commands[] = {
      "inclusive; without them the report covers the whole ledger. --group-by takes keys such as "
      "day,provider. A statement needs --player. --output takes the format from the file's "
      "extension. A table or JSON holds up "
-     "to 10,000 rows; csv and xlsx hold all."},
+     "to 10,000 rows; csv and xlsx hold all. --bom starts a CSV with the byte order mark that "
+     "Excel needs for UTF-8."},
     {0},
 };

@@ -59,6 +59,8 @@ test('finance saves a reconciliation, reopens it and resolves it; an auditor onl
   await tab.see('Every difference from the statement of bank is resolved.');
   const { name, path } = await tab.download('Differences');
   assert.deepEqual([name, readFileSync(path, 'utf8').match(/Next month/g).length], ['bank-march.csv', 2]);
+  const book = await tab.download('Excel');
+  assert.deepEqual([book.name, readFileSync(book.path, 'latin1').slice(0, 2)], ['bank-march.xlsx', 'PK']);
 });
 
 test('times of a zone that the browser lacks are shown in UTC', async (t) => {

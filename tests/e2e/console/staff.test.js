@@ -148,6 +148,7 @@ test('finance reconciles a dropped file whose columns need mapping', async (t) =
   await tab.follow(/^tx-/, tab.dialog);
   await tab.see('12.00 EUR', tab.main.locator('h1'));
   await tab.page.goBack();
+  assert.equal(readFileSync((await tab.download('Excel')).path, 'latin1').slice(0, 2), 'PK');
   const { path } = await tab.download('Differences');
   assert.equal(readFileSync(path, 'utf8').trim().split('\n').length, 5);
 });

@@ -7,6 +7,7 @@ import { restore } from '../shards/support.js';
 import { addStaff } from '../staff/support.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
+import { readWorkbook } from './workbook.js';
 
 const site = await startShards(1, { nodes: 3 });
 after(() => site.stop());
@@ -194,4 +195,14 @@ test('work continues on another node after a failover, and a save that it cuts i
     return response.status === 200 && response;
   });
   assert.equal(verified.verified, true);
+});
+
+test('a saved result is a workbook or a CSV with a byte order mark, also through another shard', async () => {
+  await home.ok('platform', 'POST', '/v1/reconciliations?provider=demo&save=excel', statement('왕,bet,ann,EUR,3'),
+    { 'content-type': 'text/csv' });
+  const show = (...flags) => s2.ctlOk('reconciliation', 'show', 'excel', '--kind', 'missing_in_ledger', ...flags);
+  await show('--output', 'saved.xlsx');
+  const [header, row] = await readWorkbook(s2.path('saved.xlsx'));
+  assert.deepEqual(['number', 'id', 'effect'].map((name) => row[header.indexOf(name)]), [1, '왕', -3]);
+  assert.equal(await show('--format', 'csv', '--bom'), `\ufeff${await show('--format', 'csv')}`);
 });

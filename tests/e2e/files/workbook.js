@@ -73,3 +73,13 @@ export async function saveWithOpenpyxl(path, rows, code = '') {
   assert.equal(result.code, 0, result.stderr);
   return path;
 }
+
+const READ = `import json, sys, openpyxl
+print(json.dumps(list(openpyxl.load_workbook(sys.argv[1]).worksheets[0].values)))`;
+
+/** The stored values of a workbook's first sheet. */
+export async function readWorkbook(path) {
+  const result = await run('/usr/bin/python3', ['-c', READ, path]);
+  assert.equal(result.code, 0, result.stderr);
+  return JSON.parse(result.stdout);
+}

@@ -72,7 +72,7 @@ function auditLog(params, shard) {
       (before) => getSome('/audit', 'actions', { ...query, before, limit: 25 }, 'before'),
       eventTable);
   });
-  const save = () => download({ path: '/audit', query: { ...query, format: 'csv' } },
+  const save = () => download({ path: '/audit', query: { ...query, format: 'csv', bom: 'true' } },
     shard ? `audit_${shard}.csv` : 'audit.csv');
   return card('Audit log', list, [
     h('a', { href: href('reports', { name: 'exceptions', kind: 'correction' }) }, 'Corrections'),

@@ -95,7 +95,8 @@ function formatOptions(settings) {
   return h('details', {}, h('summary', {}, 'Format options'), div('fields',
     choice('Known layout', 'profile', ...labelled(['stripe', 'adyen', 'pragmatic'])),
     choice('Decimal mark', 'decimal', ['point', '1,234.50'], ['comma', '1.234,50']),
-    choice('Date order', 'date_order', ['dmy', 'Day first'], ['mdy', 'Month first']),
+    choice('Date order', 'date_order', ['dmy', 'Day first'], ['mdy', 'Month first'],
+      ['ymd', 'Year first']),
     choice('Signs', 'signed_amounts', ['true', 'Negative charges the player']),
     choice('A rollback has', 'reversal_ids', ['own', 'Its own ID'],
       ['original', 'The original’s ID']),
@@ -214,11 +215,14 @@ export function reconciliationPage(params) {
   if (!job.result || params.step !== 'result') {
     return load(readIssuers, (issuers) => setUp(job, issuers));
   }
-  const query = { ...queryOf(job), format: 'csv' };
-  const call = { method: 'POST', path: '/reconciliations', query, body: job.file };
+  const call = { method: 'POST', path: '/reconciliations', body: job.file };
+  /** @param {string} format */
+  const save = (format) =>
+    download({ ...call, query: { ...queryOf(job), format } }, `differences.${format}`);
   const actions = [
     button('Change settings', () => go(href('reconciliation', { step: 'columns' }))),
-    button([icon('download'), 'Differences'], () => download(call, 'differences.csv')),
+    button([icon('download'), 'Differences'], () => save('csv')),
+    button([icon('download'), 'Excel'], () => save('xlsx')),
     staffButton(RECONCILE_SCOPES, 'Save', () => saveReconciliation(job.file, queryOf(job)),
       'primary'),
   ];

@@ -72,13 +72,17 @@ function differencesCard(saved, { id, status, kind }) {
 /** @param {Params} params */
 export function savedPage(params) {
   const { id } = params;
-  const save = () =>
-    download({ path: path`/reconciliations/${id}`, query: { format: 'csv' } }, `${id}.csv`);
+  /** @param {string} format */
+  const save = (format) =>
+    download({ path: path`/reconciliations/${id}`, query: { format } }, `${id}.${format}`);
   return load(() => get(path`/reconciliations/${id}`, { limit: 1 }), (saved) => [
     pageHeader(id, {
       above: backLink(),
       beside: badge(saved.status),
-      actions: button([icon('download'), 'Differences'], save),
+      actions: [
+        button([icon('download'), 'Differences'], () => save('csv')),
+        button([icon('download'), 'Excel'], () => save('xlsx')),
+      ],
     }),
     reconciliationResult(saved, zoneOf(saved),
       saved.differences.length > 0 && differencesCard(saved, params)),

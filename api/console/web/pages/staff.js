@@ -93,7 +93,8 @@ function activity({ id: principal, from, to }) {
       return paged((after) => getSome(path, 'rows', { ...query, after, limit: 25 }), activityTable);
     });
   const save = () =>
-    download({ path, query: { ...query, format: 'csv' } }, `activity_${principal}.csv`);
+    download({ path, query: { ...query, format: 'csv', bom: 'true' } },
+      `activity_${principal}.csv`);
   return card('Activity', list, [
     h('a', { href: href('approvals', { principal, status: 'all' }) }, 'Requests for approval'),
     button('CSV', save, 'small'),

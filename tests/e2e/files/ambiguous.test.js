@@ -1,0 +1,216 @@
+// Files with two plausible readings are refused until an option decides; the others are read.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../support/cluster.js';
+import { book, brief, encode, reconcile, upload } from './support.js';
+import { readWorkbook, writeWorkbook } from './workbook.js';
+
+const cluster = await startCluster({ nodes: 1 });
+after(() => cluster.stop());
+for (const [code, scale] of [['KRW', 0], ['IDR', 0], ['VND', 5], ['USD', 2]]) {
+  await cluster.ctlOk('currency', 'add', code, scale);
+}
+
+const get = (id, part = '') => cluster.ok('platform', 'GET', `/v1/players/${encodeURIComponent(id)}${part}`);
+const balance = async (id) => (await get(id, '/balances')).balances[0].balance;
+const run = (file, ...flags) => cluster.ctl('import', 'players', cluster.write('p.csv', file), '--json', ...flags);
+
+async function imported(file, ...flags) {
+  const { code, stdout, stderr } = await run(file, ...flags);
+  assert.equal(code, 0, stderr);
+  return JSON.parse(stdout);
+}
+
+const totals = async (file, ...flags) => (await imported(file, '--dry-run', ...flags)).currencies.map((c) => c.total);
+
+async function refused(file, message, ...flags) {
+  const position = () => cluster.ok('auditor', 'GET', '/v1/ledger/position');
+  const before = await position();
+  const { code, stderr } = await run(file, ...flags);
+  assert.equal(code, 2, `${file}: ${stderr}`);
+  assert.match(stderr, message);
+  assert.equal((await position()).seq, before.seq);
+}
+
+const excluded = (...dates) =>
+  `player,currency,balance,status,until\n${dates.map((date, i) => `p${i},EUR,50,self_excluded,${date}`).join('\n')}`;
+
+test('a date that may start with its year needs --date-order', async () => {
+  for (const date of ['28. 1. 15.', '28.01.15', '28/01/15', '28/1/15', '30.01.28', '15. 1. 28.']) {
+    await refused(excluded(date), /line 2, column until.*ambiguous.*--date-order.*ymd/);
+  }
+  await refused(excluded('28-01-15'), /--date-order\) to ymd/);
+  await refused(excluded('28. 1. 15.', '1999-12-31', '99. 12. 31.'), /line 2.*ambiguous/);
+  await refused(excluded('31/12/2099'), /contradicts/, '--date-order', 'ymd');
+  await refused(excluded('15/1/2571'), /Buddhist/);
+  await imported(excluded('88. 1. 15.'), '--date-order', 'ymd');
+  assert.equal((await get('p0')).until, '2088-01-16T00:00:00.000Z');
+});
+
+test('two-digit years that end the date need no option where the file shows it', async () => {
+  for (const file of [excluded('15.01.28'), excluded('28.01.30', '31.12.99'), excluded('28.01.30').replaceAll(',', ';')]) {
+    await imported(file, '--dry-run');
+  }
+});
+
+test('totals count ended restrictions apart', async () => {
+  const result = await imported(`${excluded('28. 1. 15.', 'permanent')}\nb,EUR,1,blocked,2020-01-01`,
+    '--dry-run', '--date-order', 'dmy');
+  assert.deepEqual([result.self_excluded, result.blocked, result.ended_restrictions], [1, 0, 2]);
+});
+
+test('Korean, Japanese and Chinese dates and times are read', async () => {
+  const days = ['2087년 12월 1일', '2087年12月1日', '2087. 12. 1.'];
+  const times = ['2087-12-01 오후 2:30:00', '2087/12/01 午後2:30', '2087年12月1日 下午2:30:00'];
+  const all = [...days, ...times];
+  await imported(`player,excluded_until\n${all.map((date, i) => `d${i},${date}`).join('\n')}`, '--tz', 'Asia/Seoul');
+  assert.deepEqual(await Promise.all(all.map(async (_, i) => (await get(`d${i}`)).until)),
+    [...Array(3).fill('2087-12-01T15:00:00.000Z'), ...Array(3).fill('2087-12-01T05:30:00.000Z')]);
+});
+
+test('a total row never becomes a player', async () => {
+  const file = (label, sum = 120000) => `player,balance\na,50000\nb,70000\n${label},${sum}\n`;
+  const krw = ['--currency', 'KRW'];
+  for (const label of ['총합계', '総計', '总计']) assert.deepEqual(await totals(file(label), ...krw), ['120000']);
+  await refused(file('Yhteensä'), /line 4: .*--last-row/, ...krw);
+  await refused(file('총합계'), /line 4: .*--last-row/, ...krw, '--literal-ids');
+  await refused(file('Yhteensä', 120001), /line 4 is not the sum/, ...krw, '--last-row', 'total');
+  await refused(file('c'), /expected total or player/, ...krw, '--last-row', 'yes');
+  assert.deepEqual(await totals(file('c'), ...krw, '--last-row', 'player'), ['240000']);
+  assert.deepEqual(await totals('player,balance\na,5\nb,5', ...krw), ['10']);
+
+  const subtotals = 'player,currency,balance\ns1,KRW,1\ns2,KRW,2\nRazem,KRW,3\ns1,USD,5\nRazem,USD,5';
+  await refused(subtotals, /lines 4, 6: /);
+  const result = await imported(subtotals, '--last-row', 'total');
+  assert.deepEqual([result.created, ...result.currencies.map((c) => c.imported)], [2, '3', '5.00']);
+});
+
+test('an id in a legacy encoding is refused, and the message shows how to read it', async () => {
+  const file = (id, encoding, note = '') => encode(`player,currency,balance,name\n${id},KRW,5,${note}`, encoding);
+  for (const [id, encoding] of [['왕king77', 'cp949'], ['홍king', 'cp949'], ['山king', 'cp932'], ['王king', 'gbk'],
+    ['Łukasz', 'cp1250'], ['Yılmaz', 'cp1254'], ['Иван7', 'cp1251']]) {
+    await refused(file(id, encoding), new RegExp(`line 2, column player.*--encoding.*${encoding} reads '${id.replace(/^[A-Z]/, '')}'`));
+    assert.equal((await imported(file(id, encoding), '--encoding', encoding)).created, 1);
+    assert.equal(await balance(id), '5');
+  }
+  // The first is valid UTF-8 by chance, so only the names give it away.
+  await refused(Buffer.concat([file('창king', 'cp949', '김철수'), encode('\nb,KRW,1,이영희', 'cp949')]), /cp949 reads '김철수'/);
+  await imported(file('conceição', 'cp1252', '“é” ½'));
+  assert.equal(await balance('conceição'), '5');
+});
+
+test('a header in a legacy encoding is named as such', async () => {
+  const file = encode('아이디,잔액\nh1,5', 'cp949');
+  const flags = ['--map', 'player=아이디', '--map', 'balance=잔액', '--currency', 'KRW'];
+  const message = /header in line 1 is not UTF-8.*--encoding\): cp949 reads '아이디'/;
+  await refused(file, message, ...flags);
+  assert.deepEqual(await totals(file, ...flags, '--encoding', 'cp949'), ['5']);
+  assert.match((await upload(cluster, { provider: 'demo' }, file)).body.detail, message);
+  assert.match((await weights(file)).stderr, message);
+});
+
+test("an accounting format's dash is a limit of zero, not the absence of one", async () => {
+  const file = (id, limit) => `player,currency,deposit_limit_day\n${id},KRW,${limit}`;
+  const limits = async (id) => (await get(id)).limits.map((limit) => limit.amount);
+  for (const dash of [' - ', ' -   \r\n', '" - "', '-\u00a0']) await refused(file('l', dash), /line 2.*--dash/);
+  await imported(file('l1', ' - '), '--dash', 'zero');
+  await imported(file('l2', ' ₩ -  '));
+  await imported(file('l3', ' - '), '--dash', 'none');
+  await imported(file('l4', '-'));
+  assert.deepEqual(await Promise.all(['l1', 'l2', 'l3', 'l4'].map(limits)), [['0'], ['0'], [], []]);
+});
+
+test('50.000 is not fifty in a currency without thousandths', async () => {
+  const file = (...rows) => `player,currency,balance\n${rows.map((row, i) => `m${i},${row}`).join('\n')}`;
+  for (const rows of [['IDR,50.000'], ['VND,50.000'], ['USD,1.250'], ['EUR,1.250 €'], ['IDR,50.000', 'EUR,12.50']]) {
+    await refused(file(...rows), /line 2, column balance.*ambiguous.*--decimal/);
+  }
+  assert.deepEqual(await totals(file('IDR,50.000'), '--decimal', 'comma'), ['50000']);
+  assert.deepEqual(await totals(file('IDR,Rp 50.000', 'IDR,1.000.000')), ['1050000']);
+  assert.deepEqual(await totals(file('IDR,50.000', 'IDR,1250.000')), ['1300']);
+  assert.deepEqual(await totals(file('EUR,1.250')), ['1.25000']);
+  await writeWorkbook(cluster.path('p.xlsx'), [['player', 'currency', 'balance'], ['m', 'IDR', 'Rp 50.000']]);
+  assert.match((await cluster.ctl('import', 'players', 'p.xlsx')).stderr, /ambiguous/);
+  const statement = await upload(cluster, { provider: 'demo' }, 'id,currency,amount\nb,IDR,50.000');
+  assert.match(statement.body.detail, /ambiguous.*--decimal/);
+});
+
+test('won and yen are read with their signs', async () => {
+  const file = (amount) => `player,currency,balance\nw,KRW,"${amount}"`;
+  for (const amount of ['1,250,000원', '￥1,250,000', '１，２５０，０００円']) {
+    assert.deepEqual(await totals(file(amount)), ['1250000']);
+  }
+  assert.deepEqual(await totals(file('50,000원')), ['50000']);
+  for (const encoding of ['cp949', 'cp932']) {
+    assert.deepEqual(await totals(file('\\1,250,000'), '--encoding', encoding), ['1250000']);
+  }
+  await refused(encode(file('1,250,000원'), 'cp949'), /cp949 reads '원'/);
+});
+
+let sets = 0;
+function weights(file, ...flags) {
+  return cluster.ctl('--json', 'game-weights', 'add', `w${sets++}`, cluster.write('w.csv', file), '--default', 0, ...flags);
+}
+
+async function rules(file, ...flags) {
+  const { code, stdout, stderr } = await weights(file, ...flags);
+  assert.equal(code, 0, stderr);
+  return JSON.parse(stdout).rules.map((rule) => `${rule.game}=${rule.percent}`);
+}
+
+test('weights: percent signs, fractions and rival columns', async () => {
+  const file = (...values) => `provider;game;percent\n${values.map((value, i) => `demo;g${i};${value}`).join('\n')}`;
+  assert.deepEqual(await rules(file('10\u00a0%', '20\u202f%', '３０％', '%40')), ['g0=10', 'g1=20', 'g2=30', 'g3=40']);
+  assert.match((await weights(file(1, 0))).stderr, /all 0 or 1; set --unit/);
+  assert.deepEqual(await rules(file(1, 0), '--unit', 'percent'), ['g0=1', 'g1=0']);
+  assert.deepEqual(await rules(file(1, '0,1', '5%'), '--unit', 'fraction'), ['g0=100', 'g1=10', 'g2=5']);
+  assert.deepEqual(await rules(file(1, 100)), ['g0=1', 'g1=100']);
+
+  const rivals = 'provider,game,game_id,percent\ndemo,Book of Dice,dice,10';
+  assert.match((await weights(rivals)).stderr, /line 2, column game_id.*--map game=COLUMN/);
+  assert.deepEqual(await rules(rivals, '--map', 'game=game_id'), ['dice=10']);
+  assert.deepEqual(await rules(rivals.replace('Book of Dice', 'dice')), ['dice=10']);
+});
+
+test('a statement of fees alone needs a period', async () => {
+  await cluster.addPlayer('al', '100');
+  const fees = 'Psp Reference,Type,Gross Currency,Gross Debit (GC),Gross Credit (GC),Creation Date\n,Fee,,,,2020-03-01 10:00:00';
+  assert.match((await upload(cluster, { gateway: 'bank' }, fees)).body.detail, /no transactions.*--from/);
+  assert.equal((await reconcile(cluster, { gateway: 'bank', from: '2020-03-01', to: '2020-03-01' }, fees)).agrees, true);
+});
+
+test("a statement's dates and types follow the same rules", async () => {
+  const demo = { provider: 'demo', currency: 'EUR' };
+  const start = async (file, options) => (await reconcile(cluster, { ...demo, ...options }, file)).period_start;
+  const korean = 'id,amount,date,time\nb,1,26. 3. 15.,오후 2:30:00';
+  assert.match((await upload(cluster, demo, korean)).body.detail, /ambiguous.*ymd/);
+  assert.equal(await start(korean, { date_order: 'ymd' }), '2026-03-15T00:00:00.000Z');
+  assert.equal(await start('id,amount,time\nb,1,24.03.26\nc,1,19.03.26'), '2026-03-19T00:00:00.000Z');
+  const types = await upload(cluster, { ...demo, types: '베팅:bet,*:skip' }, encode('id,type,amount\nb,베팅,1', 'cp949'));
+  assert.match(types.body.detail, /cp949 reads '베팅'/);
+});
+
+test('differences come as a workbook, and every CSV can start with a byte order mark', async () => {
+  await book(cluster, 1, () => ({ id: 'b1', type: 'bet', player: 'al', currency: 'EUR', amount: '1' }));
+  const agreeing = 'id,type,currency,amount\nb1,bet,EUR,1\n';
+  const differing = `${agreeing}왕007,bet,EUR,2.5\n=1+1,win,EUR,1234567890123.45678\n007,win,EUR,1`;
+  assert.equal(brief(await reconcile(cluster, { provider: 'demo' }, differing)).length, 3);
+  const compare = (file, ...flags) => cluster.ctl('reconcile', cluster.write('s.csv', file), '--provider', 'demo', ...flags);
+
+  assert.equal((await compare(differing, '--output', 'd.xlsx')).code, 1);
+  const [header, ...rows] = await readWorkbook(cluster.path('d.xlsx'));
+  assert.deepEqual(rows.map((row) => ['line', 'id', 'effect'].map((name) => row[header.indexOf(name)])),
+    [[3, '왕007', -2.5], [4, '=1+1', '1234567890123.45678'], [5, '007', 1]]);
+  assert.match((await compare(agreeing, '--output', 'd.xlsx')).stderr, /exists.*--force/);
+  assert.equal((await compare(agreeing, '--output', 'd.xlsx', '--force')).code, 0);
+  assert.equal((await readWorkbook(cluster.path('d.xlsx')))[1][0], 'No differences.');
+
+  for (const command of ['reconcile s.csv --provider demo', 'report liability', 'export', 'audit', 'report activity --principal platform']) {
+    const csv = (...flags) => cluster.ctlOk(...command.split(' '), '--format', 'csv', ...flags);
+    const [header] = (await csv()).split('\n');
+    assert.match(header, /^[a-z]/);
+    assert.equal((await csv('--bom')).split('\n')[0], `\ufeff${header}`, command);
+  }
+  assert.equal((await cluster.request('auditor', 'GET', '/v1/reports/ggr?format=csv&bom=yes')).status, 400);
+});
