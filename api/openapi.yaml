@@ -1200,6 +1200,7 @@ paths:
         - {name: tz, in: query, schema: {type: string}, description: "An IANA time zone. Default: UTC."}
         - {name: group_by, in: query, schema: {type: string}, description: "Comma-separated keys, such as `day,provider`."}
         - {name: format, in: query, schema: {type: string, enum: [json, csv, xlsx]}, description: "Default: json."}
+        - {$ref: "#/components/parameters/Bom"}
         - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions."}
         - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
@@ -1271,13 +1272,14 @@ paths:
       x-florin-roles: [platform, operator, auditor]
       x-florin-scopes: [read]
       parameters:
-        - {name: save, in: query, description: "The id to save the result under. Not with `limit` or `format=csv`.", schema: {$ref: "#/components/schemas/Id"}}
+        - {name: save, in: query, description: "The id to save the result under. Not with `limit`, `format=csv` or `format=xlsx`.", schema: {$ref: "#/components/schemas/Id"}}
         - {$ref: "#/components/parameters/StatementProvider"}
         - {$ref: "#/components/parameters/StatementGateway"}
         - {$ref: "#/components/parameters/StatementFrom"}
         - {$ref: "#/components/parameters/StatementTo"}
         - {$ref: "#/components/parameters/StatementTz"}
         - {$ref: "#/components/parameters/StatementFormat"}
+        - {$ref: "#/components/parameters/Bom"}
         - {$ref: "#/components/parameters/StatementLimit"}
         - {$ref: "#/components/parameters/StatementProfile"}
         - {$ref: "#/components/parameters/StatementBy"}
@@ -1315,9 +1317,13 @@ paths:
       responses:
         "200":
           description: The result, whether or not the two agree.
+          headers:
+            Florin-Differences: {description: The number of differences in a CSV or xlsx file., schema: {type: integer, format: int64}}
           content:
             application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
             text/csv: {schema: {type: string}}
+            application/vnd.openxmlformats-officedocument.spreadsheetml.sheet:
+              schema: {type: string, format: binary}
         "201":
           description: The result has been saved.
           content:
@@ -1338,6 +1344,7 @@ paths:
         - {$ref: "#/components/parameters/StatementTo"}
         - {$ref: "#/components/parameters/StatementTz"}
         - {$ref: "#/components/parameters/StatementFormat"}
+        - {$ref: "#/components/parameters/Bom"}
         - {$ref: "#/components/parameters/StatementLimit"}
         - {$ref: "#/components/parameters/StatementProfile"}
         - {$ref: "#/components/parameters/StatementBy"}
@@ -1391,13 +1398,16 @@ paths:
         - {name: kind, in: query, description: Filter the differences., schema: {type: string, enum: [missing_in_ledger, missing_in_file, mismatched, duplicated, cut_off]}}
         - {name: after, in: query, description: List differences with a higher number., schema: {type: integer, format: int64}}
         - {$ref: "#/components/parameters/Limit"}
-        - {name: format, in: query, description: CSV has all matching differences with their notes. A last row of kind `truncated` means that not all were saved., schema: {type: string, enum: [json, csv]}}
+        - {name: format, in: query, description: CSV and xlsx have all matching differences with their notes. A last row of kind `truncated` means that not all were saved., schema: {type: string, enum: [json, csv, xlsx]}}
+        - {$ref: "#/components/parameters/Bom"}
       responses:
         "200":
           description: The result as it was saved, with a page of its differences.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Reconciliation"}}
             text/csv: {schema: {type: string}}
+            application/vnd.openxmlformats-officedocument.spreadsheetml.sheet:
+              schema: {type: string, format: binary}
         default: {$ref: "#/components/responses/Problem"}
   /v1/reconciliations/{id}/resolve:
     parameters:
@@ -2644,6 +2654,7 @@ paths:
         - {$ref: "#/components/parameters/Limit"}
         - {$ref: "#/components/parameters/PageAfter"}
         - {$ref: "#/components/parameters/Download"}
+        - {$ref: "#/components/parameters/Bom"}
       responses:
         "200":
           description: A page of the principal's activity.
@@ -2678,6 +2689,7 @@ paths:
         - {name: since, in: query, description: "The first UTC date, or an RFC 3339 time.", schema: {type: string}}
         - {name: until, in: query, description: "The last UTC date, or an RFC 3339 time.", schema: {type: string}}
         - {$ref: "#/components/parameters/Download"}
+        - {$ref: "#/components/parameters/Bom"}
       responses:
         "200":
           description: A page of audit events.
@@ -2840,6 +2852,7 @@ components:
       schema: {$ref: "#/components/schemas/Id"}
     OfGateway: {name: gateway, in: query, description: "The payment gateway.", schema: {$ref: "#/components/schemas/Id"}}
     Prefix: {name: prefix, in: query, description: "The start of the id.", schema: {type: string}}
+    Bom: {name: bom, in: query, description: "Start a CSV file with the byte order mark that Excel needs to read it as UTF-8.", schema: {type: boolean}}
     Download: {name: format, in: query, description: "CSV has all matches instead of a page, up to 32 MiB (otherwise 413).", schema: {type: string, enum: [json, csv]}}
     PageNext: {name: next, in: query, description: "The same as `after`.", schema: {type: string}}
     PageAfter: {name: after, in: query, description: "The `next` value of the previous page.", schema: {type: string}}
@@ -2848,7 +2861,7 @@ components:
     StatementFrom: {name: from, in: query, description: "The first date of the period, or an RFC 3339 time. Without `from` and `to`, the period is the days of the statement.", schema: {type: string}}
     StatementTo: {name: to, in: query, description: "The last date of the period, or the time at which it ends.", schema: {type: string}}
     StatementTz: {name: tz, in: query, description: "The IANA zone of the period. Default: UTC.", schema: {type: string}}
-    StatementFormat: {name: format, in: query, description: "CSV lists all differences and no summary.", schema: {type: string, enum: [json, csv]}}
+    StatementFormat: {name: format, in: query, description: "CSV and xlsx list all differences and no summary.", schema: {type: string, enum: [json, csv, xlsx]}}
     StatementLimit: {name: limit, in: query, description: "The number of differences listed in JSON. Default: 10000.", schema: {type: integer, minimum: 0, maximum: 50000}}
     StatementProfile: {name: profile, in: query, description: "A built-in set of these parameters.", schema: {type: string, enum: [stripe, adyen, pragmatic]}}
     StatementBy: {name: by, in: query, description: "Detected from the columns by default.", schema: {type: string, enum: [transaction, round]}}
@@ -2875,7 +2888,7 @@ components:
     StatementEncoding: {name: encoding, in: query, description: "An iconv name. UTF-8, UTF-16 and Windows-1252 are detected.", schema: {type: string}}
     StatementSeparator: {name: separator, in: query, description: "One character, or `tab`.", schema: {type: string}}
     StatementDecimal: {name: decimal, in: query, description: "Settles amounts such as 1,234.", schema: {type: string, enum: [point, comma]}}
-    StatementDateOrder: {name: date_order, in: query, description: "Settles dates such as 03/04/2026.", schema: {type: string, enum: [dmy, mdy]}}
+    StatementDateOrder: {name: date_order, in: query, description: "Settles dates such as 03/04/2026 and 26/03/15.", schema: {type: string, enum: [dmy, mdy, ymd]}}
     StatementHeaderLine: {name: header_line, in: query, description: "The line of the column names.", schema: {type: integer, format: int64}}
     StatementLiteralIds: {name: literal_ids, in: query, description: "Take ids exactly as written, even 1.23E+17.", schema: {type: boolean}}
     StatementSpreadsheet: {name: spreadsheet, in: query, description: "Amounts are a workbook's binary floats; round them to 15 significant digits.", schema: {type: boolean}}

@@ -206,7 +206,7 @@ test('differences come as a workbook, and every CSV can start with a byte order 
   assert.equal((await compare(agreeing, '--output', 'd.xlsx', '--force')).code, 0);
   assert.equal((await readWorkbook(cluster.path('d.xlsx')))[1][0], 'No differences.');
 
-  for (const command of ['reconcile s.csv --provider demo', 'report liability', 'export', 'audit', 'report activity --principal platform']) {
+  for (const command of ['reconcile s.csv --provider demo', 'report liability', 'export', 'audit', 'report activity --principal demo']) {
     const csv = (...flags) => cluster.ctlOk(...command.split(' '), '--format', 'csv', ...flags);
     const [header] = (await csv()).split('\n');
     assert.match(header, /^[a-z]/);
