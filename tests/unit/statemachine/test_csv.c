@@ -117,16 +117,10 @@ static void spellings_of_one_time_agree(void **state)
 
 static void only_western_words_pass_for_windows_1252(void **state)
 {
-    static const char *const western[] = {"gagn\xe9",
-                                          "J\xe4\xe4skel\xe4inen",
-                                          "concei\xe7\xe3o",
-                                          "CONCEI\xc7\xc3O",
-                                          "Gr\xf6\xdf"
-                                          "e",
-                                          "\xcd\xf1igo",
-                                          "O\x92Neil",
-                                          "\xc5sa",
-                                          "Starburst\x99"};
+    static const char *const western[] = {
+        "gagn\xe9",     "J\xe4\xe4skel\xe4inen", "concei\xe7\xe3o", "CONCEI\xc7\xc3O",
+        "Gr\366\337e",  "\xcd\xf1igo",           "O\x92Neil",       "\xc5sa",
+        "Starburst\x99"};
     /* CP949 three times, Shift JIS, half-width katakana, GBK, Big5, Polish, Czech and Turkish. */
     static const char *const others[] = {
         "\xbf\xd5king77", "\xc0\xccKING", "king\xc1\xa4", "\x8eRking",    "\xb1king",
