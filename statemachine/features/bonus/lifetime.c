@@ -191,8 +191,12 @@ enum verdict bonus_name_terms(struct money *m)
         (r->requested_minor == 0 && t->spins_provider.len == 0)) {
         return VERDICT_BAD_AMOUNT;
     }
-    return rules_allows_wagering(m->state, r->player, t->wagering) ? check_names(m)
-                                                                   : VERDICT_WAGERING_TOO_HIGH;
+    enum verdict verdict = check_names(m);
+
+    if (verdict == VERDICT_APPLIED && !rules_allows_wagering(m->state, r->player, t->wagering)) {
+        return VERDICT_WAGERING_TOO_HIGH;
+    }
+    return verdict;
 }
 
 enum verdict bonus_grant(struct money *m)
