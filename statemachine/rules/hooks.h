@@ -1,5 +1,5 @@
 /* The calls by which an earlier settle, merge or restore affects an ordinary command. The features
- * define them. For a player who has had none of these, each does nothing or returns false.
+ * define them. For a player who has had none of these, none changes a verdict or an amount.
  * Loop thread. */
 #ifndef FLORIN_HOOKS_H
 #define FLORIN_HOOKS_H

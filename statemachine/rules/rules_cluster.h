@@ -1,5 +1,4 @@
-/* Rules for commands about the cluster as a whole. They follow the contract of every rule: 0 with
- * the decision made, or -1 if the replica is broken. Loop thread. */
+/* Rules for commands about the cluster as a whole. Loop thread. */
 #ifndef FLORIN_RULES_CLUSTER_H
 #define FLORIN_RULES_CLUSTER_H
 

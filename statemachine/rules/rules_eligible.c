@@ -114,7 +114,8 @@ static bool has_session(const struct money *m)
     if (TRY(state_had_session, m->state, c->player, c->principal)) {
         return true;
     }
-    return c->type == COMMAND_WIN && !is_legacy(m->state, LEGACY_UNLINKED_WINS) && follows_bet(m);
+    return c->type == COMMAND_WIN && !is_legacy(m->state, LEGACY_WINS_NEED_SESSIONS) &&
+           follows_bet(m);
 }
 
 static enum verdict check_play(const struct money *m)

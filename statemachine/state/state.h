@@ -44,7 +44,7 @@ struct approved_by {
     struct slice approver, approval;
 };
 
-/* How the command that is being decided stands to the decisions of merges (shard/decided.h). */
+/* How the command that is being decided stands to the decisions of merges (features/merge). */
 struct due_decision {
     bool is_due;     /* the decision `name` must be reversed first */
     bool is_ignored; /* decisions stop no undo */
@@ -66,7 +66,7 @@ struct state {
 
     struct reopening reopening; /* the phase after a restore; see state_reopening.h */
     const struct mode *mode;    /* of the command that is being decided; see rules/mode.h */
-    struct slice actor;         /* for its records, or empty; see features/approval/person.h */
+    struct slice actor;         /* for its records, or empty; see features/approval/person.c */
     struct due_decision undoing;
     uint64_t deferred_from; /* no reversal of this command below this seq is deferred; 0: none is */
 

@@ -1,7 +1,7 @@
 /* The decisions of staff about what two copies of a player disagree on.
  *
  * Guarantees: a decided id is taken at the owner, so that a resend moves nothing. The amount stays
- * with the transaction, for its undo (decided.h), for the cap on a deposit's refunds, and for the
+ * with the transaction, for its undo (decided.c), for the cap on a deposit's refunds, and for the
  * number of a bet's or round's wins. */
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"

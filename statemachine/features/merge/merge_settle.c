@@ -2,7 +2,7 @@
  * stray's staff have voided a settle that the owner has in another form.
  *
  * A decision is a correction, so it can neither replace a settle nor be held. The settle is held
- * instead (staff/settle_rebook.c). */
+ * instead (rules/legacy/settle/rebook.c). */
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"

@@ -139,7 +139,7 @@ static void report_result(struct play *p, bool visible, struct decision *d)
 
     /* A provider that finishes a bet from before require_session needs the balance to show. */
     visible |=
-        d->has_record && d->verdict == VERDICT_APPLIED && !is_legacy(s, LEGACY_UNLINKED_WINS);
+        d->has_record && d->verdict == VERDICT_APPLIED && !is_legacy(s, LEGACY_WINS_NEED_SESSIONS);
     if (!visible || d->verdict == VERDICT_UNKNOWN_SESSION) {
         wallet = (struct wallet){0};
     } else if (!applied || !d->has_record) {
