@@ -249,7 +249,6 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
     s->csv = (struct csv_options){o.encoding,   o.separator,   o.decimal,
                                   o.date_order, o.header_line, .is_column = is_column,
                                   .context = s};
-    s->csv.now_ms = (int64_t)time_now_ms();
     s->currency = o.currency;
     s->by_given = o.by != NULL;
     if (o.currency != NULL && !id_valid(slice_of(o.currency))) {
@@ -271,7 +270,13 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
         read_aliases(s, given->types, fault) != 0 || read_aliases(s, profile->types, fault) != 0) {
         return -1;
     }
-    return read_period(s, &o, fault);
+    if (read_period(s, &o, fault) != 0) {
+        return -1;
+    }
+    s->csv.now_ms = (int64_t)time_now_ms();
+    s->csv.to_ms = o.to != NULL ? s->to_ms : s->csv.now_ms;
+    s->csv.from_ms = o.from != NULL ? s->from_ms : s->csv.to_ms;
+    return 0;
 }
 
 void settings_release(struct settings *s)

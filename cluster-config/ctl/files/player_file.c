@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <time.h>
 
 #define LIMIT(kind, period, adjective)                                                             \
     kind "_limit_" period "|" kind "_limit_" adjective "|" adjective "_" kind "_limit"
@@ -165,6 +166,7 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct input 
         .header_line = ctl_option(ctl, "header-line"),
         .literal_ids = ctl_flag(ctl, "literal-ids"),
         .spreadsheet = input->spreadsheet,
+        .now_ms = (int64_t)time(NULL) * 1000,
         .is_column = is_column,
         .context = f,
     };

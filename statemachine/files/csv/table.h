@@ -28,7 +28,10 @@ struct csv_options {
     const char *header_line;
     bool literal_ids; /* take ids exactly as written, even 1.23E+17, null or Total */
     bool spreadsheet; /* the file holds a workbook's raw values */
-    int64_t now_ms;   /* Unix time, if all the file's dates are of recent events; else 0 */
+    int64_t now_ms;   /* Unix time */
+
+    /* For a file of past events, the Unix times between which they are expected; else 0. */
+    int64_t from_ms, to_ms;
 
     /* Recognizes the column names that the caller expects, to locate the header. */
     bool (*is_column)(const void *context, struct slice name);

@@ -8,6 +8,8 @@ enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
 #define YEAR_2010_MS INT64_C(1262304000000)
 #define YEAR_2020_MS INT64_C(1577836800000)
 
+#define NEAR_MS (45 * (int64_t)ZONE_DAY_MS) /* to a statement's period */
+
 static const char digits[] = "0123456789";
 
 static unsigned amount_readings(const struct csv_table *t, const char *text, struct slice currency,
@@ -30,13 +32,13 @@ static unsigned date_readings(const struct csv_table *t, const char *text,
 /* Whether the date can be read with its year first, and is then one that the file could hold. */
 static bool may_start_with_year(const struct csv_table *t, const char *text, struct csv_date *out)
 {
-    int64_t now_ms = t->options.now_ms;
+    const struct csv_options *o = &t->options;
 
     if (csv_date_parse(text, CSV_YMD, out) != 0) {
         return false;
     }
-    return now_ms == 0 ? out->ms >= YEAR_2010_MS
-                       : out->ms >= YEAR_2020_MS && out->ms <= now_ms + 2 * ZONE_DAY_MS;
+    return o->to_ms == 0 ? out->ms >= YEAR_2010_MS
+                         : out->ms >= YEAR_2020_MS && out->ms <= o->now_ms + 2 * ZONE_DAY_MS;
 }
 
 static void scan_date(const struct csv_table *t, struct csv_convention *c, const char *text)
@@ -185,6 +187,22 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
     return 0;
 }
 
+/* Whether a statement's period speaks for one reading and against the other. */
+static bool period_favours(const struct csv_options *o, int64_t ms, int64_t other_ms)
+{
+    int64_t from_ms = o->from_ms - NEAR_MS;
+
+    return ms >= from_ms && ms - NEAR_MS <= o->to_ms &&
+           (other_ms < from_ms || other_ms - NEAR_MS > o->to_ms);
+}
+
+/* Whether reading `ms` would end a restriction that `rival_ms` keeps, or misdate a statement. */
+static bool is_outdated(const struct csv_options *o, int64_t ms, int64_t rival_ms)
+{
+    return o->to_ms == 0 ? ms < o->now_ms && rival_ms + 2 * ZONE_DAY_MS > o->now_ms
+                         : ms < YEAR_2020_MS || period_favours(o, rival_ms, ms);
+}
+
 /* Whether a date that reads as `date` is as plausible with its year first. */
 static bool has_rival_year(struct csv_table *t, const char *text, struct csv_date date)
 {
@@ -193,11 +211,16 @@ static bool has_rival_year(struct csv_table *t, const char *text, struct csv_dat
     if (t->dates.forced || !may_start_with_year(t, text, &rival) || rival.ms == date.ms) {
         return false;
     }
-    /* 28. 1. 15. is Korean, Hungarian or Serbian. Locales that write 28.01.15 or 28/01/15 with the
-     * year first do not separate fields with semicolons. */
     bool spaced = strstr(text, ". ") != NULL || text[strlen(text) - 1] == '.';
+    bool outdated = is_outdated(&t->options, date.ms, rival.ms);
 
-    if (!spaced && (t->separator == ';' || rival.ms < YEAR_2020_MS)) {
+    /* 28. 1. 15. is usually Korean, so one mistyped date elsewhere must not make it 2015. */
+    if (spaced && outdated) {
+        return true;
+    }
+    /* Files with semicolons rarely put the year first. */
+    if (!spaced && (rival.ms < YEAR_2020_MS || (t->separator == ';' && !outdated) ||
+                    period_favours(&t->options, date.ms, rival.ms))) {
         return false;
     }
     scan(t, &t->dates);

@@ -54,6 +54,15 @@ test('two-digit years that end the date need no option where the file shows it',
   }
 });
 
+test('neither semicolons nor one odd date end an exclusion that may be running', async () => {
+  const day = `${(new Date().getUTCFullYear() + 1) % 100}. 1. 15.`;
+  const semicolons = excluded(day.replaceAll(' ', '').slice(0, -1)).replaceAll(',', ';');
+  for (const file of [semicolons, ...['27. 4. 31.', '09. 4. 21.', '31.12.2099'].map((odd) => excluded(day, odd))]) {
+    await refused(file, /line 2, column until.*--date-order/);
+  }
+  await imported(excluded('28.01.15', '05.03.27').replaceAll(',', ';'), '--dry-run');
+});
+
 test('totals count ended restrictions apart', async () => {
   const result = await imported(`${excluded('28. 1. 15.', 'permanent')}\nb,EUR,1,blocked,2020-01-01`,
     '--dry-run', '--date-order', 'dmy');
@@ -189,6 +198,23 @@ test("a statement's dates and types follow the same rules", async () => {
   assert.equal(await start('id,amount,time\nb,1,24.03.26\nc,1,19.03.26'), '2026-03-19T00:00:00.000Z');
   const types = await upload(cluster, { ...demo, types: '베팅:bet,*:skip' }, encode('id,type,amount\nb,베팅,1', 'cp949'));
   assert.match(types.body.detail, /cp949 reads '베팅'/);
+});
+
+test("a statement's period, or else today's date, settles its two-digit years", async () => {
+  const demo = { provider: 'demo', currency: 'EUR' };
+  const march = { ...demo, from: '2026-03-01', to: '2026-03-31' };
+  const file = (date) => `id,amount,time\nb,1,${date}`;
+  assert.equal((await reconcile(cluster, march, file('24/03/26'))).outside_period, 0);
+
+  const recent = new Date();
+  do recent.setUTCDate(recent.getUTCDate() - 1); while (recent.getUTCDate() !== 24);
+  const [year, month] = recent.toISOString().split('-');
+  assert.equal((await reconcile(cluster, demo, file(`24/${month}/${year % 100}`))).period_start,
+    `${year}-${month}-24T00:00:00.000Z`);
+
+  for (const [options, date] of [[march, '26.03.24'], [demo, '26.03.15']]) {
+    assert.match((await upload(cluster, options, file(date).replaceAll(',', ';'))).body.detail, /ambiguous.*ymd/);
+  }
 });
 
 test('differences come as a workbook, and every CSV can start with a byte order mark', async () => {
