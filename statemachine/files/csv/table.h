@@ -43,6 +43,8 @@ struct csv_convention {
     bool columns[CSV_COLUMNS_MAX]; /* the caller marks the columns that follow it */
     unsigned readings;             /* bit 0: the first is in use; bit 1: the second */
     unsigned thousandths;          /* of amounts: the readings in use with three decimal places */
+    bool whole[CSV_COLUMNS_MAX];   /* of amounts: the column has a number such as 50 */
+    bool east_asian;               /* of amounts: some have a sign for won, yen or yuan */
     bool year_last;                /* of dates: some date cannot start with its year */
     bool forced, scanned;
 };

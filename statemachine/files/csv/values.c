@@ -53,11 +53,17 @@ static void scan_date(const struct csv_table *t, struct csv_convention *c, const
     }
 }
 
-static void scan_amount(const struct csv_table *t, struct csv_convention *c, const char *text)
+static void scan_amount(const struct csv_table *t, struct csv_convention *c, int column,
+                        const char *text)
 {
+    static const char *const signs[] = {"원", "円", "元", "₩", "￦", "¥", "￥", "\\"};
     nanos amounts[2];
     unsigned valid = amount_readings(t, text, slice_of(""), amounts);
 
+    for (size_t i = 0; valid != 0 && i < sizeof signs / sizeof *signs; i++) {
+        c->east_asian |= strstr(text, signs[i]) != NULL;
+    }
+    c->whole[column] |= valid == BOTH && amounts[0] != 0 && strpbrk(text, ".,") == NULL;
     if (valid == FIRST || valid == SECOND) {
         const char *mark = strchr(text, valid == FIRST ? '.' : ',');
 
@@ -69,6 +75,7 @@ static void scan_amount(const struct csv_table *t, struct csv_convention *c, con
 /* Collects the readings of all values that have only one. Errors are left to the main pass. */
 static void scan(struct csv_table *t, struct csv_convention *c)
 {
+    char narrow[CSV_NARROW_MAX];
     struct fault ignored;
     struct csv_row row;
 
@@ -80,8 +87,10 @@ static void scan(struct csv_table *t, struct csv_convention *c)
     c->scanned = true;
     while (r != NULL && c->readings != BOTH && csv_reader_next(r, &row, &ignored) == 1) {
         for (int i = 0; i < row.n_cells && row.line > t->header.line; i++) {
-            if (c->columns[i]) {
-                (c == &t->dates ? scan_date : scan_amount)(t, c, row.cells[i].base);
+            if (c->columns[i] && c == &t->dates) {
+                scan_date(t, c, row.cells[i].base);
+            } else if (c->columns[i]) {
+                scan_amount(t, c, i, csv_narrow(row.cells[i].base, narrow));
             }
         }
     }
@@ -112,37 +121,40 @@ static bool is_whole_currency(struct slice currency, int scale)
     return scale == 0 || csv_name_in(currency, "IDR|VND|KRW|JPY|CLP|COP|PYG|ISK|HUF");
 }
 
-/* The reading of 1.234 or 1,234 in a file that has no other evidence. */
-static unsigned usual_mark(const struct csv_table *t, const char *text, struct slice currency,
-                           int scale)
+/* The reading of 1.234 or 1,234 in a scanned file that has no other evidence. */
+static unsigned usual_mark(const struct csv_table *t, int column, const char *text, int scale)
 {
-    static const char *const east_asian[] = {"원", "円", "元", "₩", "￦", "¥", "￥", "\\"};
+    const char *point = strchr(text, '.');
 
-    if (strchr(text, ',') == NULL) {
-        bool bare = text[strspn(text, "0123456789.+-()$£ ")] == '\0';
+    if (point == NULL) {
+        return t->amounts.east_asian ? FIRST : BOTH;
+    }
+    bool bare = text[strspn(text, "0123456789.+-()$£ ")] == '\0';
+    /* A program that writes 50 for 50.000 would write 1.25 for 1.250. */
+    bool grouped = t->amounts.whole[column] && point[strspn(point + 1, digits)] == '0';
 
-        /* This is how programs write a fraction, where the currency has thousandths. */
-        return t->separator == ',' && bare && scale >= 3 && !is_whole_currency(currency, scale)
-                   ? FIRST
-                   : BOTH;
-    }
-    for (size_t i = 0; i < sizeof east_asian / sizeof *east_asian; i++) {
-        if (strstr(text, east_asian[i]) != NULL) {
-            return FIRST;
-        }
-    }
-    return BOTH;
+    /* This is how programs write a fraction, where the currency has thousandths. */
+    return t->separator == ',' && bare && scale >= 3 && !grouped ? FIRST : BOTH;
 }
 
-static unsigned choose_amount(struct csv_table *t, const char *text, struct slice currency,
-                              int scale, const nanos values[static 2])
+/* For a cell whose two readings are valid and differ. */
+static unsigned choose_amount(struct csv_table *t, int column, struct slice currency, int scale,
+                              const nanos values[static 2])
 {
-    unsigned reading = choose(t, &t->amounts, BOTH, false, usual_mark(t, text, currency, scale));
+    char narrow[CSV_NARROW_MAX];
+    struct csv_convention *c = &t->amounts;
+
+    if (c->forced) {
+        return c->readings;
+    }
+    scan(t, c);
+    const char *text = csv_narrow(csv_text(t, column).base, narrow);
+    unsigned reading = c->readings != 0 ? c->readings : usual_mark(t, column, text, scale);
     unsigned as_fraction = (values[0] < values[1]) == (values[0] > 0) ? FIRST : SECOND;
 
     /* 12.50 euros in another row do not make 50.000 rupiah fifty; 1250.000 or 0.500 do. */
-    if (reading == as_fraction && !t->amounts.forced && is_whole_currency(currency, scale)) {
-        return (t->amounts.thousandths & reading) != 0 ? reading : BOTH;
+    if (reading == as_fraction && is_whole_currency(currency, scale)) {
+        return (c->thousandths & reading) != 0 ? reading : BOTH;
     }
     return reading;
 }
@@ -160,7 +172,7 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
 
     if (!stored) {
         reading = valid == BOTH && values[0] != values[1]
-                      ? choose_amount(t, text.base, currency, scale, values)
+                      ? choose_amount(t, column, currency, scale, values)
                       : choose(t, &t->amounts, valid, true, BOTH);
     }
     if (reading == BOTH) {

@@ -132,13 +132,15 @@ test("an accounting format's dash is a limit of zero, not the absence of one", a
 
 test('50.000 is not fifty in a currency without thousandths', async () => {
   const file = (...rows) => `player,currency,balance\n${rows.map((row, i) => `m${i},${row}`).join('\n')}`;
-  for (const rows of [['IDR,50.000'], ['VND,50.000'], ['USD,1.250'], ['EUR,1.250 €'], ['IDR,50.000', 'EUR,12.50']]) {
+  for (const rows of [['IDR,50.000'], ['VND,50.000'], ['USD,1.250'], ['EUR,1.250 €'], ['IDR,50.000', 'EUR,12.50'],
+    ['EUR,1.250', 'EUR,50']]) {
     await refused(file(...rows), /line 2, column balance.*ambiguous.*--decimal/);
   }
   assert.deepEqual(await totals(file('IDR,50.000'), '--decimal', 'comma'), ['50000']);
   assert.deepEqual(await totals(file('IDR,Rp 50.000', 'IDR,1.000.000')), ['1050000']);
   assert.deepEqual(await totals(file('IDR,50.000', 'IDR,1250.000')), ['1300']);
   assert.deepEqual(await totals(file('EUR,1.250')), ['1.25000']);
+  assert.deepEqual(await totals(file('EUR,1.255', 'EUR,50')), ['51.25500']);
   await writeWorkbook(cluster.path('p.xlsx'), [['player', 'currency', 'balance'], ['m', 'IDR', 'Rp 50.000']]);
   assert.match((await cluster.ctl('import', 'players', 'p.xlsx')).stderr, /ambiguous/);
   const statement = await upload(cluster, { provider: 'demo' }, 'id,currency,amount\nb,IDR,50.000');
@@ -150,7 +152,8 @@ test('won and yen are read with their signs', async () => {
   for (const amount of ['1,250,000원', '￥1,250,000', '１，２５０，０００円']) {
     assert.deepEqual(await totals(file(amount)), ['1250000']);
   }
-  assert.deepEqual(await totals(file('50,000원')), ['50000']);
+  for (const amount of ['50,000원', '５０，０００円']) assert.deepEqual(await totals(file(amount)), ['50000']);
+  assert.deepEqual(await totals(`${file('3,000')}\nx,KRW,"₩12,500"`), ['15500']);
   for (const encoding of ['cp949', 'cp932']) {
     assert.deepEqual(await totals(file('\\1,250,000'), '--encoding', encoding), ['1250000']);
   }
