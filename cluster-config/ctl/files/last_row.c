@@ -6,15 +6,19 @@ enum { LINES_SHOWN = 10 };
 
 void last_rows_add(struct last_rows *l, const struct player_file *f, const struct player_row *row)
 {
-    if (row->currency == NULL) {
+    /* A footer, such as the date of printing, has no balance and must not hide the total. */
+    if (row->currency == NULL || csv_text(&f->table, f->columns[IMPORT_BALANCE]).len == 0) {
         return;
     }
     struct last_row *last = &l->of[row->currency - f->currencies];
     bool has_details = csv_has_own_value(&f->table, f->columns[IMPORT_STATUS]) ||
                        row->status != PLAYER_ACTIVE || row->segment.len + row->rule_set.len > 0;
     bool adds_up = row->balance > 0 && row->balance == last->sum;
+    uint64_t line = has_details || row->is_total ? 0 : f->table.row.line;
 
-    last->line = adds_up && !has_details && !row->is_total ? f->table.row.line : 0;
+    last->grand_line = last->has_subtotal && 2 * row->balance == last->sum ? line : 0;
+    last->line = adds_up ? line : 0;
+    last->has_subtotal |= last->line != 0 && last->rows >= 2;
     last->sum += row->is_total ? 0 : row->balance;
     last->rows += !row->is_total;
 }
@@ -22,10 +26,20 @@ void last_rows_add(struct last_rows *l, const struct player_file *f, const struc
 int last_rows_check(const struct last_rows *l, const struct player_file *f, struct fault *fault)
 {
     char lines[LINES_SHOWN * sizeof ", 18446744073709551615"] = "";
+    const char *meaning = ctl_option(f->ctl, "last-row");
     bool suspect = false;
     int shown = 0;
 
+    if (meaning != NULL && strcmp(meaning, "player") == 0) {
+        return 0;
+    }
     for (const struct last_row *last = l->of; last < l->of + f->n_currencies; last++) {
+        if (last->grand_line != 0) {
+            return fault_set(fault,
+                             "line %" PRIu64 " looks like a total below subtotals; remove those "
+                             "rows, or set --last-row to player to import them",
+                             last->grand_line);
+        }
         /* Two players with the same balance are no reason to stop. */
         suspect |= last->line != 0 && last->rows > 2;
         if (last->line != 0 && shown < LINES_SHOWN) {
@@ -33,7 +47,7 @@ int last_rows_check(const struct last_rows *l, const struct player_file *f, stru
                      shown++ > 0 ? ", " : "", last->line);
         }
     }
-    if (!suspect || ctl_flag(f->ctl, "last-row")) {
+    if (!suspect || meaning != NULL) {
         return 0;
     }
     return fault_set(fault,

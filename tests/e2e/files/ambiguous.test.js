@@ -95,6 +95,15 @@ test('a total row never becomes a player', async () => {
   assert.deepEqual([result.created, ...result.currencies.map((c) => c.imported)], [2, '3', '5.00']);
 });
 
+test('a footer or subtotals do not hide a total row', async () => {
+  const krw = ['--currency', 'KRW'];
+  await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 4: .*--last-row/, ...krw);
+  const groups = 'player,balance\na,5\nb,7\nNord,12\nc,3\nSüd,3\nEndsumme,15';
+  await refused(groups, /line 7 looks like a total below subtotals/, ...krw);
+  await refused(groups, /line 7 /, ...krw, '--last-row', 'total');
+  assert.deepEqual(await totals(groups, ...krw, '--last-row', 'player'), ['45']);
+});
+
 test('an id in a legacy encoding is refused, and the message shows how to read it', async () => {
   const file = (id, encoding, note = '') => encode(`player,currency,balance,name\n${id},KRW,5,${note}`, encoding);
   for (const [id, encoding] of [['왕king77', 'cp949'], ['홍king', 'cp949'], ['山king', 'cp932'], ['王king', 'gbk'],
