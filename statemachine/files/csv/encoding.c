@@ -29,6 +29,25 @@ static bool is_small_letter(unsigned char c)
     return is_letter(c) && (c >= 0xdf || c < 0xc0);
 }
 
+/* A letter of Windows-1250 where Western spelling does not have the same byte's letter. */
+static bool is_slavic(unsigned char before, unsigned char c, unsigned char after)
+{
+    bool vowel = is_one_of(after, "aeiouAEIOU"), consonant = is_ascii_letter(after) && !vowel;
+
+    switch (c | 0x20) {
+    case 0xe6: /* c acute, not ae, as in Petrovic */
+        return (before | 0x20) == 'i' && !is_ascii_letter(after);
+    case 0xe8: /* c caron, not e grave, as in Kucera */
+        return vowel && (c == 0xc8 || after >= 'a');
+    case 0xec: /* e caron, not i grave, as in Nemec */
+        return consonant && (c == 0xcc || after >= 'a');
+    case 0xf1: /* n acute, not n tilde, as in Kaminski */
+        return consonant;
+    default:
+        return false;
+    }
+}
+
 /* One non-ASCII byte between two others, which are 0 at the ends of the cell. */
 static bool is_western_single(unsigned char before, unsigned char c, unsigned char after)
 {
@@ -43,7 +62,7 @@ static bool is_western_single(unsigned char before, unsigned char c, unsigned ch
     if (is_one_of(c, "\x80\x97\x99\xa3\xa9\xaa\xae\xb0\xba")) { /* signs such as EUR, TM, degree */
         return !may_lead;
     }
-    return is_letter(c);
+    return is_letter(c) && !is_slavic(before, c, after);
 }
 
 /* Most common Hangul, kanji and hanzi start with a byte that is a capital or a symbol here. */
@@ -57,9 +76,10 @@ static bool is_western_pair(unsigned char before, const unsigned char *pair, uns
         return (is_ascii_letter(before) || is_ascii_letter(after)) &&
                (pair[0] == pair[1] || is_one_of(pair[0], sociable) || is_one_of(pair[1], sociable));
     }
-    if (before >= 'A' && before <= 'Z') { /* as in CONCEICAO, with its cedilla and tilde */
-        return letters && (pair[0] == pair[1] || memcmp(pair, "\xc7\xc3", 2) == 0 ||
-                           memcmp(pair, "\xc7\xd5", 2) == 0);
+    if (before >= 'A' && before <= 'Z') { /* as in CONCEICAO, NUNEZ and GROSSE */
+        return letters &&
+               (pair[0] == pair[1] || (pair[0] == 0xc7 && is_one_of(pair[1], "\xc3\xd5")) ||
+                (is_one_of(pair[0], "\xd6\xda\xdc") && is_one_of(pair[1], "\xd1\xdf")));
     }
     return is_ascii_letter(after) &&
            (memcmp(pair, "\xcd\xf1", 2) == 0 || memcmp(pair, "\xc4\xe4", 2) == 0);
@@ -132,7 +152,7 @@ static const struct candidate {
     {"cp949", "\xe4\xe5\xe6\xe7\xe8\xe9\xee\xef", 1, SIZE_MAX},
     {"cp932", "\xee\xef", 1, SIZE_MAX},
     {"gbk", "\xee", 2, SIZE_MAX},
-    {"cp1252", "", 1, 2},
+    {"cp1252", "", 1, 3},
     {"cp1250", "", 1, 3},
     {"cp1254", "", 1, 3},
     {"big5", "\xee", 1, SIZE_MAX},

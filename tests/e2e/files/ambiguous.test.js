@@ -107,7 +107,7 @@ test('a footer or subtotals do not hide a total row', async () => {
 test('an id in a legacy encoding is refused, and the message shows how to read it', async () => {
   const file = (id, encoding, note = '') => encode(`player,currency,balance,name\n${id},KRW,5,${note}`, encoding);
   for (const [id, encoding] of [['왕king77', 'cp949'], ['홍king', 'cp949'], ['山king', 'cp932'], ['王king', 'gbk'],
-    ['Łukasz', 'cp1250'], ['Yılmaz', 'cp1254'], ['Иван7', 'cp1251']]) {
+    ['Łukasz', 'cp1250'], ['Yılmaz', 'cp1254'], ['Иван7', 'cp1251'], ['Čech', 'cp1250'], ['ÄÖÜ_player', 'cp1252']]) {
     await refused(file(id, encoding), new RegExp(`line 2, column player.*--encoding.*${encoding} reads '${id.replace(/^[A-Z]/, '')}'`));
     assert.equal((await imported(file(id, encoding), '--encoding', encoding)).created, 1);
     assert.equal(await balance(id), '5');

@@ -23,6 +23,7 @@ const LOCALES = [
   ['fr-FR', 'cp1252', 'dmy', 'Somme', '#\u00a0€', 'Hélène François'],
   ['pt-BR', 'cp1252', 'dmy', 'Soma', 'R$ #', 'João Conceição'],
   ['pl-PL', 'cp1250', 'dmy', 'Razem', '# zł', 'Łukasz Wałęsa'],
+  ['cs-CZ', 'cp1250', 'dmy', 'Celkem', '#', 'Kučera Němec'],
   ['hu-HU', 'cp1250', 'ymd', 'Összesen', '#', 'Kovács Zoltán'],
   ['tr-TR', 'cp1254', 'dmy', 'Toplam', '#', 'Yılmaz Işık'],
   ['ru-RU', 'cp1251', 'dmy', 'Всего', '#', 'Иван Ян'],

@@ -117,14 +117,19 @@ static void spellings_of_one_time_agree(void **state)
 
 static void only_western_words_pass_for_windows_1252(void **state)
 {
-    static const char *const western[] = {
-        "gagn\xe9",     "J\xe4\xe4skel\xe4inen", "concei\xe7\xe3o", "CONCEI\xc7\xc3O",
-        "Gr\366\337e",  "\xcd\xf1igo",           "O\x92Neil",       "\xc5sa",
-        "Starburst\x99"};
-    /* CP949 three times, Shift JIS, half-width katakana, GBK, Big5, Polish, Czech and Turkish. */
+    static const char *const western[] = {"gagn\xe9",        "J\xe4\xe4skel\xe4inen",
+                                          "concei\xe7\xe3o", "CONCEI\xc7\xc3O",
+                                          "Gr\366\337e",     "\xcd\xf1igo",
+                                          "O\x92Neil",       "\xc5sa",
+                                          "N\xda\xd1\x45Z",  "GR\xd6\xdf\x45",
+                                          "H\xe9l\xe8ne",    "Pe\xf1\x61",
+                                          "Kj\xe6r",         "Forl\xec",
+                                          "Starburst\x99"};
+    /* CP949, Shift JIS, half-width katakana, GBK, Big5, then Slavic and Turkish names. */
     static const char *const others[] = {
         "\xbf\xd5king77", "\xc0\xccKING", "king\xc1\xa4", "\x8eRking",    "\xb1king",
-        "\xcd\xf5king",   "\xaaLking",    "Pawe\xb3",     "Dvo\xf8\xe1k", "Y\xfdlmaz"};
+        "\xcd\xf5king",   "\xaaLking",    "Pawe\xb3",     "Dvo\xf8\xe1k", "Y\xfdlmaz",
+        "Ku\xe8\x65ra",   "N\xecmec",     "Kami\xf1ski",  "Petrovi\xe6"};
     struct csv_evidence evidence = {0};
 
     (void)state;
