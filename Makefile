@@ -53,7 +53,7 @@ GLIB_CFLAGS = $(patsubst -I%,-isystem %,$(shell pkgconf --cflags-only-I glib-2.0
 # msgpack-c's package and library are called one way or the other by Debian release; both have
 # msgpack.h.
 LIBS := -lraft -luv -llmdb -lmsgpackc -lcivetweb -lyajl -ljansson -lssl -lcrypto -lsodium -lisal -lcurl -lsystemd \
-        -lsqlite3 -lcsv -lxlsxwriter -lpq -lglib-2.0 -lzstd -ljose -lm
+        -lsqlite3 -lcsv -lxlsxwriter -lpq -lglib-2.0 -lzstd -ljose -lrabbitmq -lm
 ifneq ($(wildcard /usr/lib/*/libmsgpack-c.so),)
 LIBS := $(subst -lmsgpackc,-lmsgpack-c,$(LIBS))
 endif
@@ -273,7 +273,7 @@ install: $(BINARIES) $(MAN) ## install under DESTDIR= PREFIX= (/usr/local)
 	install -D -m 644 cluster-config/deploy/haproxy.cfg $(DESTDIR)$(SYSCONFDIR)/florin/haproxy.cfg.example
 	install -D -m 644 cluster-config/deploy/journal.rules $(DESTDIR)$(PREFIX)/share/florin/journal.rules
 	install -d $(DESTDIR)$(PREFIX)/lib/systemd/system
-	set -e; for unit in florind.service florin-archive.service; do \
+	set -e; for unit in florind.service florin-archive.service florin-publish@.service; do \
 	    sed -e 's|/usr/\(s\?bin\)/|$(PREFIX)/\1/|' -e 's|/etc/florin/|$(SYSCONFDIR)/florin/|' \
 	        cluster-config/deploy/systemd/$$unit >$(DESTDIR)$(PREFIX)/lib/systemd/system/$$unit; \
 	    chmod 644 $(DESTDIR)$(PREFIX)/lib/systemd/system/$$unit; \
@@ -316,7 +316,7 @@ say_skipped  = echo "$@: skipped: $(1) needs the git history (a full clone, or g
 
 # The two halves run at once, joined by a pipe that carries nothing, so that an interrupt or a
 # failure of either counts. What both use is built first.
-check: ## run the test suites, except tsan, sim-mutants, laws-mutants, fuzz, deb-test, chroot-test and container-test
+check: ## run the test suites, except tsan, sim-mutants, laws-mutants, fuzz, publish-test, deb-test, chroot-test and container-test
 	@$(MAKE) --no-print-directory test-deps
 	@$(MAKE) --no-print-directory -j$(JOBS) tidy all tests
 	@$(MAKE) --no-print-directory asan-programs

@@ -12,8 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Reads the whole file into `out`; its length, or -1 with the fault. */
-static ssize_t read_private(const char *path, uint8_t out[static SECRET_FILE_MAX],
+ssize_t config_read_private(const char *path, uint8_t out[static SECRET_FILE_MAX],
                             struct fault *fault)
 {
     struct stat st;
@@ -62,7 +61,7 @@ int config_read_secret_file(const char *path, uint8_t secret[static CLUSTER_SECR
                             struct fault *fault)
 {
     uint8_t raw[SECRET_FILE_MAX];
-    ssize_t len = read_private(path, raw, fault);
+    ssize_t len = config_read_private(path, raw, fault);
     size_t bytes = 0;
     int rc = 0;
 
@@ -122,7 +121,7 @@ const char *config_secret_stray_characters(const char *path)
 {
     uint8_t raw[SECRET_FILE_MAX];
     struct fault ignored;
-    ssize_t len = read_private(path, raw, &ignored);
+    ssize_t len = config_read_private(path, raw, &ignored);
     const char *found = NULL;
 
     if (len > 0) {
@@ -174,7 +173,7 @@ int config_read_credential_file(const char *path, struct credential_text *creden
                                 struct fault *fault)
 {
     uint8_t raw[SECRET_FILE_MAX];
-    ssize_t len = read_private(path, raw, fault);
+    ssize_t len = config_read_private(path, raw, fault);
     int rc = 0;
 
     if (len < 0) {

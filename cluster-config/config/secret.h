@@ -4,6 +4,8 @@
 #ifndef FLORIN_SECRET_H
 #define FLORIN_SECRET_H
 
+#include <sys/types.h>
+
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
 
@@ -19,6 +21,10 @@ struct credential_text {
     char key[64 + 1]; /* an id without a point: the first point ends it */
     char secret[CREDENTIAL_SECRET_MAX + 1];
 };
+
+/* Reads the whole file into `out`; its length, or -1 with the fault. */
+ssize_t config_read_private(const char *path, uint8_t out[static SECRET_FILE_MAX],
+                            struct fault *fault);
 
 /* Reads the cluster secret: 64 hex digits (a line end may follow) are those 32 bytes; anything else
  * of at least 32 bytes is hashed (BLAKE2b-256) to 32. 0, or -1 with the fault. Any thread, after

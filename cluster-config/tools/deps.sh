@@ -38,7 +38,7 @@ want_group() {
         wanted+=(gcc libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
             libssl-dev libsodium-dev libisal-dev libcurl4-openssl-dev libsystemd-dev curl
             libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata python3-openpyxl
-            libglib2.0-dev pkgconf libzstd-dev age libjose-dev)
+            libglib2.0-dev pkgconf libzstd-dev age libjose-dev librabbitmq-dev)
         # Later releases keep former zone names, such as Asia/Calcutta, in a package of their own.
         [ "$codename" = bookworm ] || wanted+=(tzdata-legacy)
         ;;
@@ -56,6 +56,7 @@ want_group() {
         wanted+=(haproxy)
         command -v node >/dev/null || wanted+=(nodejs)
         ;;
+    broker) wanted+=(rabbitmq-server) ;; # for make publish-test and bench-publish
     peers) wanted+=(postgresql etcd-server) ;; # what make bench-peers compares with
     profile) wanted+=(linux-perf procps) ;;
     fuzz) wanted+=(clang libclang-rt-dev) ;;

@@ -60,6 +60,8 @@ csv.h statemachine
 xlsxwriter.h api
 postgresql/ cluster-config
 zstd.h cluster-config
+amqp cluster-config
+rabbitmq-c/ cluster-config
 END
 # ... and the state machine knows no thread, no network, no event loop.
 while IFS= read -r line; do

@@ -531,6 +531,21 @@ tests:
             exp_annotations:
               summary: "The archive of a is 10m 0s behind."
               runbook: "docs/monitoring/README.md#florinarchivelagging"
+  # A publisher that stops after ten minutes.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_publish_timestamp_seconds{publisher="crm",shard="home"}', values: '0+60x10 600x10'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: FlorinPublisherLagging
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: FlorinPublisherLagging
+        exp_alerts:
+          - exp_labels: {severity: "page", publisher: "crm", shard: "home"}
+            exp_annotations:
+              summary: "The publisher crm is 10m 0s behind on shard home."
+              runbook: "docs/monitoring/README.md#florinpublisherlagging"
   # A cluster that was never archived.
   - interval: 1m
     input_series:

@@ -161,6 +161,15 @@ groups:
           summary: "An archiver reads from {{ $labels.cluster }}, but has stored no restorable point."
           runbook: "docs/monitoring/README.md#florinarchiveempty"
 
+      # From the publisher's own file, through the node exporter. It stays when the publisher stops.
+      - alert: FlorinPublisherLagging
+        expr: time() - min by (publisher, shard) (florin_publish_timestamp_seconds) > 120
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "The publisher {{ $labels.publisher }} is {{ $value | humanizeDuration }} behind on shard {{ $labels.shard }}."
+          runbook: "docs/monitoring/README.md#florinpublisherlagging"
+
       - alert: FlorinNoRecentBackup
         expr: |
           time() - max by (cluster) (max_over_time(florin_backup_timestamp_seconds[2d])) > 25 * 3600

@@ -20,6 +20,11 @@ for n in 1 2 3; do # the leader has some that the others have not
         -H "Authorization: Bearer $FLORIN_PLATFORM_KEY" >/dev/null
     curl -fsS --noproxy '*' "$(endpoint $n)/metrics"
 done >"$metrics"
+# The demo has no approvals, so the publisher sends nothing.
+(umask 077 && echo "whsec_$(head -c 32 /dev/urandom | base64)" >"$FLORIN_RUN/hook.secret")
+"$florinctl" publish "$FLORIN_RUN/hook" --webhook "$(endpoint 1)/unused" --secret-file "$FLORIN_RUN/hook.secret" \
+    --type 'approval.*' >/dev/null
+cat "$FLORIN_RUN/hook/publish.prom" >>"$metrics"
 
 named=$(grep -ohE '\b(florin|process)_[a-z_]+' docs/monitoring/florin-alerts.yml docs/monitoring/florin-dashboard.json | sort -u)
 for name in $named; do
@@ -35,6 +40,7 @@ done
 
 if command -v promtool >/dev/null; then
     curl -fsS --noproxy '*' "$(endpoint 1)/metrics" | promtool check metrics || fail "promtool check metrics"
+    promtool check metrics <"$FLORIN_RUN/hook/publish.prom" || fail "promtool check metrics of the publisher"
     promtool check rules docs/monitoring/florin-alerts.yml >/dev/null
     promtool test rules docs/monitoring/florin-alerts-test.yml || fail "promtool test rules"
 else

@@ -1,6 +1,6 @@
 // Generates the reference pages from the code. With --write, saves them.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { createCluster, ROOT } from '../e2e/support/cluster.js';
@@ -87,12 +87,16 @@ async function scrape() {
     await cluster.start();
     await cluster.seed();
     await site.addShard('s2');
+    // There are no events, so the publisher sends nothing.
+    const secret = cluster.write('hook.secret', `whsec_${'A'.repeat(32)}`);
+    await cluster.ctlOk('publish', 'hook', '--webhook', cluster.nodes[0].url, '--secret-file', secret);
+    const published = readFileSync(cluster.path('hook/publish.prom'), 'utf8');
     return await waitFor("the leader's metrics", async () => {
       const leader = await cluster.leader();
       await leader.request('provider', 'GET', '/v1/whoami');
       const { text } = await leader.request(null, 'GET', '/metrics');
       const wanted = [/^florin_leader 1/m, /provider="demo"/, /remote_shard="s2"/];
-      return wanted.every((pattern) => pattern.test(text)) && text;
+      return wanted.every((pattern) => pattern.test(text)) && text + published;
     });
   } finally {
     await site.stop();
@@ -109,7 +113,8 @@ async function metrics() {
     'Metrics',
     'a running node',
     'Each node serves these at `/metrics`. The TLS metrics appear only where TLS is configured,\n' +
-      'and the shard metrics only with shards.\n' +
+      'and the shard metrics only with shards. The `publish` metrics come from the\n' +
+      '[event publisher](publishing.md#lag) instead.\n' +
       '[Monitoring](../monitoring/README.md) has the alerts and the dashboard.',
     table(['Metric', 'Type', 'Labels', 'Meaning'], rows.sort()),
   );

@@ -9,6 +9,8 @@ sed 's|^ExecStart=/usr/sbin/florind |ExecStart=/bin/true |' \
     cluster-config/deploy/systemd/florind.service >"$folder/florind.service"
 sed 's|^ExecStart=/usr/bin/florinctl |ExecStart=/bin/true |' \
     cluster-config/deploy/systemd/florin-archive.service >"$folder/florin-archive.service"
+sed 's|^ExecStart=/usr/bin/florinctl |ExecStart=/bin/true |' \
+    cluster-config/deploy/systemd/florin-publish@.service >"$folder/florin-publish@crm.service"
 said=$(systemd-analyze verify --man=no "$folder"/*.service 2>&1 | grep florin || true)
 if [ -n "$said" ]; then
     echo "unit file: systemd says:"

@@ -30,6 +30,7 @@
     X(ctl_reconcile_commands)                                                                      \
     X(ctl_reconciliation_commands)                                                                 \
     X(ctl_export_commands)                                                                         \
+    X(ctl_publish_commands)                                                                        \
     X(ctl_import_commands)                                                                         \
     X(ctl_backup_commands)                                                                         \
     X(ctl_reopening_commands)                                                                      \

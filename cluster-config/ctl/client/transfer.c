@@ -186,7 +186,7 @@ static int waiting(void *context, curl_off_t down_all, curl_off_t down, curl_off
 /* Whether the route works on one cluster, and so takes the selected shard. */
 static bool takes_shard(const char *path)
 {
-    static const char *const prefixes[] = {"/v1/ledger", "/v1/audit",  "/v1/backup",
+    static const char *const prefixes[] = {"/v1/ledger", "/v1/events", "/v1/audit",   "/v1/backup",
                                            "/v1/log",    "/v1/verify", "/v1/cluster/"};
 
     for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++) {

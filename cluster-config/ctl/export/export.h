@@ -41,6 +41,12 @@ int export_feed_open(struct export_feed *feed, struct ctl *ctl);
  */
 int export_feed_next(struct export_feed *feed, json_t **entries);
 
+/* For a reader that fetches its own pages: both make a shard current, and address requests to it.
+ * The second takes the shards in turn, but stays with one that has a backlog, and learns of new
+ * ones. `idle` counts the empty turns in a row: it pauses after each round of them. */
+void export_feed_select(struct export_feed *feed, size_t index);
+void export_feed_turn(struct export_feed *feed, size_t idle);
+
 /* Whether the current ledger has an entry with this seq and hash. */
 int export_feed_contains(struct export_feed *feed, const struct export_position *p, bool *contains);
 

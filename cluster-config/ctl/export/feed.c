@@ -76,7 +76,7 @@ static int read_bound(struct export_feed *feed, bool is_end, uint64_t *seq)
     return seq_before(feed->ctl, is_end ? interval.end_ms : interval.from_ms, seq);
 }
 
-static void select_ledger(struct export_feed *feed, size_t index)
+void export_feed_select(struct export_feed *feed, size_t index)
 {
     feed->current = &feed->ledgers[index];
     feed->ctl->shard = feed->n_shards > 0 ? feed->current->shard : NULL;
@@ -145,7 +145,7 @@ int export_feed_open(struct export_feed *feed, struct ctl *ctl)
         rc = ctl_fail(CTL_REFUSED, "no such shard; see `florinctl shard list`");
     }
     for (size_t i = feed->n_ledgers; rc == CTL_OK && i-- > 0;) {
-        select_ledger(feed, i);
+        export_feed_select(feed, i);
         rc = read_range(feed);
     }
     return rc;
@@ -275,23 +275,27 @@ static int fetch(struct export_feed *feed, json_t *verified)
     return rc;
 }
 
-/* Takes the ledgers in turn, but stays with one that has a backlog. */
+void export_feed_turn(struct export_feed *feed, size_t idle)
+{
+    size_t index = (size_t)(feed->current - feed->ledgers);
+
+    if (idle > 0 && idle % feed->n_ledgers == 0) {
+        ctl_pause_ms(POLL_MS);
+    }
+    if (feed->n_shards > 0 && ctl_now_ms() > feed->listed_at_ms + LIST_SHARDS_MS) {
+        list_shards(feed);
+        feed->has_backlog = false;
+    }
+    export_feed_select(feed, feed->has_backlog ? index : (index + 1) % feed->n_ledgers);
+}
+
 static int follow(struct export_feed *feed, json_t *page)
 {
     int rc = CTL_OK;
 
     for (size_t idle = 0; json_array_size(page) == 0 && (rc == CTL_OK || rc == CTL_UNAVAILABLE);
          idle++) {
-        size_t index = (size_t)(feed->current - feed->ledgers);
-
-        if (idle > 0 && idle % feed->n_ledgers == 0) {
-            ctl_pause_ms(POLL_MS);
-        }
-        if (feed->n_shards > 0 && ctl_now_ms() > feed->listed_at_ms + LIST_SHARDS_MS) {
-            list_shards(feed);
-            feed->has_backlog = false;
-        }
-        select_ledger(feed, feed->has_backlog ? index : (index + 1) % feed->n_ledgers);
+        export_feed_turn(feed, idle);
         rc = fetch(feed, page);
         feed->has_backlog = json_array_size(page) >= PAGE - 1;
     }
@@ -305,7 +309,7 @@ int export_feed_next(struct export_feed *feed, json_t **entries)
 
     for (size_t i = (size_t)(feed->current - feed->ledgers) + 1;
          rc == CTL_OK && json_array_size(page) == 0 && i < feed->n_ledgers; i++) {
-        select_ledger(feed, i);
+        export_feed_select(feed, i);
         rc = fetch(feed, page);
     }
     if (rc != CTL_OK || json_array_size(page) == 0) {

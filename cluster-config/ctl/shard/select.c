@@ -126,7 +126,7 @@ int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char *
 
     ctl->shard = ctl_option(ctl, "shard");
     if (ctl->shard != NULL && !per_node &&
-        !STARTS_WITH(command->name, "ledger", "audit", "backup", "verify", "export",
+        !STARTS_WITH(command->name, "ledger", "audit", "backup", "verify", "export", "publish",
                      "player add")) {
         return ctl_fail(CTL_USAGE, "%s covers all shards and takes no --shard", command->name);
     }

@@ -113,6 +113,24 @@ test('withdrawals expire in order of time on an idle cluster, unless they have e
   assert.deepEqual(events.map(({ timestamp }) => timestamp), events.map(({ timestamp }) => timestamp).sort());
 });
 
+test('more expiries than one step reads all come, once and in order', async () => {
+  const { next } = await home.ok('platform', 'GET', '/v1/events?shard=s2&since=now');
+  const ids = [];
+  const withdraw = async () => {
+    const player = await newPlayer('100');
+    for (let i = 0; i < 13; i++) {
+      ids.push((await home.ok('platform', 'POST', '/v1/withdrawals', { ...payment(player, '1'), expires_s: 1 + (i % 2) })).id);
+    }
+  };
+  await Promise.all(Array.from({ length: 40 }, withdraw));
+  const events = await waitFor('the expiries', async () => {
+    const found = await listEvents(home, 'shard=s2&type=withdrawal.expired', next);
+    return found.length >= ids.length && found;
+  });
+  assert.deepEqual(events.map(({ data }) => data.id).sort(), ids.sort());
+  assert.deepEqual(events.map(({ timestamp }) => timestamp), events.map(({ timestamp }) => timestamp).sort());
+});
+
 test('pages and streams resume after any event, even within one change', async () => {
   const player = await newPlayer('5');
   const stream = await openStream('shard=s2&since=now');
@@ -127,7 +145,8 @@ test('pages and streams resume after any event, even within one change', async (
   await resumed.close();
 
   const all = await listEvents(home, 'shard=s2');
-  assert.deepEqual(await listEvents(home, 'shard=s2&limit=1'), all);
+  assert.deepEqual(await listEvents(home, `player=${player}&limit=1`), all.slice(-5));
+  assert.deepEqual(await listEvents(home, 'shard=s2&limit=7'), all);
   const { timestamp } = all.find(({ type }) => type === 'approval.requested') ?? all[0];
   assert.deepEqual(await listEvents(home, `shard=s2&since=${timestamp}`), all.filter((event) => event.timestamp >= timestamp));
 });

@@ -6,7 +6,7 @@ export const typesOf = (events) => events.map(({ type }) => type);
 export async function listEvents(cluster, query, after = '') {
   const events = [];
   for (let page = { next: after, more: true }; page.more; ) {
-    page = await cluster.ok('platform', 'GET', `/v1/events?${query}&after=${page.next}`);
+    page = await cluster.ok('platform', 'GET', `/v1/events?after=${page.next}${query && `&${query}`}`);
     events.push(...page.events);
   }
   return events;

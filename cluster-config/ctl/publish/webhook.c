@@ -1,0 +1,177 @@
+/* Delivers events one at a time as signed POST requests. Only a 2xx status acknowledges one, and
+ * no redirect is followed. */
+#include <curl/curl.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "cluster-config/config/secret.h"
+#include "cluster-config/ctl/export/export.h"
+#include "cluster-config/ctl/publish/sink.h"
+#include "cluster-config/ctl/publish/webhook_secret.h"
+
+enum { PAGE_EVENTS = 100, LINE_MAX_BYTES = 128, RETRY_AFTER_MAX_S = 86400 };
+
+struct webhook {
+    struct sink sink;
+    CURL *curl;
+    struct webhook_keys keys;
+    struct bytes body, signatures;
+};
+
+static size_t discard(const char *data, size_t size, size_t n, void *context)
+{
+    (void)data;
+    (void)context;
+    return size * n;
+}
+
+static void add_header(struct curl_slist **headers, const char *line)
+{
+    *headers = curl_slist_append(*headers, line);
+    if (*headers == NULL) {
+        abort();
+    }
+}
+
+static struct curl_slist *make_headers(struct webhook *h, const char *id)
+{
+    const long long now_s = time(NULL);
+    struct curl_slist *headers = NULL;
+    char line[LINE_MAX_BYTES];
+
+    add_header(&headers, "Content-Type: application/json");
+    add_header(&headers, "User-Agent: florinctl");
+    add_header(&headers, "Expect:");
+    snprintf(line, sizeof line, "webhook-id: %s", id);
+    add_header(&headers, line);
+    snprintf(line, sizeof line, "webhook-timestamp: %lld", now_s);
+    add_header(&headers, line);
+    snprintf(line, sizeof line, "%s.%lld.", id, now_s);
+    bytes_clear(&h->signatures);
+    bytes_append(&h->signatures, "webhook-signature:", strlen("webhook-signature:"));
+    webhook_sign(&h->keys, slice_of(line), slice_of_bytes(&h->body), &h->signatures);
+    bytes_append_u8(&h->signatures, '\0');
+    add_header(&headers, (const char *)h->signatures.base);
+    return headers;
+}
+
+static bool post(struct webhook *h, const json_t *event, struct sink_failure *failure)
+{
+    curl_off_t retry_after_s = 0;
+    long status = 0;
+
+    bytes_clear(&h->body);
+    export_append_json(&h->body, event);
+    struct curl_slist *headers = make_headers(h, ctl_text(event, "id"));
+
+    curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(h->curl, CURLOPT_POSTFIELDSIZE, (long)h->body.len);
+    curl_easy_setopt(h->curl, CURLOPT_POSTFIELDS, h->body.base);
+    CURLcode rc = curl_easy_perform(h->curl);
+
+    curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, NULL);
+    curl_slist_free_all(headers);
+    if (rc != CURLE_OK) {
+        fault_set(&failure->fault, "%s%s", curl_easy_strerror(rc),
+                  rc == CURLE_PEER_FAILED_VERIFICATION ? "; --receiver-ca names its authority"
+                                                       : "");
+        return false;
+    }
+    curl_easy_getinfo(h->curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(h->curl, CURLINFO_RETRY_AFTER, &retry_after_s);
+    if (retry_after_s > 0) {
+        failure->retry_after_ms =
+            1000 *
+            (uint64_t)(retry_after_s < RETRY_AFTER_MAX_S ? retry_after_s : RETRY_AFTER_MAX_S);
+    }
+    failure->gone = status == 410;
+    fault_set(&failure->fault, "the receiver answered %ld%s", status,
+              status / 100 == 3 ? "; redirects are not followed, so give --webhook the final URL"
+                                : "");
+    return status / 100 == 2;
+}
+
+static bool deliver(struct sink *sink, const json_t *events, size_t *done,
+                    struct sink_failure *failure)
+{
+    while (*done < json_array_size(events) &&
+           post((struct webhook *)sink, json_array_get(events, *done), failure)) {
+        ++*done;
+    }
+    return *done == json_array_size(events);
+}
+
+static void close_webhook(struct sink *sink)
+{
+    struct webhook *h = (struct webhook *)sink;
+
+    curl_easy_cleanup(h->curl);
+    bytes_release(&h->body);
+    bytes_release(&h->signatures);
+    sodium_memzero(&h->keys, sizeof h->keys);
+    free(h);
+}
+
+static bool is_http_url(const char *text)
+{
+    CURLU *url = curl_url();
+    bool valid = (strncmp(text, "https://", 8) == 0 || strncmp(text, "http://", 7) == 0) &&
+                 strstr(text, ":///") == NULL &&
+                 curl_url_set(url, CURLUPART_URL, text, 0) == CURLUE_OK;
+
+    curl_url_cleanup(url);
+    return valid;
+}
+
+static int read_keys(const char *path, struct webhook_keys *keys)
+{
+    uint8_t text[SECRET_FILE_MAX];
+    struct fault fault;
+
+    if (path == NULL) {
+        return ctl_fail(CTL_USAGE, "--webhook needs --secret-file FILE");
+    }
+    ssize_t len = config_read_private(path, text, &fault);
+    bool valid = len >= 0 && webhook_keys_parse((struct slice){(char *)text, (size_t)len}, keys);
+
+    sodium_memzero(text, sizeof text);
+    if (len < 0) {
+        return ctl_fail(CTL_USAGE, "%s", fault.text);
+    }
+    return valid ? CTL_OK
+                 : ctl_fail(CTL_USAGE,
+                            "%s: expected one or two lines, each whsec_ and 24 to 64 bytes in "
+                            "base64; make one with: echo whsec_$(openssl rand -base64 32)",
+                            path);
+}
+
+static int set_up(struct webhook *h, const struct ctl *ctl)
+{
+    const char *url = ctl_option(ctl, "webhook");
+    struct ctl receiver = *ctl; /* --ca is the authority of the nodes */
+
+    receiver.options.ca = ctl_option(ctl, "receiver-ca");
+    h->curl = curl_easy_init();
+    if (h->curl == NULL || !is_http_url(url) || !ctl_http_prepare(&receiver, h->curl, url)) {
+        return ctl_fail(CTL_USAGE, "--webhook: expected a URL such as https://HOST/PATH");
+    }
+    curl_easy_setopt(h->curl, CURLOPT_TIMEOUT, (long)SINK_TIMEOUT_S);
+    curl_easy_setopt(h->curl, CURLOPT_WRITEFUNCTION, discard);
+    return read_keys(ctl_option(ctl, "secret-file"), &h->keys);
+}
+
+struct sink *sink_webhook(const struct ctl *ctl)
+{
+    struct webhook *h = calloc(1, sizeof *h);
+
+    if (h == NULL) {
+        abort();
+    }
+    h->sink = (struct sink){deliver, close_webhook, PAGE_EVENTS};
+    if (set_up(h, ctl) != CTL_OK) {
+        close_webhook(&h->sink);
+        return NULL;
+    }
+    return &h->sink;
+}
