@@ -1,5 +1,6 @@
 // The packed client, installed outside the checkout, against real nodes.
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -23,7 +24,7 @@ async function must(program, args, cwd = cluster.dir) {
 const tarball = await must('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', cluster.dir], PACKAGE);
 cluster.write('package.json', '{"type": "module"}');
 await must('npm', ['install', '--offline', '--no-audit', '--no-fund', `./${tarball}`]);
-const { ApprovalPendingError, Florin, OutcomeUnknownError, ProblemError, UnavailableError } =
+const { ApprovalPendingError, Florin, OutcomeUnknownError, ProblemError, UnavailableError, verifyWebhook, WebhookVerificationError } =
   await import(cluster.write('entry.js', "export * from 'florin-client';"));
 
 const urls = cluster.nodes.map(({ url }) => url);
@@ -205,4 +206,19 @@ test('a stream that falls silent or stops inside a message is replaced', async (
   const events = client('platform', { endpoints: [silent, ...urls], attemptMs: 500 }).events({ query: { player: 'ann' } });
   assert.equal((await events.next()).value.event.type, 'player.created');
   await events.return();
+});
+
+test('webhooks from florinctl publish are verified', async (t) => {
+  const secret = `whsec_${randomBytes(32).toString('base64')}`;
+  const received = [];
+  const url = await serve(t, ({ headers }, response, body) => {
+    received.push({ headers, body });
+    response.end();
+  });
+  cluster.write('webhook.secret', secret);
+  await cluster.ctlOk('publish', 'published', '--webhook', url, '--secret-file', 'webhook.secret', '--type', 'player.created');
+  const [{ headers, body }] = received;
+  assert.equal(verifyWebhook(secret, body, headers).data.player, 'ann');
+  assert.equal(verifyWebhook(secret, String(body), new Headers(headers)).type, 'player.created');
+  assert.throws(() => verifyWebhook(secret, String(body).replace('ann', 'bob'), headers), WebhookVerificationError);
 });

@@ -171,9 +171,9 @@ test('the console of a dead node offers the same page on the others', async () =
 
   const advertised = async () =>
     (await other.request('auditor', 'GET', '/v1/cluster')).body.members.find(({ id }) => id === dying.id).url;
-  dying.config.advertise_url = 'https://node.example:8443';
+  dying.config.advertise_url = 'https://0.0.0.0:8443'; // a wildcard becomes the member's host
   await dying.start().ready();
-  await waitFor('advertise_url', async () => (await advertised()) === 'https://node.example:8443');
+  await waitFor('advertise_url', async () => (await advertised()) === 'https://127.0.0.1:8443');
 });
 
 test('on-call staff watch a failover, the loss of the quorum and the recovery', async (t) => {
