@@ -46,6 +46,7 @@ static const struct {
     [COMMAND_WIN_RELEASE] = {rules_win_release, .adoptable = true},
     [COMMAND_VOID] = {rules_void, .adoptable = true},
     [COMMAND_SETTLE] = {rules_settle, .adoptable = true},
+    [COMMAND_SETTLE_FINAL] = {.rule = rules_settle_final},
     [COMMAND_BONUS_GRANT] = {.rule = rules_bonus_grant},
     [COMMAND_BONUS_END] = {.rule = rules_bonus_end},
     [COMMAND_ROUND_VOID] = {rules_round_void, .adoptable = true},

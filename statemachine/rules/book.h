@@ -43,7 +43,8 @@ struct money {
     struct transaction transaction;
     struct command_keys *keys; /* where these three are stored */
     struct command_keys own_keys;
-    bool tombstoned; /* its id was reversed before it arrived */
+    bool tombstoned;           /* its id was reversed before it arrived */
+    struct slice session_game; /* of a bet's session, or empty */
     bool session_over;
     bool session_in_other_currency;
     bool has_bet;            /* a win: `original` is the applied bet that it names */

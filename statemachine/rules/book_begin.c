@@ -28,6 +28,7 @@ void money_begin(struct money *m, struct state *s, const struct command *c)
         m->effect = c->negative ? COMMAND_BET : COMMAND_WIN;
     }
     m->transaction = (struct transaction){0};
+    m->session_game.len = 0;
     m->tombstoned = m->session_over = m->session_in_other_currency = false;
     m->has_bet = m->bet_voided = m->bet_in_other_round = m->has_round = false;
     record_init(&m->record);
@@ -137,6 +138,7 @@ static void begin_record(struct money *m)
     r->key = c->key;
     r->reason = c->reason;
     r->category = c->category;
+    r->spins = c->spins;
     r->metadata = c->metadata;
     name_accounts(m);
 }

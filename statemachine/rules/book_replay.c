@@ -95,7 +95,7 @@ static bool same_expiry(const struct money *m, const struct entry_ref *first)
         TRY(state_protection, m->state, r->player, &(struct protection){0})) {
         return true;
     }
-    return hold.expires_at_ms == hold_expiry_ms(m->command, r->at_ms);
+    return hold.is_kept || hold.expires_at_ms == hold_expiry_ms(m->command, r->at_ms);
 }
 
 /* The fields in which the command differs from the first one under its id. */

@@ -17,23 +17,24 @@ static bool in_leg(const struct round *round, uint64_t seq)
     return round->leg.since != 0 && seq >= round->leg.since;
 }
 
-static void add_stake(struct round *round, const struct record *bet, bool is_reinstated)
+static void add_stake(const struct state *s, struct round *round, const struct record *bet)
 {
     struct leg *leg = &round->leg;
 
     round->bets++;
-    hook_stake_added(round, is_reinstated);
+    hook_stake_counted(s, round, bet->seq, 1);
     if (in_leg(round, bet->seq)) {
         leg->bets++;
         leg->stake_minor += MIN(bet->amount_minor, INT64_MAX - leg->stake_minor);
     }
 }
 
-static void remove_stake(struct round *round, const struct record *bet)
+static void remove_stake(const struct state *s, struct round *round, const struct record *bet)
 {
     struct leg *leg = &round->leg;
 
     round->bets -= round->bets > 0; /* the oldest bets were not counted */
+    hook_stake_counted(s, round, bet->seq, -1);
     if (in_leg(round, bet->seq)) {
         leg->bets--;
         leg->stake_minor -= MIN(bet->amount_minor, leg->stake_minor);
@@ -74,7 +75,7 @@ static void add_bet(struct money *m)
     if (leg->first_bet == 0) {
         leg->first_bet = seq;
     }
-    add_stake(round, &m->record, false);
+    add_stake(m->state, round, &m->record);
 }
 
 static bool counts_as_win(const struct state *s, const struct record *r)
@@ -101,9 +102,9 @@ void money_count_reversal(struct money *m, const struct record *member)
             in_leg(&round, original->seq)) {
             reopen(&round, m->state, member->player);
         }
-        add_stake(&round, original, true);
+        add_stake(m->state, &round, original);
     } else {
-        remove_stake(&round, original);
+        remove_stake(m->state, &round, original);
     }
     state_put_round(m->state, member->principal, member->player, member->round, &round);
 }

@@ -1,6 +1,6 @@
-/* The calls by which an earlier settle, merge or restore affects an ordinary command. The features
- * define them. For a player who has had none of these, none changes a verdict or an amount.
- * Loop thread. */
+/* The calls by which an earlier settle, merge, approval or restore affects an ordinary command. The
+ * features define them. For a player who has had none of these, none changes a verdict or an
+ * amount. Loop thread. */
 #ifndef FLORIN_HOOKS_H
 #define FLORIN_HOOKS_H
 
@@ -24,8 +24,8 @@ struct hook_plan {
 bool hook_win_planned(struct money *m, enum verdict *verdict);
 /* Plans the reversal of m->original if that is a settle or has replaced one, and returns true. */
 bool hook_undo_win(struct money *m, enum verdict *verdict);
-/* A bet has joined its round, or has been reinstated in it. */
-void hook_stake_added(struct round *round, bool is_reinstated);
+/* Bet `seq` has joined or rejoined its round (`change` is 1), or has left it (-1). */
+void hook_stake_counted(const struct state *s, struct round *round, uint64_t seq, int change);
 /* An applied record has been appended and counted in its round. */
 void hook_record_booked(struct money *m);
 /* What is under review of m->original. */
@@ -79,6 +79,13 @@ bool hook_needs_amount(const struct money *m);
 bool hook_amend_deposit(const struct state *s, uint64_t seq, int64_t *more_minor);
 /* For a record whose postings do not show it: sets what house:shortfall has paid. */
 bool hook_house_part(const struct record *r, int64_t *minor);
+
+/* ---- features/approval ---- */
+
+/* Whether a confirmation of the player's withdrawal awaits a second person. */
+bool hook_confirmation_waits(const struct state *s, struct slice player, struct slice id);
+/* Calls rules_keep_hold for each confirmation that does. */
+void hook_keep_waiting_holds(struct state *s);
 
 /* ---- features/reopening ---- */
 

@@ -92,6 +92,9 @@ void bonus_split_bet(struct money *m);
 /* Plans the whole bet, in place of money_transfer. */
 void bonus_bet(struct money *m, enum verdict *verdict);
 
+/* Whether a win has the reference of a bonus in another currency. For any purse. */
+bool bonus_doubts_win(const struct money *m);
+
 /* After a win, or the release of m->original, has been planned with its holds: the bonus takes the
  * part of it that its stakes have earned. */
 void bonus_win(struct money *m, enum verdict *verdict);
@@ -115,6 +118,9 @@ enum verdict bonus_grant(struct money *m);
 
 /* Lets an accepted withdrawal forfeit the active bonus, if its terms say so. */
 void bonus_withdraw(struct money *m, enum verdict *verdict);
+
+/* Lets a planned refund or chargeback forfeit the active bonus, if that names m->original. */
+void bonus_take_back(struct money *m, enum verdict *verdict);
 
 /* Ends the player's active bonuses, each by a record with this reason. Changes the player's row. */
 void bonus_forfeit_all(struct state *s, struct slice player, const char *reason);

@@ -41,6 +41,7 @@ struct step_options {
     /* It follows a protocol that cannot repeat it under a new id. A bet may be zero and reopens its
      * round. A chargeback or refund has already happened, so its deposit does not cap it. */
     bool of_dialect;
+    wide_sum stakes;         /* bet: of all bets in its request, at the largest scale; or 0 */
     struct netting *netting; /* of the operation that it is a step of, or NULL (netting.h) */
 };
 
@@ -117,6 +118,8 @@ rule_fn rules_dry_run;
 /* Decides c as refused with the verdict of `r`, a record that was made of it in a dropped draft. */
 void rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
                         struct decision *d);
+/* Someone has tried to confirm the withdrawal that c names, so its hold never expires. */
+void rules_keep_hold(struct state *s, const struct command *c);
 /* Closes c's round by the newest record. */
 void rules_round_end(struct state *s, const struct command *c);
 /* Whether the round may have been closed right after record `seq`. */

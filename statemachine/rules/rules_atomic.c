@@ -282,10 +282,21 @@ static bool look_at_ids(struct state *s, const struct command *c, struct known *
 
 /* ---- new ones ---- */
 
+static wide_sum sum_stakes(const struct command *c)
+{
+    wide_sum sum = 0;
+
+    for (const struct command_item *item = c->items; item < c->items + c->n_items; item++) {
+        sum += item->type == COMMAND_BET ? decimal_at_largest_scale(item->amount) : 0;
+    }
+    return sum;
+}
+
 /* Decides the items in the draft. True: all applied; else one was refused and *d says which. */
 static bool decide_items(struct state *s, const struct command *c, struct netting *netting,
                          const struct fees *fees, struct decision *d)
 {
+    const wide_sum stakes = sum_stakes(c);
     bool withheld = false;
     unsigned i;
 
@@ -296,6 +307,7 @@ static bool decide_items(struct state *s, const struct command *c, struct nettin
         command_of_item(c, i, &item);
         item.options = &(struct step_options){
             .netting = netting,
+            .stakes = stakes,
             .is_fee = item.negative && fees->covered,
             .may_overdraw = item.negative && fees->covered && withheld,
             .needs_review = item.type == COMMAND_ADJUST && fees->in_doubt,

@@ -113,6 +113,7 @@ enum verdict rules_take_back(struct money *m)
         return VERDICT_EXCEEDS_DEPOSIT;
     }
     money_transfer(m, SHORTFALL_DEBT, &verdict);
+    bonus_take_back(m, &verdict);
     if (verdict == VERDICT_APPLIED) {
         m->transaction.deposit_seq = deposit->seq;
         money_put_original(m);

@@ -1,4 +1,5 @@
 #include "statemachine/rules/rules_cluster.h"
+#include "statemachine/rules/hooks.h"
 #include "statemachine/state/backfill.h"
 
 #include "statemachine/state/rewind.h"
@@ -11,6 +12,10 @@ void rules_upgrade(struct state *s, const struct command *c, struct decision *d)
     }
     if (s->level >= FEATURE_LEVEL_3 && s->level_3_seq == 0) {
         s->level_3_seq = s->seq + 1;
+    }
+    if (s->level >= FEATURE_LEVEL_4 && s->level_4_seq == 0) {
+        s->level_4_seq = s->seq + 1;
+        hook_keep_waiting_holds(s);
     }
     rules_reindex(s, c, d);
 }

@@ -52,14 +52,22 @@ static bool policy_allows(const struct money *m)
     return false;
 }
 
+static bool is_stopped_by_freeze(const struct command *c)
+{
+    return is_stake(c) || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW ||
+           c->type == COMMAND_BONUS_GRANT;
+}
+
 static enum verdict check_status(const struct money *m)
 {
     const struct command *c = m->command;
     enum player_status status = player_status_at(&m->player, m->state->clock_ms);
 
-    if (m->player.frozen && (is_stake(c) || c->type == COMMAND_DEPOSIT ||
-                             c->type == COMMAND_WITHDRAW || c->type == COMMAND_BONUS_GRANT)) {
+    if (m->player.frozen && is_stopped_by_freeze(c)) {
         return VERDICT_PLAYER_FROZEN;
+    }
+    if (m->player.withdrawals_locked && c->type == COMMAND_WITHDRAW) {
+        return VERDICT_WITHDRAWALS_LOCKED;
     }
     if (m->player.closed && is_new_business(m)) {
         return VERDICT_PLAYER_CLOSED;

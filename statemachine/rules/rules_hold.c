@@ -2,7 +2,10 @@
  *
  * Guarantees: what is held can be neither bet nor withdrawn again, and stays in the balance until
  * it is confirmed; a withdrawal ends once, whoever asks how often. A hold that is over by the
- * ledger's clock needs no record and no timer: whoever looks compares the clock. */
+ * ledger's clock needs no record and no timer: whoever looks compares the clock.
+ *
+ * Once anyone has tried to confirm a withdrawal, the money may have left. Its hold is then kept: it
+ * never expires. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
@@ -109,21 +112,25 @@ static void end_hold(struct money *m, struct hold *h, struct decision *d)
     enum verdict verdict = part(m, &r->requested_minor);
     bool is_exempt = mode_is_exempt(m->state);
     bool expired = h->expires_at_ms <= m->state->clock_ms;
+    bool confirms = r->type == COMMAND_WITHDRAW_CONFIRM;
 
     /* A hold may have expired only because its end was lost in a restore. */
     if (verdict == VERDICT_APPLIED &&
         (h->closed_by != 0 || (expired && !state_is_reopening(m->state) && !is_exempt))) {
         verdict = VERDICT_HOLD_CLOSED;
+    } else if (!confirms && !is_exempt &&
+               hook_confirmation_waits(m->state, r->player, r->original)) {
+        verdict = VERDICT_CONFIRMATION_WAITING;
     }
     if (verdict != VERDICT_APPLIED) {
         d->verdict = verdict;
         return;
     }
-    if (r->type == COMMAND_WITHDRAW_CONFIRM) {
-        if (m->player.frozen && !is_exempt) {
-            money_decline(m, VERDICT_PLAYER_FROZEN, d);
-            return;
-        }
+    if (confirms && !is_exempt && (m->player.frozen || m->player.withdrawals_locked)) {
+        money_decline(m, m->player.frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED, d);
+        return;
+    }
+    if (confirms) {
         pay_out(m, expired, &verdict);
     }
     if (verdict == VERDICT_APPLIED) {
@@ -151,6 +158,34 @@ static bool find_withdrawal(struct money *m, struct hold *h)
     return found && TRY(state_hold, m->state, m->original.ids, c->original, h);
 }
 
+void rules_keep_hold(struct state *s, const struct command *c)
+{
+    struct money m;
+    const struct record *r = &m.original.record;
+    struct layers_key key;
+    struct hold h;
+
+    if (c->type != COMMAND_WITHDRAW_CONFIRM || is_legacy(s, LEGACY_EXPIRING_PAYOUTS)) {
+        return;
+    }
+    money_begin(&m, s, c);
+    if (!find_withdrawal(&m, &h) || h.closed_by != 0 || h.expires_at_ms <= s->clock_ms ||
+        h.expires_at_ms == HOLD_NEVER ||
+        (c->player.len > 0 && !slice_equal(c->player, r->player))) {
+        return;
+    }
+    NEED(state_currency, s, r->currency, &m.currency);
+    NEED(state_purse, s, r->player, r->currency, &m.purse);
+    for (struct active_hold *a = m.purse.holds; a < m.purse.holds + m.purse.n_holds; a++) {
+        a->expires_at_ms = a->seq == h.seq ? HOLD_NEVER : a->expires_at_ms;
+    }
+    purse_key(s, r->player, r->currency, &key);
+    state_put_purse_at(s, &key, m.currency, m.purse.balance_minor, &m.purse);
+    h.expires_at_ms = HOLD_NEVER;
+    h.is_kept = true;
+    state_put_hold(s, m.original.ids, c->original, &h);
+}
+
 void rules_hold_end(struct state *s, const struct command *c, struct decision *d)
 {
     struct money m;
@@ -161,5 +196,8 @@ void rules_hold_end(struct state *s, const struct command *c, struct decision *d
         d->verdict = VERDICT_UNKNOWN_TRANSACTION;
     } else if (money_begin_derived(&m, d)) {
         end_hold(&m, &h, d);
+    }
+    if (d->verdict != VERDICT_APPLIED) {
+        rules_keep_hold(s, c);
     }
 }

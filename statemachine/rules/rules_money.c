@@ -25,6 +25,7 @@ static enum verdict named_session(struct money *m)
         !slice_equal(session.info.provider, c->principal)) {
         return VERDICT_UNKNOWN_SESSION;
     }
+    m->session_game = session.info.game;
     m->session_over = !mode_is_late(m->state) && session_is_over(m->state, &session);
     m->session_in_other_currency =
         session.info.currency.len > 0 && !slice_equal(session.info.currency, c->currency);

@@ -97,7 +97,7 @@ static bool needs_review(const struct money *m)
     if (mode_is_exempt(m->state)) {
         return mode_holds(m->state);
     }
-    return m->options.needs_review ||
+    return m->options.needs_review || (m->record.spins.len > 0 && bonus_doubts_win(m)) ||
            rules_exceeds_max_win(&m->principal.policy, m->record.currency, m->record.amount_minor);
 }
 

@@ -24,6 +24,10 @@ static void put_level(struct state *s)
         bytes_append_u64(&s->value, s->level_3_seq);
         put_meta(s, "level3");
     }
+    if (s->level >= FEATURE_LEVEL_4) {
+        bytes_append_u64(&s->value, s->level_4_seq);
+        put_meta(s, "level4");
+    }
 }
 
 void state_put_meta(struct state *s, const struct applied *applied)
@@ -31,7 +35,8 @@ void state_put_meta(struct state *s, const struct applied *applied)
     static const uint32_t formats[] = {
         [FEATURE_LEVEL_1] = STATE_FORMAT_LEVEL_1,
         [FEATURE_LEVEL_2] = STATE_FORMAT_LEVEL_2,
-        [FEATURE_LEVEL_3] = STATE_FORMAT,
+        [FEATURE_LEVEL_3] = STATE_FORMAT_LEVEL_3,
+        [FEATURE_LEVEL_4] = STATE_FORMAT,
     };
 
     bytes_clear(&s->value);
@@ -139,6 +144,12 @@ static int read_level(struct state *s, struct fault *fault)
         if (state_load_reopening(s, fault) != 0 || state_load_expiry(s, fault) != 0) {
             return -1;
         }
+    }
+    if (s->level >= FEATURE_LEVEL_4) {
+        if (meta(s, "level4", 8, &in, fault) != 0) {
+            return -1;
+        }
+        s->level_4_seq = cursor_u64(&in);
     }
     if (meta(s, "resets", 4 + CLOCK_RESETS_MAX * 16, &in, fault) != 0) {
         return -1;

@@ -58,6 +58,10 @@
  *                opening balance
  *   player       bit 64: early wins; bit 128: suspended
  *   key          after `sealed`, which may then be empty, its rights (types/staff/rights.h)
+ * From level 4 on, where they are not zero:
+ *   player       ends with u8 1: withdrawals are locked
+ *   round        ends with u32 later_bets
+ *   hold         ends with u8 1: it is kept
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -76,7 +80,8 @@ enum {
     /* What is written; older ones are read, too. Format 3: a program that knows only older ones
      * would look for a player's ids where no player's are. Format 4: there are actions, and the
      * ledger's records say so. Format 5: a player may have a block beneath a self-exclusion. */
-    STATE_FORMAT = 7,         /* at feature level 3: adds the meta entry "level3" */
+    STATE_FORMAT = 8,         /* at feature level 4: adds the meta entry "level4" */
+    STATE_FORMAT_LEVEL_3 = 7, /* adds the meta entry "level3" */
     STATE_FORMAT_LEVEL_2 = 6, /* adds the meta entries "level" and "resets" */
     STATE_FORMAT_LEVEL_1 = 5,
     STATE_FORMAT_OLDEST = 1,
@@ -154,6 +159,7 @@ struct player {
     bool has_early_wins; /* a win has named a bet that had not arrived (settlement.h) */
     bool suspended;      /* by a merge: its money commands get VERDICT_MERGING */
     bool frozen;
+    bool withdrawals_locked;
     bool closed;             /* overrides `status`, which applies again after a reopening */
     uint32_t session_epoch;  /* sessions of earlier epochs have ended (profile.h) */
     struct slice time_zone;  /* empty: UTC */
@@ -177,7 +183,7 @@ struct purse_bonus {
     uint64_t seq; /* of the active one's grant; 0: none, and the next two are stale */
     int64_t funds_minor;
     uint64_t expires_at_ms;
-    uint64_t spins_seq, spins_until_ms; /* the newest one with free spins, in any state; or zeros */
+    uint64_t spins_seq, spins_until_ms; /* the newest whose spins have no reference; or zeros */
 };
 
 /* What a player has in one currency. */
@@ -204,6 +210,7 @@ struct hold {
     uint64_t expires_at_ms;
     int64_t amount_minor;
     struct slice player, currency, gateway;
+    bool is_kept; /* someone has tried to confirm it, so it never expires */
 };
 
 struct session {
@@ -222,17 +229,20 @@ struct leg {
     int64_t stake_minor; /* saturates */
 };
 
-/* The amounts of the wins that may replace a settle. */
-enum settle_takes { SETTLE_TAKES_ANY, SETTLE_TAKES_EQUAL, SETTLE_TAKES_NONE };
+/* The amounts of the wins that may replace a settle. From level 4 only the last one matters: staff
+ * have marked the settle final. */
+enum settle_takes { SETTLE_TAKES_ANY, SETTLE_TAKES_EQUAL, SETTLE_TAKES_NONE, SETTLE_TAKES_FINAL };
 
 /* The last settle of a round (provisional.h). */
 struct provisional {
     uint64_t seq;         /* 0: there has been none */
     int64_t amount_minor; /* 0 once it is voided */
     wide_sum won_minor;   /* the provider's later wins, less those rolled back */
-    bool takes_any_bet;   /* a win for any earlier bet of the round counts, not only for its own */
-    bool takes_unnamed;   /* so does a win of the round that names no bet */
     uint8_t takes;        /* enum settle_takes */
+    uint32_t later_bets;  /* the standing bets of level 4 that have followed it in its round */
+    /* Level 3. */
+    bool takes_any_bet; /* a win for any earlier bet of the round counts, not only for its own */
+    bool takes_unnamed; /* so does a win of the round that names no bet */
 };
 
 struct round {

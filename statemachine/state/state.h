@@ -61,6 +61,7 @@ struct state {
 
     unsigned level;       /* the feature level: selects rules and formats */
     uint64_t level_3_seq; /* of the first record of level 3; 0 below that level */
+    uint64_t level_4_seq; /* likewise */
 
     struct exit *exit; /* while rules run; see rules/exit.h */
 

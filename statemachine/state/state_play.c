@@ -150,6 +150,7 @@ static void take_optional(struct cursor *in, struct round *r)
         r->provisional.takes = cursor_u8(in);
     }
     r->bonus_leg = flags & ROW_BONUS_LEG ? cursor_u64(in) : 0;
+    r->provisional.later_bets = (flags & ROW_PROVISIONAL) && in->left > 0 ? cursor_u32(in) : 0;
     in->failed |= any && (flags == 0 || flags != row_flags(r));
 }
 
@@ -189,6 +190,9 @@ static void append_optional(const struct round *r, struct bytes *out)
     }
     if (flags & ROW_BONUS_LEG) {
         bytes_append_u64(out, r->bonus_leg);
+    }
+    if (r->provisional.later_bets != 0) {
+        bytes_append_u32(out, r->provisional.later_bets);
     }
 }
 
@@ -249,6 +253,7 @@ int hold_decode(struct slice value, struct hold *h, struct fault *fault)
     h->player = text_take(&in);
     h->currency = text_take(&in);
     h->gateway = text_take(&in);
+    h->is_kept = take_mark(&in);
     return in.failed || in.left > 0 || h->amount_minor <= 0
                ? state_damaged(fault, "hold of", h->player)
                : 0;
@@ -279,5 +284,8 @@ void state_put_hold(struct state *s, struct id_space ids, struct slice id, const
     text_append(&s->value, h->player);
     text_append(&s->value, h->currency);
     text_append(&s->value, h->gateway);
+    if (h->is_kept) {
+        bytes_append_u8(&s->value, 1);
+    }
     state_put(s, TABLE_HOLD, id_key(ids, id, buffer));
 }

@@ -51,6 +51,7 @@ int player_decode(struct slice value, struct player *p, struct fault *fault)
     p->session_epoch = bits & PLAYER_EXTENDED ? cursor_u32(&in) : 0;
     p->time_zone = bits & PLAYER_EXTENDED ? text_take(&in) : slice_of(NULL);
     p->zone_rules = slice_of(NULL);
+    p->withdrawals_locked = take_mark(&in);
     if (in.failed || in.left > 0 || status > PLAYER_SELF_EXCLUDED ||
         p->n_allowed > CURRENCIES_PER_PLAYER || p->n_held > BALANCES_MAX) {
         return state_damaged(fault, "player", slice_of(""));
@@ -121,7 +122,7 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
     for (i = 0; i < p->n_held; i++) {
         text_append(&s->value, p->held[i]);
     }
-    if (p->until_ms != 0 || p->reminder_s != 0 || bits != 0) {
+    if (p->until_ms != 0 || p->reminder_s != 0 || bits != 0 || p->withdrawals_locked) {
         bytes_append_u64(&s->value, p->until_ms);
         bytes_append_u32(&s->value, p->reminder_s);
         bytes_append_u8(&s->value, bits);
@@ -132,6 +133,9 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
     if (bits & PLAYER_EXTENDED) {
         bytes_append_u32(&s->value, p->session_epoch);
         text_append(&s->value, p->time_zone);
+    }
+    if (p->withdrawals_locked) {
+        bytes_append_u8(&s->value, 1);
     }
     state_put_at(s, key);
 }

@@ -38,4 +38,14 @@ static inline struct cursor cursor_over(struct slice s)
     return cursor_of(s.base, s.len);
 }
 
+/* Whether the row ends with the u8 1 that may follow here. */
+static inline bool take_mark(struct cursor *in)
+{
+    if (in->left == 0) {
+        return false;
+    }
+    in->failed |= cursor_u8(in) != 1;
+    return true;
+}
+
 #endif

@@ -142,6 +142,7 @@ static int check_sets(const struct command *c, field_set keys, uint32_t may_set,
               {SET_REMINDER, BIT(KEY_REMINDER_S)},
               {SET_DISABLED, BIT(KEY_DISABLED)},
               {SET_FROZEN, BIT(KEY_FROZEN)},
+              {SET_WITHDRAWALS_LOCKED, BIT(KEY_WITHDRAWALS_LOCKED)},
               {SET_METADATA, BIT(KEY_METADATA)},
               {SET_TIME_ZONE, BIT(KEY_TIME_ZONE) | BIT(KEY_ZONE_RULES)},
               {SET_RULE_SET, BIT(KEY_RULE_SET)},
@@ -199,7 +200,8 @@ static int check_player_update(const struct command *c, field_set keys, struct f
     }
     return check_sets(c, keys,
                       SET_STATUS | SET_REMINDER | SET_KEEPS_BLOCK | SET_CURRENCIES | SET_FROZEN |
-                          SET_METADATA | SET_TIME_ZONE | SET_TIGHTEN_ONLY | SET_RULE_SET,
+                          SET_METADATA | SET_TIME_ZONE | SET_TIGHTEN_ONLY | SET_RULE_SET |
+                          SET_WITHDRAWALS_LOCKED,
                       fault);
 }
 
@@ -378,6 +380,7 @@ void command_of_item(const struct command *c, unsigned i, struct command *item)
     item->game = c->game;
     item->session = c->session;
     item->metadata = c->metadata;
+    item->spins = from->type == COMMAND_WIN ? c->spins : slice_of(NULL);
     item->bet = from->bet;
     item->original = from->original;
     item->win_kind = from->win_kind;

@@ -74,6 +74,7 @@ enum command_type {
     COMMAND_SETTLE = 23,      /* level 3: staff pay a missing win (features/settle/provisional.h) */
     COMMAND_BONUS_GRANT = 24, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_END = 25,
+    COMMAND_SETTLE_FINAL = 26, /* level 4: no win will replace the settle of a round */
     COMMAND_CURRENCY_CREATE = 32,
     COMMAND_PRINCIPAL_CREATE = 33,
     COMMAND_KEY_CREATE = 34,
@@ -242,8 +243,9 @@ enum update_field {
     SET_SCOPES = 1 << 18,
     SET_ALLOWANCE = 1 << 19,
     SET_EXPIRY = 1 << 20,
-    SET_RULE_SET = 1 << 21,       /* player; without `rule_set`, a removal */
-    SET_REVIEW_SETTLES = 1 << 22, /* principal */
+    SET_RULE_SET = 1 << 21,           /* player; without `rule_set`, a removal */
+    SET_REVIEW_SETTLES = 1 << 22,     /* principal */
+    SET_WITHDRAWALS_LOCKED = 1 << 23, /* level 4: player */
 };
 
 /* Slices borrow: from the request that was parsed, or from the bytes that were decoded. */
@@ -364,6 +366,10 @@ struct command {
     struct slice rule_set; /* player creation and update */
     struct slice category; /* correction: its account in the journal */
     uint64_t if_seq;       /* the last seq of its round that the caller saw, or 0 (round_guard.h) */
+
+    /* Level 4. */
+    struct slice spins; /* wins: the provider's id of their free spins; not compared on a replay */
+    bool withdrawals_locked;
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 

@@ -82,6 +82,9 @@ enum field_key {
     KEY_IF_SEQ = 85,
     KEY_REVIEW_SETTLES = 86,
     KEY_RULE_SET = 100,
+    /* Level 4. */
+    KEY_SPINS = 101,
+    KEY_WITHDRAWALS_LOCKED = 102,
     KEY_COUNT,
 };
 

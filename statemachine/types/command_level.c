@@ -65,6 +65,16 @@ static bool has_level_3_entry(const struct command *c)
     return false;
 }
 
+static bool has_level_4_value(const struct command *c)
+{
+    struct bonus_terms terms;
+
+    if (c->type == COMMAND_BONUS_GRANT) {
+        return bonus_terms_decode(c->payload, &terms) == 0 && bonus_terms_have_links(&terms);
+    }
+    return (c->sets & SET_WITHDRAWALS_LOCKED) != 0;
+}
+
 /* The level that the values in the fields need, the payload included. */
 static unsigned value_level(const struct command *c)
 {
@@ -73,6 +83,9 @@ static unsigned value_level(const struct command *c)
     }
     if (c->type == COMMAND_PAYMENT) {
         return payment_command_level(c);
+    }
+    if (has_level_4_value(c)) {
+        return FEATURE_LEVEL_4;
     }
     if ((c->type == COMMAND_PLAYER_UPDATE && has_level_3_control(c)) ||
         (c->sets != 0 && policy_level(&(struct policy){0}, c->sets) >= FEATURE_LEVEL_3) ||

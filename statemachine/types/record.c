@@ -22,6 +22,7 @@ enum record_tag {
     TAG_APPROVER = 14,
     TAG_APPROVAL = 15,
     TAG_CATEGORY = 16,
+    TAG_SPINS = 17,
     TAG_BONUS = 20, /* bonus_entry_append */
     TAG_TERMS = 21, /* bonus_terms_append; in every grant, and in no other record */
 };
@@ -123,7 +124,7 @@ static uint8_t version_of(const struct record *r)
                   r->n_postings > UNTAGGED_POSTINGS_MAX || r->debt_minor != 0 || r->held ||
                   r->reinstates || r->adopted ||
                   (r->actor.len | r->key.len | r->reason.len | r->metadata.len | r->category.len |
-                   r->approval.len | r->bonus.id.len) != 0;
+                   r->approval.len | r->spins.len | r->bonus.id.len) != 0;
 
     for (uint8_t i = 0; i < r->n_postings && !tagged; i++) {
         const struct posting *p = &r->postings[i];
@@ -187,7 +188,8 @@ static uint8_t *put_tagged(uint8_t *at, const struct record *r)
     at = r->adopted ? put_tag(at, TAG_ADOPTED, 0) : at;
     at = put_tagged_text(at, TAG_APPROVER, r->approver);
     at = put_tagged_text(at, TAG_APPROVAL, r->approval);
-    return put_tagged_text(at, TAG_CATEGORY, r->category);
+    at = put_tagged_text(at, TAG_CATEGORY, r->category);
+    return put_tagged_text(at, TAG_SPINS, r->spins);
 }
 
 static size_t open_tag(struct bytes *out, enum record_tag tag)
@@ -382,6 +384,9 @@ static void take_field(struct cursor *value, enum record_tag tag, struct record 
         break;
     case TAG_CATEGORY:
         r->category = take_rest(value);
+        break;
+    case TAG_SPINS:
+        r->spins = take_rest(value);
         break;
     case TAG_BONUS:
         r->bonus = bonus_entry_take(value);

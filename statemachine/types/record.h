@@ -116,6 +116,7 @@ struct record {
     struct slice reason;
     struct slice metadata; /* packed (metadata.h) */
     struct slice category; /* of a correction */
+    struct slice spins;    /* level 4, of a win: the provider's id of its free spins */
     /* Level 3: the second person, and the id of the approval (staff/approval.h). */
     struct slice approver, approval;
     /* A grant and an end have the amount zero, request what bonus.amount_minor says, and name

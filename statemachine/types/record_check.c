@@ -44,7 +44,7 @@ static bool texts_valid(const struct record *r)
            absent_or(long_id_valid, r->bet) && absent_or(long_id_valid, r->original) &&
            absent_or(id_valid, r->session) && absent_or(id_valid, r->gateway) &&
            absent_or(id_valid, r->actor) && absent_or(id_valid, r->key) &&
-           absent_or(id_valid, r->category) &&
+           absent_or(id_valid, r->category) && absent_or(long_id_valid, r->spins) &&
            (r->approval.len > 0 ? id_valid(r->approval) && id_valid(r->approver)
                                 : r->approver.len == 0) &&
            absent_or(reason_valid, r->reason) && absent_or(metadata_valid, r->metadata);

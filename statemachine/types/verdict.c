@@ -111,6 +111,14 @@ static const struct verdict_entry verdicts[] = {
      "older than the bonus, or the player is in debt. Use a new id for another attempt."},
     {VERDICT_PLAYER_IN_DEBT, 422, "player_in_debt", "The player is in debt.",
      "A player in debt gets no bonus. Once the debt is repaid, grant it under a new id."},
+    {VERDICT_WITHDRAWALS_LOCKED, 422, "withdrawals_locked", "The player's withdrawals are locked.",
+     "Staff must unlock them first. Then repeat a confirmation, or use a new id for a withdrawal."},
+    {VERDICT_WITHDRAWAL_PENDING, 422, "withdrawal_pending", "The player has a pending withdrawal.",
+     "A bonus for a deposit is refused until the withdrawal has ended. Then grant it under a new "
+     "id."},
+    {VERDICT_CONFIRMATION_WAITING, 409, "confirmation_waiting",
+     "A confirmation of this withdrawal awaits approval.",
+     "The money may have been paid out. If it was not, have that approval rejected, then retry."},
     {VERDICT_BONUS_ACTIVE, 409, "bonus_active", "The player already has an active bonus.",
      "A player has one active bonus in each currency, even at zero funds. Forfeit it or wait for "
      "its end, then retry."},

@@ -52,6 +52,9 @@ enum verdict {
     /* Level 3. */
     VERDICT_BONUS_RESTRICTED = 40,
     VERDICT_PLAYER_IN_DEBT = 41,
+    /* Level 4. */
+    VERDICT_WITHDRAWALS_LOCKED = 42,
+    VERDICT_WITHDRAWAL_PENDING = 43,
 
     /* Not recorded: nothing happened. */
     VERDICT_IDEMPOTENCY_CONFLICT = 64,
@@ -138,6 +141,8 @@ enum verdict {
     VERDICT_BONUS_ACTIVE = 220,
     VERDICT_UNKNOWN_BONUS = 221,
     VERDICT_UNKNOWN_WEIGHTS = 222,
+
+    VERDICT_CONFIRMATION_WAITING = 240, /* level 4 */
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

@@ -7,10 +7,10 @@ static bool read_term(struct run *r, const char *name, const char *value, struct
     const struct {
         const char *name;
         struct slice *text;
-    } texts[] = {{"weights", &t->weights},
-                 {"campaign", &t->campaign},
-                 {"spins", &t->spins_provider},
-                 {"game", &t->spins_game}};
+    } texts[] = {{"weights", &t->weights},           {"campaign", &t->campaign},
+                 {"spins", &t->spins_provider},      {"game", &t->spins_game},
+                 {"reference", &t->spins_reference}, {"deposit", &t->deposit_id},
+                 {"via", &t->deposit_gateway}};
     const struct {
         const char *name, *value;
         bool *flag;

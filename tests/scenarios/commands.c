@@ -15,6 +15,7 @@ bool run_options(struct run *r, struct words *w, int at, struct command *c)
         struct slice value = slice_of(at + 1 < w->n_command ? w->word[at + 1] : NULL);
         struct slice *field = strcmp(name, "round") == 0     ? &c->round
                               : strcmp(name, "game") == 0    ? &c->game
+                              : strcmp(name, "spins") == 0   ? &c->spins
                               : strcmp(name, "session") == 0 ? &c->session
                               : strcmp(name, "bet") == 0     ? &c->bet
                               : strcmp(name, "of") == 0      ? &c->original

@@ -199,6 +199,9 @@ bool run_update(struct run *r, struct words *w, struct command *c)
         if (strcmp(name, "frozen") == 0) {
             c->sets |= SET_FROZEN;
             c->frozen = strcmp(value, "yes") == 0;
+        } else if (strcmp(name, "withdrawals_locked") == 0) {
+            c->sets |= SET_WITHDRAWALS_LOCKED;
+            c->withdrawals_locked = strcmp(value, "yes") == 0;
         } else if (strcmp(name, "currencies") == 0) {
             c->sets |= SET_CURRENCIES;
             c->n_currencies =

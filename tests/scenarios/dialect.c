@@ -170,7 +170,8 @@ bool run_play(struct run *r, struct words *w, struct command *c)
             c->close_round = true;
         } else if (option(&in, "token", &token)) {
             c->token_hash = run_token_hash(r->hashes[0], token.base);
-        } else if (!option(&in, "round", &c->round) && !option(&in, "game", &c->game)) {
+        } else if (!option(&in, "round", &c->round) && !option(&in, "game", &c->game) &&
+                   !option(&in, "spins", &c->spins)) {
             return unexpected(r, &in);
         }
     }

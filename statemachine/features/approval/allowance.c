@@ -37,6 +37,15 @@ static struct slice owner_of_id(const struct command *c)
     return c->staff && c->gateway.len > 0 ? c->gateway : c->principal;
 }
 
+/* What a command without an id of its own acts on. */
+static struct slice subject_of(const struct command *c)
+{
+    if (c->type == COMMAND_SETTLE_FINAL) {
+        return c->round;
+    }
+    return c->type == COMMAND_KEPT_DISMISS ? c->name : c->original;
+}
+
 static void name_operation(struct request *r)
 {
     const struct command *c = r->command;
@@ -54,7 +63,7 @@ static void name_operation(struct request *r)
         text_append(name, ids.player);
     } else {
         text_append(name, slice_of(operation_name(c)));
-        text_append(name, c->type == COMMAND_KEPT_DISMISS ? c->name : c->original);
+        text_append(name, subject_of(c));
         text_append(name, c->provider);
         text_append(name, c->gateway);
         text_append(name, c->type == COMMAND_PAYMENT ? ids.player : c->player);
@@ -336,6 +345,7 @@ void rules_within_allowance(rule_fn *execute, struct state *s, const struct comm
     } else if (use_allowance(&r)) {
         execute(s, c, d);
     } else {
+        rules_keep_hold(s, c);
         ask_for_approval(&r);
     }
 }

@@ -71,7 +71,7 @@ static void count_assignment(const struct state *s, const struct record *release
     charge->unbounded |= assigned_minor < payment.amount_minor;
 }
 
-/* Free spins commit to their cap, a withdrawal also moves what it forfeits, and the void of a stake
+/* Free spins commit to their cap, a payment also moves what it forfeits, and the void of a stake
  * what it splits again. An expiry that a grant books on its way is nobody's doing. */
 static void count_bonus(struct record *r)
 {
@@ -79,7 +79,8 @@ static void count_bonus(struct record *r)
         r->requested_minor = MAX(r->requested_minor, r->terms.max_conversion.digits);
     } else if (r->type == COMMAND_BONUS_END && r->bonus.state == BONUS_EXPIRED) {
         r->requested_minor = 0;
-    } else if (r->type == COMMAND_WITHDRAW) {
+    } else if (r->type == COMMAND_WITHDRAW || r->type == COMMAND_REFUND ||
+               r->type == COMMAND_CHARGEBACK) {
         r->requested_minor += MIN(r->bonus.amount_minor, INT64_MAX - r->requested_minor);
     } else if (r->type == COMMAND_ROLLBACK && r->credit.kind == ACCOUNT_PLAYER) {
         wide_sum won = r->bonus.won_minor;

@@ -132,6 +132,37 @@ void state_put_approval_queue(struct state *s, const struct approval_queue *queu
     state_put(s, TABLE_APPROVAL, slice_of(queue_key));
 }
 
+int state_waiting_confirmation(const struct state *s, struct slice player, struct slice id,
+                               struct approval *a, struct fault *fault)
+{
+    struct approval_queue queue;
+    struct command operation;
+    struct charge charge;
+
+    if (state_approval_queue(s, &queue, fault) != 0) {
+        return -1;
+    }
+    for (unsigned i = 0; i < queue.n; i++) {
+        if (state_approval(s, queue.numbers[i], a, fault) != 0) {
+            return -1;
+        }
+        struct cursor in = cursor_over(a->charge);
+
+        charge_take(&in, &charge);
+        if (approval_status_at(a, s->clock_ms) != APPROVAL_PENDING ||
+            !slice_is(player, charge.player)) {
+            continue;
+        }
+        if (command_decode(a->operation.base, a->operation.len, &operation, fault) != 0) {
+            return -1;
+        }
+        if (operation.type == COMMAND_WITHDRAW_CONFIRM && slice_equal(operation.original, id)) {
+            return 1;
+        }
+    }
+    return 0;
+}
+
 int state_expire_approvals(struct state *s, uint64_t latest_ms, struct fault *fault)
 {
     struct approval_queue queue;

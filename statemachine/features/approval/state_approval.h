@@ -33,6 +33,10 @@ void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64
 int state_approval_queue(const struct state *s, struct approval_queue *queue, struct fault *fault);
 void state_put_approval_queue(struct state *s, const struct approval_queue *queue);
 
+/* The pending approval of a confirmation of the player's withdrawal `id`. */
+int state_waiting_confirmation(const struct state *s, struct slice player, struct slice id,
+                               struct approval *a, struct fault *fault);
+
 /* Usage on the UTC day of ledger time. Each day has its own row, so a day that a clock reset
  * returns to keeps its usage. 0 or -1. */
 int state_allowance_used(const struct state *s, struct slice principal, struct slice currency,

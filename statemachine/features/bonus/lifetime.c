@@ -101,6 +101,20 @@ void bonus_withdraw(struct money *m, enum verdict *verdict)
     }
 }
 
+void bonus_take_back(struct money *m, enum verdict *verdict)
+{
+    uint64_t deposit_seq;
+
+    if (!purse_has_live_bonus(m->state, &m->purse)) {
+        return;
+    }
+    TRY(state_bonus_deposit, m->state, m->purse.bonus.seq, &deposit_seq);
+    if (deposit_seq == m->original.record.seq) {
+        bonus_begin(m);
+        plan_end(m, BONUS_FORFEITED, verdict);
+    }
+}
+
 /* Ends the purse's active bonus as expired if it is due, and otherwise if there is a reason. */
 static void end_in(struct state *s, struct slice player, struct slice currency, const char *reason)
 {
@@ -156,7 +170,39 @@ static bool rescale(struct decimal *amount, uint8_t scale)
     return fits;
 }
 
-static enum verdict check_names(const struct money *m)
+/* Finds the player's payment that the terms name, whoever has reported or assigned it. */
+static bool find_deposit(struct money *m)
+{
+    const struct bonus_terms *t = &m->record.terms;
+    const struct entry_ref *found = &m->original;
+    const struct payment_name name = {m->command->principal, t->deposit_id,
+                                      t->deposit_gateway,    m->record.player,
+                                      .any_reporter = true,  .same_player = true};
+    struct entry_ref assignment;
+    bool is_reported =
+        TRY(state_payment, m->state, &name, &m->original) && found->transaction.seq != 0;
+
+    if ((!is_reported || found->record.verdict != VERDICT_APPLIED) &&
+        TRY(state_assignment, m->state, &name, &assignment)) {
+        m->original = assignment;
+        return true;
+    }
+    return is_reported;
+}
+
+static enum verdict check_deposit(const struct money *m)
+{
+    const struct record *deposit = &m->original.record;
+
+    if (deposit->type != COMMAND_DEPOSIT || deposit->verdict != VERDICT_APPLIED ||
+        money_check_owner(m) != VERDICT_APPLIED || m->original.transaction.taken_minor != 0) {
+        return VERDICT_INVALID_DEPOSIT;
+    }
+    /* The deposit may be on its way out again. */
+    return m->purse.n_holds > 0 ? VERDICT_WITHDRAWAL_PENDING : VERDICT_APPLIED;
+}
+
+static enum verdict check_names(struct money *m)
 {
     const struct bonus_terms *t = &m->record.terms;
     struct principal provider;
@@ -172,7 +218,15 @@ static enum verdict check_names(const struct money *m)
         return VERDICT_UNKNOWN_PROVIDER;
     }
     TRY(state_find_bonus, m->state, m->record.player, m->record.id, &taken_by);
-    return taken_by != 0 ? VERDICT_ALREADY_EXISTS : VERDICT_APPLIED;
+    if (taken_by == 0) {
+        TRY(state_find_spins, m->state, m->record.player, t->spins_provider, t->spins_reference,
+            &taken_by);
+    }
+    if (taken_by != 0) {
+        return VERDICT_ALREADY_EXISTS;
+    }
+    return t->deposit_id.len == 0 || find_deposit(m) ? VERDICT_APPLIED
+                                                     : VERDICT_UNKNOWN_TRANSACTION;
 }
 
 enum verdict bonus_name_terms(struct money *m)
@@ -216,6 +270,9 @@ enum verdict bonus_grant(struct money *m)
     }
     if (change.state == BONUS_ACTIVE && purse_has_live_bonus(m->state, &m->purse)) {
         return VERDICT_BONUS_ACTIVE;
+    }
+    if (r->terms.deposit_id.len > 0) {
+        verdict = check_deposit(m);
     }
     bonus_begin(m);
     m->bonus.bonus = (struct bonus){.seq = money_seq(m),

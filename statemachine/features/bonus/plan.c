@@ -194,7 +194,7 @@ static void mirror(struct purse *purse, const struct bonus *b, bool is_new)
         *p = (struct purse_bonus){0};
         purse->has_had_bonus = true;
     }
-    if (is_new && b->terms.spins_provider.len > 0) {
+    if (is_new && b->terms.spins_provider.len > 0 && b->terms.spins_reference.len == 0) {
         p->spins_seq = b->seq;
         p->spins_until_ms = b->expires_at_ms;
     }
@@ -215,6 +215,9 @@ void bonus_book(struct money *m)
     }
     if (is_new) {
         TRY(state_add_bonus, m->state, &p->bonus);
+    }
+    if (is_new && p->bonus.terms.deposit_id.len > 0) {
+        state_put_bonus_deposit(m->state, p->bonus.seq, m->original.record.seq);
     }
     book_leg(m);
     for (unsigned i = 0; i < p->n_shares; i++) {

@@ -94,7 +94,51 @@ static bool matches_spins(struct money *m)
            (terms->spins_game.len == 0 || slice_equal(terms->spins_game, m->record.game));
 }
 
-static void find_basis(struct money *m, struct basis *basis)
+/* The seq of the bonus whose reference the win has, or 0. Loads it into *b. */
+static uint64_t find_spins(const struct money *m, struct bonus *b)
+{
+    const struct record *r = &m->record;
+    uint64_t seq;
+
+    TRY(state_find_spins, m->state, r->player, r->principal, r->spins, &seq);
+    if (seq != 0) {
+        TRY(state_bonus, m->state, seq, b);
+    }
+    return seq;
+}
+
+bool bonus_doubts_win(const struct money *m)
+{
+    struct bonus b;
+
+    return find_spins(m, &b) != 0 && !slice_equal(b.currency, m->record.currency);
+}
+
+static void give_to_spins(struct basis *basis, uint64_t seq)
+{
+    basis->share = (struct share){basis->share.seq, seq, .fallback = {1, 1}, .is_free_spin = true};
+    basis->since = seq;
+}
+
+/* For a win without a stake that is paid as cash: a bonus whose free spins it may be from, or 0. */
+static uint64_t missed_spins(struct money *m)
+{
+    const struct purse_bonus *p = &m->purse.bonus;
+    const struct record *r = &m->record;
+
+    if (is_legacy(m->state, LEGACY_UNLISTED_SPINS) ||
+        (r->win_kind != WIN_FREESPIN && r->spins.len == 0)) {
+        return 0;
+    }
+    if (p->spins_seq != 0 || r->spins.len > 0 || !purse_has_live_bonus(m->state, &m->purse)) {
+        return p->spins_seq;
+    }
+    bonus_load(m, p->seq);
+    return slice_equal(m->bonus.bonus.terms.spins_provider, r->principal) ? p->seq : 0;
+}
+
+/* For a win that no reference decides. */
+static void find_stakes(struct money *m, struct basis *basis)
 {
     const struct record *bet = &m->original.record;
     const struct purse_bonus *p = &m->purse.bonus;
@@ -103,16 +147,12 @@ static void find_basis(struct money *m, struct basis *basis)
     struct bonus_leg leg;
     struct slice name;
     struct round round;
-
-    bonus_begin(m);
-    *basis = (struct basis){.share.seq = money_seq(m)};
-    if (m->record.amount_minor == 0 || m->record.win_kind == WIN_PROMO) {
-        return;
-    }
     const bool is_spin = !has_stake && matches_spins(m);
 
     find_round(m, &name, &round);
-    bool names_stake = has_stake && slice_equal(bet->round, name);
+    /* The only win of a round is for all of its stakes, whichever one it names. */
+    bool is_for_round = m->options.is_only_win && !is_legacy(m->state, LEGACY_SPLITS_BY_NAMED_BET);
+    bool names_stake = has_stake && !is_for_round && slice_equal(bet->round, name);
     bool is_staked =
         has_stake || round.leg.stake_minor > 0 || (round.leg.since == 0 && round.bets > 0);
 
@@ -122,20 +162,40 @@ static void find_basis(struct money *m, struct basis *basis)
         TRY(state_bonus_leg, m->state, bonus_leg_of_round(m, &round), &leg);
     }
     if (is_spin && !is_staked && leg.first_bet < p->spins_seq) {
-        *share = (struct share){share->seq, p->spins_seq, .fallback = {1, 1}, .is_free_spin = true};
-        basis->since = p->spins_seq;
+        give_to_spins(basis, p->spins_seq);
     } else if (leg.first_bet != 0) {
         split_by_leg(m, leg, names_stake, share);
         basis->since = leg.first_bet;
     } else if (!is_staked && m->record.win_kind == WIN_PLAIN &&
                purse_has_live_bonus(m->state, &m->purse)) {
         basis->doubted = p->seq;
+    } else if (!is_staked) {
+        basis->doubted = missed_spins(m);
     }
     if (is_spin) {
         basis->doubted = p->spins_seq;
     } else if (leg.in_doubt &&
                !(names_stake && m->principal.policy.settlement == SETTLEMENT_ONCE)) {
         basis->doubted = leg.bonus_seq;
+    }
+}
+
+static void find_basis(struct money *m, struct basis *basis)
+{
+    const struct record *r = &m->record;
+    struct bonus spins;
+
+    bonus_begin(m);
+    *basis = (struct basis){.share.seq = money_seq(m)};
+    if (r->amount_minor == 0) {
+        return;
+    }
+    if (find_spins(m, &spins) != 0 && slice_equal(spins.currency, r->currency)) {
+        give_to_spins(basis, spins.seq);
+    } else if (r->win_kind == WIN_PROMO) {
+        basis->doubted = missed_spins(m);
+    } else {
+        find_stakes(m, basis);
     }
 }
 

@@ -58,9 +58,11 @@ static void find_leg(struct money *m)
 static unsigned find_weight(const struct money *m)
 {
     struct slice id = m->bonus.bonus.terms.weights, weights;
+    bool has_game = m->record.game.len > 0 || is_legacy(m->state, LEGACY_NO_SESSION_GAME);
+    struct slice game = has_game ? m->record.game : m->session_game;
 
     return id.len > 0 && TRY(state_weights, m->state, id, &weights, &(uint64_t){0})
-               ? weights_percent(weights, m->record.principal, m->record.game)
+               ? weights_percent(weights, m->record.principal, game)
                : WEIGHT_FULL;
 }
 
@@ -69,9 +71,27 @@ static int64_t largest_bet(const struct bonus_terms *terms)
     return terms->max_bet.digits != 0 ? terms->max_bet.digits : INT64_MAX;
 }
 
+/* What max_bet applies to: the sum of the stakes in the bet's request. */
+static wide_sum request_minor(const struct money *m)
+{
+    const wide_sum unit = decimal_at_largest_scale((struct decimal){1, m->currency->scale});
+
+    return is_legacy(m->state, LEGACY_MAX_BET_EACH)
+               ? m->record.requested_minor
+               : MAX(m->options.stakes / unit, m->record.requested_minor);
+}
+
 static bool may_use_funds(const struct money *m)
 {
-    return m->bonus.weight > 0 && m->record.requested_minor <= largest_bet(&m->bonus.bonus.terms);
+    return m->bonus.weight > 0 && request_minor(m) <= largest_bet(&m->bonus.bonus.terms);
+}
+
+/* The bet's part of max_bet, if its request has more. */
+static int64_t stake_within_max_bet(const struct money *m)
+{
+    const int64_t stake = m->record.requested_minor, most = largest_bet(&m->bonus.bonus.terms);
+
+    return request_minor(m) <= most ? stake : (int64_t)((wide_sum)stake * most / request_minor(m));
 }
 
 void bonus_split_bet(struct money *m)
@@ -98,9 +118,7 @@ void bonus_split_bet(struct money *m)
 static int64_t contribution(const struct money *m)
 {
     const struct bonus_plan *p = &m->bonus;
-    int64_t counted = p->bonus.terms.counts_all
-                          ? MIN(m->record.requested_minor, largest_bet(&p->bonus.terms))
-                          : p->covered_minor;
+    int64_t counted = p->bonus.terms.counts_all ? stake_within_max_bet(m) : p->covered_minor;
 
     return p->bonus.required_minor > 0 ? (int64_t)((wide_sum)counted * p->weight / WEIGHT_FULL) : 0;
 }

@@ -204,12 +204,51 @@ int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq
     return state_find_bonus(s, player, slice_of(""), seq, fault);
 }
 
+static struct slice spins_key(struct slice player, struct slice provider, struct slice reference,
+                              char out[static STORE_KEY_MAX])
+{
+    size_t len = put_key_text(out, put_key_text(out, 1, player), provider);
+
+    out[0] = 'r';
+    return (struct slice){out, put_key_text(out, len, reference)};
+}
+
+int state_find_spins(const struct state *s, struct slice player, struct slice provider,
+                     struct slice reference, uint64_t *seq, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+
+    *seq = 0;
+    return reference.len == 0
+               ? 0
+               : get_number(s, spins_key(player, provider, reference, key), seq, fault);
+}
+
+int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
+                        struct fault *fault)
+{
+    char key[NUMBER_KEY_BYTES];
+
+    return get_number(s, number_key('d', bonus_seq, key), seq, fault);
+}
+
+void state_put_bonus_deposit(struct state *s, uint64_t bonus_seq, uint64_t seq)
+{
+    char key[NUMBER_KEY_BYTES];
+
+    put_number(s, number_key('d', bonus_seq, key), seq);
+}
+
 int state_add_bonus(struct state *s, const struct bonus *b, struct fault *fault)
 {
     char key[STORE_KEY_MAX];
 
     put_number(s, name_key(b->player, b->id, key), b->seq);
     put_number(s, name_key(b->player, slice_of(""), key), b->seq);
+    if (b->terms.spins_reference.len > 0) {
+        put_number(s, spins_key(b->player, b->terms.spins_provider, b->terms.spins_reference, key),
+                   b->seq);
+    }
     return b->state == BONUS_ACTIVE
                ? push_expiry(s, (struct expiry){b->expires_at_ms, b->seq}, fault)
                : 0;

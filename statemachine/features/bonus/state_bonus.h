@@ -4,6 +4,8 @@
  *   'b' seq of the grant   bonus_append
  *   'n' text player, id    u64 seq of the grant
  *   'p' player             u64 seq of the player's newest grant
+ *   'r' text player, provider, reference    u64 seq of the grant of those free spins
+ *   'd' seq of the grant   u64 seq of the deposit that it names
  *   'l' seq of a bet       struct bonus_leg, under its first bet
  *   'm' seq of a bet       u64 the first bet of its leg, u8 whether it is late
  *   's' seq of a win       struct share
@@ -36,7 +38,15 @@ int state_find_bonus(const struct state *s, struct slice player, struct slice id
 int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq,
                        struct fault *fault);
 
-/* Enters a new bonus under its id, as its player's newest and, if it is active, in the queue. */
+/* Likewise. */
+int state_find_spins(const struct state *s, struct slice player, struct slice provider,
+                     struct slice reference, uint64_t *seq, struct fault *fault);
+int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
+                        struct fault *fault);
+void state_put_bonus_deposit(struct state *s, uint64_t bonus_seq, uint64_t seq);
+
+/* Enters a new bonus under its id and its reference, as its player's newest and, if it is active,
+ * in the queue. */
 int state_add_bonus(struct state *s, const struct bonus *b, struct fault *fault);
 
 /* The leg of a bet with a stake, or all zero. *is_late: the bet was placed after the bonus had

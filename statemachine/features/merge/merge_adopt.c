@@ -57,6 +57,7 @@ static void make_command(struct adoptee *a, const struct record *r, uint64_t ori
     c->reason = r->reason;
     c->metadata = r->metadata;
     c->category = r->category;
+    c->spins = r->spins;
     c->resent = true;
     c->options = &a->options;
     a->options = (struct step_options){.reverses_rollback = r->verdict == VERDICT_APPLIED,

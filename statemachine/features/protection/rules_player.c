@@ -265,6 +265,9 @@ void rules_player_update(struct state *s, const struct command *c, struct decisi
     if (c->sets & SET_FROZEN) {
         p.frozen = c->frozen;
     }
+    if (c->sets & SET_WITHDRAWALS_LOCKED) {
+        p.withdrawals_locked = c->withdrawals_locked;
+    }
     if (c->sets & SET_REMINDER) {
         p.reminder_s = c->reminder_s;
     }

@@ -2,12 +2,12 @@
 #include "statemachine/rules/book.h"
 #include "statemachine/features/reopening/state_reopening.h"
 
-/* A resent transaction precedes a status that staff have set since the restore. A freeze always
- * counts: staff can lift it, and a repair relies on it to contain a duplicate player. */
+/* A resent transaction precedes a status that staff have set since the restore. A freeze or a
+ * lock always counts: staff can lift it, and a repair relies on a freeze to contain a duplicate. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed)
 {
-    if (failed == VERDICT_PLAYER_FROZEN || !state_is_resending(m->state) ||
-        !TRY(state_was_unrestricted, m->state, m->record.player)) {
+    if (failed == VERDICT_PLAYER_FROZEN || failed == VERDICT_WITHDRAWALS_LOCKED ||
+        !state_is_resending(m->state) || !TRY(state_was_unrestricted, m->state, m->record.player)) {
         return failed;
     }
     m->waived = failed;

@@ -166,8 +166,7 @@ int state_recount_settle(struct state *s, const struct record *settle, struct pr
             return -1;
         }
         settles.n_standing += (uint64_t)((after.amount_minor > 0) - (before.amount_minor > 0));
-        settles.n_open +=
-            (uint64_t)((provisional_left(after) > 0) - (provisional_left(before) > 0));
+        settles.n_open += (uint64_t)(provisional_is_open(after) - provisional_is_open(before));
         settles.last_seq = MAX(settles.last_seq, after.seq);
         put_settles(s, settle, rows[i], settles);
     }

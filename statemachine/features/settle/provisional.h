@@ -1,14 +1,12 @@
-/* Provisional wins: what staff have paid with a settle, in place of a win that is missing (level
- * 3).
+/* Provisional wins: what staff have paid with a settle, in place of a win that is missing.
  *
- * A settle is for the bet that it names, or else for its round if that has had only one play. The
- * provider's later wins for that bet or play are paid in full, and return the provisional win up to
- * their amount. The player therefore has the larger of the two, whatever the order of those wins
- * and their rollbacks. Other wins return nothing. A round has one settle at a time.
+ * A later win for the same round or bet (match.c) is paid in full, and returns the provisional win
+ * up to its amount. The player therefore has the larger of the two, whatever the order of those
+ * wins and their rollbacks. Other wins return nothing. A round has one settle at a time.
  *
- * A credit that cannot be matched with a replaced settle may repeat a win that has replaced it. The
- * reversal of that win is then deferred: it restores nothing, and once its command has ended, a
- * new, held settle pays what is missing.
+ * At level 3, a credit that cannot be matched with a replaced settle may repeat a win that has
+ * replaced it. The reversal of that win is then deferred: it restores nothing, and once its command
+ * has ended, a new, held settle pays what is missing (rules/legacy/matching.h).
  *
  * Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_PROVISIONAL_H
@@ -20,6 +18,12 @@
 static inline int64_t provisional_left(struct provisional p)
 {
     return p.won_minor < p.amount_minor ? (int64_t)(p.amount_minor - p.won_minor) : 0;
+}
+
+/* Whether a win may still replace some of it. */
+static inline bool provisional_is_open(struct provisional p)
+{
+    return provisional_left(p) > 0 && p.takes != SETTLE_TAKES_FINAL;
 }
 
 /* An applied settle and its round. Borrows as the getters of state.h do. */
@@ -51,7 +55,7 @@ int state_held_minor(const struct state *s, const struct record *r, const struct
 /* The settles of one provider, player and currency. */
 struct settles {
     uint64_t n_standing;    /* not voided */
-    uint64_t n_open;        /* not yet replaced or voided */
+    uint64_t n_open;        /* not yet replaced, voided or final */
     uint64_t last_seq;      /* the newest */
     uint64_t unmatched_seq; /* the newest credit that could not be matched with them, or 0 */
 };

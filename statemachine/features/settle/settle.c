@@ -1,4 +1,4 @@
-/* The rule of a new settle. */
+/* What staff do: pay a settle, and mark it final. */
 #include "statemachine/features/settle/settle.h"
 
 #include "statemachine/features/bonus/bonus.h"
@@ -88,7 +88,9 @@ static enum verdict pay(struct money *m)
         return verdict;
     }
     struct provisional p = {.seq = money_seq(m), .amount_minor = m->record.amount_minor};
-    bool in_doubt = legacy_begin_settle(m, find_game(m), &p);
+    uint64_t opened_by = find_game(m);
+    bool in_doubt =
+        is_legacy(m->state, LEGACY_GUESSES_SETTLES) && legacy_begin_settle(m, opened_by, &p);
 
     rules_place_credit(m, in_doubt, &verdict);
     if (verdict == VERDICT_APPLIED) {
@@ -122,4 +124,59 @@ void rules_settle(struct state *s, const struct command *c, struct decision *d)
     if (d->verdict == VERDICT_APPLIED) {
         money_book(&m, VERDICT_APPLIED, d);
     }
+}
+
+static enum verdict find_last_settle(struct money *m, struct settle *settle)
+{
+    const struct command *c = m->command;
+    enum verdict verdict = VERDICT_APPLIED;
+
+    money_principal(m, &verdict);
+    if (verdict != VERDICT_APPLIED) {
+        return verdict;
+    }
+    if (!TRY(state_player, m->state, c->player, &m->player)) {
+        return VERDICT_UNKNOWN_PLAYER;
+    }
+    if (!TRY(state_round, m->state, c->provider, c->player, c->round, &m->round)) {
+        return VERDICT_UNKNOWN_ROUND;
+    }
+    if (m->round.provisional.seq == 0) {
+        return VERDICT_INVALID_STATE;
+    }
+    TRY(state_settle, m->state, m->round.provisional.seq, settle);
+    return VERDICT_APPLIED;
+}
+
+/* It happens once for a settle, and requests the part that a late win would now pay again. */
+void rules_settle_final(struct state *s, const struct command *c, struct decision *d)
+{
+    struct command named = *c;
+    struct settle settle;
+    const struct record *paid = &settle.entry.record;
+    struct money m;
+
+    money_begin(&m, s, &named);
+    d->verdict = find_last_settle(&m, &settle);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    named.original = paid->id;
+    m.original = settle.entry;
+    if (!money_begin_derived(&m, d)) {
+        return;
+    }
+    if (!provisional_is_open(settle.provisional)) {
+        d->verdict = VERDICT_INVALID_STATE;
+        return;
+    }
+    round_guard_check(s, c, &d->verdict);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    m.record.requested_minor = provisional_left(settle.provisional);
+    settle.round.provisional.takes = SETTLE_TAKES_FINAL;
+    state_put_round(s, c->provider, c->player, c->round, &settle.round);
+    TRY(state_recount_settle, s, paid, settle.provisional, settle.round.provisional);
+    money_book(&m, VERDICT_APPLIED, d);
 }

@@ -7,5 +7,6 @@
 #include "statemachine/features/settle/provisional.h"
 
 rule_fn rules_settle;
+rule_fn rules_settle_final;
 
 #endif

@@ -45,6 +45,17 @@ static enum turn turn_of(const struct play *p, const struct record *target)
     return target->type == COMMAND_BET ? TURN_BETS : TURN_OTHERS;
 }
 
+static void add_stake(struct play *p, const struct play_step *step)
+{
+    struct decimal stake = {.after_point = p->scale};
+    bool exact;
+
+    if (step->type == COMMAND_BET &&
+        play_amount_to_minor(step->amount, p->scale, &stake.digits, &exact) == 0) {
+        p->options.stakes += decimal_at_largest_scale(stake);
+    }
+}
+
 static void order_steps(struct list *list, struct cursor steps)
 {
     bool sorted = !is_legacy(list->play->state, LEGACY_NO_NETTING);
@@ -55,6 +66,7 @@ static void order_steps(struct list *list, struct cursor steps)
         struct transaction row;
         struct record target;
 
+        add_stake(list->play, &step);
         sorted = sorted && step.type == COMMAND_ROLLBACK;
         if (sorted && play_lookup(list->play, step.target, &row, &target)) {
             place.turn = turn_of(list->play, &target);

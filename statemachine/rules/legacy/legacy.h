@@ -37,6 +37,15 @@ enum legacy {
     LEGACY_NO_ALLOWANCES = FEATURE_LEVEL_3,          /* a key is not a person */
     LEGACY_NO_CLAIMS = FEATURE_LEVEL_3,              /* two shards may take one payment's id */
     LEGACY_NO_MERGES = FEATURE_LEVEL_3,              /* so no decision or alias of one exists */
+
+    LEGACY_GUESSES_SETTLES = FEATURE_LEVEL_4, /* wins are matched by amount (matching.h) */
+    LEGACY_EXPIRING_PAYOUTS =
+        FEATURE_LEVEL_4, /* a hold lapses or is cancelled despite a confirmation */
+    LEGACY_MAX_BET_EACH = FEATURE_LEVEL_4,    /* max_bet ignores the other stakes of a request */
+    LEGACY_NO_SESSION_GAME = FEATURE_LEVEL_4, /* a bet without a game has the default weight */
+    LEGACY_SPLITS_BY_NAMED_BET = FEATURE_LEVEL_4, /* even the one win of a whole round */
+    LEGACY_UNLISTED_SPINS =
+        FEATURE_LEVEL_4, /* a free-spin win that matches no bonus is no exception */
 };
 
 /* Whether the command that is being decided has the difference. */
@@ -48,8 +57,9 @@ static inline bool is_legacy(const struct state *s, enum legacy difference)
 /* Whether record `seq` had it. Not for those that level 2 ended. */
 static inline bool was_legacy(const struct state *s, uint64_t seq, enum legacy difference)
 {
-    (void)difference;
-    return !state_is_level_3(s, seq);
+    uint64_t first_seq = (unsigned)difference == FEATURE_LEVEL_3 ? s->level_3_seq : s->level_4_seq;
+
+    return first_seq == 0 || seq < first_seq;
 }
 
 struct money;

@@ -11,7 +11,9 @@ struct settle;
 /* ---- doubt.c ---- */
 
 /* Whether the win replaces this settle, which is that of its round or its bet's. */
-bool legacy_win_is_for(struct money *m, const struct settle *settle);
+bool legacy_win_is_for(const struct money *m, const struct settle *settle);
+/* hook_stake_counted for a round that has had a settle. */
+void legacy_count_stake(struct provisional *p, bool is_reinstated, int change);
 
 /* After a win or positive adjustment has replaced what it can: finds the other settles whose money
  * it may be. Returns true if one is unreplaced. legacy_note_credit follows once it is booked. */

@@ -29,8 +29,8 @@ static bool find_round(const struct state *s, const struct command *c, struct gu
         g->player = original.record.player;
         g->name = original.record.round;
         g->own_seq = original.record.seq;
-    } else if (c->type != COMMAND_SETTLE && c->type != COMMAND_ROUND_VOID &&
-               c->type != COMMAND_ROUND_CLOSE) {
+    } else if (c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL &&
+               c->type != COMMAND_ROUND_VOID && c->type != COMMAND_ROUND_CLOSE) {
         return false;
     }
     return g->name.len > 0 && TRY(state_round, s, g->provider, g->player, g->name, &g->round);

@@ -2,7 +2,7 @@
 
 #include "statemachine/types/texts.h"
 
-enum { BONUS_FIRST = 1, COUNTS_ALL = 2, KEEPS_ON_WITHDRAWAL = 4, TERM_FLAGS = 7 };
+enum { BONUS_FIRST = 1, COUNTS_ALL = 2, KEEPS_ON_WITHDRAWAL = 4, HAS_LINKS = 8 };
 
 void bonus_balance_append(struct bytes *out, struct bonus_balance balance)
 {
@@ -47,13 +47,21 @@ const char *bonus_terms_error(const struct bonus_terms *t)
         (t->spins_game.len > 0 && !(has_spins && long_id_valid(t->spins_game)))) {
         return "the terms have an invalid name or amount";
     }
+    if (t->spins_reference.len > 0 && !(has_spins && long_id_valid(t->spins_reference))) {
+        return "free_spins: the reference must be an id, and needs a provider";
+    }
+    if ((t->deposit_gateway.len > 0 || t->deposit_id.len > 0) &&
+        !(id_valid(t->deposit_gateway) && long_id_valid(t->deposit_id))) {
+        return "deposit: requires a gateway and an id";
+    }
     return NULL;
 }
 
 static uint8_t flags_of(const struct bonus_terms *t)
 {
     return (uint8_t)((t->bonus_first ? BONUS_FIRST : 0) | (t->counts_all ? COUNTS_ALL : 0) |
-                     (t->keeps_on_withdrawal ? KEEPS_ON_WITHDRAWAL : 0));
+                     (t->keeps_on_withdrawal ? KEEPS_ON_WITHDRAWAL : 0) |
+                     (bonus_terms_have_links(t) ? HAS_LINKS : 0));
 }
 
 static bool same_amount(struct decimal a, struct decimal b)
@@ -68,7 +76,10 @@ bool bonus_terms_equal(const struct bonus_terms *a, const struct bonus_terms *b)
            same_amount(a->max_conversion, b->max_conversion) &&
            slice_equal(a->weights, b->weights) && slice_equal(a->campaign, b->campaign) &&
            slice_equal(a->spins_provider, b->spins_provider) &&
-           slice_equal(a->spins_game, b->spins_game);
+           slice_equal(a->spins_game, b->spins_game) &&
+           slice_equal(a->spins_reference, b->spins_reference) &&
+           slice_equal(a->deposit_gateway, b->deposit_gateway) &&
+           slice_equal(a->deposit_id, b->deposit_id);
 }
 
 /* An absent amount has one encoding. */
@@ -98,6 +109,11 @@ void bonus_terms_append(struct bytes *out, const struct bonus_terms *t)
     text_append(out, t->campaign);
     text_append(out, t->spins_provider);
     text_append(out, t->spins_game);
+    if (bonus_terms_have_links(t)) {
+        text_append(out, t->spins_reference);
+        text_append(out, t->deposit_gateway);
+        text_append(out, t->deposit_id);
+    }
 }
 
 struct bonus_terms bonus_terms_take(struct cursor *in)
@@ -116,7 +132,12 @@ struct bonus_terms bonus_terms_take(struct cursor *in)
     t.campaign = text_take(in);
     t.spins_provider = text_take(in);
     t.spins_game = text_take(in);
-    in->failed |= flags > TERM_FLAGS || bonus_terms_error(&t) != NULL;
+    if (flags & HAS_LINKS) {
+        t.spins_reference = text_take(in);
+        t.deposit_gateway = text_take(in);
+        t.deposit_id = text_take(in);
+    }
+    in->failed |= flags != flags_of(&t) || bonus_terms_error(&t) != NULL;
     return t;
 }
 

@@ -29,7 +29,7 @@ enum {
     WAGERING_MAX = 200,
     BONUS_EXPIRES_S_MAX = 31622400, /* 366 days */
     EXPIRIES_PER_ENTRY = 64,
-    BONUS_TERMS_BYTES_MAX = 24 + 3 * (1 + SHORT_ID_MAX) + 1 + ID_MAX,
+    BONUS_TERMS_BYTES_MAX = 24 + 4 * (1 + SHORT_ID_MAX) + 3 * (1 + ID_MAX),
 };
 
 /* Values are stored: never renumber. Every state but the first is final. */
@@ -54,7 +54,15 @@ struct bonus_terms {
     struct slice campaign;       /* a label for reports */
     struct slice spins_provider; /* empty: no free spins */
     struct slice spins_game;     /* empty: any game of that provider */
+    /* Level 4: its links. */
+    struct slice spins_reference; /* the provider's id of the spins; then only wins with it match */
+    struct slice deposit_gateway, deposit_id; /* taking that deposit back forfeits the bonus */
 };
+
+static inline bool bonus_terms_have_links(const struct bonus_terms *t)
+{
+    return t->spins_reference.len > 0 || t->deposit_id.len > 0;
+}
 
 struct bonus {
     uint64_t seq;      /* of its grant */
@@ -117,8 +125,9 @@ const char *bonus_terms_error(const struct bonus_terms *terms);
 /* Whether they mean the same, at whatever scale. */
 bool bonus_terms_equal(const struct bonus_terms *a, const struct bonus_terms *b);
 
-/* u32 expires_s, u8 wagering, u8 flags (1 bonus first, 2 counts all, 4 keeps on withdrawal), i64
- * digits and u8 scale of max_bet and of max_conversion, then the four texts (u8 length each). */
+/* u32 expires_s, u8 wagering, u8 flags (1 bonus first, 2 counts all, 4 keeps on withdrawal, 8
+ * links), i64 digits and u8 scale of max_bet and of max_conversion, then the four texts (u8 length
+ * each), and with links three more. */
 void bonus_terms_append(struct bytes *out, const struct bonus_terms *terms);
 /* The take functions set in->failed on malformed input. */
 struct bonus_terms bonus_terms_take(struct cursor *in);

@@ -47,10 +47,17 @@ static bool fits_another(const struct money *m, const struct settle *settle)
     return equal.n_standing > fits_own;
 }
 
-bool legacy_win_is_for(struct money *m, const struct settle *settle)
+bool legacy_win_is_for(const struct money *m, const struct settle *settle)
 {
-    return is_for(m, settle) && !fits_another(m, settle) &&
-           (!m->purse.has_had_bonus || bonus_may_follow(m, settle->provisional.seq));
+    return is_for(m, settle) && !fits_another(m, settle);
+}
+
+void legacy_count_stake(struct provisional *p, bool is_reinstated, int change)
+{
+    if (change > 0) {
+        p->takes_unnamed = false;
+        p->takes_any_bet &= !is_reinstated; /* the settle may not have counted it */
+    }
 }
 
 /* Whether a credit belongs to a known bet or a staked round. `round` is the one that it names, or

@@ -16,7 +16,8 @@ bool legacy_defers(const struct money *m, const struct settle *settle)
 {
     uint64_t unmatched_seq;
 
-    if (settle->provisional.seq == 0 || provisional_left(settle->provisional) > 0) {
+    if (!is_legacy(m->state, LEGACY_GUESSES_SETTLES) || settle->provisional.seq == 0 ||
+        provisional_left(settle->provisional) > 0) {
         return settle->is_suspended;
     }
     TRY(state_last_unmatched, m->state, &settle->entry.record, &unmatched_seq);

@@ -1,57 +1,10 @@
-/* What wins, and the reversals of wins and settles, do to a settle.
+/* What the reversals of wins and settles do to a settle, and how its row follows each record.
  *
  * Each step is netted within one record, so a player who has spent the settle gets neither debt nor
- * a shortfall from its replacement. */
+ * a shortfall from it. */
 #include <sys/param.h>
 
 #include "statemachine/features/settle/settle.h"
-
-/* ---- Replacing ---- */
-
-/* Finds the settle of the round of the win's bet, or else of its own round. */
-static bool find_settle(const struct money *m, struct settle *settle)
-{
-    const struct record *win = &m->record;
-    struct slice name = m->has_bet ? m->original.record.round : win->round;
-    struct round round;
-
-    if (name.len == 0 || !TRY(state_round, m->state, win->principal, win->player, name, &round) ||
-        round.provisional.amount_minor == 0 || !slice_equal(round.currency, win->currency)) {
-        return false;
-    }
-    TRY(state_settle, m->state, round.provisional.seq, settle);
-    return true;
-}
-
-/* Plans the return of what the win replaces. */
-static void replace(struct money *m, enum verdict *verdict)
-{
-    struct record *win = &m->record;
-    struct settle settle;
-
-    if (!find_settle(m, &settle) || !legacy_win_is_for(m, &settle)) {
-        return;
-    }
-    int64_t replaced = MIN(win->amount_minor, provisional_left(settle.provisional));
-
-    m->transaction.settle_seq = settle.provisional.seq;
-    m->is_netted = true;
-    if (entry_is_held(&settle.entry)) {
-        m->purse.review_minor -= replaced;
-    } else {
-        m->transaction.prepaid_minor = replaced;
-    }
-    money_plan(m, win->credit, win->debit, replaced, verdict);
-    m->withheld = record_provisional_minor(win) > 0;
-}
-
-bool hook_win_planned(struct money *m, enum verdict *verdict)
-{
-    if (m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0)) {
-        replace(m, verdict);
-    }
-    return m->purse.has_had_settle && legacy_match_credit(m);
-}
 
 /* ---- Undoing ---- */
 
@@ -272,10 +225,4 @@ void hook_record_booked(struct money *m)
     if (m->transaction.settle_seq != 0) {
         count_in_settle(m);
     }
-}
-
-void hook_stake_added(struct round *round, bool is_reinstated)
-{
-    round->provisional.takes_unnamed = false;
-    round->provisional.takes_any_bet &= !is_reinstated; /* the settle may not have counted it */
 }

@@ -1,0 +1,128 @@
+/* Which wins replace a settle.
+ *
+ * A settle is for the bet that it names, or else for the bets of its round before it. A win is for
+ * the bet that it names, or else for the latest standing bet of its round. A win for the same bet
+ * pays only what exceeds the settle. Amounts never decide, and no other round is touched. */
+#include <sys/param.h>
+
+#include "statemachine/features/bonus/bonus.h"
+#include "statemachine/features/settle/settle.h"
+#include "statemachine/rules/related.h"
+
+/* Finds the settle of the round of the win's bet, or else of its own round. */
+static bool find_settle(const struct money *m, struct settle *settle)
+{
+    const struct record *win = &m->record;
+    struct slice name = m->has_bet ? m->original.record.round : win->round;
+    struct round round;
+
+    if (name.len == 0 || !TRY(state_round, m->state, win->principal, win->player, name, &round) ||
+        round.provisional.amount_minor == 0 || !slice_equal(round.currency, win->currency)) {
+        return false;
+    }
+    TRY(state_settle, m->state, round.provisional.seq, settle);
+    return true;
+}
+
+void hook_stake_counted(const struct state *s, struct round *round, uint64_t seq, int change)
+{
+    struct provisional *p = &round->provisional;
+
+    if (p->seq == 0) {
+        return;
+    }
+    if (is_legacy(s, LEGACY_GUESSES_SETTLES)) {
+        legacy_count_stake(p, seq != s->seq, change);
+    } else if (p->amount_minor != 0 && seq > p->seq &&
+               !was_legacy(s, seq, LEGACY_GUESSES_SETTLES)) {
+        p->later_bets += (uint32_t)change;
+    }
+}
+
+/* Whether a standing bet of the round is newer than what the settle is for. The row counts those
+ * that have followed it at level 4, and the index has the others. */
+static bool has_later_bet(const struct state *s, const struct settle *settle)
+{
+    const struct record *paid = &settle->entry.record;
+    const uint64_t counted_from = MAX(paid->seq + 1, s->level_4_seq);
+    struct transaction covered = {.seq = paid->seq};
+    struct related related;
+    struct record r;
+    bool found = settle->provisional.later_bets > 0;
+
+    if (paid->bet.len > 0) {
+        TRY(state_transaction, s, settle->entry.ids, paid->bet, &covered);
+    }
+    if (found || covered.seq + 1 == counted_from) {
+        return found;
+    }
+    related_open(&related, s, paid->principal, paid->player);
+    related_seek(&related, INDEX_ROUND, paid->round);
+    related.after_seq = covered.seq;
+    while (!found && related_next(&related, &r) && r.seq < counted_from) {
+        found = r.type == COMMAND_BET && related.rolled_by == 0;
+    }
+    related_close(&related);
+    return found;
+}
+
+static bool is_for(const struct money *m, const struct settle *settle)
+{
+    const struct record *win = &m->record, *paid = &settle->entry.record;
+
+    /* A prize may come on top of any play. */
+    if (win->win_kind == WIN_PROMO || m->principal.policy.review_settles ||
+        settle->provisional.takes == SETTLE_TAKES_FINAL) {
+        return false;
+    }
+    if (win->bet.len == 0) {
+        return !has_later_bet(m->state, settle);
+    }
+    return m->has_bet && (paid->bet.len > 0 ? slice_equal(win->bet, paid->bet)
+                                            : m->original.record.seq < paid->seq);
+}
+
+/* Plans the return of what the win replaces. That is netted within the win's record, so a player
+ * who has spent the settle gets neither debt nor a shortfall. */
+static void replace(struct money *m, enum verdict *verdict)
+{
+    struct record *win = &m->record;
+    struct settle settle;
+
+    if (!find_settle(m, &settle) ||
+        !(is_legacy(m->state, LEGACY_GUESSES_SETTLES) ? legacy_win_is_for : is_for)(m, &settle) ||
+        (m->purse.has_had_bonus && !bonus_may_follow(m, settle.provisional.seq))) {
+        return;
+    }
+    int64_t replaced = MIN(win->amount_minor, provisional_left(settle.provisional));
+
+    m->transaction.settle_seq = settle.provisional.seq;
+    m->is_netted = true;
+    if (entry_is_held(&settle.entry)) {
+        m->purse.review_minor -= replaced;
+    } else {
+        m->transaction.prepaid_minor = replaced;
+    }
+    money_plan(m, win->credit, win->debit, replaced, verdict);
+    m->withheld = record_provisional_minor(win) > 0;
+}
+
+/* Under review_settles, staff compare each of the provider's credits with the open settles. */
+static bool awaits_review(const struct money *m)
+{
+    struct settles settles;
+
+    return m->principal.policy.review_settles && m->record.amount_minor > 0 &&
+           TRY(state_settles, m->state, &m->record, SETTLES_ALL, &settles) && settles.n_open > 0;
+}
+
+bool hook_win_planned(struct money *m, enum verdict *verdict)
+{
+    if (!m->purse.has_had_settle) {
+        return false;
+    }
+    if (m->bet_in_other_round || (m->has_round && m->round.provisional.amount_minor != 0)) {
+        replace(m, verdict);
+    }
+    return is_legacy(m->state, LEGACY_GUESSES_SETTLES) ? legacy_match_credit(m) : awaits_review(m);
+}
