@@ -70,7 +70,8 @@ struct bonus_flows bonus_flows_of(const struct record *r)
 static bool may_become(const struct bonus_tally *before, const struct record *r)
 {
     const enum bonus_state state = r->bonus.state;
-    bool ends = r->type == COMMAND_BONUS_END || r->type == COMMAND_WITHDRAW;
+    bool ends = r->type == COMMAND_BONUS_END || r->type == COMMAND_WITHDRAW ||
+                r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK;
 
     if (r->type == COMMAND_BONUS_GRANT || before->state == 0) {
         return r->type == COMMAND_BONUS_GRANT && before->state == 0 &&
