@@ -2143,7 +2143,7 @@ paths:
       description: |
         A field that is left out stays as it is, and null lifts a restriction. A change of `scopes`,
         `allowance` or `expires_at` returns the whole key. One operator key must stay enabled and
-        never expire (409 `last_operator`).
+        never expire (409 `last_operator`). A `service` key must keep scopes and cannot get an allowance (409 `invalid_state`).
       x-florin-roles: [operator]
       requestBody:
         required: true
@@ -3483,6 +3483,11 @@ components:
         properties:
           currency: {$ref: "#/components/schemas/Id"}
           amount: {$ref: "#/components/schemas/Amount"}
+    ServiceKey:
+      type: boolean
+      description: |
+        The key is a back end's, not a person's: within its `scopes` it acts like a key without them, so its rejections are recorded.
+        It needs `scopes` and cannot have an `allowance`. Fixed at creation, and shown only if true. Feature level 4.
     KeyExpiry:
       type: string
       format: date-time
@@ -3500,6 +3505,7 @@ components:
         kind: {type: string, enum: [bearer, hmac], description: "Default: bearer."}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
+        service: {$ref: "#/components/schemas/ServiceKey"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     KeyUpdate:
       type: object
@@ -4215,6 +4221,7 @@ components:
         key: {$ref: "#/components/schemas/Id"}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
+        service: {$ref: "#/components/schemas/ServiceKey"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     PlayerSummary:
       type: object
@@ -4729,6 +4736,7 @@ components:
         credential: {type: string, description: "KEYID.SECRET, for bearer keys."}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
+        service: {$ref: "#/components/schemas/ServiceKey"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     Key:
       type: object
@@ -4742,6 +4750,7 @@ components:
         created_at: {type: string, format: date-time, description: "Absent for keys that predate the audit log."}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
+        service: {$ref: "#/components/schemas/ServiceKey"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
         subject: {type: string, description: "Kind `sso`: the identity provider's id of the person."}
         signed_on_at: {type: string, format: date-time, description: "Kind `sso`: when the latest sign-on began."}
@@ -4907,6 +4916,7 @@ components:
         created_at: {type: string, format: date-time}
         scopes: {$ref: "#/components/schemas/Scopes"}
         allowance: {$ref: "#/components/schemas/Allowance"}
+        service: {$ref: "#/components/schemas/ServiceKey"}
         expires_at: {$ref: "#/components/schemas/KeyExpiry"}
     Sso:
       type: object

@@ -22,6 +22,11 @@ static void explain_key(struct problem *p, const struct command *c)
                  "Use one principal for each role, and a new id for each key.",
                  (int)c->principal.len, c->principal.base, (int)c->name.len, c->name.base);
     }
+    if (p->verdict == VERDICT_INVALID_STATE && c->type == COMMAND_KEY_UPDATE) {
+        snprintf(p->detail, sizeof p->detail,
+                 "A service key must keep scopes and cannot have an allowance, and a sign-on key "
+                 "has the rights of its groups. Create another key instead.");
+    }
 }
 
 static struct slice provider_of(const struct command *c)

@@ -5,6 +5,7 @@
 #include "api/codec/time.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
+#include "api/v1/shards/levels.h"
 #include "api/v1/similar_name.h"
 #include "api/v1/staff/key_rights.h"
 
@@ -58,6 +59,7 @@ struct key_request {
     uint8_t hash[SECRET_HASH_BYTES];
     uint8_t sealed[SEALED_MAX];
     struct rights rights;
+    bool service;
 };
 
 static void write_credential(struct exchange *x, const struct key_request *k)
@@ -94,9 +96,14 @@ static int read_rights(struct exchange *x, struct key_request *k)
     if (key_rights_read(x->tree.root, &k->rights, &sets, &x->problem) != 0) {
         return -1;
     }
-    if (rights_are_staff(&k->rights) && k->command.role != ROLE_PLATFORM) {
+    if (rights_need_platform(&k->rights) && k->command.role != ROLE_PLATFORM) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "scopes, allowance: only a platform key has these");
+    }
+    k->rights.service = k->service;
+    if (!rights_are_consistent(&k->rights)) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "service: a service key needs scopes, and cannot have an allowance");
     }
     return rights_expired(&k->rights, time_now_ms())
                ? problem_set(&x->problem, PROBLEM_MALFORMED, "expires_at: this time is in the past")
@@ -159,6 +166,7 @@ int handle_key_create(struct exchange *x)
         {"key", FIELD_ID, offsetof(struct key_request, command.name), false},
         {"secret", FIELD_SECRET, offsetof(struct key_request, secret), false},
         {"kind", FIELD_KEY_KIND, offsetof(struct key_request, command.key_kind), false},
+        {"service", FIELD_BOOL, offsetof(struct key_request, service), false},
         KEY_RIGHTS_FIELDS,
     };
     uint8_t random[KEY_RANDOM_BYTES + SECRET_RANDOM_BYTES];
@@ -182,6 +190,9 @@ int handle_key_create(struct exchange *x)
     /* In a credential the first point ends the key's id. */
     if (memchr(k.command.name.base, '.', k.command.name.len) != NULL) {
         return problem_set(&x->problem, PROBLEM_BAD_ID, "key: a key id cannot contain a period");
+    }
+    if (k.service && shard_levels_require(x, FEATURE_LEVEL_4) != 0) {
+        return -1;
     }
     if (keep_secret(x, &k) != 0 || create_key(x, &k) != 0) {
         return -1;

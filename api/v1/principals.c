@@ -68,25 +68,7 @@ static int read_policies(struct exchange *x, struct command *c)
     return fields_read(x->tree.root, fields, n, c, &x->problem);
 }
 
-/* The ledger stores a dialect's options without reading them, so it cannot check their level. Nor
- * does it know that of the other shards, which copy each policy. */
-static int check_level(struct exchange *x, unsigned level)
-{
-    struct shard_levels levels;
-
-    for (unsigned shard = SHARD_HOME; level > FEATURE_LEVEL_2 && shard <= routing_shard_count(x);
-         shard++) {
-        if (shard_levels_read(x, shard, &levels) != 0) {
-            return -1;
-        }
-        if (levels.active < level) {
-            problem_of_verdict(&x->problem, VERDICT_UPGRADE_REQUIRED);
-            return -1;
-        }
-    }
-    return 0;
-}
-
+/* The ledger stores a dialect's options without reading them, so it cannot check their level. */
 static int submit(struct exchange *x, struct command *c)
 {
     struct outcome outcome;
@@ -98,7 +80,7 @@ static int submit(struct exchange *x, struct command *c)
 
     policy_update(&given, c, UINT32_MAX);
     if (dialect_setup_read(x, c, &dialect, &level) == 0 &&
-        check_level(x, MAX(policy_level(&given, 0), level)) == 0 &&
+        shard_levels_require(x, MAX(policy_level(&given, 0), level)) == 0 &&
         commands_run(x, c, &held, &outcome) == 0) {
         ticket_release(held);
         result = 0;

@@ -187,7 +187,7 @@ void rules_key_update(struct state *s, const struct command *c, struct decision 
     if (d->verdict != VERDICT_APPLIED) {
         return;
     }
-    if (rights_are_staff(&rights) && k.role != ROLE_PLATFORM) {
+    if (rights_need_platform(&rights) && k.role != ROLE_PLATFORM) {
         d->verdict = VERDICT_NOT_PLATFORM_KEY;
         return;
     }
@@ -199,6 +199,10 @@ void rules_key_update(struct state *s, const struct command *c, struct decision 
 
     k.disabled = c->sets == 0 || (c->sets & SET_DISABLED) ? c->disabled : k.disabled;
     rights_update(&k.rights, &rights, c->sets);
+    if (!rights_are_consistent(&k.rights)) {
+        d->verdict = VERDICT_INVALID_STATE;
+        return;
+    }
     if (k.disabled) {
         key_end_session(s, &k);
     }

@@ -216,6 +216,9 @@ static void describe_rights(const struct command *c, struct bytes *out)
     if (r.scoped || (c->sets & SET_SCOPES)) {
         put_scopes(out, &r);
     }
+    if (r.service) {
+        put_word(out, "service", "true");
+    }
     if (r.n_allowances == 0 && (r.limited || (c->sets & SET_ALLOWANCE))) {
         put_word(out, "allowance", r.limited ? "none" : "any");
     }

@@ -99,7 +99,7 @@ static int check_key_rights(const struct command *c, struct fault *fault)
     struct rights rights;
 
     return rights_decode(c->rights, &rights) == 0 &&
-                   (c->role == ROLE_PLATFORM || !rights_are_staff(&rights))
+                   (c->role == ROLE_PLATFORM || !rights_need_platform(&rights))
                ? 0
                : fault_set(fault, "command: only a platform key has scopes or an allowance");
 }
@@ -112,8 +112,8 @@ static int check_sign_on(const struct command *c, struct fault *fault)
         return fault_set(fault, "command: a provider or gateway cannot sign on");
     }
     if (c->type == COMMAND_SIGN_ON &&
-        (rights_decode(c->rights, &rights) != 0 || rights.expires_at_ms == 0)) {
-        return fault_set(fault, "command: a sign-on must expire");
+        (rights_decode(c->rights, &rights) != 0 || rights.expires_at_ms == 0 || rights.service)) {
+        return fault_set(fault, "command: a sign-on must expire, and be a person's");
     }
     return check_key_rights(c, fault);
 }

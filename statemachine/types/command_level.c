@@ -5,6 +5,8 @@
 #include "statemachine/types/level.h"
 #include "statemachine/types/policy.h"
 #include "statemachine/types/shard/shard.h"
+#include "statemachine/types/staff/key_row.h"
+#include "statemachine/types/staff/rights.h"
 
 static bool has_level_2_item(const struct command *c)
 {
@@ -65,10 +67,30 @@ static bool has_level_3_entry(const struct command *c)
     return false;
 }
 
+static bool has_service_key_entry(const struct command *c)
+{
+    for (struct cursor in = cursor_of(c->payload.base, c->payload.len);
+         in.left > 0 && !in.failed;) {
+        struct catalogue_entry entry = catalogue_entry_take(&in);
+
+        if (entry.kind == CATALOGUE_KEY && key_row_is_service(entry.row)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_level_4_value(const struct command *c)
 {
     struct bonus_terms terms;
+    struct rights rights;
 
+    if (c->rights.len > 0) {
+        return rights_decode(c->rights, &rights) == 0 && rights.service;
+    }
+    if (c->type == COMMAND_CATALOGUE) {
+        return has_service_key_entry(c);
+    }
     if (c->type == COMMAND_BONUS_GRANT) {
         return bonus_terms_decode(c->payload, &terms) == 0 && bonus_terms_have_links(&terms);
     }

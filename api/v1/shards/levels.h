@@ -17,4 +17,8 @@ struct shard_levels {
  * shards may run any release. 0, or -1 with the problem. */
 int shard_levels_read(struct exchange *x, unsigned shard, struct shard_levels *levels);
 
+/* For a change of the catalogue, which every shard copies: 0 if all of them have this level, else
+ * -1 and the problem. */
+int shard_levels_require(struct exchange *x, unsigned level);
+
 #endif

@@ -107,6 +107,9 @@ void key_rights_write(struct writer *w, const struct rights *r)
         }
         writer_close_list(w);
     }
+    if (r->service) {
+        writer_put_bool(w, "service", true);
+    }
     if (r->limited) {
         write_allowance(w, r);
     }

@@ -128,7 +128,8 @@ static json_t *comparable(const json_t *key)
         money_format(digits, SCALE_MAX, text);
         json_object_set_new(amounts, ctl_text(item, "currency"), json_string(text));
     }
-    return json_pack("[O?os]", scopes, amounts, ctl_text(key, "expires_at"));
+    return json_pack("[O?osb]", scopes, amounts, ctl_text(key, "expires_at"),
+                     json_is_true(json_object_get(key, "service")));
 }
 
 bool ctl_rights_match(const json_t *asked, const json_t *key)

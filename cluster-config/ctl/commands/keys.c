@@ -99,8 +99,9 @@ static void warn_of_unlimited(struct ctl *ctl, const char *principal)
 
 static bool names_staff_rights(const json_t *body)
 {
-    return json_is_array(json_object_get(body, "scopes")) ||
-           json_is_array(json_object_get(body, "allowance"));
+    return json_object_get(body, "service") == NULL &&
+           (json_is_array(json_object_get(body, "scopes")) ||
+            json_is_array(json_object_get(body, "allowance")));
 }
 
 static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
@@ -118,7 +119,9 @@ static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
         json_decref(body);
         return CTL_USAGE;
     }
-    if (json_is_array(json_object_get(body, "scopes")) && !ctl_flag(ctl, "allowance")) {
+    if (ctl_flag(ctl, "service")) {
+        json_object_set_new(body, "service", json_true());
+    } else if (json_is_array(json_object_get(body, "scopes")) && !ctl_flag(ctl, "allowance")) {
         json_object_set_new(body, "allowance", json_array());
     }
     if (ctl->options.credential_file != NULL) {
@@ -151,7 +154,8 @@ static int ctl_key_set(struct ctl *ctl, char **args, int n_args)
     int rc = ctl_named_call(ctl, "PATCH", "/v1/keys", args[0], body);
     struct ctl_reply key = {0};
 
-    if (rc == CTL_OK && is_staff && ctl_look_at(ctl, "/v1/keys", args[0], "key", &key) == CTL_OK) {
+    if (rc == CTL_OK && is_staff && ctl_look_at(ctl, "/v1/keys", args[0], "key", &key) == CTL_OK &&
+        names_staff_rights(key.body)) {
         warn_of_unlimited(ctl, ctl_text(key.body, "principal"));
     }
     ctl_reply_release(&key);
@@ -162,7 +166,7 @@ static int ctl_key_list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {"key",      "principal",  "role",       "kind",
                                           "disabled", "created_at", "expires_at", "allowance",
-                                          "scopes",   NULL};
+                                          "scopes",   "?service",   NULL};
     struct ctl_reply reply = {0};
     int rc = read_keys(ctl, ctl_option(ctl, "principal"), &reply);
     json_t *keys = json_object_get(reply.body, "keys");
@@ -210,13 +214,15 @@ static int ctl_key_enable(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_key_commands[] = {
-    {"key add", "PRINCIPAL ROLE " KEY_RIGHTS_USAGE " [--credential-file FILE] [--if-missing]", 2, 2,
-     CTL_OPERATOR, ctl_key_add,
+    {"key add",
+     "PRINCIPAL ROLE " KEY_RIGHTS_USAGE " [--service] [--credential-file FILE] [--if-missing]", 2,
+     2, CTL_OPERATOR, ctl_key_add,
      "Create an API key. ROLE is provider, gateway, platform, operator or auditor. The new secret "
      "is shown once, unless KEYID.SECRET is read from FILE. A platform key takes scopes, and an "
      "allowance "
      "such as EUR:500,USD:600: what its principal may move in a day without approval. With scopes, "
-     "the default allowance is none. A date expires at its start, UTC."},
+     "the default allowance is none. --service makes a key with scopes for a back end instead of a "
+     "person. A date expires at its start, UTC."},
     {"key set", "KEY_ID " KEY_RIGHTS_USAGE, 1, 1, CTL_OPERATOR, ctl_key_set,
      "Change a key's scopes, allowance or expiry. What is left out stays as it is."},
     {"key presets", "", 0, 0, CTL_NOBODY, ctl_key_presets, "List the presets and their scopes."},

@@ -27,6 +27,13 @@ static bool split(struct slice row, struct parts *p)
     return !in.failed;
 }
 
+bool key_row_is_service(struct slice row)
+{
+    struct parts p;
+
+    return split(row, &p) && p.rights.service;
+}
+
 void key_row_narrow(struct bytes *row, struct slice other)
 {
     struct parts own, others;

@@ -4,7 +4,7 @@
 
 #include "statemachine/types/texts.h"
 
-enum { FLAG_SCOPED = 1, FLAG_LIMITED = 2 };
+enum { FLAG_SCOPED = 1, FLAG_LIMITED = 2, FLAG_SERVICE = 4 };
 
 static const char *const scope_names[] = {
     "read",        "players", "sessions", "payments", "disputes",
@@ -89,6 +89,9 @@ void rights_update(struct rights *r, const struct rights *from, uint32_t sets)
 
 void rights_intersect(struct rights *r, const struct rights *other)
 {
+    bool is_staff = rights_are_staff(r) || rights_are_staff(other);
+
+    r->service = (r->service || other->service) && !is_staff;
     if (other->scoped) {
         r->scopes = r->scoped ? r->scopes & other->scopes : other->scopes;
         r->scoped = true;
@@ -109,7 +112,8 @@ void rights_intersect(struct rights *r, const struct rights *other)
 
 void rights_append(const struct rights *r, struct bytes *out)
 {
-    bytes_append_u8(out, (r->scoped ? FLAG_SCOPED : 0) | (r->limited ? FLAG_LIMITED : 0));
+    bytes_append_u8(out, (r->scoped ? FLAG_SCOPED : 0) | (r->limited ? FLAG_LIMITED : 0) |
+                             (r->service ? FLAG_SERVICE : 0));
     bytes_append_u16(out, r->scopes);
     bytes_append_u64(out, r->expires_at_ms);
     bytes_append_u8(out, r->n_allowances);
@@ -124,11 +128,14 @@ void rights_take(struct cursor *in, struct rights *r)
 {
     unsigned flags = cursor_u8(in);
 
-    *r = (struct rights){.scoped = flags & FLAG_SCOPED, .limited = flags & FLAG_LIMITED};
+    *r = (struct rights){.scoped = flags & FLAG_SCOPED,
+                         .limited = flags & FLAG_LIMITED,
+                         .service = flags & FLAG_SERVICE};
     r->scopes = cursor_u16(in);
     r->expires_at_ms = cursor_u64(in);
-    in->failed |= flags > (FLAG_SCOPED | FLAG_LIMITED) ||
-                  r->scopes > (r->scoped ? SCOPES_ALL : 0) || r->expires_at_ms > INT64_MAX;
+    in->failed |= flags > (FLAG_SCOPED | FLAG_LIMITED | FLAG_SERVICE) ||
+                  !rights_are_consistent(r) || r->scopes > (r->scoped ? SCOPES_ALL : 0) ||
+                  r->expires_at_ms > INT64_MAX;
     for (unsigned left = cursor_u8(in); left > 0 && !in->failed; left--) {
         struct slice currency = text_take(in);
         struct decimal amount = {.digits = (int64_t)cursor_u64(in)};

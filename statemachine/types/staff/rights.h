@@ -34,21 +34,33 @@ struct allowance {
 struct rights {
     bool scoped;            /* only `scopes` are granted; otherwise all are */
     bool limited;           /* only `allowances` may be moved alone; otherwise any amount */
+    bool service;           /* level 4: a back end's key; it is scoped and never limited */
     uint8_t n_allowances;   /* each currency at most once */
     uint16_t scopes;        /* bits of enum staff_scope */
     uint64_t expires_at_ms; /* 0: never */
     struct allowance allowances[ALLOWANCES_MAX];
 };
 
-/* Whether they are a person's, as opposed to a back end's. */
-static inline bool rights_are_staff(const struct rights *r)
+/* Whether only a platform key can have them. */
+static inline bool rights_need_platform(const struct rights *r)
 {
     return r->scoped || r->limited;
 }
 
+/* Whether they are a person's, as opposed to a back end's. */
+static inline bool rights_are_staff(const struct rights *r)
+{
+    return rights_need_platform(r) && !r->service;
+}
+
+static inline bool rights_are_consistent(const struct rights *r)
+{
+    return !r->service || (r->scoped && !r->limited);
+}
+
 static inline bool rights_restrict(const struct rights *r)
 {
-    return rights_are_staff(r) || r->expires_at_ms != 0;
+    return rights_need_platform(r) || r->expires_at_ms != 0;
 }
 
 /* Whether every one of `scopes` is granted. */
