@@ -968,9 +968,9 @@ paths:
       description: |
         Pays a provisional win from the provider's account, and records it as the provider's entry
         with the id plus `:settle`. The provider's later wins for its `bet` succeed, and replace it up
-        to their amount. Without `bet`, so do the wins for the round or its bets, if the round has had
-        one play. Other wins that may be the same money are held for review; under the provider's
-        `review_settles`, all are. Returns 409 `stale`
+        to their amount. Without `bet`, so do the wins for the round's earlier bets. No other round is touched;
+        below feature level 4, wins that may be the same money are held for review. Under the provider's
+        `review_settles`, every win is held instead. Returns 409 `stale`
         without `if_seq` if the round has paid a win, and 409 `settle_stands` until an earlier settle
         of the round is voided. A rejection is not recorded. Needs feature level 3.
       x-florin-roles: [platform]
@@ -982,6 +982,35 @@ paths:
       responses:
         "200":
           description: The transaction. A retry returns the original result.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+        "202": {$ref: "#/components/responses/Pending"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rounds/{round}/settle/final:
+    parameters:
+      - name: round
+        in: path
+        required: true
+        description: The round id.
+        schema: {$ref: "#/components/schemas/LongId"}
+    post:
+      operationId: finalizeSettle
+      tags: [Support]
+      summary: Mark a settle as final
+      description: |
+        Records that the provider will never send the win. No money moves, no later win replaces the settle, and it leaves
+        the `exceptions` report. `review_settles` holds no further win for it, but what is held stays held. The entry's id is the settle's
+        plus `:final`, and its `requested` is the part that no win has replaced. Returns 409 `invalid_state` if the round has no
+        settle, or if that is voided or fully replaced. Needs feature level 4.
+      x-florin-roles: [platform]
+      x-florin-scopes: [disputes]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/SettleFinal"}}
+      responses:
+        "200":
+          description: A transaction of type `settle_final`. A retry returns the original result.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
         "202": {$ref: "#/components/responses/Pending"}
@@ -1036,7 +1065,8 @@ paths:
       summary: Confirm all or part of a withdrawal
       description: |
         Call this as the principal that placed the hold or, with `shared_ids`, as either side. While
-        the player is frozen it returns 422 `player_frozen` and can be repeated later.
+        the player is frozen or locked it returns 422 `player_frozen` or `withdrawals_locked`, and can be repeated later.
+        From feature level 4 the hold never expires after such an attempt, or one that awaits approval.
         Repeating the request returns the original
         result, which is also how to resolve a timeout. A cancelled or expired hold returns 409
         `hold_closed`; if the money was paid out anyway, reserve and confirm it under a new id. The
@@ -1066,6 +1096,7 @@ paths:
       operationId: cancelWithdrawal
       tags: [Payments]
       summary: Cancel a withdrawal
+      description: From feature level 4 it returns 409 `confirmation_waiting` while a confirmation awaits approval.
       x-florin-roles: [platform, gateway]
       x-florin-scopes: [payments]
       requestBody:
@@ -1775,6 +1806,8 @@ paths:
       description: |
         Needs feature level 3. A player has one active bonus in each currency; another gets 409
         `bonus_active`, unless its `wagering` is 0. A player who may not bet, or is in debt, gets 422.
+        A grant with a `deposit` gets 404 `unknown_transaction` if the player has no such payment, 422 `invalid_deposit` if it is no
+        whole, applied deposit in this currency, and 422 `withdrawal_pending` while the player has a hold in it.
       x-florin-roles: [platform]
       x-florin-scopes: [bonuses]
       requestBody:
@@ -2958,6 +2991,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         bet: {$ref: "#/components/schemas/LongId"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Rollback:
       type: object
@@ -2995,6 +3029,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         items: {type: array, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64}
         close_round: {type: boolean}
+        spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Batch:
       type: object
@@ -3054,6 +3089,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         bet: {$ref: "#/components/schemas/LongId"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     BatchRollback:
       type: object
@@ -3082,6 +3118,7 @@ components:
         dry_run: {$ref: "#/components/schemas/DryRun"}
         items: {type: array, items: {$ref: "#/components/schemas/Item"}, minItems: 1, maxItems: 64}
         close_round: {type: boolean}
+        spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     BatchRoundClose:
       type: object
@@ -3155,6 +3192,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
+        withdrawals_locked: {type: boolean, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4."}
         reason: {type: string, maxLength: 500, description: "Recorded in the audit log."}
     PasswordSet:
       type: object
@@ -3378,6 +3416,16 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Amount"}
         bet: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The bet whose win is missing. It must be an unreversed bet of this round, or the response is 422 `invalid_bet`."}
+        reason: {$ref: "#/components/schemas/Reason"}
+        if_seq: {$ref: "#/components/schemas/IfSeq"}
+        metadata: {$ref: "#/components/schemas/Metadata"}
+    SettleFinal:
+      type: object
+      additionalProperties: false
+      required: [provider, player, reason]
+      properties:
+        provider: {$ref: "#/components/schemas/Id"}
+        player: {$ref: "#/components/schemas/LongId"}
         reason: {$ref: "#/components/schemas/Reason"}
         if_seq: {$ref: "#/components/schemas/IfSeq"}
         metadata: {$ref: "#/components/schemas/Metadata"}
@@ -3724,7 +3772,7 @@ components:
       required: [id, type, player, currency, amount, balance, seq, at, replayed]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -3741,6 +3789,7 @@ components:
         original: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        spins: {$ref: "#/components/schemas/Spins"}
         hash: {type: string}
         requested: {$ref: "#/components/schemas/Amount"}
         available: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "What could be staked or withdrawn right after it. From feature level 2."}
@@ -3760,7 +3809,7 @@ components:
         bonus_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus part of `amount`; or the funds that were granted or lost."}
         bonus_wagered: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `wagered`."}
         bonus_converted: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the cash paid for the bonus."}
-        bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal forfeited."}
+        bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal, refund or chargeback forfeited."}
         actor: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that acted on another principal's transaction."}
         key: {$ref: "#/components/schemas/Id"}
         approver: {allOf: [{$ref: "#/components/schemas/Id"}], description: "The principal that approved it."}
@@ -3793,6 +3842,7 @@ components:
         original: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        spins: {$ref: "#/components/schemas/Spins"}
         hash: {type: string}
         outcome: {type: string}
         requested: {$ref: "#/components/schemas/Amount"}
@@ -3809,7 +3859,7 @@ components:
         bonus_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus part of `amount`; or the funds that were granted or lost."}
         bonus_wagered: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `wagered`."}
         bonus_converted: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the cash paid for the bonus."}
-        bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal forfeited."}
+        bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal, refund or chargeback forfeited."}
         bonus_value: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The value of the bonus right after it."}
         bonus_won: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus parts of wins that stand and are not held."}
         bonus_required: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `required`."}
@@ -3822,6 +3872,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
+        confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
         expires_at: {$ref: "#/components/schemas/Time"}
         reversed_by: {type: string}
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}
@@ -3868,6 +3919,7 @@ components:
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
         campaign: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A label for reports."}
         free_spins: {$ref: "#/components/schemas/FreeSpins"}
+        deposit: {$ref: "#/components/schemas/BonusDeposit"}
     BonusGrant:
       type: object
       additionalProperties: false
@@ -3887,6 +3939,7 @@ components:
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
         campaign: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A label for reports."}
         free_spins: {$ref: "#/components/schemas/FreeSpins"}
+        deposit: {$ref: "#/components/schemas/BonusDeposit"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
@@ -3920,6 +3973,7 @@ components:
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
         campaign: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A label for reports."}
         free_spins: {$ref: "#/components/schemas/FreeSpins"}
+        deposit: {$ref: "#/components/schemas/BonusDeposit"}
         seq: {type: integer, format: int64, description: "Of its grant."}
         granted_at: {$ref: "#/components/schemas/Time"}
         expires_at: {$ref: "#/components/schemas/Time"}
@@ -3954,10 +4008,22 @@ components:
       type: object
       additionalProperties: false
       required: [provider]
-      description: Wins of kind `freespin` without a stake go to the bonus. Allows the amount 0, and needs `max_conversion` and `wagering` above 0.
+      description: The wins of these spins go to the bonus; without a `reference`, wins of kind `freespin` that have no stake. Allows the amount 0, and needs `max_conversion` and `wagering` above 0.
       properties:
         provider: {$ref: "#/components/schemas/Id"}
         game: {$ref: "#/components/schemas/LongId"}
+        reference: {type: string, minLength: 1, maxLength: 1024, description: "The provider's id for these spins. The bonus then takes exactly the wins with this `spins`. A player's second bonus with it gets 409 `already_exists`. One that is no valid id is shortened as the dialects do. Feature level 4."}
+    Spins:
+      allOf: [{$ref: "#/components/schemas/LongId"}]
+      description: "The `free_spins.reference` of a bonus. The win belongs to that bonus, whatever its state. A retry does not compare it. Feature level 4."
+    BonusDeposit:
+      type: object
+      additionalProperties: false
+      required: [gateway, id]
+      description: The deposit that earned the bonus. A refund or chargeback of any part of it forfeits the bonus. Feature level 4.
+      properties:
+        gateway: {$ref: "#/components/schemas/Id"}
+        id: {type: string, minLength: 1, maxLength: 1024}
     Posting:
       type: object
       required: [debit, credit, amount, debit_balance, credit_balance]
@@ -3972,7 +4038,7 @@ components:
       required: [id, type, currency, amount, balance, seq, at, replayed, outcome, hash, prev_hash, previous, debit, credit, provider, postings]
       properties:
         id: {type: string}
-        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end]}
+        type: {type: string, enum: [bet, win, rollback, deposit, adjust, withdrawal, withdrawal_confirm, withdrawal_cancel, round_close, chargeback, refund, reversal, correction, opening_balance, win_release, round_void, settle, unallocated, bonus_grant, bonus_end, settle_final]}
         player: {$ref: "#/components/schemas/LongId"}
         currency: {$ref: "#/components/schemas/Id"}
         amount: {$ref: "#/components/schemas/Moved"}
@@ -3987,6 +4053,7 @@ components:
         original: {$ref: "#/components/schemas/LongId"}
         gateway: {$ref: "#/components/schemas/Id"}
         kind: {type: string, enum: [win, jackpot, promo, freespin], description: "Default: win."}
+        spins: {$ref: "#/components/schemas/Spins"}
         hash: {type: string}
         outcome: {type: string}
         requested: {$ref: "#/components/schemas/Amount"}
@@ -4010,7 +4077,7 @@ components:
         bonus_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus part of `amount`; or the funds that were granted or lost."}
         bonus_wagered: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `wagered`."}
         bonus_converted: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the cash paid for the bonus."}
-        bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal forfeited."}
+        bonus_forfeited: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The bonus funds that this withdrawal, refund or chargeback forfeited."}
         bonus_value: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The value of the bonus right after it."}
         bonus_won: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus parts of wins that stand and are not held."}
         bonus_required: {allOf: [{$ref: "#/components/schemas/SignedAmount"}], description: "The change of the bonus's `required`."}
@@ -4025,6 +4092,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
+        confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
         expires_at: {$ref: "#/components/schemas/Time"}
         reversed_by: {type: string}
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}
@@ -4170,6 +4238,7 @@ components:
         bet: {$ref: "#/components/schemas/SignedAmount"}
         won: {$ref: "#/components/schemas/SignedAmount"}
         provisional: {$ref: "#/components/schemas/Provisional"}
+        settle_final: {type: boolean, description: "The settle is final, so no win replaces it. Shown only if true."}
         last_seq: {type: integer, format: int64, description: "Send it as `if_seq` to act only on the round as shown."}
         transactions: {type: array, items: {$ref: "#/components/schemas/Decided"}, description: "Staff get every field of an `Entry`; a provider gets no postings."}
         next: {type: integer, format: int64, nullable: true}
@@ -4242,6 +4311,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
+        withdrawals_locked: {type: boolean, description: "Shown only if true."}
         shard: {$ref: "#/components/schemas/ShardId"}
     Session:
       type: object
@@ -4360,6 +4430,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
+        withdrawals_locked: {type: boolean, description: "Shown only if true."}
         restriction:
           type: object
           description: "On a closed account: the self-exclusion or block that is still running."
@@ -4775,6 +4846,7 @@ components:
               rule_set: {type: string, nullable: true, description: "Null removes it."}
               until: {$ref: "#/components/schemas/Time"}
               frozen: {type: boolean}
+              withdrawals_locked: {type: boolean}
               reminder_s: {type: integer, format: int64}
               currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
               time_zone: {type: string}
@@ -4813,7 +4885,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end]}
+        type: {type: string, enum: [transaction.bet, transaction.win, transaction.rollback, transaction.deposit, transaction.adjust, transaction.withdrawal, transaction.withdrawal_confirm, transaction.withdrawal_cancel, transaction.round_close, transaction.chargeback, transaction.refund, transaction.reversal, transaction.correction, transaction.opening_balance, transaction.win_release, transaction.round_void, transaction.settle, transaction.unallocated, transaction.bonus_grant, transaction.bonus_end, transaction.settle_final]}
         timestamp: {$ref: "#/components/schemas/Time"}
         data: {$ref: "#/components/schemas/Entry"}
     PlayerEvent:
@@ -4822,7 +4894,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {$ref: "#/components/schemas/EventId"}
-        type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen]}
+        type: {type: string, enum: [player.created, player.status_changed, player.limit_changed, player.frozen, player.unfrozen, player.withdrawals_locked, player.withdrawals_unlocked]}
         timestamp: {$ref: "#/components/schemas/Time"}
         data: {$ref: "#/components/schemas/PlayerChange"}
     ApprovalEvent:
@@ -4854,6 +4926,7 @@ components:
         until: {$ref: "#/components/schemas/Time"}
         returns_at: {$ref: "#/components/schemas/ReturnsAt"}
         frozen: {type: boolean}
+        withdrawals_locked: {type: boolean}
         limits: {$ref: "#/components/schemas/ChangedLimits"}
         rule_set: {type: string, nullable: true, description: "Null removes it."}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}}
@@ -5430,6 +5503,7 @@ components:
         - bonus_restricted
         - clock_mismatch
         - cluster_closed
+        - confirmation_waiting
         - currency_mismatch
         - currency_not_allowed
         - deferred
@@ -5525,6 +5599,8 @@ components:
         - upgrade_required
         - wagering_too_high
         - win_not_held
+        - withdrawal_pending
+        - withdrawals_locked
     Problem:
       type: object
       required: [status, code, title]

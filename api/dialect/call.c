@@ -101,6 +101,13 @@ void call_free_bet(struct call *call, struct play_step *step, bool debited)
     }
 }
 
+void call_spins(struct call *call, struct slice reference)
+{
+    if (reference.len > 0 && call_prefer(call, VERDICT_UPGRADE_REQUIRED)) {
+        call->command.spins = foreign_id(reference, call->storage.spins);
+    }
+}
+
 void call_step(struct call *call, struct play_step step)
 {
     char id[ID_MAX + 1], target[ID_MAX + 1], reference[ID_MAX + 1];

@@ -16,7 +16,7 @@
 struct dialect;
 struct dialect_route;
 
-enum { CALL_CHOICES_MAX = 2 };
+enum { CALL_CHOICES_MAX = 3 };
 
 enum call_kind { CALL_ACKNOWLEDGE, CALL_COMMAND, CALL_QUERY };
 enum presence { OPTIONAL, REQUIRED };
@@ -58,7 +58,7 @@ struct call {
         struct token token;
         char token_hex[2 * SECRET_HASH_BYTES + 1];
         char id[ID_MAX + 1], original[ID_MAX + 1], player[ID_MAX + 1];
-        char round[ID_MAX + 1], game[ID_MAX + 1];
+        char round[ID_MAX + 1], game[ID_MAX + 1], spins[ID_MAX + 1];
         char currency[CURRENCY_CODE_MAX + 1];
         char amount[PLAY_AMOUNT_TEXT_MAX + 1];
     } storage;
@@ -113,6 +113,9 @@ void call_play(struct call *call, unsigned flags, struct slice round, struct sli
 void call_annotate(struct call *call, const char *key, struct slice value);
 /* Makes a bet a free spin. Unless `debited`, its stake is recorded as metadata and not taken. */
 void call_free_bet(struct call *call, struct play_step *step, bool debited);
+/* Names the free spins that the play's wins come from. The reference is left out if it is empty,
+ * and below feature level 4. This is a choice: see call_prefer. */
+void call_spins(struct call *call, struct slice reference);
 void call_step(struct call *call, struct play_step step);
 
 /* Reports a gateway's event. The caller adds the event's other fields to call->command. */

@@ -29,24 +29,31 @@ static void explain_key(struct problem *p, const struct command *c)
     }
 }
 
-static struct slice provider_of(const struct command *c)
+/* Names the term that a grant was rejected for. */
+static void explain_grant(struct problem *p, const struct command *c)
 {
     struct bonus_terms terms;
 
-    return c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0
-               ? terms.spins_provider
-               : either(c->provider, c->principal);
+    if (c->type != COMMAND_BONUS_GRANT || bonus_terms_decode(c->payload, &terms) != 0) {
+        return;
+    }
+    if (p->verdict == VERDICT_UNKNOWN_PROVIDER) {
+        quote(p, "provider", terms.spins_provider);
+    } else if (p->verdict == VERDICT_UNKNOWN_GATEWAY) {
+        quote(p, "gateway", terms.deposit_gateway);
+    } else if (p->verdict == VERDICT_UNKNOWN_TRANSACTION || p->verdict == VERDICT_INVALID_DEPOSIT) {
+        quote(p, "deposit", terms.deposit_id);
+        p->advice = "Name an applied deposit of this player, in the currency of the bonus, of "
+                    "which nothing has been refunded or charged back.";
+    } else if (p->verdict == VERDICT_ALREADY_EXISTS && terms.spins_reference.len > 0) {
+        quote(p, "reference", terms.spins_reference);
+        p->advice = "Another bonus of this player has these free spins.";
+    }
 }
 
-void subject_of_command(struct problem *p, const struct command *c)
+static bool is_about_player(enum verdict verdict)
 {
-    bool of_item = p->has_item && p->item < c->n_items;
-    struct slice id = of_item ? c->items[p->item].id : c->id;
-    struct slice bet = of_item ? c->items[p->item].bet : c->bet;
-    struct slice original = of_item ? c->items[p->item].original : c->original;
-
-    explain_key(p, c);
-    switch (p->verdict) {
+    switch (verdict) {
     case VERDICT_UNKNOWN_PLAYER:
     case VERDICT_INSUFFICIENT_FUNDS:
     case VERDICT_PLAYER_MISMATCH:
@@ -63,8 +70,27 @@ void subject_of_command(struct problem *p, const struct command *c)
     case VERDICT_BONUS_ACTIVE:
     case VERDICT_PLAYER_IN_DEBT:
     case VERDICT_WAGERING_TOO_HIGH:
+    case VERDICT_WITHDRAWAL_PENDING:
+    case VERDICT_WITHDRAWALS_LOCKED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+void subject_of_command(struct problem *p, const struct command *c)
+{
+    bool of_item = p->has_item && p->item < c->n_items;
+    struct slice id = of_item ? c->items[p->item].id : c->id;
+    struct slice bet = of_item ? c->items[p->item].bet : c->bet;
+    struct slice original = of_item ? c->items[p->item].original : c->original;
+
+    explain_key(p, c);
+    explain_grant(p, c);
+    if (is_about_player(p->verdict)) {
         quote(p, "player", c->player);
-        break;
+    }
+    switch (p->verdict) {
     case VERDICT_UNKNOWN_CURRENCY:
     case VERDICT_CURRENCY_MISMATCH:
     case VERDICT_CURRENCY_NOT_ALLOWED:
@@ -77,7 +103,7 @@ void subject_of_command(struct problem *p, const struct command *c)
         quote(p, "gateway", c->gateway);
         break;
     case VERDICT_UNKNOWN_PROVIDER:
-        quote(p, "provider", provider_of(c));
+        quote(p, "provider", either(c->provider, c->principal));
         break;
     case VERDICT_UNKNOWN_SESSION:
     case VERDICT_SESSION_EXPIRED:
@@ -97,6 +123,7 @@ void subject_of_command(struct problem *p, const struct command *c)
     case VERDICT_INVALID_STATE:
     case VERDICT_WIN_NOT_HELD:
     case VERDICT_HOLD_CLOSED:
+    case VERDICT_CONFIRMATION_WAITING:
     case VERDICT_UNKNOWN_BONUS:
         quote(p, "transaction", either(original, bet));
         break;

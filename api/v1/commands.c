@@ -38,9 +38,11 @@ struct body {
 
 static const struct body bodies[] = {
     [COMMAND_BET] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), KIND),
-    [COMMAND_WIN] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), MAY(bet, LONG_ID), KIND),
+    [COMMAND_WIN] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), MAY(bet, LONG_ID), KIND,
+                         MAY(spins, LONG_ID)),
     [COMMAND_ROLLBACK] = BODY(MONEY, NEEDS(original, LONG_ID), MAY(dry_run, BOOL)),
-    [COMMAND_ATOMIC] = BODY(MONEY, PLAY, NEEDS(items, ITEMS), MAY(close_round, BOOL)),
+    [COMMAND_ATOMIC] =
+        BODY(MONEY, PLAY, NEEDS(items, ITEMS), MAY(close_round, BOOL), MAY(spins, LONG_ID)),
     [COMMAND_ROUND_CLOSE] = BODY(WHO, MAY(provider, ID), MAY(reason, REASON), IF_SEQ),
     [COMMAND_DEPOSIT] =
         BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(dry_run, BOOL), MAY(reason, REASON)),
@@ -58,6 +60,8 @@ static const struct body bodies[] = {
     [COMMAND_ROUND_VOID] = BODY(WHO, NEEDS(provider, ID), NEEDS(reason, REASON), IF_SEQ),
     [COMMAND_SETTLE] = BODY(MONEY, NEEDS(provider, ID), NEEDS(amount, AMOUNT),
                             NEEDS(reason, REASON), MAY(bet, LONG_ID), IF_SEQ),
+    [COMMAND_SETTLE_FINAL] =
+        BODY(NEEDS(provider, ID), NEEDS(player, LONG_ID), NEEDS(reason, REASON), IF_SEQ),
 };
 
 static const struct body batched_round_close = BODY(WHO, NEEDS(round, LONG_ID));

@@ -30,11 +30,11 @@ int handle_money(struct exchange *x)
         exchange_check_player(x, c.player) != 0) {
         return -1;
     }
-    if (command_spec(type)->id_suffix != NULL) {
-        c.original = slice_of(x->ids[0]);
-    } else if (type == COMMAND_ROUND_CLOSE || type == COMMAND_ROUND_VOID ||
-               type == COMMAND_SETTLE) {
+    if (type == COMMAND_ROUND_CLOSE || type == COMMAND_ROUND_VOID || type == COMMAND_SETTLE ||
+        type == COMMAND_SETTLE_FINAL) {
         c.round = slice_of(x->ids[0]);
+    } else if (command_spec(type)->id_suffix != NULL) {
+        c.original = slice_of(x->ids[0]);
     }
     if ((type == COMMAND_ROUND_VOID || type == COMMAND_SETTLE) &&
         listing_await_backfill(x, c.player) != 0) {

@@ -172,10 +172,15 @@ static int read_sets(struct exchange *x, struct command *c)
         (given(x, "time_zone") ? SET_TIME_ZONE : 0U) | (given(x, "metadata") ? SET_METADATA : 0U);
     c->sets |=
         value_member(x->tree.root, "rule_set") != NULL ? SET_RULE_SET : 0U; /* null removes it */
+    c->sets |= given(x, "withdrawals_locked") ? SET_WITHDRAWALS_LOCKED : 0U;
+    if (c->withdrawals_locked && c->reason.len == 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "withdrawals_locked: a lock requires the field reason");
+    }
     if (c->sets == 0 && c->n_limits == 0) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "expected at least one of status, limits, reminder_s, frozen, "
-                           "currencies, time_zone, metadata, rule_set");
+                           "currencies, time_zone, metadata, rule_set, withdrawals_locked");
     }
     return 0;
 }
@@ -188,6 +193,7 @@ int handle_player_update(struct exchange *x)
         {"reminder_s", FIELD_REMINDER, offsetof(struct command, reminder_s), false},
         {"limits", FIELD_LIMITS, 0, false},
         {"frozen", FIELD_BOOL, offsetof(struct command, frozen), false},
+        {"withdrawals_locked", FIELD_BOOL, offsetof(struct command, withdrawals_locked), false},
         {"currencies", FIELD_CURRENCIES, 0, false},
         {"time_zone", FIELD_SKIP, 0, false},
         {"metadata", FIELD_METADATA, 0, false},

@@ -88,6 +88,7 @@ static void put_given(struct writer *w, const struct record *r)
     if (r->win_kind != WIN_PLAIN) {
         writer_put_string(w, "kind", win_kind_name(r->win_kind));
     }
+    writer_put_given(w, "spins", r->spins);
     if (r->held) {
         writer_put_bool(w, "held", true);
     }
@@ -157,8 +158,9 @@ void render_transaction(struct writer *w, const struct outcome *o)
         writer_put_bool(w, "dry_run", true);
     }
     put_given(w, r);
-    /* What is held or released, or taken in all when a part became debt. */
-    if (r->type == COMMAND_WITHDRAW || r->type == COMMAND_WIN_RELEASE || r->debt_minor != 0) {
+    /* What is held, released or made final, or taken in all when a part became debt. */
+    if (r->type == COMMAND_WITHDRAW || r->type == COMMAND_WIN_RELEASE ||
+        r->type == COMMAND_SETTLE_FINAL || r->debt_minor != 0) {
         put_requested(w, r);
     }
 }

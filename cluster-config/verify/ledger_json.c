@@ -266,6 +266,7 @@ static int read_tagged(const struct reader *in, struct record *r)
     r->reinstates = json_is_true(json_object_get(in->entry, "reinstates"));
     if (read_id(in, "actor", false, &r->actor) != 0 || read_id(in, "key", false, &r->key) != 0 ||
         read_id(in, "category", false, &r->category) != 0 ||
+        read_id(in, "spins", false, &r->spins) != 0 ||
         read_id(in, "approver", false, &r->approver) != 0 ||
         read_id(in, "approval", false, &r->approval) != 0 ||
         read_text(in, "reason", &r->reason) != 0) {
@@ -327,6 +328,7 @@ static int read_terms(const struct reader *entry, int scale, struct bonus_terms 
 {
     const struct reader in = {json_object_get(entry->entry, "terms"), entry->fault};
     const struct reader spins = {json_object_get(in.entry, "free_spins"), in.fault};
+    const struct reader deposit = {json_object_get(in.entry, "deposit"), in.fault};
     uint64_t wagering, expires_s;
 
     if (read_number(&in, "wagering", &wagering) != 0 ||
@@ -336,7 +338,10 @@ static int read_terms(const struct reader *entry, int scale, struct bonus_terms 
         read_id(&in, "weights", false, &t->weights) != 0 ||
         read_id(&in, "campaign", false, &t->campaign) != 0 ||
         read_id(&spins, "provider", false, &t->spins_provider) != 0 ||
-        read_id(&spins, "game", false, &t->spins_game) != 0) {
+        read_id(&spins, "game", false, &t->spins_game) != 0 ||
+        read_id(&spins, "reference", false, &t->spins_reference) != 0 ||
+        read_id(&deposit, "gateway", false, &t->deposit_gateway) != 0 ||
+        read_id(&deposit, "id", false, &t->deposit_id) != 0) {
         return -1;
     }
     t->wagering = (uint8_t)wagering;

@@ -201,6 +201,7 @@ int query_player_summary(struct state *s, struct slice name, const struct player
     a->profile = (struct player_profile){
         .present = true,
         .frozen = p->frozen,
+        .withdrawals_locked = p->withdrawals_locked,
         .time_zone = p->time_zone,
         .currencies = {(const char *)s->spare.base, s->spare.len},
     };

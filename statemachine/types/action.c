@@ -140,6 +140,9 @@ static void describe_player(const struct command *c, struct bytes *out)
     if (c->sets & SET_FROZEN) {
         put_word(out, "frozen", c->frozen ? "true" : "false");
     }
+    if (c->sets & SET_WITHDRAWALS_LOCKED) {
+        put_word(out, "withdrawals_locked", c->withdrawals_locked ? "true" : "false");
+    }
     if (c->sets & SET_CURRENCIES) {
         put_list(out, "currencies", c->currencies, c->n_currencies);
     }

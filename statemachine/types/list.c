@@ -5,9 +5,10 @@
 /* In an item's state byte: these follow it, in this order. */
 enum {
     HAS_LIFECYCLE = 0x80, /* two bytes */
-    HAS_ROUND = 0x40,     /* u64 changed_by, u8 has_settle, i64 provisional */
+    HAS_ROUND = 0x40,     /* u64 changed_by, u8 SETTLE_ bits, i64 provisional */
     HAS_UNHELD = 0x20,    /* i64 */
 };
+enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
 _Static_assert((int)ITEM_STATES <= (int)HAS_UNHELD, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)
@@ -107,7 +108,8 @@ void list_item_append(const struct list_item *item, struct bytes *out)
     }
     if (has_round) {
         bytes_append_u64(out, item->changed_by);
-        bytes_append_u8(out, item->has_settle);
+        bytes_append_u8(out, (item->has_settle ? SETTLE_STANDS : 0) |
+                                 (item->settle_is_final ? SETTLE_IS_FINAL : 0));
         bytes_append_u64(out, (uint64_t)item->provisional_minor);
     }
     if (item->unheld_minor != 0) {
@@ -152,7 +154,10 @@ int list_step_next(struct list_step *step, struct list_item *item)
     item->round_lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     in->failed |= item->lifecycle >= LIFECYCLES || item->round_lifecycle >= LIFECYCLES;
     item->changed_by = state & HAS_ROUND ? cursor_u64(in) : 0;
-    item->has_settle = state & HAS_ROUND && cursor_u8(in) != 0;
+    unsigned settle = state & HAS_ROUND ? cursor_u8(in) : 0;
+
+    item->has_settle = (settle & SETTLE_STANDS) != 0;
+    item->settle_is_final = (settle & SETTLE_IS_FINAL) != 0;
     item->provisional_minor = state & HAS_ROUND ? (int64_t)cursor_u64(in) : 0;
     item->unheld_minor = state & HAS_UNHELD ? (int64_t)cursor_u64(in) : 0;
     in->failed |= item->unheld_minor < 0;

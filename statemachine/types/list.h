@@ -97,7 +97,7 @@ struct list_filter {
 struct list_item {
     enum item_state state;
     uint64_t ends_at_ms; /* when a hold expires or a round was closed; or 0 */
-    struct slice name;
+    struct slice name;   /* of a pending withdrawal (level 4): the approval of its confirmation */
     struct slice body;
     /* Of the record and of its round. Set only from level 3 on, when every node of every shard can
      * decode them. */
@@ -106,6 +106,7 @@ struct list_item {
     /* Of its round, likewise. */
     uint64_t changed_by; /* the last change that the round's records may not show, or 0 */
     bool has_settle;
+    bool settle_is_final;      /* level 4 */
     int64_t provisional_minor; /* what no win has replaced of that settle */
 };
 

@@ -61,6 +61,7 @@ const ACCESS = {
     POST /v1/players/{player}/password
     POST /v1/rounds/{round}/void
     POST /v1/rounds/{round}/settle
+    POST /v1/rounds/{round}/settle/final
     POST /v1/launches
     POST /v1/sessions
     DELETE /v1/sessions/{session}

@@ -144,6 +144,7 @@ static void parse_freespins(struct call *call, const struct value *body)
     win.id = foreign_id_derive(win.reference, slice_of("freespins"), call->storage.id);
     win.amount = read_amount(call, body);
     call_play(call, PLAY_PAYS_GRANT | PLAY_FIRST_BALANCE, slice_of(""), slice_of(""), false);
+    call_spins(call, win.reference);
     call_step(call, win);
 }
 

@@ -138,6 +138,7 @@ static void parse_promo(struct call *call, const struct value *body)
     }
     call_annotate(call, "type", value_text(value_get(promo, "type")));
     call_annotate(call, "voucherId", value_text(value_get(promo, "voucherId")));
+    call_spins(call, value_text(value_get(promo, "voucherId")));
     call_step(call, win);
 }
 

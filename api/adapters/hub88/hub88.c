@@ -106,6 +106,7 @@ static void parse_win(struct call *call, const struct value *body)
         }
         win.target = linked ? win.target : slice_of("");
     }
+    call_spins(call, value_text(value_get(body, "reward_uuid")));
     call_step(call, win);
 }
 

@@ -90,6 +90,7 @@ static void parse_win(struct call *call, const struct value *form)
         win.kind = WIN_PROMO;
         call_annotate(call, "type", type);
     }
+    call_spins(call, call_text(call, form, "freespin_id", OPTIONAL));
     call_step(call, win);
 }
 

@@ -4,14 +4,16 @@
 #include "api/v1/bonus/render_bonus.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
+#include "statemachine/types/dialect/foreign_id.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
-enum { PAGE_DEFAULT = 100 };
+enum { PAGE_DEFAULT = 100, FOREIGN_ID_BYTES_MAX = 1024 };
 
 struct grant_request {
     struct command command;
     struct bonus_terms terms;
+    char spins_reference[ID_MAX + 1], deposit_id[ID_MAX + 1]; /* behind those of `terms` */
 };
 
 #define OF_COMMAND(member, kind, required)                                                         \
@@ -56,19 +58,60 @@ static int read_number(struct exchange *x, const char *name, uint32_t least, uin
     return 0;
 }
 
-static int read_free_spins(struct exchange *x, struct bonus_terms *terms)
+/* Maps a provider's or gateway's own id as its dialect does, so that the two match. */
+static int read_foreign_id(struct exchange *x, const struct value *object, const char *name,
+                           char storage[static ID_MAX + 1], struct slice *id)
+{
+    const struct value *value = given(object, name);
+    struct slice text = value_text(value);
+
+    if (value != NULL && (text.len == 0 || text.len > FOREIGN_ID_BYTES_MAX)) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "%s: expected a string of 1 to %d bytes",
+                           name, FOREIGN_ID_BYTES_MAX);
+    }
+    *id = foreign_id(text, storage);
+    return 0;
+}
+
+static int read_free_spins(struct exchange *x, struct grant_request *g)
 {
     static const struct field fields[] = {
         {"provider", FIELD_ID, offsetof(struct bonus_terms, spins_provider), true},
         {"game", FIELD_LONG_ID, offsetof(struct bonus_terms, spins_game), false},
+        {"reference", FIELD_SKIP, .required = false},
     };
     const struct value *spins = given(x->tree.root, "free_spins");
 
     if (spins != NULL && !value_is(spins, VALUE_MAP)) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "free_spins: expected an object with provider and an optional game");
+        return problem_set(
+            &x->problem, PROBLEM_MALFORMED,
+            "free_spins: expected an object with provider, and optionally game and reference");
     }
-    return spins == NULL ? 0 : fields_read(spins, fields, COUNT(fields), terms, &x->problem);
+    if (spins != NULL && fields_read(spins, fields, COUNT(fields), &g->terms, &x->problem) != 0) {
+        return -1;
+    }
+    return read_foreign_id(x, spins, "reference", g->spins_reference, &g->terms.spins_reference);
+}
+
+static int read_deposit(struct exchange *x, struct grant_request *g)
+{
+    static const struct field fields[] = {
+        {"gateway", FIELD_ID, offsetof(struct bonus_terms, deposit_gateway), true},
+        {"id", FIELD_SKIP, .required = true},
+    };
+    const struct value *deposit = given(x->tree.root, "deposit");
+
+    if (deposit == NULL) {
+        return 0;
+    }
+    if (given(deposit, "id") == NULL) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "deposit: expected an object with gateway and id");
+    }
+    if (fields_read(deposit, fields, COUNT(fields), &g->terms, &x->problem) != 0) {
+        return -1;
+    }
+    return read_foreign_id(x, deposit, "id", g->deposit_id, &g->terms.deposit_id);
 }
 
 static int read_grant(struct exchange *x, struct grant_request *g)
@@ -91,6 +134,7 @@ static int read_grant(struct exchange *x, struct grant_request *g)
         {"counts", FIELD_SKIP, .required = false},
         {"on_withdrawal", FIELD_SKIP, .required = false},
         {"free_spins", FIELD_SKIP, .required = false},
+        {"deposit", FIELD_SKIP, .required = false},
     };
     struct bonus_terms *t = &g->terms;
     uint32_t wagering = 0;
@@ -101,7 +145,7 @@ static int read_grant(struct exchange *x, struct grant_request *g)
         read_choice(x, "spend", "cash_first", "bonus_first", &t->bonus_first) != 0 ||
         read_choice(x, "counts", "bonus", "all", &t->counts_all) != 0 ||
         read_choice(x, "on_withdrawal", "forfeit", "keep", &t->keeps_on_withdrawal) != 0 ||
-        read_free_spins(x, t) != 0) {
+        read_free_spins(x, g) != 0 || read_deposit(x, g) != 0) {
         return -1;
     }
     t->wagering = (uint8_t)wagering;

@@ -30,6 +30,14 @@ static void put_terms(struct writer *w, const struct bonus_terms *t)
         writer_open_map(w);
         writer_put_text(w, "provider", t->spins_provider);
         writer_put_given(w, "game", t->spins_game);
+        writer_put_given(w, "reference", t->spins_reference);
+        writer_close_map(w);
+    }
+    if (t->deposit_id.len > 0) {
+        writer_key(w, "deposit");
+        writer_open_map(w);
+        writer_put_text(w, "gateway", t->deposit_gateway);
+        writer_put_text(w, "id", t->deposit_id);
         writer_close_map(w);
     }
 }
@@ -51,7 +59,7 @@ void render_bonus_part(struct writer *w, const struct record *r)
     render_put_money(w, "bonus_amount", e->amount_minor, r->scale);
     render_put_money(w, "bonus_wagered", e->wagered_minor, r->scale);
     render_put_money(w, "bonus_converted", e->converted_minor, r->scale);
-    if (r->type == COMMAND_WITHDRAW) {
+    if (r->type == COMMAND_WITHDRAW || r->type == COMMAND_REFUND || r->type == COMMAND_CHARGEBACK) {
         render_put_money(w, "bonus_forfeited", e->amount_minor, r->scale);
     }
 }

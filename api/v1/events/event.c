@@ -33,6 +33,9 @@ static const struct kind {
      "limit operator_limit default_limit rule_set rule_set_removed"},
     {"player.frozen", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "frozen=true"},
     {"player.unfrozen", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "frozen=false"},
+    {"player.withdrawals_locked", EVENT_PLAYER, COMMAND_PLAYER_UPDATE, "withdrawals_locked=true"},
+    {"player.withdrawals_unlocked", EVENT_PLAYER, COMMAND_PLAYER_UPDATE,
+     "withdrawals_locked=false"},
 };
 
 enum { KIND_ENTRY = 0, KINDS = sizeof kinds / sizeof *kinds };

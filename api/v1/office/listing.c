@@ -300,7 +300,12 @@ void listing_put_state(struct writer *w, const struct listed *listed)
     if (item->ends_at_ms != 0) {
         render_put_time(w, "expires_at", item->ends_at_ms);
     }
-    writer_put_given(w, "reversed_by", item->name);
+    writer_put_given(w, item->state == ITEM_PENDING ? "confirmation_approval" : "reversed_by",
+                     item->name);
+    /* The entry's own `approval` is part of its hash, so it is never replaced. */
+    if (item->state == ITEM_PENDING && listed->record->approval.len == 0) {
+        writer_put_given(w, "approval", item->name);
+    }
     listing_put_lifecycle(w, item->lifecycle);
 }
 

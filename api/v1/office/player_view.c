@@ -119,6 +119,9 @@ void render_player_summary(struct writer *w, struct slice player, const struct a
     writer_put_bool(w, "has_password", a->has_password);
     if (profile->present) {
         writer_put_bool(w, "frozen", profile->frozen);
+        if (profile->withdrawals_locked) {
+            writer_put_bool(w, "withdrawals_locked", true);
+        }
         writer_put_text(w, "time_zone",
                         profile->time_zone.len > 0 ? profile->time_zone : slice_of("UTC"));
         put_currencies(w, "currencies", profile->currencies);

@@ -21,7 +21,7 @@ struct round_view {
     uint64_t opened_at_ms, closed_at_ms;
     char currency[ID_MAX + 1];
     uint8_t scale;
-    bool has_settle;
+    bool has_settle, settle_is_final;
     wide_sum bet_minor, won_minor;
     uint64_t last_seq;
     int64_t provisional_minor;
@@ -96,6 +96,7 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     v->closed_at_ms = listed->item.ends_at_ms;
     v->last_seq = MAX(listed->item.changed_by, r->seq);
     v->has_settle = listed->item.has_settle;
+    v->settle_is_final = listed->item.settle_is_final;
     v->provisional_minor = listed->item.provisional_minor;
     if (v->opened_at_ms == 0 && r->verdict == VERDICT_APPLIED) {
         v->opened_at_ms = r->at_ms;
@@ -129,6 +130,9 @@ static void put_summary(struct writer *w, const struct round_view *v)
     render_put_money(w, "won", v->won_minor, v->scale);
     if (v->has_settle) {
         render_put_money(w, "provisional", v->provisional_minor, v->scale);
+    }
+    if (v->settle_is_final) {
+        writer_put_bool(w, "settle_final", true);
     }
     writer_put_u64(w, "last_seq", v->last_seq);
     if (v->opened_at_ms != 0) {

@@ -90,6 +90,8 @@ void timeline_put_change(struct writer *w, struct slice name, struct slice value
     }
     if (slice_is(name, "frozen")) {
         writer_put_bool(w, "frozen", slice_is(value, "true"));
+    } else if (slice_is(name, "withdrawals_locked")) {
+        writer_put_bool(w, "withdrawals_locked", slice_is(value, "true"));
     } else if (slice_is(name, "currencies")) {
         put_currencies(w, value);
     } else if (slice_is(name, "until_ms") && slice_number(value, &number) == 0) {

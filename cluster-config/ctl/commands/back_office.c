@@ -84,6 +84,12 @@ static int round_settle(struct ctl *ctl, char **args, int n_args)
                                 args[3], "bet", ctl->options.bet));
 }
 
+static int round_settle_final(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return post_about(ctl, "/v1/rounds/", args[0], "/settle/final", json_object());
+}
+
 #define TAKE_BACK "ID PLAYER CURRENCY GATEWAY DEPOSIT_ID [AMOUNT] [--reason TEXT] " METADATA_USAGE
 #define REVERSE   "ID [--gateway ID] [--player PLAYER] [--reason TEXT]"
 #define VOID      "ID --provider ID --reason TEXT [--player PLAYER] [--if-seq N]"
@@ -118,5 +124,8 @@ const struct ctl_command ctl_back_office_commands[] = {
      round_settle,
      "Pay a missing win, which the provider's late win replaces. N is the last_seq of `round "
      "show`. Give --bet if the provider's wins name their bet."},
+    {"round settle-final", "ROUND " OF_ROUND, 1, 1, CTL_PLATFORM, round_settle_final,
+     "Record that the provider will never send the win that the round's settle paid. No money "
+     "moves, and no later win replaces the settle."},
     {0},
 };

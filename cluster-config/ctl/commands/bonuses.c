@@ -59,6 +59,26 @@ static int put_terms(const struct ctl *ctl, json_t *body)
                : CTL_OK;
 }
 
+/* What ties the bonus to a provider's free spins, or to a deposit. */
+static int put_links(const struct ctl *ctl, json_t *body)
+{
+    const char *reference = ctl_option(ctl, "spins"), *deposit = ctl_option(ctl, "deposit");
+    const char *slash = deposit == NULL ? NULL : strchr(deposit, '/');
+
+    if (reference != NULL && json_object_set_new(json_object_get(body, "free_spins"), "reference",
+                                                 json_string(reference)) != 0) {
+        return ctl_fail(CTL_USAGE, "--spins must be UTF-8, and needs --free-spins");
+    }
+    if (deposit != NULL &&
+        (slash == NULL ||
+         json_object_set_new(body, "deposit",
+                             json_pack("{ss% ss}", "gateway", deposit, (size_t)(slash - deposit),
+                                       "id", slash + 1)) != 0)) {
+        return ctl_fail(CTL_USAGE, "--deposit %s: expected GATEWAY/ID", deposit);
+    }
+    return CTL_OK;
+}
+
 static int grant(struct ctl *ctl, char **args, int n_args)
 {
     json_t *body = json_pack("{ss ss ss ss}", "id", args[0], "player", args[1], "currency", args[2],
@@ -68,7 +88,7 @@ static int grant(struct ctl *ctl, char **args, int n_args)
     if (body == NULL) {
         return ctl_fail(CTL_USAGE, "an argument is not UTF-8");
     }
-    if (put_terms(ctl, body) != CTL_OK) {
+    if (put_terms(ctl, body) != CTL_OK || put_links(ctl, body) != CTL_OK) {
         json_decref(body);
         return CTL_USAGE;
     }
@@ -150,11 +170,13 @@ const struct ctl_command ctl_bonus_commands[] = {
      "ID PLAYER CURRENCY AMOUNT --wagering N [--days N | --expires-s N] "
      "[--spend cash_first|bonus_first] [--counts bonus|all] [--on-withdrawal forfeit|keep] "
      "[--max-bet AMOUNT] [--max-conversion AMOUNT] [--weights ID] [--campaign ID] "
-     "[--free-spins GAME] [--reason TEXT] [--dry-run] " METADATA_USAGE,
+     "[--free-spins GAME] [--spins REFERENCE] [--deposit GATEWAY/ID] [--reason TEXT] "
+     "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PLATFORM, grant,
      "Grant bonus funds, which become cash once N times AMOUNT has been wagered. One of --days and "
      "--expires-s is required. With --free-spins the bonus takes the wins of free spins, and "
-     "AMOUNT may be 0. GAME is PROVIDER or PROVIDER/GAME."},
+     "AMOUNT may be 0. GAME is PROVIDER or PROVIDER/GAME, and REFERENCE is the provider's id for "
+     "those spins. A refund or chargeback of --deposit forfeits the bonus."},
     {"bonus list", "PLAYER [--status STATUS] [--currency CODE] [--stale]", 1, 1, CTL_PLATFORM, list,
      "List the player's bonuses, newest first. STATUS is active, converted, forfeited or expired."},
     {"bonus show", "PLAYER ID [--stale]", 2, 2, CTL_PLATFORM, show,

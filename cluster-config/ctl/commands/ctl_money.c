@@ -109,6 +109,7 @@ static int ctl_win(struct ctl *ctl, char **args, int n_args)
     put(body, "amount", args[3]);
     put_play(body, &ctl->options);
     put(body, "bet", ctl->options.bet);
+    put(body, "spins", ctl_option(ctl, "spins"));
     return ctl_post_transaction(ctl, "/v1/wins", body);
 }
 
@@ -174,10 +175,12 @@ const struct ctl_command ctl_money_commands[] = {
      "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PROVIDER, ctl_bet, "Debit a stake from the player."},
     {"win",
-     "ID PLAYER CURRENCY AMOUNT [--bet ID] [--kind KIND] [--round R] [--game G] [--session S] "
+     "ID PLAYER CURRENCY AMOUNT [--bet ID] [--kind KIND] [--spins REFERENCE] [--round R] [--game "
+     "G] [--session S] "
      "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PROVIDER, ctl_win,
-     "Credit a win to the player. KIND is win, jackpot, promo or freespin."},
+     "Credit a win to the player. KIND is win, jackpot, promo or freespin. REFERENCE names the "
+     "free spins of a bonus."},
     {"rollback", "ID PLAYER CURRENCY ORIGINAL [--dry-run] " METADATA_USAGE, 4, 4, CTL_PROVIDER,
      ctl_rollback, "Reverse the bet or win with the id ORIGINAL."},
     {"deposit", "ID PLAYER CURRENCY AMOUNT GATEWAY [--reason TEXT] [--dry-run] " METADATA_USAGE, 5,

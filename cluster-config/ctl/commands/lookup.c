@@ -26,7 +26,8 @@ static const char *const related_columns[] = {
     "seq",     "at",       "type",  "id",        "amount",    "currency",      "balance",
     "outcome", "provider", "round", "requested", "lifecycle", "?bonus_amount", NULL};
 static const char *const posting_columns[] = {"debit", "credit", "amount", NULL};
-static const char *const player_columns[] = {"id", "status", "until", "frozen", "created_at", NULL};
+static const char *const player_columns[] = {
+    "id", "status", "until", "frozen", "created_at", "?withdrawals_locked", NULL};
 static const char *const round_columns[] = {"round", "provider",  "player",    "currency",
                                             "state", "opened_at", "lifecycle", NULL};
 static const char *const open_round_columns[] = {"round", "player",    "currency",
@@ -42,8 +43,10 @@ static const char *const rule_set_columns[] = {"id",
 static const char *const currency_columns[] = {"code", "scale", NULL};
 static const char *const session_columns[] = {"id",    "player",    "provider",   "game",
                                               "state", "opened_at", "expires_at", NULL};
-static const char *const withdrawal_columns[] = {
-    "at", "id", "player", "gateway", "requested", "currency", "state", "expires_at", NULL};
+static const char *const withdrawal_columns[] = {"at",      "id",         "player",
+                                                 "gateway", "requested",  "currency",
+                                                 "state",   "expires_at", "?confirmation_approval",
+                                                 NULL};
 static const char *const win_columns[] = {"at",     "id",          "player", "provider",
                                           "amount", "currency",    "state",  "round",
                                           "type",   "held_amount", NULL};

@@ -112,6 +112,18 @@ static int unfreeze(struct ctl *ctl, char **args, int n_args)
     return update(ctl, args[0], json_pack("{sb}", "frozen", false));
 }
 
+static int lock_withdrawals(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return update(ctl, args[0], json_pack("{sb}", "withdrawals_locked", true));
+}
+
+static int unlock_withdrawals(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return update(ctl, args[0], json_pack("{sb}", "withdrawals_locked", false));
+}
+
 static int set_currencies(struct ctl *ctl, char **args, int n_args)
 {
     json_t *list;
@@ -235,6 +247,11 @@ const struct ctl_command ctl_player_commands[] = {
     {"player freeze", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, freeze,
      "Reject the player's bets, deposits and withdrawals, including pending withdrawals."},
     {"player unfreeze", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, unfreeze, "End a freeze."},
+    {"player lock-withdrawals", "ID --reason TEXT", 1, 1, CTL_PLATFORM, lock_withdrawals,
+     "Reject the player's new withdrawals and the confirmation of pending ones. Play and deposits "
+     "go on."},
+    {"player unlock-withdrawals", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, unlock_withdrawals,
+     "End a lock on withdrawals."},
     {"player currencies", "ID [CURRENCY...] [--any] [--reason TEXT]", 1, 17, CTL_PLATFORM,
      set_currencies, "Set the currencies in which the player can deposit and bet."},
     {"player time-zone", "ID ZONE [--reason TEXT]", 2, 2, CTL_PLATFORM, set_time_zone,

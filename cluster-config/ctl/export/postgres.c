@@ -25,7 +25,7 @@ struct sink {
     struct bytes text, scratch;
     struct ctl_progress progress;
     uint64_t exported;
-    bool has_warned; /* that it cannot write entry_details */
+    bool has_warned; /* that it cannot write entry_details, or not all of it */
 };
 
 static void append(struct bytes *out, const char *text)
@@ -109,24 +109,48 @@ static int create_tables(struct sink *s, bool has_schema)
     return execute(s, (const char *)sql->base);
 }
 
-/* Creates entry_details if it is missing and the role may. Call it in a transaction. */
-static int prepare_details(struct sink *s, bool *writable)
-{
-    struct bytes *sql = &s->scratch;
-    int rc = execute(s, "SELECT pg_advisory_xact_lock(hashtext('florin export'));"
-                        "SELECT has_table_privilege(to_regclass('entry_details'), 'INSERT'),"
-                        " has_schema_privilege(current_schema(), 'CREATE')");
-    bool missing = rc == CTL_OK && PQgetisnull(s->result, 0, 0);
+/* What the exporter can write of entry_details. Release 0.3.0 made it without `spins`. */
+enum details { DETAILS_NONE, DETAILS_WITHOUT_SPINS, DETAILS_ALL };
 
-    *writable = rc == CTL_OK && PQgetvalue(s->result, 0, missing ? 1 : 0)[0] == 't';
-    if (!missing || !*writable) {
+static bool result_is_true(const struct sink *s, int column)
+{
+    return PQgetvalue(s->result, 0, column)[0] == 't';
+}
+
+/* Creates or extends entry_details as far as the role may. Call it in a transaction. */
+static int prepare_details(struct sink *s, enum details *writable)
+{
+    enum { MAY_INSERT, MAY_CREATE, HAS_SPINS, MAY_ALTER };
+    struct bytes *sql = &s->scratch;
+    int rc =
+        execute(s, "SELECT pg_advisory_xact_lock(hashtext('florin export'));"
+                   "SELECT has_table_privilege(t, 'INSERT'),"
+                   " has_schema_privilege(current_schema(), 'CREATE'),"
+                   " EXISTS (SELECT FROM pg_attribute WHERE attrelid = t AND attname = 'spins'),"
+                   " (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = t)"
+                   " FROM to_regclass('entry_details') AS t");
+    bool missing = rc == CTL_OK && PQgetisnull(s->result, 0, MAY_INSERT);
+
+    *writable = DETAILS_NONE;
+    if (rc != CTL_OK || !result_is_true(s, missing ? MAY_CREATE : MAY_INSERT)) {
         return rc;
     }
-    bytes_clear(sql);
-    append(sql, "CREATE TABLE entry_details (hash text PRIMARY KEY, ");
-    append_columns(sql, export_detail_columns, true);
-    bytes_append(sql, ")", sizeof ")");
-    return execute(s, (const char *)sql->base);
+    *writable = DETAILS_ALL;
+    if (missing) {
+        bytes_clear(sql);
+        append(sql, "CREATE TABLE entry_details (hash text PRIMARY KEY, ");
+        append_columns(sql, export_detail_columns, true);
+        bytes_append(sql, ", spins text)", sizeof ", spins text)");
+        return execute(s, (const char *)sql->base);
+    }
+    if (result_is_true(s, HAS_SPINS)) {
+        return CTL_OK;
+    }
+    if (result_is_true(s, MAY_ALTER)) {
+        return execute(s, "ALTER TABLE entry_details ADD COLUMN spins text");
+    }
+    *writable = DETAILS_WITHOUT_SPINS;
+    return CTL_OK;
 }
 
 /* Creates only what is missing, so an existing export needs no CREATE privilege. */
@@ -140,7 +164,7 @@ static int prepare_schema(struct sink *s)
     if (rc == CTL_OK && PQgetisnull(s->result, 0, 1)) {
         rc = create_tables(s, !PQgetisnull(s->result, 0, 0));
     }
-    rc = rc == CTL_OK ? prepare_details(s, &(bool){false}) : rc;
+    rc = rc == CTL_OK ? prepare_details(s, &(enum details){DETAILS_NONE}) : rc;
     return rc == CTL_OK ? execute(s, "COMMIT") : rc;
 }
 
@@ -261,11 +285,11 @@ static bool has_details(const json_t *entry)
     while (c->name != NULL && json_object_get(entry, c->name) == NULL) {
         c++;
     }
-    return c->name != NULL;
+    return c->name != NULL || json_object_get(entry, "spins") != NULL;
 }
 
 /* A row belongs to a hash, not to a seq, so a rewind need not remove it. */
-static int insert_details(struct sink *s, const json_t *entries)
+static int insert_details(struct sink *s, const json_t *entries, bool with_spins)
 {
     struct bytes *sql = &s->scratch;
 
@@ -275,8 +299,10 @@ static int insert_details(struct sink *s, const json_t *entries)
     bytes_clear(sql);
     append(sql, "INSERT INTO entry_details (hash, ");
     append_columns(sql, export_detail_columns, false);
+    append(sql, with_spins ? ", spins" : "");
     append(sql, ") SELECT * FROM json_to_recordset($1) AS entry(hash text, ");
     append_columns(sql, export_detail_columns, true);
+    append(sql, with_spins ? ", spins text" : "");
     append(sql, ") ON CONFLICT DO NOTHING");
     bytes_append_u8(sql, 0);
     const char *json = (const char *)s->text.base;
@@ -289,18 +315,28 @@ static int insert_details(struct sink *s, const json_t *entries)
 static int store_details(struct sink *s, const json_t *entries)
 {
     json_t *detailed = json_array();
-    bool writable = false;
+    enum details writable = DETAILS_NONE;
+    bool any_spins = false;
 
     for (size_t i = 0; i < json_array_size(entries); i++) {
         if (has_details(json_array_get(entries, i))) {
             json_array_append(detailed, json_array_get(entries, i));
+            any_spins |= json_object_get(json_array_get(entries, i), "spins") != NULL;
         }
     }
     bool any = json_array_size(detailed) > 0;
     int rc = any ? prepare_details(s, &writable) : CTL_OK;
 
-    if (rc == CTL_OK && writable) {
-        rc = insert_details(s, detailed);
+    if (writable == DETAILS_WITHOUT_SPINS && any_spins && !s->has_warned) {
+        s->has_warned = true;
+        ctl_progress_end(&s->progress);
+        ctl_fail(CTL_OK,
+                 "warning: the references of free spins are left out; as its owner, run ALTER "
+                 "TABLE %s.entry_details ADD COLUMN spins text",
+                 s->schema);
+    }
+    if (rc == CTL_OK && writable != DETAILS_NONE) {
+        rc = insert_details(s, detailed, writable == DETAILS_ALL);
     } else if (rc == CTL_OK && any && !s->has_warned) {
         s->has_warned = true;
         ctl_progress_end(&s->progress);

@@ -3,6 +3,7 @@
 
 #include "statemachine/queries/lists/step.h"
 #include "statemachine/state/lifecycle.h"
+#include "statemachine/features/approval/approval.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/types/texts.h"
@@ -12,12 +13,35 @@ static int indexed_record(const struct step *step, struct slice key, struct reco
     return state_record(step->state, index_position(key), r, step->fault);
 }
 
-static int withdrawal_state(const struct step *step, struct id_space ids, struct slice id,
+/* The search reads the queue of approvals, which therefore counts towards the step's rows. */
+static int name_waiting_confirmation(struct step *step, const struct record *withdrawal,
+                                     struct list_item *item)
+{
+    struct approval_queue queue;
+    struct approval a;
+
+    if (step->state->level < FEATURE_LEVEL_4) {
+        return 0;
+    }
+    if (state_approval_queue(step->state, &queue, step->fault) != 0) {
+        return -1;
+    }
+    step->n_rows += queue.n;
+    int rc = state_waiting_confirmation(step->state, withdrawal->player, withdrawal->id, &a,
+                                        step->fault);
+
+    if (rc == 1) {
+        item->name = a.id;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+static int withdrawal_state(struct step *step, struct id_space ids, const struct record *r,
                             struct list_item *item)
 {
     struct record end;
     struct hold hold;
-    int rc = state_hold(step->state, ids, id, &hold, step->fault);
+    int rc = state_hold(step->state, ids, r->id, &hold, step->fault);
 
     if (rc < 1) {
         return rc;
@@ -25,7 +49,7 @@ static int withdrawal_state(const struct step *step, struct id_space ids, struct
     if (hold.closed_by == 0) {
         item->state = hold.expires_at_ms <= step->state->clock_ms ? ITEM_EXPIRED : ITEM_PENDING;
         item->ends_at_ms = hold.expires_at_ms == HOLD_NEVER ? 0 : hold.expires_at_ms;
-        return 0;
+        return hold.expires_at_ms == HOLD_NEVER ? name_waiting_confirmation(step, r, item) : 0;
     }
     if (state_record(step->state, hold.closed_by, &end, step->fault) != 0) {
         return -1;
@@ -35,7 +59,7 @@ static int withdrawal_state(const struct step *step, struct id_space ids, struct
 }
 
 /* What has become of a record since it was written. */
-static int record_state(const struct step *step, const struct record *r, struct list_item *item)
+static int record_state(struct step *step, const struct record *r, struct list_item *item)
 {
     struct id_space ids;
     struct transaction t;
@@ -49,7 +73,7 @@ static int record_state(const struct step *step, const struct record *r, struct 
         return -1;
     }
     if (r->type == COMMAND_WITHDRAW) {
-        return withdrawal_state(step, ids, r->id, item);
+        return withdrawal_state(step, ids, r, item);
     }
     rc = state_transaction_of(step->state, r, &t, step->fault);
     if (rc < 1) {
@@ -250,6 +274,8 @@ static int load_round(const struct step *step, struct slice key, struct record *
             item->round_lifecycle = lifecycle_of_round(round);
             item->changed_by = MAX(round->closed_by, round->changed_by);
             item->has_settle = round->provisional.amount_minor != 0;
+            item->settle_is_final =
+                item->has_settle && round->provisional.takes == SETTLE_TAKES_FINAL;
             item->provisional_minor = provisional_left(round->provisional);
         }
     }

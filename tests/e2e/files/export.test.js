@@ -221,6 +221,20 @@ test('bonus parts are details, and the postings add up to the bonus funds', asyn
   assert.match(bet, /,gift,welcome,active,6\.0+,6\.0+,0\.0+,0\.0+,0\.0+,44\.0+,,$/);
 });
 
+test('an export of 0.3.0 gets the column `spins`, or continues without it', async () => {
+  await postgres.query(`ALTER TABLE bonus.entry_details DROP COLUMN spins; CREATE ROLE appender LOGIN;
+    GRANT USAGE ON SCHEMA bonus TO appender; GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA bonus TO appender`);
+  const exportWin = async (spins, url) => {
+    await cluster.ok('provider', 'POST', '/v1/wins', { id: spins, player: 'alice', currency: 'EUR', amount: '1', spins });
+    const { code, stderr } = await cluster.ctl('export', '--postgres', url, '--schema', 'bonus');
+    assert.equal(code, 0, stderr);
+    return stderr;
+  };
+  assert.match(await exportWin('left-out', postgres.url.replace('user=florin', 'user=appender')), /ADD COLUMN spins/);
+  assert.doesNotMatch(await exportWin('reward-1', postgres.url), /warning/);
+  assert.equal((await postgres.query('SELECT spins FROM bonus.entry_details WHERE spins IS NOT NULL')).trim(), 'reward-1');
+});
+
 test('an export of 0.2.0 continues under a role that cannot create tables', async () => {
   await postgres.query(`DROP TABLE IF EXISTS staff.entry_details; CREATE ROLE loader LOGIN;
     GRANT USAGE ON SCHEMA staff TO loader; GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA staff TO loader`);
