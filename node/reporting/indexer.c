@@ -253,7 +253,7 @@ static void flag(struct effect *e, enum exception_kind kind, wide_sum amount_min
     exception_add(e->db, kind, e->entry, e->at_ms, (int64_t)amount_minor);
 }
 
-/* A settle is listed with its amount less the provider's later wins. */
+/* A settle is listed with its amount less the provider's later wins, until it is void or final. */
 static void track_settle(struct effect *e)
 {
     const struct record *r = e->record;
@@ -262,7 +262,7 @@ static void track_settle(struct effect *e)
 
     if (r->type == COMMAND_SETTLE) {
         flag(e, EXCEPTION_UNMATCHED_SETTLE, r->amount_minor);
-    } else if (seq != 0 && seq == e->context->subject_seq) {
+    } else if (r->type == COMMAND_SETTLE_FINAL || (seq != 0 && seq == e->context->subject_seq)) {
         exception_remove(e->db, EXCEPTION_UNMATCHED_SETTLE, seq);
     } else if (seq != 0) {
         int64_t held_minor = e->context->settle_held ? sign * record_provisional_minor(r) : 0;

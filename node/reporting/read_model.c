@@ -111,9 +111,9 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     if (query.type == REPORT_EXCEPTIONS) {
         rc = rows_of_exceptions(snapshot->db, source, &query, table, fault);
     } else {
-        rows_of_totals(snapshot->db, &query, table);
+        rc = rows_of_totals(snapshot->db, source, &query, table, fault);
     }
-    if (query.type == REPORT_STATEMENT) {
+    if (rc == 0 && query.type == REPORT_STATEMENT) {
         rc = rows_of_statement(snapshot->db, source, &query, table, fault);
     }
     return rc != 0 ? -1 : database_check(snapshot->db, fault);

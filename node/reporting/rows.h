@@ -15,11 +15,19 @@ static inline struct slice rows_provider_of(const struct feed_entry *entry)
     return of_provider ? r->principal : slice_of("");
 }
 
-/* Every report except REPORT_EXCEPTIONS. Of a statement, only the opening and closing rows. */
-void rows_of_totals(struct database *db, const struct report_query *query,
-                    struct report_table *table);
+/* Of a withdrawal's current entry. A hold can lose its expiry after the database has noted it. */
+static inline bool rows_hold_is_kept(const struct feed_entry *entry)
+{
+    return entry->context.hold_expires_ms == INT64_MAX; /* HOLD_NEVER */
+}
 
-/* Returns 0, or -1 if the ledger cannot be read. */
+/* Every report except REPORT_EXCEPTIONS. Of a statement, only the opening and closing rows.
+ * Returns 0, or -1 if the ledger cannot be read. */
+int rows_of_totals(struct database *db, struct feed_source *source,
+                   const struct report_query *query, struct report_table *table,
+                   struct fault *fault);
+
+/* Returns as above. */
 int rows_of_exceptions(struct database *db, struct feed_source *source,
                        const struct report_query *query, struct report_table *table,
                        struct fault *fault);

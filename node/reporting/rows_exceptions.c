@@ -47,14 +47,16 @@ static bool add_row(struct report_table *table, const struct exception *exceptio
                             &(struct sums){.of[SUM_AMOUNT] = exception->amount_minor});
 }
 
-/* A round can be closed without an entry of its own, so its current state has the last word. */
+/* A round can be closed and a hold kept without an entry, so the current state has the last word.
+ */
 static bool visit_entry(void *context, const struct feed_entry *entry)
 {
     struct listing *listing = context;
     const struct exception *exception = &listing->batch[listing->n_read++];
     const struct feed_round *round = &entry->context.in_round;
 
-    if (!report_query_has_segment(listing->query, entry->context.segment)) {
+    if (!report_query_has_segment(listing->query, entry->context.segment) ||
+        (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry))) {
         return true;
     }
     if (exception->kind != EXCEPTION_STUCK_ROUND ||

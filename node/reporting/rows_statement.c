@@ -39,7 +39,7 @@ static bool add_entry(void *context, const struct feed_entry *entry)
 
     statement->n_read++;
     if (r->verdict != VERDICT_APPLIED || r->type == COMMAND_ROUND_CLOSE ||
-        r->type == COMMAND_ROUND_VOID) {
+        r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_SETTLE_FINAL && r->n_postings == 0)) {
         return true;
     }
     time_render(entry->context.effective_ms, at);

@@ -7,6 +7,7 @@
 #include "node/reporting/rows.h"
 
 enum { MONTH_LENGTH = 7, DATE_LENGTH = 10 };
+enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
 
 #define LAST_RENDERED_MS INT64_C(253402300799999) /* the end of the year 9999 */
 
@@ -17,6 +18,9 @@ struct period {
 
 struct scan {
     struct database *db;
+    struct feed_source *source;
+    struct fault *fault;
+    bool failed;
     const struct report_query *query;
     struct report_table *table;
     enum series_kind kind;
@@ -24,6 +28,7 @@ struct scan {
     const struct period *periods;
     size_t n_periods;
     struct bytes expired; /* the current series' expired holds: struct exception, oldest first */
+    size_t n_checked;     /* of those, against the current state */
     wide_sum expired_minor;
     size_t n_rows;
 };
@@ -85,8 +90,43 @@ static bool collect_expired(void *context, const struct exception *hold)
     struct scan *scan = context;
 
     bytes_append(&scan->expired, hold, sizeof *hold);
+    return true;
+}
+
+static bool check_expired(void *context, const struct feed_entry *entry)
+{
+    struct scan *scan = context;
+    struct exception *hold = (struct exception *)scan->expired.base + scan->n_checked++;
+
+    if (rows_hold_is_kept(entry)) {
+        hold->amount_minor = 0;
+    }
     scan->expired_minor += hold->amount_minor;
     return true;
+}
+
+static void read_expired(struct scan *scan, const struct series_key *series)
+{
+    struct bytes seqs = {0};
+
+    expired_hold_scan(scan->db, series, scan->query->now_ms, collect_expired, scan);
+    const struct exception *holds = (const struct exception *)scan->expired.base;
+    size_t n = scan->expired.len / sizeof *holds;
+
+    for (scan->n_checked = 0; scan->n_checked < n && !scan->failed; bytes_clear(&seqs)) {
+        const struct feed_scan batch = {0, BATCH_MAX, check_expired, .context = scan};
+
+        for (size_t i = scan->n_checked; i < MIN(n, scan->n_checked + BATCH_MAX); i++) {
+            bytes_append_u64(&seqs, holds[i].seq);
+        }
+        int rc = feed_source_scan_current(scan->source, &batch, slice_of_bytes(&seqs), scan->fault);
+
+        if (rc == 0) {
+            fault_set(scan->fault, "the expired withdrawals were not read in time");
+        }
+        scan->failed = rc != 1;
+    }
+    bytes_release(&seqs);
 }
 
 /* Times must not increase from one call to the next. */
@@ -247,7 +287,7 @@ static void add_series(struct scan *scan, struct series *series)
     bytes_clear(&scan->expired);
     scan->expired_minor = 0;
     if (series->totals.of[SUM_HELD] != 0) {
-        expired_hold_scan(scan->db, &series->key, scan->query->now_ms, collect_expired, scan);
+        read_expired(scan, &series->key);
     }
     for (size_t i = scan->n_periods; i > 0 && series->bucket >= 0; i--) {
         add_period(scan, series, &scan->periods[i - 1]);
@@ -295,10 +335,11 @@ static void scan_series(struct scan *scan)
     bytes_release(&previous);
 }
 
-void rows_of_totals(struct database *db, const struct report_query *query,
-                    struct report_table *table)
+int rows_of_totals(struct database *db, struct feed_source *source,
+                   const struct report_query *query, struct report_table *table,
+                   struct fault *fault)
 {
-    struct scan scan = {.db = db, .query = query, .table = table};
+    struct scan scan = {.db = db, .source = source, .fault = fault, .query = query, .table = table};
     struct bytes periods = {0};
 
     split_into_periods(query, database_position(db), &periods);
@@ -319,4 +360,5 @@ void rows_of_totals(struct database *db, const struct report_query *query,
     }
     bytes_release(&scan.expired);
     bytes_release(&periods);
+    return scan.failed ? -1 : 0;
 }

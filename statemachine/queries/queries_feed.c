@@ -176,6 +176,18 @@ static int describe_hold(const struct state *s, const struct record *r,
     return rc < 0 ? -1 : 0;
 }
 
+static int describe_final(const struct state *s, struct feed_entry *entry, struct fault *fault)
+{
+    const struct record *r = &entry->record;
+    struct record settle;
+    int rc = r->type == COMMAND_SETTLE_FINAL ? find_earlier(s, r, r->original, &settle, fault) : 0;
+
+    if (rc == 1) {
+        entry->context.settle_seq = settle.seq;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_entry *entry,
                       struct fault *fault)
 {
@@ -197,7 +209,7 @@ static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_ent
         .subject_kind = subject->win_kind,
         .game = subject->game,
     };
-    if (describe_play(w, subject, entry, fault) != 0 ||
+    if (describe_play(w, subject, entry, fault) != 0 || describe_final(s, entry, fault) != 0 ||
         feed_window_segment(w, &entry->record, &entry->context.segment, fault) != 0) {
         return -1;
     }

@@ -49,8 +49,8 @@ struct feed_context {
     bool in_old_round;        /* the subject's round was opened below level 3 */
     struct slice segment;     /* of the player */
     bool early_win;           /* the record names a bet that has not arrived */
-    uint64_t hold_expires_ms; /* of an applied withdrawal */
-    uint64_t settle_seq;      /* of the settle that the record replaces, restores or voids; or 0 */
+    uint64_t hold_expires_ms; /* of an applied withdrawal, at the time of the query */
+    uint64_t settle_seq;      /* of the settle that it replaces, restores, voids or makes final */
     bool settle_held;         /* it was held at that time */
 };
 
