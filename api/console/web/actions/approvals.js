@@ -17,7 +17,9 @@ export function amountText({ amounts, unbounded }) {
 /** @param {Approval} approval */
 export function direction({ operation: { type, debit, credit, paid }, amounts }) {
   if (paid) return `${formatMoney(paid, amounts[0].currency)} to ${credit}; any rest is released to the player`;
-  if (['withdrawal', 'withdrawal_cancel', 'win_release'].includes(type)) return undefined; // holds
+  if (['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final'].includes(type)) {
+    return undefined; // these move nothing
+  }
   return debit && credit && `From ${debit} to ${credit}`;
 }
 
@@ -33,6 +35,9 @@ const approvalFacts = (approval) => [
   ['Requested by', approval.requested_by],
   ['Their reason', approval.operation.reason],
 ];
+
+const PAID_OUT = 'The payout may have been made. The amount stays on hold until someone confirms ' +
+  'or cancels the withdrawal.';
 
 const DECISIONS = {
   approve: {
@@ -61,6 +66,6 @@ export const decide = (approval, how) => perform({
     facts: [...approvalFacts(approval), ['Your reason', reason]],
     warnings: how === 'approve'
       ? duplicateWarnings(await get(path`/approvals/${approval.approval}`)).map(({ text }) => text)
-      : [],
+      : [approval.operation.type === 'withdrawal_confirm' && PAID_OUT].filter((text) => text !== false),
   }),
 });

@@ -3,7 +3,7 @@
 import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { get, path, request } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
-import { currencyCodes } from '../lib/catalogue.js';
+import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
@@ -26,23 +26,32 @@ const optionalAmount = (name) => input(name, { inputmode: 'decimal', placeholder
 const count = (name, min, max, value) =>
   input(name, { type: 'number', required: true, min, max, value });
 
-/** @param {string[]} providers */
-const furtherTerms = (providers) =>
+/**
+ * @param {string[]} providers
+ * @param {string[]} gateways
+ */
+const furtherTerms = (providers, gateways) =>
   h('details', {}, h('summary', {}, 'More terms'), div('fields',
     field('Spend first', select('spend', [['cash_first', 'Cash'], ['bonus_first', 'Bonus funds']])),
     field('Stakes that count', select('counts', [['bonus', 'Bonus funds'], ['all', 'All']])),
     field('A withdrawal', select('on_withdrawal', [['forfeit', 'Forfeits it'], ['keep', 'Keeps it']])),
     field('Game weights', input('weights', { placeholder: 'None', pattern: NAME_PATTERN })),
     field('Free spins at', select('provider', [['', 'None'], ...providers])),
-    field('Free spins’ game', input('game', { placeholder: 'Any' }))));
+    field('Free spins’ game', input('game', { placeholder: 'Any' })),
+    field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 128 }),
+      'The provider’s ID of the spins. Without it, a late win is cash.'),
+    field('Deposit at', select('gateway', [['', 'None'], ...gateways])),
+    field('Deposit ID', input('deposit', { placeholder: 'None', maxlength: 128 }),
+      'Its refund or chargeback forfeits the bonus.')));
 
 /**
  * @param {Params} values
  * @returns {BonusTerms}
  */
 function termsOf(values) {
-  const { spend, counts, on_withdrawal, provider, game } = values;
-  if (game && !provider) throw new Error('Choose the provider of the free spins.');
+  const { spend, counts, on_withdrawal, provider, game, reference, gateway, deposit } = values;
+  if ((game || reference) && !provider) throw new Error('Choose the provider of the free spins.');
+  if (!gateway !== !deposit) throw new Error('Give both the gateway and the ID of the deposit.');
   return {
     wagering: Number(values.wagering),
     expires_s: Number(values.days) * DAY_S,
@@ -53,7 +62,8 @@ function termsOf(values) {
     ...(values.max_conversion && { max_conversion: parseAmount(values.max_conversion) }),
     ...(values.weights && { weights: values.weights }),
     ...(values.campaign && { campaign: values.campaign }),
-    ...(provider && { free_spins: { provider, ...(game && { game }) } }),
+    ...(provider && { free_spins: { provider, ...(game && { game }), ...(reference && { reference }) } }),
+    ...(deposit && { deposit: { gateway, id: deposit } }),
   };
 }
 
@@ -78,7 +88,7 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
     div('fields',
       field('Maximum bet', optionalAmount('max_bet')),
       field('Maximum payout', optionalAmount('max_conversion'))),
-    furtherTerms(providers),
+    furtherTerms(providers, await principalIds('gateway')),
     reasonField(),
   ],
   async prepare(values) {

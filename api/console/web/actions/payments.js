@@ -8,6 +8,7 @@ import { div } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
+import { approvalWarning } from '../lib/withdrawal.js';
 import { perform } from '../ui/dialog.js';
 import {
   amountField, checkbox, currencyField, field, input, reasonField, select,
@@ -59,6 +60,9 @@ export async function createWithdrawal(player, usedCurrencies) {
       const id = newId('withdrawal');
       const hold = expires ? { expires_s: 7 * 86400 } : { no_expiry: true };
       const body = { id, player, currency, amount, gateway, ...hold };
+      const approval = approvalWarning(amount, currency, true);
+      const forfeits = await forfeitWarnings(player,
+        (bonus) => bonus.currency === currency && bonus.on_withdrawal === 'forfeit');
       return {
         call: { method: 'POST', path: '/withdrawals', body },
         facts: [
@@ -68,8 +72,7 @@ export async function createWithdrawal(player, usedCurrencies) {
           ['Held', expires ? 'For 7 days' : 'Until it is confirmed or cancelled'],
           ['Available after', formatMoney(sum([available, negate(amount)]), currency)],
         ],
-        warnings: await forfeitWarnings(player,
-          (bonus) => bonus.currency === currency && bonus.on_withdrawal === 'forfeit'),
+        warnings: approval ? [approval, ...forfeits] : forfeits,
       };
     },
   });
@@ -104,7 +107,12 @@ export const confirmWithdrawal = (hold) => perform({
   title: 'Confirm withdrawal',
   effect: 'Books the payout. Florin sends no money: confirm only what the gateway has paid.',
   success: 'Withdrawal confirmed.',
-  errors: NOT_SHARED,
+  errors: {
+    ...NOT_SHARED,
+    player_frozen: 'The player is frozen. Confirm the withdrawal again after the freeze.',
+    withdrawals_locked: 'The player’s withdrawals are locked. The amount stays on hold: confirm ' +
+      'it again once they are unlocked.',
+  },
   movesMoney: true,
   fields: [
     amountField(editableAmount(requestedOf(hold)), 'If less was paid, the rest is released.'),
@@ -132,7 +140,11 @@ export const cancelWithdrawal = (hold) => withReason({
   title: 'Cancel withdrawal',
   effect: 'The player can use the amount again. Make sure that the gateway has not paid it.',
   success: 'Withdrawal cancelled.',
-  errors: NOT_SHARED,
+  errors: {
+    ...NOT_SHARED,
+    confirmation_waiting: 'A colleague has reported this withdrawal as paid, and that awaits ' +
+      'approval. If it was not paid, have an approver reject the request, then cancel again.',
+  },
   danger: true,
 }, path`/withdrawals/${hold.id}/cancel`, () => owner(hold), entryFacts(hold, requestedOf(hold)));
 
@@ -179,13 +191,15 @@ export async function takeBack(deposit, type) {
           `The gateway’s ID of the ${type}.`)),
       reasonField(),
     ],
-    prepare({ id, amount: typed, reason }) {
+    async prepare({ id, amount: typed, reason }) {
       if (id === original) throw new Error(`That is the deposit’s ID. Enter the ${type}’s own.`);
       const amount = amountUpTo(typed, left, currency, 'left of this deposit');
       const body = { id, player, currency, gateway, original, amount, reason };
       return {
         call: { method: 'POST', path: `/${type}s`, body },
         facts: [...entryFacts(deposit, amount), ['Reference', id], ['Reason', reason]],
+        warnings: await forfeitWarnings(player ?? '',
+          (bonus) => bonus.deposit?.id === original && bonus.deposit.gateway === gateway),
       };
     },
   });

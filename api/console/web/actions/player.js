@@ -51,6 +51,20 @@ export const toggleFreeze = (player) => perform({
 });
 
 /** @param {Player} player */
+export const toggleWithdrawalLock = (player) => perform({
+  title: player.withdrawals_locked ? 'Unlock withdrawals' : 'Lock withdrawals',
+  effect: player.withdrawals_locked
+    ? 'Allows withdrawals and their confirmation again, unless the player is frozen.'
+    : 'Stops new withdrawals and the confirmation of pending ones. The player can still deposit ' +
+      'and play.',
+  success: player.withdrawals_locked ? 'Withdrawals unlocked.' : 'Withdrawals locked.',
+  danger: !player.withdrawals_locked,
+  fields: reasonField(),
+  prepare: ({ reason }) =>
+    update(player, { withdrawals_locked: !player.withdrawals_locked, reason }),
+});
+
+/** @param {Player} player */
 export const zoneOf = (player) => knownZone(player.time_zone ?? undefined);
 
 /**

@@ -87,8 +87,8 @@ function betField({ transactions, next, currency }) {
 /** @param {Round} round */
 export const settleRound = (round) => perform({
   title: 'Pay missing win',
-  effect: 'Pays a win that the provider has not sent. If it arrives later, it replaces this ' +
-    'payment or is held for review.',
+  effect: 'Pays a win that the provider has not sent. If it arrives later, the player ' +
+    'gets only what exceeds this payment.',
   success: 'Win paid.',
   movesMoney: true,
   fields: [
@@ -100,5 +100,30 @@ export const settleRound = (round) => perform({
     const [amount, { currency }] = [parseAmount(typed), round];
     return change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
       ['Bet', bet || undefined], ['To pay', formatMoney(amount, currency)]);
+  },
+});
+
+/** @param {{round?: string, provider?: string, player?: string}} name */
+export const finalizeSettle = (name) => perform({
+  title: 'Mark win final',
+  effect: 'For a missing win that the provider will never send. The player keeps the money. ' +
+    'If the win does arrive, it is paid again in full.',
+  success: 'The win is final.',
+  errors: { invalid_state: 'This win has been voided, or the provider has sent it.' },
+  movesMoney: true,
+  fields: reasonField(),
+  async prepare({ reason }) {
+    const seen = await readRound(name);
+    const { round, player, provider, provisional, currency } = seen;
+    const body = { player, provider, reason, ...(await unlessChanged(seen)) };
+    return {
+      call: { method: 'POST', path: path`/rounds/${round}/settle/final`, body },
+      facts: [
+        ['Round', round],
+        ['Player', player],
+        ['Never sent', formatMoney(provisional ?? '0', currency)],
+        ['Reason', reason],
+      ],
+    };
   },
 });

@@ -26,6 +26,8 @@ export const termFacts = (terms, currency) => [
   ['Game weights', terms.weights],
   ['Free spins', terms.free_spins &&
     `${terms.free_spins.game ?? 'Any game'} at ${terms.free_spins.provider}`],
+  ['Free spins’ reference', terms.free_spins?.reference],
+  ['For the deposit', terms.deposit && `${terms.deposit.id} at ${terms.deposit.gateway}`],
   ['Campaign', terms.campaign],
 ];
 
@@ -43,9 +45,10 @@ export const grantFacts = ({ terms, bonus_amount: amount = '0', currency = '' })
  */
 export function bonusPart({ type, bonus_amount: part = '0', bonus_converted: cash = '0' }) {
   const ownAmount = type.startsWith('bonus_');
+  const forfeits = ['withdrawal', 'refund', 'chargeback'].includes(type);
   return [
     !ownAmount && !isZero(part) &&
-      `${formatAmount(part)} bonus${type === 'withdrawal' ? ' forfeited' : ''}`,
+      `${formatAmount(part)} bonus${forfeits ? ' forfeited' : ''}`,
     !isZero(cash) && (cash.startsWith('-')
       ? `${formatAmount(negate(cash))} of converted cash taken back`
       : `${formatAmount(cash)} converted to cash`),

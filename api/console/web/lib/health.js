@@ -51,7 +51,7 @@ export function warningsOf(cluster) {
     store.nearly_full && `The store of node ${node} is nearly full. Raise store_map_bytes.`,
     clock_step_pending && 'The clock jumped. If it is right, run florinctl cluster confirm-clock.',
     feature_level === 1 && 'Most of the console needs florinctl cluster upgrade.',
-    feature_level === 2 && 'The corrected money rules need florinctl cluster upgrade.',
+    [2, 3].includes(feature_level) && 'The corrected money rules need florinctl cluster upgrade.',
   ];
   return warnings.filter((warning) => warning !== false);
 }

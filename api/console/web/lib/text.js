@@ -14,6 +14,7 @@ const LABELS = new Map(Object.entries({
   self_excluded: 'Self-excluded',
   seq: 'Entry',
   settle: 'Missing win',
+  settle_final: 'Missing win made final',
   sso: 'Single sign-on',
 }));
 

@@ -21,19 +21,20 @@
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
  *   transactions?: Entry[], category?: string, unallocated?: string,
  *   approver?: string, approval?: string,
- *   replaces?: string, restores?: string, bonus?: string, bonus_state?: string,
+ *   spins?: string, replaces?: string, restores?: string, bonus?: string, bonus_state?: string,
  *   bonus_amount?: string, bonus_wagered?: string, bonus_converted?: string,
  *   terms?: BonusTerms}} Entry
  * @typedef {{wagering: number, expires_s: number, spend: string, counts: string,
  *   on_withdrawal: string, max_bet?: string, max_conversion?: string, weights?: string,
- *   campaign?: string, free_spins?: {provider: string, game?: string}}} BonusTerms
+ *   campaign?: string, free_spins?: {provider: string, game?: string, reference?: string},
+ *   deposit?: {gateway: string, id: string}}} BonusTerms
  * @typedef {{id: string, player: string, currency: string, amount: string, state: string,
  *   funds: string, required: string, wagered: string, converted: string, granted_at: string,
  *   expires_at: string, ended_at?: string} & BonusTerms} Bonus
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
  *   transactions: Entry[], next: number | null, lifecycle?: string, last_seq: number,
- *   provisional?: string}} Round
+ *   provisional?: string, settle_final?: boolean}} Round
  * @typedef {{id: string, gateway: string, cause: string, currency: string, remaining: string,
  *   named_player?: string, at: string, status: string, amount: string, player?: string,
  *   unconfirmed_refund: string, deposit?: string, entries?: Entry[], shard?: string}} Unallocated
@@ -48,13 +49,14 @@
  *   set_by?: string,
  *   pending?: {amount: string | null, effective_at: string, needs_confirmation?: boolean}}} Limit
  * @typedef {{status: string, until?: string, return_wait_s?: number, returns_at?: string}} Status
- * @typedef {Status & {id: string, frozen?: boolean, created_at?: string,
+ * @typedef {Status & {id: string, frozen?: boolean, withdrawals_locked?: boolean, created_at?: string,
  *   segment?: string, time_zone?: string, currencies?: string[], metadata?: Params,
  *   limits: Limit[], rule_set?: string, former_terms?: {until: string},
  *   unlimited_currencies?: string[], shard?: string,
  *   restriction?: Status}} Player
  * @typedef {{at: string, type: string, principal: string, status?: string, until?: string,
- *   frozen?: boolean, reminder_s?: number, currencies?: string[], time_zone?: string,
+ *   frozen?: boolean, withdrawals_locked?: boolean, reminder_s?: number, currencies?: string[],
+ *   time_zone?: string,
  *   limits?: {kind: string, period: string, currency: string, amount: string | null,
  *     set_by?: string}[],
  *   rule_set?: string | null, returns_at?: string, reason?: string}} PlayerEvent

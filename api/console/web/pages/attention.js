@@ -6,9 +6,11 @@
 import { releaseWin, voidTransaction } from '../actions/money.js';
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
 import { ApiError, get, path } from '../lib/api.js';
+import { h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
+import { exceedsAllowance, waitingApproval } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import { sourceOf } from '../ui/entries.js';
 import { switcher } from '../ui/form.js';
@@ -128,6 +130,13 @@ const keptColumns = () => [
     staffButton('payments', 'Dismiss', () => dismissEvent(kept), 'small danger') },
 ];
 
+/** @param {Entry} hold */
+function confirmationState(hold) {
+  const id = waitingApproval(hold);
+  if (id) return h('a', { href: href('approval', { id }) }, 'Awaits approval');
+  return exceedsAllowance(hold) && 'Will need approval';
+}
+
 /** @returns {(Column<Entry> | false)[]} */
 const withdrawalColumns = () => [
   { title: 'Time', cell: (hold) => time(hold.at) },
@@ -135,8 +144,9 @@ const withdrawalColumns = () => [
   { title: 'Player', cell: (hold) => playerLink(hold.player) },
   { title: 'Gateway', cell: sourceOf, class: 'wide' },
   { title: 'Expires', cell: (hold) => time(hold.expires_at) ?? 'Never' },
+  { title: 'Confirmation', cell: confirmationState, class: 'wrap' },
   { title: 'Amount', amount: (hold) => hold.requested, currency: (hold) => hold.currency },
-  can('support') && { title: '', class: 'actions', cell: (hold) => [
+  can('support') && { title: '', class: 'actions', cell: (hold) => !waitingApproval(hold) && [
     staffButton('payments', 'Confirm', () => confirmWithdrawal(hold), 'small'),
     staffButton('payments', 'Cancel', () => cancelWithdrawal(hold), 'small danger'),
   ] },

@@ -38,6 +38,8 @@ function changes(event, player) {
     status && statusText({ status, until, returns_at: event.returns_at }, player),
     event.rule_set !== undefined && `Rule set: ${event.rule_set ?? 'none'}`,
     frozen !== undefined && (frozen ? 'Frozen' : 'Unfrozen'),
+    event.withdrawals_locked !== undefined &&
+      `Withdrawals ${event.withdrawals_locked ? 'locked' : 'unlocked'}`,
     ...limits.map((limit) => `${limitName(limit)}: ${limit.amount === null
       ? `limit in ${limit.currency} removed` : formatMoney(limit.amount, limit.currency)}`),
     reminder !== undefined && (reminder ? `Reminder every ${reminder} s` : 'No reminder'),

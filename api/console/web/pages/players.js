@@ -11,10 +11,11 @@ import { table } from '../ui/table.js';
 import { badge, empty, pageHeader, time } from '../ui/widgets.js';
 
 /** @param {Player} player */
-export const statusBadges = ({ status, frozen, restriction }) => [
+export const statusBadges = ({ status, frozen, restriction, withdrawals_locked: locked }) => [
   !(frozen && status === 'active') && badge(status), ' ',
   restriction && badge(restriction.status), ' ',
-  frozen && badge('frozen'),
+  frozen && badge('frozen'), ' ',
+  locked && badge('withdrawals_locked'),
 ];
 
 /** @param {Player[]} players */

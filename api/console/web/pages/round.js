@@ -1,7 +1,7 @@
 // One round as a timeline.
 /** @import {Params, Round} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
-import { endRound, settleRound } from '../actions/round.js';
+import { endRound, finalizeSettle, settleRound } from '../actions/round.js';
 import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
@@ -22,6 +22,8 @@ const actions = (round) => [
     staffButton('disputes', 'Void round', () => endRound(round, 'void'), 'danger'),
   ['open', 'closed'].includes(round.state) && round.provisional === undefined &&
     staffButton('disputes', 'Pay missing win', () => settleRound(round)),
+  !isZero(round.provisional) && !round.settle_final &&
+    staffButton('disputes', 'Mark win final', () => finalizeSettle(round)),
 ];
 
 /** @param {Params} params */
@@ -38,7 +40,8 @@ export function roundPage({ id, provider, player }) {
     div('card', stats([
       ['Staked', money(round.bet, round.currency)],
       ['Won', money(round.won, round.currency), !isZero(round.provisional) &&
-        `${formatAmount(round.provisional ?? '')} paid by staff; the provider has not sent it`],
+        `${formatAmount(round.provisional ?? '')} paid by staff; the provider ` +
+          (round.settle_final ? 'will never send it' : 'has not sent it')],
       ['Net for the player', money(sum([round.won, negate(round.bet)]), round.currency)],
     ])),
     div('columns',

@@ -4,12 +4,15 @@ import { nounOf, releaseWin, voidTransaction } from '../actions/money.js';
 import {
   cancelWithdrawal, confirmWithdrawal, reverseTakeBack, takeBack,
 } from '../actions/payments.js';
+import { finalizeSettle } from '../actions/round.js';
 import { formatMoney, isZero } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
+import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
+import { approvalWarning, isOwnOfToday, waitingApproval } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import {
   authorOf, roundOf, signedAmount, sourceOf, stateOf, timeline, typeName,
@@ -26,7 +29,7 @@ function actions(entry) {
   const { type, state } = entry;
   if (entry.outcome !== 'applied' || entry.reversed_by) return [];
   if (type === 'withdrawal') {
-    return state === 'pending' && [
+    return state === 'pending' && !waitingApproval(entry) && [
       staffButton('payments', 'Cancel withdrawal', () => cancelWithdrawal(entry), 'danger'),
       staffButton('payments', 'Confirm withdrawal', () => confirmWithdrawal(entry), 'primary'),
     ];
@@ -43,13 +46,29 @@ function actions(entry) {
   return [
     (['bet', 'win', 'settle'].includes(type) || state === 'held') &&
       staffButton('disputes', `Void ${nounOf(entry)}`, () => voidTransaction(entry), 'danger'),
+    type === 'settle' && !entry.related?.some((each) => each.type === 'settle_final') &&
+      staffButton('disputes', 'Mark win final', () => finalizeSettle(entry)),
     state === 'held' &&
       staffButton('disputes', `Release ${nounOf(entry)}`, () => releaseWin(entry), 'primary'),
   ];
 }
 
+/** @param {Entry} hold A pending withdrawal. */
+function payoutNotice(hold) {
+  const id = waitingApproval(hold);
+  if (id) {
+    return notice('warn', 'This withdrawal was reported as paid. Do not pay it again. It cannot ' +
+      'be cancelled until an approver has decided.',
+    h('a', { href: href('approval', { id }) }, 'Open the confirmation'));
+  }
+  const warning = approvalWarning(hold.requested ?? '0', hold.currency, isOwnOfToday(hold));
+  return can('support') && warning && notice('warn', warning);
+}
+
 /** @param {Entry} entry */
-function explanation({ outcome, state, unallocated, gateway }) {
+function explanation(entry) {
+  const { type, outcome, state, unallocated, gateway } = entry;
+  if (type === 'withdrawal' && state === 'pending') return payoutNotice(entry);
   if (unallocated && outcome !== 'applied') {
     return notice('warn',
       'The payer was charged, but the deposit was rejected. The money was set aside.',
@@ -61,7 +80,8 @@ function explanation({ outcome, state, unallocated, gateway }) {
   }
   if (state === 'held') {
     return notice('warn', 'This amount is not available until released. It exceeds the provider’s ' +
-      'maximum, or it may repeat a missing win that staff have paid. Check the player’s history.');
+      'maximum, or it was held for another check. Compare it with the provider’s game log, and ' +
+      'with any missing win that staff have paid.');
   }
   if (outcome === 'tombstone') {
     return notice('info', 'There was nothing to reverse. A late original will be rejected.');
@@ -81,6 +101,7 @@ function details(entry) {
     ['Round', roundOf(entry)],
     ['Game', entry.game],
     ['Kind', entry.kind && label(entry.kind)],
+    ['Free spins’ reference', entry.spins],
     ['Requested', entry.requested && money(entry.requested, entry.currency)],
     ['Bet', transactionLink(entry.bet, scope)],
     ['Original', entry.type !== 'unallocated' && transactionLink(entry.original, scope)],

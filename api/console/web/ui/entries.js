@@ -10,8 +10,8 @@ import { badge, clipped, copyable, facts, money, muted, time, toneOf } from './w
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'refund', 'chargeback', 'reversal', 'correction',
-  'opening_balance', 'settle', 'win_release', 'round_close', 'round_void', 'bonus_grant',
-  'bonus_end'];
+  'opening_balance', 'settle', 'settle_final', 'win_release', 'round_close', 'round_void',
+  'bonus_grant', 'bonus_end'];
 
 /** @param {Entry} entry */
 export function stateOf(entry) {
