@@ -25,8 +25,7 @@ static uint64_t join_pair(atomic_ulong *arrivals)
     return pair;
 }
 
-/* Staff pay the bet's win. The partner may send the same id, or the late win. The amount is whole,
- * unlike any win's, so that no win of another round is held. */
+/* Staff pay the bet's win. The partner may send the same id, or the late win. */
 static void pay_missing_win(struct client *c, const struct op *bet)
 {
     struct op settle = client_follow_up(c, bet, FN_SETTLE, 0);

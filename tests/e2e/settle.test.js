@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 import { brief, reconcile } from './files/support.js';
 import { allRows } from './reports/support.js';
 import { balance, hire } from './staff/desk.js';
+import { openRound } from './staff/round.js';
 import { GAMES } from './support/providers/games.js';
 import { staffOf } from './support/providers/staff.js';
 import { startShards } from './support/shards.js';
@@ -14,29 +15,7 @@ const site = await startShards(2, { nodes: 1 });
 after(() => site.stop());
 const { home } = site.shards;
 
-/** A player of the second shard with 100 EUR, who has staked 10. All requests enter at home. */
-async function newRound() {
-  const [player, round] = [randomUUID(), randomUUID()];
-  const who = { provider: 'demo', player };
-  const id = (name) => `${round}.${name}`;
-  const play = (path, name, body) =>
-    home.ok('provider', 'POST', `/v1/${path}`, { id: id(name), player, currency: 'EUR', ...body });
-  const staff = (path, body) =>
-    home.request('platform', 'POST', `/v1/${path}`, { ...who, reason: 'ticket', ...body });
-  await site.addPlayer(player, 's2', '100');
-  await play('bets', 'bet', { amount: '10', round, game: round });
-  return {
-    player, round, id, play, staff,
-    settle: (amount, more) =>
-      staff(`rounds/${round}/settle`, { id: id('s'), currency: 'EUR', amount, ...more }),
-    read: () => home.ok('platform', 'GET', `/v1/rounds/${round}`),
-    exceptions: async () =>
-      (await allRows(home, 'exceptions', { stuck_after_s: 0 }))
-        .filter((row) => row.player === player)
-        .map((row) => [row.kind, +row.amount]),
-  };
-}
-
+const newRound = () => openRound(site);
 const charged = async ({ approval }) =>
   (await home.ok('auditor', 'GET', `/v1/approvals/${approval}`)).amounts.map(({ amount }) => +amount);
 const code = ({ status, body }) => [status, body.code];
@@ -95,7 +74,7 @@ test('if_seq stops staff who have not seen the latest win', async () => {
   assert.match((await ctl('void', r.id('v'), r.round, ...options, 'x')).stderr, /--if-seq/);
   await home.ctlOk('round', 'settle', r.id('s'), r.round, 'EUR', '7', ...options, last_seq);
   assert.equal(+(await r.read()).provisional, 7);
-  assert.deepEqual(await r.exceptions(), [['held_win', 7], ['unmatched_settle', 7]]);
+  assert.deepEqual(await r.exceptions(), [['unmatched_settle', 7]]);
   await r.staff(`transactions/${r.id('s')}:settle/void`);
 });
 
@@ -149,16 +128,6 @@ test('one person cannot pay more than the allowance, and all of it is listed', a
   );
 });
 
-test('an approval cannot pay a win that has arrived without its round meanwhile', async () => {
-  const [r, agent, boss] = await Promise.all([newRound(), hire(home, '1'), hire(home, '1')]);
-  const body = { id: r.id('s'), provider: 'demo', player: r.player, currency: 'EUR', amount: '40', reason: 'lost' };
-  const approval = await agent.ask(`rounds/${r.round}/settle`, body);
-  await r.play('wins', 'w', { amount: '40' });
-  assert.equal((await boss.approve(approval)).status, 200);
-  assert.deepEqual(await r.exceptions(), [['held_win', 40], ['unmatched_settle', 40]]);
-  await r.staff(`transactions/${body.id}:settle/void`);
-});
-
 test('reports show what is still held of a settle and its wins', async () => {
   const r = await newRound();
   const max_win = [{ currency: 'EUR', amount: '200' }];
@@ -199,17 +168,35 @@ for (const [name, game] of Object.entries(GAMES)) {
   });
 }
 
-test('a win that comes as a promo or under another round is held, and staff take the settle back', async () => {
+test('a win that comes as a promo or under another round is paid, and the settle stays listed', async () => {
   for (const how of [{ kind: 'promo' }, { round: randomUUID() }]) {
     const r = await newRound();
     await r.play('bets', 'next', { amount: '10', round: how.round });
     const { body: settle } = await r.settle('50');
-    assert.equal(+(await r.play('wins', 'win', { amount: '50', ...how })).available, 130);
-    const listed = async () => (await home.ctl('report', 'exceptions', '--kind', 'unmatched_settle')).stdout.includes(settle.id);
-    assert.deepEqual([(await r.exceptions()).sort(), await listed()], [[['held_win', 50], ['unmatched_settle', 50]], true]);
+    assert.equal(+(await r.play('wins', 'win', { amount: '50', ...how })).available, 180);
+    assert.deepEqual(await r.exceptions(), [['unmatched_settle', 50]]);
     await home.ctlOk('transaction', 'void', settle.id, '--provider', 'demo', '--reason', 'arrived');
-    await home.ctlOk('held-win', 'release', r.id('win'), '--provider', 'demo');
-    assert.deepEqual([await balance(home, r.player), await listed()], [130, false]);
+    assert.equal(await balance(home, r.player), 130);
+  }
+});
+
+test('a final settle leaves the exceptions, stays in the totals, and stays held', async () => {
+  for (const [amount, left] of [['50', []], ['500', [['held_win', 480]]]]) {
+    const r = await newRound();
+    await r.settle(amount);
+    await r.play('wins', 'part', { amount: '20', bet: r.id('bet') });
+    assert.equal((await r.staff(`rounds/${r.round}/settle/final`)).status, 200);
+    assert.deepEqual(await r.exceptions(), left);
+    await r.play('wins', 'later', { amount: '5', bet: r.id('bet') });
+    assert.deepEqual(await r.exceptions(), left);
+
+    const [ggr] = await allRows(home, 'ggr', { game: r.round });
+    assert.equal(+ggr.wins, +amount + 5);
+    const statement = await allRows(home, 'statement', { player: r.player });
+    assert.ok(!statement.some(({ kind, type }) => (kind ?? type) === 'settle_final'));
+    const lines = ['round,player,bet,win', `${r.round},${r.player},10,${+amount + 5}`];
+    const differences = brief(await reconcile(home, { provider: 'demo', currency: 'EUR' }, lines));
+    assert.deepEqual(differences.filter((difference) => difference.includes(r.round)), []);
   }
 });
 
@@ -223,29 +210,9 @@ test('a settle that names its bet leaves the win of another bet alone', async ()
   assert.equal((await r.read()).transactions.at(-1).bet, r.id('bet'));
 
   const other = await r.play('wins', 'w1', { amount: '20', bet: r.id('other') });
-  assert.deepEqual([other.held, other.replaces, +other.balance], [true, undefined, 120]);
-  await r.staff(`wins/${r.id('w1')}/release`);
+  assert.deepEqual([other.held, other.replaces, +other.balance], [undefined, undefined, 120]);
   const own = await r.play('wins', 'w2', { amount: '20', bet: r.id('bet') });
   assert.deepEqual([+own.replaces, +own.available, await r.exceptions()], [20, 120, []]);
-});
-
-test('a rollback after a promo leaves the settle held, and the reports follow', async () => {
-  const r = await newRound();
-  const totals = async () => {
-    const [[ggr], [liability]] = await Promise.all([allRows(home, 'ggr', { game: r.round }), allRows(home, 'liability')]);
-    return [+ggr.wins, +liability.held];
-  };
-  await r.settle('50');
-  await r.play('wins', 'w', { amount: '50', bet: r.id('bet') });
-  await r.play('wins', 'promo', { amount: '5', kind: 'promo' });
-  const [, held] = await totals();
-  assert.equal(+(await r.play('rollbacks', 'u', { original: r.id('w') })).available, 95);
-  assert.deepEqual([await r.exceptions(), await totals()], [[['held_win', 50], ['unmatched_settle', 50]], [50, held + 50]]);
-
-  const [settle] = (await home.ok('platform', 'GET', `/v1/held-wins?player=${r.player}`)).wins;
-  assert.equal(settle.id, `${r.id('w')}:held:settle`);
-  assert.equal(+(await r.staff(`wins/${settle.id}/release`)).body.available, 145);
-  assert.deepEqual([await r.exceptions(), await totals()], [[['unmatched_settle', 50]], [50, held]]);
 });
 
 test('review_settles holds a win that may include the missing one, on every shard', async () => {

@@ -6,6 +6,9 @@ import { after, test } from 'node:test';
 
 import { correction, hire } from '../e2e/staff/desk.js';
 import { startShards } from '../e2e/support/shards.js';
+import { waitFor } from '../e2e/support/util.js';
+import { BEGUN_AT_LEVEL_3 } from './begun-at-level-3.js';
+import { Desk } from './desk.js';
 import { assertSameDigest, lead, NEW, oldCtl, restartAs, statusOf, V3 } from './support.js';
 
 const config = { checkpoint_interval: '1s', request_timeout: '30s', http_threads: 32 };
@@ -115,11 +118,15 @@ async function merge(player, ctl) {
   });
 }
 
+const lastSteps = new Map();
 const withOldCtl = (...args) => oldCtl(home, ...args);
 const withNewCtl = (...args) => home.ctlOk(...args);
 
 test('this build opens and verifies the data of 0.3.0', async () => {
   await createDuplicates();
+  for (const [name, start] of Object.entries(BEGUN_AT_LEVEL_3)) {
+    lastSteps.set(name, await start(await Desk.open(home, 's2'), { agent, boss }));
+  }
   await finishAndBegin('old');
   await merge('old', withOldCtl);
   await onBoth(async (cluster, shard) => {
@@ -155,6 +162,17 @@ test('this build alone finishes the work, at level 3', async () => {
   await Promise.all(unfinished.map((finish) => finish()));
   await onBoth(async (cluster, shard) => {
     assert.equal((await statusOf(await cluster.leader())).feature_level, 3);
+    await assertSameDigest(cluster);
+    await cluster.ctlOk('ledger', '--verify', '--shard', shard);
+  });
+  await home.ctlOk('verify');
+});
+
+test('what 0.3.0 began finishes correctly at level 4', async (t) => {
+  await waitFor('the activation', () => home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home'));
+  assert.equal((await statusOf(await s2.leader())).feature_level, 4);
+  for (const [name, lastStep] of lastSteps) await t.test(name, lastStep);
+  await onBoth(async (cluster, shard) => {
     await assertSameDigest(cluster);
     await cluster.ctlOk('ledger', '--verify', '--shard', shard);
   });

@@ -1,4 +1,4 @@
-// The way of two shards from release 0.2.0 to feature level 3. The tests run in order.
+// The way of two shards from release 0.2.0 past feature level 3, to level 4. The tests run in order.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
@@ -136,7 +136,7 @@ test('a shard is raised only when every node of every shard is upgraded', () =>
     assert.match((await s2.ctl(...upgrade('s2'))).stderr, /Node 3 of shard home runs version 0\.2/);
     await restartAs(last, NEW);
     await waitFor('the activation', () => home.ctlOk(...upgrade('s2')));
-    for (const node of s2.nodes) await until(node, 'at level 3', (s) => s.feature_level === 3);
+    for (const node of s2.nodes) await until(node, 'at level 4', (s) => s.feature_level === 4);
     assert.equal((await statusOf(await home.leader())).feature_level, 2);
   }));
 
@@ -156,13 +156,13 @@ test('shards at different levels take bets and payments', async () => {
   }
 });
 
-test('what began at level 2 finishes correctly at level 3', async () => {
+test('what began at level 2 finishes correctly at level 4', async () => {
   await waitFor('the activation', () => home.ctlOk(...upgrade('home')));
-  for (const node of home.nodes) await until(node, 'at level 3', (s) => s.feature_level === 3);
+  for (const node of home.nodes) await until(node, 'at level 4', (s) => s.feature_level === 4);
   await each([...lastSteps], (lastStep) => lastStep());
 });
 
-test('level 3 gives the corrected results', () => expectResultsOf(3));
+test('level 4 gives the results that level 3 corrected', () => expectResultsOf(3));
 
 test('the replicas agree and the books verify', async () => {
   await sendRandomTraffic();
@@ -171,7 +171,7 @@ test('the replicas agree and the books verify', async () => {
   await onBoth((cluster, shard) => cluster.ctlOk('ledger', '--verify', '--shard', shard));
 });
 
-test('0.2.0 refuses a level 3 data directory and leaves it intact', async () => {
+test('0.2.0 refuses a level 4 data directory and leaves it intact', async () => {
   const node = s2.nodes[2];
   await node.stop();
   node.binary = V2;

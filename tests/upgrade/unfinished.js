@@ -1,4 +1,4 @@
-// Business that begins at feature level 2. Each case returns the part that runs at level 3.
+// Business that begins at feature level 2. Each case returns the part that runs after the upgrade.
 import assert from 'node:assert/strict';
 
 import { GAMES } from '../e2e/support/providers/games.js';

@@ -25,7 +25,7 @@ const allOpen = (cluster) =>
     return true;
   });
 
-for (const level of [2, 3]) {
+for (const level of [2, 4]) {
   test(`level ${level}: only staff are served while it is closed`, async (t) => {
     const cluster = await start(t, 1, level);
     const [node] = cluster.nodes;
@@ -94,7 +94,7 @@ for (const level of [2, 3]) {
 
     await cluster.ctlOk('cluster', 'open');
     assert.equal((await auditEvents(cluster, 'cluster_open')).length, 1);
-    assert.equal((await auditEvents(cluster, 'cluster_restore')).length, level === 3 ? 1 : 0);
+    assert.equal((await auditEvents(cluster, 'cluster_restore')).length, level >= 3 ? 1 : 0);
     assert.match(node.log(), /restored from another cluster.* source=e2e-/);
     await cluster.ctlOk('verify');
     await cluster.ctlOk('ledger', '--verify');
@@ -165,7 +165,7 @@ test('below level 3, cluster open names the nodes that it missed', async (t) => 
   assert.equal((await bet(two, 'b2')).status, 200);
 });
 
-test('a cluster that is raised to level 3 while closed opens at one endpoint', async (t) => {
+test('a cluster that is upgraded while closed opens at one endpoint', async (t) => {
   const cluster = await start(t, 2, 2);
   await backUp(cluster);
   await restore(cluster);
@@ -175,7 +175,7 @@ test('a cluster that is raised to level 3 while closed opens at one endpoint', a
   for (const node of cluster.nodes) assert.equal((await bet(node, 'b1')).status, 200);
 });
 
-for (const level of [2, 3]) {
+for (const level of [2, 4]) {
   test(`level ${level}: a closed shard refuses what other shards route to it`, async (t) => {
     const site = await startShards(2, { nodes: 1, config: { ...CONFIG, initial_feature_level: level } });
     t.after(() => site.stop());

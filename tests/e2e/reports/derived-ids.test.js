@@ -42,7 +42,7 @@ async function book(home, level) {
   return { reversal: `${overlong}:reverse`, rollback: `${long('debit')}:cancel` };
 }
 
-for (const level of [2, 3]) {
+for (const level of [2, 4]) {
   test(`derived ids are found at level ${level}`, async (t) => {
     const site = await startShards(2, { nodes: 1, config: { initial_feature_level: level } });
     t.after(() => site.stop());

@@ -16,12 +16,13 @@ const tz = 'Europe/Malta';
 const MARCH = { from: '2024-03-01', to: '2024-03-31', tz };
 const APRIL = { from: '2024-04-01', to: '2024-04-30', tz };
 
-const home = await createCluster({ nodes: 1 });
+const options = { nodes: 1, config: { initial_feature_level: 3 } };
+const home = await createCluster(options);
 const [node] = home.nodes;
 const clocks = [];
 const startS = secondsUntil('03-29T12:00', Date.now());
 const prepare = (cluster) => clocks.push(fakeClock(cluster, startS));
-const site = new Deployment(home, { nodes: 1 });
+const site = new Deployment(home, options);
 after(() => site.stop());
 prepare(home);
 await home.start();

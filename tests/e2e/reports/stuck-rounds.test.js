@@ -60,7 +60,7 @@ async function dialectCases(cluster, level) {
   ];
 }
 
-for (const level of [1, 2, 3]) {
+for (const level of [1, 2, 4]) {
   test(`stuck rounds at level ${level}`, async (t) => {
     const cluster = await startCluster({ config: { initial_feature_level: level } });
     t.after(() => cluster.stop());

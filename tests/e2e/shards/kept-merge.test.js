@@ -6,7 +6,7 @@ import { openAdyen } from '../dialects/adyen-support.js';
 import { event, payment } from '../support/providers/adyen.js';
 import { startSite } from './restoring.js';
 
-const site = await startSite({});
+const site = await startSite({ config: { initial_feature_level: 3 } });
 after(() => site.stop());
 
 test("a merge counts both copies' refunds, and lets staff decide where they overlap", async () => {

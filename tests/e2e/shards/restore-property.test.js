@@ -11,6 +11,8 @@ const STEPS = 20;
 const SHARDS = ['home', 's2', 's3'];
 const PLAYERS = ['ann', 'bob', 'cem', 'dia'];
 
+const levelOf = (seed) => 2 + (seed % 2);
+
 class History {
   backups = { home: [], s2: [], s3: [] };
   keys = [];
@@ -18,6 +20,7 @@ class History {
 
   constructor(site, seed) {
     this.site = site;
+    this.level = levelOf(seed);
     this.random = seededRandom(seed);
   }
 
@@ -132,7 +135,7 @@ class History {
       const stakes = await this.everywhere((via) => once(via, 'provider', 'POST', '/v1/bets', bet(player)));
       assert.ok(strays.length === 0 || stakes.every(({ status }) => status >= 400), `${player} bets before the merge`);
       this.note('  merge', player);
-      await this.site.home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
+      if (this.level < 3) await this.site.home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
       const { code, stderr } = await this.site.merge(player);
       assert.equal(code, 0, stderr);
       await this.site.home.ctlOk('player', 'unfreeze', player, '--timeout', '90s');
@@ -184,7 +187,7 @@ class History {
 const [first, last = first] = (process.env.SEEDS ?? '1-2').split('-').map(Number);
 for (let seed = first; seed <= last; seed++) {
   test(`seed ${seed}`, async (t) => {
-    const site = await startSite({ config: { initial_feature_level: 2 + (seed % 2) } });
+    const site = await startSite({ config: { initial_feature_level: levelOf(seed) } });
     const history = new History(site, seed);
     t.after(() => site.stop());
     try {

@@ -7,7 +7,7 @@ import { waitFor } from '../support/util.js';
 import { addStaff } from '../staff/support.js';
 import { startSite } from './restoring.js';
 
-const site = await startSite({});
+const site = await startSite({ config: { initial_feature_level: 3 } });
 after(() => site.stop());
 const { home, s2, s3 } = site;
 

@@ -9,7 +9,7 @@ import { openCashier } from './cashier.js';
 import { once, startSite } from './restoring.js';
 import { bet as newBet, without } from './support.js';
 
-const site = await startSite({});
+const site = await startSite({ config: { initial_feature_level: 3 } });
 after(() => site.stop());
 const { home, s3 } = site;
 const c = await openCashier(home, { shared_ids: false });

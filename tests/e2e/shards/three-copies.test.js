@@ -6,7 +6,7 @@ import { payment, refund } from '../support/providers/stripe.js';
 import { openCashier } from './cashier.js';
 import { startSite } from './restoring.js';
 
-const site = await startSite({});
+const site = await startSite({ config: { initial_feature_level: 3 } });
 after(() => site.stop());
 const { home } = site;
 const c = await openCashier(home, { shared_ids: false });
