@@ -38,10 +38,10 @@ const furtherTerms = (providers, gateways) =>
     field('Game weights', input('weights', { placeholder: 'None', pattern: NAME_PATTERN })),
     field('Free spins at', select('provider', [['', 'None'], ...providers])),
     field('Free spins’ game', input('game', { placeholder: 'Any' })),
-    field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 128 }),
+    field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 1024 }),
       'The provider’s ID of the spins. Without it, a late win is cash.'),
     field('Deposit at', select('gateway', [['', 'None'], ...gateways])),
-    field('Deposit ID', input('deposit', { placeholder: 'None', maxlength: 128 }),
+    field('Deposit ID', input('deposit', { placeholder: 'None', maxlength: 1024 }),
       'Its refund or chargeback forfeits the bonus.')));
 
 /**

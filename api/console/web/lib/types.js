@@ -20,7 +20,7 @@
  *   settled_by?: string, actor?: string, key?: string, reason?: string, metadata?: Params,
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
  *   transactions?: Entry[], category?: string, unallocated?: string,
- *   approver?: string, approval?: string,
+ *   approver?: string, approval?: string, confirmation_approval?: string,
  *   spins?: string, replaces?: string, restores?: string, bonus?: string, bonus_state?: string,
  *   bonus_amount?: string, bonus_wagered?: string, bonus_converted?: string,
  *   terms?: BonusTerms}} Entry

@@ -4,13 +4,6 @@ import { formatMoney, negate, sum, toUnits } from './amount.js';
 import { session } from './session.js';
 
 /**
- * The id of the approval that its confirmation waits for, if any.
- * @param {Entry} hold
- */
-export const waitingApproval = ({ state, approval, approver }) =>
-  (state === 'pending' && !approver ? approval : undefined);
-
-/**
  * Whether the hold has used up as much of the person's allowance for today.
  * @param {Entry} hold
  */

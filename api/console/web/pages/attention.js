@@ -10,7 +10,7 @@ import { h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { exceedsAllowance, waitingApproval } from '../lib/withdrawal.js';
+import { exceedsAllowance } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import { sourceOf } from '../ui/entries.js';
 import { switcher } from '../ui/form.js';
@@ -132,7 +132,7 @@ const keptColumns = () => [
 
 /** @param {Entry} hold */
 function confirmationState(hold) {
-  const id = waitingApproval(hold);
+  const id = hold.confirmation_approval;
   if (id) return h('a', { href: href('approval', { id }) }, 'Awaits approval');
   return exceedsAllowance(hold) && 'Will need approval';
 }
@@ -146,7 +146,7 @@ const withdrawalColumns = () => [
   { title: 'Expires', cell: (hold) => time(hold.expires_at) ?? 'Never' },
   { title: 'Confirmation', cell: confirmationState, class: 'wrap' },
   { title: 'Amount', amount: (hold) => hold.requested, currency: (hold) => hold.currency },
-  can('support') && { title: '', class: 'actions', cell: (hold) => !waitingApproval(hold) && [
+  can('support') && { title: '', class: 'actions', cell: (hold) => !hold.confirmation_approval && [
     staffButton('payments', 'Confirm', () => confirmWithdrawal(hold), 'small'),
     staffButton('payments', 'Cancel', () => cancelWithdrawal(hold), 'small danger'),
   ] },

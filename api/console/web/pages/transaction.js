@@ -12,7 +12,7 @@ import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { approvalWarning, isOwnOfToday, waitingApproval } from '../lib/withdrawal.js';
+import { approvalWarning, isOwnOfToday } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import {
   authorOf, roundOf, signedAmount, sourceOf, stateOf, timeline, typeName,
@@ -29,7 +29,7 @@ function actions(entry) {
   const { type, state } = entry;
   if (entry.outcome !== 'applied' || entry.reversed_by) return [];
   if (type === 'withdrawal') {
-    return state === 'pending' && !waitingApproval(entry) && [
+    return state === 'pending' && !entry.confirmation_approval && [
       staffButton('payments', 'Cancel withdrawal', () => cancelWithdrawal(entry), 'danger'),
       staffButton('payments', 'Confirm withdrawal', () => confirmWithdrawal(entry), 'primary'),
     ];
@@ -55,7 +55,7 @@ function actions(entry) {
 
 /** @param {Entry} hold A pending withdrawal. */
 function payoutNotice(hold) {
-  const id = waitingApproval(hold);
+  const id = hold.confirmation_approval;
   if (id) {
     return notice('warn', 'This withdrawal was reported as paid. Do not pay it again. It cannot ' +
       'be cancelled until an approver has decided.',
@@ -116,7 +116,7 @@ function details(entry) {
     ['By', authorOf(entry)],
     ['Key ID', entry.key],
     ['Approved by', personLink(entry.approver)],
-    ['Approval', idLink('approval', entry.approval)],
+    ['Approval', entry.approver && idLink('approval', entry.approval)],
     ['Shard', entry.shard],
   ]);
 }
