@@ -218,6 +218,7 @@ void render_action(struct writer *w, const struct action *a)
     writer_put_given(w, "subject", a->subject);
     writer_put_given(w, "detail", a->detail);
     writer_put_string(w, "outcome", action_outcome(a));
+    writer_put_u64(w, "outcome_number", a->verdict);
     writer_put_text(w, "principal", a->by.principal);
     writer_put_string(w, "role", role_name(a->by.role));
     writer_put_text(w, "key", a->by.key);

@@ -178,8 +178,7 @@ static int read_verdict(const struct reader *in, enum verdict *out)
     if (read_text(in, "outcome", &text) != 0) {
         return -1;
     }
-    /* From above: a deposit's refusal and a change's have the code self_excluded in common, and no
-     * action is a deposit's. */
+    /* No two recorded verdicts share a code. */
     for (unsigned v = UINT8_MAX + 1; v-- > 0;) {
         if (verdict_known(v) && verdict_is_recorded((enum verdict)v) &&
             slice_is(text, verdict_code((enum verdict)v))) {
@@ -412,26 +411,44 @@ int ledger_record_from_json(const json_t *entry, struct record *r,
                : 0;
 }
 
+static bool has_own_hash(const struct action *a)
+{
+    struct bytes encoded = {0};
+    uint8_t hash[HASH_BYTES];
+
+    action_encode(a, &encoded);
+    record_hash(a->prev_hash, encoded.base, encoded.len, hash);
+    bytes_release(&encoded);
+    return memcmp(hash, a->hash, HASH_BYTES) == 0;
+}
+
+/* Needs all other members of `a`. The hash covers the verdict's number, and verdicts can share a
+ * code. A node of 0.3.0 or older sends only the code, so the hash decides among them. */
 static int read_outcome(const struct reader *in, struct action *a)
 {
+    bool numbered = json_object_get(in->entry, "outcome_number") != NULL, found = false;
     struct slice text;
+    uint64_t number;
 
-    if (read_text(in, "outcome", &text) != 0) {
+    if (read_text(in, "outcome", &text) != 0 || read_number(in, "outcome_number", &number) != 0) {
         return -1;
     }
     a->asked = slice_is(text, "asked");
     if (a->asked) {
-        return 0;
+        text = slice_of(verdict_code(VERDICT_APPLIED));
     }
-    /* From above: a deposit's refusal and a change's have the code self_excluded in common, and no
-     * action is a deposit's. */
-    for (unsigned v = UINT8_MAX + 1; v-- > 0;) {
-        if (verdict_known(v) && slice_is(text, verdict_code((enum verdict)v))) {
-            a->verdict = (enum verdict)v;
-            return 0;
+    for (unsigned v = 0; v <= UINT8_MAX; v++) {
+        if (!verdict_known(v) || (numbered && v != number) ||
+            !slice_is(text, verdict_code((enum verdict)v))) {
+            continue;
         }
+        if (found && has_own_hash(a)) {
+            break;
+        }
+        a->verdict = (enum verdict)v;
+        found = true;
     }
-    return wrong(in, "outcome", "is not one that this program knows");
+    return found ? 0 : wrong(in, "outcome", "is unknown, or does not have this outcome_number");
 }
 
 static int read_actor(const struct reader *in, struct actor *by)
@@ -473,10 +490,10 @@ int ledger_action_from_json(const json_t *entry, struct action *a, struct fault 
                    read_number(&in, "seq", &a->seq) != 0 || read_actor(&in, &a->by) != 0 ||
                    read_id(&in, "call", true, &a->call) != 0 ||
                    read_id(&in, "subject", false, &a->subject) != 0 ||
-                   read_detail(&in, &a->detail) != 0 || read_outcome(&in, a) != 0 ||
+                   read_detail(&in, &a->detail) != 0 ||
                    read_hash(&in, "ledger_hash", a->head) != 0 ||
                    read_hash(&in, "prev_hash", a->prev_hash) != 0 ||
-                   read_hash(&in, "hash", a->hash) != 0
+                   read_hash(&in, "hash", a->hash) != 0 || read_outcome(&in, a) != 0
                ? -1
                : 0;
 }

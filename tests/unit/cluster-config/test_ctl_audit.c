@@ -5,6 +5,7 @@
 
 #include "api/v1/render.h"
 #include "cluster-config/ctl/commands/ctl_audit.h"
+#include "cluster-config/verify/ledger_json.h"
 #include "statemachine/machine_private.h"
 #include "tests/unit/support/ledger_fixture.h"
 
@@ -183,6 +184,8 @@ static void what_was_changed_is_found(void **state)
         {0, 1, "\"three\"", "\"thief\""},
         {0, 2, "a \\\"note", "b \\\"note"},
         {0, 1, "\"asked\"", "\"limit\""},
+        {0, 1, "\"outcome_number\":76", "\"outcome_number\":27"},
+        {0, 1, "\"outcome_number\":0", "\"outcome_number\":1"},
         {0, 1, "\"number\":2", "\"number\":4"},
         {0, 2, "\"operator\"", "\"platform\""},
         {1, 1, "\"action\":2", "\"action\":1"},
@@ -283,6 +286,56 @@ static void only_a_clock_reset_lets_time_step_back(void **state)
     assert_int_equal(verify_step_back(asked("backup", 1)), -1);
 }
 
+static void assert_read_back(struct action *a)
+{
+    struct bytes out = {0};
+    struct action read;
+    struct fault fault;
+    struct writer w;
+
+    action_encode(a, &out);
+    record_hash(a->prev_hash, out.base, out.len, a->hash);
+    bytes_clear(&out);
+    writer_init(&w, &out, FORM_JSON);
+    writer_open_map(&w);
+    render_action(&w, a);
+    writer_close_map(&w);
+    json_auto_t *json = json_loadb((const char *)out.base, out.len, 0, NULL);
+
+    bytes_release(&out);
+    assert_int_equal(ledger_action_from_json(json, &read, &fault), 0);
+    assert_int_equal(read.verdict, a->verdict);
+    assert_int_equal(json_object_del(json, "outcome_number"), 0); /* as 0.3.0 sends it */
+    assert_int_equal(ledger_action_from_json(json, &read, &fault), 0);
+    assert_int_equal(read.verdict, a->verdict);
+}
+
+static void every_verdict_is_read_back(void **state)
+{
+    struct action a = {.number = 1, .call = slice_of("approve"), .by = asked("", 1).by[0]};
+
+    (void)state;
+    for (unsigned v = 0; v <= UINT16_MAX; v++) {
+        if (verdict_known(v)) {
+            a.verdict = (enum verdict)v;
+            assert_read_back(&a);
+        }
+    }
+}
+
+/* A ledger entry shows only the code. */
+static void recorded_verdicts_share_no_code(void **state)
+{
+    (void)state;
+    for (enum verdict a = 0; a < VERDICT_IDEMPOTENCY_CONFLICT; a++) {
+        for (enum verdict b = 0; b < a; b++) {
+            if (verdict_is_recorded(a) && verdict_is_recorded(b)) {
+                assert_string_not_equal(verdict_code(a), verdict_code(b));
+            }
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -291,6 +344,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(what_was_changed_is_found, make_pages, free_pages),
         cmocka_unit_test_setup_teardown(what_comes_meanwhile_is_read, make_pages, free_pages),
         cmocka_unit_test_setup_teardown(what_the_ledger_holds_is_missed, make_pages, free_pages),
+        cmocka_unit_test(every_verdict_is_read_back),
+        cmocka_unit_test(recorded_verdicts_share_no_code),
         cmocka_unit_test(one_way_at_a_time),
     };
 
