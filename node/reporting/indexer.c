@@ -91,8 +91,7 @@ static enum measure measure_of(const struct feed_context *context)
 {
     const struct movement *movement = movement_of(context->subject_type);
 
-    if (context->subject_type == COMMAND_WIN &&
-        (context->subject_kind == WIN_PROMO || context->subject_kind == WIN_FREESPIN)) {
+    if (context->promotional) {
         return SUM_PROMO_WINS;
     }
     return movement == NULL ? NO_MEASURE : movement->measure;

@@ -4,7 +4,8 @@
 #include "statemachine/state/profile.h"
 #include "statemachine/state/settlement.h"
 
-enum { LOOK_BACK_MAX = 64 }; /* records of the player */
+/* Records of the player. A slot's feature can have a hundred free spins, each a bet and a win. */
+enum { LOOK_BACK_MAX = 64, FEATURE_LOOK_BACK_MAX = 256 };
 
 /* A round dated after one of its records was opened before the preceding clock reset. */
 static uint64_t effective_opening_ms(const struct state *s, const struct record *r,
@@ -161,7 +162,7 @@ static int describe_stake(const struct feed_window *w, const struct record *subj
 
     out->change = r->verdict == VERDICT_APPLIED ? change_without_leg(r, subject) : STAKES_KEPT;
     out->bet_seq = subject->seq;
-    out->amount_minor = subject->requested_minor;
+    out->amount_minor = subject->requested_minor - subject->bonus.amount_minor;
     if (out->change == STAKE_ADDED && round->closed_by != 0 && round->closed_by < r->seq) {
         settled = 1;
     } else if (out->change == STAKE_ADDED) {
@@ -197,4 +198,101 @@ int feed_describe_stakes(const struct feed_window *w, const struct record *subje
         rc = find_other_close(w, r, &context->closes, fault);
     }
     return rc < 0 ? -1 : 0;
+}
+
+/* The provider's own close ends nothing: its dialect closes the round with every credit. */
+static enum stakes_change change_of_own_bet(const struct record *r, const struct record *subject,
+                                            const struct record *bet)
+{
+    if (r->verdict != VERDICT_APPLIED) {
+        return STAKES_KEPT;
+    }
+    if (r->type == COMMAND_ROUND_CLOSE || r->type == COMMAND_ROUND_VOID) {
+        return slice_equal(r->principal, record_provider(r)) ? STAKES_KEPT : STAKES_SETTLED;
+    }
+    enum stakes_change change = change_without_leg(r, subject);
+
+    return change == STAKES_SETTLED && bet != NULL ? STAKE_REMOVED : change;
+}
+
+/* The void of a settle leaves its bet waiting again, unless that has ended in another way. */
+static int describe_voided_settle(const struct feed_window *w, const struct record *bet,
+                                  struct feed_round *out, struct fault *fault)
+{
+    struct transaction row;
+    int rc = state_transaction_of(w->state, bet, &row, fault);
+
+    if (rc == 1 && row.wins == 0 && row.rolled_by == 0) {
+        out->change = STAKE_ADDED;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+int feed_describe_own_bet(const struct feed_window *w, const struct record *subject,
+                          const struct record *member, const struct record *bet,
+                          struct feed_entry *entry, struct fault *fault)
+{
+    struct feed_context *context = &entry->context;
+    struct feed_round *round = &context->in_round;
+    const struct record *r = &entry->record, *staked = bet != NULL ? bet : subject;
+    bool has_leg = round->opened_ms != 0 && !context->in_old_round;
+    int rc = has_leg ? feed_window_credits_each_bet(w, member, fault) : 0;
+
+    if (rc < 1) {
+        return rc;
+    }
+    round->change = change_of_own_bet(r, subject, bet);
+    round->bet_seq = staked->seq;
+    round->stake_minor = staked->requested_minor;
+    round->closed = false;
+    context->stake.change = round->change;
+    context->stake.bet_seq = staked->seq;
+    context->stake.opened_ms = round->change == STAKES_KEPT ? 0 : round->opened_ms;
+    context->closes.opened_ms = 0;
+    return r->type == COMMAND_ROLLBACK && subject->type == COMMAND_SETTLE && bet != NULL
+               ? describe_voided_settle(w, bet, round, fault)
+               : 0;
+}
+
+static bool is_paid_bet(const struct record *r)
+{
+    return r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED && r->requested_minor > 0;
+}
+
+/* Whether a paid bet of the win's round precedes it: 1, 0 or -1. */
+static int follows_paid_bet(const struct feed_window *w, const struct record *win,
+                            struct fault *fault)
+{
+    uint64_t seq = win->previous;
+    struct round round;
+    struct record r;
+    int rc = feed_window_round(w, win, &round, fault);
+
+    for (int n = 0; rc == 1 && seq != 0 && n < FEATURE_LOOK_BACK_MAX; n++, seq = r.previous) {
+        if (feed_window_record(w, seq, &r, NULL, fault) != 0) {
+            return -1;
+        }
+        if (r.at_ms < round.opened_at_ms) {
+            break;
+        }
+        if (is_paid_bet(&r) && slice_equal(r.principal, win->principal) &&
+            slice_equal(r.round, win->round) && slice_equal(r.currency, win->currency)) {
+            return 1;
+        }
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+int feed_describe_promotion(const struct feed_window *w, const struct record *subject,
+                            const struct record *bet, struct feed_context *context,
+                            struct fault *fault)
+{
+    if (subject->type != COMMAND_WIN || subject->win_kind != WIN_FREESPIN) {
+        context->promotional = subject->type == COMMAND_WIN && subject->win_kind == WIN_PROMO;
+        return 0;
+    }
+    int paid = bet != NULL && is_paid_bet(bet) ? 1 : follows_paid_bet(w, subject, fault);
+
+    context->promotional = paid == 0;
+    return paid < 0 ? -1 : 0;
 }

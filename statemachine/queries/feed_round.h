@@ -18,4 +18,15 @@ int feed_describe_stakes(const struct feed_window *w, const struct record *subje
                          const struct record *member, struct feed_entry *entry,
                          struct fault *fault);
 
+/* Amends the two above if the provider sends a credit for each bet, so that one credit does not end
+ * the round's other stakes. `bet` is the earlier bet that the subject names, or NULL. 0 or -1. */
+int feed_describe_own_bet(const struct feed_window *w, const struct record *subject,
+                          const struct record *member, const struct record *bet,
+                          struct feed_entry *entry, struct fault *fault);
+
+/* Sets context->promotional, which depends only on the records before the subject. 0 or -1. */
+int feed_describe_promotion(const struct feed_window *w, const struct record *subject,
+                            const struct record *bet, struct feed_context *context,
+                            struct fault *fault);
+
 #endif

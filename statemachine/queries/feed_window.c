@@ -4,15 +4,16 @@
 #include <sys/param.h>
 
 #include "statemachine/state/profile.h"
+#include "statemachine/state/state_dialect.h"
 
 enum { CACHE_LINE_BYTES = 64 };
 
 struct feed_slot {
-    struct slice sealed, player, segment;
+    struct slice sealed, provider, player, segment;
     struct slice round_row; /* empty if there is none */
     uint64_t at_ms;
     uint32_t first; /* the slot of the round's first record, which has the rows of all */
-    bool names_round;
+    bool names_round, credits_each_bet;
 };
 
 static const struct feed_slot *slot_of(const struct feed_window *w, uint64_t seq)
@@ -104,6 +105,23 @@ int feed_window_segment(const struct feed_window *w, const struct record *r, str
     return 0;
 }
 
+static int read_crediting(const struct state *s, struct slice provider, struct fault *fault)
+{
+    struct dialect_settings settings;
+    int rc = state_dialect(s, provider, &settings, fault);
+
+    return rc == 1 ? dialect_credits_each_bet(&settings) : rc;
+}
+
+int feed_window_credits_each_bet(const struct feed_window *w, const struct record *r,
+                                 struct fault *fault)
+{
+    const struct feed_slot *slot = slot_of(w, r->seq);
+
+    return slot != NULL ? w->slots[slot->first].credits_each_bet
+                        : read_crediting(w->state, record_provider(r), fault);
+}
+
 /* Appends a slot. `rounds` maps the key of each round to its first slot. */
 static int add_slot(struct feed_window *w, struct changes *rounds, struct fault *fault)
 {
@@ -125,6 +143,7 @@ static int add_slot(struct feed_window *w, struct changes *rounds, struct fault 
                             (struct slice){(const char *)index, sizeof index});
     }
     w->slots[w->n_slots++] = (struct feed_slot){.sealed = sealed,
+                                                .provider = record_provider(&r),
                                                 .player = r.player,
                                                 .at_ms = r.at_ms,
                                                 .first = load_le32(round->value),
@@ -138,12 +157,18 @@ static int read_rows(struct feed_window *w, const struct changes *rounds,
 {
     size_t n;
     struct store_write *sorted = changes_sorted(rounds, &n);
-    int rc = 0;
+    struct slice provider = slice_of("");
+    int rc = 0, crediting = 0;
 
     for (size_t i = 0; i < n && rc >= 0 && feed_scan_proceeds(scan); i++) {
         struct feed_slot *slot = &w->slots[load_le32((const uint8_t *)sorted[i].value.base)];
 
-        rc = read_segment(w->state, slot->player, &slot->segment, fault);
+        if (!slice_equal(slot->provider, provider)) {
+            provider = slot->provider;
+            crediting = read_crediting(w->state, provider, fault);
+        }
+        slot->credits_each_bet = crediting == 1;
+        rc = crediting < 0 ? -1 : read_segment(w->state, slot->player, &slot->segment, fault);
         if (rc == 0 && slot->names_round) {
             rc = layers_get(&w->state->layers, TABLE_ROUND, sorted[i].key, &slot->round_row, fault);
         }

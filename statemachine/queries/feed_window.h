@@ -43,4 +43,8 @@ int feed_window_round(const struct feed_window *w, const struct record *r, struc
 int feed_window_segment(const struct feed_window *w, const struct record *r, struct slice *segment,
                         struct fault *fault);
 
+/* dialect_credits_each_bet of the record's provider, as it is set now: 1, 0 or -1. */
+int feed_window_credits_each_bet(const struct feed_window *w, const struct record *r,
+                                 struct fault *fault);
+
 #endif

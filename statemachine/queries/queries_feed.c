@@ -146,12 +146,16 @@ static int describe_play(const struct feed_window *w, const struct record *subje
         return rc < 0 ? -1 : 0;
     }
     context->early_win = r->bet.len > 0 && rc == 0;
+    const struct record *named = has_bet && bet.seq < subject->seq ? &bet : NULL;
+
     if (has_bet && bet.seq > subject->seq && !slice_equal(bet.round, member->round) &&
         feed_describe_round(w, subject, &bet, r, &context->in_bets_round, fault) != 0) {
         return -1;
     }
     if (feed_describe_stakes(w, subject, member, entry, fault) != 0 ||
-        feed_describe_round(w, subject, member, r, &context->in_round, fault) != 0) {
+        feed_describe_round(w, subject, member, r, &context->in_round, fault) != 0 ||
+        feed_describe_own_bet(w, subject, member, named, entry, fault) != 0 ||
+        feed_describe_promotion(w, subject, named, context, fault) != 0) {
         return -1;
     }
     return context->in_round.had_settle || (has_bet && !slice_equal(bet.round, member->round))
@@ -194,7 +198,6 @@ static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_ent
         .effective_ms = state_effective_ms(s, seq, entry->record.at_ms),
         .subject_seq = subject->seq,
         .subject_type = type_of_subject(subject),
-        .subject_kind = subject->win_kind,
         .game = subject->game,
     };
     if (describe_play(w, subject, entry, fault) != 0 ||

@@ -17,7 +17,8 @@ struct feed_round {
         STAKES_KEPT,
         STAKES_SETTLED, /* none is left */
         STAKES_SET,     /* stake_minor is their total, and bet_seq the first bet */
-        STAKE_ADDED,    /* these two: of bet_seq, in a round that has no leg */
+        STAKE_ADDED,    /* these two: of bet_seq, in a round without a leg or with a credit for each
+                           bet */
         STAKE_REMOVED,
     } change;
     bool had_settle; /* not encoded */
@@ -30,7 +31,7 @@ struct feed_stake {
     struct slice round;
     uint64_t opened_ms; /* 0: no effect */
     uint64_t bet_seq;
-    int64_t amount_minor;
+    int64_t amount_minor;      /* the cash part */
     enum stakes_change change; /* STAKE_ADDED, STAKE_REMOVED or STAKES_SETTLED */
 };
 
@@ -40,7 +41,7 @@ struct feed_context {
     uint64_t effective_ms; /* the record's time, capped by later clock resets */
     uint64_t subject_seq;
     enum command_type subject_type; /* for an `unallocated` record, the type that it acts as */
-    enum win_kind subject_kind;
+    bool promotional; /* the subject is a prize, or a free spin's win without a paid stake */
     struct slice game, round; /* of the subject, or of the bet that a win names */
     struct feed_round in_round;
     struct feed_round in_bets_round; /* if the subject is an early win of another round */

@@ -7,7 +7,7 @@
 #include "api/request/routing.h"
 
 enum { EVOLUTION_SCALE = 6, TEST_SID_TTL_S = 3600 };
-enum { OPTION_TEST_SID_ROUTE, OPTION_GAME_WISE_SETTLEMENT };
+enum { OPTION_TEST_SID_ROUTE, OPTION_GAME_WISE_SETTLEMENT = EVOLUTION_GAME_WISE_BIT };
 
 /* The secret may arrive percent-encoded, or pasted into the URL as it is. */
 static bool authenticate(struct call *call, const struct dialect_key *key)

@@ -106,6 +106,11 @@ static const struct report_column ngr_figures[] = {
     {0},
 };
 
+static const struct report_column write_off_figures[] = {
+    {"written_off", REPORT_COLUMN_AMOUNT, .index = SUM_SHORTFALLS},
+    {0},
+};
+
 static const struct report_column payment_figures[] = {
     {"deposits", REPORT_COLUMN_AMOUNT, .index = SUM_DEPOSITS},
     {"withdrawals", REPORT_COLUMN_AMOUNT, .index = SUM_WITHDRAWALS},
@@ -321,6 +326,7 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
         add_columns(layout, definition->figures[i]);
     }
     add_columns(layout, report_query_has_ngr(query) ? ngr_figures : NULL);
+    add_columns(layout, definition->type == REPORT_GGR ? write_off_figures : NULL);
     add_keys(layout, keys & (fixed ? BY(SEGMENT) : DETAILS));
 }
 

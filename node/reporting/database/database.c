@@ -14,7 +14,7 @@
 enum {
     /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
      * another version is rebuilt. */
-    SCHEMA_VERSION = 6,
+    SCHEMA_VERSION = 7,
     STATEMENTS_MAX = 40,
     BUSY_TIMEOUT_MS = 1000,
 };

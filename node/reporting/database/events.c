@@ -70,9 +70,9 @@ static int compare_events(const void *left, const void *right)
 static void insert_bets(struct database *db, const struct round_event *bets, size_t n)
 {
     enum { MANY = 4 * 4 * 4 };
-    static const char one[] = "INSERT INTO open_bet VALUES (?, ?, ?, ?, ?)";
-    /* OR FAIL needs no statement journal. */
-    static const char many[] = "INSERT OR FAIL INTO open_bet VALUES " FOUR_TIMES(
+    static const char one[] = "INSERT OR IGNORE INTO open_bet VALUES (?, ?, ?, ?, ?)";
+    /* The voids of two settles can add one bet twice. OR IGNORE needs no statement journal. */
+    static const char many[] = "INSERT OR IGNORE INTO open_bet VALUES " FOUR_TIMES(
         FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?)")));
 
     while (n > 0) {
@@ -123,7 +123,6 @@ static size_t update_buffered(struct round_event *bets, size_t n, struct round_e
     for (size_t i = n; change == STAKE_REMOVED && i > 0; i--) {
         if (bets[i - 1].effect.bet_seq == event.effect.bet_seq) {
             bets[i - 1] = bets[--n];
-            break;
         }
     }
     for (size_t i = 0; i < n && bets[i].effect.closed != event.effect.closed; i++) {

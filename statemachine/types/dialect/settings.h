@@ -1,6 +1,6 @@
 /* The dialect settings of a provider or gateway, and changes to them.
  *
- * The state machine stores and merges settings; only the API interprets them. A change is the
+ * The state machine stores and merges settings; no rule interprets them. A change is the
  * payload of COMMAND_PRINCIPAL_CREATE or COMMAND_PRINCIPAL_UPDATE.
  *
  * All functions are pure. Decoded slices borrow from their input. */
@@ -37,6 +37,15 @@ struct dialect_settings {
     uint64_t previous_until_ms;
     struct launch_settings launch;
 };
+
+enum { EVOLUTION_GAME_WISE_BIT = 1 };
+
+/* Whether every bet gets a credit of its own, even a lost one. Only reports ask this. */
+static inline bool dialect_credits_each_bet(const struct dialect_settings *settings)
+{
+    return slice_is(settings->name, "evolution") &&
+           (settings->options >> EVOLUTION_GAME_WISE_BIT & 1) == 0;
+}
 
 struct dialect_change {
     struct dialect_settings to; /* empty and zero members stay as they are */

@@ -44,6 +44,7 @@ const totals = (entries, names) =>
   Object.fromEntries(names.map((name) => [name, sum(entries, (e) => e.moved[name])]));
 const count = (entries, type) => entries.filter((e) => e.type === type).length;
 const requested = (entry) => minor(entry.requested ?? entry.amount);
+const cashStake = (bet) => requested(bet) - bet.moved.bonus_bets;
 const settles = (e) =>
   e.type === 'settle' || (e.type === 'win' && (e.bet || !/^(promo|jackpot)$/.test(e.kind)));
 /** What an entry returns of a provisional win; negative if it pays that again. */
@@ -69,7 +70,7 @@ function typeOf({ type, id, metadata = {} }) {
 function movements(entry, subject) {
   const [type, kind] = [typeOf(subject), subject.kind];
   const when = (condition, prefix) => (condition ? credited(entry, prefix) : 0n);
-  const promo = kind === 'promo' || kind === 'freespin';
+  const promo = kind === 'promo' || (kind === 'freespin' && !subject.staked);
   return {
     deposits: -when(type === 'deposit', 'gateway:'),
     withdrawals: when(entry.type === 'withdrawal_confirm', 'gateway:'),
@@ -135,6 +136,7 @@ export class NaiveReports {
     const byId = new Map(this.entries.map((e) => [`${e.provider}/${e.id}`, e]));
     let standing = []; // settles
     const bonuses = new Map();
+    const paidRounds = new Set();
     for (const e of this.applied) {
       const follows = /^(rollback|reversal|withdrawal_|win_release)/.test(e.type);
       e.subject = follows ? byId.get(`${e.provider}/${e.original}`).subject : e;
@@ -148,6 +150,10 @@ export class NaiveReports {
       e.game = e.subject.game ?? (bet?.seq < e.subject.seq ? bet.game : undefined);
       e.inRound = e.subject.round ?? (bet?.seq < e.seq ? bet.round : undefined);
       e.owner = e.credit.match(/^provider:(.*)/)?.[1] ?? e.provider;
+      const isPaid = (each) => each?.type === 'bet' && each.postings.length > 0 && each.seq < e.seq;
+      const place = `${e.owner} ${e.player} ${e.currency} ${e.round}`;
+      if (e.type === 'bet' && e.postings.length && e.round) paidRounds.add(place);
+      if (e.type === 'win') e.staked = (isPaid(bet) && bet.player === e.player) || paidRounds.has(place);
       e.moved = { ...movements(e, e.subject), ...bonusMovements(e, bonuses) };
       if (e.type === 'settle') standing.push(Object.assign(e, { later: [] }));
       if (e.type === 'win') {
@@ -182,6 +188,7 @@ export class NaiveReports {
         win_count: count(entries, 'win'),
         rollback_count: count(entries, 'rollback'),
         ...(hasNgr && { bonus_cost, ngr: sum(entries, (e) => credited(e, 'provider:')) - bonus_cost }),
+        written_off: -sum(entries, (e) => credited(e, 'house:shortfall')),
       };
     });
   }
@@ -219,7 +226,7 @@ export class NaiveReports {
       held: sum(upToEnd, (e) => this.#heldAt(e, period.to)),
       debt: sum(upToEnd, (e) => e.moved.debt_change),
     };
-    const stakes = withOpen ? sum(upToEnd.filter((e) => this.#openBets(period.to).has(e)), requested) : 0n;
+    const stakes = withOpen ? sum(upToEnd.filter((e) => this.#openBets(period.to).has(e)), cashStake) : 0n;
     if (withOpen) {
       const uncounted = (e) => e.type === 'bet' && e.postings.length && e.round && this.#isOld(e);
       const withdrawals = upToEnd.filter((e) => e.type === 'withdrawal');
@@ -239,16 +246,22 @@ export class NaiveReports {
 
   #openBetsByDay = new Map();
 
-  /** Reports from these of the applied entries only. */
-  restrictTo(applied) {
+  #unappliedCloses = [];
+
+  /** Reports from these of the applied entries only. `closes` are other entries that closed their `round`. */
+  restrictTo(applied, closes = []) {
     this.applied = applied;
+    this.#unappliedCloses = closes.map(({ seq, at, player, provider, round }) =>
+      ({ type: 'round_close', seq, day: this.dayOf(at), player, owner: provider, inRound: round }));
     this.#openBetsByDay.clear();
     this.#winsByBet = undefined;
   }
 
   #openBets(day) {
     if (this.#openBetsByDay.has(day)) return this.#openBetsByDay.get(day);
-    const inRounds = this.applied.filter((e) => e.day <= day && e.inRound && !this.#isOld(e));
+    const inRounds = [...this.applied, ...this.#unappliedCloses]
+      .filter((e) => e.day <= day && e.inRound && !this.#isOld(e))
+      .sort((a, b) => a.seq - b.seq);
     const bets = groups(inRounds, ['owner', 'player', 'inRound']).flatMap(([, entries]) => {
       const open = new Set();
       const first = entries.findIndex((e) => e.type === 'bet');

@@ -19,7 +19,7 @@ const REPORTS = [
     groups: ['day', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game',
       'segment', 'month,segment'],
     bars: ['bets', 'ggr'],
-    totals: ['bets', 'wins', 'ggr', 'bonus_cost', 'ngr'],
+    totals: ['bets', 'wins', 'ggr', 'bonus_cost', 'ngr', 'written_off'],
   },
   {
     name: 'payments',

@@ -1,0 +1,132 @@
+// What counts as revenue and as an open stake, on two shards and after a rebuild.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { after, test } from 'node:test';
+
+import { Evolution } from '../support/providers/evolution.js';
+import { startShards } from '../support/shards.js';
+import { allRows } from './support.js';
+
+const site = await startShards(2, { nodes: 1 });
+after(() => site.stop());
+const { home, s2 } = site.shards;
+const asked = new Map(); // each question with its last answer
+
+/** A player on the second shard, with a segment of the same name. */
+async function newPlayer(amount) {
+  const player = randomUUID().slice(0, 8);
+  const post = (who, path, body) => home.ok(who, 'POST', `/v1/${path}`, { id: randomUUID(), player, ...body });
+  const money = (who, path, body) => post(who, path, { currency: 'EUR', ...body });
+  await home.ok('platform', 'POST', '/v1/players', { id: player, segment: player, shard: 's2' });
+  await money('platform', 'corrections', { amount, reason: 'funds' });
+  return { player, post, money, play: (path, body) => money('provider', path, body) };
+}
+
+async function figures(player, report, names, parameters = { group_by: 'currency' }) {
+  const ask = async () =>
+    (await allRows(home.nodes[0], report, { segment: player, ...parameters }))
+      .flatMap((row) => names.map((name) => Number(row[name])));
+  const answer = await ask();
+  asked.set(`${player} ${report}`, [ask, answer]);
+  return answer;
+}
+
+test('open stakes are cash', async () => {
+  const { player, money, play } = await newPlayer('4');
+  await money('platform', 'bonuses', { amount: '100', wagering: 30, expires_s: 3600, reason: 'welcome' });
+  await play('bets', { amount: '10', round: 'r' });
+  assert.deepEqual(await figures(player, 'liability', ['bets', 'bonus_bets', 'open_stakes']), [10, 6, 4]);
+});
+
+test('a free spin on a paid stake counts in GGR', async () => {
+  const { player, post, play } = await newPlayer('100');
+  const spin = (amount, more) => play('wins', { kind: 'freespin', amount, ...more });
+  const revenue = () => figures(player, 'ggr', ['wins', 'promo_wins', 'ggr']);
+  const paid = await play('bets', { amount: '2' });
+  await spin('30', { bet: paid.id });
+  assert.deepEqual(await revenue(), [30, 0, -28]);
+
+  await play('bets', { amount: '2', round: 'feature' });
+  const free = await play('bets', { kind: 'freespin', amount: '0', round: 'feature' });
+  const feature = await spin('10', { round: 'feature' });
+  await spin('1', { bet: free.id });
+  await play('bets', { kind: 'freespin', amount: '0', round: 'gift' });
+  const gift = await spin('7', { round: 'gift' });
+  await play('bets', { amount: '2', round: 'gift' });
+  assert.deepEqual(await revenue(), [41, 7, -35]);
+
+  for (const { id } of [feature, gift]) await post('provider', 'rollbacks', { original: id, currency: 'EUR' });
+  assert.deepEqual(await revenue(), [31, 0, -25]);
+});
+
+test('the last column of ggr is what clamp wrote off', async () => {
+  const { player, play } = await newPlayer('10');
+  const win = await play('wins', { amount: '50' });
+  await play('bets', { amount: '40' });
+  await play('rollbacks', { original: win.id });
+  for (const group_by of ['currency', 'provider']) {
+    const [row] = await allRows(home.nodes[0], 'ggr', { segment: player, group_by });
+    assert.deepEqual([Object.keys(row).at(-1), Number(row.written_off), Number(row.ggr)], ['written_off', 30, 40]);
+  }
+});
+
+/** A main bet of 100 and a side bet of 5. Only the side bet has its credit. */
+async function sideBet(gameWise) {
+  const evolution = await new Evolution(home).create();
+  const dialect = { name: 'evolution', game_wise_settlement: gameWise };
+  await home.ok('operator', 'PATCH', `/v1/providers/${evolution.id}`, { dialect });
+  const { player, post, money } = await newPlayer('1000');
+  const seat = await evolution.launch({ player, currency: 'EUR' });
+  await evolution.debit(seat, 'main', '100');
+  await evolution.debit(seat, 'side', '5');
+  assert.equal((await evolution.credit(seat, 'side', '0')).status, 'OK');
+  const by = { provider: evolution.id, reason: 'checked' };
+  const waiting = async () => [
+    ...(await figures(player, 'liability', ['open_stakes'])),
+    ...(await figures(player, 'exceptions', ['amount'], { kind: 'stuck_round', stuck_after_s: 0 })),
+  ];
+  const settle = async () => {
+    const path = `/v1/rounds/round?provider=${evolution.id}&player=${player}`;
+    const { last_seq } = await home.ok('platform', 'GET', path);
+    return money('platform', 'rounds/round/settle', { ...by, bet: 'Dmain', amount: '200', if_seq: last_seq });
+  };
+  const undo = (id) => home.ok('platform', 'POST', `/v1/transactions/${id}/void`, { ...by, player });
+  return { evolution, seat, waiting, settle, undo, staff: (path, body) => post('platform', path, { ...by, ...body }) };
+}
+
+const ENDINGS = {
+  'its credit': ({ evolution, seat }) => evolution.credit(seat, 'main', '200'),
+  'its cancel': ({ evolution, seat }) => evolution.cancel(seat, 'main', '100'),
+  'a void': ({ undo }) => undo('Dmain'),
+  'a settle': ({ settle }) => settle(),
+  'a close by staff': ({ staff }) => staff('rounds/round/close'),
+};
+
+for (const [name, end] of Object.entries(ENDINGS)) {
+  test(`Evolution: a debit waits beside a credited side bet, until ${name}`, async () => {
+    const round = await sideBet(false);
+    assert.deepEqual(await round.waiting(), [100, 100]);
+    await end(round);
+    assert.deepEqual(await round.waiting(), [0]);
+  });
+}
+
+test('Evolution: a debit is stuck again once its settle is voided', async () => {
+  const { settle, undo, waiting } = await sideBet(false);
+  await undo((await settle()).id);
+  assert.deepEqual(await waiting(), [0, 100]);
+});
+
+test('Evolution: a game-wise credit ends all debits', async () => {
+  assert.deepEqual(await (await sideBet(true)).waiting(), [0]);
+});
+
+test('a rebuild gives the same figures', async () => {
+  assert.deepEqual(await (await sideBet(false)).waiting(), [100, 100]);
+  const [node] = s2.nodes;
+  await node.stop();
+  rmSync(`${node.dataDir}/reports`, { recursive: true });
+  await node.start().ready();
+  for (const [ask, answer] of asked.values()) assert.deepEqual(await ask(), answer);
+});
