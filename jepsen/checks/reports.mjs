@@ -1,4 +1,4 @@
-// Checks the reports of a sharded run: node reports.mjs REPORTS LEDGER...
+// Checks the reports of a run: node reports.mjs REPORTS LEDGER...
 //
 // There is one ledger for each shard, in order. A report must cover every shard, include what was
 // acknowledged before its request, and equal the ledgers up to the positions that it states.
@@ -22,11 +22,20 @@ const naive = new NaiveReports(entries, { tz: 'UTC', now, level3Seq: 0 });
 const period = { from: naive.dayOf(times[0]), to: naive.dayOf(times.at(-1)) };
 const { applied } = naive;
 
+// The dialect's rollbacks say `finished`, which closes the round even if the call leaves only a
+// tombstone. That names no round: that of `undo-win-7` is `spin-7`.
+const unappliedCloses = entries.flatMap((entry) => {
+  const number = /^undo-(?:bet|win)-(\d+)$/.exec(entry.id)?.[1];
+  const closes = number && entry.outcome === 'tombstone' && entry.metadata?.via !== 'native';
+  return closes ? [{ ...entry, round: `spin-${number}` }] : [];
+});
+
 // `held` and its part `pending_withdrawals` depend on the expiry of withdrawals, which the ledger does not state.
 const canonical = (rows) =>
   rows.map(({ held, pending_withdrawals, ...row }) => Object.entries(row).sort().join(' ')).sort();
 
-function check({ name, final, acknowledged, report: { shards, columns, rows } }) {
+function check({ name, final, acknowledged, report }) {
+  const { columns, rows, shards = [{ id: 'home', as_of_seq: report.as_of_seq }] } = report;
   const covered = shards.map(({ id }) => id);
   assert.deepEqual(covered, Object.keys(acknowledged));
   shards.forEach(({ id, as_of_seq: seq }, i) => {
@@ -36,7 +45,8 @@ function check({ name, final, acknowledged, report: { shards, columns, rows } })
   for (const column of columns.filter(({ type }) => type === 'amount' || type === 'percent')) {
     for (const row of rows) row[column.name] &&= minor(row[column.name]);
   }
-  naive.restrictTo(applied.filter((entry) => entry.seq <= shards[entry.shard].as_of_seq));
+  const isCovered = ({ seq, shard }) => seq <= shards[shard].as_of_seq;
+  naive.restrictTo(applied.filter(isCovered), unappliedCloses.filter(isCovered));
   assert.deepEqual(canonical(rows), canonical(naive[name](period, ['currency'])));
 }
 

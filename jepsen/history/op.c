@@ -186,7 +186,13 @@ static json_t *content(const struct op *op)
 
 json_t *op_body(const struct op *op)
 {
-    return fn_is_read(op->f) ? NULL : content(op);
+    json_t *body = fn_is_read(op->f) ? NULL : content(op);
+
+    /* For checks/reports.mjs: only the dialect's calls close their round. */
+    if (op->channel == CHANNEL_BESIDE_DIALECT && op->f == FN_ROLLBACK) {
+        json_object_set_new(body, "metadata", json_pack("{ss}", "via", "native"));
+    }
+    return body;
 }
 
 json_t *op_invoked(const struct op *op, unsigned node)

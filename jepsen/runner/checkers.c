@@ -72,8 +72,9 @@ static int worse(int a, int b)
 
 int run_check(const struct run *run)
 {
-    int worst = run->options.shards == 1 ? check_history(run, 0) : check_reports(run);
+    int worst = run->options.shards == 1 ? check_history(run, 0) : 0;
 
+    worst = worse(worst, check_reports(run));
     worst = worse(worst, check_payments(run));
     if (run->options.shards == 1) {
         return worst;

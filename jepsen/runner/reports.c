@@ -1,9 +1,10 @@
 #include "jepsen/runner/reports.h"
 
 #include <errno.h>
+#include <sys/param.h>
 #include <unistd.h>
 
-enum { SAMPLES = 100, POLL_US = 100000, COLLECT_LIMIT_US = 60000000 };
+enum { SAMPLES = 100, PAUSE_MIN_US = 2000000, POLL_US = 100000, COLLECT_LIMIT_US = 60000000 };
 
 static const char *const names[] = {"ggr", "payments", "liability", "players", "trial-balance"};
 
@@ -69,13 +70,11 @@ void *reports_sample(void *context)
     struct chance chance = {run->options.seed};
     uint64_t due_us = 0;
 
-    if (run->options.shards == 1) {
-        return NULL;
-    }
     sampler_open(&s);
     while (!atomic_load(&run->stop)) {
         if (test_now_us() >= due_us) {
-            due_us = test_now_us() + run->options.seconds * UINT64_C(1000000) / SAMPLES;
+            due_us = test_now_us() +
+                     MAX(run->options.seconds * UINT64_C(1000000) / SAMPLES, PAUSE_MIN_US);
             sample(&s, run_any_node(run, &chance), names[chance_below(&chance, REPORTS)]);
         }
         usleep(POLL_US);
@@ -88,14 +87,11 @@ void reports_collect(struct run *run)
 {
     struct sampler s = {.run = run, .final = true};
 
-    if (run->options.shards == 1) {
-        return;
-    }
     sampler_open(&s);
     for (int i = 0; i < run->cluster.n * REPORTS; i++) {
         uint64_t until_us = test_now_us() + COLLECT_LIMIT_US;
 
-        while (!sample(&s, i / REPORTS, names[i % REPORTS])) {
+        while (run_has_node(run, i / REPORTS) && !sample(&s, i / REPORTS, names[i % REPORTS])) {
             if (test_now_us() > until_us) {
                 run_die("node %d serves no %s report: %s", i / REPORTS + 1, names[i % REPORTS],
                         s.http.len > 0 ? s.http.body : "no response");

@@ -1,5 +1,4 @@
-/* Saves the financial reports of a sharded run in OUT/reports.jsonl, for jepsen/checks/reports.mjs.
- * Both functions do nothing in an unsharded run. */
+/* Saves the financial reports of a run in OUT/reports.jsonl, for jepsen/checks/reports.mjs. */
 #ifndef FLORIN_JEPSEN_REPORTS_H
 #define FLORIN_JEPSEN_REPORTS_H
 
