@@ -3687,6 +3687,7 @@ components:
         ledger_time: {$ref: "#/components/schemas/Time"}
         effect: {$ref: "#/components/schemas/SignedAmount"}
         detail: {type: string}
+        settle: {type: string, description: "The id of a settle that may have paid this win already. It is a hint: compare the rounds before you pay."}
         fields: {type: array, items: {type: string, enum: [outcome, type, player, currency, amount, bet, win]}}
         shard: {$ref: "#/components/schemas/ShardId"}
     StatementPreview:
@@ -4033,6 +4034,7 @@ components:
         subject: {type: string, description: "The key, principal, player, currency or node that it affected."}
         detail: {type: string, description: "The arguments without secrets, such as `role=provider principal=demo`."}
         outcome: {type: string, description: "`applied`, a rejection code, or `asked` for an operation recorded before it started."}
+        outcome_number: {type: integer, format: int64, description: "The outcome as the hash covers it; 0 for `applied` and `asked`. Several numbers can share one code. Absent from nodes before 0.4.0."}
         principal: {$ref: "#/components/schemas/Id"}
         role: {type: string, enum: [provider, gateway, platform, operator, auditor]}
         key: {$ref: "#/components/schemas/Id"}
@@ -4650,8 +4652,9 @@ components:
           maxItems: 5
           description: >-
             Requests and entries of the same player, type and amount, from seven days before the
-            request on. Approving a repeated request pays twice. Only a pending approval that is
-            read by its id has this.
+            request on. Settles, wins and corrections that pay the player count as one type, and
+            settles are searched for 90 days. Approving a repeated request pays twice. Only a
+            pending approval that is read by its id has this.
           items:
             type: object
             required: [status, at, id]
@@ -4659,6 +4662,7 @@ components:
               status: {type: string, enum: [pending, approved, booked]}
               at: {type: string, format: date-time}
               id: {type: string, description: The id of the operation or entry.}
+              type: {type: string, description: The type of the operation or entry.}
               provider: {type: string, description: The principal of a booked entry.}
               approval: {$ref: "#/components/schemas/Id"}
               requested_by: {$ref: "#/components/schemas/Id"}

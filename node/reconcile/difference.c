@@ -133,13 +133,34 @@ static const char *describe(const struct comparison *c, char text[static DETAIL_
     return c->ledger->in_period ? "booked partly outside the period" : "booked outside the period";
 }
 
+static void put_detail(struct row *r, const struct comparison *c)
+{
+    char buffer[DETAIL_MAX] = "", text[2 * DETAIL_MAX], amount[NANOS_TEXT_MAX];
+    const char *detail = describe(c, buffer), *separator = detail[0] != '\0' ? "; " : "";
+    const struct settle_hint *settle = c->settle;
+
+    if (settle != NULL) {
+        snprintf(text, sizeof text, "%s%spossibly paid already: %s paid %s for round %s", detail,
+                 separator, settle->names.id, nanos_format(settle->amount, r->scale, amount),
+                 settle->round);
+        detail = text;
+    } else if (c->settles_unknown) {
+        snprintf(text, sizeof text, "%s%snot all settles were searched; check the player's history",
+                 detail, separator);
+        detail = text;
+    }
+    put(r, "detail", detail, false);
+    if (r->format == AS_OBJECT && settle != NULL) {
+        put(r, "settle", settle->names.id, false);
+    }
+}
+
 static void put_fields(struct row *r, const struct comparison *c, bool by_round)
 {
     static const struct side absent;
     const struct side *file = c->file != NULL ? c->file : &absent;
     const struct side *ledger = c->ledger != NULL ? c->ledger : &absent;
     const struct item *f = &file->item, *l = &ledger->item;
-    char detail[DETAIL_MAX] = "";
 
     r->booked_type = l->type;
     put(r, "kind", finding_name(c->finding), false);
@@ -160,7 +181,7 @@ static void put_fields(struct row *r, const struct comparison *c, bool by_round)
              (struct side_keys){"ledger_amount", "ledger_bet", "ledger_win", "ledger_time"});
     put_amount(r, "effect", (c->mismatches & DIFFERS_CURRENCY) == 0,
                file->inside.net - ledger->inside.net);
-    put(r, "detail", describe(c, detail), false);
+    put_detail(r, c);
     if (r->format != AS_OBJECT) {
         r->w.out->len--; /* the last comma */
         bytes_append(r->w.out, "\r\n", 2);

@@ -92,6 +92,7 @@ static int load_ledger(struct run *run)
     }
     run->scanned_all = rc == 1;
     while ((rc = ledger->next(ledger, &record)) == 1) {
+        settles_note(run, &record);
         int listed = ledger_item(run, &record, &item);
 
         if (listed == 1 && needs_period(run)) {
@@ -126,6 +127,7 @@ int reconcile_run(const struct reconcile_request *request)
     sorter_close(run->items);
     sorter_close(run->differences);
     bytes_release(&run->buffer);
+    bytes_release(&run->settles.found);
     free(run);
     return rc;
 }

@@ -62,10 +62,15 @@ int result_add(struct run *run, const struct comparison *c)
     if (c->finding == MATCHED) {
         return 0;
     }
+    struct comparison hinted = *c;
+
+    if (settles_find(run, &hinted) != 0) {
+        return -1;
+    }
     bytes_clear(&run->buffer);
     sorter_append_number(&run->buffer, c->file != NULL ? c->file->item.position : UINT64_MAX);
     sorter_append_number(&run->buffer, c->ledger != NULL ? c->ledger->item.position : 0);
-    difference_render(run, c, scale, &run->buffer);
+    difference_render(run, &hinted, scale, &run->buffer);
     return sorter_add(run->differences, &run->buffer, &run->fault) == 0 ? 0
                                                                         : run_storage_failed(run);
 }

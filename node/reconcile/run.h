@@ -39,11 +39,26 @@ struct side {
     uint64_t partner; /* the position of the other side, if paired */
 };
 
+struct settle_hint {
+    struct item names; /* only its id, player and currency */
+    char round[RECORD_ID_MAX + 1];
+    nanos amount;
+    nanos left; /* what has been neither replaced nor voided */
+};
+
+struct settles {
+    struct bytes found; /* struct settle_hint, in ledger order */
+    uint64_t n_scanned; /* records of any kind */
+    bool scanned_later, incomplete;
+};
+
 struct comparison {
     enum finding finding;
     const struct side *file, *ledger; /* one may be NULL */
     unsigned mismatches;
-    uint64_t first_line, first_seq; /* DUPLICATED: the first occurrence, where known */
+    uint64_t first_line, first_seq;   /* DUPLICATED: the first occurrence, where known */
+    const struct settle_hint *settle; /* that may have paid the row's win, or NULL */
+    bool settles_unknown;             /* none was found, but not all were searched */
 };
 
 struct currency_total {
@@ -71,6 +86,7 @@ struct run {
     struct bytes buffer;
     char round[RECORD_ID_MAX + 1]; /* of the ledger record being translated */
     struct fault fault;
+    struct settles settles;
 
     uint64_t counts[FINDINGS];
     uint64_t rows, skipped, outside_period;
@@ -94,6 +110,10 @@ bool ledger_may_omit(const struct run *run, const struct item *row);
 
 /* match.c. Consumes run->items. */
 int match_items(struct run *run);
+
+/* settles.c. Every scanned record is noted. settles_find may start another scan of the ledger. */
+void settles_note(struct run *run, const struct record *r);
+int settles_find(struct run *run, struct comparison *c);
 
 /* skipped.c */
 void skipped_add(struct run *run, struct slice category, const struct item *row);

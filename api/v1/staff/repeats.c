@@ -4,14 +4,16 @@
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
 
-enum { LOOK_BACK_MS = 7 * 86400000, SHOWN_MAX = 5, ENTRIES_MAX = 1000 };
+/* A monthly statement can list a win as missing long after it was settled. */
+enum { LOOK_BACK_DAYS = 7, SETTLE_LOOK_BACK_DAYS = 90 };
+enum { SHOWN_MAX = 5, ENTRIES_MAX = LISTING_STEPS_MAX * QUERY_RECORDS_MAX };
 
 struct search {
     struct exchange *x;
     const struct decoded_approval *request;
-    uint64_t from_ms;
     bool in_ledger; /* an approved request of this type leaves an entry */
     unsigned n_shown;
+    bool failed; /* a visitor has set the problem */
 };
 
 int approval_decode(struct exchange *x, struct cursor *in, struct decoded_approval *d)
@@ -29,12 +31,25 @@ int approval_decode(struct exchange *x, struct cursor *in, struct decoded_approv
                : 0;
 }
 
+/* Staff can pay one missing win in either way, and the provider may have paid it too. */
+static bool may_pay_win(const struct command *c)
+{
+    return c->type == COMMAND_SETTLE || (c->type == COMMAND_CORRECTION && !c->negative);
+}
+
+static uint64_t days_before(const struct search *s, unsigned days)
+{
+    uint64_t at_ms = s->request->approval.requested_at_ms, span_ms = days * UINT64_C(86400000);
+
+    return at_ms > span_ms ? at_ms - span_ms : 0;
+}
+
 /* The other operations name a transaction or a round, and apply to it only once. */
 static bool is_repeatable(const struct decoded_approval *d)
 {
     const struct command *c = &d->operation;
 
-    return c->id.len > 0 && c->round.len == 0 && c->type != COMMAND_PAYMENT &&
+    return c->id.len > 0 && (c->round.len == 0 || may_pay_win(c)) && c->type != COMMAND_PAYMENT &&
            d->charge.player[0] != '\0';
 }
 
@@ -42,10 +57,11 @@ static bool is_repeatable(const struct decoded_approval *d)
 static bool is_alike(const struct decoded_approval *a, const struct decoded_approval *b)
 {
     const struct charged *x = a->charge.amounts, *y = b->charge.amounts;
+    bool same_kind = a->operation.type == b->operation.type &&
+                     a->operation.negative == b->operation.negative &&
+                     slice_equal(a->operation.game, b->operation.game);
 
-    return a->operation.type == b->operation.type &&
-           a->operation.negative == b->operation.negative &&
-           slice_equal(a->operation.game, b->operation.game) &&
+    return (same_kind || (may_pay_win(&a->operation) && may_pay_win(&b->operation))) &&
            a->charge.n_amounts == b->charge.n_amounts &&
            (a->charge.n_amounts == 0 ||
             (x->amount_minor == y->amount_minor && strcmp(x->currency, y->currency) == 0));
@@ -56,7 +72,8 @@ static void consider_request(struct search *s, const struct decoded_approval *ot
     const struct approval *a = &other->approval;
     struct writer *w = &s->x->w;
 
-    if (a->number == s->request->approval.number || a->requested_at_ms < s->from_ms ||
+    if (a->number == s->request->approval.number ||
+        a->requested_at_ms < days_before(s, LOOK_BACK_DAYS) ||
         (a->status != APPROVAL_PENDING && a->status != APPROVAL_APPROVED) ||
         !is_alike(s->request, other) || s->n_shown == SHOWN_MAX) {
         return;
@@ -66,6 +83,7 @@ static void consider_request(struct search *s, const struct decoded_approval *ot
     writer_put_string(w, "status", approval_status_name(a->status));
     render_put_time(w, "at", a->requested_at_ms);
     writer_put_text(w, "id", other->operation.id);
+    writer_put_string(w, "type", operation_name(&other->operation));
     writer_put_text(w, "approval", a->id);
     writer_put_text(w, "requested_by", a->requester);
     writer_close_map(w);
@@ -97,6 +115,27 @@ static int search_requests(struct search *s)
     return rc;
 }
 
+static void note_reversal(struct listing *l, const struct listed *listed)
+{
+    *(bool *)l->context = listed->item.name.len > 0;
+}
+
+/* A voided settle or a reversed win has paid nothing. */
+static bool was_taken_back(struct search *s, const struct record *r)
+{
+    bool reversed = false;
+    struct listing l;
+
+    if (r->type != COMMAND_SETTLE && r->type != COMMAND_WIN) {
+        return false;
+    }
+    listing_init(&l, s->x, LIST_RECORD);
+    l.context = &reversed;
+    l.query.seq = r->seq;
+    s->failed = s->failed || listing_run(&l, note_reversal) != 0;
+    return reversed;
+}
+
 static void consider_entry(struct listing *l, const struct listed *listed)
 {
     struct search *s = l->context;
@@ -107,7 +146,8 @@ static void consider_entry(struct listing *l, const struct listed *listed)
     if (r->verdict != VERDICT_APPLIED || s->n_shown == SHOWN_MAX ||
         r->requested_minor != s->request->charge.amounts[0].amount_minor ||
         (command_spec(c->type)->flow == FLOW_EITHER &&
-         c->negative != (r->debit.kind == ACCOUNT_PLAYER))) {
+         c->negative != (r->debit.kind == ACCOUNT_PLAYER)) ||
+        was_taken_back(s, r)) {
         return;
     }
     s->n_shown++;
@@ -115,11 +155,12 @@ static void consider_entry(struct listing *l, const struct listed *listed)
     writer_put_string(w, "status", "booked");
     render_put_time(w, "at", r->at_ms);
     writer_put_text(w, "id", r->id);
+    writer_put_string(w, "type", command_type_name(r->type));
     writer_put_text(w, "provider", r->principal);
     writer_close_map(w);
 }
 
-static int search_ledger(struct search *s, bool *incomplete)
+static int search_entries(struct search *s, enum command_type type, unsigned days, bool *incomplete)
 {
     struct listing l;
 
@@ -128,18 +169,32 @@ static int search_ledger(struct search *s, bool *incomplete)
     l.query.limit = ENTRIES_MAX;
     l.query.player = slice_of(s->request->charge.player);
     l.query.name = slice_of(s->request->charge.amounts[0].currency);
-    l.query.list.type = s->request->operation.type;
-    l.query.list.from_ms = s->from_ms;
+    l.query.list.type = type;
+    l.query.list.from_ms = days_before(s, days);
     int rc = listing_run(&l, consider_entry);
 
-    *incomplete = l.cursor_len > 0;
-    return rc;
+    *incomplete |= l.cursor_len > 0;
+    return s->failed ? -1 : rc;
+}
+
+/* Only the last LOOK_BACK_DAYS must be searched whole, or every keen player would get a warning. */
+static int search_ledger(struct search *s, bool *incomplete)
+{
+    const struct command *c = &s->request->operation;
+    bool ignored = false;
+
+    if (!may_pay_win(c)) {
+        return search_entries(s, c->type, LOOK_BACK_DAYS, incomplete);
+    }
+    return search_entries(s, COMMAND_SETTLE, SETTLE_LOOK_BACK_DAYS, &ignored) != 0 ||
+                   search_entries(s, COMMAND_CORRECTION, LOOK_BACK_DAYS, incomplete) != 0
+               ? -1
+               : search_entries(s, COMMAND_WIN, LOOK_BACK_DAYS, incomplete);
 }
 
 int repeats_write(struct exchange *x, const struct decoded_approval *request)
 {
-    uint64_t at_ms = request->approval.requested_at_ms;
-    struct search s = {x, request, .from_ms = at_ms > LOOK_BACK_MS ? at_ms - LOOK_BACK_MS : 0,
+    struct search s = {x, request,
                        .in_ledger = request->charge.n_amounts > 0 &&
                                     command_spec(request->operation.type)->flow != FLOW_UNRECORDED};
     bool incomplete = false;

@@ -51,10 +51,10 @@ static bool warn_of_duplicates(const json_t *approval)
     {
         bool is_request = json_object_get(each, "approval") != NULL;
 
-        ctl_fail(CTL_OK, "warning: possible duplicate of %s %s (%s, %s)",
+        ctl_fail(CTL_OK, "warning: possible duplicate of %s %s (%s %s, %s)",
                  is_request ? "approval" : "transaction",
                  ctl_text(each, is_request ? "approval" : "id"), ctl_text(each, "status"),
-                 ctl_text(each, "at"));
+                 ctl_text(each, "type"), ctl_text(each, "at"));
     }
     if (incomplete) {
         ctl_fail(CTL_OK, "warning: the player's history is too long to search for duplicates");

@@ -317,6 +317,38 @@ test('a pending approval names the requests and entries that it may repeat', asy
   assert.deepEqual(await Promise.all([first, second].map(repeated)), [undefined, [['booked', 'first']]]);
 });
 
+test('an approver is warned across settles, wins and corrections', async () => {
+  const [agent, player] = [await hire(home, '0'), await newPlayer('1000')];
+  const settle = (round, amount) => ({ ...correction(player, amount, round), provider: 'demo' });
+  const repeated = async (id) => (await read(home, id)).duplicates.map((each) => `${each.status} ${each.type}`);
+  const corrected = async (amount) => repeated(await agent.ask('corrections', correction(player, amount)));
+  const [paid, voided, asked, again] = ['paid', 'voided', 'asked', 'again'].map(unique);
+  for (const round of [paid, voided, asked, again]) await play('bets', player, '1', { round });
+  await home.ok('platform', 'POST', `/v1/rounds/${paid}/settle`, settle(paid, '360'));
+  await home.ok('platform', 'POST', `/v1/rounds/${voided}/settle`, settle(voided, '50'));
+  await home.ok('platform', 'POST', `/v1/transactions/${voided}:settle/void`, { provider: 'demo', reason: 'wrong' });
+  await play('wins', player, '70');
+  await home.ok('platform', 'POST', '/v1/corrections', correction(player, '80'));
+  assert.deepEqual(await corrected('360'), ['booked settle']);
+  assert.deepEqual(await corrected('-360'), []);
+  assert.deepEqual(await corrected('50'), []);
+  assert.deepEqual(await corrected('70'), ['booked win']);
+  assert.deepEqual(await repeated(await agent.ask(`rounds/${asked}/settle`, settle(asked, '80'))), ['booked correction']);
+  const waiting = await agent.ask(`rounds/${again}/settle`, settle(again, '90'));
+  assert.deepEqual([await corrected('90'), await repeated(waiting)], [['pending settle'], ['pending correction']]);
+});
+
+test('the audit log verifies after refusals that share their code with another', async () => {
+  const [agent, player] = [await hire(home, '0'), await newPlayer('10', 'home')];
+  await play('bets', player, '1', { round: 'r' });
+  const request = await agent.ask('rounds/r/void', { id: unique('v'), player, provider: 'demo', reason: 'stuck' });
+  await play('wins', player, '1', { round: 'r' });
+  assert.equal(outcome(await boss.approve(request)), 'stale');
+  const key = await home.ok('operator', 'POST', '/v1/keys', { principal: 'demo', role: 'provider' });
+  assert.ok((await home.request('operator', 'PATCH', `/v1/keys/${key.key}`, { scopes: ['read'] })).status >= 400);
+  assert.match(await home.ctlOk('audit', '--verify'), /^verified/m);
+});
+
 test('florinctl reports a pending operation, and decides approvals', async () => {
   const [agent, player] = [await hire(home, '0'), await newPlayer()];
   const as = ({ key, credential }, ...args) => home.ctl(...args, '--key-file', home.write(key, credential));

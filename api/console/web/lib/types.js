@@ -84,7 +84,7 @@
  *   decided_by?: string, decided_at?: string, decision_reason?: string, code?: string,
  *   shard?: string, duplicates?: Duplicate[], duplicates_incomplete?: boolean}} Approval
  * @typedef {{status: string, at: string, id: string, provider?: string, approval?: string,
- *   requested_by?: string}} Duplicate
+ *   requested_by?: string, type?: string}} Duplicate
  * @typedef {{id: string, ok: number, rejected: number, invalid: number, denied: number,
  *   throttled: number, failed: number}} Counts
  * @typedef {{node: number, since: string, principals: Counts[]}} RequestCounts
@@ -118,7 +118,7 @@
  * @typedef {{kind: string, currency: string, line?: number, seq?: number, id?: string,
  *   round?: string, type?: string, player?: string, effect?: string, detail?: string,
  *   fields?: string[], number?: number, resolved_by?: string, resolved_at?: string,
- *   note?: string} & {[K in `${'file' | 'ledger'}_${'amount' | 'bet' | 'win' | 'time'}`]?:
+ *   settle?: string, note?: string} & {[K in `${'file' | 'ledger'}_${'amount' | 'bet' | 'win' | 'time'}`]?:
  *   string}} Difference
  * @typedef {{provider?: string, gateway?: string, by: string, rows: number, skipped: number,
  *   outside_period: number, period_start?: string, period_end?: string, agrees: boolean, note?: string,

@@ -40,6 +40,13 @@ function subject({ provider, gateway, by }, { id, round, player, seq, fields }) 
 }
 
 /**
+ * @param {Reconciliation} result
+ * @param {Difference} difference
+ */
+const settleLink = ({ provider }, { settle, player }) =>
+  settle && (player ? transactionLink(settle, { provider, player }) : searchLink(settle));
+
+/**
  * @param {Difference} difference
  * @param {'file' | 'ledger'} side
  */
@@ -79,6 +86,7 @@ function inspect(result, differences, index, dialog = openDialog('Difference')) 
       ['Ledger', sideOf(difference, 'ledger')],
       ['Effect', effect && money(effect, currency)],
       ['Detail', detail],
+      ['Possibly paid by', settleLink(result, difference)],
       ['Resolved by', personLink(difference.resolved_by)],
       ['Resolved', time(difference.resolved_at)],
       ['Note', difference.note],
@@ -104,7 +112,8 @@ const resolution = ({ id }, difference) => difference.resolved_by
  */
 export const differenceTable = (result, rows, differences = rows) => table(rows, [
   'saved_at' in result && { title: 'No.', cell: (d) => d.number, class: 'num' },
-  { title: 'Kind', cell: (d) => badge(d.kind) },
+  { title: 'Kind', cell: (d) =>
+    [badge(d.kind), d.settle && div('muted', 'Possibly paid by ', settleLink(result, d))] },
   { title: label(result.by), cell: (d) => subject(result, d) },
   { title: 'Player', cell: (d) => playerLink(d.player), class: 'wide' },
   { title: 'Line', cell: (d) => d.line, class: 'num wide' },
