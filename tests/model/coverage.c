@@ -5,7 +5,7 @@
 
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/zone_rules.h"
-#include "tests/model/level3/rules.h"
+#include "tests/model/level4/rules.h"
 #include "tests/model/money_commands.h"
 
 struct situation {
@@ -56,6 +56,34 @@ static void count_situations(struct coverage *seen, struct model *m, const struc
     }
 }
 
+static void count_links(struct coverage *seen, struct model *m, const struct record *r)
+{
+    const struct m_note *note = &m->notes[r->seq - 1];
+    const struct m_bonus *spins = model_referenced(m, r->principal, r->player, r->spins);
+    const struct m_hold *hold =
+        r->type == COMMAND_WITHDRAW_CONFIRM || r->type == COMMAND_WITHDRAW_CANCEL
+            ? model_hold(m, r->principal, r->player, r->original)
+            : NULL;
+    const bool replaces = r->type == COMMAND_WIN && note->settle_seq != 0;
+    const struct situation links[LINKS] = {
+        {"settle replaced", replaces},
+        {"level 3 settle replaced", replaces && note->settle_seq <= m->level_3_seq},
+        {"win with a reference", spins != NULL && note->basis.is_spin},
+        {"reference of an ended bonus", spins != NULL && spins->state != BONUS_ACTIVE},
+        {"bonus lost with its deposit", takes_back_deposit(r->type) && r->bonus.id.len > 0},
+        {"several bonus stakes",
+         r->type == COMMAND_BET && note->bonus.seq != 0 && m->call.stakes_minor > r->amount_minor},
+        {"bonus bet in a session",
+         r->type == COMMAND_BET && note->bonus.seq != 0 && r->game.len == 0 && r->session.len > 0},
+        {"kept hold ended", hold != NULL && hold->kept},
+    };
+
+    for (size_t i = 0; i < LINKS; i++) {
+        seen->links[i].name = links[i].name;
+        seen->links[i].count += m->level_4 && links[i].met;
+    }
+}
+
 static bool has_suffix(struct slice id, const char *suffix)
 {
     return foreign_id_strip(&id, slice_of(suffix));
@@ -64,7 +92,7 @@ static bool has_suffix(struct slice id, const char *suffix)
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict)
 {
-    if (verdict != VERDICT_APPLIED || c->dry_run || m->level != FEATURE_LEVEL_MAX) {
+    if (verdict != VERDICT_APPLIED || c->dry_run || !m->level_3) {
         return;
     }
     seen->types[c->type] += c->type != COMMAND_HANDOVER || m->seq > m->call.seq_before;
@@ -76,6 +104,7 @@ void coverage_add(struct coverage *seen, struct model *m, const struct command *
         seen->replaced_deposits += has_suffix(m->records[i].id, "replaced");
         seen->replaced_charges += has_suffix(m->records[i].id, "gateway");
         seen->play_flags |= m->call.flags;
+        count_links(seen, m, &m->records[i]);
         if (m->notes[i].subject_seq != 0) {
             count_situations(seen, m, &m->records[i]);
         }
@@ -97,6 +126,12 @@ unsigned coverage_report_gaps(const struct coverage *seen)
     }
     printf(", deposit replaced %" PRIu64 ", charge replaced %" PRIu64 "\n", seen->replaced_deposits,
            seen->replaced_charges);
+    for (size_t i = 0; i < LINKS; i++) {
+        printf("%s%s %" PRIu64, i == 0 ? "model: at level 4: " : ", ", seen->links[i].name,
+               seen->links[i].count);
+        gaps += seen->links[i].count == 0;
+    }
+    printf("\n");
     for (unsigned i = 0; i <= UINT8_MAX; i++) {
         if ((is_money_command(i) || i == COMMAND_APPROVE || i == COMMAND_REJECT) &&
             seen->types[i] == 0) {

@@ -1,29 +1,30 @@
-/* Counts what a run saw applied at the newest feature level, so that a new money command, payment
+/* Counts what a run saw applied from feature level 3 on, so that a new money command, payment
  * event or play flag cannot be left out of the model. Zero-initialize; one thread. */
 #ifndef FLORIN_MODEL_COVERAGE_H
 #define FLORIN_MODEL_COVERAGE_H
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23 };
+enum { SITUATIONS = 23, LINKS = 8 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */
     uint64_t payment_events[UINT8_MAX + 1];
     uint64_t replaced_deposits, replaced_charges; /* of staff, by a gateway's event */
     unsigned play_flags;
-    struct {
+    struct counted {
         const char *name;
         uint64_t count;
-    } situations[SITUATIONS]; /* hard combinations of rules */
+    } situations[SITUATIONS];    /* hard combinations of rules */
+    struct counted links[LINKS]; /* the rules of level 4; each must occur */
 };
 
 /* Counts the command that the model has just decided. */
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict);
 
-/* Prints the situations' counts, and a line for each command, event or flag that was never applied.
- * Returns the number of those. */
+/* Prints the situations' counts, and a line for each command, event, flag or link that was never
+ * applied. Returns the number of those. */
 unsigned coverage_report_gaps(const struct coverage *seen);
 
 #endif

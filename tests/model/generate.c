@@ -184,6 +184,8 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_VOID, g->staff, generator_review},
         {COMMAND_ROUND_VOID, g->staff / (g->tight ? 6 : 3), generator_round_close},
         {COMMAND_SETTLE, g->level_3 ? g->staff : 0, generator_settle},
+        {COMMAND_SETTLE_FINAL, g->level_4 ? g->staff / 4 : 0, generator_settle_final},
+        {COMMAND_PLAYER_UPDATE, g->level_4 ? g->holds / 8 : 0, generator_lock},
         {COMMAND_BONUS_GRANT, bonuses, generator_bonus},
         {COMMAND_BONUS_END, bonuses / 3, generator_forfeit},
         {COMMAND_BONUS_EXPIRE, bonuses / 30, generator_expire},
@@ -228,6 +230,7 @@ void generator_command(struct generator *g, struct command *c)
     generator_extend(g, c);
     generator_aim_at_bonus(g, c);
     generator_aim_at_settle(g, c);
+    generator_link(g, c);
     name_own_gateway(c);
     generator_staff(g, c);
     generator_actor(g, c);
@@ -245,7 +248,8 @@ static const struct command *repeat(struct generator *g)
     const struct command *earlier = g->made[g->n_made - 1 - back];
     struct command c;
 
-    if (earlier->type == COMMAND_ADJUST) { /* only an item */
+    /* An adjustment is only an item, and level 4 has no merges. */
+    if (earlier->type == COMMAND_ADJUST || (earlier->type == COMMAND_MERGE && g->level_4)) {
         return repeat(g);
     }
     if (generator_percent(g, 30)) { /* our own nodes send it again */
@@ -288,7 +292,7 @@ static const struct command *next_command(struct generator *g)
 
         made = g->late[i];
         g->late[i] = g->late[--g->n_late];
-        return made;
+        return made->type == COMMAND_MERGE && g->level_4 ? next_command(g) : made;
     }
     if (g->n_made > 0 && generator_percent(g, g->repeat_percent)) {
         return repeat(g);
@@ -406,6 +410,15 @@ static void character(struct generator *g, size_t n)
         (generator_percent(g, 25)
              ? 0
              : chance_below(&g->chance, (unsigned)(generator_percent(g, 70) ? n / 3 : 2 * n) + 1));
+    g->level_4_step =
+        g->level_3_step +
+        (generator_percent(g, 20)
+             ? 0
+             : chance_below(&g->chance, (unsigned)(generator_percent(g, 60) ? n / 2 : 3 * n) + 1));
+    if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
+        g->holds = 80;
+        g->session_commands = 30;
+    }
     g->time_ms = 1700000000000u + (chance_next(&g->chance) >> 28);
 }
 

@@ -29,19 +29,20 @@ struct generator {
 
     size_t upgrade_step;        /* at or beyond the script's end: it stays at level 1 */
     size_t level_3_step;        /* likewise; if equal, level 2 is skipped */
+    size_t level_4_step;        /* likewise */
     unsigned long_percent;      /* ids that need level 2 */
     unsigned reference_percent; /* steps of a play that have a reference */
     unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
     unsigned bonuses;                          /* a weight from level_3 on */
     unsigned bonus_rounds; /* the first of a few rounds that are newer than most bonuses */
     bool level_2; /* set a little before the upgrade, so that some commands come too early */
-    bool level_3; /* likewise */
+    bool level_3, level_4; /* likewise */
 
     /* All that were made so far, those held back too. */
     const struct command **made;
     size_t n_made, made_room;
     size_t n_sent; /* n_made when the last step was complete */
-    size_t n_old;  /* made before the upgrade to level 3; 0 until then */
+    size_t n_old;  /* made before the newest upgrade above level 2; 0 until then */
     size_t past;   /* if not 0, the next command continues what was recent at this n_made */
     const struct command *payment; /* the newest payment event that brought money, as a deposit */
     const struct command *charge;  /* likewise, the refund or dispute last reported or reversed */
@@ -144,6 +145,14 @@ void generator_protection(struct generator *g, struct command *c);
 void generator_settle(struct generator *g, struct command *c);
 /* Now and then directs a new command at a recent settle, or gives it an if_seq. */
 void generator_aim_at_settle(struct generator *g, struct command *c);
+
+/* level4/generate.c */
+void generator_settle_final(struct generator *g, struct command *c);
+void generator_lock(struct generator *g, struct command *c);
+/* May add a reference or a deposit, and then moves the grant to that deposit's wallet. */
+void generator_link_terms(struct generator *g, struct command *c, struct bonus_terms *terms);
+/* Gives some wins a reference, and directs some chargebacks at the deposit of a bonus. */
+void generator_link(struct generator *g, struct command *c);
 
 /* bonus/generate.c */
 void generator_bonus(struct generator *g, struct command *c);

@@ -34,7 +34,7 @@ static void alter_stake(struct generator *g, struct command *c)
         break;
     case 5: /* a bet becomes a win; a win, a bet */
         c->type = win ? COMMAND_BET : COMMAND_WIN;
-        c->bet = (struct slice){0};
+        c->bet = c->spins = (struct slice){0};
         c->win_kind = WIN_PLAIN;
         break;
     default:
@@ -139,6 +139,9 @@ void generator_alter(struct generator *g, struct command *c)
 {
     c->claim_epoch = 0;
     c->resent = false;
+    if (c->spins.len > 0 && generator_percent(g, 30)) {
+        c->spins = slice_of("other");
+    }
     if (c->type == COMMAND_PLAY) {
         generator_alter_play(g, c);
     }

@@ -6,9 +6,9 @@
  * and the episode's number. After every command both outcomes must be the same in every field, and
  * the engine's invariants must hold; at the end of an episode the whole ledger, all balances,
  * histories and transactions are compared, the engine is audited from the ground up, restarted, and
- * compared once more. Most episodes upgrade to levels 2 and 3 on the way. At the first difference
- * of an episode its commands are shrunk to a few that still show one, and these are said in the
- * words of the scenario tables. */
+ * compared once more. Most episodes upgrade to levels 2, 3 and 4 on the way. At the first
+ * difference of an episode its commands are shrunk to a few that still show one, and these are said
+ * in the words of the scenario tables. */
 #include <inttypes.h>
 
 #include "tests/model/compare.h"

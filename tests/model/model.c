@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "statemachine/types/level.h"
-#include "tests/model/bonus/rules.h"
+#include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
 
@@ -327,6 +327,9 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_SETTLE:
         model_settle(m, c, o);
         break;
+    case COMMAND_SETTLE_FINAL:
+        model_settle_final(m, c, o);
+        break;
     case COMMAND_BONUS_GRANT:
     case COMMAND_BONUS_END:
     case COMMAND_WEIGHTS_CREATE:
@@ -342,9 +345,12 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_UPGRADE:
         m->level_1_seq = m->level_2 ? m->level_1_seq : m->seq;
         m->level_2_seq = m->level_3 ? m->level_2_seq : m->seq;
+        m->level_3_seq = m->level_4 ? m->level_3_seq : m->seq;
         m->level = c->scale > m->level ? c->scale : m->level;
         m->level_2 = true;
         m->level_3 = m->level >= FEATURE_LEVEL_3;
+        m->level_4 = m->level >= FEATURE_LEVEL_4;
+        model_keep_waiting_holds(m);
         break;
     case COMMAND_RESTORE:
     case COMMAND_OPEN:

@@ -67,7 +67,7 @@ struct m_player {
     uint64_t block_until_ms;
     uint32_t reminder_s;
     struct slice password_hash;
-    bool frozen, closed;
+    bool frozen, closed, withdrawals_locked;
     struct slice metadata, time_zone, zone_rules;
     const struct m_rule_set *rule_set, *former[MODEL_RULE_SETS + 1]; /* NULL: none */
     unsigned n_former;
@@ -108,6 +108,7 @@ struct m_bonus {
     enum bonus_state state;
     bool queued; /* for expiry, whatever its state */
     int64_t value, required, wagered;
+    uint64_t deposit_seq; /* that earned it, or 0 */
     uint64_t expires_at_ms, ended_at_ms;
 };
 
@@ -196,6 +197,7 @@ struct m_round {
 struct m_hold {
     bool exists;
     bool ended; /* confirmed or cancelled */
+    bool kept;  /* someone tried to confirm it */
     struct slice player, currency, gateway;
     int64_t minor;
     uint64_t expires_at_ms;
@@ -254,8 +256,8 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq;
     unsigned level;
-    bool level_2, level_3;             /* or higher */
-    uint64_t level_1_seq, level_2_seq; /* the last record before each upgrade */
+    bool level_2, level_3, level_4;                 /* or higher */
+    uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
     bool begins_entry;        /* the next command is the first of its log entry */
@@ -302,6 +304,7 @@ struct model {
     struct m_context {
         enum command_type type;
         unsigned flags;         /* of a play */
+        wide_sum stakes_minor;  /* of all bets of an atomic command or play */
         bool has_fees;          /* an atomic command that pays as much as its adjustments take */
         bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
         bool in_doubt;          /* ... or has a rollback that undoes nothing */
@@ -486,6 +489,10 @@ void model_decline(struct model *m, struct deed *d, enum verdict verdict, struct
 
 void model_atomic(struct model *m, const struct command *c, struct m_outcome *o);
 void model_end_hold(struct model *m, const struct command *c, struct outcome *o);
+/* The hold that a confirmation or cancellation names, or NULL. */
+struct m_hold *model_named_hold(struct model *m, const struct command *c);
+/* After an attempt to confirm: from level 4 on, an open hold then never expires. h may be NULL. */
+void model_keep_hold(struct model *m, struct m_hold *h);
 void model_create(struct model *m, const struct command *c, struct outcome *o);
 void model_update(struct model *m, const struct command *c, struct outcome *o);
 void model_player_update(struct model *m, const struct command *c, struct outcome *o);

@@ -259,6 +259,21 @@ static bool decide_items(struct model *m, void *context)
     return true;
 }
 
+static wide_sum stakes_of(struct model *m, const struct command *c)
+{
+    wide_sum sum = 0;
+
+    for (const struct command_item *item = c->items; item < c->items + c->n_items; item++) {
+        int64_t minor;
+
+        if (item->type == COMMAND_BET &&
+            decimal_to_minor(item->amount, model_currency(m, c->currency)->scale, &minor) == 0) {
+            sum += minor;
+        }
+    }
+    return sum;
+}
+
 void model_atomic(struct model *m, const struct command *c, struct m_outcome *out)
 {
     struct atomic_run run = {.c = c, .out = out};
@@ -270,6 +285,7 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
         return;
     }
     model_plan_fees(m, c, &fees);
+    m->call.stakes_minor = stakes_of(m, c);
     mark = model_try(m);
     begin_items(m, c);
     if (!model_net(m, c->player, decide_items, &run)) {

@@ -370,6 +370,9 @@ enum verdict model_decide(struct model *m, struct deed *d)
     if (player->frozen && (stakes || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
         return VERDICT_PLAYER_FROZEN;
     }
+    if (player->withdrawals_locked && c->type == COMMAND_WITHDRAW) {
+        return VERDICT_WITHDRAWALS_LOCKED;
+    }
     if (restrictions && player->closed && new_play) {
         return VERDICT_PLAYER_CLOSED;
     }

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "tests/model/level2/rules.h"
+#include "tests/model/staff/rules.h"
 
 static bool holds_now(const struct model *m, const struct m_hold *h)
 {
@@ -89,11 +90,34 @@ static void again(struct model *m, const struct m_end *end, const struct command
     model_first_answer(m, &end->transaction, c->origin, o);
 }
 
-void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
+static const struct record *named_withdrawal(struct model *m, const struct command *c)
 {
     const struct m_transaction *t = model_payment(m, c, c->original, false);
-    const struct record *w = t == NULL || t->seq == 0 ? NULL : &m->records[t->seq - 1];
-    struct m_hold *h = w == NULL ? NULL : model_hold(m, w->principal, w->player, w->id);
+
+    return t == NULL || t->seq == 0 ? NULL : &m->records[t->seq - 1];
+}
+
+struct m_hold *model_named_hold(struct model *m, const struct command *c)
+{
+    const struct record *w = named_withdrawal(m, c);
+
+    return w == NULL ? NULL : model_hold(m, w->principal, w->player, w->id);
+}
+
+void model_keep_hold(struct model *m, struct m_hold *h)
+{
+    if (m->level_4 && h != NULL && holds_now(m, h)) {
+        model_touch(m, h, sizeof *h);
+        h->kept = true;
+        h->expires_at_ms = UINT64_MAX;
+    }
+}
+
+void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
+{
+    const struct record *w = named_withdrawal(m, c);
+    struct m_hold *h = model_named_hold(m, c);
+    const bool confirms = c->type == COMMAND_WITHDRAW_CONFIRM;
     struct m_end *end;
     struct command full;
     struct deed d;
@@ -102,7 +126,7 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         o->verdict = VERDICT_UNKNOWN_TRANSACTION;
         return;
     }
-    end = model_end(m, w, c->type == COMMAND_WITHDRAW_CONFIRM ? "confirm" : "cancel");
+    end = model_end(m, w, confirms ? "confirm" : "cancel");
     if (end->transaction.seq != 0) {
         again(m, end, c, h, o);
         return;
@@ -111,17 +135,25 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
     if (given(c->amount) && (decimal_to_minor(c->amount, d.scale, &d.asked) != 0 || d.asked == 0 ||
                              d.asked > h->minor)) {
         o->verdict = VERDICT_BAD_AMOUNT;
+        model_keep_hold(m, h);
         return;
     }
     if (h->ended || (!holds_now(m, h) && m->phase == CLUSTER_OPEN)) {
         o->verdict = VERDICT_HOLD_CLOSED;
         return;
     }
-    if (c->type == COMMAND_WITHDRAW_CONFIRM && model_player(m, h->player)->frozen) {
-        model_decline(m, &d, VERDICT_PLAYER_FROZEN, o);
+    const struct m_player *p = model_player(m, h->player);
+
+    if (confirms && (p->frozen || p->withdrawals_locked)) {
+        model_keep_hold(m, h);
+        model_decline(m, &d, p->frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED, o);
         return;
     }
-    if (c->type == COMMAND_WITHDRAW_CONFIRM) {
+    if (!confirms && m->level_4 && model_confirmation_waits(m, h->player, w->id)) {
+        o->verdict = VERDICT_CONFIRMATION_WAITING;
+        return;
+    }
+    if (confirms) {
         o->verdict =
             holds_now(m, h) ? model_move(m, &d, d.debit, d.credit, d.asked) : model_pay(m, &d);
     }

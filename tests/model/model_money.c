@@ -100,7 +100,7 @@ void model_again(struct model *m, const struct m_transaction *t, const struct co
         bool by_rule_set = c->expires_s == 0 && h->expires_at_ms == UINT64_MAX &&
                            model_player(m, r->player)->had_rule_set;
 
-        if (h->expires_at_ms != hold_end_ms(c, r->at_ms) && !by_rule_set) {
+        if (h->expires_at_ms != hold_end_ms(c, r->at_ms) && !by_rule_set && !h->kept) {
             o->conflicts |= CONFLICT_EXPIRES_S;
         }
     }
@@ -334,6 +334,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .game = d->game.len > 0 ? d->game : c->game,
         .session = c->session,
         .bet = c->bet,
+        .spins = c->type == COMMAND_WIN ? c->spins : slice_of(""),
         .original = c->original,
         .gateway = c->gateway,
         .debit = d->debit,

@@ -86,6 +86,7 @@ static void say_money(FILE *out, const struct command *c)
     say(out, " game ", c->game);
     say(out, " session ", c->session);
     say(out, " bet ", c->bet);
+    say(out, " spins ", c->spins);
     if (c->win_kind != WIN_PLAIN) {
         fprintf(out, " kind %s", win_kind_name(c->win_kind));
     }
@@ -180,6 +181,9 @@ static void say_level_2(FILE *out, const struct command *c)
     if (c->sets & SET_FROZEN) {
         fprintf(out, " frozen %d", c->frozen);
     }
+    if (c->sets & SET_WITHDRAWALS_LOCKED) {
+        fprintf(out, " withdrawals_locked %d", c->withdrawals_locked);
+    }
     if (c->sets & SET_REQUIRE_SESSION) {
         fprintf(out, " require_session %d", c->require_session);
     }
@@ -215,12 +219,15 @@ static void say_terms(FILE *out, struct slice encoded)
     say(out, " weights ", t.weights);
     say(out, " spins ", t.spins_provider);
     say(out, " game ", t.spins_game);
+    say(out, " reference ", t.spins_reference);
+    say(out, " deposit ", t.deposit_gateway);
+    say(out, " ", t.deposit_id);
 }
 
 void say_command(FILE *out, const struct command *c)
 {
     if (c->type <= COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE ||
-        c->type == COMMAND_BONUS_END) {
+        c->type == COMMAND_SETTLE_FINAL || c->type == COMMAND_BONUS_END) {
         say_money(out, c);
     } else if (c->type == COMMAND_BONUS_GRANT) {
         say_money(out, c);
@@ -280,6 +287,7 @@ void say_record(FILE *out, const struct record *r)
     say(out, " game ", r->game);
     say(out, " session ", r->session);
     say(out, " bet ", r->bet);
+    say(out, " spins ", r->spins);
     say(out, " original ", r->original);
     say(out, " gateway ", r->gateway);
     say(out, " actor ", r->actor);

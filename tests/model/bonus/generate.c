@@ -49,6 +49,7 @@ void generator_bonus_terms(struct generator *g, struct command *c)
         terms.spins_provider = generator_provider(g);
         terms.spins_game = generator_percent(g, 20) ? generator_game(g) : terms.spins_game;
     }
+    generator_link_terms(g, c, &terms);
     bonus_terms_append(&payload, &terms);
     c->payload = generator_bytes(g, payload.base, payload.len);
     bytes_release(&payload);

@@ -14,7 +14,9 @@ struct m_bonus *model_bonus(struct model *m, uint64_t grant_seq);
 uint64_t model_active_bonus(struct model *m, struct slice player, struct slice currency);
 /* The same, unless it is due. */
 uint64_t model_live_bonus(struct model *m, struct slice player, struct slice currency);
-/* The newest one with free spins, in any state, if its time is not over; or 0. */
+/* The newest one with free spins and no reference, in any state; or 0. */
+uint64_t model_last_spins_bonus(struct model *m, struct slice player, struct slice currency);
+/* The same, unless its time is over. */
 uint64_t model_spins_bonus(struct model *m, struct slice player, struct slice currency);
 struct bonus_balance model_bonus_balance(struct model *m, struct slice player,
                                          struct slice currency);

@@ -1,6 +1,5 @@
 /* How much of a bet or win belongs to a bonus, and what a reversal does to that. */
-#include "tests/model/bonus/rules.h"
-#include "tests/model/level3/rules.h"
+#include "tests/model/level4/rules.h"
 
 static const struct m_note *note_of(const struct model *m, const struct record *r)
 {
@@ -101,13 +100,16 @@ void model_split_bet(struct model *m, struct deed *d)
     }
     const struct m_bonus *b = model_bonus(m, seq);
     int64_t weight = model_weight(m, &b->terms, c);
-    int64_t most = b->terms.max_bet.digits > 0 ? b->terms.max_bet.digits : d->asked;
+    wide_sum stakes = m->level_4 && m->call.stakes_minor > 0 ? m->call.stakes_minor : d->asked;
+    bool too_high = b->terms.max_bet.digits > 0 && stakes > b->terms.max_bet.digits;
     int64_t cash = b->terms.bonus_first ? 0 : model_available(m, c->player, d->currency);
     int64_t part = smaller(d->asked - smaller(d->asked, cash),
                            model_bonus_balance(m, c->player, d->currency).funds_minor);
 
-    part = weight > 0 && d->asked <= most ? part : 0;
-    wide_sum counted = b->terms.counts_all ? smaller(d->asked, most) : part;
+    part = weight > 0 && !too_high ? part : 0;
+    wide_sum counted = !b->terms.counts_all ? part
+                       : too_high           ? (wide_sum)d->asked * b->terms.max_bet.digits / stakes
+                                            : d->asked;
 
     d->bonus = (struct m_shift){seq, .part = part, .staked = part,
                                 .wagered = b->required > 0 ? (int64_t)(counted * weight / 100) : 0};
@@ -234,7 +236,15 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
                                 (model_leg(m, c->principal, c->player, name).stake_minor > 0 ||
                                  (round->leg_since == 0 && round->bets > 0)));
     uint64_t spins = has_stake ? 0 : matching_spins(m, c);
+    uint64_t suspected = staked ? 0 : model_suspected_spins(m, c);
 
+    if (model_spins_of(m, c) != 0) {
+        d->basis = (struct m_basis){.fixed = {model_spins_of(m, c), 1, 1}, .is_spin = true};
+        return 0;
+    }
+    if (c->win_kind == WIN_PROMO) {
+        return last_leg(m, c, name).leg == 0 ? suspected : 0;
+    }
     d->basis = named                     ? note_of(m, bet)->basis
                : m->call.rebooks != NULL ? note_of(m, m->call.rebooks)->basis
                                          : last_leg(m, c, name);
@@ -249,12 +259,14 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
     if (d->basis.leg != 0) {
         return !once && is_in_doubt(m, c->player, d->basis.leg) ? d->basis.bonus_seq : 0;
     }
-    return !staked && c->win_kind == WIN_PLAIN ? model_live_bonus(m, c->player, d->currency) : 0;
+    uint64_t live = model_live_bonus(m, c->player, d->currency);
+
+    return !staked && c->win_kind == WIN_PLAIN && live != 0 ? live : suspected;
 }
 
 static bool is_plain_cash(const struct model *m, const struct deed *d)
 {
-    return m->bonuses.n == 0 || d->asked == 0 || d->c->win_kind == WIN_PROMO;
+    return m->bonuses.n == 0 || d->asked == 0;
 }
 
 bool model_may_follow(struct model *m, const struct deed *d, const struct record *settle)

@@ -1,6 +1,6 @@
 /* Grants, forfeits, expiry and game weights. */
 #include "statemachine/types/bonus/weights.h"
-#include "tests/model/bonus/rules.h"
+#include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
 
 struct m_bonus *model_bonus(struct model *m, uint64_t grant_seq)
@@ -18,7 +18,8 @@ static uint64_t newest(struct model *m, struct slice player, struct slice curren
         const struct m_bonus *b = m->bonuses.list[i]->object;
 
         if (b->seq > seq &&
-            (with_spins ? b->terms.spins_provider.len > 0 : b->state == BONUS_ACTIVE) &&
+            (with_spins ? b->terms.spins_provider.len > 0 && b->terms.spins_reference.len == 0
+                        : b->state == BONUS_ACTIVE) &&
             slice_equal(b->player, player) && slice_equal(b->currency, currency)) {
             seq = b->seq;
         }
@@ -40,6 +41,11 @@ uint64_t model_active_bonus(struct model *m, struct slice player, struct slice c
 uint64_t model_live_bonus(struct model *m, struct slice player, struct slice currency)
 {
     return unless_due(m, newest(m, player, currency, false));
+}
+
+uint64_t model_last_spins_bonus(struct model *m, struct slice player, struct slice currency)
+{
+    return newest(m, player, currency, true);
 }
 
 uint64_t model_spins_bonus(struct model *m, struct slice player, struct slice currency)
@@ -76,11 +82,13 @@ unsigned model_weight(struct model *m, const struct bonus_terms *terms, const st
     struct slice set = weights_of(m, terms->weights)->encoded;
     struct cursor in = cursor_of(set.base, set.len);
     unsigned percent = cursor_u8(&in);
+    const struct slice game =
+        m->level_4 && bet->game.len == 0 ? model_session(m, bet->session)->info.game : bet->game;
 
     while (in.left > 0) {
         const struct weight_rule rule = weight_rule_take(&in);
 
-        if (slice_equal(rule.provider, bet->principal) && slice_equal(rule.game, bet->game)) {
+        if (slice_equal(rule.provider, bet->principal) && slice_equal(rule.game, game)) {
             return rule.percent;
         }
         if (slice_equal(rule.provider, bet->principal) && rule.game.len == 0) {
@@ -266,11 +274,15 @@ static enum verdict check_names(struct model *m, struct deed *d, struct bonus_te
         model_principal(m, terms->spins_provider)->role != ROLE_PROVIDER) {
         return VERDICT_UNKNOWN_PROVIDER;
     }
-    if (named(m, c->player, c->id) != NULL) {
+    if (named(m, c->player, c->id) != NULL ||
+        model_referenced(m, terms->spins_provider, c->player, terms->spins_reference) != NULL) {
         return VERDICT_ALREADY_EXISTS;
     }
-    return terms->wagering > model_terms(m, model_player(m, c->player)).max_wagering
-               ? VERDICT_WAGERING_TOO_HIGH
+    if (terms->wagering > model_terms(m, model_player(m, c->player)).max_wagering) {
+        return VERDICT_WAGERING_TOO_HIGH;
+    }
+    return terms->deposit_id.len > 0 && model_grant_deposit(m, c->player, terms) == NULL
+               ? VERDICT_UNKNOWN_TRANSACTION
                : VERDICT_APPLIED;
 }
 
@@ -294,7 +306,7 @@ static enum verdict decide_grant(struct model *m, const struct deed *d)
     }
     return d->terms.wagering > 0 && model_live_bonus(m, c->player, c->currency) != 0
                ? VERDICT_BONUS_ACTIVE
-               : VERDICT_APPLIED;
+               : model_check_grant_deposit(m, d);
 }
 
 static void grant_again(struct model *m, const struct deed *d, struct outcome *o)
@@ -328,6 +340,7 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
     }
     if (o->verdict == VERDICT_APPLIED) {
         struct m_bonus *b = model_bonus(m, m->seq + 1);
+        const struct record *deposit = model_grant_deposit(m, c->player, &d.terms);
 
         model_touch(m, b, sizeof *b);
         *b = (struct m_bonus){m->seq + 1,
@@ -336,6 +349,7 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
                               d.terms,
                               BONUS_ACTIVE,
                               .expires_at_ms = m->clock_ms + 1000ULL * d.terms.expires_s,
+                              .deposit_seq = deposit != NULL ? deposit->seq : 0,
                               .queued = d.terms.wagering > 0};
         d.bonus =
             (struct m_shift){b->seq, d.terms.wagering == 0 ? BONUS_CONVERTED : 0, .part = d.asked,

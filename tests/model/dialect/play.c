@@ -232,6 +232,9 @@ void model_play(struct model *m, const struct command *c, struct outcome *o)
     if (o->verdict != VERDICT_APPLIED) {
         return;
     }
+    for (unsigned i = 0; i < p.steps.n; i++) {
+        m->call.stakes_minor += model_step_stake(m, &p.c, &p.steps.at[i]);
+    }
     decide_steps(m, &p);
     if (p.rejected != NULL) {
         o->verdict = p.rejected->outcome.verdict;

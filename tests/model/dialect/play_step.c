@@ -74,6 +74,13 @@ static struct amount step_amount(struct model *m, const struct command *c,
     return amount_of(step->amount, model_currency(m, c->currency)->scale);
 }
 
+int64_t model_step_stake(struct model *m, const struct command *c, const struct play_step *step)
+{
+    struct amount amount = amount_of(step->amount, model_currency(m, c->currency)->scale);
+
+    return step->type == COMMAND_BET && amount.fits ? amount.minor : 0;
+}
+
 static void to_native(struct model *m, const struct command *c, const struct play_step *step,
                       struct amount amount, struct command *native)
 {
@@ -98,6 +105,7 @@ static void to_native(struct model *m, const struct command *c, const struct pla
     native->session = first != NULL ? first->session : c->session;
     if (step->type == COMMAND_WIN) {
         native->bet = target_of(m, c, step);
+        native->spins = c->spins;
     }
     if (m->level_3 && first != NULL && step->kind == WIN_PROMO) {
         native->bet = first->bet;

@@ -97,6 +97,9 @@ void model_set_controls(struct model *m, const struct command *c)
     struct m_player *p = model_player(m, c->player);
 
     p->frozen = c->sets & SET_FROZEN ? c->frozen : p->frozen;
+    if (c->sets & SET_WITHDRAWALS_LOCKED) {
+        p->withdrawals_locked = c->withdrawals_locked;
+    }
     p->metadata = c->sets & SET_METADATA ? c->metadata : p->metadata;
     if (c->sets & SET_CURRENCIES) {
         p->n_currencies = c->n_currencies;

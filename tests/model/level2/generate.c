@@ -207,6 +207,8 @@ void generator_pressure(struct generator *g, struct command *c)
         c->require_session = generator_percent(g, 8);
         limit.amount.digits = 10 + chance_below(&g->chance, 40);
         c->max_wins[c->n_max_wins++] = limit;
+        c->review_settles =
+            g->model.level_3 && sets(g, c, SET_REVIEW_SETTLES, 50) && generator_percent(g, 15);
     }
 }
 
@@ -295,9 +297,10 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
         g->updates += g->tight ? 0 : chance_below(&g->chance, 20);
     }
     g->level_3 = step + EARLY_STEPS >= g->level_3_step;
-    if (step == g->level_3_step) {
+    g->level_4 = step + EARLY_STEPS >= g->level_4_step;
+    if (step == g->level_3_step || step == g->level_4_step) {
         g->n_old = g->n_made;
-        command_upgrade(c, FEATURE_LEVEL_3);
+        command_upgrade(c, step == g->level_4_step ? FEATURE_LEVEL_4 : FEATURE_LEVEL_3);
         return true;
     }
     if (step < g->upgrade_step || step > g->upgrade_step + SET_UP_STEPS) {

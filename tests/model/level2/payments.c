@@ -2,6 +2,7 @@
 #include "tests/model/level2/rules.h"
 
 #include "tests/model/dialect/rules.h"
+#include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
 
 const struct record *model_evidence(const struct model *m, const struct m_transaction *t)
@@ -112,7 +113,7 @@ const struct m_transaction *model_rebooked(struct model *m, const struct command
     return t;
 }
 
-static int64_t taken_from(struct model *m, uint64_t deposit_seq)
+int64_t model_taken_from(struct model *m, uint64_t deposit_seq)
 {
     int64_t taken = 0;
 
@@ -135,8 +136,8 @@ bool model_has_rebooked(struct model *m, const struct unallocated *payment, stru
 
     return m->level_3 && r != NULL && r->type == COMMAND_DEPOSIT &&
            !slice_equal(r->principal, c.gateway) && r->amount_minor == payment->amount_minor &&
-           slice_equal(r->currency, payment->currency) && taken_from(m, r->seq) < r->amount_minor &&
-           precedes_opening(m, r);
+           slice_equal(r->currency, payment->currency) &&
+           model_taken_from(m, r->seq) < r->amount_minor && precedes_opening(m, r);
 }
 
 const struct m_transaction *model_lookup(struct model *m, const struct query *q)
@@ -237,8 +238,9 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     if (!slice_equal(deposit->currency, c->currency)) {
         return VERDICT_CURRENCY_MISMATCH;
     }
-    taken = taken_from(m, t->seq);
+    taken = model_taken_from(m, t->seq);
     d->deposit_seq = t->seq;
+    model_forfeit_with_deposit(m, d);
     if (!command_has_amount(c)) {
         d->asked = deposit->amount_minor - smaller(taken, deposit->amount_minor);
     }

@@ -71,6 +71,8 @@ bool model_has_rebooked(struct model *m, const struct unallocated *payment, stru
 const struct m_transaction *model_lookup(struct model *m, const struct query *q);
 /* For a deed whose id has no record yet. */
 bool model_has_tombstone(struct model *m, const struct deed *d);
+/* What its refunds and chargebacks have taken and not returned. */
+int64_t model_taken_from(struct model *m, uint64_t deposit_seq);
 enum verdict model_decide_chargeback(struct model *m, struct deed *d);
 /* What has been reversed of a chargeback or refund. */
 int64_t model_returned(const struct model *m, const struct record *charge);

@@ -65,7 +65,8 @@ void generator_aim_at_settle(struct generator *g, struct command *c)
     if (!g->tight || !g->level_3) {
         return;
     }
-    const struct record *settle = generator_percent(g, 20) ? recent_settle(g) : NULL;
+    const struct record *settle =
+        generator_percent(g, c->type == COMMAND_SETTLE_FINAL ? 80 : 20) ? recent_settle(g) : NULL;
 
     if (settle != NULL && (c->type == COMMAND_WIN || c->type == COMMAND_ATOMIC)) {
         c->principal = settle->principal;
@@ -78,6 +79,10 @@ void generator_aim_at_settle(struct generator *g, struct command *c)
         if (c->type == COMMAND_WIN && generator_percent(g, 30)) {
             c->amount = (struct decimal){settle->amount_minor, settle->scale};
         }
+    } else if (settle != NULL && c->type == COMMAND_SETTLE_FINAL) {
+        c->provider = settle->principal;
+        c->player = settle->player;
+        c->round = settle->round;
     } else if (settle != NULL && c->type == COMMAND_ROLLBACK) {
         aim_at_follower(g, settle, c);
     } else if (settle != NULL && (c->type == COMMAND_VOID || c->type == COMMAND_WIN_RELEASE)) {
@@ -86,7 +91,8 @@ void generator_aim_at_settle(struct generator *g, struct command *c)
         c->original = generator_bytes(g, settle->id.base, settle->id.len);
         c->if_seq = c->type == COMMAND_VOID ? seen_seq(g, c->player, settle->round) : 0;
     }
-    if ((c->type == COMMAND_SETTLE || ends_round(c->type)) && generator_percent(g, 60)) {
+    if ((c->type == COMMAND_SETTLE || c->type == COMMAND_SETTLE_FINAL || ends_round(c->type)) &&
+        generator_percent(g, 60)) {
         c->if_seq = seen_seq(g, c->player, c->round);
     }
 }

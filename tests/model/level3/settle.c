@@ -1,5 +1,5 @@
 /* A missing win that staff pay, the wins that replace it, and if_seq. */
-#include "tests/model/bonus/rules.h"
+#include "tests/model/level4/rules.h"
 
 static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
 {
@@ -36,7 +36,7 @@ bool model_is_suspended(struct model *m, const struct record *settle)
 /* Whether the reversal of the win restores nothing by itself. */
 static bool defers(struct model *m, const struct record *win, const struct record *settle)
 {
-    if (!model_stands(m, settle) || model_unreplaced(m, settle, NULL) > 0) {
+    if (m->level_4 || !model_stands(m, settle) || model_unreplaced(m, settle, NULL) > 0) {
         return model_is_suspended(m, settle);
     }
     for (const struct record *r = newest_of(m, win->player); r != win; r = older_than(m, r)) {
@@ -351,11 +351,12 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         }
     }
     d->game = bet != NULL && bet->game.len > 0 ? bet->game : d->game;
-    d->only_for_minor = m->call.rebooks != NULL ? -1
-                                                : only_for(m, c, d->asked, opened_by,
-                                                           names_stake ? bet->seq : opened_by);
+    d->only_for_minor =
+        m->call.rebooks != NULL ? -1
+        : m->level_4            ? 0
+                     : only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
-        (!names_stake && has_unlike_bets(m, c))) {
+        (!m->level_4 && !names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
     }
     d->is_sole_play = is_sole_play(m, c, bet);
@@ -447,13 +448,16 @@ enum verdict model_replace(struct model *m, struct deed *d)
     const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
     const struct record *settle = model_standing_settle(m, c, bet != NULL ? bet->round : c->round);
-    bool follows = settle != NULL && is_for(m, d, settle) && !fits_another(m, d, settle) &&
+    bool follows = settle != NULL &&
+                   (m->level_4 ? model_is_settled_win(m, c, settle)
+                               : is_for(m, d, settle) && !fits_another(m, d, settle)) &&
                    model_may_follow(m, d, settle);
     int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
 
     d->settle_seq = follows ? settle->seq : 0;
     d->prepaid_minor = follows && model_win_is_held(m, settle) ? 0 : replaced;
-    bool in_doubt = d->asked > d->prepaid_minor && note_doubts(m, d);
+    bool in_doubt =
+        d->asked > d->prepaid_minor && (m->level_4 ? model_awaits_review(m, c) : note_doubts(m, d));
 
     d->withheld = in_doubt || replaced > 0;
     d->review_minor = in_doubt ? d->asked : d->review_minor;

@@ -139,7 +139,7 @@ enum verdict model_overdraw(struct model *m, struct deed *d)
                : VERDICT_APPLIED;
 }
 
-/* NULL for a play that books nothing. */
+/* NULL for a play that books nothing, and for what moves no money and has no id. */
 static uint64_t *place_in_list(struct model *m, const struct command *c)
 {
     if (c->type == COMMAND_PLAY) {
@@ -149,6 +149,9 @@ static uint64_t *place_in_list(struct model *m, const struct command *c)
             return listed(m, c, "", play_step_take(&steps).id);
         }
         return c->close_round && c->round.len > 0 ? listed(m, c, "finish", c->round) : NULL;
+    }
+    if (c->type == COMMAND_SETTLE_FINAL) {
+        return NULL;
     }
     if (c->type == COMMAND_PAYMENT) {
         return listed(m, c, (char[]){(char)('A' + c->payload.base[0]), '\0'}, c->id);

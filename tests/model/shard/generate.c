@@ -80,7 +80,7 @@ void generator_shard(struct generator *g, struct command *c)
     struct bytes payload = {0};
     struct claimed_id id;
 
-    if (m->level_3 && (c->type == COMMAND_BET || c->type == COMMAND_WIN) &&
+    if (m->level_3 && !g->level_4 && (c->type == COMMAND_BET || c->type == COMMAND_WIN) &&
         generator_percent(g, 3)) {
         adopt(g, c);
         return;

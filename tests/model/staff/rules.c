@@ -30,6 +30,35 @@ static enum approval_status status_now(const struct model *m, const struct m_app
                                                                               : a->status;
 }
 
+static bool is_waiting_confirmation(const struct model *m, const struct m_approval *a)
+{
+    return a->command->type == COMMAND_WITHDRAW_CONFIRM && status_now(m, a) == APPROVAL_PENDING;
+}
+
+bool model_confirmation_waits(struct model *m, struct slice player, struct slice id)
+{
+    for (uint64_t number = 1; number <= m->approvals.n; number++) {
+        const struct m_approval *a = model_approval(m, number);
+
+        if (is_waiting_confirmation(m, a) && slice_equal(a->shown.player, player) &&
+            slice_equal(a->command->original, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void model_keep_waiting_holds(struct model *m)
+{
+    for (uint64_t number = 1; number <= m->approvals.n; number++) {
+        const struct m_approval *a = model_approval(m, number);
+
+        if (is_waiting_confirmation(m, a)) {
+            model_keep_hold(m, model_named_hold(m, a->command));
+        }
+    }
+}
+
 static bool ends_assignment(const struct model *m, const struct record *r)
 {
     return r->type == COMMAND_UNALLOCATED && r->seq > 1 &&
@@ -52,7 +81,7 @@ static bool assigns_a_part(const struct model *m, const struct record *r)
 
 /* An assignment's second record only moves the same money out of the house's account. A
  * confirmation pays or releases the whole withdrawal. Free spins count with their cap, and a
- * withdrawal with what it forfeits. */
+ * withdrawal, refund or chargeback with what it forfeits. */
 static int64_t value_of(const struct model *m, const struct record *r)
 {
     const struct record *whole = r;
@@ -72,7 +101,8 @@ static int64_t value_of(const struct model *m, const struct record *r)
     if (r->type == COMMAND_ROLLBACK && r->credit.kind == ACCOUNT_PLAYER) {
         return r->requested_minor + MAX(r->bonus.won_minor, -r->bonus.won_minor);
     }
-    return whole->requested_minor + (r->type == COMMAND_WITHDRAW ? r->bonus.amount_minor : 0);
+    return whole->requested_minor +
+           (r->type == COMMAND_WITHDRAW || takes_back_deposit(r->type) ? r->bonus.amount_minor : 0);
 }
 
 static void add_record(const struct model *m, struct m_effect *e, const struct record *r)
@@ -174,7 +204,7 @@ static bool same_name(struct model *m, const struct command *a, const struct com
     }
     return a->type == b->type && slice_equal(a->original, b->original) &&
            slice_equal(a->provider, b->provider) && slice_equal(a->gateway, b->gateway) &&
-           slice_equal(a->player, b->player);
+           slice_equal(a->player, b->player) && slice_equal(a->round, b->round);
 }
 
 static bool same_decimal(struct decimal a, struct decimal b)
@@ -271,8 +301,8 @@ static uint64_t seen_seq(m_rule *rule, struct model *m, const struct command *c,
 {
     struct command guarded;
 
-    if (c->if_seq != 0 ||
-        (c->type != COMMAND_VOID && c->type != COMMAND_ROUND_VOID && c->type != COMMAND_SETTLE)) {
+    if (c->if_seq != 0 || (c->type != COMMAND_VOID && c->type != COMMAND_ROUND_VOID &&
+                           c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL)) {
         return c->if_seq;
     }
     for (uint64_t seq = model_player(m, player)->last_seq; seq > 0;
@@ -295,6 +325,9 @@ static void wait_for_approval(m_rule *rule, struct model *m, const struct comman
         const struct m_approval *a = model_approval(m, number);
 
         own += status_now(m, a) == APPROVAL_PENDING && slice_equal(a->requester, requester);
+    }
+    if (c->type == COMMAND_WITHDRAW_CONFIRM) {
+        model_keep_hold(m, model_named_hold(m, c));
     }
     if (c->type == COMMAND_OPENING_BALANCE || own == PENDING_PER_PRINCIPAL_MAX) {
         o->verdict = c->type == COMMAND_OPENING_BALANCE ? VERDICT_ALLOWANCE_EXCEEDED

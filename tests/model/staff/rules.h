@@ -34,6 +34,10 @@ struct m_approval {
 /* Numbers count from 1 to m->approvals.n. */
 struct m_approval *model_approval(struct model *m, uint64_t number);
 
+/* Whether a confirmation of the player's withdrawal with this id awaits approval. */
+bool model_confirmation_waits(struct model *m, struct slice player, struct slice id);
+void model_keep_waiting_holds(struct model *m);
+
 /* `rule` decides a command as if there were no allowances. */
 void model_within_allowance(m_rule *rule, struct model *m, const struct command *c,
                             struct m_outcome *out);

@@ -1,0 +1,88 @@
+/* The commands and fields of level 4. References are few, so that wins and grants share them. */
+#include "tests/model/generate.h"
+
+#include "tests/model/level4/rules.h"
+
+static struct slice any_reference(struct generator *g)
+{
+    return generator_text(g, "spins%u", g->bonus_rounds / 4 + chance_below(&g->chance, 3));
+}
+
+/* Often the reference of a bonus that was granted, however long ago. */
+static void add_spins(struct generator *g, struct command *c)
+{
+    const struct table *bonuses = &g->model.bonuses;
+
+    c->spins = any_reference(g);
+    for (unsigned looks = 0; looks < 8 && bonuses->n > 0 && generator_percent(g, 90); looks++) {
+        const struct m_bonus *b =
+            bonuses->list[chance_below(&g->chance, (unsigned)bonuses->n)]->object;
+
+        if (b->terms.spins_reference.len > 0 && slice_equal(b->player, c->player)) {
+            c->spins = b->terms.spins_reference;
+        }
+    }
+}
+
+void generator_link_terms(struct generator *g, struct command *c, struct bonus_terms *terms)
+{
+    if (!g->level_4) {
+        return;
+    }
+    const struct command *deposit =
+        generator_percent(g, 30) ? g->payment : generator_earlier(g, COMMAND_DEPOSIT);
+
+    if (terms->spins_provider.len > 0 && generator_percent(g, 60)) {
+        terms->spins_reference = any_reference(g);
+    }
+    if (deposit != NULL && deposit->gateway.len > 0 && generator_percent(g, 60)) {
+        terms->deposit_gateway = deposit->gateway;
+        terms->deposit_id = deposit->id;
+        if (deposit->player.len > 0 && generator_percent(g, 90)) {
+            c->player = deposit->player;
+            c->currency = deposit->currency;
+        }
+    }
+}
+
+/* Takes back the deposit of the player's live bonus. */
+static void aim_at_deposit(struct generator *g, struct command *c)
+{
+    uint64_t live = model_live_bonus(&g->model, c->player, c->currency);
+    const struct m_bonus *b = live != 0 ? model_bonus(&g->model, live) : NULL;
+
+    if (b != NULL && b->deposit_seq != 0) {
+        c->gateway = b->terms.deposit_gateway;
+        c->original = b->terms.deposit_id;
+        c->principal = generator_reporter(g, c->gateway);
+    }
+}
+
+void generator_settle_final(struct generator *g, struct command *c)
+{
+    generator_round_close(g, c);
+    c->id = slice_of(NULL);
+    c->provider = c->principal;
+    generator_by_staff(g, c);
+}
+
+void generator_lock(struct generator *g, struct command *c)
+{
+    c->player = generator_player(g);
+    c->sets = SET_WITHDRAWALS_LOCKED;
+    c->withdrawals_locked = generator_percent(g, 30);
+    c->reason = slice_of("review");
+}
+
+void generator_link(struct generator *g, struct command *c)
+{
+    if (!g->level_4 || g->bonuses == 0) {
+        return;
+    }
+    if ((c->type == COMMAND_WIN || c->type == COMMAND_ATOMIC || c->type == COMMAND_PLAY) &&
+        generator_percent(g, 15)) {
+        add_spins(g, c);
+    } else if (takes_back_deposit(c->type) && generator_percent(g, 50)) {
+        aim_at_deposit(g, c);
+    }
+}

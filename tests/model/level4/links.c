@@ -1,0 +1,89 @@
+/* What a grant can name: the provider's free spins, and the deposit that earned it. */
+#include "tests/model/level4/rules.h"
+
+const struct m_bonus *model_referenced(struct model *m, struct slice provider, struct slice player,
+                                       struct slice reference)
+{
+    for (size_t i = 0; reference.len > 0 && i < m->bonuses.n; i++) {
+        const struct m_bonus *b = m->bonuses.list[i]->object;
+
+        if (slice_equal(b->terms.spins_reference, reference) && slice_equal(b->player, player) &&
+            slice_equal(b->terms.spins_provider, provider)) {
+            return b;
+        }
+    }
+    return NULL;
+}
+
+uint64_t model_spins_of(struct model *m, const struct command *win)
+{
+    const struct m_bonus *b = model_referenced(m, win->principal, win->player, win->spins);
+
+    return b != NULL && slice_equal(b->currency, win->currency) ? b->seq : 0;
+}
+
+bool model_spins_mismatch(struct model *m, const struct command *win)
+{
+    const struct m_bonus *b = model_referenced(m, win->principal, win->player, win->spins);
+
+    return b != NULL && !slice_equal(b->currency, win->currency);
+}
+
+uint64_t model_suspected_spins(struct model *m, const struct command *win)
+{
+    if (!m->level_4 || (win->win_kind != WIN_FREESPIN && win->spins.len == 0)) {
+        return 0;
+    }
+    uint64_t last = model_last_spins_bonus(m, win->player, win->currency);
+    uint64_t live = model_live_bonus(m, win->player, win->currency);
+
+    if (last != 0 || live == 0 || win->spins.len > 0) {
+        return last;
+    }
+    return slice_equal(model_bonus(m, live)->terms.spins_provider, win->principal) ? live : 0;
+}
+
+const struct record *model_grant_deposit(struct model *m, struct slice player,
+                                         const struct bonus_terms *terms)
+{
+    const struct command gateway = {COMMAND_REFUND, .principal = terms->deposit_gateway,
+                                    .player = player, .gateway = terms->deposit_gateway};
+    const struct table_key key = table_key2(terms->deposit_gateway, terms->deposit_id);
+
+    if (terms->deposit_id.len == 0) {
+        return NULL;
+    }
+    const struct unallocated *assigned = table_at(&m->unallocated, &key);
+    const struct m_transaction *t = model_payment(
+        m, &gateway, assigned->deposit.len > 0 ? assigned->deposit : terms->deposit_id, true);
+    const struct record *r = t == NULL ? NULL : model_evidence(m, t);
+
+    return r != NULL && slice_equal(r->player, player) ? r : NULL;
+}
+
+enum verdict model_check_grant_deposit(struct model *m, const struct deed *grant)
+{
+    const struct record *deposit = model_grant_deposit(m, grant->c->player, &grant->terms);
+    unsigned holds;
+
+    if (deposit == NULL) {
+        return VERDICT_APPLIED;
+    }
+    if (deposit->type != COMMAND_DEPOSIT || deposit->verdict != VERDICT_APPLIED ||
+        !slice_equal(deposit->currency, grant->currency) || model_taken_from(m, deposit->seq) > 0) {
+        return VERDICT_INVALID_DEPOSIT;
+    }
+    model_held(m, grant->c->player, grant->currency, &holds);
+    return holds > 0 ? VERDICT_WITHDRAWAL_PENDING : VERDICT_APPLIED;
+}
+
+void model_forfeit_with_deposit(struct model *m, struct deed *d)
+{
+    uint64_t seq = model_live_bonus(m, d->c->player, d->currency);
+
+    if (seq != 0 && model_bonus(m, seq)->deposit_seq == d->deposit_seq) {
+        d->bonus =
+            (struct m_shift){seq, BONUS_FORFEITED,
+                             .part = model_bonus_balance(m, d->c->player, d->currency).funds_minor};
+    }
+}

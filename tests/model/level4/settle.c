@@ -1,0 +1,89 @@
+/* Which win a settle has paid, and the settle whose win will never come. */
+#include "tests/model/level4/rules.h"
+
+static bool is_final(struct model *m, const struct record *settle)
+{
+    return model_end(m, settle, "final")->transaction.seq != 0;
+}
+
+static bool has_bet_after(struct model *m, const struct record *settle, uint64_t seq)
+{
+    for (const struct record *r = newest_of(m, settle->player); r != NULL && r->seq > seq;
+         r = older_than(m, r)) {
+        if (r->type == COMMAND_BET && slice_equal(r->principal, settle->principal) &&
+            slice_equal(r->round, settle->round) && model_stands(m, r)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool model_is_settled_win(struct model *m, const struct command *credit,
+                          const struct record *settle)
+{
+    if (credit->type != COMMAND_WIN || credit->win_kind == WIN_PROMO || is_final(m, settle) ||
+        model_principal(m, credit->principal)->policy.review_settles) {
+        return false;
+    }
+    const struct record *named = model_named_bet(m, credit);
+    const struct record *paid = settle->bet.len > 0 ? model_record(m, credit, settle->bet) : NULL;
+
+    if (credit->bet.len == 0) {
+        return !has_bet_after(m, settle, paid != NULL ? paid->seq : settle->seq);
+    }
+    return named != NULL && (paid != NULL ? named == paid : named->seq < settle->seq);
+}
+
+bool model_awaits_review(struct model *m, const struct command *credit)
+{
+    if (!model_principal(m, credit->principal)->policy.review_settles) {
+        return false;
+    }
+    for (const struct record *r = newest_of(m, credit->player); r != NULL; r = older_than(m, r)) {
+        if (r->type == COMMAND_SETTLE && slice_equal(r->principal, credit->principal) &&
+            slice_equal(r->currency, credit->currency) && !is_final(m, r) &&
+            model_unreplaced(m, r, NULL) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const struct record *newest_settle(struct model *m, const struct command *c)
+{
+    const struct record *r = newest_of(m, c->player);
+
+    while (r != NULL && !(r->type == COMMAND_SETTLE && slice_equal(r->principal, c->provider) &&
+                          slice_equal(r->round, c->round))) {
+        r = older_than(m, r);
+    }
+    return r;
+}
+
+void model_settle_final(struct model *m, const struct command *c, struct outcome *o)
+{
+    const struct record *settle = newest_settle(m, c);
+    struct command full;
+
+    if (!model_staff_known(m, c)) {
+        o->verdict = VERDICT_UNKNOWN_PROVIDER;
+        return;
+    }
+    if (settle == NULL) {
+        o->verdict = model_round(m, c->provider, c->player, c->round)->exists
+                         ? VERDICT_INVALID_STATE
+                         : VERDICT_UNKNOWN_ROUND;
+        return;
+    }
+    struct deed d = model_follow_up(c, settle, model_end(m, settle, "final"), &full);
+
+    if (d.own->seq != 0) {
+        model_first_answer(m, d.own, c->origin, o);
+        return;
+    }
+    d.asked = model_unreplaced(m, settle, NULL);
+    o->verdict = d.asked == 0 ? VERDICT_INVALID_STATE : model_guard(m, c, c->player, c->round);
+    if (o->verdict == VERDICT_APPLIED) {
+        model_write_down(m, &d, VERDICT_APPLIED, o);
+    }
+}
