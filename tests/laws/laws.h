@@ -12,12 +12,14 @@ struct property {
     const char *name;
     /* Starts from a random world, and calls `upgrade` before the commands that it judges. */
     void (*run)(struct trial *t);
+    unsigned level; /* the only one that has these rules, or 0 */
 };
 
-#define PROPERTY(function)                                                                         \
+#define PROPERTY_AT(only, function)                                                                \
     {                                                                                              \
-#function, function                                                                        \
+        .name = #function, .run = function, .level = only                                          \
     }
+#define PROPERTY(function) PROPERTY_AT(0, function)
 
 struct law {
     const char *name;
@@ -53,6 +55,12 @@ void events_after_settle(struct trial *t);
 void missing_wins(struct trial *t);
 /* bonus/reuse.c: a property of law_wagering. */
 void reused_round(struct trial *t);
+/* links/: properties of level 4, for law_owed, law_wagering and law_protection. */
+void settle_or_win(struct trial *t);
+void spins_follow_their_reference(struct trial *t);
+void bonus_ends_with_its_deposit(struct trial *t);
+void stakes_count_together(struct trial *t);
+void paid_out_stays_held(struct trial *t);
 
 extern const struct law law_undo, law_netting, law_delivery, law_owed, law_protection,
     law_allowance, law_wagering;

@@ -1,7 +1,8 @@
 /* laws TRIALS SEED [PROPERTY]
  *
- * Runs each property with the seeds from SEED on. A full run also shows that the properties can
- * fail: each law must reject the rules of level 2 and, with -DFLORIN_MUTANTS, its injected bugs. */
+ * Runs each property with the seeds from SEED on: odd ones at level 4, even ones at level 3. A full
+ * run also shows that the properties can fail: each law must reject the rules of level 2 and, with
+ * -DFLORIN_MUTANTS, its injected bugs. */
 #include "tests/laws/laws.h"
 
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
@@ -17,6 +18,18 @@ static struct trial *run_trial(const struct property *p, const struct plan *plan
     world_create(t);
     p->run(t);
     return t;
+}
+
+/* Returns false if the property does not exist at the plan's level. */
+static bool choose_level(const struct property *p, struct plan *plan)
+{
+    if (plan->level == FEATURE_LEVEL_2) {
+        return p->level <= FEATURE_LEVEL_3;
+    }
+    plan->level = p->level != 0         ? p->level
+                  : plan->seed % 2 == 1 ? FEATURE_LEVEL_4
+                                        : FEATURE_LEVEL_3;
+    return true;
 }
 
 static bool holds(const struct property *p, const struct plan *plan, struct tally *tally)
@@ -61,7 +74,7 @@ static bool check(const struct law *law, const struct property *p, struct plan p
     for (uint64_t i = 0; i < trials; i++, plan.seed++) {
         uint64_t checks = tally->checks;
 
-        if (!holds(p, &plan, tally)) {
+        if (choose_level(p, &plan) && !holds(p, &plan, tally)) {
             report_violation(law, p, plan);
             return false;
         }
@@ -81,7 +94,7 @@ static bool detects(const struct law *law, struct plan plan, uint64_t trials, co
 
     for (uint64_t i = 0; i < trials; i++, plan.seed++) {
         for (const struct property *p = law->properties; p->name != NULL; p++) {
-            if (!holds(p, &plan, &ignored)) {
+            if (choose_level(p, &plan) && !holds(p, &plan, &ignored)) {
                 printf("laws: \"%s\" detects %s (%s, seed %llu)\n", law->name, what, p->name,
                        (unsigned long long)plan.seed);
                 return true;

@@ -59,6 +59,13 @@ static unsigned order_free(const struct books *before, const struct books *after
     return clamped ? EVERYTHING & ~(USAGE(STAKED) | USAGE(LOST)) : EVERYTHING;
 }
 
+/* Exception: a new split counts towards the loss limit in the period of its stake, which may be
+ * over while that of a win is not. Returns the figures that then depend on the order. */
+static unsigned split_across_periods(struct trial *t, uint64_t began_ms, uint64_t seq)
+{
+    return t->run.memory.time_ms > began_ms && bonus_named_since(t, seq) ? USAGE(LOST) : 0;
+}
+
 static void list_in_any_order(struct trial *t)
 {
     bool with_refunds = one_in(t, 3);
@@ -73,10 +80,7 @@ static void list_in_any_order(struct trial *t)
     struct books before = books_now(t);
     bool accepted = deliver(t, rollback_list(t, PLAY, p.ids, n));
     struct books first = books_now(t);
-    /* Exception: a new split counts towards the loss limit in the period of its stake, which may be
-     * over while that of a win is not. */
-    unsigned uncounted =
-        t->run.memory.time_ms > began_ms && bonus_named_since(t, seq) ? USAGE(LOST) : 0;
+    unsigned uncounted = split_across_periods(t, began_ms, seq);
 
     sometimes(t, rise(t, &before, SHORTFALL) < 0, "a list that the house covers");
     sometimes(t, rise(t, &before, DEBT) > 0, "a list that leaves debt");
@@ -140,6 +144,7 @@ static void only_the_net_can_be_short(struct trial *t)
 
 static void void_equals_lists(struct trial *t)
 {
+    uint64_t began_ms = t->run.memory.time_ms, seq = machine_sequence(t->run.memory.machine);
     struct played rounds[2];
     bool accepted = true;
 
@@ -164,7 +169,8 @@ static void void_equals_lists(struct trial *t)
     bool wins_first = policy_of(t, "game").settlement == SETTLEMENT_ONCE; /* only in a list */
 
     expect_books(t, accepted ? &after : &before,
-                 wins_first ? order_free(&before, &after) : EVERYTHING);
+                 wins_first ? order_free(&before, &after) & ~split_across_periods(t, began_ms, seq)
+                            : EVERYTHING);
 }
 
 const struct law law_netting = {

@@ -179,5 +179,6 @@ const struct law law_owed = {
     {PROPERTY(rejected_win), PROPERTY(rejected_rollback), PROPERTY(rejected_payment_event),
      PROPERTY(rejected_platform_report), PROPERTY(accepted_bet_can_end),
      PROPERTY(received_payment_is_booked), PROPERTY(other_rejections_are_final),
-     PROPERTY(wins_after_settle), PROPERTY(missing_wins)},
+     PROPERTY(wins_after_settle), PROPERTY_AT(FEATURE_LEVEL_3, missing_wins),
+     PROPERTY_AT(FEATURE_LEVEL_4, settle_or_win)},
 };

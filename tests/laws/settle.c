@@ -31,15 +31,16 @@ static int64_t settle(struct trial *t, struct books *before)
     return paid ? amount * minor_per_unit(t) : 0;
 }
 
-/* The same. Exception: an earlier win of `game`, or a correction of the same amount, can keep later
- * wins from replacing it. */
+/* The same. Exception at level 3: an earlier win of `game`, or a correction of the same amount, can
+ * keep later wins from replacing it. */
 static int64_t replaceable_settle(struct trial *t, struct books *before)
 {
     struct fixture *f = &t->run.memory;
     int64_t minor = settle(t, before);
     struct record r = {.previous = machine_sequence(f->machine)};
 
-    while (r.previous != 0 && state_record(&f->machine->state, r.previous, &r, &f->fault) == 0) {
+    while (t->run.level < FEATURE_LEVEL_4 && r.previous != 0 &&
+           state_record(&f->machine->state, r.previous, &r, &f->fault) == 0) {
         if (((r.type == COMMAND_WIN || r.type == COMMAND_ADJUST) &&
              slice_is(r.principal, "game")) ||
             (r.type == COMMAND_CORRECTION && r.amount_minor == minor)) {
@@ -127,7 +128,7 @@ void undo_replaced_settle(struct trial *t)
     if (one_in(t, 2)) {
         spend(t);
     }
-    /* After either, a rollback restores nothing. */
+    /* After a void a rollback restores nothing, and at level 3 also after a stray win. */
     const bool is_voided = one_in(t, 2);
 
     deliver(t,
@@ -145,8 +146,13 @@ void undo_replaced_settle(struct trial *t)
     /* Exception: a stake may have converted a bonus, whose cash repays debt too. */
     expect(t, t->has_bonuses || !is_voided || rise(t, &spent, DEBT) == repaid,
            "the debt that a settle repaid comes back once");
-    expect(t, is_voided || (rise(t, &spent, WORTH) == 0 && rise(t, &spent, SHORTFALL) == 0),
-           "a held settle takes the place of its wins, and the house pays nothing");
+    /* Exception: each bonus part is rounded down, so a restored settle's may exceed its wins'. */
+    const int64_t rounding = t->has_bonuses && t->run.level >= FEATURE_LEVEL_4 ? n : 0;
+
+    expect(t,
+           is_voided || (rise(t, &spent, WORTH) == -rise(t, &spent, SHORTFALL) &&
+                         llabs(rise(t, &spent, SHORTFALL)) <= rounding),
+           "a settle takes the place of its wins, and the house pays nothing");
     sometimes(t, n > 1 && repaid > 0 && rise(t, &spent, SHORTFALL) != 0,
               "a settle that repaid debt is spent, and replaced by several wins");
 }

@@ -244,6 +244,12 @@ void upgrade(struct trial *t)
     raise_level(t, t->plan->level);
 }
 
+void upgrade_partly(struct trial *t)
+{
+    raise_level(t, t->plan->level > FEATURE_LEVEL_3 && one_in(t, 2) ? FEATURE_LEVEL_3
+                                                                    : t->plan->level);
+}
+
 void forget(struct trial *t, unsigned from, unsigned to)
 {
     struct fixture *f = &t->run.memory;

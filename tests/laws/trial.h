@@ -81,6 +81,8 @@ void optional(struct trial *t, const char *pattern, ...) PATTERN;
 
 /* Raises the feature level to the plan's, unless that has happened. */
 void upgrade(struct trial *t);
+/* The same, but may stop at level 3, so that level 4 inherits its state. */
+void upgrade_partly(struct trial *t);
 
 /* Rebuilds the state as if the commands in lines [from, to) had never been sent. */
 void forget(struct trial *t, unsigned from, unsigned to);

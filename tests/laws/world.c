@@ -87,10 +87,15 @@ struct text any_grant(struct trial *t, const char *id)
     return expand(
         t,
         "bonus %s office ann @ {$ wagering {0|1|1|1|2|10} {cap $|}|$ wagering 3|"
-        "{0|$} wagering {1|5} cap $ spins game {game slots||}} for {7200|31000000|31000000} "
+        "{0|$} wagering {1|5} cap $ spins game {game slots||} %s} for {7200|31000000|31000000} "
         "{spend bonus_first|} {counts all||} {on_withdrawal keep|} {max_bet $||} "
         "{weights w||}",
-        id);
+        id, t->run.level >= FEATURE_LEVEL_4 ? "{reference s{1|2}|}" : "");
+}
+
+const char *any_spins(const struct trial *t)
+{
+    return t->run.level >= FEATURE_LEVEL_4 ? "{spins s{1|2}|}" : "";
 }
 
 static void bonus_event(struct trial *t)
@@ -98,9 +103,9 @@ static void bonus_event(struct trial *t)
     unsigned earlier = chance_below(&t->chance, t->n_events);
 
     optional(t,
-             "{%s|forfeit h%u office ann|win h& game ann @ $ kind freespin {game slots|}|"
+             "{%s|forfeit h%u office ann|win h& game ann @ $ kind freespin {game slots|} %s|"
              "bet h& other ann @ $ round h&\n{win h&w other ann @ $ round h&|}}",
-             any_grant(t, "h&").chars, earlier);
+             any_grant(t, "h&").chars, earlier, any_spins(t));
 }
 
 static void any_event(struct trial *t)
@@ -123,7 +128,7 @@ void history(struct trial *t, unsigned most)
 {
     for (unsigned n = chance_below(&t->chance, most + 1); n > 0; n--) {
         if (one_in(t, 16)) {
-            upgrade(t);
+            upgrade_partly(t);
         }
         if (one_in(t, 8)) {
             swap_currencies(t);
@@ -150,7 +155,7 @@ void world_create(struct trial *t)
     }
     t->has_bonuses = one_in(t, 3) && t->plan->level >= FEATURE_LEVEL_3;
     if (one_in(t, 4) || (t->has_bonuses && one_in(t, 2))) {
-        upgrade(t);
+        upgrade_partly(t);
     }
     for (unsigned i = 0; i < COUNT_OF(cast); i++) {
         submit(t, "%s", cast[i]);
@@ -168,7 +173,7 @@ void world_create(struct trial *t)
                 "{deposit h-jpy ann JPY {200|400} via bank|win h-jpy other ann JPY 200|}");
     history(t, 10);
     if (t->has_bonuses && !one_in(t, 4)) {
-        upgrade(t);
+        upgrade_partly(t);
         optional(t, "%s", any_grant(t, "h0").chars);
     }
 }

@@ -25,6 +25,8 @@ int64_t minor_per_unit(const struct trial *t); /* of the trial's currency */
 /* A line that grants a bonus with random terms. Free spins are at `game`, perhaps only in `slots`.
  */
 struct text any_grant(struct trial *t, const char *id);
+/* A pattern that, from level 4 on, may give a win the reference of such a grant. */
+const char *any_spins(const struct trial *t);
 /* In percent, for a bonus that has weights. */
 unsigned weight_of(struct slice provider, struct slice game);
 

@@ -123,9 +123,10 @@ static void read_win(struct trial *t, struct bounds *b, struct entry *win, const
     }
     for (struct entry *e = b->entries; e < win; e++) {
         staked |= is_stake_of(e, win);
-        spins = e->terms.spins_provider.len > 0 ? e : spins;
+        spins = e->terms.spins_provider.len > 0 && e->reference[0] == '\0' ? e : spins;
+        win->bonus = r->spins.len > 0 && slice_is(r->spins, e->reference) ? e : win->bonus;
     }
-    if (staked) {
+    if (staked || win->bonus != NULL) {
         return;
     }
     if (r->win_kind == WIN_FREESPIN && spins != NULL && r->at_ms < spins->expires_at_ms &&
@@ -187,6 +188,7 @@ static void read_record(struct trial *t, struct bounds *b, const struct record *
         read_rollback(b, e, r);
     } else if (r->type == COMMAND_BONUS_GRANT) {
         e->terms = r->terms;
+        copy_name(e->reference, r->terms.spins_reference);
         e->expires_at_ms = r->at_ms + UINT64_C(1000) * r->terms.expires_s;
         e->met = r->terms.wagering == 0;
     } else {

@@ -27,6 +27,7 @@ struct entry {
     bool promo, by_own_bet, is_late;
     /* Of a grant. */
     struct bonus_terms terms; /* its texts say only whether they are present */
+    char reference[BOUNDS_NAME_MAX];
     uint64_t expires_at_ms;
     bool ended, met;
 };

@@ -1,5 +1,5 @@
 /* A provider that uses one round id for every play and closes it after each. Bonuses come and go,
- * wins go missing or are rolled back, and staff settle.
+ * wins go missing or are rolled back, and at level 3 staff settle.
  *
  * The test is that provider, so it knows which stakes earned each win without any notion of legs.
  * From the ledger it takes only how each stake was paid. */
@@ -115,6 +115,9 @@ static void settle(struct trial *t, struct casino *c, unsigned amount)
 {
     struct record r;
 
+    if (t->run.level >= FEATURE_LEVEL_4) { /* see links/settle.c */
+        return;
+    }
     optional(t, "{do office void provider=game player=ann original=m%u:settle reason=x||}",
              c->settle_id);
     if (book(t,

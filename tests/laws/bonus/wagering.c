@@ -75,6 +75,7 @@ static void play(struct trial *t, struct table *s, bool may_bet, bool stray_wins
     } else if (kind >= 7 && s->n > 0) {
         revise(t, s);
     } else if (stray_wins && one_in(t, 4)) {
+        place = expand(t, "%s %s", place.chars, any_spins(t));
         optional(t, "%s", win(t, any_route(t), id, any_amount(t), place.chars, "").chars);
         s->n++;
     } else if (s->last_bet > 0) {
@@ -202,5 +203,7 @@ const struct law law_wagering = {
     "bonus funds must be wagered",
     {MUTANT_KEEP_SPLIT, MUTANT_SKIP_CAP},
     {PROPERTY(cash_within_bounds), PROPERTY(no_cash_from_bonus_alone), PROPERTY(undo_grant),
-     PROPERTY(reused_round)},
+     PROPERTY(reused_round), PROPERTY_AT(FEATURE_LEVEL_4, spins_follow_their_reference),
+     PROPERTY_AT(FEATURE_LEVEL_4, bonus_ends_with_its_deposit),
+     PROPERTY_AT(FEATURE_LEVEL_4, stakes_count_together)},
 };
