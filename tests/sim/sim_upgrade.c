@@ -195,6 +195,7 @@ void upgrade_start(struct world *w)
         uint64_t *at_us = w->upgrade->activate_at_us;
         uint64_t pause_us = random_below(&w->random, w->profile.trouble_us / 3 * 2);
 
+        pause_us /= level == FEATURE_LEVEL_4 ? 1 : 2;
         at_us[level] = at_us[level - 1] + (random_chance(&w->random, 300) ? 0 : pause_us);
     }
     world_schedule(w, 0, (struct event){.run = submit});

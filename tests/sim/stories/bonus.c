@@ -1,27 +1,35 @@
 /* A bonus and two rounds of one bet and one win each. The story has a player of its own, because a
- * bonus changes how every bet and withdrawal of its player is decided. */
+ * bonus changes how every bet and withdrawal of its player is decided. If it is linked, the grant
+ * names the deposit, which may be charged back, and the first win is one of its free spins. */
 #include <sys/param.h>
 
 #include "tests/sim/stories/story.h"
 
 /* A win follows its bet. The first slot has the player's creation, and the second the bonus. */
-enum { PLAYER, BONUS, BET, WIN, PLAYED_BET, PLAYED_WIN, DEPOSIT, UNDO_BET, UNDO_WIN };
+enum { PLAYER, BONUS, BET, WIN, PLAYED_BET, PLAYED_WIN, DEPOSIT, UNDO_BET, UNDO_WIN, CHARGEBACK };
 enum { CAP_MINOR = 500 };
 
 static const struct message {
     enum command_type type;
     unsigned slot;
 } messages[] = {
-    {COMMAND_BET, BET},           {COMMAND_PLAY, PLAYED_BET},
-    {COMMAND_DEPOSIT, DEPOSIT},   {COMMAND_WIN, WIN},
-    {COMMAND_PLAY, PLAYED_WIN},   {COMMAND_ROLLBACK, UNDO_BET},
-    {COMMAND_ROLLBACK, UNDO_WIN}, {COMMAND_BONUS_GRANT, BONUS},
-    {COMMAND_BONUS_END, BONUS},   {COMMAND_BONUS_EXPIRE, BONUS},
+    {COMMAND_BET, BET},
+    {COMMAND_PLAY, PLAYED_BET},
+    {COMMAND_DEPOSIT, DEPOSIT},
+    {COMMAND_WIN, WIN},
+    {COMMAND_PLAY, PLAYED_WIN},
+    {COMMAND_ROLLBACK, UNDO_BET},
+    {COMMAND_ROLLBACK, UNDO_WIN},
+    {COMMAND_BONUS_GRANT, BONUS},
+    {COMMAND_BONUS_END, BONUS},
+    {COMMAND_BONUS_EXPIRE, BONUS},
+    {COMMAND_CHARGEBACK, CHARGEBACK},
 };
 
 /* Bets often need the bonus and complete its wagering. No win is held. */
 static int64_t amount_of(const struct story *s, unsigned slot)
 {
+    slot = slot == CHARGEBACK ? DEPOSIT : slot;
     int64_t minor = s->slots[slot].amount_minor;
 
     return slot == BONUS ? 400 + minor / 5 : slot == DEPOSIT ? 1 + minor / 8 : 1 + minor / 3;
@@ -32,10 +40,14 @@ static struct bonus_terms terms_of(const struct story *s)
     int64_t random = s->slots[BONUS].amount_minor;
 
     return (struct bonus_terms){.expires_s = random % 5 < 3 ? 1 : 3600,
-                                .wagering = random % 7 == 0 ? 0 : 1,
+                                .wagering = random % 7 == 0 && !s->linked ? 0 : 1,
                                 .bonus_first = s->variant,
                                 .counts_all = random % 2 == 0,
-                                .max_conversion = {CAP_MINOR, 2}};
+                                .max_conversion = {CAP_MINOR, 2},
+                                .spins_provider = slice_of(s->linked ? SIM_DIALECT_PROVIDER : ""),
+                                .spins_reference = slice_of(s->linked ? s->name : ""),
+                                .deposit_gateway = slice_of(s->linked ? "bank" : ""),
+                                .deposit_id = slice_of(s->linked ? s->ids[DEPOSIT] : "")};
 }
 
 static unsigned original_of(unsigned slot)
@@ -68,9 +80,13 @@ static void write_message(const struct story *s, unsigned number, struct command
     /* Little is learned before the player and the bonus exist. */
     if (!s->slots[PLAYER].decided) {
         m = (struct message){COMMAND_PLAYER_CREATE, PLAYER};
+    } else if (s->linked && !s->slots[DEPOSIT].decided) {
+        m = (struct message){COMMAND_DEPOSIT, DEPOSIT};
     } else if (!s->slots[BONUS].decided && number % 4 != 3) {
         m = (struct message){COMMAND_BONUS_GRANT, BONUS};
-    } else if (m.type == COMMAND_BONUS_END && s->slots[PLAYER].amount_minor % 3 != 0) {
+    } else if (m.type == COMMAND_CHARGEBACK
+                   ? !s->linked
+                   : m.type == COMMAND_BONUS_END && s->slots[PLAYER].amount_minor % 3 != 0) {
         m.type = COMMAND_BONUS_EXPIRE; /* most bonuses run their course */
     }
     c->type = m.type;
@@ -95,8 +111,11 @@ static void write_message(const struct story *s, unsigned number, struct command
     if (m.type == COMMAND_ROLLBACK) {
         c->amount = (struct decimal){0};
         c->original = slice_of(s->ids[original_of(m.slot)]);
-    } else if (m.type == COMMAND_DEPOSIT) {
+    } else if (m.type == COMMAND_DEPOSIT || m.type == COMMAND_CHARGEBACK) {
         c->principal = c->gateway = slice_of("bank");
+        c->original = slice_of(m.type == COMMAND_CHARGEBACK ? s->ids[DEPOSIT] : "");
+    } else if (m.type == COMMAND_WIN) {
+        c->spins = terms.spins_reference;
     } else if (m.type == COMMAND_BONUS_GRANT) {
         bonus_terms_append(payload, &terms);
     }
@@ -112,7 +131,8 @@ static void add_up(const struct story *s, struct position *p)
 {
     int64_t value = amount_of(s, BONUS);
 
-    p->net_minor = stands(&s->slots[DEPOSIT]) ? amount_of(s, DEPOSIT) : 0;
+    p->net_minor =
+        stands(&s->slots[DEPOSIT]) && !stands(&s->slots[CHARGEBACK]) ? amount_of(s, DEPOSIT) : 0;
     for (unsigned slot = BET; slot <= PLAYED_WIN; slot++) {
         int64_t sign = !stands(&s->slots[slot]) ? 0 : slot == bet_of(slot) ? -1 : 1;
 
@@ -139,7 +159,7 @@ static enum verdict bet(struct turn *t, unsigned slot)
         own->bonus_minor = terms.bonus_first ? MIN(amount, p->bonus_minor) : lacking;
         own->wagered_minor = terms.counts_all ? amount : own->bonus_minor;
         if (own->wagered_minor + (stands(other) ? other->wagered_minor : 0) >=
-            amount_of(s, BONUS)) {
+            amount_of(s, BONUS) + (s->linked ? s->slots[WIN].bonus_minor : 0)) {
             s->bonus = BONUS_CONVERTED;
         }
     }
@@ -158,6 +178,9 @@ static enum verdict decide_once(struct turn *t, struct message m)
         if (t->position.net_minor < 0) {
             return VERDICT_PLAYER_IN_DEBT;
         }
+        if (stands(&s->slots[CHARGEBACK])) {
+            return VERDICT_INVALID_DEPOSIT;
+        }
         s->bonus = terms_of(s).wagering == 0 ? BONUS_CONVERTED : BONUS_ACTIVE;
         s->expires_at_ms = t->outcome->at_ms + UINT64_C(1000) * terms_of(s).expires_s;
     } else if (m.type == COMMAND_ROLLBACK) {
@@ -165,6 +188,11 @@ static enum verdict decide_once(struct turn *t, struct message m)
         s->slots[original_of(m.slot)].reversed = true;
     } else if (m.slot == bet_of(m.slot)) {
         return bet(t, m.slot);
+    } else if (m.slot == CHARGEBACK) {
+        s->ended = s->bonus == BONUS_ACTIVE && !t->bonus_is_due; /* with its deposit */
+        s->bonus = s->ended ? BONUS_FORFEITED : s->bonus;
+    } else if (m.slot == WIN && s->linked && s->bonus != 0) {
+        own->bonus_minor = amount_of(s, WIN);
     } else if (m.slot != DEPOSIT) {
         own->bonus_minor = amount_of(s, m.slot) * stake->bonus_minor / amount_of(s, m.slot - 1);
     }
@@ -182,7 +210,9 @@ static enum verdict forfeit(struct story *s)
 static enum verdict decide(struct turn *t, unsigned number)
 {
     enum command_type type = t->command->type;
-    struct message m = {type, type == COMMAND_BONUS_GRANT ? BONUS : messages[number].slot};
+    struct message m = {type, type == COMMAND_BONUS_GRANT ? BONUS
+                              : type == COMMAND_DEPOSIT   ? DEPOSIT
+                                                          : messages[number].slot};
     struct slot *slots = t->story->slots;
     enum verdict verdict = VERDICT_APPLIED;
 
@@ -190,7 +220,7 @@ static enum verdict decide(struct turn *t, unsigned number)
         return story_create(t, PLAYER);
     }
     if (type == COMMAND_BONUS_END) {
-        verdict = t->bonus_is_due ? VERDICT_INVALID_STATE : forfeit(t->story);
+        verdict = t->bonus_is_due || t->story->ended ? VERDICT_INVALID_STATE : forfeit(t->story);
     } else if (type != COMMAND_BONUS_EXPIRE) {
         verdict = slots[m.slot].decided ? slots[m.slot].verdict : decide_once(t, m);
         slots[m.slot].verdict = verdict;

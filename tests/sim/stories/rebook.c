@@ -1,6 +1,6 @@
 /* A win replaces a settle, a promo follows that may be the same money, and the win is rolled back.
- * The ledger then books a held settle, which staff release or void. Few random orders would get
- * that far, so no step is sent before the previous one has been applied. */
+ * Level 3 then books a held settle, which staff release or void; level 4 restores the first. Few
+ * random orders would get that far, so no step is sent before the previous one has been applied. */
 #include <stdio.h>
 
 #include "tests/sim/stories/story.h"
@@ -12,7 +12,7 @@ static unsigned latest_due(const struct story *s, unsigned wanted)
     for (unsigned step = 0; step < wanted && step < RELEASE; step++) {
         const struct slot *slot = &s->slots[step];
 
-        if (!slot->decided || slot->verdict != VERDICT_APPLIED || slot->held) {
+        if (!slot->decided || slot->verdict != VERDICT_APPLIED || (step == SETTLE && slot->held)) {
             return step;
         }
     }
@@ -67,6 +67,9 @@ static enum verdict review(struct turn *t, bool voids)
     struct slot *slots = t->story->slots;
     const int64_t amount = slots[SETTLE].amount_minor;
 
+    if (!slots[UNDO_WIN].held) {
+        return VERDICT_UNKNOWN_TRANSACTION;
+    }
     if (!slots[RELEASE].decided && !slots[VOID].decided) {
         t->position.review_minor -= amount;
         slots[RELEASE].decided = !voids;
@@ -92,8 +95,9 @@ static enum verdict decide(struct turn *t, unsigned message)
     }
     struct slot *slot = &s->slots[step];
 
-    if (!slot->decided && (step == UNDO_WIN || (step == SETTLE && s->corrected))) {
-        slot->held = step == SETTLE;
+    if (!slot->decided && t->level < FEATURE_LEVEL_4 &&
+        (step == UNDO_WIN || (step == SETTLE && s->corrected))) {
+        slot->held = true;
         t->position.review_minor += s->slots[SETTLE].amount_minor;
     }
     return story_transfer(t, step, step == BET ? -1 : step == SETTLE || step == PROMO);

@@ -8,9 +8,9 @@ static const struct message {
     enum command_type type;
     unsigned slot;
 } messages[] = {
-    {COMMAND_BET, BET},       {COMMAND_SETTLE, SETTLE},     {COMMAND_WIN, WIN},
-    {COMMAND_PLAY, LAST_WIN}, {COMMAND_ROLLBACK, UNDO_WIN}, {COMMAND_WIN_RELEASE, SETTLE},
-    {COMMAND_VOID, SETTLE},
+    {COMMAND_BET, BET},       {COMMAND_SETTLE, SETTLE},       {COMMAND_WIN, WIN},
+    {COMMAND_PLAY, LAST_WIN}, {COMMAND_ROLLBACK, UNDO_WIN},   {COMMAND_WIN_RELEASE, SETTLE},
+    {COMMAND_VOID, SETTLE},   {COMMAND_SETTLE_FINAL, SETTLE},
 };
 
 static void write_message(const struct story *s, unsigned number, struct command *c,
@@ -28,6 +28,8 @@ static void write_message(const struct story *s, unsigned number, struct command
     }
     if (m.type == COMMAND_VOID || m.type == COMMAND_WIN_RELEASE) {
         c->original = slice_of(s->settle_id);
+    } else if (m.type == COMMAND_SETTLE_FINAL) {
+        c->round = slice_of(s->name);
     } else if (m.type == COMMAND_ROLLBACK) {
         story_write_money(s, m.slot, c);
         c->amount = (struct decimal){0};
@@ -57,16 +59,22 @@ static int64_t won_minor(const struct story *s)
     return standing_minor(&s->slots[WIN]) + standing_minor(&s->slots[LAST_WIN]);
 }
 
-/* Whether wins are held beside the settle, instead of replacing it. */
-static bool holds_wins(const struct story *s)
+/* Whether a new win is held beside the settle, instead of replacing it. */
+static bool holds_wins(const struct turn *t)
 {
-    return (s->reviewed || s->corrected) && standing_minor(&s->slots[SETTLE]) > 0;
+    const struct story *s = t->story;
+
+    return (s->reviewed || (s->corrected && t->level < FEATURE_LEVEL_4)) && !s->ended &&
+           standing_minor(&s->slots[SETTLE]) > 0;
 }
 
 static int64_t unreplaced_minor(const struct story *s)
 {
-    int64_t left = standing_minor(&s->slots[SETTLE]) - (holds_wins(s) ? 0 : won_minor(s));
+    int64_t left = standing_minor(&s->slots[SETTLE]);
 
+    for (unsigned slot = WIN; slot <= LAST_WIN; slot++) {
+        left -= s->slots[slot].replaces ? standing_minor(&s->slots[slot]) : 0;
+    }
     return left > 0 ? left : 0;
 }
 
@@ -86,11 +94,13 @@ static void count(struct turn *t, int sign)
     }
 }
 
-static enum verdict pay(struct story *story, unsigned slot)
+static enum verdict pay(struct turn *t, unsigned slot)
 {
+    struct story *story = t->story;
     struct slot *s = &story->slots[slot];
-    bool in_doubt = slot == SETTLE ? story->corrected : holds_wins(story);
-    int64_t left = story->slots[SETTLE].held || in_doubt ? 0 : unreplaced_minor(story);
+    bool in_doubt = slot == SETTLE ? story->corrected && t->level < FEATURE_LEVEL_4 : holds_wins(t);
+    bool replaces = slot != SETTLE && !in_doubt && !story->ended;
+    int64_t left = story->slots[SETTLE].held || !replaces ? 0 : unreplaced_minor(story);
 
     if (s->decided) {
         return s->verdict;
@@ -102,6 +112,7 @@ static enum verdict pay(struct story *story, unsigned slot)
         return VERDICT_STALE;
     }
     s->decided = true;
+    s->replaces = replaces;
     s->verdict = s->barred ? VERDICT_ROLLED_BACK : VERDICT_APPLIED;
     s->held = !s->barred && (in_doubt || s->amount_minor > SIM_MAX_WIN_MINOR);
     s->prepaid_minor = left < s->amount_minor ? left : s->amount_minor;
@@ -109,8 +120,16 @@ static enum verdict pay(struct story *story, unsigned slot)
     return s->verdict;
 }
 
-static enum verdict act(struct story *s, struct message m)
+/* The story is ended once its settle is final. */
+static enum verdict make_final(struct story *s)
 {
+    s->ended |= unreplaced_minor(s) > 0;
+    return s->ended ? VERDICT_APPLIED : s->opened ? VERDICT_INVALID_STATE : VERDICT_UNKNOWN_ROUND;
+}
+
+static enum verdict act(struct turn *t, struct message m)
+{
+    struct story *s = t->story;
     struct slot *settle = &s->slots[SETTLE], *win = &s->slots[WIN];
 
     if (m.type == COMMAND_ROLLBACK) {
@@ -118,8 +137,11 @@ static enum verdict act(struct story *s, struct message m)
         win->reversed = true;
         return VERDICT_APPLIED;
     }
+    if (m.type == COMMAND_SETTLE_FINAL) {
+        return make_final(s);
+    }
     if (m.type != COMMAND_VOID && m.type != COMMAND_WIN_RELEASE) {
-        return pay(s, m.slot);
+        return pay(t, m.slot);
     }
     if (!settle->decided) {
         return VERDICT_UNKNOWN_TRANSACTION;
@@ -144,7 +166,7 @@ static enum verdict decide(struct turn *t, unsigned number)
         return bet->verdict;
     }
     count(t, -1);
-    enum verdict verdict = act(t->story, messages[number]);
+    enum verdict verdict = act(t, messages[number]);
 
     count(t, 1);
     return verdict;

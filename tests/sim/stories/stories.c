@@ -145,10 +145,15 @@ static void begin_story(struct world *w, unsigned number)
 
         t.kind = newer[random_below(&w->random, sizeof newer / sizeof newer[0])];
     }
+    if (upgrade_level(w) >= FEATURE_LEVEL_4 &&
+        (t.kind == &story_merge || t.kind == &story_decision)) {
+        t.kind = &story_settle; /* level 4 has no merges */
+    }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && w->stories->n_bonuses < SIM_BONUS_PLAYERS &&
         random_chance(&w->random, 200)) {
-        t.kind = &story_bonus;
+        s->linked = upgrade_level(w) >= FEATURE_LEVEL_4 && random_chance(&w->random, 750);
+        t.kind = s->linked && random_chance(&w->random, 500) ? &story_payout : &story_bonus;
         s->player = SIM_PLAYERS + w->stories->n_bonuses;
         w->stories->bonuses[w->stories->n_bonuses++] = number;
     }
@@ -441,6 +446,11 @@ static void check_command(struct world *w, struct node *n, const struct request 
     w->counts[COUNT_PAYMENT_EVENT] += booked && c->type == COMMAND_PAYMENT;
     w->counts[COUNT_ROUND_VOID] += booked && c->type == COMMAND_ROUND_VOID;
     w->counts[COUNT_SETTLE] += booked && c->type == COMMAND_SETTLE;
+    w->counts[COUNT_FINAL_SETTLE] += booked && c->type == COMMAND_SETTLE_FINAL;
+    w->counts[COUNT_SPINS_WIN] += booked && c->spins.len > 0 && s->bonus != 0;
+    w->counts[COUNT_LOST_DEPOSIT] += booked && s->linked && c->type == COMMAND_CHARGEBACK;
+    w->counts[COUNT_LOCKED] += expected == VERDICT_WITHDRAWALS_LOCKED;
+    w->counts[COUNT_CONFIRMATION_WAITING] += expected == VERDICT_CONFIRMATION_WAITING;
     w->counts[COUNT_APPROVAL] += booked && c->type == COMMAND_APPROVE;
     w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
 }

@@ -18,6 +18,7 @@ struct slot {
     bool overtaken; /* a bet: a win that names it stood when it arrived */
     bool moved;     /* a rollback: it reversed its original */
     bool held, released, voided;
+    bool replaces;              /* a win: it counts against the settle */
     bool hinted, ignores_hints; /* of a partial capture */
     bool from_house;            /* a refund or dispute of an unallocated payment */
     bool has_outcome, ended;    /* a dispute: the gateway has said; it is reversed for good */
@@ -34,6 +35,8 @@ struct story {
     uint32_t player;
     bool reviewed;  /* the provider of its settle has the policy review_settles */
     bool corrected; /* between its bet and its settle, a correction may have paid the win */
+    bool linked;    /* its bonus names a deposit and free spins */
+    bool locked;    /* its player's withdrawals */
     bool variant;   /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
@@ -76,7 +79,7 @@ struct story_kind {
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
-    story_kept, story_mistake, story_bonus;
+    story_kept, story_mistake, story_bonus, story_payout;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);

@@ -1,0 +1,150 @@
+/* A withdrawal that a gateway or a clerk confirms, while staff lock, unlock, reject and cancel. The
+ * story has a player of its own, because a lock stops every withdrawal of its player. */
+#include <stdio.h>
+
+#include "statemachine/types/staff/rights.h"
+#include "tests/sim/stories/story.h"
+
+/* Each message has the slot of its own number. Those up to WITHDRAW are sent in this order. */
+enum { PLAYER, KEY, DEPOSIT, WITHDRAW, ASK, LOCK, UNLOCK, REJECT, CONFIRM, CANCEL, MESSAGES };
+
+static const enum command_type types[MESSAGES] = {
+    COMMAND_PLAYER_CREATE,    COMMAND_KEY_CREATE,     COMMAND_DEPOSIT,       COMMAND_WITHDRAW,
+    COMMAND_WITHDRAW_CONFIRM, COMMAND_PLAYER_UPDATE,  COMMAND_PLAYER_UPDATE, COMMAND_REJECT,
+    COMMAND_WITHDRAW_CONFIRM, COMMAND_WITHDRAW_CANCEL};
+
+static int64_t amount_of(const struct story *s)
+{
+    return s->slots[DEPOSIT].amount_minor;
+}
+
+/* The clerk may move nothing alone. */
+static void write_key(const struct story *s, struct command *c, struct bytes *payload)
+{
+    static const uint8_t secret_hash[SECRET_HASH_BYTES] = {1};
+
+    rights_append(&(struct rights){.limited = true}, payload);
+    *c = (struct command){
+        COMMAND_KEY_CREATE,    .principal = slice_of(s->name), .name = slice_of(s->ids[KEY]),
+        .role = ROLE_PLATFORM, .secret_hash = secret_hash,     .rights = slice_of_bytes(payload)};
+}
+
+static void write_message(const struct story *s, unsigned message, struct command *c,
+                          struct bytes *payload)
+{
+    const struct slice who = slice_of(s->ids[REJECT]);
+
+    for (unsigned step = WITHDRAW + 1; step-- > 0;) {
+        message = step < message && !s->slots[step].decided ? step : message;
+    }
+    if (s->slots[ASK].verdict == VERDICT_PENDING && message == ASK) {
+        message = CANCEL; /* while the confirmation waits */
+    } else if (message > UNLOCK && !s->slots[ASK].decided && !s->locked && !s->variant) {
+        message = ASK;
+    }
+    c->type = types[message];
+    c->player = slice_of(message == REJECT ? "" : s->player_name);
+    if (message == KEY) {
+        write_key(s, c, payload);
+    } else if (message == DEPOSIT || message == WITHDRAW) {
+        story_write_money(s, message, c);
+        c->amount.digits = amount_of(s);
+        c->principal = c->gateway = slice_of("bank");
+        c->no_expiry = message == WITHDRAW;
+    } else if (message == LOCK || message == UNLOCK) {
+        c->sets = SET_WITHDRAWALS_LOCKED;
+        c->withdrawals_locked = message == LOCK;
+        c->reason = slice_of("review");
+    } else if (message == REJECT) {
+        c->name = slice_of(s->approval[0] != '\0' ? s->approval : "none");
+        c->reason = slice_of("checked");
+        c->by[c->n_by++] =
+            (struct actor){who, slice_of(SIM_PLATFORM_KEY), who, who, .role = ROLE_PLATFORM};
+    } else if (message != PLAYER) {
+        c->principal = slice_of(message == ASK ? s->name : "bank");
+        c->key = slice_of(message == ASK ? s->ids[KEY] : "");
+        c->staff = message == ASK;
+        c->original = slice_of(s->ids[WITHDRAW]);
+    }
+}
+
+/* The clerk's confirmation, which is never approved. */
+static enum verdict ask(struct turn *t)
+{
+    struct story *s = t->story;
+    struct slot *own = &s->slots[ASK];
+
+    if (s->slots[CONFIRM].decided) {
+        own->verdict = own->verdict == VERDICT_PENDING ? VERDICT_APPROVAL_CLOSED : own->verdict;
+        return VERDICT_APPLIED;
+    }
+    if (!own->decided && (s->ended || s->locked)) {
+        return s->ended ? VERDICT_HOLD_CLOSED : VERDICT_WITHDRAWALS_LOCKED;
+    }
+    if (!own->decided) {
+        snprintf(s->approval, sizeof s->approval, "%.*s", (int)t->outcome->payload.len,
+                 t->outcome->payload.base);
+        *own = (struct slot){.decided = true, .verdict = VERDICT_PENDING};
+    }
+    return own->verdict;
+}
+
+static enum verdict reject(struct turn *t)
+{
+    enum verdict *asked = &t->story->slots[ASK].verdict;
+
+    if (slice_is(t->command->name, "none")) {
+        return VERDICT_UNKNOWN_APPROVAL;
+    }
+    *asked = *asked == VERDICT_PENDING ? VERDICT_APPROVAL_REJECTED : *asked;
+    return *asked == VERDICT_APPROVAL_REJECTED ? VERDICT_APPLIED : *asked;
+}
+
+static enum verdict end(struct turn *t, unsigned message)
+{
+    struct story *s = t->story;
+
+    if (s->ended) {
+        return s->slots[message].decided ? VERDICT_APPLIED : VERDICT_HOLD_CLOSED;
+    }
+    if (message == CONFIRM ? s->locked : s->slots[ASK].verdict == VERDICT_PENDING) {
+        return message == CONFIRM ? VERDICT_WITHDRAWALS_LOCKED : VERDICT_CONFIRMATION_WAITING;
+    }
+    s->ended = s->slots[message].decided = true;
+    t->position.review_minor = 0;
+    t->position.net_minor -= message == CONFIRM ? amount_of(s) : 0;
+    return VERDICT_APPLIED;
+}
+
+static enum verdict decide(struct turn *t, unsigned message)
+{
+    struct story *s = t->story;
+
+    if (s->restore != t->restore && s->slots[ASK].verdict == VERDICT_PENDING) {
+        s->slots[ASK].verdict = VERDICT_APPROVAL_EXPIRED;
+    }
+    s->restore = t->restore;
+    for (unsigned step = 0; step < MESSAGES; step++) { /* another may have been sent in its place */
+        message = t->command->type == types[step] && types[message] != types[step] ? step : message;
+    }
+    message = t->command->staff ? ASK : message;
+    switch (message) {
+    case PLAYER:
+    case KEY:
+        return story_create(t, message);
+    case DEPOSIT:
+        return story_transfer(t, DEPOSIT, 1);
+    case WITHDRAW: /* a position shows a story's hold as money under review */
+        t->position.review_minor += s->slots[WITHDRAW].decided ? 0 : amount_of(s);
+        s->slots[WITHDRAW].decided = true;
+        return VERDICT_APPLIED;
+    case LOCK:
+    case UNLOCK:
+        s->locked = message == LOCK;
+        return VERDICT_APPLIED;
+    default:
+        return message == ASK ? ask(t) : message == REJECT ? reject(t) : end(t, message);
+    }
+}
+
+const struct story_kind story_payout = {MESSAGES, write_message, decide};
