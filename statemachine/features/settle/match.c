@@ -8,6 +8,7 @@
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/rules/related.h"
+#include "statemachine/state/settlement.h"
 
 /* Finds the settle of the round of the win's bet, or else of its own round. */
 static bool find_settle(const struct money *m, struct settle *settle)
@@ -74,6 +75,9 @@ static bool is_for(const struct money *m, const struct settle *settle)
     if (win->win_kind == WIN_PROMO || m->principal.policy.review_settles ||
         settle->provisional.takes == SETTLE_TAKES_FINAL) {
         return false;
+    }
+    if (m->options.is_only_win && win_settles(win)) { /* it is for all bets, whichever it names */
+        return true;
     }
     if (win->bet.len == 0) {
         return !has_later_bet(m->state, settle);
