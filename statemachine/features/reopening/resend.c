@@ -122,7 +122,8 @@ static bool is_stray(const struct state *s, const struct command *c, enum verdic
 static void conclude(struct state *s, const struct command *c, struct attempt *a,
                      struct decision *d)
 {
-    if (c->dry_run || passes_through(d->verdict)) {
+    /* Marking a settle final has no id to list it under, so its caller must get the cause. */
+    if (c->dry_run || c->type == COMMAND_SETTLE_FINAL || passes_through(d->verdict)) {
         return;
     }
     if (has_outcome(c, d)) {
