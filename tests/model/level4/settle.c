@@ -1,6 +1,8 @@
 /* Which win a settle has paid, and the settle whose win will never come. */
 #include "tests/model/level4/rules.h"
 
+#include "statemachine/types/dialect/play.h"
+
 static bool is_final(struct model *m, const struct record *settle)
 {
     return model_end(m, settle, "final")->transaction.seq != 0;
@@ -24,6 +26,10 @@ bool model_is_settled_win(struct model *m, const struct command *credit,
     if (credit->type != COMMAND_WIN || credit->win_kind == WIN_PROMO || is_final(m, settle) ||
         model_principal(m, credit->principal)->policy.review_settles) {
         return false;
+    }
+    if ((m->call.flags & PLAY_SETTLES_ROUND) &&
+        (credit->bet.len > 0 || credit->win_kind != WIN_JACKPOT)) {
+        return true;
     }
     const struct record *named = model_named_bet(m, credit);
     const struct record *paid = settle->bet.len > 0 ? model_record(m, credit, settle->bet) : NULL;
