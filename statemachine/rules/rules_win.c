@@ -1,7 +1,8 @@
 /* Bets, wins and the adjustments that act as them: the settlement and max_win policies.
  *
  * A win moves its amount from the provider to the player. A held win is in the player's balance,
- * but is not available until staff release it. */
+ * but is not available until staff release it. rules_eligible has already stopped one for a voided
+ * round, or without a session that its provider requires; no status or limit stops a win. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/settlement.h"
 
