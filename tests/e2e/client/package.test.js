@@ -145,6 +145,9 @@ test('a call that gets no final response says whether it may have been applied',
     [OutcomeUnknownError, problem(503)], // a proxy's
     [OutcomeUnknownError, problem(504, 'outcome_unknown'), problem(503, 'unavailable', { 'Retry-After': 600 })],
     [OutcomeUnknownError, problem(504, 'outcome_unknown'), problem(401, 'bad_credentials')],
+    [OutcomeUnknownError, problem(504, 'outcome_unknown'), problem(404)], // a proxy's
+    [OutcomeUnknownError, problem(504, 'outcome_unknown'), problem(404, 'unknown_player')],
+    [ProblemError, problem(504, 'outcome_unknown'), problem(409, 'idempotency_conflict')],
     [UnavailableError, problem(429, 'rate_limited', { 'Retry-After': 600 })],
     [ProblemError, problem(503, 'unavailable'), problem(409, 'code_of_a_later_release')],
     [ProblemError, redirect],
@@ -154,6 +157,11 @@ test('a call that gets no final response says whether it may have been applied',
     await assert.rejects(provider.post('/v1/bets', bet('b4', 'ann')), expected);
   }
   assert.deepEqual(await entriesOf('b4'), []);
+});
+
+test('a recorded rejection is final after an unknown outcome', async (t) => {
+  const endpoints = [await serve(t, problem(504, 'outcome_unknown')), ...urls];
+  await assert.rejects(client('provider', { endpoints }).post('/v1/bets', bet('b5', 'bob')), { code: 'insufficient_funds' });
 });
 
 test('a key without an id is not created twice', async (t) => {

@@ -25,6 +25,7 @@ interface Failure {
 }
 
 const NEVER_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
+const DECIDED = ['idempotency_conflict', 'already_exists', 'approval_rejected', 'approval_expired'];
 
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   await delay(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
@@ -44,6 +45,12 @@ async function refusal(response: Response): Promise<Failure> {
   const later = [408, 429, 503].includes(status) && problem.code !== 'reports_disabled';
   const retryAfterMs = Number(headers.get('Retry-After')) * 1000 || 0;
   return { error: new ProblemError(problem), unknown, final: !unknown && !later, retryAfterMs };
+}
+
+/** Any other rejection speaks only for its own attempt: an earlier one may still have been applied. */
+function decidesId(error: Error): boolean {
+  if (!(error instanceof ProblemError)) return false;
+  return error.problem.seq !== undefined || DECIDED.includes(error.code);
 }
 
 function originOf(endpoint: string): string {
@@ -93,8 +100,7 @@ export class Transport {
       const { error, unknown, final, retryAfterMs = 0 } = outcome;
       const status = error instanceof ProblemError ? error.status : 0;
       mayBeApplied ||= unknown && method !== 'GET';
-      // A node that no longer admits the caller does not tell what became of an earlier attempt.
-      if (final && !(mayBeApplied && (status === 401 || status === 403))) throw error;
+      if (final && (!mayBeApplied || decidesId(error))) throw error;
 
       // A throttle is about the caller, so it is waited out on the same node.
       if (status !== 429) {
