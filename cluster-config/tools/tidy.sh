@@ -48,7 +48,7 @@ uv.h consensus node api
 lmdb.h statemachine
 msgpack statemachine api
 civetweb.h api
-yajl/ api
+yajl/ api cluster-config
 jansson.h cluster-config jepsen
 curl/ cluster-config api
 jose/ api

@@ -63,6 +63,7 @@ struct ctl {
     const char *expected;  /* code of a problem that ctl_send says nothing about, or NULL */
     const char *shard;     /* the selected shard (shard/select.h), or NULL */
     bool patient;          /* an attempt may take as long as a node allows */
+    bool unparsed;         /* the body of a 2xx response is left to ctl_http_answer */
     struct ctl_http *http;
 };
 

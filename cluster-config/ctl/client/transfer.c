@@ -328,8 +328,10 @@ enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_r
         return t.reached ? TRY_LOST : TRY_UNREACHED;
     }
     reply->status = status_of(&t);
-    reply->body = h->answer.len == 0 ? NULL
-                                     : json_loadb((const char *)h->answer.base, h->answer.len,
-                                                  JSON_REJECT_DUPLICATES, NULL);
+    bool parses = h->answer.len > 0 && !(ctl->unparsed && reply->status / 100 == 2);
+
+    reply->body = !parses ? NULL
+                          : json_loadb((const char *)h->answer.base, h->answer.len,
+                                       JSON_REJECT_DUPLICATES, NULL);
     return TRY_ANSWERED;
 }

@@ -17,10 +17,9 @@
 #include <sys/time.h>
 
 #include "cluster-config/config/secret.h"
-#include "cluster-config/ctl/export/export.h"
 #include "cluster-config/ctl/publish/sink.h"
 
-enum { PAGE_EVENTS = 1000, CHANNEL = 1, URL_MAX = 1024, EXCHANGE_MAX = 255 };
+enum { CHANNEL = 1, URL_MAX = 1024, EXCHANGE_MAX = 255 };
 
 #define SYSTEM_CA "/etc/ssl/certs/ca-certificates.crt"
 
@@ -32,7 +31,6 @@ struct broker {
     amqp_connection_state_t connection; /* NULL: none */
     uint64_t published;                 /* on this connection; the delivery tag of the last one */
     bool failed; /* so the next attempt sends one event, and repeats no others if it fails too */
-    struct bytes body;
 };
 
 static bool succeeded(int status, struct fault *fault)
@@ -102,23 +100,21 @@ static bool connect_broker(struct broker *b, struct fault *fault)
     return accepted(amqp_get_rpc_reply(c), fault);
 }
 
-static bool publish(struct broker *b, const json_t *event, struct fault *fault)
+static bool publish(struct broker *b, const struct page_event *event, struct fault *fault)
 {
     const amqp_basic_properties_t properties = {
         ._flags = AMQP_BASIC_CONTENT_TYPE_FLAG | AMQP_BASIC_DELIVERY_MODE_FLAG |
                   AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_TYPE_FLAG,
         .content_type = amqp_cstring_bytes("application/json"),
         .delivery_mode = AMQP_DELIVERY_PERSISTENT,
-        .message_id = amqp_cstring_bytes(ctl_text(event, "id")),
-        .type = amqp_cstring_bytes(ctl_text(event, "type")),
+        .message_id = amqp_cstring_bytes(event->id),
+        .type = amqp_cstring_bytes(event->type),
     };
 
-    bytes_clear(&b->body);
-    export_append_json(&b->body, event);
     b->published++;
     return succeeded(amqp_basic_publish(b->connection, CHANNEL, amqp_cstring_bytes(b->exchange),
                                         properties.type, 1, 0, &properties,
-                                        (amqp_bytes_t){b->body.len, b->body.base}),
+                                        (amqp_bytes_t){event->json.len, (void *)event->json.base}),
                      fault);
 }
 
@@ -127,7 +123,7 @@ static bool publish(struct broker *b, const json_t *event, struct fault *fault)
 static bool await_confirms(struct broker *b, size_t n, size_t *done, struct fault *fault)
 {
     const uint64_t first_tag = b->published - n + 1;
-    bool confirmed[PAGE_EVENTS] = {false};
+    bool confirmed[PAGE_EVENTS_MAX] = {false};
 
     for (size_t next = 0; next < n;) {
         struct timeval timeout = {SINK_TIMEOUT_S, 0};
@@ -175,23 +171,23 @@ static void keep_alive(struct broker *b)
     }
 }
 
-static bool send_batch(struct broker *b, const json_t *events, size_t *done, struct fault *fault)
+static bool send_batch(struct broker *b, const struct event_page *page, size_t *done,
+                       struct fault *fault)
 {
-    size_t n = b->failed ? 1 : json_array_size(events) - *done;
+    size_t n = b->failed ? 1 : page->n - *done;
 
-    n = n < PAGE_EVENTS ? n : PAGE_EVENTS;
     if (b->connection == NULL && !connect_broker(b, fault)) {
         return false;
     }
     for (size_t i = 0; i < n; i++) {
-        if (!publish(b, json_array_get(events, *done + i), fault)) {
+        if (!publish(b, &page->events[*done + i], fault)) {
             return false;
         }
     }
     return await_confirms(b, n, done, fault);
 }
 
-static bool deliver(struct sink *sink, const json_t *events, size_t *done,
+static bool deliver(struct sink *sink, const struct event_page *page, size_t *done,
                     struct sink_failure *failure)
 {
     struct broker *b = (struct broker *)sink;
@@ -199,8 +195,8 @@ static bool deliver(struct sink *sink, const json_t *events, size_t *done,
     if (b->connection != NULL) {
         keep_alive(b);
     }
-    while (*done < json_array_size(events)) {
-        b->failed = !send_batch(b, events, done, &failure->fault);
+    while (*done < page->n) {
+        b->failed = !send_batch(b, page, done, &failure->fault);
         if (b->failed) {
             disconnect(b);
             return false;
@@ -217,7 +213,6 @@ static void close_broker(struct sink *sink)
         amqp_connection_close(b->connection, AMQP_REPLY_SUCCESS);
         disconnect(b);
     }
-    bytes_release(&b->body);
     sodium_memzero(b, sizeof *b);
     free(b);
 }
@@ -265,7 +260,7 @@ struct sink *sink_amqp(const struct ctl *ctl)
     if (b == NULL) {
         abort();
     }
-    b->sink = (struct sink){deliver, close_broker, PAGE_EVENTS};
+    b->sink = (struct sink){deliver, close_broker, PAGE_EVENTS_MAX};
     if (set_up(b, ctl) != CTL_OK) {
         close_broker(&b->sink);
         return NULL;

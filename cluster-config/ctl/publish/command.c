@@ -18,6 +18,7 @@ struct publisher {
     struct export_feed feed;
     struct publish_state state;
     struct sink *sink;
+    struct event_page *page; /* valid until the next request to a node */
     uint64_t saved_at_ms, metrics_at_ms;
     unsigned long long n_delivered;
 };
@@ -54,11 +55,11 @@ static void set_delivered(json_t *position, time_t at_s)
     json_object_set_new(position, "delivered_s", json_integer(at_s));
 }
 
-static time_t time_of(const json_t *event)
+static time_t time_of(const struct page_event *event)
 {
     struct tm tm = {0};
 
-    return strptime(ctl_text(event, "timestamp"), TIME_FORMAT, &tm) != NULL ? timegm(&tm) : 0;
+    return strptime(event->timestamp, TIME_FORMAT, &tm) != NULL ? timegm(&tm) : 0;
 }
 
 static int refresh_metrics(struct publisher *p)
@@ -82,15 +83,16 @@ static int pause_ms(struct publisher *p, uint64_t ms)
 }
 
 /* Without --follow, it gives up once the same event has failed for --timeout. */
-static int deliver(struct publisher *p, json_t *position, const json_t *events)
+static int deliver(struct publisher *p, json_t *position)
 {
     uint64_t backoff_ms = 0, deadline_ms = 0;
     size_t done = 0, failed = SIZE_MAX;
     int rc = CTL_OK;
 
-    for (struct sink_failure f = {0}; rc == CTL_OK && !p->sink->deliver(p->sink, events, &done, &f);
+    for (struct sink_failure f = {0};
+         rc == CTL_OK && !p->sink->deliver(p->sink, p->page, &done, &f);
          f = (struct sink_failure){0}) {
-        const json_t *event = json_array_get(events, done);
+        const struct page_event *event = &p->page->events[done];
 
         if (done != failed) {
             failed = done;
@@ -107,9 +109,9 @@ static int deliver(struct publisher *p, json_t *position, const json_t *events)
             return ctl_fail(f.gone ? CTL_REFUSED : CTL_UNAVAILABLE,
                             "%s was not delivered: %s. Nothing is lost: start the publisher again "
                             "to continue",
-                            ctl_text(event, "id"), f.fault.text);
+                            event->id, f.fault.text);
         }
-        ctl_fail(CTL_OK, "%s was not delivered: %s; trying again in %llu s", ctl_text(event, "id"),
+        ctl_fail(CTL_OK, "%s was not delivered: %s; trying again in %llu s", event->id,
                  f.fault.text, (unsigned long long)wait_ms / 1000);
         rc = pause_ms(p, wait_ms);
     }
@@ -126,11 +128,12 @@ static int get_page(struct publisher *p, const char *parameter, const char *star
     ctl_path_add(path, sizeof path, parameter, start);
     ctl_path_add_option(p->ctl, path, "type");
     p->ctl->expected = "history_changed";
+    p->ctl->unparsed = true;
     int rc = ctl_call(p->ctl, path, NULL, reply);
 
     p->ctl->expected = NULL;
-    if (rc == CTL_OK && (!json_is_array(json_object_get(reply->body, "events")) ||
-                         ctl_text(reply->body, "next")[0] == '\0')) {
+    p->ctl->unparsed = false;
+    if (rc == CTL_OK && !event_page_parse(ctl_http_answer(p->ctl), p->page)) {
         return ctl_fail(CTL_UNAVAILABLE, "the response is not a page of events");
     }
     return rc;
@@ -162,22 +165,21 @@ static int publish_page(struct publisher *p, bool *was_idle)
     const time_t asked_s = time(NULL);
     struct ctl_reply reply = {0};
     int rc = read_page(p, position, &reply);
-    const json_t *events = json_object_get(reply.body, "events");
-    size_t n = json_array_size(events);
+    size_t n = rc == CTL_OK ? p->page->n : 0;
 
     /* The node has accepted --since: a restart must not move it, even if nothing arrives. */
     if (rc == CTL_OK && p->saved_at_ms == 0) {
         rc = publish_state_save(&p->state);
     }
-    rc = rc == CTL_OK ? deliver(p, position, events) : rc;
-    p->feed.has_backlog = rc == CTL_OK && json_is_true(json_object_get(reply.body, "more"));
+    rc = rc == CTL_OK ? deliver(p, position) : rc;
+    p->feed.has_backlog = rc == CTL_OK && p->page->more;
     *was_idle = rc != CTL_OK || (n == 0 && !p->feed.has_backlog);
     if (rc == CTL_OK) {
         json_object_del(position, "since");
-        json_object_set(position, "after", json_object_get(reply.body, "next"));
+        json_object_set_new(position, "after", json_string(p->page->next));
         if (n > 0 || !p->feed.has_backlog) {
             set_delivered(position,
-                          p->feed.has_backlog ? time_of(json_array_get(events, n - 1)) : asked_s);
+                          p->feed.has_backlog ? time_of(&p->page->events[n - 1]) : asked_s);
         }
         if (n > 0 || !p->feed.follow || ctl_now_ms() >= p->saved_at_ms + SAVE_IDLE_MS) {
             rc = publish_state_save(&p->state);
@@ -224,7 +226,8 @@ static int catch_up(struct publisher *p)
 
 static int publish(struct ctl *ctl, char **args, int n_args)
 {
-    struct publisher p = {.ctl = ctl};
+    struct event_page page;
+    struct publisher p = {.ctl = ctl, .page = &page};
     bool is_amqp = ctl_flag(ctl, "amqp");
 
     (void)n_args;

@@ -3,6 +3,7 @@
 #define FLORIN_CTL_PUBLISH_SINK_H
 
 #include "cluster-config/ctl/cli/command.h"
+#include "cluster-config/ctl/publish/page.h"
 
 enum { SINK_TIMEOUT_S = 15 };
 
@@ -14,10 +15,10 @@ struct sink_failure {
 };
 
 struct sink {
-    /* Sends the events of the array from *done on, in order, and advances *done past those that are
+    /* Sends the events of the page from *done on, in order, and advances *done past those that are
      * acknowledged. False with the failure if some are left. A call without events keeps a
      * connection alive. */
-    bool (*deliver)(struct sink *sink, const json_t *events, size_t *done,
+    bool (*deliver)(struct sink *sink, const struct event_page *page, size_t *done,
                     struct sink_failure *failure);
     void (*close)(struct sink *sink); /* frees it */
     unsigned page_events;             /* a crash repeats at most this many */

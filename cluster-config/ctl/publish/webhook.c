@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "cluster-config/config/secret.h"
-#include "cluster-config/ctl/export/export.h"
+#include "cluster-config/ctl/client/client.h"
 #include "cluster-config/ctl/publish/sink.h"
 #include "cluster-config/ctl/publish/webhook_secret.h"
 
@@ -16,7 +16,7 @@ struct webhook {
     struct sink sink;
     CURL *curl;
     struct webhook_keys keys;
-    struct bytes body, signatures;
+    struct bytes signatures;
 };
 
 static size_t discard(const char *data, size_t size, size_t n, void *context)
@@ -34,7 +34,7 @@ static void add_header(struct curl_slist **headers, const char *line)
     }
 }
 
-static struct curl_slist *make_headers(struct webhook *h, const char *id)
+static struct curl_slist *make_headers(struct webhook *h, const struct page_event *event)
 {
     const long long now_s = time(NULL);
     struct curl_slist *headers = NULL;
@@ -43,31 +43,29 @@ static struct curl_slist *make_headers(struct webhook *h, const char *id)
     add_header(&headers, "Content-Type: application/json");
     add_header(&headers, "User-Agent: florinctl");
     add_header(&headers, "Expect:");
-    snprintf(line, sizeof line, "webhook-id: %s", id);
+    snprintf(line, sizeof line, "webhook-id: %s", event->id);
     add_header(&headers, line);
     snprintf(line, sizeof line, "webhook-timestamp: %lld", now_s);
     add_header(&headers, line);
-    snprintf(line, sizeof line, "%s.%lld.", id, now_s);
+    snprintf(line, sizeof line, "%s.%lld.", event->id, now_s);
     bytes_clear(&h->signatures);
     bytes_append(&h->signatures, "webhook-signature:", strlen("webhook-signature:"));
-    webhook_sign(&h->keys, slice_of(line), slice_of_bytes(&h->body), &h->signatures);
+    webhook_sign(&h->keys, slice_of(line), event->json, &h->signatures);
     bytes_append_u8(&h->signatures, '\0');
     add_header(&headers, (const char *)h->signatures.base);
     return headers;
 }
 
-static bool post(struct webhook *h, const json_t *event, struct sink_failure *failure)
+static bool post(struct webhook *h, const struct page_event *event, struct sink_failure *failure)
 {
     curl_off_t retry_after_s = 0;
     long status = 0;
 
-    bytes_clear(&h->body);
-    export_append_json(&h->body, event);
-    struct curl_slist *headers = make_headers(h, ctl_text(event, "id"));
+    struct curl_slist *headers = make_headers(h, event);
 
     curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, headers);
-    curl_easy_setopt(h->curl, CURLOPT_POSTFIELDSIZE, (long)h->body.len);
-    curl_easy_setopt(h->curl, CURLOPT_POSTFIELDS, h->body.base);
+    curl_easy_setopt(h->curl, CURLOPT_POSTFIELDSIZE, (long)event->json.len);
+    curl_easy_setopt(h->curl, CURLOPT_POSTFIELDS, event->json.base);
     CURLcode rc = curl_easy_perform(h->curl);
 
     curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, NULL);
@@ -92,14 +90,13 @@ static bool post(struct webhook *h, const json_t *event, struct sink_failure *fa
     return status / 100 == 2;
 }
 
-static bool deliver(struct sink *sink, const json_t *events, size_t *done,
+static bool deliver(struct sink *sink, const struct event_page *page, size_t *done,
                     struct sink_failure *failure)
 {
-    while (*done < json_array_size(events) &&
-           post((struct webhook *)sink, json_array_get(events, *done), failure)) {
+    while (*done < page->n && post((struct webhook *)sink, &page->events[*done], failure)) {
         ++*done;
     }
-    return *done == json_array_size(events);
+    return *done == page->n;
 }
 
 static void close_webhook(struct sink *sink)
@@ -107,7 +104,6 @@ static void close_webhook(struct sink *sink)
     struct webhook *h = (struct webhook *)sink;
 
     curl_easy_cleanup(h->curl);
-    bytes_release(&h->body);
     bytes_release(&h->signatures);
     sodium_memzero(&h->keys, sizeof h->keys);
     free(h);

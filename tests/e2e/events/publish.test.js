@@ -30,7 +30,7 @@ async function publish(directory, ...options) {
 
 test('webhooks verify under both secrets, and a second run continues', async () => {
   await cluster.addPlayer('alice', '100');
-  await cluster.ok('platform', 'POST', '/v1/corrections', { id: 'c', player: 'alice', currency: 'EUR', amount: '1', reason: 'für "Zoë" \\ ✓' });
+  await cluster.ok('platform', 'POST', '/v1/corrections', { id: 'c', player: 'alice', currency: 'EUR', amount: '1', reason: 'für "Zoë" \\ ✓ }]', metadata: { id: 'x', type: 'y', next: 'z' } });
   assert.deepEqual(await publish('all'), await listEvents(cluster, ''));
   const { event, body, headers } = receiver.attempts.at(-1);
   assert.deepEqual(new Webhook(nextSecret).verify(body, headers), event);
