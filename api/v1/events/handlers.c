@@ -108,8 +108,9 @@ static int ask_step(struct exchange *x, const struct reader *r, enum ticket_kind
     return rc;
 }
 
-/* An idle cluster has no log entry that would move ledger time past an expiry. */
-static void advance_ledger_time(struct exchange *x)
+/* An idle cluster has no log entry that would move ledger time past an expiry. False if
+ * writes are refused: the expiry then waits, and the reader must not be told to hurry back. */
+static bool advance_ledger_time(struct exchange *x)
 {
     struct outcome outcome;
     struct ticket *held;
@@ -117,10 +118,12 @@ static void advance_ledger_time(struct exchange *x)
 
     command_init(&c);
     c.type = COMMAND_REINDEX;
-    if (commands_run(x, &c, &held, &outcome) == 0) {
-        ticket_release(held);
+    if (commands_run(x, &c, &held, &outcome) != 0) {
+        return false;
     }
+    ticket_release(held);
     x->changed = false; /* to the client this is still a read */
+    return true;
 }
 
 /* Only a linearizable read rejects a cursor: to a stale one, this node may just lag. */
@@ -142,8 +145,7 @@ static int read_step(struct exchange *x, struct reader *r, enum ticket_kind kind
                            "to an earlier point. Continue with `since`, the time that it was "
                            "restored to.");
     }
-    if (rc == 0 && kind == TICKET_QUERY && step.needs_entry) {
-        advance_ledger_time(x);
+    if (rc == 0 && kind == TICKET_QUERY && step.needs_entry && advance_ledger_time(x)) {
         r->more = true;
     }
     return rc;
