@@ -50,9 +50,9 @@ export async function startBroker(cluster, tls) {
       const connection = await waitFor('the broker', () => amqp.connect(this.url), 240_000);
       this.channel = await connection.on('error', () => {}).createChannel();
     },
-    /** Declares a durable topic exchange and a queue, both called `name`. */
-    async declare(name, pattern = '#', queueArguments = {}) {
-      await this.channel.assertExchange(name, 'topic');
+    /** Declares a durable exchange and a queue, both called `name`. */
+    async declare(name, pattern = '#', queueArguments = {}, exchangeType = 'topic') {
+      await this.channel.assertExchange(name, exchangeType);
       await this.channel.assertQueue(name, { arguments: queueArguments });
       await this.channel.bindQueue(name, name, pattern);
     },

@@ -16,9 +16,9 @@ const PLAYERS = 10_000;
 const cluster = await startCluster({ nodes: 1, config: { reports: 'no' } });
 const broker = await startBroker(cluster);
 
-/** Publishes `count` events from the start into a durable queue without a consumer. */
+/** Publishes `count` events from the start through a fanout exchange into a quorum queue without a consumer. */
 async function measure(name, count) {
-  await broker.declare(name);
+  await broker.declare(name, '', { 'x-queue-type': 'quorum' }, 'fanout');
   const publisher = startPublisher(cluster, [name, '--amqp', broker.url, '--exchange', name]);
   const parts = { publisher: { process: publisher }, node: cluster.nodes[0], broker };
   const before = Object.values(parts).map((part) => cpuSeconds(part));
