@@ -297,6 +297,7 @@ static bool same_player(struct engine *e, struct model *m, struct slice name,
     if (a.verdict != VERDICT_APPLIED || a.status != status ||
         a.until_ms != (p->closed ? 0 : model_until(m, p)) || a.created_at_ms != p->created_at_ms ||
         a.reminder_s != p->reminder_s || a.profile.frozen != p->frozen ||
+        a.profile.withdrawals_locked != p->withdrawals_locked ||
         !slice_equal(a.profile.metadata, p->metadata) ||
         !slice_equal(a.profile.time_zone, p->time_zone) ||
         a.has_password != (p->password_hash.len > 0)) {

@@ -278,11 +278,11 @@ static enum verdict check_names(struct model *m, struct deed *d, struct bonus_te
         model_referenced(m, terms->spins_provider, c->player, terms->spins_reference) != NULL) {
         return VERDICT_ALREADY_EXISTS;
     }
-    if (terms->wagering > model_terms(m, model_player(m, c->player)).max_wagering) {
-        return VERDICT_WAGERING_TOO_HIGH;
+    if (terms->deposit_id.len > 0 && model_grant_deposit(m, c->player, terms) == NULL) {
+        return VERDICT_UNKNOWN_TRANSACTION;
     }
-    return terms->deposit_id.len > 0 && model_grant_deposit(m, c->player, terms) == NULL
-               ? VERDICT_UNKNOWN_TRANSACTION
+    return terms->wagering > model_terms(m, model_player(m, c->player)).max_wagering
+               ? VERDICT_WAGERING_TOO_HIGH
                : VERDICT_APPLIED;
 }
 

@@ -107,6 +107,8 @@ static bool shows_in_round(struct model *m, const struct record *r, struct slice
 {
     uint64_t subject = m->notes[r->seq - 1].subject_seq;
 
+    /* Only level 1 left the round out of an applied rollback. */
+    subject = r->seq <= m->level_1_seq ? subject : 0;
     return slice_equal(r->round, round) ||
            (r->round.len == 0 && subject != 0 && slice_equal(m->records[subject - 1].round, round));
 }

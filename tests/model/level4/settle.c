@@ -71,8 +71,8 @@ void model_settle_final(struct model *m, const struct command *c, struct outcome
     const struct record *settle = newest_settle(m, c);
     struct command full;
 
-    if (!model_staff_known(m, c)) {
-        o->verdict = VERDICT_UNKNOWN_PROVIDER;
+    if (!model_staff_known(m, c) || !model_player(m, c->player)->exists) {
+        o->verdict = model_staff_known(m, c) ? VERDICT_UNKNOWN_PLAYER : VERDICT_UNKNOWN_PROVIDER;
         return;
     }
     if (settle == NULL) {
