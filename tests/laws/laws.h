@@ -17,7 +17,7 @@ struct property {
 
 #define PROPERTY_AT(only, function)                                                                \
     {                                                                                              \
-        .name = #function, .run = function, .level = only                                          \
+        .name = #function, .run = (function), .level = (only)                                      \
     }
 #define PROPERTY(function) PROPERTY_AT(0, function)
 
