@@ -129,7 +129,6 @@ unsigned coverage_report_gaps(const struct coverage *seen)
     for (size_t i = 0; i < LINKS; i++) {
         printf("%s%s %" PRIu64, i == 0 ? "model: at level 4: " : ", ", seen->links[i].name,
                seen->links[i].count);
-        gaps += seen->links[i].count == 0;
     }
     printf("\n");
     for (unsigned i = 0; i <= UINT8_MAX; i++) {

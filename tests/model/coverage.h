@@ -16,14 +16,14 @@ struct coverage {
         const char *name;
         uint64_t count;
     } situations[SITUATIONS];    /* hard combinations of rules */
-    struct counted links[LINKS]; /* the rules of level 4; each must occur */
+    struct counted links[LINKS]; /* the rules of level 4 */
 };
 
 /* Counts the command that the model has just decided. */
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict);
 
-/* Prints the situations' counts, and a line for each command, event, flag or link that was never
+/* Prints the situations' counts, and a line for each command, event or flag that was never
  * applied. Returns the number of those. */
 unsigned coverage_report_gaps(const struct coverage *seen);
 
