@@ -109,7 +109,15 @@ void bonus_take_back(struct money *m, enum verdict *verdict)
         return;
     }
     TRY(state_bonus_deposit, m->state, m->purse.bonus.seq, &deposit_seq);
-    if (deposit_seq == m->original.record.seq) {
+    if (deposit_seq == 0) {
+        return;
+    }
+    struct record deposit;
+
+    /* Without shared_ids, a platform and the gateway may each have reported it. */
+    TRY(state_record, m->state, deposit_seq, &deposit);
+    if (slice_equal(deposit.gateway, m->original.record.gateway) &&
+        slice_equal(deposit.id, m->original.record.id)) {
         bonus_begin(m);
         plan_end(m, BONUS_FORFEITED, verdict);
     }
