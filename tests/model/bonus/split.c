@@ -243,7 +243,7 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
         return 0;
     }
     if (c->win_kind == WIN_PROMO) {
-        return last_leg(m, c, name).leg == 0 ? suspected : 0;
+        return model_suspected_spins(m, c); /* it has no stake */
     }
     d->basis = named                     ? note_of(m, bet)->basis
                : m->call.rebooks != NULL ? note_of(m, m->call.rebooks)->basis

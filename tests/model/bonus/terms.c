@@ -278,7 +278,7 @@ static enum verdict check_names(struct model *m, struct deed *d, struct bonus_te
         model_referenced(m, terms->spins_provider, c->player, terms->spins_reference) != NULL) {
         return VERDICT_ALREADY_EXISTS;
     }
-    if (terms->deposit_id.len > 0 && model_grant_deposit(m, c->player, terms) == NULL) {
+    if (terms->deposit_id.len > 0 && model_grant_deposit(m, c, terms) == NULL) {
         return VERDICT_UNKNOWN_TRANSACTION;
     }
     return terms->wagering > model_terms(m, model_player(m, c->player)).max_wagering
@@ -340,7 +340,7 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
     }
     if (o->verdict == VERDICT_APPLIED) {
         struct m_bonus *b = model_bonus(m, m->seq + 1);
-        const struct record *deposit = model_grant_deposit(m, c->player, &d.terms);
+        const struct record *deposit = model_grant_deposit(m, c, &d.terms);
 
         model_touch(m, b, sizeof *b);
         *b = (struct m_bonus){m->seq + 1,

@@ -43,11 +43,12 @@ uint64_t model_suspected_spins(struct model *m, const struct command *win)
     return slice_equal(model_bonus(m, live)->terms.spins_provider, win->principal) ? live : 0;
 }
 
-const struct record *model_grant_deposit(struct model *m, struct slice player,
+const struct record *model_grant_deposit(struct model *m, const struct command *grant,
                                          const struct bonus_terms *terms)
 {
-    const struct command gateway = {COMMAND_REFUND, .principal = terms->deposit_gateway,
-                                    .player = player, .gateway = terms->deposit_gateway};
+    const struct slice player = grant->player;
+    const struct command asker = {COMMAND_REFUND, .principal = grant->principal, .player = player,
+                                  .gateway = terms->deposit_gateway};
     const struct table_key key = table_key2(terms->deposit_gateway, terms->deposit_id);
 
     if (terms->deposit_id.len == 0) {
@@ -55,7 +56,7 @@ const struct record *model_grant_deposit(struct model *m, struct slice player,
     }
     const struct unallocated *assigned = table_at(&m->unallocated, &key);
     const struct m_transaction *t = model_payment(
-        m, &gateway, assigned->deposit.len > 0 ? assigned->deposit : terms->deposit_id, true);
+        m, &asker, assigned->deposit.len > 0 ? assigned->deposit : terms->deposit_id, true);
     const struct record *r = t == NULL ? NULL : model_evidence(m, t);
 
     return r != NULL && slice_equal(r->player, player) ? r : NULL;
@@ -63,7 +64,7 @@ const struct record *model_grant_deposit(struct model *m, struct slice player,
 
 enum verdict model_check_grant_deposit(struct model *m, const struct deed *grant)
 {
-    const struct record *deposit = model_grant_deposit(m, grant->c->player, &grant->terms);
+    const struct record *deposit = model_grant_deposit(m, grant->c, &grant->terms);
     unsigned holds;
 
     if (deposit == NULL) {
@@ -80,8 +81,12 @@ enum verdict model_check_grant_deposit(struct model *m, const struct deed *grant
 void model_forfeit_with_deposit(struct model *m, struct deed *d)
 {
     uint64_t seq = model_live_bonus(m, d->c->player, d->currency);
+    uint64_t earned_by = seq != 0 ? model_bonus(m, seq)->deposit_seq : 0;
+    const struct record *taken = &m->records[d->deposit_seq - 1];
 
-    if (seq != 0 && model_bonus(m, seq)->deposit_seq == d->deposit_seq) {
+    /* Any reporter's record of that payment counts. */
+    if (earned_by != 0 && slice_equal(m->records[earned_by - 1].id, taken->id) &&
+        slice_equal(m->records[earned_by - 1].gateway, taken->gateway)) {
         d->bonus =
             (struct m_shift){seq, BONUS_FORFEITED,
                              .part = model_bonus_balance(m, d->c->player, d->currency).funds_minor};

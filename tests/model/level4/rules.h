@@ -26,7 +26,7 @@ bool model_spins_mismatch(struct model *m, const struct command *win);
 /* The bonus whose exception a win without a stake becomes, or 0. */
 uint64_t model_suspected_spins(struct model *m, const struct command *win);
 /* The player's payment that the terms name, or NULL. */
-const struct record *model_grant_deposit(struct model *m, struct slice player,
+const struct record *model_grant_deposit(struct model *m, const struct command *grant,
                                          const struct bonus_terms *terms);
 /* Applied, or why a grant cannot have the deposit that it names. */
 enum verdict model_check_grant_deposit(struct model *m, const struct deed *grant);

@@ -139,7 +139,7 @@ enum verdict model_overdraw(struct model *m, struct deed *d)
                : VERDICT_APPLIED;
 }
 
-/* NULL for a play that books nothing, and for what moves no money and has no id. */
+/* NULL for a play that books nothing. */
 static uint64_t *place_in_list(struct model *m, const struct command *c)
 {
     if (c->type == COMMAND_PLAY) {
@@ -149,9 +149,6 @@ static uint64_t *place_in_list(struct model *m, const struct command *c)
             return listed(m, c, "", play_step_take(&steps).id);
         }
         return c->close_round && c->round.len > 0 ? listed(m, c, "finish", c->round) : NULL;
-    }
-    if (c->type == COMMAND_SETTLE_FINAL) {
-        return NULL;
     }
     if (c->type == COMMAND_PAYMENT) {
         return listed(m, c, (char[]){(char)('A' + c->payload.base[0]), '\0'}, c->id);
@@ -194,10 +191,10 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
 {
     enum verdict verdict = o->verdict;
 
-    if (m->phase == CLUSTER_OPEN || !is_money(c) || verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
-        verdict == VERDICT_ALREADY_EXISTS || verdict == VERDICT_BAD_AMOUNT ||
-        verdict == VERDICT_STALE || verdict == VERDICT_SETTLE_STANDS ||
-        c->type == COMMAND_SETTLE_FINAL ||
+    if (m->phase == CLUSTER_OPEN || !is_money(c) || c->type == COMMAND_SETTLE_FINAL ||
+        verdict == VERDICT_IDEMPOTENCY_CONFLICT || verdict == VERDICT_ALREADY_EXISTS ||
+        verdict == VERDICT_BAD_AMOUNT || verdict == VERDICT_STALE ||
+        verdict == VERDICT_SETTLE_STANDS || c->type == COMMAND_SETTLE_FINAL ||
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }
