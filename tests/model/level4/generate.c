@@ -24,6 +24,39 @@ static void add_spins(struct generator *g, struct command *c)
     }
 }
 
+static void name_newest_deposit(struct generator *g, const struct command *c,
+                                struct bonus_terms *terms)
+{
+    const struct record *r = newest_of(&g->model, c->player);
+
+    while (r != NULL && !(r->type == COMMAND_DEPOSIT && slice_equal(r->currency, c->currency))) {
+        r = older_than(&g->model, r);
+    }
+    if (r != NULL) {
+        terms->deposit_gateway = r->gateway;
+        terms->deposit_id = r->id;
+    }
+}
+
+/* Confirms or cancels the newest open withdrawal. */
+static void aim_at_hold(struct generator *g, struct command *c)
+{
+    struct model *m = &g->model;
+
+    for (size_t i = 0; i < m->holds.n; i++) {
+        const struct m_hold *h = m->holds.list[i]->object;
+
+        if (h->exists && !h->ended && h->expires_at_ms > m->clock_ms) {
+            const struct slice by = table_part(m->holds.list[i], 0),
+                               id = table_part(m->holds.list[i], 2);
+
+            c->principal = generator_bytes(g, by.base, by.len);
+            c->original = generator_bytes(g, id.base, id.len);
+            c->player = h->player;
+        }
+    }
+}
+
 void generator_link_terms(struct generator *g, struct command *c, struct bonus_terms *terms)
 {
     if (!g->level_4) {
@@ -42,6 +75,9 @@ void generator_link_terms(struct generator *g, struct command *c, struct bonus_t
             c->player = deposit->player;
             c->currency = deposit->currency;
         }
+    }
+    if (generator_percent(g, 40)) {
+        name_newest_deposit(g, c, terms);
     }
 }
 
@@ -76,13 +112,17 @@ void generator_lock(struct generator *g, struct command *c)
 
 void generator_link(struct generator *g, struct command *c)
 {
+    if (g->level_3 && (c->type == COMMAND_WITHDRAW_CONFIRM || c->type == COMMAND_WITHDRAW_CANCEL) &&
+        generator_percent(g, 70)) {
+        aim_at_hold(g, c);
+    }
     if (!g->level_4 || g->bonuses == 0) {
         return;
     }
     if ((c->type == COMMAND_WIN || c->type == COMMAND_ATOMIC || c->type == COMMAND_PLAY) &&
         generator_percent(g, 15)) {
         add_spins(g, c);
-    } else if (takes_back_deposit(c->type) && generator_percent(g, 50)) {
+    } else if (takes_back_deposit(c->type) && generator_percent(g, 90)) {
         aim_at_deposit(g, c);
     }
 }
