@@ -1000,8 +1000,8 @@ paths:
       description: |
         Records that the provider will never send the win. No money moves, no later win replaces the settle, and it leaves
         the `exceptions` report. `review_settles` holds no further win for it, but what is held stays held. The entry's id is the settle's
-        plus `:final`, and its `requested` is the part that no win has replaced. Returns 409 `invalid_state` if the round has no
-        settle, or if that is voided or fully replaced. Needs feature level 4.
+        plus `:final`, and its `requested` is the settle's amount. Returns 409 `invalid_state` if the round has no
+        settle, or if that is voided, or if a win has replaced any of it. Needs feature level 4.
       x-florin-roles: [platform]
       x-florin-scopes: [disputes]
       requestBody:

@@ -181,10 +181,9 @@ test('a win that comes as a promo or under another round is paid, and the settle
 });
 
 test('a final settle leaves the exceptions, stays in the totals, and stays held', async () => {
-  for (const [amount, left] of [['50', []], ['500', [['held_win', 480]]]]) {
+  for (const [amount, left] of [['50', []], ['500', [['held_win', 500]]]]) {
     const r = await newRound();
     await r.settle(amount);
-    await r.play('wins', 'part', { amount: '20', bet: r.id('bet') });
     assert.equal((await r.staff(`rounds/${r.round}/settle/final`)).status, 200);
     assert.deepEqual(await r.exceptions(), left);
     await r.play('wins', 'later', { amount: '5', bet: r.id('bet') });

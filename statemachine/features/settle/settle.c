@@ -148,7 +148,9 @@ static enum verdict find_last_settle(struct money *m, struct settle *settle)
     return VERDICT_APPLIED;
 }
 
-/* It happens once for a settle, and requests the part that a late win would now pay again. */
+/* It happens once for a settle, and requests the amount that a late win would now pay again. A
+ * settle that a win has partly replaced is refused: if the provider rolled that win back and sent
+ * it again, it would be paid beside the settle. */
 void rules_settle_final(struct state *s, const struct command *c, struct decision *d)
 {
     struct command named = *c;
@@ -166,7 +168,7 @@ void rules_settle_final(struct state *s, const struct command *c, struct decisio
     if (!money_begin_derived(&m, d)) {
         return;
     }
-    if (!provisional_is_open(settle.provisional)) {
+    if (!provisional_is_open(settle.provisional) || settle.provisional.won_minor != 0) {
         d->verdict = VERDICT_INVALID_STATE;
         return;
     }
@@ -174,7 +176,7 @@ void rules_settle_final(struct state *s, const struct command *c, struct decisio
     if (d->verdict != VERDICT_APPLIED) {
         return;
     }
-    m.record.requested_minor = provisional_left(settle.provisional);
+    m.record.requested_minor = settle.provisional.amount_minor;
     settle.round.provisional.takes = SETTLE_TAKES_FINAL;
     state_put_round(s, c->provider, c->player, c->round, &settle.round);
     TRY(state_recount_settle, s, paid, settle.provisional, settle.round.provisional);

@@ -137,11 +137,11 @@ static void end_settle(struct trial *t, struct casino *c, unsigned round)
     }
     const struct books before = books_now(t);
 
-    r->is_final |= unreplaced(r) > 0;
+    r->is_final |= r->settle != 0 && r->replacing == 0;
     expect(t,
            submit(t, "do office settle_final provider=game player=ann round=r%u reason=x", round) ==
                (r->is_final || r->was_final),
-           "exactly an open settle can become final");
+           "exactly a settle that no win has replaced can become final");
     expect_books(t, &before, EVERYTHING);
 }
 

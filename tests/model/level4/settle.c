@@ -88,7 +88,8 @@ void model_settle_final(struct model *m, const struct command *c, struct outcome
         return;
     }
     d.asked = model_unreplaced(m, settle, NULL);
-    o->verdict = d.asked == 0 ? VERDICT_INVALID_STATE : model_guard(m, c, c->player, c->round);
+    o->verdict = d.asked != settle->amount_minor ? VERDICT_INVALID_STATE
+                                                 : model_guard(m, c, c->player, c->round);
     if (o->verdict == VERDICT_APPLIED) {
         model_write_down(m, &d, VERDICT_APPLIED, o);
     }

@@ -123,7 +123,7 @@ static enum verdict pay(struct turn *t, unsigned slot)
 /* The story is ended once its settle is final. */
 static enum verdict make_final(struct story *s)
 {
-    s->ended |= unreplaced_minor(s) > 0;
+    s->ended |= unreplaced_minor(s) > 0 && unreplaced_minor(s) == standing_minor(&s->slots[SETTLE]);
     return s->ended ? VERDICT_APPLIED : s->opened ? VERDICT_INVALID_STATE : VERDICT_UNKNOWN_ROUND;
 }
 
