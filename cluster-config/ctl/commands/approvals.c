@@ -40,11 +40,12 @@ static void flatten(json_t *approval)
     json_object_del(approval, "duplicates_incomplete");
 }
 
-/* Returns whether it has printed a warning. */
+/* Returns whether a warning must stop an approval. Equal wins are too common for that. */
 static bool warn_of_duplicates(const json_t *approval)
 {
     const json_t *duplicates = json_object_get(approval, "duplicates"), *each;
     bool incomplete = json_is_true(json_object_get(approval, "duplicates_incomplete"));
+    bool stops = incomplete;
     size_t i;
 
     json_array_foreach(duplicates, i, each)
@@ -55,11 +56,12 @@ static bool warn_of_duplicates(const json_t *approval)
                  is_request ? "approval" : "transaction",
                  ctl_text(each, is_request ? "approval" : "id"), ctl_text(each, "status"),
                  ctl_text(each, "type"), ctl_text(each, "at"));
+        stops |= strcmp(ctl_text(each, "type"), "win") != 0;
     }
     if (incomplete) {
         ctl_fail(CTL_OK, "warning: the player's history is too long to search for duplicates");
     }
-    return incomplete || json_array_size(duplicates) > 0;
+    return stops;
 }
 
 static int list(struct ctl *ctl, char **args, int n_args)

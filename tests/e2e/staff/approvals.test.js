@@ -336,6 +336,14 @@ test('an approver is warned across settles, wins and corrections', async () => {
   assert.deepEqual(await repeated(await agent.ask(`rounds/${asked}/settle`, settle(asked, '80'))), ['booked correction']);
   const waiting = await agent.ask(`rounds/${again}/settle`, settle(again, '90'));
   assert.deepEqual([await corrected('90'), await repeated(waiting)], [['pending settle'], ['pending correction']]);
+
+  const approve = async (amount) => home.ctl('approval', 'approve', await agent.ask('corrections', correction(player, amount)),
+    '--reason', 'seen', '--key-file', home.write(boss.key, boss.credential));
+  assert.equal((await approve('360')).code, 1);
+  await play('wins', player, '7');
+  const beside = await approve('7');
+  assert.equal(beside.code, 0);
+  assert.match(beside.stderr, /possible duplicate of transaction \S+ \(booked win/);
 });
 
 test('the audit log verifies after refusals that share their code with another', async () => {
