@@ -91,11 +91,13 @@ static void downloads_leave_the_disk_reserve_alone(void **state)
     FILE *file = tmpfile();
 
     (void)state;
+    request.zone = zone_open(slice_of("UTC"));
     request.query = (struct report_query){REPORT_PLAYERS, .group_by = REPORT_BIT(BY_PLAYER)};
     report_layout_init(&request.layout, request.definition, &request.query);
     assert_int_equal(report_collect_rows(&run), 0);
     assert_int_equal(report_write_xlsx(&run, file), -1);
     assert_non_null(strstr(run.fault.text, "low disk space"));
+    zone_close(request.zone);
     report_close_parts(&run);
     fclose(file);
 }
