@@ -24,10 +24,10 @@ struct planned {
 
 /* One money command while it is being decided. */
 struct money {
+    struct step_options options;
     struct state *state;
     const struct command *command;
     const struct command_spec *spec;
-    struct step_options options;
     /* Its type, as player protection sees it: an adjustment is a bet, a win or a fee. */
     enum command_type effect;
     enum verdict waived; /* a check that the mode has set aside; applied if none */
@@ -43,8 +43,8 @@ struct money {
     struct transaction transaction;
     struct command_keys *keys; /* where these three are stored */
     struct command_keys own_keys;
-    bool tombstoned;           /* its id was reversed before it arrived */
     struct slice session_game; /* of a bet's session, or empty */
+    bool tombstoned;           /* its id was reversed before it arrived */
     bool session_over;
     bool session_in_other_currency;
     bool has_bet;            /* a win: `original` is the applied bet that it names */

@@ -43,17 +43,17 @@ struct command_spec {
     const char *name;
     unsigned level; /* the feature level that introduced the type */
     enum traffic traffic;
-    bool catalogue; /* only the home shard accepts it; the others copy its effect */
     bool (*valid)(const struct command *c); /* checks the payload, if the type has one */
     const char *invalid;                    /* the error then; NULL: "the payload is malformed" */
+    bool catalogue; /* only the home shard accepts it; the others copy its effect */
 
     /* Money commands. */
+    bool records_key; /* the record names the API key even if no reason is given */
+    bool bulk;        /* above the allowance it is rejected, and does not wait for an approval */
     unsigned roles;   /* bit `1 << role` for each role that may send it */
     unsigned limits;  /* bit `1 << kind` for each kind of limit that may reject it */
-    bool records_key; /* the record names the API key even if no reason is given */
     enum flow flow;
     enum charge_kind charge;
-    bool bulk; /* above the allowance it is rejected, and does not wait for an approval */
     enum account_kind counterparty;
     const char *house_account; /* with ACCOUNT_HOUSE */
     /* The command has no id and happens once for its original. Its record's id is the original's, a

@@ -199,7 +199,9 @@ static void take_again(struct event *e, enum command_type type, const struct ent
 {
     if (known->transaction.seq == 0 || known->record.type == COMMAND_UNALLOCATED) {
         event_conclude(e, VERDICT_APPLIED);
-    } else if (known->record.type != type) {
+        return;
+    }
+    if (known->record.type != type) {
         event_conclude(e, VERDICT_IDEMPOTENCY_CONFLICT);
     } else if (e->is_unallocated && !is_legacy(e->state, LEGACY_NO_MERGES) &&
                slice_equal(known->record.original, e->payment.id) && is_alias(e)) {
