@@ -16,9 +16,8 @@ void last_rows_add(struct last_rows *l, const struct player_file *f, const struc
     bool adds_up = row->balance > 0 && row->balance == last->sum;
     uint64_t line = has_details || row->is_total ? 0 : f->table.row.line;
 
-    last->grand_line = last->has_subtotal && 2 * row->balance == last->sum ? line : 0;
+    last->grand_line = last->rows >= 3 && 2 * row->balance == last->sum ? line : 0;
     last->line = adds_up ? line : 0;
-    last->has_subtotal |= last->line != 0 && last->rows >= 2;
     last->sum += row->is_total ? 0 : row->balance;
     last->rows += !row->is_total;
 }
@@ -84,7 +83,7 @@ int last_rows_mark(struct player_file *f, struct fault *fault)
     if (rc == 0 && valid && last_line != 0) {
         return fault_set(fault,
                          "line %" PRIu64 " is not the sum of the rows above, as --last-row total "
-                         "expects; check that no rows are missing",
+                         "expects; remove any footer, and check that no rows are missing",
                          last_line);
     }
     return csv_table_rewind(&f->table, fault);

@@ -11,7 +11,6 @@ struct last_rows {
         uint64_t rows;
         uint64_t line; /* of the latest row, if it could be the total of those above; else 0 */
         uint64_t grand_line; /* likewise, if subtotals above it count each balance again */
-        bool has_subtotal;
     } of[IMPORT_CURRENCIES_MAX];
 };
 

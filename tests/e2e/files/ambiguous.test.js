@@ -98,6 +98,8 @@ test('a total row never becomes a player', async () => {
 test('a footer or subtotals do not hide a total row', async () => {
   const krw = ['--currency', 'KRW'];
   await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 4: .*--last-row/, ...krw);
+  await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 5 .*remove any footer/, ...krw, '--last-row', 'total');
+  await refused('player,balance\nc,3\nSüd,3\na,5\nb,7\nNord,12\nEndsumme,15', /line 7 looks like a total below/, ...krw);
   const groups = 'player,balance\na,5\nb,7\nNord,12\nc,3\nSüd,3\nEndsumme,15';
   await refused(groups, /line 7 looks like a total below subtotals/, ...krw);
   await refused(groups, /line 7 /, ...krw, '--last-row', 'total');
