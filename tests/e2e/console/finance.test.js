@@ -97,7 +97,7 @@ test('a categorized correction reaches the statement and the journal', async (t)
   await tab.look('report-statement');
   assert.match((await tab.download('CSV')).name, /^statement_qa_/);
   await tab.follow('Journal');
-  await tab.see('house:adjustment:goodwill', tab.card('Figures'));
+  await tab.see('Corrections (goodwill)', tab.card('Figures'));
   await tab.look('report-journal');
 });
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { accountName } from '../../../api/console/web/lib/accounts.js';
 import { formatAmount, negate, parseAmount, sum } from '../../../api/console/web/lib/amount.js';
 import { endOfDay, startOfDay } from '../../../api/console/web/lib/time.js';
 import { seededRandom } from '../support/util.js';
@@ -46,6 +47,12 @@ test('random input is rejected or keeps its digits', () => {
     assert.match(amount, /^(0|[1-9]\d*)(\.\d+)?$/);
     assert.equal(digits(amount), digits(typed));
   }
+});
+
+test('accounts are named in words', () => {
+  assert.deepEqual(
+    ['provider:reels', 'player:a:b', 'house:adjustment:goodwill', 'house:shortfall', 'players'].map(accountName),
+    ['Provider reels', 'Balance of a:b', 'Corrections (goodwill)', 'Losses written off', 'Players']);
 });
 
 test('days follow their zone', () => {

@@ -1,6 +1,7 @@
 // A second person's decision on a request that exceeds a colleague's allowance.
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Approval} from '../lib/types.js' */
+import { accountName } from '../lib/accounts.js';
 import { formatMoney } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
@@ -16,11 +17,13 @@ export function amountText({ amounts, unbounded }) {
 
 /** @param {Approval} approval */
 export function direction({ operation: { type, debit, credit, paid }, amounts }) {
-  if (paid) return `${formatMoney(paid, amounts[0].currency)} to ${credit}; any rest is released to the player`;
+  if (paid) {
+    return `${formatMoney(paid, amounts[0].currency)} is paid out; any rest is released to the player`;
+  }
   if (['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final'].includes(type)) {
     return undefined; // these move nothing
   }
-  return debit && credit && `From ${debit} to ${credit}`;
+  return debit && credit && `${accountName(debit)} → ${accountName(credit)}`;
 }
 
 /**

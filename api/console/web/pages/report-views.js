@@ -1,6 +1,7 @@
 // A page of any report as totals, a chart and a table. Currencies are never added together.
 /** @import {Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
+import { accountName } from '../lib/accounts.js';
 import { isZero, sum } from '../lib/amount.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
@@ -59,7 +60,7 @@ export function reportChart({ rows }, bars, partial) {
     const groups = values.map((value) => own.filter((row) => row[axis] === value));
     const series = bars.map((name) =>
       ({ name: label(name), values: groups.map((group) => sum(group.map((row) => row[name]))) }));
-    const format = { day: formatDay, kind: label }[axis];
+    const format = { day: formatDay, kind: label, account: accountName }[axis];
     fill(plot,
       barChart(values.map((value) => format?.(value) ?? value ?? 'None'), series, choice.value));
   }
@@ -124,6 +125,7 @@ const statementTable = (rows, tz) =>
 function columnOf({ name, type }) {
   const title = label(name);
   if (name === 'player') return { title, cell: (row) => playerLink(row.player) };
+  if (name === 'account') return { title, cell: (row) => accountName(row.account) };
   switch (type) {
     case 'text': return { title, cell: (row) => clipped(row[name]) };
     case 'amount': return { title, amount: (row) => row[name] };

@@ -1,5 +1,6 @@
 // Ledger entries as a table or a timeline.
 /** @import {Entry} from '../lib/types.js' */
+import { accountName } from '../lib/accounts.js';
 import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
@@ -130,8 +131,8 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
 const proof = (entry) =>
   div('proof',
     table(entry.postings, [
-      { title: 'Debit', cell: (posting) => clipped(posting.debit) },
-      { title: 'Credit', cell: (posting) => clipped(posting.credit) },
+      { title: 'Debit', cell: (posting) => clipped(accountName(posting.debit)) },
+      { title: 'Credit', cell: (posting) => clipped(accountName(posting.credit)) },
       { title: 'Amount', amount: (posting) => posting.amount, currency: () => entry.currency },
     ], h('p', 'note', 'This entry has no postings.')),
     facts([

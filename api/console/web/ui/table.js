@@ -6,12 +6,12 @@ import { div, h, isBlank } from '../lib/dom.js';
 /**
  * @template T
  * @typedef {object} Column
- * @property {Child} title
+ * @property {string} title
  * @property {(row: T) => Child} [cell]
  * @property {(row: T) => string | undefined} [amount] Instead of `cell`.
  * @property {(row: T) => string} [currency] Shown after the amount.
  * @property {(row: T) => string} [tone] The class of the amount.
- * @property {string} [class] `num`, `wrap`, `actions`, `secondary`, or `wide` (hidden on tablets).
+ * @property {string} [class] `num`, `wrap`, `actions`, `secondary`, or `wide` (hidden on small screens).
  */
 
 /**
@@ -37,6 +37,17 @@ function cellsOf({ cell, amount, currency, tone }, rows) {
 }
 
 /**
+ * On a phone, each row becomes a block with its buttons in view. A table of figures scrolls
+ * instead, so that its columns can be compared.
+ * @param {{classes: string}[]} columns
+ */
+function stacks(columns) {
+  const count = (/** @type {string} */ name) =>
+    columns.filter(({ classes }) => classes.includes(name)).length;
+  return count('actions') > 0 || (columns.length > 3 && count('num') <= columns.length / 2);
+}
+
+/**
  * @template T
  * @param {T[]} rows
  * @param {(Column<T> | false)[]} columns
@@ -49,8 +60,10 @@ export function table(rows, columns, ifEmpty) {
     classes: [column.class, column.amount && 'num'].join(' ').trim(),
     cells: cellsOf(column, rows),
   }));
-  return div('table', h('table', {},
+  // Focusable, so that the keyboard can scroll it.
+  return div({ class: stacks(shown) ? 'table stacks' : 'table', tabindex: 0 }, h('table', {},
     h('thead', {}, h('tr', {}, shown.map(({ title, classes }) => h('th', classes, title)))),
     h('tbody', {}, rows.map((_, i) => h('tr', {}, shown.map(({ title, cells, classes }) =>
-      h('td', classes, isBlank(cells[i]) ? title && h('span', 'blank', '–') : cells[i])))))));
+      h('td', { class: classes, 'data-title': title || undefined },
+        isBlank(cells[i]) ? title && h('span', 'blank', '–') : cells[i])))))));
 }
