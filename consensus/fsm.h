@@ -1,5 +1,6 @@
 /* What consensus/ asks of the state machine that it replicates. node/ and the simulator bind it to
- * statemachine/. All functions are called on the loop thread; -1 means this replica is broken. */
+ * statemachine/. Functions are called on the loop thread unless they say otherwise; -1 means this
+ * replica is broken. */
 #ifndef FLORIN_FSM_H
 #define FLORIN_FSM_H
 
@@ -17,8 +18,8 @@ struct fsm {
 
     uint64_t (*applied_index)(void *impl);
 
-    /* True when `apply` would take these bytes as a command: asked before what a peer sent goes
-     * into the log, where a malformed command would stop every node. */
+    /* True when `apply` would take these bytes as a command: asked before any command goes into
+     * the log, where a malformed one would stop every node. Any thread. */
     bool (*valid)(void *impl, struct slice command);
 
     /* A command has come into the log, and will most likely be applied some time later. A hint: the

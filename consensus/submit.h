@@ -95,7 +95,8 @@ struct gate;
 /* Hands the ticket in and waits until it is done or timeout_ms have passed; returns the result
  * (RESULT_UNAVAILABLE or RESULT_UNKNOWN on time-out, by whether it had entered). `out` may be read
  * only after RESULT_OK and, of a TICKET_MEMBER, RESULT_REFUSED. A full gate answers
- * RESULT_OVERLOADED, a closed one RESULT_UNAVAILABLE, at once. Worker threads; one call per ticket.
+ * RESULT_OVERLOADED, a closed one RESULT_UNAVAILABLE, at once. A command that cannot be decoded
+ * gets RESULT_MALFORMED. Worker threads; one call per ticket.
  */
 enum ticket_result gate_submit(struct gate *g, struct ticket *t, unsigned timeout_ms);
 

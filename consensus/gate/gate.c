@@ -17,6 +17,8 @@
 
 struct gate {
     struct gate_options options;
+    bool (*valid)(void *impl, struct slice command); /* or NULL */
+    void *valid_impl;
     pthread_mutex_t lock; /* guards the next three */
     struct ticket *first, **last;
     bool closed;
@@ -185,10 +187,31 @@ static enum ticket_result put(struct gate *g, struct ticket *t, unsigned timeout
     return result;
 }
 
+void gate_check_commands(struct gate *g, bool (*valid)(void *impl, struct slice command),
+                         void *impl)
+{
+    g->valid = valid;
+    g->valid_impl = impl;
+}
+
+static bool commands_valid(const struct gate *g, const struct ticket *t)
+{
+    struct cursor frames = cursor_of(t->in.base, t->in.len);
+    struct slice command;
+
+    while (t->kind == TICKET_COMMANDS && g->valid != NULL && frame_next(&frames, &command)) {
+        if (!g->valid(g->valid_impl, command)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 enum ticket_result gate_hand_in(struct gate *g, struct ticket *t, unsigned timeout_ms)
 {
     bool ring = false;
-    enum ticket_result result = put(g, t, timeout_ms, &ring);
+    enum ticket_result result =
+        commands_valid(g, t) ? put(g, t, timeout_ms, &ring) : RESULT_MALFORMED;
 
     if (ring) {
         g->options.wake(g->options.context);

@@ -23,6 +23,11 @@ struct gate_options {
 struct gate *gate_new(const struct gate_options *options);
 void gate_free(struct gate *g); /* no worker may be inside */
 
+/* From now on a ticket with a command that is not `valid` is refused with RESULT_MALFORMED. The
+ * thread that hands it in does the check, to spare the loop. Before any worker starts. */
+void gate_check_commands(struct gate *g, bool (*valid)(void *impl, struct slice command),
+                         void *impl);
+
 /* True when the ticket is done and `result` and `out` may be read. Any thread. */
 bool ticket_is_done(struct ticket *t);
 

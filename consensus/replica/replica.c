@@ -84,6 +84,7 @@ int replica_open(struct replica **replica, const struct replica_options *options
     if (driver_open(&r->driver, &driver, log, replica_now_ms(r), fault) != 0) {
         goto err;
     }
+    gate_check_commands(options->gate, options->fsm.valid, options->fsm.impl);
     *replica = r;
     return 0;
 err:

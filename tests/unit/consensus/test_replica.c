@@ -176,6 +176,26 @@ static void test_what_is_malformed_is_said_to_be(void **state)
     host_free(h);
 }
 
+static void test_a_command_that_cannot_be_decoded_never_enters_the_log(void **state)
+{
+    static const char invalid[100] = "the host takes fewer bytes";
+    struct host *h = host_new(1);
+    struct ticket *t = ticket_new(TICKET_COMMANDS);
+
+    (void)state;
+    host_pump(h);
+    host_write_all(h);
+    frame_append(&t->in, "one", 3);
+    frame_append(&t->in, invalid, sizeof invalid);
+    t->n_commands = 2;
+    assert_int_equal(gate_hand_in(h->gate, t, 1000), RESULT_MALFORMED);
+    host_pump(h);
+    host_write_all(h);
+    assert_int_equal(h->count, 0);
+    ticket_release(t);
+    host_free(h);
+}
+
 static void test_a_status_is_answered_at_once(void **state)
 {
     struct host *h = host_new(1);
@@ -346,8 +366,8 @@ static void test_lost_work_is_repeated(void **state)
 /* Work for several frames, of which only the first finds room: its answer counts all the same. */
 static void test_the_first_of_several_frames_is_answered(void **state)
 {
-    enum { TICKETS = 3, COMMANDS = 2000 };
-    char text[401];
+    enum { TICKETS = 3, COMMANDS = 8000 };
+    char text[97];
     struct host *h = host_new(3);
     struct ticket *tickets[TICKETS];
     struct forward first;
@@ -570,6 +590,7 @@ int main(void)
         cmocka_unit_test(test_a_read_waits_for_what_was_proposed_after_it),
         cmocka_unit_test(test_a_read_waits_for_a_barrier_of_its_own),
         cmocka_unit_test(test_what_is_malformed_is_said_to_be),
+        cmocka_unit_test(test_a_command_that_cannot_be_decoded_never_enters_the_log),
         cmocka_unit_test(test_a_status_is_answered_at_once),
         cmocka_unit_test(test_a_status_knows_the_checkpoint_of_an_earlier_life),
         cmocka_unit_test(test_closing_says_what_is_certain),
