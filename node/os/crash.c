@@ -88,6 +88,33 @@ static void say(const char *path, size_t len)
     (void)ignored; /* there is nobody left to tell */
 }
 
+static void name_command(const stack_t *stack)
+{
+    const struct crash_watch *watch = stack->ss_sp;
+    char line[LINE_BYTES], text[LOG_POSITION_TEXT_MAX];
+
+    if (stack->ss_size != sizeof watch->stack || watch->applying.command.len == 0) {
+        return;
+    }
+    char *end = stpcpy(line, "level=fatal room=node msg=\"stopped at command ");
+
+    end = stpcpy(end, log_position_text(&watch->applying, text));
+    end =
+        stpcpy(end, ": it crashed or met the watchdog. If every node stops there, see " SKIP_RUNBOOK
+                    "\"\n");
+    ssize_t ignored = write(STDERR_FILENO, line, (size_t)(end - line));
+
+    (void)ignored;
+}
+
+static void on_abort(int signal_number, siginfo_t *info, void *context)
+{
+    (void)info;
+    name_command(&((ucontext_t *)context)->uc_stack);
+    signal(signal_number, SIG_DFL);
+    raise(signal_number);
+}
+
 /* Two threads may well meet the damage at the same time: the signal keeps its handler until it is
  * known to be none of ours. Then the same instruction comes again, and ends the process as ever. */
 static void on_signal(int signal_number, siginfo_t *info, void *context)
@@ -96,7 +123,6 @@ static void on_signal(int signal_number, siginfo_t *info, void *context)
     size_t len;
     int fd = open("/proc/self/maps", O_RDONLY | O_CLOEXEC);
 
-    (void)context;
     while (fd >= 0 && read_line(fd, line, &len)) {
         const char *path = state_of(line, len, (uintptr_t)info->si_addr);
 
@@ -105,14 +131,29 @@ static void on_signal(int signal_number, siginfo_t *info, void *context)
             _exit(EXIT_FATAL);
         }
     }
+    name_command(&((ucontext_t *)context)->uc_stack);
     signal(signal_number, SIG_DFL);
 }
 
 void crash_install(void)
 {
-    struct sigaction action = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO};
+    struct sigaction action = {.sa_sigaction = on_signal, .sa_flags = SA_SIGINFO | SA_ONSTACK};
 
     sigemptyset(&action.sa_mask);
     sigaction(SIGBUS, &action, NULL);
     sigaction(SIGSEGV, &action, NULL);
+    action.sa_sigaction = on_abort;
+    sigaction(SIGABRT, &action, NULL);
+    sigaction(SIGFPE, &action, NULL);
+}
+
+void crash_watch_begin(struct crash_watch *watch)
+{
+    sigaltstack(&(stack_t){.ss_sp = watch->stack, .ss_size = sizeof watch->stack},
+                &watch->previous);
+}
+
+void crash_watch_end(const struct crash_watch *watch)
+{
+    sigaltstack(&watch->previous, NULL);
 }

@@ -46,8 +46,15 @@ static bool bound_expect(void *impl, struct slice command)
 static int bound_apply(void *impl, uint64_t index, uint64_t time_ms, struct slice command,
                        struct bytes *outcome, struct fault *fault)
 {
-    return machine_apply(machine_of(impl), index, time_ms, command.base, command.len, outcome,
-                         fault);
+    struct log_position *at = &((struct binding *)impl)->crash.applying;
+
+    *at = (struct log_position){index, at->index == index ? at->position + 1 : 1, command};
+    if (machine_apply(machine_of(impl), index, time_ms, command.base, command.len, outcome,
+                      fault) != 0) {
+        return log_position_blame(at, fault);
+    }
+    at->command.len = 0;
+    return 0;
 }
 
 static int bound_end_entry(void *impl, uint64_t index, uint64_t term, struct fault *fault)

@@ -3,6 +3,7 @@
 #define FLORIN_BINDING_H
 
 #include "consensus/fsm.h"
+#include "node/os/crash.h"
 #include "node/tasks/prefetch.h"
 #include "node/tasks/throttle.h"
 
@@ -11,6 +12,7 @@ struct binding {
     struct prefetch *prefetch;
     const bool *recalling; /* nothing is to be applied just now (recall.h) */
     struct throttle throttle;
+    struct crash_watch crash;
     uint64_t entry_began_us;
     bool throttled; /* an entry waits for throttle.resume_us; the loop clears it in each turn */
 };

@@ -367,7 +367,9 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
 
 int node_run(struct node *node)
 {
+    crash_watch_begin(&node->binding.crash);
     uv_run(&node->loop, UV_RUN_DEFAULT);
+    crash_watch_end(&node->binding.crash);
     return node->removed ? EXIT_REMOVED : 0;
 }
 
