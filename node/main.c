@@ -47,6 +47,7 @@ static void usage(void)
           "  florind --recover --config FILE [--other NODE:TERM/INDEX] [--other-config FILE]\n"
           "      Inspect a surviving node after the loss of a quorum. With --cluster-id NAME\n"
           "      --yes, make it the first node of a new cluster. It also takes --closed.\n"
+          "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
           "  florind --version\n"
           "      Show the version.\n"
           "\n"
@@ -94,6 +95,17 @@ static int add_other(struct recover_options *o, const char *text)
         return -1;
     }
     o->n_others++;
+    return 0;
+}
+
+static int add_skip(struct skips *skips, const char *text)
+{
+    struct fault fault;
+
+    if (skips_add(skips, text, &fault) != 0) {
+        fprintf(stderr, "florind: %s\n", fault.text);
+        return -1;
+    }
     return 0;
 }
 
@@ -147,6 +159,8 @@ static int take_option(struct arguments *a, int option)
         return 0;
     case 'o':
         return add_other(&a->recovery, optarg);
+    case 'K':
+        return add_skip(&a->recovery.skips, optarg);
     case 'O':
         return add(a->other_configs, &a->n_other_configs, optarg);
     default:
@@ -189,6 +203,9 @@ static const char *misfit(const struct arguments *a, int n_left)
         (r->cluster_id != NULL || r->yes || r->n_others > 0 || a->n_other_configs > 0)) {
         return "--cluster-id, --yes, --other and --other-config go with --recover";
     }
+    if (!a->recover && r->skips.n > 0) {
+        return "--skip goes with --recover";
+    }
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
         return "too many other nodes"; /* none is left out: it might be the best one */
     }
@@ -214,6 +231,7 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"cluster-id", required_argument, NULL, 'i'},
         {"yes", no_argument, NULL, 'y'},
         {"other", required_argument, NULL, 'o'},
+        {"skip", required_argument, NULL, 'K'},
         {"other-config", required_argument, NULL, 'O'},
         {"help", no_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'v'},

@@ -11,6 +11,7 @@
 #include "cluster-config/archive/segment.h"
 #include "consensus/replica/entry.h"
 #include "statemachine/base/ledger_time.h"
+#include "statemachine/types/log_position.h"
 
 #define GROWTH_BYTES_MAX (UINT64_C(512) << 30) /* of the store, beyond twice the base */
 
@@ -171,8 +172,11 @@ static int apply_commands(struct replay *r, const struct log_page_entry *e, stru
                                                                                          : REACHED;
         }
         if (machine_apply(r->machine, e->index, header.time_ms, command.base, command.len, NULL,
-                          fault) != 0) {
-            return -1;
+                          &r->failure) != 0) {
+            log_position_blame(&(struct log_position){e->index, i + 1, command}, &r->failure);
+            r->stop_index = e->index;
+            r->stop_command = i;
+            return OVERSHOT;
         }
         if (machine_sequence(r->machine) > r->target->seq) {
             r->stop_index = e->index;
@@ -336,7 +340,7 @@ static int name_last_point(const struct replay *r, struct fault *fault)
     struct fault cause = *fault;
 
     return fault_set(fault,
-                     "%.380s. The last point that can be restored is --to-seq %" PRIu64 ", at %s",
+                     "%.400s. The last point that can be restored is --to-seq %" PRIu64 ", at %s",
                      cause.text, r->seal.seq, archive_time(r->seal.clock_ms, time));
 }
 
@@ -352,6 +356,11 @@ int replay_run(struct replay *r, struct fault *fault)
      * exclusion, may precede it and must be kept. */
     if (rc == OVERSHOT) {
         rc = open_machine(r, fault) != 0 ? -1 : apply_log(r, fault);
+    }
+    if (rc == OVERSHOT || (rc == REACHED && r->failure.text[0] != '\0')) {
+        r->unreadable = rc == REACHED; /* else a second command has failed, in the second pass */
+        *fault = r->failure;
+        rc = -1;
     }
     if (rc < 0 && !r->unreadable) {
         return -1;

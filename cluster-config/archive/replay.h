@@ -18,10 +18,11 @@ struct replay {
     struct machine *machine;
     /* The position reached. Its digest names that position, whichever base led there. */
     struct backup_seal seal;
-    /* The first command beyond the target's seq, once it is known. */
+    /* The first command beyond the target's seq, or that cannot be applied, once it is known. */
     uint64_t stop_index;
     uint32_t stop_command;
     uint64_t overshot_seq;
+    struct fault failure;       /* empty, or why that command cannot be applied */
     uint64_t stop_ms;           /* of the first entry beyond the target's time */
     uint64_t wrong_clock_until; /* an index; the times of the entries up to it do not count */
     struct fault warning;       /* empty, or what the archive has that could not be used */

@@ -401,7 +401,7 @@ static int describe(struct survivor *s, const struct recover_options *o, struct 
         return -1;
     }
     *r = (struct restoration){.seq = machine_sequence(s->machine),
-                              .closed = o->closed || before.closed,
+                              .closed = o->closed || before.closed || o->skips.n > 0,
                               .drill = before.drill};
     snprintf(r->source, sizeof r->source, "%s", s->config->cluster_id);
     return 0;
@@ -417,6 +417,7 @@ static int make_log(struct survivor *s, const struct recover_options *o, struct 
         .index = s->applied_index,
         .term = s->applied_term,
         .old = s->log_lags ? NULL : s->log,
+        .skips = &o->skips,
         .feature_level = machine_feature_level(s->machine),
     };
     char folder[PATH_BYTES];
@@ -537,6 +538,9 @@ int node_recover(const struct recover_options *o, struct fault *fault)
     }
     if (rv == 0) {
         say_what_is_there(&s);
+        rv = skips_try(&o->skips, s.machine, s.log, s.last_index, fault);
+    }
+    if (rv == 0) {
         say_choice(&s, o);
         say_plan(&s, o);
     }

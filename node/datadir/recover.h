@@ -15,6 +15,7 @@
 
 #include "cluster-config/config/config.h"
 #include "consensus/log/log.h"
+#include "node/datadir/skip.h"
 
 struct recover_other {
     char name[64];
@@ -30,6 +31,7 @@ struct recover_options {
     bool closed; /* start closed, until `florinctl cluster open` */
     struct recover_other others[CONFIG_MEMBERS_MAX]; /* what other survivors said */
     size_t n_others;
+    struct skips skips; /* with any, it starts closed */
 };
 
 /* "NODE:TERM/INDEX", as the first part of a recovery prints it, with "?" for a term that is not

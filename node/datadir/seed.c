@@ -88,6 +88,9 @@ static int take_over(const struct seed *seed, struct log *log, struct request_ne
             entry.len = sizeof nothing;
         }
         if (rv == 0) {
+            rv = skips_replace(seed->skips, &entry, &data, fault);
+        }
+        if (rv == 0) {
             note_upgrade(&entry, needs);
             rv = log_append(log, &entry, 1, fault);
         }

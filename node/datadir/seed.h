@@ -7,6 +7,7 @@
 
 #include "consensus/raft/configuration.h"
 #include "consensus/log/log.h"
+#include "node/datadir/skip.h"
 #include "statemachine/machine.h"
 #include "statemachine/types/reopening/restoration.h"
 
@@ -21,6 +22,7 @@ struct seed {
     /* Its entries behind `index` are taken over, in order and with their terms, but for changes of
      * the members, whose places are taken by barriers. Or NULL. */
     struct log *old;
+    const struct skips *skips; /* commands of those entries that are left out; or NULL */
     /* Kept beside the log (restored.h). If the state's feature level or an upgrade among the old
      * entries allows it, the log also ends with it, as a COMMAND_RESTORE. */
     struct restoration restoration;

@@ -191,8 +191,10 @@ const struct ctl_command ctl_backup_commands[] = {
      "archive DIR. Runs offline. From DIR or with "
      "--closed it refuses providers, gateways and players until `cluster open`. --drill makes a "
      "practice copy, which calls no other cluster."},
-    {"recover", "--config NODE.conf [--other NODE:TERM/INDEX] ...", 0, 0, CTL_NOBODY, NULL,
+    {"recover", "--config NODE.conf [--other NODE:TERM/INDEX] [--skip INDEX:POSITION] ...", 0, 0,
+     CTL_NOBODY, NULL,
      "Inspect a surviving node after the loss of a quorum. With --cluster-id NAME --yes, make it "
-     "the first node of a new cluster; --closed is as for `restore`. Runs offline."},
+     "the first node of a new cluster; --closed is as for `restore`. --skip leaves out a command "
+     "that stops every node. Runs offline."},
     {0},
 };
