@@ -3231,7 +3231,7 @@ components:
         currency: {$ref: "#/components/schemas/Id"}
         demo: {type: boolean, description: "Play money, without a session. Not for evolution."}
         language: {type: string, description: "Default: en.", example: pt-BR}
-        country: {type: string, description: "Two letters. Required for hub88 and evolution.", example: DE}
+        country: {type: string, description: "Two letters. Required for hub88, evolution and qtech.", example: DE}
         ip: {type: string, description: "The player's address. Required for hub88 and evolution."}
         device: {type: string, enum: [desktop, mobile], description: "Default: desktop."}
         return_url: {type: string, maxLength: 2048, description: "The lobby."}
@@ -4566,7 +4566,7 @@ components:
         `name` and the credentials. Later, absent fields stay as they are and `name` cannot change.
       additionalProperties: false
       properties:
-        name: {type: string, enum: [adyen, beexar, evolution, hub88, slotegrator, stripe]}
+        name: {type: string, enum: [adyen, beexar, evolution, hub88, qtech, slotegrator, stripe]}
         secret: {type: string, maxLength: 256, description: "Stored encrypted and never returned."}
         public_key: {type: string, maxLength: 4096, description: "For hub88: an RSA key in PEM."}
         overlap_s:
@@ -4590,6 +4590,8 @@ components:
         operator_id: {type: string, description: "For hub88's launches: digits."}
         casino_key: {type: string, maxLength: 128, description: "For evolution's launches."}
         casino_id: {type: string, maxLength: 128, description: "For beexar's launches."}
+        launch_user: {type: string, maxLength: 128, description: "For qtech's launches and game list."}
+        launch_password: {type: string, maxLength: 256, description: "That user's password. Stored encrypted and never returned."}
         private_key: {type: string, maxLength: 4000, description: "For hub88's launches: your RSA key in PEM. Stored encrypted and never returned."}
         launch_token: {type: string, maxLength: 256, description: "For evolution's launches. Stored encrypted and never returned."}
         list_token: {type: string, maxLength: 256, description: "For evolution's game list. Stored encrypted and never returned."}
@@ -4616,6 +4618,7 @@ components:
         operator_id: {type: string, description: "For hub88's launches: digits."}
         casino_key: {type: string, maxLength: 128, description: "For evolution's launches."}
         casino_id: {type: string, maxLength: 128, description: "For beexar's launches."}
+        launch_user: {type: string, maxLength: 128, description: "For qtech's launches and game list."}
     GrantCreate:
       type: object
       additionalProperties: false

@@ -189,10 +189,12 @@ bool call_assume_unknown(struct call *call, struct slice id)
 static void restart(struct call *call, unsigned part)
 {
     const struct dialect_route *route = call->route;
+    struct slice path_id = call->path_id;
 
     call_release(call);
     call_init(call, call->x, call->dialect, call->settings);
     call->route = route;
+    call->path_id = path_id;
     call->part = part;
 }
 

@@ -26,6 +26,7 @@ struct call {
     const struct dialect *dialect;
     const struct dialect_settings *settings;
     const struct dialect_route *route; /* NULL if the path is unknown */
+    struct slice path_id;              /* undecoded: see call_path_id */
     struct tree body;
     bool wrong_type; /* the problem is a field of the wrong JSON type */
     bool is_delayed; /* set by `reject`: the response waits for the dialect's delay_ms */
@@ -78,7 +79,10 @@ bool call_failed(const struct call *call);
 /* Fails the call with "FIELD: expected EXPECTED". */
 void call_expect(struct call *call, const char *field, const char *expected);
 
-/* The decoded body, or NULL after failing the call. */
+/* The id in the route's path, decoded. Empty if it is not a valid id. */
+struct slice call_path_id(struct call *call);
+
+/* The decoded body, or NULL after failing the call. A GET has none, and does not fail. */
 const struct value *call_body(struct call *call);
 
 /* A field of the given kind, or NULL. */

@@ -1,5 +1,6 @@
 /* Reads the fields of a provider's request. */
 #include "api/dialect/dialect.h"
+#include "api/request/parameters.h"
 #include "statemachine/base/split.h"
 
 #define AMOUNT_RULE "a decimal amount that is not negative, of at most 64 characters"
@@ -16,11 +17,53 @@ void call_expect(struct call *call, const char *field, const char *expected)
     }
 }
 
+static bool path_matches(const char *pattern, struct slice path, struct slice *id)
+{
+    const char *star = strchr(pattern, '*');
+
+    if (star == NULL) {
+        return slice_is(path, pattern);
+    }
+    size_t before = (size_t)(star - pattern), after = strlen(star + 1);
+
+    if (path.len <= before + after || memcmp(path.base, pattern, before) != 0 ||
+        memcmp(path.base + path.len - after, star + 1, after) != 0) {
+        return false;
+    }
+    *id = (struct slice){path.base + before, path.len - before - after};
+    return memchr(id->base, '/', id->len) == NULL;
+}
+
+const struct dialect_route *dialect_route_of(const struct dialect *dialect, struct slice path,
+                                             struct slice *id)
+{
+    /* A provider may join a base URL that ends in a slash with a path that starts with one. */
+    while (path.len > 0 && path.base[0] == '/') {
+        path = (struct slice){path.base + 1, path.len - 1};
+    }
+    for (const struct dialect_route *route = dialect->routes; route->path != NULL; route++) {
+        if (path_matches(route->path, path, id)) {
+            return route;
+        }
+    }
+    return NULL;
+}
+
+struct slice call_path_id(struct call *call)
+{
+    char *id = call->storage.player;
+
+    return slice_of(parameters_decode_long_id(call->path_id, id) == 0 ? id : "");
+}
+
 const struct value *call_body(struct call *call)
 {
     struct exchange *x = call->x;
     struct problem later;
 
+    if (call->route != NULL && call->route->is_get) {
+        return NULL;
+    }
     if (call->body.root == NULL && x->body.len <= call->dialect->body_max) {
         call->dialect->decode(x->body, &call->body, call_failed(call) ? &later : &x->problem);
     }

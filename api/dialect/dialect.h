@@ -12,15 +12,22 @@
 #include "api/dialect/crypto.h"
 
 struct dialect_route {
-    const char *path; /* after /p/NAME/ or /g/NAME/; the method is POST */
-    /* Prepares a command or query with the functions of call.h, or none to only acknowledge. */
+    const char *path; /* after /p/NAME/ or /g/NAME/; one segment may be `*`: see call_path_id */
+    /* Prepares a command or query with the functions of call.h, or none to only acknowledge. The
+     * body of a GET is NULL. */
     void (*parse)(struct call *call, const struct value *body);
-    /* Writes the members of the JSON object that reports success. */
+    /* Writes the members of the JSON object that reports success. NULL: there is no body. */
     void (*render)(struct call *call, struct writer *w);
     /* True for a request that the provider must not abandon, such as a win or rollback. The body
      * may be unauthenticated, or NULL. NULL: the route has no such request. */
     bool (*must_complete)(const struct value *body);
+    bool is_get; /* for a provider only; otherwise the method is POST */
+    int status;  /* of a success; 0: 200 */
 };
+
+/* The route of an undecoded path, or NULL. *id receives the segment that `*` stands for. */
+const struct dialect_route *dialect_route_of(const struct dialect *dialect, struct slice path,
+                                             struct slice *id);
 
 static inline bool every_request(const struct value *body)
 {

@@ -1,11 +1,37 @@
 #include "api/dialect/launcher.h"
 
+#include <ctype.h>
+#include <stdio.h>
+
 #include "api/codec/urlencoded.h"
 
 void provider_request_path(struct provider_request *r, const char *path, const char *escaped)
 {
     bytes_append(&r->url, path, strlen(path));
     urlencoded_append(&r->url, slice_of(escaped));
+}
+
+/* Unlike in a query, a space is no `+`. */
+void provider_request_segment(struct provider_request *r, const char *segment)
+{
+    for (const char *c = segment; *c != '\0'; c++) {
+        char text[sizeof "%20"] = {*c};
+
+        if (!isalnum((unsigned char)*c) && strchr("-._", *c) == NULL) {
+            snprintf(text, sizeof text, "%%%02X", (unsigned char)*c);
+        }
+        bytes_append(&r->url, text, strlen(text));
+    }
+}
+
+size_t launch_characters(struct slice text)
+{
+    size_t n = 0;
+
+    for (size_t i = 0; i < text.len; i++) {
+        n += (text.base[i] & 0xc0) != 0x80;
+    }
+    return n;
 }
 
 void provider_request_header(struct provider_request *r, const char *name, struct slice value)

@@ -24,6 +24,7 @@ struct launch {
 struct provider_request {
     const struct launch *launch; /* for a launch, and for a game's tables */
     unsigned page;               /* of the game list, from 1 */
+    const char *cursor;          /* after the first page: what next_page returned */
 
     struct slice merchant_id;
     const struct dialect_key *key; /* the wallet's, for a provider that signs both ways with it */
@@ -40,7 +41,12 @@ struct provider_request {
 
 /* Appends to the URL: `path` as it is, and then `escaped` (may be NULL) with percent-encoding. */
 void provider_request_path(struct provider_request *r, const char *path, const char *escaped);
+/* Appends one segment of a path, with percent-encoding. */
+void provider_request_segment(struct provider_request *r, const char *segment);
 void provider_request_header(struct provider_request *r, const char *name, struct slice value);
+
+/* The number of characters in valid UTF-8. */
+size_t launch_characters(struct slice text);
 
 typedef void provider_request_fn(struct provider_request *r);
 
@@ -52,8 +58,16 @@ struct launcher {
     bool signs_with_wallet_key;
     bool base_is_origin; /* launch_url has no path, and a game's URL may be relative to it */
     bool needs_location; /* `country` and `ip` */
+    bool needs_country;  /* unless it is a demo */
+    bool takes_table;    /* although it has no list of `tables` */
     bool has_demo;
-    unsigned page_pause_ms; /* between two requests for the game list */
+    unsigned player_chars_max; /* 0: any player's id fits */
+    unsigned page_pause_ms;    /* between two requests for the game list */
+
+    /* Optional: asks for an access token, which every other request then has as a Bearer token.
+     * A node keeps it until the provider answers 401, and then logs in and repeats the request. */
+    provider_request_fn *log_in;
+    const char *token_member; /* of the response */
 
     provider_request_fn *launch;
     const char *url_member; /* of the response */
@@ -61,6 +75,8 @@ struct launcher {
     provider_request_fn *list;
     /* Adds a page's games. Returns the number of pages, or -1 if the response is no game list. */
     int (*read_games)(const struct value *response, struct game_list *games);
+    /* Optional, in place of that number: the query string of the next page, or empty. */
+    struct slice (*next_page)(const struct value *response);
 
     /* Optional. write_tables fills an open list with {id, name, open}, and returns 0 or -1. */
     provider_request_fn *tables;

@@ -75,6 +75,19 @@ static struct endpoint *find_endpoint(struct exchange *x)
     return NULL;
 }
 
+/* The router matches the method, so the GET routes have a mount of their own. */
+static void choose_mount(struct exchange *x, const struct dialect *dialect)
+{
+    struct slice rest = slice_of(x->path + strlen(x->mount->prefix)), id;
+
+    slice_cut(&rest, '/');
+    const struct dialect_route *route = dialect_route_of(dialect, rest, &id);
+
+    if (route != NULL && route->is_get) {
+        x->mount = &provider_get_mount;
+    }
+}
+
 static int begin(struct exchange *x)
 {
     uint64_t began_us = time_steady_us();
@@ -105,6 +118,7 @@ static int begin(struct exchange *x)
     call_init(&r->call, x, e->dialect, &e->settings);
     x->context = r;
     x->release = request_free;
+    choose_mount(x, e->dialect);
     return 0;
 }
 
@@ -283,14 +297,10 @@ static int handle(struct exchange *x)
 {
     struct request *r = x->context;
     struct call *call = &r->call;
-    const struct dialect_route *route = call->dialect->routes;
-    /* A provider may join a base URL that ends in a slash with a path that starts with one. */
-    const char *path = x->rest + strspn(x->rest, "/");
+    const struct dialect_route *route =
+        dialect_route_of(call->dialect, slice_of(x->rest), &call->path_id);
 
-    while (route->path != NULL && strcmp(route->path, path) != 0) {
-        route++;
-    }
-    if (route->path == NULL) {
+    if (route == NULL) {
         return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
     }
     call->route = route;
@@ -305,9 +315,12 @@ static int handle(struct exchange *x)
             }
         }
     } while (call_next_part(call));
-    writer_open_map(&x->w);
-    route->render(call, &x->w);
-    writer_close_map(&x->w);
+    x->status = route->status != 0 ? route->status : 200;
+    if (route->render != NULL) {
+        writer_open_map(&x->w);
+        route->render(call, &x->w);
+        writer_close_map(&x->w);
+    }
     return 0;
 }
 
@@ -348,7 +361,9 @@ static const struct route routes[] = {
      .reads_query = true},
     {"POST", "/g/{gateway}/{route...}", 0, BODY_RAW, ON_OWNER, .handle = handle,
      .reads_query = true},
+    {"GET", "/p/{provider}/{route...}", 0, BODY_RAW, ON_OWNER, .handle = handle},
 };
 
 const struct mount provider_dialect_mount = {"/p/", &routes[0], 1, begin, .fail = fail};
 const struct mount gateway_dialect_mount = {"/g/", &routes[1], 1, begin, .fail = fail};
+const struct mount provider_get_mount = {NULL, &routes[2], 1, .fail = fail};

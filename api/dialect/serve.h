@@ -6,5 +6,7 @@
 #include "api/request/route.h"
 
 extern const struct mount provider_dialect_mount, gateway_dialect_mount;
+/* Reached through provider_dialect_mount. */
+extern const struct mount provider_get_mount;
 
 #endif

@@ -108,7 +108,7 @@ static void pause_fetch(struct game_cache *cache, unsigned ms)
 
 /* All nodes share the provider's rate limit, so a page is asked for again after a 429. */
 static int fetch_page(struct game_cache *cache, const struct uplink_request *request,
-                      struct game_list *games, unsigned *pages, struct fault *fault)
+                      struct game_list *games, struct list_position *position, struct fault *fault)
 {
     struct provider_response response = {0};
     int rc = uplink_send(cache->uplink, request, &response, fault);
@@ -119,7 +119,8 @@ static int fetch_page(struct game_cache *cache, const struct uplink_request *req
         rc = uplink_send(cache->uplink, request, &response, fault);
     }
     if (rc == 0) {
-        rc = response_games(request->endpoint->dialect->launcher, &response, games, pages, fault);
+        rc =
+            response_games(request->endpoint->dialect->launcher, &response, games, position, fault);
     }
     response_release(&response);
     return rc;
@@ -132,19 +133,21 @@ static int fetch_pages(struct game_cache *cache, struct game_list *games, struct
     struct uplink_request request = {
         e, UPLINK_GAMES, .page = 1,
         .timeout_ms = PAGE_TIMEOUTS * launch_number(&e->settings.launch, LAUNCH_TIMEOUT_MS)};
-    unsigned pages;
+    struct list_position position = {0};
+    int rc = fetch_page(cache, &request, games, &position, fault);
 
-    for (; fetch_page(cache, &request, games, &pages, fault) == 0; request.page++) {
-        if (request.page >= pages) {
-            game_list_finish(games);
-            return 0;
-        }
-        if (time_steady_us() > deadline_us) {
-            return fault_set(fault, "the pages took more than an hour");
-        }
+    while (rc == 0 && !position.is_complete) {
         pause_fetch(cache, e->dialect->launcher->page_pause_ms);
+        request.page++;
+        request.cursor = (const char *)position.cursor.base;
+        rc = time_steady_us() > deadline_us ? fault_set(fault, "the pages took more than an hour")
+                                            : fetch_page(cache, &request, games, &position, fault);
     }
-    return -1;
+    bytes_release(&position.cursor);
+    if (rc == 0) {
+        game_list_finish(games);
+    }
+    return rc;
 }
 
 static void *fetch(void *context)

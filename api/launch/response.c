@@ -66,11 +66,47 @@ int response_game_url(const struct launcher *launcher, const struct provider_res
                      WEB_URL_MAX, launcher->url_member);
 }
 
+int response_access_token(const struct launcher *launcher, const struct provider_response *r,
+                          char token[static ACCESS_TOKEN_MAX + 1], struct fault *fault)
+{
+    struct slice given = value_text(value_get(r->tree.root, launcher->token_member));
+    size_t len = 0;
+
+    while (len < given.len && isgraph((unsigned char)given.base[len])) {
+        len++;
+    }
+    if (len == 0 || len < given.len || len > ACCESS_TOKEN_MAX) {
+        return fault_set(fault, "the response has no token of at most %d characters in `%s`",
+                         ACCESS_TOKEN_MAX, launcher->token_member);
+    }
+    memcpy(token, given.base, len);
+    token[len] = '\0';
+    return 0;
+}
+
+/* The number of pages as far as it is known, or -1. */
+static int follow_link(struct slice query, struct list_position *position)
+{
+    if (query.len == 0) {
+        return (int)position->pages_read;
+    }
+    bytes_clear(&position->cursor);
+    if (!web_url_append(&position->cursor, query)) {
+        return -1;
+    }
+    bytes_append_u8(&position->cursor, '\0');
+    return (int)position->pages_read + 1;
+}
+
 int response_games(const struct launcher *launcher, const struct provider_response *r,
-                   struct game_list *games, unsigned *pages, struct fault *fault)
+                   struct game_list *games, struct list_position *position, struct fault *fault)
 {
     int n = launcher->read_games(r->tree.root, games);
 
+    position->pages_read++;
+    if (n >= 0 && launcher->next_page != NULL) {
+        n = follow_link(launcher->next_page(r->tree.root), position);
+    }
     if (n < 0 || (games->count == 0 && games->skipped > 0)) {
         return fault_set(fault, "the response is not a game list");
     }
@@ -78,6 +114,6 @@ int response_games(const struct launcher *launcher, const struct provider_respon
         return fault_set(fault, "the list exceeds %d games, %d pages or %d MiB", GAMES_MAX,
                          PAGES_MAX, GAME_LIST_BYTES_MAX >> 20);
     }
-    *pages = (unsigned)n;
+    position->is_complete = position->pages_read >= (unsigned)n;
     return 0;
 }

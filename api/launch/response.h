@@ -26,8 +26,22 @@ int response_parse(const struct launcher *launcher, struct provider_response *r,
 int response_game_url(const struct launcher *launcher, const struct provider_response *r,
                       struct slice base, struct bytes *url, struct fault *fault);
 
-/* Adds one page of the game list, and sets the number of pages. */
+enum { ACCESS_TOKEN_MAX = 2048 };
+
+/* Copies the access token from the response to a login. It is safe in a header. */
+int response_access_token(const struct launcher *launcher, const struct provider_response *r,
+                          char token[static ACCESS_TOKEN_MAX + 1], struct fault *fault);
+
+/* The progress through a game list. All zero before the first page; the caller releases `cursor`.
+ */
+struct list_position {
+    unsigned pages_read;
+    bool is_complete;
+    struct bytes cursor; /* of the next page, with a final NUL */
+};
+
+/* Adds one page of the game list, and advances the position. */
 int response_games(const struct launcher *launcher, const struct provider_response *r,
-                   struct game_list *games, unsigned *pages, struct fault *fault);
+                   struct game_list *games, struct list_position *position, struct fault *fault);
 
 #endif

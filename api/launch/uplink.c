@@ -10,7 +10,7 @@
 #include "api/http/outbound.h"
 #include "api/metrics/series.h"
 
-enum { IDLE_MAX = 4, GRACE_US = 1000000 };
+enum { IDLE_MAX = 4, GRACE_US = 1000000, LOGIN_VALUES_MAX = 4096 };
 enum result { OK, FAILED, LIMITED, RESULTS };
 
 static const struct {
@@ -23,6 +23,20 @@ static const struct {
     [UPLINK_TABLES] = {"tables", 256 << 10, 32768},
 };
 
+struct access_token {
+    char text[ACCESS_TOKEN_MAX + 1];               /* empty: there is none */
+    uint8_t account[crypto_generichash_BYTES_MIN]; /* see hash_account */
+};
+
+/* One HTTP request of a call. */
+struct attempt {
+    const struct uplink_request *request;
+    provider_request_fn *build;
+    const struct dialect_key *key;
+    const char *access_token; /* may be NULL */
+    uint64_t deadline_us;
+};
+
 struct uplink {
     struct uplinks *all;
     struct uplink *next;
@@ -32,6 +46,7 @@ struct uplink {
     unsigned slots_taken, n_idle;
     struct outbound_client *idle[IDLE_MAX];
     uint64_t counts[UPLINK_CALLS][RESULTS], took_us[UPLINK_CALLS];
+    struct access_token token;
 };
 
 struct uplinks {
@@ -86,6 +101,7 @@ void uplinks_free(struct uplinks *uplinks)
         while (uplink->n_idle > 0) {
             outbound_client_free(uplink->idle[--uplink->n_idle]);
         }
+        sodium_memzero(&uplink->token, sizeof uplink->token);
         free(uplink);
     }
     pthread_mutex_destroy(&uplinks->lock);
@@ -194,12 +210,10 @@ static bool decrypt(const struct uplinks *all, struct slice stored,
 }
 
 /* Completes *r, whose `key` is set and all else zero. False if a credential cannot be decrypted. */
-static bool build(const struct uplinks *all, const struct uplink_request *request,
-                  struct provider_request *r)
+static bool build(const struct uplinks *all, const struct attempt *a, struct provider_request *r)
 {
+    const struct uplink_request *request = a->request;
     const struct launcher *launcher = request->endpoint->dialect->launcher;
-    provider_request_fn *const builders[UPLINK_CALLS] = {launcher->launch, launcher->list,
-                                                         launcher->tables};
     const struct slice *texts = request->endpoint->settings.launch.texts;
     uint8_t random[sizeof r->nonce / 2];
 
@@ -210,6 +224,7 @@ static bool build(const struct uplinks *all, const struct uplink_request *reques
     }
     r->launch = request->launch;
     r->page = request->page;
+    r->cursor = request->cursor;
     r->merchant_id = request->endpoint->settings.merchant_id;
     snprintf(r->id, sizeof r->id, "%.*s", (int)texts[LAUNCH_ID].len, texts[LAUNCH_ID].base);
     randombytes_buf(random, sizeof random);
@@ -217,22 +232,28 @@ static bool build(const struct uplinks *all, const struct uplink_request *reques
     bytes_append(&r->url, texts[LAUNCH_URL].base, texts[LAUNCH_URL].len);
     writer_init(&r->w, &r->body, FORM_JSON);
     provider_request_header(r, "Accept", slice_of("application/json"));
-    builders[request->call](r);
+    if (a->access_token != NULL) {
+        char bearer[sizeof "Bearer " + ACCESS_TOKEN_MAX];
+
+        snprintf(bearer, sizeof bearer, "Bearer %s", a->access_token);
+        provider_request_header(r, "Authorization", slice_of(bearer));
+    }
+    a->build(r);
     bytes_append_u8(&r->url, '\0');
     return true;
 }
 
-static int attempt(struct uplink *uplink, const struct uplink_request *request,
-                   const struct dialect_key *key, uint64_t deadline_us,
+static int attempt(struct uplink *uplink, const struct attempt *a,
                    struct provider_response *response, struct fault *fault)
 {
+    const struct uplink_request *request = a->request;
     struct slice proxy_setting = request->endpoint->settings.launch.texts[LAUNCH_PROXY];
-    struct provider_request r = {.key = key};
+    struct provider_request r = {.key = a->key};
     char proxy[DIALECT_KEY_MAX + 1];
     int status;
 
     snprintf(proxy, sizeof proxy, "%.*s", (int)proxy_setting.len, proxy_setting.base);
-    if (build(uplink->all, request, &r)) {
+    if (build(uplink->all, a, &r)) {
         const struct outbound_request outbound = {
             .url = (const char *)r.url.base,
             .proxy = proxy,
@@ -241,7 +262,7 @@ static int attempt(struct uplink *uplink, const struct uplink_request *request,
             .password = r.password,
             .headers = slice_of_bytes(&r.headers),
             .body = slice_of_bytes(&r.body),
-            .deadline_us = deadline_us,
+            .deadline_us = a->deadline_us,
             .response_max = calls[request->call].bytes_max,
             .cancel = &uplink->all->stopping,
         };
@@ -269,20 +290,106 @@ static bool may_want_previous_key(const struct endpoint *e, int status)
            e->previous_key != NULL && e->settings.previous_until_ms > time_now_ms();
 }
 
+static int send_signed(struct uplink *uplink, struct attempt a, struct provider_response *response,
+                       struct fault *fault)
+{
+    const struct endpoint *e = a.request->endpoint;
+    int rc = attempt(uplink, &a, response, fault);
+
+    if (may_want_previous_key(e, response->status)) {
+        response_release(response);
+        a.key = e->previous_key;
+        rc = attempt(uplink, &a, response, fault);
+    }
+    return rc;
+}
+
+/* A token must not go to another address, or outlive the credentials that it was issued for. */
+static void hash_account(const struct endpoint *e, struct access_token *token)
+{
+    static const enum launch_text parts[] = {LAUNCH_URL, LAUNCH_ID, LAUNCH_SECRET};
+    struct bytes all = {0};
+
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        struct slice text = e->settings.launch.texts[parts[i]];
+
+        bytes_append(&all, text.base, text.len);
+        bytes_append_u8(&all, '\0');
+    }
+    crypto_generichash(token->account, sizeof token->account, all.base, all.len, NULL, 0);
+    bytes_release(&all);
+}
+
+/* Replaces *token with the node's, if that is another one for the same account. */
+static bool take_newer_token(struct uplink *uplink, struct access_token *token)
+{
+    pthread_mutex_lock(&uplink->all->lock);
+    bool found = memcmp(uplink->token.account, token->account, sizeof token->account) == 0 &&
+                 strcmp(uplink->token.text, token->text) != 0;
+
+    if (found) {
+        *token = uplink->token;
+    }
+    pthread_mutex_unlock(&uplink->all->lock);
+    return found;
+}
+
+/* A failure leaves *response as the login's. */
+static int log_in(struct uplink *uplink, struct attempt a, struct access_token *token,
+                  struct provider_response *response, struct fault *fault)
+{
+    const struct launcher *launcher = a.request->endpoint->dialect->launcher;
+    struct fault cause;
+
+    a.build = launcher->log_in;
+    a.access_token = NULL;
+    if (attempt(uplink, &a, response, &cause) != 0 ||
+        response_parse(launcher, response, LOGIN_VALUES_MAX, &cause) != 0 ||
+        response_access_token(launcher, response, token->text, &cause) != 0) {
+        return fault_set(fault, "at the login, %s", cause.text);
+    }
+    response_release(response);
+    pthread_mutex_lock(&uplink->all->lock);
+    uplink->token = *token;
+    pthread_mutex_unlock(&uplink->all->lock);
+    return 0;
+}
+
+/* A request that got 401 had no effect, so any request may be repeated. */
+static int send_with_token(struct uplink *uplink, struct attempt a,
+                           struct provider_response *response, struct fault *fault)
+{
+    struct access_token token = {.text = ""};
+
+    hash_account(a.request->endpoint, &token);
+    a.access_token = token.text;
+    while (take_newer_token(uplink, &token)) {
+        int rc = attempt(uplink, &a, response, fault);
+
+        if (response->status != 401) {
+            return rc;
+        }
+        response_release(response);
+    }
+    return log_in(uplink, a, &token, response, fault) != 0 ? -1
+                                                           : attempt(uplink, &a, response, fault);
+}
+
 int uplink_send(struct uplink *uplink, const struct uplink_request *request,
                 struct provider_response *response, struct fault *fault)
 {
     const struct endpoint *e = request->endpoint;
-    uint64_t deadline_us = time_steady_us() + UINT64_C(1000) * request->timeout_ms;
-    int rc = attempt(uplink, request, e->key, deadline_us, response, fault);
+    const struct launcher *launcher = e->dialect->launcher;
+    provider_request_fn *const builders[UPLINK_CALLS] = {launcher->launch, launcher->list,
+                                                         launcher->tables};
+    const struct attempt a = {request, builders[request->call], e->key,
+                              .deadline_us =
+                                  time_steady_us() + UINT64_C(1000) * request->timeout_ms};
+    int rc = launcher->log_in != NULL ? send_with_token(uplink, a, response, fault)
+                                      : send_signed(uplink, a, response, fault);
 
-    if (may_want_previous_key(e, response->status)) {
-        response_release(response);
-        rc = attempt(uplink, request, e->previous_key, deadline_us, response, fault);
-    }
     return rc != 0 ? -1
-                   : response_parse(e->dialect->launcher, response, calls[request->call].values_max,
-                                    fault);
+                   : response_parse(launcher, response, calls[request->call].values_max, fault);
 }
 
 void uplink_count(struct uplink *uplink, enum uplink_call call, bool ok, uint64_t start_us)

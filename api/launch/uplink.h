@@ -36,6 +36,7 @@ struct uplink_request {
     const struct launch *launch;
     unsigned page;
     unsigned timeout_ms;
+    const char *cursor; /* of that page; see launcher.next_page */
 };
 
 /* Blocks. 0 with a parsed success, or -1 with a fault that is safe to log. The caller releases the

@@ -24,6 +24,7 @@ static const struct mount *const mounts[] = {
     &metrics_mount,
     &console_mount,
     &provider_dialect_mount,
+    &provider_get_mount,
     &gateway_dialect_mount,
     &shard_rpc_mount,
     /* Last, because its prefix matches every path. */

@@ -134,7 +134,7 @@ static void respond(struct rig *r, struct call *call, const struct dialect_route
     writer_open_map(&x->w);
     if (call_failed(call)) {
         r->dialect->reject(call, &x->problem, &x->w);
-    } else {
+    } else if (route->render != NULL) {
         route->render(call, &x->w);
     }
     writer_close_map(&x->w);
@@ -150,12 +150,13 @@ static void serve(struct rig *r, struct slice line)
 {
     const struct dialect_settings settings = {.merchant_id = slice_of("m"),
                                               .options = (uint32_t)line.len};
-    const struct dialect_route *route = r->dialect->routes;
-    struct slice path = slice_cut(&line, '\t'), given = slice_cut(&line, '\t');
+    struct slice path = slice_cut(&line, '\t'), given = slice_cut(&line, '\t'), id = {0};
+    const struct dialect_route *route = dialect_route_of(r->dialect, path, &id);
     char *credential = strndup(given.base, given.len), now_s[24];
     const struct header_field headers[] = {
         {"X-Hub88-Signature", credential}, {"X-REQUEST-SIGN", credential}, {"X-Sign", credential},
         {"Stripe-Signature", credential},  {"X-Merchant-Id", "m"},         {"X-Timestamp", now_s},
+        {"Pass-Key", credential},          {"Wallet-Session", credential},
     };
     struct exchange x = {.query = credential,
                          .fields = headers,
@@ -165,11 +166,10 @@ static void serve(struct rig *r, struct slice line)
     struct call call;
 
     snprintf(now_s, sizeof now_s, "%llu", (unsigned long long)time_now_ms() / 1000);
-    while (!slice_is(path, route->path) && route[1].path != NULL) {
-        route++;
-    }
+    route = route != NULL ? route : r->dialect->routes;
     call_init(&call, &x, r->dialect, &settings);
     call.route = route;
+    call.path_id = id;
     r->dialect->authenticate(&call, r->key);
     problem_set(&x.problem, PROBLEM_BAD_SIGNATURE, "%s", "");
     respond(r, &call, route);

@@ -29,7 +29,8 @@ static void read_success(const struct launcher *launcher, const struct provider_
     struct bytes out = {0};
     struct fault fault;
     struct writer w;
-    unsigned pages;
+    struct list_position position = {0};
+    char token[ACCESS_TOKEN_MAX + 1];
 
     if (response_game_url(launcher, r, slice_of("https://127.0.0.1"), &out, &fault) == 0) {
         assert(web_url_is_https(slice_of_bytes(&out)));
@@ -38,7 +39,10 @@ static void read_success(const struct launcher *launcher, const struct provider_
         }
     }
     bytes_clear(&out);
-    if (response_games(launcher, r, &games, &pages, &fault) == 0) {
+    if (launcher->log_in != NULL && response_access_token(launcher, r, token, &fault) == 0) {
+        assert(token[0] != '\0' && strpbrk(token, " \r\n") == NULL);
+    }
+    if (response_games(launcher, r, &games, &position, &fault) == 0) {
         game_list_finish(&games);
         writer_init(&w, &out, FORM_JSON);
         writer_open_map(&w);
@@ -53,6 +57,7 @@ static void read_success(const struct launcher *launcher, const struct provider_
         writer_close_list(&w);
         check_json(&out);
     }
+    bytes_release(&position.cursor);
     game_list_release(&games);
     bytes_release(&out);
 }

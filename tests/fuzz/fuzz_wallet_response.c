@@ -11,7 +11,7 @@ static void decode(const struct protocol *protocol, const struct attempt *a)
     struct provider_result r = {0};
     int64_t parsed;
 
-    if (protocol->decode(a, &r) == PROVIDER_ACCEPTED && protocol != &protocol_stripe &&
+    if (protocol->decode(a, &r) == PROVIDER_ACCEPTED && protocol->checklist.suite == SUITE_GAMES &&
         !r.has_balance) {
         abort();
     }
@@ -24,6 +24,8 @@ static void decode(const struct protocol *protocol, const struct attempt *a)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    static const struct protocol *const protocols[] = {DIALECTS(PROTOCOL_ADDRESS)};
+    static const long statuses[] = {200, 201, 400};
     const struct provider_call bet = {
         .action = PROVIDER_BET, .player = "p", .currency = "EUR", .id = "b"};
     struct attempt a = {.call = &bet, .nonce = {"n"}};
@@ -31,12 +33,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     bytes_append(&a.response, data, size);
     bytes_append_u8(&a.response, '\0');
     a.json = json_loads((const char *)a.response.base, 0, NULL);
-    for (a.status = 200; a.status <= 400; a.status += 200) {
-        decode(&protocol_beexar, &a);
-        decode(&protocol_evolution, &a);
-        decode(&protocol_hub88, &a);
-        decode(&protocol_slotegrator, &a);
-        decode(&protocol_stripe, &a);
+    for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
+        a.status = statuses[i];
+        for (size_t p = 0; p < sizeof protocols / sizeof *protocols; p++) {
+            decode(protocols[p], &a);
+        }
     }
     json_decref(a.json);
     bytes_release(&a.response);

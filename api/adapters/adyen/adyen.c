@@ -252,7 +252,7 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"webhook", parse_event, render_receipt, every_request},
+    {"webhook", parse_event, render_receipt, .must_complete = every_request},
     {0},
 };
 

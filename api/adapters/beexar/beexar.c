@@ -238,11 +238,11 @@ static struct listed_id statement_id(const struct record *r)
 }
 
 static const struct dialect_route routes[] = {
-    {"betwin", parse_betwin, render_list, has_only_wins},
-    {"rollback", parse_rollback, render_list, every_request},
-    {"balance", parse_balance, render_balance, NULL},
-    {"finish", parse_finish, render_balance, every_request},
-    {"freespins/finish", parse_freespins, render_balance, every_request},
+    {"betwin", parse_betwin, render_list, .must_complete = has_only_wins},
+    {"rollback", parse_rollback, render_list, .must_complete = every_request},
+    {"balance", parse_balance, render_balance, .must_complete = NULL},
+    {"finish", parse_finish, render_balance, .must_complete = every_request},
+    {"freespins/finish", parse_freespins, render_balance, .must_complete = every_request},
     {0},
 };
 

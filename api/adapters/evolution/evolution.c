@@ -227,13 +227,13 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"debit", parse_debit, render_debit, NULL},
-    {"credit", parse_credit, render_settlement, every_request},
-    {"cancel", parse_cancel, render_settlement, every_request},
-    {"promo_payout", parse_promo, render_balance, every_request},
-    {"balance", parse_balance, render_balance, NULL},
-    {"check", parse_check, render_sid, NULL},
-    {"sid", parse_sid, render_sid, NULL},
+    {"debit", parse_debit, render_debit, .must_complete = NULL},
+    {"credit", parse_credit, render_settlement, .must_complete = every_request},
+    {"cancel", parse_cancel, render_settlement, .must_complete = every_request},
+    {"promo_payout", parse_promo, render_balance, .must_complete = every_request},
+    {"balance", parse_balance, render_balance, .must_complete = NULL},
+    {"check", parse_check, render_sid, .must_complete = NULL},
+    {"sid", parse_sid, render_sid, .must_complete = NULL},
     {0},
 };
 

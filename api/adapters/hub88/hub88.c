@@ -200,11 +200,11 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"transaction/bet", parse_bet, render_ok, announces_prize},
-    {"transaction/win", parse_win, render_ok, every_request},
-    {"transaction/rollback", parse_rollback, render_ok, every_request},
-    {"user/balance", parse_balance, render_ok, NULL},
-    {"user/info", parse_info, render_info, NULL},
+    {"transaction/bet", parse_bet, render_ok, .must_complete = announces_prize},
+    {"transaction/win", parse_win, render_ok, .must_complete = every_request},
+    {"transaction/rollback", parse_rollback, render_ok, .must_complete = every_request},
+    {"user/balance", parse_balance, render_ok, .must_complete = NULL},
+    {"user/info", parse_info, render_info, .must_complete = NULL},
     {0},
 };
 

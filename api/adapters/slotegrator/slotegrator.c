@@ -236,7 +236,7 @@ static const struct dialect_option options[] = {
 };
 
 static const struct dialect_route routes[] = {
-    {"callback", parse_callback, render_callback, is_win_or_reversal},
+    {"callback", parse_callback, render_callback, .must_complete = is_win_or_reversal},
     {0},
 };
 

@@ -173,7 +173,17 @@ int launch_request_check(const struct launch_request *r, const struct dialect *d
         return problem_set(problem, PROBLEM_MALFORMED, "%s needs the player's country and ip",
                            dialect->name);
     }
-    if (l->table.len > 0 && launcher->tables == NULL) {
+    if (launcher->needs_country && !l->demo && l->country.len == 0) {
+        return problem_set(problem, PROBLEM_MALFORMED, "%s needs the player's country",
+                           dialect->name);
+    }
+    if (launcher->player_chars_max > 0 && !l->demo &&
+        launch_characters(r->session.player) > launcher->player_chars_max) {
+        return problem_set(problem, PROBLEM_MALFORMED,
+                           "player: %s takes ids of at most %u characters", dialect->name,
+                           launcher->player_chars_max);
+    }
+    if (l->table.len > 0 && launcher->tables == NULL && !launcher->takes_table) {
         return problem_set(problem, PROBLEM_MALFORMED, "table: %s has none; name it in game",
                            dialect->name);
     }

@@ -16,22 +16,9 @@ struct check {
     void (*run)(struct trial *t);
 };
 
-enum repeat_balance { REPEAT_EITHER, REPEAT_FIRST, REPEAT_CURRENT };
-
-/* What one protocol prescribes. The strings are its error codes; "" stands for any code. */
-struct checklist {
-    const char *dialect;
-    const struct check *checks; /* terminated by {0}; the others need the first to pass */
-    const char *bad_signature, *insufficient_funds, *bet_after_rollback;
-    const char *expired_token;    /* NULL: the protocol has no token */
-    const char *unknown_rollback; /* NULL: it succeeds */
-    enum repeat_balance repeat_balance;
-    bool retries_denied_bet;     /* a final error would leave an earlier attempt uncancelled */
-    unsigned signature_window_s; /* 0: no time is signed */
-};
-
 /* One run of a checklist. All pointers are borrowed. */
 struct trial {
+    const char *dialect;
     const struct checklist *list;
     struct provider *provider;
     struct test_player *player;
@@ -40,10 +27,8 @@ struct trial {
     const char *skipped;  /* why the current check does not apply, or NULL */
 };
 
+/* Each ends with {0}. The other checks need the first to pass. */
 extern const struct check game_checks[], payment_checks[], queued_payment_checks[];
-
-/* NULL if there is none. */
-const struct checklist *checklist_for(const char *dialect);
 
 /* Runs the checks and prints their results. Returns an exit code. */
 int checklist_run(struct trial *t);

@@ -82,7 +82,7 @@ static int run(struct ctl *ctl, const struct target *target, const json_t *princ
                const struct provider_config *config)
 {
     struct test_player player;
-    struct trial trial = {.list = checklist_for(config->dialect), .player = &player};
+    struct trial trial = {config->dialect, checklist_for(config->dialect), .player = &player};
     struct fault fault;
     int rc, closed;
 
@@ -94,7 +94,7 @@ static int run(struct ctl *ctl, const struct target *target, const json_t *princ
         return ctl_fail(CTL_USAGE, "%s", fault.text);
     }
     rc = test_player_open(&player, ctl, principal);
-    if (rc == CTL_OK && trial.list->checks == game_checks) {
+    if (rc == CTL_OK && trial.list->suite == SUITE_GAMES) {
         rc = test_player_launch(&player, target->id);
     }
     if (rc == CTL_OK) {

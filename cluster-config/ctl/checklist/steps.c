@@ -140,7 +140,9 @@ void step_concurrent(struct trial *t, const char *what, struct provider_call cal
 
 static void step_denied(struct trial *t, const char *what, struct provider_call call)
 {
-    if (call.action == PROVIDER_WIN || call.action == PROVIDER_ROLLBACK ||
+    bool is_owed = call.action == PROVIDER_WIN || call.action == PROVIDER_ROLLBACK;
+
+    if ((is_owed && !t->list->always_rejects_credential) ||
         (call.action == PROVIDER_BET && t->list->retries_denied_bet)) {
         step_deferred(t, what, call);
     } else {

@@ -137,8 +137,8 @@ const struct ctl_command ctl_catalogue_commands[] = {
      1, 1, CTL_OPERATOR, ctl_provider_add,
      "Create a game provider. SCOPE says whether its transaction ids are unique per `provider` "
      "(default) or only per `player`. It cannot be changed later.\n"
-     "--dialect serves the provider's own protocol and prints the URL to hand over: hub88 needs "
-     "--public-key; beexar and evolution need a secret; slotegrator also needs --merchant-id. "
+     "--dialect serves the provider's own protocol and prints the URL to hand over. `dialect list` "
+     "shows whether it needs a secret or --public-key, and whether it needs --merchant-id. "
      "--base-url is the cluster's public address."},
     {"provider show", "ID", 1, 1, CTL_OPERATOR, ctl_provider_show, "Show a provider's policy."},
     {"provider disable", "ID", 1, 1, CTL_OPERATOR, ctl_provider_disable,
@@ -149,8 +149,7 @@ const struct ctl_command ctl_catalogue_commands[] = {
     {"gateway add",
      "ID [--ids-scope SCOPE] [--if-missing] " GATEWAY_DIALECT_USAGE " " GATEWAY_POLICY_USAGE, 1, 1,
      CTL_OPERATOR, ctl_gateway_add,
-     "Create a payment gateway. With --dialect stripe or adyen and the webhook's signing secret, "
-     "print the "
+     "Create a payment gateway. With --dialect and the webhook's signing secret, print the "
      "URL to hand over."},
     {"gateway show", "ID", 1, 1, CTL_OPERATOR, ctl_gateway_show, "Show a gateway's policy."},
     {"gateway disable", "ID", 1, 1, CTL_OPERATOR, ctl_gateway_disable,

@@ -157,8 +157,9 @@ const struct ctl_command ctl_dialect_commands[] = {
      "the previous one works for DURATION (default 24h; 0 ends it now). FILE may be - for stdin. "
      "Prefer it to --secret, which other users of this machine can see.\n"
      "--launch-url is the provider's base URL for `game launch` and `game list`; '' removes it. "
-     "hub88 also needs --operator-id and your own --private-key; evolution needs --casino-key and "
-     "both tokens; beexar needs --casino-id."},
+     "The options after it are credentials for those calls; --private-key is your own. `dialect "
+     "list` "
+     "shows which ones each dialect has."},
     {"gateway dialect", "ID " GATEWAY_DIALECT_USAGE " [--overlap DURATION]", 1, 1, CTL_OPERATOR,
      gateway_dialect, "Show or change a gateway's dialect settings, as `provider dialect` does."},
     {"grant add", "PROVIDER ID PLAYER CURRENCY [--game GAME]", 4, 4, CTL_PLATFORM, grant_add,

@@ -92,6 +92,8 @@ int ctl_dialect_read(const struct ctl *ctl, json_t *request)
         {"operator-id", "operator_id", false},
         {"casino-key", "casino_key", false},
         {"casino-id", "casino_id", false},
+        {"launch-user", "launch_user", false},
+        {"launch-password-file", "launch_password", true},
         {"launch-token-file", "launch_token", true},
         {"list-token-file", "list_token", true},
     };

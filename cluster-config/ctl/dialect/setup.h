@@ -11,7 +11,8 @@
 #define PROVIDER_DIALECT_USAGE GATEWAY_DIALECT_USAGE " [--public-key FILE]"
 #define LAUNCH_USAGE                                                                               \
     "[--launch-url URL] [--launch-proxy URL] [--operator-id NUMBER] [--private-key FILE] "         \
-    "[--casino-key KEY] [--launch-token-file FILE] [--list-token-file FILE] [--casino-id ID]"
+    "[--casino-key KEY] [--launch-token-file FILE] [--list-token-file FILE] [--casino-id ID] "     \
+    "[--launch-user NAME] [--launch-password-file FILE]"
 
 /* Adds the member `dialect` to a request, if any of its options is given. */
 int ctl_dialect_read(const struct ctl *ctl, json_t *request);

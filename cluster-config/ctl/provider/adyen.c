@@ -55,5 +55,16 @@ static void encode(struct attempt *a)
                                              "NotificationRequestItem", item));
 }
 
-const struct protocol protocol_adyen = {"adyen", "application/json", SIGNER_HMAC_SHA256_BASE64,
-                                        encode, protocol_decode_webhook};
+const struct protocol protocol_adyen = {
+    .name = "adyen",
+    .content_type = "application/json",
+    .scheme = SIGNER_HMAC_SHA256_BASE64,
+    .needs_merchant_id = true,
+    .encode = encode,
+    .decode = protocol_decode_webhook,
+    .checklist =
+        {
+            .suite = SUITE_QUEUED_PAYMENTS,
+            .bad_signature = "HTTP 401",
+        },
+};

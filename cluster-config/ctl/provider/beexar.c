@@ -85,5 +85,19 @@ static enum provider_outcome decode(const struct attempt *a, struct provider_res
     return PROVIDER_ACCEPTED;
 }
 
-const struct protocol protocol_beexar = {"beexar", "application/json", SIGNER_HMAC_SHA256, encode,
-                                         decode};
+const struct protocol protocol_beexar = {
+    .name = "beexar",
+    .content_type = "application/json",
+    .scheme = SIGNER_HMAC_SHA256,
+    .encode = encode,
+    .decode = decode,
+    .checklist =
+        {
+            .suite = SUITE_GAMES,
+            .bad_signature = "403",
+            .retries_denied_bet = true,
+            .insufficient_funds = "100",
+            .bet_after_rollback = "409",
+            .repeat_balance = REPEAT_FIRST,
+        },
+};

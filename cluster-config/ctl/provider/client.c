@@ -28,21 +28,20 @@ struct transfer {
 
 static const struct protocol *protocol_named(const char *name)
 {
-    static const struct protocol *const all[] = {
-        &protocol_adyen,
-        &protocol_beexar,
-        &protocol_evolution,
-        &protocol_hub88,
-        &protocol_slotegrator,
-        &protocol_stripe,
-        NULL,
-    };
+    static const struct protocol *const all[] = {DIALECTS(PROTOCOL_ADDRESS) NULL};
     const struct protocol *const *at = all;
 
     while (*at != NULL && strcmp((*at)->name, name) != 0) {
         at++;
     }
     return *at;
+}
+
+const struct checklist *checklist_for(const char *dialect)
+{
+    const struct protocol *protocol = protocol_named(dialect);
+
+    return protocol != NULL ? &protocol->checklist : NULL;
 }
 
 bool provider_signs_with_key(const char *dialect)
@@ -69,8 +68,7 @@ struct provider *provider_open(const struct ctl *ctl, const struct provider_conf
         fault_set(fault, "libcurl could not be set up");
     } else if (p->protocol == NULL) {
         fault_set(fault, "this florinctl does not know the dialect %s", config->dialect);
-    } else if ((p->protocol == &protocol_slotegrator || p->protocol == &protocol_adyen) &&
-               config->merchant_id == NULL) {
+    } else if (p->protocol->needs_merchant_id && config->merchant_id == NULL) {
         fault_set(fault, "%s needs a merchant id", config->dialect);
     } else if (signer_open(&p->signer, p->protocol->scheme, config->credential, fault) == 0) {
         return p;
@@ -133,7 +131,8 @@ static void start(struct provider *p, const struct provider_call *call, struct t
         curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)p->ctl->options.timeout_ms) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_HTTPHEADER, a->headers) == CURLE_OK &&
-        curl_easy_setopt(c, CURLOPT_POSTFIELDS, a->body.base) == CURLE_OK &&
+        (a->body.base[0] == '\0' ||
+         curl_easy_setopt(c, CURLOPT_POSTFIELDS, a->body.base) == CURLE_OK) &&
         curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, receive) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_WRITEDATA, &a->response) == CURLE_OK) {
         curl_multi_add_handle(p->multi, c);

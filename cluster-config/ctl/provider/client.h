@@ -14,12 +14,12 @@
 enum { PROVIDER_SCALE = 5, PROVIDER_CALLS_MAX = 32, PROVIDER_TEXT_MAX = 256 };
 
 enum provider_action {
-    /* hub88, evolution, slotegrator and beexar */
+    /* game providers */
     PROVIDER_BALANCE,
     PROVIDER_BET,
     PROVIDER_WIN, /* ends the round; the amount may be zero */
     PROVIDER_ROLLBACK,
-    /* stripe and adyen */
+    /* gateways */
     PROVIDER_PAYMENT,
     PROVIDER_REFUND,
     PROVIDER_REFUND_FAILED, /* has the id of the refund */
@@ -63,9 +63,27 @@ struct provider_config {
     /* The URL that the provider was given. A path such as "/p/acme/" goes to each endpoint of
      * florinctl in turn. */
     const char *url;
-    const char *credential;  /* the secret; for hub88 the private key in PEM */
-    const char *merchant_id; /* slotegrator and adyen */
+    const char *credential;  /* the secret; or a private key in PEM */
+    const char *merchant_id; /* if the protocol has one */
 };
+
+enum checklist_suite { SUITE_GAMES, SUITE_PAYMENTS, SUITE_QUEUED_PAYMENTS };
+enum repeat_balance { REPEAT_EITHER, REPEAT_FIRST, REPEAT_CURRENT };
+
+/* What one protocol prescribes. The strings are its error codes; "" stands for any code. */
+struct checklist {
+    enum checklist_suite suite;
+    const char *bad_signature, *insufficient_funds, *bet_after_rollback;
+    const char *expired_token;    /* NULL: the protocol has no token */
+    const char *unknown_rollback; /* NULL: it succeeds */
+    enum repeat_balance repeat_balance;
+    bool retries_denied_bet;        /* a final error would leave an earlier attempt uncancelled */
+    bool always_rejects_credential; /* a wrong one gets `bad_signature` on wins and rollbacks too */
+    unsigned signature_window_s;    /* 0: no time is signed */
+};
+
+/* NULL for an unknown dialect. */
+const struct checklist *checklist_for(const char *dialect);
 
 /* Whether the dialect's provider signs with a private key instead of a shared secret. */
 bool provider_signs_with_key(const char *dialect);

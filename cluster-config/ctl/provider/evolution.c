@@ -77,5 +77,21 @@ static enum provider_outcome decode(const struct attempt *a, struct provider_res
     return outcome;
 }
 
-const struct protocol protocol_evolution = {"evolution", "application/json", SIGNER_PLAIN, encode,
-                                            decode};
+const struct protocol protocol_evolution = {
+    .name = "evolution",
+    .content_type = "application/json",
+    .scheme = SIGNER_PLAIN,
+    .encode = encode,
+    .decode = decode,
+    .checklist =
+        {
+            .suite = SUITE_GAMES,
+            .bad_signature = "INVALID_TOKEN_ID",
+            .retries_denied_bet = true,
+            .insufficient_funds = "INSUFFICIENT_FUNDS",
+            .bet_after_rollback = "FINAL_ERROR_ACTION_FAILED",
+            .expired_token = "INVALID_SID",
+            .unknown_rollback = "BET_DOES_NOT_EXIST",
+            .repeat_balance = REPEAT_CURRENT,
+        },
+};

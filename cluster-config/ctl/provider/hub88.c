@@ -54,5 +54,18 @@ static enum provider_outcome decode(const struct attempt *a, struct provider_res
     return accepted ? PROVIDER_ACCEPTED : PROVIDER_REJECTED;
 }
 
-const struct protocol protocol_hub88 = {"hub88", "application/json", SIGNER_RSA_SHA256, encode,
-                                        decode};
+const struct protocol protocol_hub88 = {
+    .name = "hub88",
+    .content_type = "application/json",
+    .scheme = SIGNER_RSA_SHA256,
+    .encode = encode,
+    .decode = decode,
+    .checklist =
+        {
+            .suite = SUITE_GAMES,
+            .bad_signature = "RS_ERROR_INVALID_SIGNATURE",
+            .insufficient_funds = "RS_ERROR_NOT_ENOUGH_MONEY",
+            .bet_after_rollback = "",
+            .expired_token = "RS_ERROR_TOKEN_EXPIRED",
+        },
+};

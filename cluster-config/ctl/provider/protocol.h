@@ -5,6 +5,7 @@
 #include "cluster-config/ctl/provider/client.h"
 #include "cluster-config/ctl/provider/signer.h"
 #include "cluster-config/ctl/provider/text.h"
+#include "statemachine/types/dialect/registry.h"
 
 /* One HTTP request and its response. The client owns every member. */
 struct attempt {
@@ -13,8 +14,8 @@ struct attempt {
     const char *merchant_id;
     struct provider_text nonce, timestamp; /* a new UUID; Unix seconds */
 
-    struct bytes url; /* starts as the provider's URL without a trailing slash */
-    struct bytes body;
+    struct bytes url;  /* starts as the provider's URL without a trailing slash */
+    struct bytes body; /* empty: the request is a GET */
     struct curl_slist *headers;
 
     long status;
@@ -25,14 +26,18 @@ struct attempt {
 struct protocol {
     const char *name, *content_type;
     enum signer_scheme scheme;
+    bool needs_merchant_id;
     /* Completes the URL, and writes the body and the headers. */
     void (*encode)(struct attempt *a);
     /* Interprets a response whose status is neither 429 nor 5xx. */
     enum provider_outcome (*decode)(const struct attempt *a, struct provider_result *r);
+    struct checklist checklist;
 };
 
-extern const struct protocol protocol_adyen, protocol_beexar, protocol_evolution, protocol_hub88,
-    protocol_slotegrator, protocol_stripe;
+#define PROTOCOL_DECLARATION(name) extern const struct protocol protocol_##name;
+#define PROTOCOL_ADDRESS(name)     &protocol_##name,
+
+DIALECTS(PROTOCOL_DECLARATION)
 
 void protocol_append(struct bytes *out, const char *text);
 /* Percent-encodes as PHP's http_build_query does. */

@@ -91,5 +91,20 @@ static enum provider_outcome decode(const struct attempt *a, struct provider_res
     return PROVIDER_ACCEPTED;
 }
 
-const struct protocol protocol_slotegrator = {"slotegrator", "application/x-www-form-urlencoded",
-                                              SIGNER_HMAC_SHA1, encode, decode};
+const struct protocol protocol_slotegrator = {
+    .name = "slotegrator",
+    .content_type = "application/x-www-form-urlencoded",
+    .scheme = SIGNER_HMAC_SHA1,
+    .needs_merchant_id = true,
+    .encode = encode,
+    .decode = decode,
+    .checklist =
+        {
+            .suite = SUITE_GAMES,
+            .bad_signature = "INTERNAL_ERROR",
+            .insufficient_funds = "INSUFFICIENT_FUNDS",
+            .bet_after_rollback = "INTERNAL_ERROR",
+            .expired_token = "INTERNAL_ERROR",
+            .signature_window_s = 30,
+        },
+};

@@ -63,5 +63,16 @@ static void encode(struct attempt *a)
     bytes_release(&message);
 }
 
-const struct protocol protocol_stripe = {"stripe", "application/json", SIGNER_HMAC_SHA256, encode,
-                                         protocol_decode_webhook};
+const struct protocol protocol_stripe = {
+    .name = "stripe",
+    .content_type = "application/json",
+    .scheme = SIGNER_HMAC_SHA256,
+    .encode = encode,
+    .decode = protocol_decode_webhook,
+    .checklist =
+        {
+            .suite = SUITE_PAYMENTS,
+            .bad_signature = "HTTP 400",
+            .signature_window_s = 300,
+        },
+};

@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 
 import { reconcile } from '../files/support.js';
 import { startCluster } from '../support/cluster.js';
-import { GAMES } from '../support/providers/games.js';
+import { ALL_GAMES } from '../support/providers/games.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -14,6 +14,7 @@ const CODES = {
   evolution: ({ status }) => status === 'INSUFFICIENT_FUNDS',
   slotegrator: ({ error_code }) => error_code === 'INSUFFICIENT_FUNDS',
   beexar: ({ meta }) => meta.api_code === '100',
+  qtech: ({ code }) => code === 'INSUFFICIENT_FUNDS',
 };
 
 /** 4.00 in cash and 50.00 in bonus funds. */
@@ -25,7 +26,7 @@ async function walletWithBonus(client, terms) {
   return wallet;
 }
 
-for (const [name, game] of Object.entries(GAMES)) {
+for (const [name, game] of Object.entries(ALL_GAMES)) {
   test(`${name}: a round with a bonus`, async () => {
     const client = await new game.Client(cluster).create();
     const wallet = await walletWithBonus(client, { max_bet: '20' });
@@ -53,7 +54,7 @@ for (const [name, game] of Object.entries(GAMES)) {
 }
 
 test('beexar: each item has its own bonus part, also in a replay', async () => {
-  const client = await new GAMES.beexar.Client(cluster).create();
+  const client = await new ALL_GAMES.beexar.Client(cluster).create();
   const wallet = await walletWithBonus(client);
   const items = [['bet', 'cash', '2'], ['bet', 'split', '8'], ['win', 'won', '25']];
   for (let attempt = 0; attempt < 2; attempt++) {
@@ -63,7 +64,7 @@ test('beexar: each item has its own bonus part, also in a replay', async () => {
 });
 
 test('a statement lists whole amounts, through a conversion, a new split and a forfeit', async () => {
-  const client = await new GAMES.slotegrator.Client(cluster).create();
+  const client = await new ALL_GAMES.slotegrator.Client(cluster).create();
   const wallet = await walletWithBonus(client, { wagering: 1, max_conversion: '30' });
   await client.bet(wallet, 'cash', '4');
   await client.bet(wallet, 'bonus', '6');

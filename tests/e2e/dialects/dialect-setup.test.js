@@ -55,7 +55,7 @@ test('a wrong set-up says what is expected', async () => {
   const privateKey = new Hub88(cluster).keys.privateKey.export({ type: 'pkcs8', format: 'pem' });
   const cases = [
     ['hub88', /expected an object/],
-    [{ name: 'stripe', secret: 's' }, /beexar, evolution, hub88, slotegrator/],
+    [{ name: 'stripe', secret: 's' }, /beexar, evolution, hub88, .*slotegrator/],
     [{ name: 'beexar' }, /secret is required/],
     [{ name: 'beexar', secret: 's\n' }, /line breaks/],
     [{ name: 'beexar', secret: 's'.repeat(257) }, /256 bytes/],

@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { startCluster } from '../support/cluster.js';
-import { GAMES } from '../support/providers/games.js';
+import { ALL_GAMES } from '../support/providers/games.js';
 import { Stripe, dispute, payment, refund } from '../support/providers/stripe.js';
 import { minor, seededRandom, waitFor } from '../support/util.js';
 
@@ -56,7 +56,7 @@ class Studio {
 
   async open(name) {
     const { timeoutMs, betAttempts, attempts } = RULES[name];
-    this.game = GAMES[name];
+    this.game = ALL_GAMES[name];
     this.client = await new this.game.Client(cluster).create();
     this.betting = withRetries(this.client, timeoutMs, betAttempts);
     this.settling = withRetries(this.client, timeoutMs, attempts);
@@ -118,7 +118,7 @@ class Gateway {
   }
 }
 
-const studios = await Promise.all(Object.keys(GAMES).map((name) => new Studio().open(name)));
+const studios = await Promise.all(Object.keys(ALL_GAMES).map((name) => new Studio().open(name)));
 const parties = [...studios, await new Gateway().open()];
 
 function increase(group, counter) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
-import { GAMES } from '../support/providers/games.js';
+import { ALL_GAMES } from '../support/providers/games.js';
 import { staffOf } from '../support/providers/staff.js';
 import { Stripe, payment, refund } from '../support/providers/stripe.js';
 
@@ -16,7 +16,7 @@ const IDS = [
   ...[128, 129, 2000, 2001].map((length) => 'y'.repeat(length)),
 ];
 
-for (const [name, game] of Object.entries(GAMES)) {
+for (const [name, game] of Object.entries(ALL_GAMES)) {
   test(`${name}: odd and long ids stay distinct, repeat, roll back and are found`, async () => {
     const client = await new game.Client(cluster).create();
     const wallet = await client.newWallet('1');
@@ -32,7 +32,7 @@ for (const [name, game] of Object.entries(GAMES)) {
 }
 
 test('florinctl voids a bet and a round by their over-long ids', async () => {
-  const { Client, bet } = GAMES.beexar;
+  const { Client, bet } = ALL_GAMES.beexar;
   const client = await new Client(cluster).create();
   const wallet = await client.newWallet('5');
   await bet(client, wallet, long(1), 100);

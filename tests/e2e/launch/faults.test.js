@@ -49,6 +49,7 @@ for (const dialect of DIALECTS) {
   test(`${dialect}: every kind of failure gives 502 and leaves no open session`, async (t) => {
     const standIn = await startStandIn(t, cluster, dialect);
     const player = await newPlayer(cluster);
+    await waitFor('the login, if there is one', async () => (await listGames(standIn)).status === 200);
     const faults = [
       [answers(307, '', { location: `${standIn.url}/elsewhere` }), /redirect \(HTTP 307\)/],
       [answers(200, '<html>Maintenance</html>'), /not JSON/],

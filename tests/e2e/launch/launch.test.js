@@ -1,4 +1,4 @@
-// Launches and game lists of the four dialects, against stand-in providers, on two shards.
+// Launches and game lists of the dialects, against stand-in providers, on two shards.
 import assert from 'node:assert/strict';
 import { once as onceEvent } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { after, test } from 'node:test';
 import { once, restoreInto } from '../shards/restoring.js';
 import { addStaff } from '../staff/support.js';
 import { createCluster } from '../support/cluster.js';
-import { GAMES } from '../support/providers/games.js';
+import { ALL_GAMES } from '../support/providers/games.js';
 import { newBoxKey, restartWithKeys } from '../support/secrets.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
@@ -26,6 +26,7 @@ const FIRST_GAME = {
   evolution: { category: 'Roulette', demo: false },
   slotegrator: { studio: 'Studio', category: 'slots', image, free_spins: false, mobile: true, needs_table: false },
   beexar: { category: 'slots', rtp: '96.1', image, demo: true, free_spins: false, blocked_countries: ['US'] },
+  qtech: { studio: 'Studio', category: 'CASINO/SLOT/5REEL', rtp: '96.12', image, demo: true, free_spins: false, mobile: true },
 };
 
 const [lobby, cashier] = ['https://127.0.0.1/lobby?a=1&b=*~ é', 'https://127.0.0.1/cashier'];
@@ -52,10 +53,14 @@ const SENT = {
     account: { id, currency: 'EUR', nickname: 'Zoë "Z"', country: 'BR' },
     urls: { return_url: lobby, deposit_url: cashier },
   }),
+  qtech: (playerId, walletSessionId) => ({
+    playerId, walletSessionId, displayName: 'Zoë "Z"', currency: 'EUR', country: 'BR', lang: 'pt_BR',
+    mode: 'real', device: 'mobile', returnUrl: lobby,
+  }),
 };
 
 for (const dialect of DIALECTS) {
-  const game = GAMES[dialect];
+  const game = ALL_GAMES[dialect];
 
   test(`${dialect}: the stand-in verifies a launch and plays a round with what it received`, async (t) => {
     const standIn = await startStandIn(t, home, dialect);
@@ -84,7 +89,7 @@ for (const dialect of DIALECTS) {
     const games = await site.list(`/v1/games?provider=${standIn.client.id}&limit=2`, 'games');
     assert.deepEqual(games.map(({ id }) => id), ['slot-a', 'slot-b', 'slot-c']);
     assert.deepEqual(games[0], { id: 'slot-a', name: 'Game slot-a', ...FIRST_GAME[dialect] });
-    assert.equal(standIn.requests.length, 1);
+    assert.equal(standIn.requests.length, dialect === 'qtech' ? 2 : 1);
   });
 
   test(`${dialect}: a demo opens no session, and wrong credentials are reported`, async (t) => {
@@ -97,13 +102,56 @@ for (const dialect of DIALECTS) {
     assert.deepEqual(await sessionStates(home, player), []);
 
     const other = newStandIn(home, dialect);
-    const wrong = { hub88: other.settings, evolution: other.settings }[dialect] ?? { secret: 'wrong', overlap_s: 0 };
+    const wrong = { hub88: other.settings, evolution: other.settings, qtech: other.settings }[dialect] ?? { secret: 'wrong', overlap_s: 0 };
     await standIn.client.update({ dialect: wrong });
-    const code = { hub88: 'Invalid signature', evolution: 'G.2', slotegrator: 'Unauthorized', beexar: '403' }[dialect];
+    const code = { hub88: 'Invalid signature', evolution: 'G.2', slotegrator: 'Unauthorized', beexar: '403', qtech: 'LOGIN_FAILED' }[dialect];
     assertProblem(await launch(launchOf(standIn, player)), 502, 'provider_error', new RegExp(`HTTP 40. \\(${code}\\)`));
     assert.deepEqual(await sessionStates(home, player), ['closed']);
   });
 }
+
+test('qtech: one login serves all calls until its token lapses or the address changes', async (t) => {
+  const standIn = await startStandIn(t, home, 'qtech');
+  const player = await newPlayer(home);
+  const paths = async (server, more) => {
+    assert.equal((await launch(launchOf(standIn, player, more))).status, 201);
+    return server.requests.splice(0).map(({ path }) => path.replace(/.*\//, ''));
+  };
+  assert.deepEqual(await paths(standIn), ['token', 'launch-url']);
+  standIn.games.push('a b/c?');
+  assert.deepEqual(await paths(standIn, { game: 'a b/c?' }), ['launch-url']);
+  standIn.tokens.clear();
+  assert.deepEqual(await paths(standIn), ['launch-url', 'token', 'launch-url']);
+
+  const other = await newStandIn(home, 'qtech').listen();
+  t.after(() => other.stop());
+  await home.ctlOk('provider', 'dialect', standIn.client.id, '--launch-url', other.url, '--launch-user', 'api_casino1',
+    '--launch-password-file', home.write('password', `${other.settings.launch_password}\n`));
+  assert.deepEqual(await paths(other), ['token', 'launch-url']);
+
+  other.fault = (request, response) => (request.path.endsWith('/token')
+    ? response.end('{"access_token":"a\\r\\nX: y"}') : response.writeHead(401).end());
+  assertProblem(await launch(launchOf(standIn, player)), 502, 'provider_error', /at the login, the response has no token/);
+});
+
+test('qtech: the list follows its links, and a launch has what the manual requires', async (t) => {
+  const standIn = await startStandIn(t, home, 'qtech');
+  standIn.perPage = 1;
+  assert.equal((await site.list(`/v1/games?provider=${standIn.client.id}`, 'games')).length, 3);
+  await home.ctlOk('currency', 'add', 'BTC', '8');
+  await home.addPlayer('satoshi', '1', 'BTC');
+  const sent = async (more) => {
+    assert.equal((await launch(launchOf(standIn, 'satoshi', { currency: 'BTC', ...more }))).status, 201);
+    return standIn.launches.at(-1).fields;
+  };
+  const { currency, walletCurrency, tableId, displayName } = await sent({ table: 'Roulette1', nickname: 'n'.repeat(51) });
+  assert.deepEqual([currency, walletCurrency, tableId, displayName], ['USD', 'BTC', 'Roulette1', undefined]);
+  for (const [language, lang] of [[undefined, 'en_US'], ['ja', 'ja_JP'], ['th', 'th_TH'], ['zh-Hant', 'zh_TW'], ['es-419', 'es_ES']]) {
+    assert.equal((await sent({ language })).lang, lang);
+  }
+  assertProblem(await launch(launchOf(standIn, 'satoshi', { country: '' })), 400, 'malformed', /needs the player's country/);
+  assertProblem(await launch(launchOf(standIn, 'p'.repeat(35))), 400, 'malformed', /at most 34 characters/);
+});
 
 test('launches continue while the provider still has the previous secret', async (t) => {
   const standIn = await startStandIn(t, home, 'beexar');

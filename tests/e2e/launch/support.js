@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 
-import { GAMES } from '../support/providers/games.js';
+import { ALL_GAMES } from '../support/providers/games.js';
 import { STAND_INS } from '../support/stand-ins/providers.js';
 
 export const DIALECTS = Object.keys(STAND_INS);
 
 /** A stand-in that is not listening yet. */
-export const newStandIn = (cluster, dialect) => new STAND_INS[dialect](new GAMES[dialect].Client(cluster));
+export const newStandIn = (cluster, dialect) => new STAND_INS[dialect](new ALL_GAMES[dialect].Client(cluster));
 
 /** A stand-in with its provider in Florin. It stops when the test ends. */
 export async function startStandIn(t, cluster, dialect, settings) {
@@ -17,7 +17,7 @@ export async function startStandIn(t, cluster, dialect, settings) {
 }
 
 export async function newPlayer(cluster) {
-  const player = `player-${randomUUID()}`;
+  const player = `player-${randomUUID().slice(-12)}`;
   await cluster.addPlayer(player, '100');
   return player;
 }

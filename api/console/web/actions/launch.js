@@ -15,6 +15,8 @@ const SETTINGS = {
   operator_id: { text: 'Operator ID' },
   casino_key: { text: 'Casino key' },
   casino_id: { text: 'Casino ID' },
+  launch_user: { text: 'API user' },
+  launch_password: { text: 'API password', secret: true },
   private_key: { text: 'Private key', secret: true },
   launch_token: { text: 'Launch token', secret: true },
   list_token: { text: 'Game list token', secret: true },

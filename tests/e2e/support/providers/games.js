@@ -1,15 +1,17 @@
-// The four game dialects behind one set of calls, with amounts in cents.
+// The game dialects behind one set of calls, with amounts in cents.
 //
 // bet, win and rollback take (client, wallet, id of the bet, cents) and resolve to the response
 // body. `accepted` judges that body, and `cents` reads its balance.
 import { Beexar } from './beexar.js';
 import { Evolution } from './evolution.js';
 import { Hub88 } from './hub88.js';
+import { QTech } from './qtech.js';
 import { Slotegrator } from './slotegrator.js';
 
 const decimal = (cents) => (cents / 100).toFixed(2);
 const centsOfUnits = ({ balance }) => Math.round(balance * 100);
 
+/** The dialects that every release since 0.2.0 has. */
 export const GAMES = {
   hub88: {
     Client: Hub88,
@@ -44,6 +46,18 @@ export const GAMES = {
     win: (c, w, id, cents) => c.betwin(w, [['win', `W${id}`, decimal(cents)]], { round_id: id }),
     rollback: (c, w, id) => c.rollback(w, [[`R${id}`, id]], { round_id_provider: id }),
     accepted: (body) => 'transactions' in body,
+    cents: centsOfUnits,
+  },
+};
+
+export const ALL_GAMES = {
+  ...GAMES,
+  qtech: {
+    Client: QTech,
+    bet: (c, w, id, cents) => c.debit(w, id, decimal(cents), { roundId: id }),
+    win: (c, w, id, cents) => c.credit(w, `W${id}`, id, decimal(cents), { roundId: id }),
+    rollback: (c, w, id, cents) => c.rollback(w, `R${id}`, id, decimal(cents), { roundId: id }),
+    accepted: ({ http }) => http < 300,
     cents: centsOfUnits,
   },
 };

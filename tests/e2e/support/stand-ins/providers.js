@@ -136,4 +136,48 @@ class Beexar extends StandIn {
   });
 }
 
-export const STAND_INS = { hub88: Hub88, evolution: Evolution, slotegrator: Slotegrator, beexar: Beexar };
+class QTech extends StandIn {
+  settings = { launch_user: 'api_casino1', launch_password: `${randomBytes(12).toString('hex')}&+%` };
+  /** The access tokens that have not lapsed. */
+  tokens = new Set();
+  perPage = 500;
+
+  #logIn({ query }) {
+    demand(query.get('grant_type') === 'password' && query.get('response_type') === 'token', 422, { code: 'VALIDATION_ERROR' });
+    const { launch_user: user, launch_password: password } = this.settings;
+    demand(query.get('username') === user && query.get('password') === password, 401, { code: 'LOGIN_FAILED' });
+    const token = randomBytes(16).toString('hex');
+    this.tokens.add(token);
+    return { access_token: token, expires_in: 21_600_000 };
+  }
+
+  #list({ query }) {
+    const first = query.has('cursor') ? this.games.indexOf(query.get('cursor').replace('Game ', '')) : 0;
+    const next = this.games[first + this.perPage];
+    const links = next && [{ href: `/v2/games?cursor=Game+${next}`, method: 'GET', rel: 'next', name: 'Next' }];
+    return { totalCount: `${this.games.length}`, items: this.games.slice(first, first + this.perPage).map(QTech.game), links };
+  }
+
+  async answer(request) {
+    if (request.path === '/v1/auth/token') return this.#logIn(request);
+    demand(this.tokens.has(request.headers.authorization?.replace(/^Bearer /, '')), 401, { code: 'INVALID_TOKEN' });
+    if (request.path === '/v2/games') return this.#list(request);
+    const game = decodeURIComponent(request.path.match(/^\/v1\/games\/([^/]+)\/launch-url$/)?.[1]);
+    demand(this.games.includes(game), 404, { code: 'GAME_NOT_FOUND' });
+    demand(isJsonPost(request), 400, { code: 'INVALID_FORMAT' });
+    const fields = JSON.parse(request.body);
+    const { playerId: player, walletSessionId: token, walletCurrency, currency, mode } = fields;
+    const complete = /^[a-z]{2}_[A-Z]{2}$/.test(fields.lang) && currency && ['desktop', 'mobile'].includes(fields.device) &&
+      (mode === 'demo' || (mode === 'real' && token && fields.country && player.length <= 34));
+    demand(complete, 422, { code: 'VALIDATION_ERROR' });
+    return { url: await this.accept(fields, player && { player, token, currency: walletCurrency ?? currency }) };
+  }
+
+  static game = (id) => ({
+    id, name: `Game ${id}`, provider: { id: 'ST', name: 'Studio' }, category: 'CASINO/SLOT/5REEL', rtp: 96.12,
+    supportedDevices: ['DESKTOP', 'MOBILE'], demoSupport: true, freeRoundSupport: false,
+    images: [{ type: 'banner', url: 'https://127.0.0.1/banner.png' }, { type: 'logo-square', url: `https://127.0.0.1/${id}.png` }],
+  });
+}
+
+export const STAND_INS = { hub88: Hub88, evolution: Evolution, slotegrator: Slotegrator, beexar: Beexar, qtech: QTech };
