@@ -283,10 +283,10 @@ paths:
     get:
       operationId: search
       tags: [Support]
-      summary: Find players, transactions and rounds by id
+      summary: Find players, transactions, rounds and sessions
       x-florin-roles: [platform, operator, auditor]
       parameters:
-        - {name: q, in: query, required: true, description: "An id. Players also match by prefix.", schema: {type: string}}
+        - {name: q, in: query, required: true, description: "An id. Players also match by any part of their id or of a metadata value, in any letter case. At most 600 bytes.", schema: {type: string}}
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/Player"
         - $ref: "#/components/parameters/Provider"
@@ -527,6 +527,9 @@ paths:
         - {name: type, in: query, description: "A transaction type, such as `bet`.", schema: {type: string}}
         - {name: round, in: query, description: "Filter by round.", schema: {$ref: "#/components/schemas/LongId"}}
         - {name: currency, in: query, description: "Filter by currency.", schema: {$ref: "#/components/schemas/Id"}}
+        - {name: game, in: query, description: "Only transactions that name this game.", schema: {$ref: "#/components/schemas/LongId"}}
+        - {name: min_amount, in: query, description: "The lowest `amount` or `requested`, such as `12.50`.", schema: {type: string}}
+        - {name: max_amount, in: query, description: "The highest `amount` or `requested`.", schema: {type: string}}
       responses:
         "200":
           description: A page of transactions.
@@ -1236,7 +1239,7 @@ paths:
         - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
-        - {name: player, in: query, schema: {type: string}, description: "A filter for players and bonuses. A statement requires it."}
+        - {name: player, in: query, schema: {type: string}, description: "A filter for players, bonuses and exceptions. A statement requires it."}
         - {name: campaign, in: query, schema: {type: string}, description: "A filter for bonuses."}
         - {name: segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: only the players of these segments. Not for a statement."}
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
@@ -4240,6 +4243,7 @@ components:
         bet: {$ref: "#/components/schemas/SignedAmount"}
         won: {$ref: "#/components/schemas/SignedAmount"}
         provisional: {$ref: "#/components/schemas/Provisional"}
+        settle_amount: {type: string, description: "What the standing settle paid. It exceeds `provisional` once a win has replaced some of it."}
         settle_final: {type: boolean, description: "The settle is final, so no win replaces it. Shown only if true."}
         last_seq: {type: integer, format: int64, description: "Send it as `if_seq` to act only on the round as shown."}
         transactions: {type: array, items: {$ref: "#/components/schemas/Decided"}, description: "Staff get every field of an `Entry`; a provider gets no postings."}
@@ -4263,6 +4267,8 @@ components:
         players: {type: array, items: {$ref: "#/components/schemas/PlayerSummary"}}
         transactions: {type: array, items: {$ref: "#/components/schemas/Entry"}}
         rounds: {type: array, items: {$ref: "#/components/schemas/RoundMatch"}}
+        sessions: {type: array, items: {$ref: "#/components/schemas/Session"}}
+        players_incomplete: {type: boolean, description: "A node's report database is off or behind, so only the players whose id starts with `q` are sure to be listed. Shown only if true."}
         more: {type: boolean, description: "There may be more matches."}
     RequestCounts:
       type: object

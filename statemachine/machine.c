@@ -361,6 +361,11 @@ uint64_t machine_sequence(const struct machine *m)
     return m->state.seq;
 }
 
+uint64_t machine_last_action(const struct machine *m)
+{
+    return m->state.actions.number;
+}
+
 unsigned machine_feature_level(const struct machine *m)
 {
     return m->state.level;

@@ -85,7 +85,8 @@ enum { MACHINE_CHECK_BYTES = 40 };
 void machine_head(const struct machine *m, uint8_t check[MACHINE_CHECK_BYTES]);
 int machine_check(struct machine *m, const uint8_t check[MACHINE_CHECK_BYTES], struct fault *fault);
 
-uint64_t machine_sequence(const struct machine *m); /* last seq of the ledger */
+uint64_t machine_sequence(const struct machine *m);    /* last seq of the ledger */
+uint64_t machine_last_action(const struct machine *m); /* its number; 0: none yet */
 unsigned machine_feature_level(const struct machine *m);
 /* The phase after a restore. Borrows until the next command. */
 const struct reopening *machine_reopening(const struct machine *m);

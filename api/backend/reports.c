@@ -66,3 +66,9 @@ enum exception_kind exception_kind_parse(struct slice name)
     }
     return kind;
 }
+
+bool reports_find_players(const struct reports *reports, const struct player_query *query,
+                          struct bytes *players)
+{
+    return reports != NULL && reports->find_players(reports->impl, query, players);
+}

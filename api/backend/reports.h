@@ -4,6 +4,7 @@
 #ifndef FLORIN_REPORTS_H
 #define FLORIN_REPORTS_H
 
+#include "api/backend/player_finder.h"
 #include "api/backend/report_table.h"
 #include "api/metrics/metrics_reports.h"
 #include "statemachine/base/report.h"
@@ -89,6 +90,8 @@ struct reports {
     int (*read)(struct report_snapshot *snapshot, const struct report_query *query,
                 struct report_table *table, struct fault *fault);
     void (*close)(struct report_snapshot *snapshot);
+
+    bool (*find_players)(void *impl, const struct player_query *query, struct bytes *players);
 
     struct reports_status (*status)(void *impl);
 };

@@ -34,22 +34,8 @@ void feed_source_attach(struct feed_source *source, const struct machine *machin
     pthread_mutex_unlock(&source->lock);
 }
 
-static int scan_view(const struct feed_source *source, const struct machine *machine,
-                     const struct feed_scan *scan, struct fault *fault)
-{
-    struct machine *view;
-    int rc = machine_view(machine, &view, fault);
-
-    if (rc == 0 && machine_sequence(view) >= scan->seq &&
-        machine_clock_epoch(view) == source->clock_epoch) {
-        rc = machine_feed(view, scan, fault) == 0 ? 1 : -1;
-    }
-    machine_close(view);
-    return rc;
-}
-
-int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
-                                struct fault *fault)
+int feed_source_view(struct feed_source *source, feed_view_fn *read, void *context,
+                     struct fault *fault)
 {
     pthread_mutex_lock(&source->lock);
     const struct machine *machine = source->machine;
@@ -57,13 +43,54 @@ int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_sc
     source->n_views++;
     pthread_mutex_unlock(&source->lock);
 
-    int rc = machine == NULL ? 0 : scan_view(source, machine, scan, fault);
+    struct machine *view = NULL;
+    int rc = machine == NULL ? 0 : machine_view(machine, &view, fault);
 
+    if (view != NULL && machine_clock_epoch(view) == source->clock_epoch) {
+        rc = read(view, context, fault);
+    }
+    machine_close(view);
     pthread_mutex_lock(&source->lock);
     source->n_views--;
     pthread_cond_broadcast(&source->idle);
     pthread_mutex_unlock(&source->lock);
     return rc;
+}
+
+int feed_source_ask(struct feed_source *source, struct machine *view, const struct query *query,
+                    struct bytes *buffer, struct answer *answer, struct fault *fault)
+{
+    struct ticket *ticket = ask_question(TICKET_STALE_QUERY, query, &asker);
+    bool broken;
+    int rc = 0;
+
+    if (view != NULL) {
+        rc = machine_query(view, ticket->in.base, ticket->in.len, buffer, &broken, fault) == 0 ? 1
+                                                                                               : -1;
+    } else if (gate_submit(source->gate, ticket, asker.timeout_ms) == RESULT_OK) {
+        bytes_append(buffer, ticket->out.base, ticket->out.len);
+        rc = 1;
+    }
+    ticket_release(ticket);
+    return rc == 1 && answer_decode(buffer->base, buffer->len, answer, fault) != 0 ? -1 : rc;
+}
+
+static int scan_view(struct machine *view, void *context, struct fault *fault)
+{
+    const struct feed_scan *scan = context;
+
+    if (machine_sequence(view) < scan->seq) {
+        return 0;
+    }
+    return machine_feed(view, scan, fault) == 0 ? 1 : -1;
+}
+
+int feed_source_scan_checkpoint(struct feed_source *source, const struct feed_scan *scan,
+                                struct fault *fault)
+{
+    struct feed_scan copy = *scan;
+
+    return feed_source_view(source, scan_view, &copy, fault);
 }
 
 static int scan_response(const struct bytes *response, const struct feed_scan *scan,

@@ -16,6 +16,7 @@ struct feed_source {
     struct gate *gate;
     atomic_uint_fast64_t
         clock_epoch; /* of the live machine; a checkpoint with another is ignored */
+    atomic_uint_fast64_t last_action; /* of the live machine */
     pthread_mutex_t lock;
     pthread_cond_t idle;
     const struct machine *machine; /* NULL while it is being replaced */
@@ -29,6 +30,17 @@ void feed_source_release(struct feed_source *source);
 /* Main loop: switches to another machine, or to none. Waits for the scans of the old
  * one, which can then be closed. */
 void feed_source_attach(struct feed_source *source, const struct machine *machine);
+
+/* Calls `read` with a view of the last checkpoint, and returns its result; 0 if there is no view
+ * now, or -1. It must be brief, and must end soon once the source is `detaching`. */
+typedef int feed_view_fn(struct machine *view, void *context, struct fault *fault);
+int feed_source_view(struct feed_source *source, feed_view_fn *read, void *context,
+                     struct fault *fault);
+
+/* Asks the view, or the main loop if it is NULL. The answer borrows from `buffer`, which must be
+ * empty. Returns 1, 0 if the node cannot answer now, or -1. */
+int feed_source_ask(struct feed_source *source, struct machine *view, const struct query *query,
+                    struct bytes *buffer, struct answer *answer, struct fault *fault);
 
 /* Visits 1 to scan->limit entries. Returns 1, 0 if the node cannot supply them now, or -1. The
  * visitor must be brief, and a long scan must not proceed while the source is `detaching`. */

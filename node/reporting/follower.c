@@ -7,7 +7,8 @@
  * 4. After an error, wait for the readers, close the database, delete it if it is invalid, and
  *    start again with exponential backoff.
  *
- * Only this thread changes the model's committed_seq, so it reads that without the lock. */
+ * Only this thread changes the model's committed_seq and committed_action, so it reads them without
+ * the lock. */
 #define _GNU_SOURCE /* pthread_setname_np */
 
 #include <inttypes.h>
@@ -18,12 +19,14 @@
 #include "consensus/os/pace.h"
 #include "node/os/folders.h"
 #include "node/reporting/indexer.h"
+#include "node/reporting/player_indexer.h"
 #include "node/reporting/read_model_private.h"
 
 enum {
     NICE = 5, /* below bets, but above other background work: requests wait for this thread */
     PAGE_ENTRIES = 32000,
     BATCH_ENTRIES = 1000000,
+    BATCH_ACTIONS = 20000,
     PAGE_ENTRIES_MIN = 100,
     AHEAD_ENTRIES_MIN = 2000,
     LOGGED_LAG_ENTRIES = 400000,
@@ -111,6 +114,7 @@ static void publish_commit(struct follower *f)
     model->readable = true;
     model->committed_seq = model->status.seq = database_position(f->db)->seq;
     model->committed_epoch = database_position(f->db)->clock_epoch;
+    model->committed_action = database_position(f->db)->action;
     model->status.bytes = bytes;
     model->status.failing = false;
     read_model_unlock_changed(model);
@@ -147,7 +151,9 @@ static void yield(void *follower)
     uint64_t wanted = f->model->wanted_seq;
     bool urgent =
         wanted > f->model->committed_seq && wanted <= database_position(f->db)->seq + BATCH_ENTRIES;
+    uint64_t action = f->model->wanted_action, committed = f->model->committed_action;
 
+    urgent = urgent || (action > committed && action <= committed + BATCH_ACTIONS);
     if (!urgent && !f->model->stopping) {
         pace_yield(&f->pace);
     }
@@ -209,6 +215,23 @@ static int index_ahead(struct follower *f)
     return reports_check_space(&f->model->backend, 0, &f->fault) != 0 ? -1 : index_page(f, true);
 }
 
+/* Returns 1 if actions are left for the next batch, 0 or -1. */
+static int index_players(struct follower *f)
+{
+    const struct database_position *position = database_position(f->db);
+    uint64_t last = f->model->source.last_action;
+    uint64_t target = MIN(last, position->action + BATCH_ACTIONS);
+    int rc = 1;
+
+    while (rc == 1 && position->action < target && !f->model->stopping) {
+        rc = player_indexer_add(f->db, &f->model->source, target, &f->fault);
+    }
+    if (rc == 0) {
+        pause_ms(f->model, RETRY_FIRST_MS);
+    }
+    return rc < 0 ? -1 : position->action < last;
+}
+
 /* Returns 1 or -1. */
 static int index_batch(struct follower *f)
 {
@@ -228,13 +251,18 @@ static int index_batch(struct follower *f)
             pause_ms(f->model, RETRY_FIRST_MS);
         }
     }
+    int actions_left = index_players(f);
+
+    if (actions_left < 0) {
+        return -1;
+    }
     rollup_flush(f->rollup);
     database_commit(f->db);
     if (database_check(f->db, &f->fault) != 0) {
         return -1;
     }
     publish_commit(f);
-    f->batch_due_us = position->seq < target ? 0 : in_ms(BATCH_EVERY_MS);
+    f->batch_due_us = position->seq < target || actions_left ? 0 : in_ms(BATCH_EVERY_MS);
     f->retry_ms = 0;
     return 1;
 }
@@ -249,15 +277,19 @@ static int await_batch(struct follower *f, bool idle)
 
     pthread_mutex_lock(&model->lock);
     bool wanted = model->wanted_seq > seq;
+    bool late = time_steady_us() >= f->batch_due_us;
+    bool entries_due =
+        applied > seq && ((wanted && applied >= model->wanted_seq) || batch_is_full(f) || late);
+    bool searching = model->wanted_action > model->committed_action;
+    bool players_due = model->source.last_action > model->committed_action && (searching || late);
 
     if (model->reader_failed) {
         f->fault = model->fault;
         rc = -1;
-    } else if (applied > seq && ((wanted && applied >= model->wanted_seq) || batch_is_full(f) ||
-                                 time_steady_us() >= f->batch_due_us)) {
+    } else if (entries_due || players_due) {
         rc = 1;
     } else if (idle && !model->stopping) {
-        read_model_wait(model, in_ms(wanted ? BUSY_POLL_MS : IDLE_POLL_MS));
+        read_model_wait(model, in_ms(wanted || searching ? BUSY_POLL_MS : IDLE_POLL_MS));
     }
     pthread_mutex_unlock(&model->lock);
     return rc;

@@ -225,7 +225,8 @@ static void track_round(struct effect *e, struct feed_round effect)
         effect.change = STAKES_KEPT;
     }
     effect.name = slice_of(""); /* the event outlives the entry */
-    rollup_add_round_event(e->rollup, &(struct round_event){round, r->seq, effect});
+    rollup_add_round_event(
+        e->rollup, &(struct round_event){round, r->seq, effect, database_player_tag(r->player)});
 }
 
 static void track_stake(struct effect *e, struct feed_stake effect)

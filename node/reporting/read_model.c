@@ -119,6 +119,49 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     return rc != 0 ? -1 : database_check(snapshot->db, fault);
 }
 
+/* Returns the time that is left. */
+static unsigned await_action(struct read_model *model, uint64_t action, unsigned timeout_ms)
+{
+    uint64_t deadline_us = time_steady_us() + timeout_ms * UINT64_C(1000);
+
+    pthread_mutex_lock(&model->lock);
+    bool may_wait = model->n_waiters++ < WAITERS_MAX;
+
+    model->wanted_action = MAX(model->wanted_action, action);
+    pthread_cond_broadcast(&model->changed);
+    while (may_wait && model->committed_action < action && !model->stopping &&
+           !model->status.failing) {
+        may_wait = read_model_wait(model, deadline_us);
+    }
+    model->n_waiters--;
+    pthread_mutex_unlock(&model->lock);
+    uint64_t now_us = time_steady_us();
+
+    return now_us < deadline_us ? (unsigned)((deadline_us - now_us) / 1000) : 0;
+}
+
+static bool find_players(void *impl, const struct player_query *query, struct bytes *players)
+{
+    struct read_model *model = impl;
+    unsigned left_ms = await_action(model, query->action, query->timeout_ms);
+    uint64_t seq = 0;
+    struct report_snapshot *snapshot;
+    struct fault fault;
+
+    if (open_snapshot(model, &seq, left_ms, &snapshot, &fault) != REPORTS_OK) {
+        return false;
+    }
+    uint64_t indexed = database_position(snapshot->db)->action;
+
+    player_text_find(snapshot->db, query->text, query->limit, players);
+    /* A database that is ahead of the node may be from before a restore. */
+    bool complete = indexed >= query->action && indexed <= model->source.last_action &&
+                    database_check(snapshot->db, &fault) == 0;
+
+    close_snapshot(snapshot);
+    return complete;
+}
+
 static struct reports_status read_status(void *impl)
 {
     struct read_model *model = impl;
@@ -148,6 +191,7 @@ struct read_model *read_model_start(const struct read_model_options *options)
         .open = open_snapshot,
         .read = read_snapshot,
         .close = close_snapshot,
+        .find_players = find_players,
         .status = read_status,
     };
     feed_source_init(&model->source, options->gate);
@@ -180,6 +224,8 @@ void read_model_observe(struct read_model *model, const struct machine *machine)
 {
     if (model != NULL) {
         atomic_store_explicit(&model->source.clock_epoch, machine_clock_epoch(machine),
+                              memory_order_relaxed);
+        atomic_store_explicit(&model->source.last_action, machine_last_action(machine),
                               memory_order_relaxed);
     }
 }

@@ -21,8 +21,9 @@ struct read_model {
     pthread_cond_t changed;
     struct reports_status status;
     bool readable; /* the database is open and belongs to this ledger */
-    uint64_t committed_seq, committed_epoch;
+    uint64_t committed_seq, committed_epoch, committed_action;
     atomic_uint_fast64_t wanted_seq; /* the highest that a request has waited for; read unlocked */
+    atomic_uint_fast64_t wanted_action; /* likewise, by a search */
     unsigned n_readers, n_waiters;
     bool reader_failed; /* the follower is to reopen the database */
     bool invalid;       /* and to delete it first */

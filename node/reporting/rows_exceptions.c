@@ -54,8 +54,10 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
     struct listing *listing = context;
     const struct exception *exception = &listing->batch[listing->n_read++];
     const struct feed_round *round = &entry->context.in_round;
+    struct slice player = listing->query->filters[BY_PLAYER];
 
     if (!report_query_has_segment(listing->query, entry->context.segment) ||
+        (player.len > 0 && !slice_equal(player, entry->record.player)) ||
         (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry))) {
         return true;
     }
@@ -107,6 +109,7 @@ static struct exception_range range_of(const struct report_query *query, struct 
     struct exception_range range = {
         .from_ms = zone_day_start_ms(query->zone, query->from_day),
         .end_ms = MIN(end_ms, query->now_ms + 1),
+        .player = query->filters[BY_PLAYER],
     };
     uint64_t at_ms, seq;
 

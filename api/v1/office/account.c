@@ -7,6 +7,8 @@
 #include "statemachine/files/period.h"
 #include "statemachine/types/command_spec.h"
 
+enum { SIFTED_RUNS_MAX = 10 }; /* each reads up to QUERY_RECORDS_MAX entries for a sieve */
+
 static void take_balance(struct listing *l, const struct listed *listed)
 {
     struct balance *balance = l->context;
@@ -96,6 +98,50 @@ static void write_transaction(struct listing *l, const struct listed *listed)
     writer_close_map(&l->x->w);
 }
 
+/* The filters that the ledger's query lacks, and the page that they fill. */
+struct sieve {
+    char game[ID_MAX + 1];
+    wide_sum min, max; /* at the largest scale; max is negative if there is none */
+    uint32_t room;
+    uint64_t last_written;
+    bool more;
+};
+
+static bool is_in_range(const struct sieve *s, int64_t minor, uint8_t scale)
+{
+    wide_sum amount = decimal_at_largest_scale((struct decimal){minor, scale});
+
+    return amount >= s->min && (s->max < 0 || amount <= s->max);
+}
+
+/* What moved differs from what was requested after a rejection, a shortfall or a settle. */
+static bool passes(const struct sieve *s, const struct record *r)
+{
+    return (s->game[0] == '\0' || slice_is(r->game, s->game)) &&
+           (is_in_range(s, r->requested_minor, r->scale) ||
+            (r->amount_minor != 0 && is_in_range(s, r->amount_minor, r->scale)));
+}
+
+static void sift_transaction(struct listing *l, const struct listed *listed)
+{
+    struct sieve *s = l->context;
+
+    if (!passes(s, listed->record)) {
+        return;
+    }
+    s->more = s->room == 0;
+    if (s->room > 0) {
+        write_transaction(l, listed);
+        s->last_written = listed->record->seq;
+        s->room--;
+    }
+}
+
+static bool sifts(const struct sieve *s)
+{
+    return s->game[0] != '\0' || s->min > 0 || s->max >= 0;
+}
+
 /* Both take the seq to start before, and replace it with the next page's, or 0. */
 static int write_unfiltered(struct listing *l, uint64_t *before)
 {
@@ -120,12 +166,35 @@ static int write_unfiltered(struct listing *l, uint64_t *before)
 
 static int write_filtered(struct listing *l, uint64_t *before)
 {
+    struct sieve *s = l->context;
+    int runs = sifts(s) ? SIFTED_RUNS_MAX : 1;
+
+    s->room = l->query.limit;
+    l->query.limit = sifts(s) ? QUERY_RECORDS_MAX : s->room;
     store_le64((uint8_t *)l->cursor, *before);
     l->cursor_len = sizeof *before;
-    if (listing_run(l, write_transaction) != 0) {
-        return -1;
-    }
+    do {
+        if (listing_run(l, sifts(s) ? sift_transaction : write_transaction) != 0) {
+            return -1;
+        }
+    } while (--runs > 0 && s->room > 0 && l->cursor_len > 0);
     *before = l->cursor_len > 0 ? load_le64((const uint8_t *)l->cursor) : 0;
+    *before = s->more ? s->last_written : *before;
+    return 0;
+}
+
+static int read_amount(struct exchange *x, const char *name, const char *text, wide_sum *amount)
+{
+    struct decimal decimal;
+
+    if (text[0] == '\0') {
+        return 0;
+    }
+    if (decimal_parse(slice_of(text), &decimal) != 0) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "%s: expected an amount without a sign, such as 12.50", name);
+    }
+    *amount = decimal_at_largest_scale(decimal);
     return 0;
 }
 
@@ -160,6 +229,8 @@ int handle_history(struct exchange *x)
 {
     char type[ID_MAX + 1] = "", round[ID_MAX + 1] = "", currency[ID_MAX + 1] = "";
     char from[PARAMETER_TEXT_MAX + 1] = "", to[sizeof from] = "", tz[sizeof from] = "";
+    char min[sizeof from] = "", max[sizeof from] = "";
+    struct sieve sieve = {.max = -1};
     uint64_t before = 0;
     struct listing l;
     struct list_filter *f = &l.query.list;
@@ -173,21 +244,27 @@ int handle_history(struct exchange *x)
         {"type", PARAMETER_ID, type},
         {"round", PARAMETER_LONG_ID, round},
         {"currency", PARAMETER_ID, currency},
+        {"game", PARAMETER_LONG_ID, sieve.game},
+        {"min_amount", PARAMETER_TEXT, min},
+        {"max_amount", PARAMETER_TEXT, max},
     };
     bool filtered;
 
     listing_init(&l, x, LIST_HISTORY);
     if (listing_parameters(&l, BY_PROVIDER | BY_GATEWAY, parameters,
                            sizeof parameters / sizeof *parameters) != 0 ||
-        read_type(x, type, &f->type) != 0 ||
+        read_type(x, type, &f->type) != 0 || read_amount(x, "min_amount", min, &sieve.min) != 0 ||
+        read_amount(x, "max_amount", max, &sieve.max) != 0 ||
         read_period(x, (struct period_texts){from, to, tz}, f) != 0) {
         return -1;
     }
     l.query.player = slice_of(x->ids[0]);
+    l.context = &sieve;
     l.query.name = slice_of(currency);
     f->round = slice_of(round);
     filtered = f->from_ms != 0 || f->to_ms != 0 || f->type != 0 || f->round.len > 0 ||
-               f->gateway.len > 0 || l.query.principal.len > 0 || l.query.name.len > 0;
+               f->gateway.len > 0 || l.query.principal.len > 0 || l.query.name.len > 0 ||
+               sifts(&sieve);
     writer_open_map(&x->w);
     writer_key(&x->w, "transactions");
     writer_open_list(&x->w);

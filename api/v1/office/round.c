@@ -24,7 +24,7 @@ struct round_view {
     bool has_settle, settle_is_final;
     wide_sum bet_minor, won_minor;
     uint64_t last_seq;
-    int64_t provisional_minor;
+    int64_t provisional_minor, settle_minor;
 };
 
 static void note_candidate(struct listing *l, const struct listed *listed)
@@ -98,6 +98,9 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     v->has_settle = listed->item.has_settle;
     v->settle_is_final = listed->item.settle_is_final;
     v->provisional_minor = listed->item.provisional_minor;
+    if (r->type == COMMAND_SETTLE && r->verdict == VERDICT_APPLIED) {
+        v->settle_minor = r->requested_minor;
+    }
     if (v->opened_at_ms == 0 && r->verdict == VERDICT_APPLIED) {
         v->opened_at_ms = r->at_ms;
     }
@@ -130,6 +133,7 @@ static void put_summary(struct writer *w, const struct round_view *v)
     render_put_money(w, "won", v->won_minor, v->scale);
     if (v->has_settle) {
         render_put_money(w, "provisional", v->provisional_minor, v->scale);
+        render_put_money(w, "settle_amount", v->settle_minor, v->scale);
     }
     if (v->settle_is_final) {
         writer_put_bool(w, "settle_final", true);

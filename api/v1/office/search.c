@@ -1,6 +1,7 @@
 /* GET /v1/search and GET /v1/whoami: where a back-office client starts. */
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
+#include "api/v1/office/player_search.h"
 #include "api/v1/staff/key_rights.h"
 #include "api/v1/render.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -24,14 +25,50 @@ static void write_round(struct listing *l, const struct listed *listed)
     writer_close_map(w);
 }
 
-static int write_matches(struct listing *l, const char *member, enum list_kind kind,
-                         listing_visit_fn *write, bool *more)
+static int write_rounds(struct listing *l, struct slice id, bool *more)
 {
-    l->query.list.kind = kind;
+    l->query.list.kind = LIST_ROUNDS;
+    l->query.list.round = id;
     l->cursor_len = 0;
-    int rc = listing_write(l, member, write);
+    int rc = listing_write(l, "rounds", write_round);
 
     *more = *more || l->cursor_len > 0;
+    return rc;
+}
+
+static bool passes(struct slice filter, struct slice value)
+{
+    return filter.len == 0 || slice_equal(filter, value);
+}
+
+static int write_session(struct listing *l, struct slice id)
+{
+    const struct query q = {.type = QUERY_SESSION, .name = id};
+    struct exchange *x = l->x;
+    struct ticket *held;
+    struct answer a;
+
+    if (routing_follow_token(x, id) != 0 ||
+        routing_query(x, l->consistency, &q, x->who.role == ROLE_OPERATOR, &held, &a) != 0) {
+        return -1;
+    }
+    if (a.verdict == VERDICT_APPLIED && passes(l->query.player, a.session.player) &&
+        passes(l->query.principal, a.session.provider)) {
+        writer_open_map(&x->w);
+        render_session(&x->w, &a.session);
+        writer_close_map(&x->w);
+    }
+    ticket_release(held);
+    return 0;
+}
+
+static int write_sessions(struct listing *l, struct slice id)
+{
+    writer_key(&l->x->w, "sessions");
+    writer_open_list(&l->x->w);
+    int rc = id_valid(id) ? write_session(l, id) : 0;
+
+    writer_close_list(&l->x->w);
     return rc;
 }
 
@@ -84,16 +121,18 @@ int handle_search(struct exchange *x)
     id = foreign_id(slice_trimmed(slice_of(text)), ledger_id); /* as a dialect would store it */
     if (id.len == 0) {
         return problem_set(&x->problem, PROBLEM_BAD_ID,
-                           "q: expected the id of a player, transaction or round");
+                           "q: expected an id, or part of a player's id or metadata");
+    }
+    if (x->relayed) {
+        return player_search_answer_shard(&l, slice_trimmed(slice_of(text)));
     }
     l.query.list.prefix = id;
     writer_open_map(&x->w);
-    if (write_matches(&l, "players", LIST_PLAYERS, listing_write_player, &more) != 0 ||
+    if (player_search_write(&l, slice_trimmed(slice_of(text)), &more) != 0 ||
         write_transactions(&l, slice_trimmed(slice_of(text)), id, &more) != 0) {
         return -1;
     }
-    l.query.list.round = id;
-    if (write_matches(&l, "rounds", LIST_ROUNDS, write_round, &more) != 0) {
+    if (write_rounds(&l, id, &more) != 0 || write_sessions(&l, id) != 0) {
         return -1;
     }
     writer_put_bool(&x->w, "more", more);

@@ -265,8 +265,9 @@ static const struct report_definition definitions[] = {
     {"trial-balance", REPORT_TRIAL_BALANCE, .keys = BY(ACCOUNT),
      .groups = BY(ACCOUNT) | BY(NAME) | BY(SEGMENT), .filters = BY(CURRENCY) | BY(SEGMENT),
      .default_limit = 10000, .figures = {balance_figures}},
-    {"exceptions", REPORT_EXCEPTIONS, .keys = ENTRY | DETAILS, .filters = BY(KIND) | BY(SEGMENT),
-     .default_limit = 1000, .figures = {exception_figures}},
+    {"exceptions", REPORT_EXCEPTIONS, .keys = ENTRY | DETAILS,
+     .filters = BY(KIND) | BY(PLAYER) | BY(SEGMENT), .default_limit = 1000,
+     .figures = {exception_figures}},
 };
 
 const struct report_definition *report_definition(const char *name)

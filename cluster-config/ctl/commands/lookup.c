@@ -6,7 +6,7 @@
 #include "cluster-config/ctl/client/pager.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-enum { TABLES_MAX = 3, DEFAULT_ROWS = 100 };
+enum { TABLES_MAX = 4, DEFAULT_ROWS = 100 };
 
 /* A list in a response, printed as a table. */
 struct table {
@@ -43,6 +43,8 @@ static const char *const rule_set_columns[] = {"id",
 static const char *const currency_columns[] = {"code", "scale", NULL};
 static const char *const session_columns[] = {"id",    "player",    "provider",   "game",
                                               "state", "opened_at", "expires_at", NULL};
+static const char *const found_session_columns[] = {"id",        "player",     "provider",   "game",
+                                                    "opened_at", "expires_at", "?closed_at", NULL};
 static const char *const withdrawal_columns[] = {"at",      "id",         "player",
                                                  "gateway", "requested",  "currency",
                                                  "state",   "expires_at", "?confirmation_approval",
@@ -51,16 +53,25 @@ static const char *const win_columns[] = {"at",     "id",          "player", "pr
                                           "amount", "currency",    "state",  "round",
                                           "type",   "held_amount", NULL};
 
+static void add_renamed(char path[static CTL_PATH_MAX], const char *parameter, const char *value)
+{
+    if (value != NULL) {
+        ctl_path_add(path, CTL_PATH_MAX, parameter, value);
+    }
+}
+
 /* Appends the command's options, apart from those of paging. */
 static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
 {
     static const char *const filters[] = {
         "player", "provider", "gateway",   "prefix",  "status", "from",  "to",    "at", "type",
-        "round",  "currency", "principal", "subject", "call",   "since", "until", "tz"};
+        "round",  "currency", "principal", "subject", "call",   "since", "until", "tz", "game"};
 
     for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
         ctl_path_add_option(ctl, path, filters[i]);
     }
+    add_renamed(path, "min_amount", ctl_option(ctl, "min-amount"));
+    add_renamed(path, "max_amount", ctl_option(ctl, "max-amount"));
     if (ctl->options.stale) {
         ctl_path_add(path, CTL_PATH_MAX, "consistency", "stale");
     }
@@ -293,8 +304,10 @@ static int round_show(struct ctl *ctl, char **args, int n_args)
 
 static int search(struct ctl *ctl, char **args, int n_args)
 {
-    static const struct table tables[TABLES_MAX] = {
-        {"players", player_columns}, {"transactions", found_columns}, {"rounds", round_columns}};
+    static const struct table tables[TABLES_MAX] = {{"players", player_columns},
+                                                    {"transactions", found_columns},
+                                                    {"rounds", round_columns},
+                                                    {"sessions", found_session_columns}};
     char path[CTL_PATH_MAX] = "/v1/search";
 
     (void)n_args;
@@ -336,12 +349,13 @@ const struct ctl_command ctl_lookup_commands[] = {
      "Show the player's balance and debt in each currency, now or at a past time."},
     {"history",
      "PLAYER [--from TIME] [--to TIME] [--tz ZONE] [--type TYPE] [--provider ID] [--gateway ID] "
-     "[--round ID] "
+     "[--round ID] [--game ID] [--min-amount AMOUNT] [--max-amount AMOUNT] "
      "[--currency CODE] [--limit N] [--before SEQ] [--stale]",
      1, 1, CTL_PLATFORM, history,
      "List the player's transactions, newest first. TIME is an RFC 3339 time or a UTC date."},
-    {"search", "ID [--provider ID] [--player PLAYER] [--limit N] [--stale]", 1, 1, CTL_PLATFORM,
-     search, "Find the players, transactions and rounds with this id."},
+    {"search", "TEXT [--provider ID] [--player PLAYER] [--limit N] [--stale]", 1, 1, CTL_PLATFORM,
+     search,
+     "Find players by part of their id or metadata, and transactions, rounds and sessions by id."},
     {"transaction", "ID [--player PLAYER] [--stale]", 1, 1, CTL_PROVIDER, transaction,
      "Show the outcome of a transaction sent by the key's principal. --player is required if ids "
      "are scoped by player. Staff use `transaction show`."},

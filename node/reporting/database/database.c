@@ -14,13 +14,16 @@
 enum {
     /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
      * another version is rebuilt. */
-    SCHEMA_VERSION = 7,
-    STATEMENTS_MAX = 40,
+    SCHEMA_VERSION = 8,
+    STATEMENTS_MAX = 48,
     BUSY_TIMEOUT_MS = 1000,
 };
 
 static const char schema[] =
-    "CREATE TABLE position (version, seq, hash, first_ms, last_ms, n_series, clock_epoch);"
+    "CREATE TABLE position (version, seq, hash, first_ms, last_ms, n_series, clock_epoch,"
+    "  action_number, action_hash);"
+    "CREATE TABLE player (start INTEGER PRIMARY KEY, size, name UNIQUE);"
+    "CREATE TABLE player_block (number INTEGER PRIMARY KEY, text);"
     "CREATE TABLE series (kind, name, detail, currency, segment, scale, id, bucket, totals,"
     "  PRIMARY KEY (kind, name, detail, currency, segment)) WITHOUT ROWID;"
     "CREATE TABLE history (id, bucket, totals, PRIMARY KEY (id, bucket)) WITHOUT ROWID;"
@@ -29,15 +32,16 @@ static const char schema[] =
     "CREATE INDEX exception_by_time ON exception (at_ms);"
     "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"
     "CREATE TABLE early_win (bet, currency, PRIMARY KEY (bet, currency)) WITHOUT ROWID;"
-    "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount,"
+    "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount, player,"
     "  PRIMARY KEY (closed, opened_ms, round, seq)) WITHOUT ROWID;"
     "CREATE TABLE stake (opened_ms, round, seq, amount, currency, scale,"
     "  PRIMARY KEY (opened_ms, round, seq)) WITHOUT ROWID;";
 
-/* A power loss may undo the last commits, which are then indexed again. */
+/* A power loss may undo the last commits, which are then indexed again. FAST clears a table's
+ * first page when its rows move to a second, which players.c relies on. */
 static const char writer_settings[] = "PRAGMA journal_mode = WAL;"
                                       "PRAGMA synchronous = NORMAL;"
-                                      "PRAGMA secure_delete = OFF;"
+                                      "PRAGMA secure_delete = FAST;"
                                       "PRAGMA cache_size = -16384;";
 
 static const char *const file_suffixes[] = {"-wal", "-journal", ""};
@@ -156,6 +160,18 @@ struct slice sql_slice(sqlite3_stmt *statement, int column)
     return (struct slice){base, (size_t)sqlite3_column_bytes(statement, column)};
 }
 
+void sql_overwrite(struct database *db, const char *table, const char *column, int64_t rowid,
+                   int offset, struct slice data)
+{
+    sqlite3_blob *blob = NULL;
+
+    if (db->error == SQLITE_OK &&
+        succeeded(db, sqlite3_blob_open(db->connection, "main", table, column, rowid, 1, &blob))) {
+        succeeded(db, sqlite3_blob_write(blob, data.base, (int)data.len, offset));
+    }
+    sqlite3_blob_close(blob);
+}
+
 static void execute(struct database *db, const char *sql)
 {
     for (size_t i = 0; i < db->n_statements; i++) {
@@ -170,10 +186,12 @@ static void read_position(struct database *db)
 {
     sqlite3_stmt *row = sql_bind(db,
                                  "SELECT seq, hash, first_ms, last_ms, n_series, clock_epoch, "
-                                 "EXISTS (SELECT 1 FROM early_win) FROM position WHERE version = ?",
+                                 "EXISTS (SELECT 1 FROM early_win), action_number, action_hash "
+                                 "FROM position WHERE version = ?",
                                  "i", (int64_t)SCHEMA_VERSION);
 
-    if (!sql_step(db, row) || sql_slice(row, 1).len != HASH_BYTES) {
+    if (!sql_step(db, row) || sql_slice(row, 1).len != HASH_BYTES ||
+        sql_slice(row, 8).len != HASH_BYTES) {
         database_invalidate(db, "written by another version of Florin");
         return;
     }
@@ -184,6 +202,8 @@ static void read_position(struct database *db)
     db->position.n_series = sqlite3_column_int64(row, 4);
     db->position.clock_epoch = (uint64_t)sqlite3_column_int64(row, 5);
     db->position.has_early_wins = sqlite3_column_int(row, 6) != 0;
+    db->position.action = (uint64_t)sqlite3_column_int64(row, 7);
+    memcpy(db->position.action_hash, sql_slice(row, 8).base, HASH_BYTES);
 }
 
 void database_commit(struct database *db)
@@ -191,9 +211,10 @@ void database_commit(struct database *db)
     const struct database_position *p = &db->position;
 
     execute(db, "DELETE FROM position");
-    SQL_RUN(db, "INSERT INTO position VALUES (?, ?, ?, ?, ?, ?, ?)", "iibiiii",
+    SQL_RUN(db, "INSERT INTO position VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "iibiiiiib",
             (int64_t)SCHEMA_VERSION, p->seq, (struct slice){(const char *)p->hash, HASH_BYTES},
-            p->first_ms, p->last_ms, p->n_series, p->clock_epoch);
+            p->first_ms, p->last_ms, p->n_series, p->clock_epoch, p->action,
+            (struct slice){(const char *)p->action_hash, HASH_BYTES});
     /* The checkpoint moves pages to the main file, where their checksums are verified. It does not
      * wait for readers. */
     execute(db, "COMMIT; PRAGMA wal_checkpoint(TRUNCATE); BEGIN");

@@ -26,6 +26,8 @@ struct database_position {
     int64_t n_series;
     uint64_t clock_epoch; /* machine_clock_epoch when the entries were indexed */
     bool has_early_wins;  /* false spares each bet a lookup */
+    uint64_t action;      /* the last one of the audit log that player_indexer.h has read */
+    uint8_t action_hash[HASH_BYTES];
 };
 
 enum database_mode { DATABASE_READ, DATABASE_WRITE };
@@ -144,7 +146,11 @@ struct round_event {
     struct round_id round;
     uint64_t seq; /* of the entry */
     struct feed_round effect;
+    int32_t player; /* database_player_tag */
 };
+
+/* Narrows a scan to one player, and to the few others with the same tag. */
+int32_t database_player_tag(struct slice player);
 
 /* Updates the bets that wait for a result. Overwrites `events`. If at most `kept_max` new bets
  * still wait, they are not written but left at the front, for the next call. Returns their number.
@@ -157,6 +163,7 @@ size_t open_bets_update(struct database *db, struct round_event *events, size_t 
 struct exception_range {
     int64_t from_ms, end_ms;
     uint64_t from_seq;
+    struct slice player; /* empty: all. open_round_scan may also visit rounds of others. */
 };
 
 /* Scans visit in order of time and seq, until the visitor returns false. */
@@ -173,6 +180,15 @@ void open_round_scan(struct database *db, struct exception_range range, exceptio
 /* The holds that have expired by now_ms, of a SERIES_PLAYER or SERIES_ALL_PLAYERS. */
 void expired_hold_scan(struct database *db, const struct series_key *series, int64_t now_ms,
                        exception_visitor *visit, void *context);
+
+/* --- players.c --- */
+
+/* Replaces the player's searchable text. `metadata` is packed (types/metadata.h). */
+void player_text_put(struct database *db, struct slice player, struct slice metadata);
+
+/* Appends, as texts, the players whose id or metadata value equals the text once both are folded,
+ * and then those where it contains the text: at most `limit` of each. */
+void player_text_find(struct database *db, struct slice text, size_t limit, struct bytes *players);
 
 /* --- stakes.c --- */
 

@@ -1,5 +1,6 @@
 /* Exceptions and open bets. Rows refer to the ledger by seq instead of repeating its ids. */
 #include "node/reporting/database/sql.h"
+#include "statemachine/base/crc32c.h"
 
 void exception_add(struct database *db, enum exception_kind kind, const struct feed_entry *entry,
                    int64_t at_ms, int64_t amount_minor)
@@ -54,6 +55,11 @@ bool early_win_exists(struct database *db, int64_t bet_hash, struct slice curren
     return found;
 }
 
+int32_t database_player_tag(struct slice player)
+{
+    return (int32_t)(crc32c(0, player.base, player.len) >> 9); /* SQLite stores it in 3 bytes */
+}
+
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 static int compare_events(const void *left, const void *right)
@@ -70,10 +76,10 @@ static int compare_events(const void *left, const void *right)
 static void insert_bets(struct database *db, const struct round_event *bets, size_t n)
 {
     enum { MANY = 4 * 4 * 4 };
-    static const char one[] = "INSERT OR IGNORE INTO open_bet VALUES (?, ?, ?, ?, ?)";
+    static const char one[] = "INSERT OR IGNORE INTO open_bet VALUES (?, ?, ?, ?, ?, ?)";
     /* The voids of two settles can add one bet twice. OR IGNORE needs no statement journal. */
     static const char many[] = "INSERT OR IGNORE INTO open_bet VALUES " FOUR_TIMES(
-        FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?)")));
+        FOUR_TIMES(FOUR_TIMES("(?, ?, ?, ?, ?, ?)")));
 
     while (n > 0) {
         sqlite3_stmt *insert = sql_bind(db, n >= MANY ? many : one, "");
@@ -87,6 +93,7 @@ static void insert_bets(struct database *db, const struct round_event *bets, siz
             sqlite3_bind_int64(insert, ++bound, bets->round.hash);
             sqlite3_bind_int64(insert, ++bound, (int64_t)bets->effect.bet_seq);
             sqlite3_bind_int64(insert, ++bound, bets->effect.stake_minor);
+            sqlite3_bind_int(insert, ++bound, bets->player);
         }
         sql_step(db, insert);
     }
@@ -193,11 +200,12 @@ void exception_scan(struct database *db, struct exception_range range, unsigned 
     static const char sql[] = "SELECT kind, at_ms, seq, amount FROM exception "
                               "WHERE (at_ms, seq) >= (?, ?) AND at_ms < ? AND (1 << kind) & ? "
                               "AND listed AND (amount != 0 OR kind = ?) "
+                              "AND (length(?6) = 0 OR player = ?6) "
                               "ORDER BY at_ms, seq, kind";
 
     visit_rows(db,
-               sql_bind(db, sql, "iiiii", range.from_ms, range.from_seq, range.end_ms,
-                        (int64_t)kinds, (int64_t)EXCEPTION_TOMBSTONE),
+               sql_bind(db, sql, "iiiiib", range.from_ms, range.from_seq, range.end_ms,
+                        (int64_t)kinds, (int64_t)EXCEPTION_TOMBSTONE, range.player),
                visit, context);
 }
 
@@ -237,11 +245,13 @@ void open_round_scan(struct database *db, struct exception_range range, exceptio
 {
     static const char sql[] =
         "SELECT opened_ms, round, seq FROM open_bet AS bet "
-        "WHERE closed = 0 AND (opened_ms, seq) >= (?, ?) AND opened_ms < ? AND seq = "
+        "WHERE closed = 0 AND (opened_ms, seq) >= (?, ?) AND opened_ms < ? "
+        "AND (?4 < 0 OR player = ?4) AND seq = "
         "  (SELECT min(seq) FROM open_bet "
         "   WHERE closed = 0 AND opened_ms = bet.opened_ms AND round = bet.round) "
         "ORDER BY opened_ms, seq";
-    sqlite3_stmt *row = sql_bind(db, sql, "iii", range.from_ms, range.from_seq, range.end_ms);
+    int64_t tag = range.player.len > 0 ? database_player_tag(range.player) : -1;
+    sqlite3_stmt *row = sql_bind(db, sql, "iiii", range.from_ms, range.from_seq, range.end_ms, tag);
     bool wanted = true;
 
     while (wanted && sql_step(db, row)) {

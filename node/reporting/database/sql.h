@@ -19,6 +19,10 @@ bool sql_step(struct database *db, sqlite3_stmt *statement);
 /* Valid until the statement is stepped or reset. */
 struct slice sql_slice(sqlite3_stmt *statement, int column);
 
+/* Changes part of a blob in place. */
+void sql_overwrite(struct database *db, const char *table, const char *column, int64_t rowid,
+                   int offset, struct slice data);
+
 #define SQL_RUN(db, ...) sql_step(db, sql_bind(db, __VA_ARGS__))
 
 #endif
