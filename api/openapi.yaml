@@ -1216,7 +1216,7 @@ paths:
       - name: name
         in: path
         required: true
-        schema: {type: string, enum: [ggr, payments, liability, players, bonuses, statement, journal, trial-balance, exceptions]}
+        schema: {type: string, enum: [ggr, payments, liability, players, bonuses, statement, journal, trial-balance, exceptions, thresholds, dormant]}
     get:
       operationId: getReport
       tags: [Reports]
@@ -1225,7 +1225,8 @@ paths:
         Includes everything acknowledged before the request, or answers 503 `report_not_ready` with
         its progress. JSON is paged. CSV and xlsx hold every row, and give `as_of_seq` in the
         `Florin-As-Of-Seq` header. A download starts within 10 minutes, or gets 413. A CSV body
-        that lacks its last chunk is incomplete. The columns are described in docs/integrating/reporting.md.
+        that lacks its last chunk is incomplete. The columns are described in docs/integrating/reporting.md,
+        and those of thresholds and dormant in docs/integrating/due-diligence.md.
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - $ref: "#/components/parameters/Consistency"
@@ -1235,16 +1236,20 @@ paths:
         - {name: group_by, in: query, schema: {type: string}, description: "Comma-separated keys, such as `day,provider`."}
         - {name: format, in: query, schema: {type: string, enum: [json, csv, xlsx]}, description: "Default: json."}
         - {$ref: "#/components/parameters/Bom"}
-        - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions."}
+        - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions. Required for thresholds."}
         - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
-        - {name: player, in: query, schema: {type: string}, description: "A filter for players, bonuses and exceptions. A statement requires it."}
+        - {name: player, in: query, schema: {type: string}, description: "A filter for players, bonuses, exceptions, thresholds and dormant. A statement requires it."}
         - {name: campaign, in: query, schema: {type: string}, description: "A filter for bonuses."}
         - {name: segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: only the players of these segments. Not for a statement."}
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
         - {name: kind, in: query, schema: {type: string}, description: "A filter for exceptions, such as `stuck_round`."}
         - {name: stuck_after_s, in: query, schema: {type: integer, format: int64, minimum: 0}, description: "For exceptions: the age of a stuck round. Default: 3600."}
+        - {name: measure, in: query, schema: {type: string, enum: [deposits, net_deposits, withdrawals, loss]}, description: "Required for thresholds: what is added up."}
+        - {name: amount, in: query, schema: {type: string}, description: "Required for thresholds: the sum to reach, above zero, such as `2000`."}
+        - {name: window_days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "For thresholds: the length of the rolling window. Default: the player's whole history."}
+        - {name: days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "Required for dormant: the days without a bet, payment or session."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: "Rows in a JSON page."}
         - {name: after, in: query, schema: {type: string}, description: "The `next` of the previous page."}
       responses:

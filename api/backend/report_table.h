@@ -35,6 +35,10 @@ enum report_key {
     REPORT_KEYS,
 };
 
+/* Shards of every release exchange the same keys, so the lists of players reuse two of them. */
+#define DETAIL_TIME DETAIL_ID
+#define DETAIL_MARK DETAIL_ORIGINAL
+
 #define REPORT_BIT(index)    (1U << (index))
 #define MEASURE_BIT(measure) (UINT64_C(1) << (measure))
 
@@ -78,6 +82,7 @@ enum measure {
     SUM_DEBT,
     SUM_AMOUNT,
     SUM_BONUS_BALANCE,
+    SUM_LATEST,
     SUM_ROWS_OF_0_2, /* from a shard of that release, which lacks the later measures */
     MEASURES,
 };

@@ -20,6 +20,22 @@ enum report_type {
     REPORT_STATEMENT,
     REPORT_JOURNAL,
     REPORT_BONUSES,
+    REPORT_THRESHOLDS,
+    REPORT_DORMANT,
+};
+
+enum threshold_measure {
+    THRESHOLD_DEPOSITS,
+    THRESHOLD_NET_DEPOSITS,
+    THRESHOLD_WITHDRAWALS,
+    THRESHOLD_LOSS,
+    THRESHOLD_MEASURES,
+};
+
+struct threshold {
+    enum threshold_measure measure;
+    struct decimal amount; /* above zero */
+    uint64_t window_days;  /* 0: no window */
 };
 
 /* In alphabetical order, so that numbers sort as names do. Stored in the read model. */
@@ -50,6 +66,8 @@ struct report_query {
     struct slice excluded_segments;    /* lists are comma-separated */
     int64_t now_ms; /* decides which holds have expired and which rounds are stuck */
     int64_t stuck_after_ms;
+    struct threshold threshold; /* of REPORT_THRESHOLDS */
+    uint64_t dormant_days;      /* of REPORT_DORMANT */
 };
 
 /* `segment` is empty for a player without one, and for an entry without a player. */

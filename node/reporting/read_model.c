@@ -6,6 +6,7 @@
 #include "api/codec/time.h"
 #include "node/reporting/read_model_private.h"
 #include "node/reporting/rows.h"
+#include "node/reporting/rows_players.h"
 
 /* Bounds on the memory and the HTTP workers that reports can take from bets. */
 enum { READERS_MAX = 4, WAITERS_MAX = 32 };
@@ -110,6 +111,9 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     query.now_ms = MAX(query.now_ms, database_position(snapshot->db)->last_ms);
     if (query.type == REPORT_EXCEPTIONS) {
         rc = rows_of_exceptions(snapshot->db, source, &query, table, fault);
+    } else if (query.type == REPORT_THRESHOLDS || query.type == REPORT_DORMANT) {
+        rc = rows_of_players(&(struct player_scan){snapshot->db, source, &query, table,
+                                                   &snapshot->model->stopping, fault});
     } else {
         rc = rows_of_totals(snapshot->db, source, &query, table, fault);
     }

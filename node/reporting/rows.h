@@ -21,8 +21,8 @@ static inline bool rows_hold_is_kept(const struct feed_entry *entry)
     return entry->context.hold_expires_ms == INT64_MAX; /* HOLD_NEVER */
 }
 
-/* Every report except REPORT_EXCEPTIONS. Of a statement, only the opening and closing rows.
- * Returns 0, or -1 if the ledger cannot be read. */
+/* Every report except REPORT_EXCEPTIONS and those of rows_players.h. Of a statement, only the
+ * opening and closing rows. Returns 0, or -1 if the ledger cannot be read. */
 int rows_of_totals(struct database *db, struct feed_source *source,
                    const struct report_query *query, struct report_table *table,
                    struct fault *fault);

@@ -8,9 +8,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t len);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-    static const char *const names[] = {"ggr",       "payments",      "liability",
-                                        "players",   "trial-balance", "exceptions",
-                                        "statement", "journal",       "bonuses"};
+    static const char *const names[] = {"ggr",           "payments",   "liability", "players",
+                                        "trial-balance", "exceptions", "statement", "journal",
+                                        "bonuses",       "thresholds", "dormant"};
 
     if (len == 0) {
         return 0;
@@ -19,7 +19,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
     struct exchange x = {.query = query};
     struct report_request request;
 
-    if (report_request_read(&x, names[data[0] % 9], &request) == 0) {
+    if (report_request_read(&x, names[data[0] % (sizeof names / sizeof *names)], &request) == 0) {
         assert(request.query.from_day <= request.query.to_day && request.limit > 0);
         assert(report_cursor_key(request.after, BY_PLAYER).len <= request.after.len);
     } else {

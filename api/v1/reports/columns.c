@@ -210,6 +210,36 @@ static const struct report_column exception_figures[] = {
     {0},
 };
 
+static const struct report_column threshold_keys[] = {
+    {"player", REPORT_COLUMN_TEXT, .index = BY_PLAYER},
+    {"currency", REPORT_COLUMN_TEXT, .index = BY_CURRENCY},
+    {"segment", REPORT_COLUMN_TEXT, .index = BY_SEGMENT},
+    {"imported", REPORT_COLUMN_TEXT, .index = DETAIL_MARK},
+    {"reached_at", REPORT_COLUMN_TEXT, .index = DETAIL_TIME},
+    {0},
+};
+
+static const struct report_column threshold_figures[] = {
+    {"sum", REPORT_COLUMN_AMOUNT, .index = SUM_AMOUNT},
+    {"latest_sum", REPORT_COLUMN_AMOUNT, .index = SUM_LATEST},
+    {"balance", REPORT_COLUMN_AMOUNT, .index = SUM_BALANCE},
+    {0},
+};
+
+static const struct report_column dormant_keys[] = {
+    {"player", REPORT_COLUMN_TEXT, .index = BY_PLAYER},
+    {"currency", REPORT_COLUMN_TEXT, .index = BY_CURRENCY},
+    {"segment", REPORT_COLUMN_TEXT, .index = BY_SEGMENT},
+    {"last_activity", REPORT_COLUMN_TEXT, .index = DETAIL_MARK},
+    {"idle_since", REPORT_COLUMN_TEXT, .index = DETAIL_TIME},
+    {0},
+};
+
+static const struct report_column dormant_figures[] = {
+    {"balance", REPORT_COLUMN_AMOUNT, .index = SUM_BALANCE},
+    {0},
+};
+
 static const char *const key_names[REPORT_KEYS] = {
     [BY_AT] = "at",
     [BY_SEQ] = "seq",
@@ -268,6 +298,11 @@ static const struct report_definition definitions[] = {
     {"exceptions", REPORT_EXCEPTIONS, .keys = ENTRY | DETAILS,
      .filters = BY(KIND) | BY(PLAYER) | BY(SEGMENT), .default_limit = 1000,
      .figures = {exception_figures}},
+    {"thresholds", REPORT_THRESHOLDS, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
+     .required_filters = BY(CURRENCY), .default_limit = 1000, .fixed_keys = threshold_keys,
+     .figures = {threshold_figures}},
+    {"dormant", REPORT_DORMANT, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
+     .default_limit = 1000, .fixed_keys = dormant_keys, .figures = {dormant_figures}},
 };
 
 const struct report_definition *report_definition(const char *name)

@@ -5,7 +5,8 @@
 #include "api/backend/reports.h"
 
 #define REPORT_NAMES                                                                               \
-    "ggr, payments, liability, players, bonuses, statement, journal, trial-balance or exceptions"
+    "ggr, payments, liability, players, bonuses, statement, journal, trial-balance, exceptions, "  \
+    "thresholds or dormant"
 
 enum { REPORT_COLUMNS_MAX = 32, REPORT_FIGURE_LISTS = 3 };
 

@@ -22,7 +22,7 @@ static const enum measure sent_measures[] = {
     SUM_OPEN_STAKES,  SUM_OLD_ROUND_BETS, SUM_DEBITS,        SUM_ROWS_OF_0_2,
     SUM_BONUS_CHANGE, SUM_GRANTED,        SUM_BONUS_BETS,    SUM_BONUS_WINS,
     SUM_CONVERTED,    SUM_EXPIRED,        SUM_FORFEITED,     SUM_CAPPED,
-    SUM_COVERED,      SUM_BONUS_BALANCE,
+    SUM_COVERED,      SUM_BONUS_BALANCE,  SUM_LATEST,
 };
 static_assert(COUNT(sent_measures) == MEASURES, "a part carries every measure");
 

@@ -12,6 +12,7 @@ enum {
     LIMIT_MAX = 10000,
     STUCK_AFTER_S_DEFAULT = 3600,
     STUCK_AFTER_S_MAX = 366 * 86400,
+    DAYS_MAX = 36500,
     DATE_LENGTH = 10,
     BASE64 = sodium_base64_VARIANT_URLSAFE_NO_PADDING,
 };
@@ -27,6 +28,29 @@ struct texts {
     char limit[PARAMETER_TEXT_MAX + 1];
     char stuck_after_s[PARAMETER_TEXT_MAX + 1];
 };
+
+static const struct {
+    const char *name;
+    enum report_type report;
+    bool required;
+} criteria[REPORT_CRITERIA] = {
+    [CRITERION_MEASURE] = {"measure", REPORT_THRESHOLDS, true},
+    [CRITERION_AMOUNT] = {"amount", REPORT_THRESHOLDS, true},
+    [CRITERION_WINDOW_DAYS] = {"window_days", REPORT_THRESHOLDS, false},
+    [CRITERION_DAYS] = {"days", REPORT_DORMANT, true},
+};
+
+const char *report_criterion_name(enum report_criterion criterion)
+{
+    return criteria[criterion].name;
+}
+
+static int reject_missing(struct exchange *x, const struct report_request *request,
+                          const char *name)
+{
+    return problem_set(&x->problem, PROBLEM_MALFORMED, "The %s report needs the parameter `%s`.",
+                       request->definition->name, name);
+}
 
 static int reject(struct exchange *x, const char *name, const char *value, const char *expected)
 {
@@ -56,6 +80,10 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"kind", PARAMETER_LONG_ID, request->filters[BY_KIND]},
         {"segment", PARAMETER_LONG_ID, request->filters[BY_SEGMENT]},
         {"exclude_segment", PARAMETER_LONG_ID, request->excluded_segments},
+        {"measure", PARAMETER_TEXT, request->criteria[CRITERION_MEASURE]},
+        {"amount", PARAMETER_TEXT, request->criteria[CRITERION_AMOUNT]},
+        {"window_days", PARAMETER_TEXT, request->criteria[CRITERION_WINDOW_DAYS]},
+        {"days", PARAMETER_TEXT, request->criteria[CRITERION_DAYS]},
     };
 
     return parameters_read(x, parameters, sizeof parameters / sizeof *parameters);
@@ -97,7 +125,7 @@ static int read_period(struct exchange *x, struct report_request *request,
     query->to_day = texts->to[0] == '\0' ? zone_day(query->zone, query->now_ms)
                                          : zone_day(query->zone, interval.end_ms - 1);
     query->to_day = MAX(query->from_day, query->to_day);
-    if (query->type == REPORT_TRIAL_BALANCE) {
+    if (query->type == REPORT_TRIAL_BALANCE || query->type == REPORT_DORMANT) {
         query->from_day = 0;
     } else if (texts->from[0] != '\0') {
         format_date(query->from_day, request->from);
@@ -183,9 +211,7 @@ static int read_filters(struct exchange *x, struct report_request *request,
         }
         if (request->filters[key][0] == '\0' &&
             (request->definition->required_filters & REPORT_BIT(key))) {
-            return problem_set(&x->problem, PROBLEM_MALFORMED,
-                               "The %s report needs the parameter `%s`.", request->definition->name,
-                               report_key_name(key));
+            return reject_missing(x, request, report_key_name(key));
         }
         request->query.filters[key] = slice_of(request->filters[key]);
     }
@@ -207,6 +233,52 @@ static int read_filters(struct exchange *x, struct report_request *request,
     }
     request->query.stuck_after_ms = (int64_t)stuck_after_s * 1000;
     return 0;
+}
+
+static int read_threshold(struct exchange *x, struct report_request *request)
+{
+    static const char *const measures[THRESHOLD_MEASURES] = {
+        [THRESHOLD_DEPOSITS] = "deposits",
+        [THRESHOLD_NET_DEPOSITS] = "net_deposits",
+        [THRESHOLD_WITHDRAWALS] = "withdrawals",
+        [THRESHOLD_LOSS] = "loss",
+    };
+    struct threshold *threshold = &request->query.threshold;
+    const char *measure = request->criteria[CRITERION_MEASURE];
+    const char *amount = request->criteria[CRITERION_AMOUNT];
+
+    while (strcasecmp(measure, measures[threshold->measure]) != 0) {
+        if (++threshold->measure == THRESHOLD_MEASURES) {
+            return reject(x, "measure", measure, "deposits, net_deposits, withdrawals or loss");
+        }
+    }
+    if (decimal_parse(slice_of(amount), &threshold->amount) != 0 || threshold->amount.digits == 0) {
+        return reject(x, "amount", amount, "an amount above zero, such as 2000 or 2000.50");
+    }
+    return read_number(x, "window_days", request->criteria[CRITERION_WINDOW_DAYS], 1, DAYS_MAX,
+                       &threshold->window_days);
+}
+
+static int read_criteria(struct exchange *x, struct report_request *request)
+{
+    for (int i = 0; i < REPORT_CRITERIA; i++) {
+        bool given = request->criteria[i][0] != '\0';
+        bool applies = criteria[i].report == request->query.type;
+
+        if (given && !applies) {
+            return problem_set(&x->problem, PROBLEM_MALFORMED,
+                               "The %s report has no parameter `%s`.", request->definition->name,
+                               criteria[i].name);
+        }
+        if (!given && applies && criteria[i].required) {
+            return reject_missing(x, request, criteria[i].name);
+        }
+    }
+    if (request->query.type == REPORT_THRESHOLDS) {
+        return read_threshold(x, request);
+    }
+    return read_number(x, "days", request->criteria[CRITERION_DAYS], 1, DAYS_MAX,
+                       &request->query.dormant_days);
 }
 
 /* A cursor leaves out the keys that 0.2.0 lacks if they are empty, so that its shards accept it. */
@@ -275,7 +347,7 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
     }
     request->query.type = request->definition->type;
     if (read_period(x, request, &texts) != 0 || read_groups(x, request, texts.group_by) != 0 ||
-        read_filters(x, request, &texts) != 0) {
+        read_filters(x, request, &texts) != 0 || read_criteria(x, request) != 0) {
         return -1;
     }
     report_layout_init(&request->layout, request->definition, &request->query);

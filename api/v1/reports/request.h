@@ -8,6 +8,18 @@
 
 enum report_format { REPORT_JSON, REPORT_CSV, REPORT_XLSX };
 
+/* What selects the players of `thresholds` and `dormant`. */
+enum report_criterion {
+    CRITERION_MEASURE,
+    CRITERION_AMOUNT,
+    CRITERION_WINDOW_DAYS,
+    CRITERION_DAYS,
+    REPORT_CRITERIA,
+};
+
+/* The name of its parameter. */
+const char *report_criterion_name(enum report_criterion criterion);
+
 /* Holds pointers into itself: do not copy. */
 struct report_request {
     const struct report_definition *definition;
@@ -24,6 +36,7 @@ struct report_request {
     struct zone *zone;
     char filters[REPORT_KEYS][ID_MAX + 1];
     char excluded_segments[ID_MAX + 1];
+    char criteria[REPORT_CRITERIA][PARAMETER_TEXT_MAX + 1]; /* as they were sent */
     char cursor[PARAMETER_TEXT_MAX];
 };
 

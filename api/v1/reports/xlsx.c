@@ -45,7 +45,7 @@ int report_write_xlsx(struct report_run *run, FILE *file)
     enum { FIXED = 5 };
     const struct report_request *request = run->request;
     char seq[24];
-    struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1] = {
+    struct xlsx_parameter parameters[FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA] = {
         {"report", request->definition->name},
         {"from", request->from},
         {"to", request->to},
@@ -67,6 +67,10 @@ int report_write_xlsx(struct report_run *run, FILE *file)
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         parameters[FIXED + key] =
             (struct xlsx_parameter){report_key_name(key), request->filters[key]};
+    }
+    for (unsigned i = 0; i < REPORT_CRITERIA; i++) {
+        parameters[FIXED + REPORT_KEYS + 1 + i] =
+            (struct xlsx_parameter){report_criterion_name(i), request->criteria[i]};
     }
     for (size_t i = 0; i < table.n_columns; i++) {
         const struct report_column *column = &request->layout.columns[i];

@@ -53,9 +53,9 @@ static void add_parameter(char path[static CTL_PATH_MAX], const char *name, cons
 static int build_path(const struct ctl *ctl, const char *name, enum format format,
                       char path[static CTL_PATH_MAX])
 {
-    static const char *const passed_on[] = {"tz",      "currency", "provider", "game",
-                                            "gateway", "player",   "kind",     "limit",
-                                            "after",   "segment",  "campaign"};
+    static const char *const passed_on[] = {"tz",       "currency", "provider", "game",  "gateway",
+                                            "player",   "kind",     "limit",    "after", "segment",
+                                            "campaign", "measure",  "amount",   "days"};
     struct ctl_period period;
     const char *group;
     char groups[256] = "";
@@ -70,6 +70,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
     add_parameter(path, "group_by", groups);
     add_parameter(path, "exclude_segment", ctl_option(ctl, "exclude-segment"));
     add_parameter(path, "stuck_after_s", ctl_option(ctl, "stuck-after"));
+    add_parameter(path, "window_days", ctl_option(ctl, "window-days"));
     add_parameter(path, "consistency", ctl->options.stale ? "stale" : NULL);
     add_parameter(path, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
@@ -182,17 +183,21 @@ static int run_report(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_report_commands[] = {
     {"report",
-     "ggr|payments|liability|players|bonuses|statement|journal|trial-balance|exceptions "
+     "ggr|payments|liability|players|bonuses|statement|journal|trial-balance|exceptions|thresholds|"
+     "dormant "
      "[--month YYYY-MM] [--from DATE] [--to DATE] [--tz ZONE] [--group-by LIST] "
      "[--format table|json|csv|xlsx] [--bom] [--output FILE] [--force] [--currency CODE] "
      "[--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
      "[--exclude-segment LIST] [--stuck-after SECONDS] "
+     "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] "
      "[--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
      "Show or save a report. Dates are YYYY-MM-DD in the IANA time zone --tz (default UTC), both "
      "inclusive; without them the report covers the whole ledger. --group-by takes keys such as "
-     "day,provider. A statement needs --player. --output takes the format from the file's "
+     "day,provider. A statement needs --player. thresholds needs --measure (deposits, "
+     "net_deposits, withdrawals or loss), --amount and --currency, and dormant needs --days. "
+     "--output takes the format from the file's "
      "extension. A table or JSON holds up "
      "to 10,000 rows; csv and xlsx hold all. --bom starts a CSV with the byte order mark that "
      "Excel needs for UTF-8."},

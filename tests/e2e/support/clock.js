@@ -32,10 +32,10 @@ export function fakeClock(cluster, offsetS = 0) {
   return {
     set,
     now,
-    /** Steps the clocks forward and confirms the step, so that ledger time follows. */
-    advance(seconds) {
+    /** Steps the clocks forward and confirms the step, so that ledger time follows. One of several shards must be named. */
+    advance(seconds, shard) {
       set(offsetS + seconds);
-      return cluster.ok('operator', 'POST', '/v1/cluster/clock/confirm', { time: now() });
+      return cluster.ok('operator', 'POST', `/v1/cluster/clock/confirm${shard ? `?shard=${shard}` : ''}`, { time: now() });
     },
   };
 }

@@ -1,0 +1,64 @@
+#include "node/reporting/rows_players.h"
+
+#include "api/codec/time.h"
+
+static bool matches(const struct report_query *query, enum report_key key, struct slice value)
+{
+    return query->filters[key].len == 0 || slice_equal(query->filters[key], value);
+}
+
+/* Returns false if the row belongs to an earlier page. */
+static bool add_row(struct report_table *table, const struct series *series,
+                    const struct player_finding *finding)
+{
+    char at[TIME_TEXT_MAX];
+
+    time_render((uint64_t)finding->at_ms, at);
+    const struct slice keys[REPORT_KEYS] = {
+        [BY_PLAYER] = series->key.name,          [BY_CURRENCY] = series->key.currency,
+        [BY_SEGMENT] = series->key.segment,      [DETAIL_TIME] = slice_of(at),
+        [DETAIL_MARK] = slice_of(finding->mark),
+    };
+    const struct sums sums = {
+        .of[SUM_AMOUNT] = finding->sum_minor,
+        .of[SUM_LATEST] = finding->latest_minor,
+        .of[SUM_BALANCE] = series->totals.of[SUM_BALANCE],
+    };
+
+    return report_table_add(table, keys, series->key.scale, &sums);
+}
+
+/* Rows sort as their series do. One row beyond the limit tells the table of another page. */
+int rows_of_players(const struct player_scan *scan)
+{
+    const struct report_query *query = scan->query;
+    struct report_table *table = scan->table;
+    struct slice only = query->filters[BY_PLAYER];
+    int64_t last_bucket = (player_scan_end_ms(scan) - 1) / BUCKET_MS;
+    struct series series;
+    size_t n_rows = 0;
+
+    series_scan(scan->db, SERIES_PLAYER,
+                only.len > 0 ? only : report_cursor_key(table->after, BY_PLAYER));
+    while (n_rows <= table->limit && !table->stopped && series_next(scan->db, &series) &&
+           matches(query, BY_PLAYER, series.key.name)) {
+        struct player_finding finding = {0};
+
+        if (*scan->stopping) {
+            return fault_set(scan->fault, "the node is stopping");
+        }
+        if (!matches(query, BY_CURRENCY, series.key.currency) ||
+            !report_query_has_segment(query, series.key.segment)) {
+            continue;
+        }
+        series_rewind(scan->db, &series, last_bucket + 1);
+        int rc = query->type == REPORT_THRESHOLDS ? threshold_find(scan, series, &finding)
+                                                  : dormancy_find(scan, series, &finding);
+
+        if (rc < 0) {
+            return -1;
+        }
+        n_rows += rc == 1 && add_row(table, &series, &finding);
+    }
+    return 0;
+}

@@ -1,0 +1,46 @@
+/* The reports that list the players who meet a condition: `thresholds` and `dormant`. Both start
+ * from the players' series, so they add nothing to indexing. Threads and errors are as in rows.h.
+ */
+#ifndef FLORIN_REPORTING_ROWS_PLAYERS_H
+#define FLORIN_REPORTING_ROWS_PLAYERS_H
+
+#include <sys/param.h>
+
+#include "node/reporting/rows.h"
+
+/* Pointers are borrowed. */
+struct player_scan {
+    struct database *db;
+    struct feed_source *source;
+    const struct report_query *query;
+    struct report_table *table;
+    const atomic_bool *stopping; /* ends the scan with a fault */
+    struct fault *fault;
+};
+
+/* What a row says beyond the player's id, currency, segment and balance. */
+struct player_finding {
+    int64_t at_ms;    /* DETAIL_TIME */
+    const char *mark; /* DETAIL_MARK; static */
+    wide_sum sum_minor, latest_minor;
+};
+
+/* The first millisecond after the report's period, or after the present. */
+static inline int64_t player_scan_end_ms(const struct player_scan *scan)
+{
+    const struct report_query *query = scan->query;
+
+    return MIN(zone_day_start_ms(query->zone, query->to_day + 1), query->now_ms + 1);
+}
+
+/* Returns 0 or -1. */
+int rows_of_players(const struct player_scan *scan);
+
+/* The conditions. `series` has the totals at the end of the period. Each returns 1 with a finding,
+ * 0 if the player is not listed, or -1. */
+int threshold_find(const struct player_scan *scan, struct series series,
+                   struct player_finding *finding);
+int dormancy_find(const struct player_scan *scan, struct series series,
+                  struct player_finding *finding);
+
+#endif
