@@ -297,6 +297,42 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/SearchResults"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/providers/{id}/requests:
+    get:
+      operationId: listProviderRequests
+      tags: [Support]
+      summary: List a provider's recent requests that left no ledger entry
+      description: Each node keeps them in memory. This call gathers them from all nodes of all shards.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: id, in: path, required: true, description: The provider id., schema: {$ref: "#/components/schemas/Id"}}
+        - {name: q, in: query, description: "The id of a transaction, a round or the request.", schema: {type: string}}
+        - $ref: "#/components/parameters/Player"
+        - $ref: "#/components/parameters/Limit"
+      responses:
+        "200":
+          description: The requests, newest first.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RefusedRequests"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/gateways/{id}/requests:
+    get:
+      operationId: listGatewayRequests
+      tags: [Support]
+      summary: List a gateway's recent requests that left no ledger entry
+      description: Each node keeps them in memory. This call gathers them from all nodes of all shards.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - {name: id, in: path, required: true, description: The gateway id., schema: {$ref: "#/components/schemas/Id"}}
+        - {name: q, in: query, description: "The id of a transaction, a round or the request.", schema: {type: string}}
+        - $ref: "#/components/parameters/Player"
+        - $ref: "#/components/parameters/Limit"
+      responses:
+        "200":
+          description: The requests, newest first.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RefusedRequests"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/request-counts:
     get:
       operationId: getRequestCounts
@@ -4275,6 +4311,55 @@ components:
         sessions: {type: array, items: {$ref: "#/components/schemas/Session"}}
         players_incomplete: {type: boolean, description: "A node's report database is off or behind, so only the players whose id starts with `q` are sure to be listed. Shown only if true."}
         more: {type: boolean, description: "There may be more matches."}
+    RefusedRequests:
+      type: object
+      required: [requests, unanswered, since, more]
+      properties:
+        requests: {type: array, items: {$ref: "#/components/schemas/RefusedRequest"}}
+        unanswered: {$ref: "#/components/schemas/Unanswered"}
+        since: {$ref: "#/components/schemas/Time", description: "The latest start of a node. Earlier requests may be missing."}
+        more: {type: boolean, description: "`limit` left out older requests."}
+    Unanswered:
+      type: array
+      description: The nodes whose refused requests are missing. An element without `node` is a whole shard.
+      items:
+        type: object
+        properties:
+          shard: {$ref: "#/components/schemas/Id"}
+          node: {type: integer, format: int64}
+    RefusedRequest:
+      type: object
+      description: A request that left no ledger entry, with its repeats. Values are as sent, cut to 200 bytes.
+      required: [call, authenticated, fields, status, code, detail, response_fields, attempts, first_at, at, request_id, from, node]
+      properties:
+        provider: {$ref: "#/components/schemas/Id"}
+        gateway: {$ref: "#/components/schemas/Id"}
+        call: {type: string, description: "The route, such as `/v1/wins` or a dialect's `transaction/win`."}
+        authenticated: {type: boolean, description: "If false, anyone may have sent it, and nothing of its body is kept."}
+        id: {type: string, description: Its first transaction id.}
+        player: {type: string}
+        round: {type: string}
+        fields: {$ref: "#/components/schemas/KeptFields"}
+        status: {type: integer, maximum: 599, description: "The HTTP status of the response, or the status of a batch's item."}
+        code: {type: string, description: "An error code, or `ignored` for a gateway's event that moves no money."}
+        detail: {type: string}
+        response_fields: {$ref: "#/components/schemas/KeptFields"}
+        attempts: {type: integer, format: int64}
+        first_at: {$ref: "#/components/schemas/Time"}
+        at: {$ref: "#/components/schemas/Time", description: "Of the latest attempt, as are `request_id`, `from`, `node` and `shard`."}
+        request_id: {type: string}
+        from: {type: string, description: "The caller's address."}
+        node: {type: integer, format: int64}
+        shard: {$ref: "#/components/schemas/Id"}
+    KeptFields:
+      type: array
+      description: Fields that hold no secret, in the protocol's own names and units.
+      items:
+        type: object
+        required: [name, value]
+        properties:
+          name: {type: string}
+          value: {type: string}
     RequestCounts:
       type: object
       required: [node, since, principals]

@@ -21,6 +21,7 @@
 #include "api/dialect/endpoints.h"
 #include "api/launch/game_cache.h"
 #include "api/metrics/principals.h"
+#include "api/v1/office/refusals.h"
 #include "api/monitor/monitor.h"
 #include "api/shard/poller.h"
 
@@ -332,6 +333,7 @@ static void release(struct api_server *s)
     credentials_free(s->api.credentials);
     metrics_free(s->api.metrics);
     principal_metrics_free(s->api.principal_metrics);
+    refusal_log_free(s->api.refusals);
     game_caches_free(s->api.game_caches);
     uplinks_free(s->api.uplinks);
     endpoints_free(s->api.endpoints);
@@ -381,6 +383,8 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .uplinks = uplinks,
         .game_caches = game_caches_new(uplinks, options->reporter),
         .principal_metrics = principal_metrics_new(),
+        .refusals = refusal_log_new(),
+        .inquirer = options->inquirer,
         .metrics = metrics_new(mounts_route_count()),
         .limiter = limiter,
         .pace = &s->pace,
@@ -485,6 +489,11 @@ int api_server_reload(struct api_server *server, const struct https_files *files
 int64_t api_server_valid_s(const struct api_server *server)
 {
     return https_valid_s(server->https);
+}
+
+void api_server_reply(const struct api_server *server, struct slice question, struct bytes *out)
+{
+    refusals_of_node(&server->api, question, out);
 }
 
 bool api_server_wind_down(struct api_server *server)

@@ -10,6 +10,7 @@
 
 #include "consensus/submit.h"
 #include "api/tls/https.h"
+#include "api/backend/inquirer.h"
 #include "api/backend/log_feed.h"
 #include "api/backend/phase_view.h"
 #include "api/backend/keyring.h"
@@ -43,6 +44,7 @@ struct api_server_options {
     const struct reports *reports;  /* borrowed. NULL: reports are turned off */
     const struct vault *vault;      /* copied. NULL: no backups and no audits */
     struct log_feed log_feed;       /* all NULL: the log is not served */
+    struct inquirer inquirer;       /* all NULL: no other member answers */
     struct reporter *reporter;      /* borrowed until stop; or NULL */
 };
 
@@ -70,6 +72,9 @@ int api_server_reload(struct api_server *server, const struct https_files *files
 
 /* Seconds until HTTPS' certificate ends; negative: it has. Not without HTTPS. Any thread. */
 int64_t api_server_valid_s(const struct api_server *server);
+
+/* Appends the reply to another member's question (api/backend/inquirer.h). Any thread. */
+void api_server_reply(const struct api_server *server, struct slice question, struct bytes *out);
 
 /* Refuses new calls to game providers, and aborts those that take over a second more. True once
  * none is left. Does not block: call it until then, before closing the gate. NULL is fine. */

@@ -23,11 +23,13 @@ enum frame_kind {
 /* The first byte of a FRAME_ROOM. Programs pass over those that they don't know, where a new kind
  * of frame would make them drop the link. */
 enum room_version {
-    ROOM_DISK = 1,  /* only whether there is room */
-    ROOM_CLOCK = 2, /* and what the sender's clock says */
-    ROOM_BIRTH = 3, /* births.h: something else altogether, */
-    ROOM_AGE = 4,   /* and this, too */
-    ROOM_LEVEL = 5, /* replica_level.c: the sender's version and highest feature level */
+    ROOM_DISK = 1,     /* only whether there is room */
+    ROOM_CLOCK = 2,    /* and what the sender's clock says */
+    ROOM_BIRTH = 3,    /* births.h: something else altogether, */
+    ROOM_AGE = 4,      /* and this, too */
+    ROOM_LEVEL = 5,    /* replica_level.c: the sender's version and highest feature level */
+    ROOM_QUESTION = 6, /* node/tasks/inquiries.h: a question of the API, */
+    ROOM_REPLY = 7,    /* and its reply */
 };
 
 enum { FRAME_BYTES_MAX = 8 << 20 };

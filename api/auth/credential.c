@@ -380,6 +380,10 @@ int credentials_check(struct credentials *c, struct claim *claim, unsigned timeo
     int result = is_signed ? check_signature(c, claim, timeout_ms, &key, problem)
                            : check_bearer(c, claim, timeout_ms, &key, problem);
 
+    if (result == 0 && claim->proven != NULL) {
+        memcpy(claim->proven->name, key.who.name, SHORT_ID_MAX);
+        claim->proven->role = key.who.role;
+    }
     if (result == 0 && key.who.rights.expires_at_ms != 0 &&
         rights_expired(&key.who.rights, time_now_ms())) {
         result = bad(problem, key.kind == KEY_SSO

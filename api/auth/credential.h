@@ -36,6 +36,11 @@ struct caller {
     struct rights rights;
 };
 
+struct principal_name {
+    char name[SHORT_ID_MAX + 1];
+    enum role role;
+};
+
 /* What a request brings along to be let in; headers that were not sent are NULL. */
 struct claim {
     const char *authorization;     /* Bearer KEYID.SECRET */
@@ -44,6 +49,7 @@ struct claim {
     const char *signature;         /* Florin-Signature */
     const char *address;           /* the peer's, as text */
     struct signed_request request; /* its timestamp is filled in by credentials_check */
+    struct principal_name *proven; /* if given, set once the secret is found right */
 };
 
 struct credentials;

@@ -10,6 +10,7 @@
 #include "api/backend/statement_form.h"
 #include "api/dialect/call.h"
 #include "api/dialect/crypto.h"
+#include "api/request/refusal.h"
 
 struct dialect_route {
     const char *path; /* after /p/NAME/ or /g/NAME/; one segment may be `*`: see call_path_id */
@@ -59,6 +60,7 @@ struct dialect {
     enum shortfall shortfall;
 
     const struct dialect_route *routes; /* ends with a NULL path */
+    struct safe_fields safe_fields;     /* all that is kept of a refused request */
     struct statement_form statement;
     const struct launcher *launcher; /* launcher.h; NULL: Florin never calls the provider */
 

@@ -293,6 +293,25 @@ static int parse_and_submit(struct exchange *x, struct request *r)
     return r->call.kind == CALL_COMMAND ? submit_command(x, r) : submit_query(x, r);
 }
 
+static void note_refusal(struct exchange *x, struct request *r)
+{
+    struct call *call = &r->call;
+    const struct dialect_route *route = call->route;
+    struct refused_request refused = {slice_of(x->who.name), x->who.role, REFUSAL_UNAUTHENTICATED,
+                                      route != NULL ? route->path : "(unknown)",
+                                      .safe = &call->dialect->safe_fields};
+
+    if (r->is_signed && route != NULL) {
+        refused.body = call_body(call);
+        bool owed = route->must_complete != NULL && route->must_complete(refused.body);
+
+        refused.class = call_failed(call)
+                            ? refusal_class_of(&x->problem, owed, call->kind == CALL_QUERY)
+                            : REFUSAL_ROUTINE;
+    }
+    refusal_note(x, &refused);
+}
+
 static int handle(struct exchange *x)
 {
     struct request *r = x->context;
@@ -320,6 +339,9 @@ static int handle(struct exchange *x)
         writer_open_map(&x->w);
         route->render(call, &x->w);
         writer_close_map(&x->w);
+    }
+    if (call->kind == CALL_ACKNOWLEDGE && call->dialect->role == ROLE_GATEWAY) {
+        note_refusal(x, r);
     }
     return 0;
 }
@@ -354,6 +376,9 @@ static void fail(struct exchange *x)
         problem_write(&x->problem, &x->w);
     }
     writer_close_map(&x->w);
+    if (r != NULL && refusal_is_unrecorded(&x->problem)) {
+        note_refusal(x, r);
+    }
 }
 
 static const struct route routes[] = {

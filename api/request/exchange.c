@@ -143,6 +143,7 @@ int exchange_authenticate(struct exchange *x)
         .timestamp = x->headers.timestamp,
         .signature = x->headers.signature,
         .address = x->remote,
+        .proven = &x->proven,
         .request =
             {
                 .method = x->head ? "HEAD" : x->method,

@@ -7,6 +7,7 @@
 #define FLORIN_EXCHANGE_H
 
 #include "api/backend/ask.h"
+#include "api/backend/inquirer.h"
 #include "api/backend/phase_view.h"
 #include "api/auth/credential.h"
 #include "api/http/forwarded.h"
@@ -36,6 +37,8 @@ struct api {
     struct game_caches *game_caches;
     struct metrics *metrics;
     struct principal_metrics *principal_metrics;
+    struct refusal_log *refusals;
+    struct inquirer inquirer; /* all NULL: no other member answers */
     struct limiter *limiter;
     struct pace *pace; /* of answers with 503 */
     struct streams *streams;
@@ -106,7 +109,8 @@ struct exchange {
     const char *rest;                   /* the path's {name...}, undecoded */
     char ids[PATH_IDS_MAX][ID_MAX + 1]; /* the path's {...}, decoded and valid */
     struct caller who;                  /* ROLE_NONE on routes that need no credentials */
-    uint64_t directory_version;         /* of the keys, before `who` was found among them */
+    struct principal_name proven; /* by a key's secret, even if the key was then turned away */
+    uint64_t directory_version;   /* of the keys, before `who` was found among them */
     unsigned timeout_ms;
     struct tree tree; /* the body; empty on routes without one, or without an optional one */
     bool has_turn;

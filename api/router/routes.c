@@ -9,6 +9,7 @@
 #include "api/request/closed.h"
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
+#include "api/request/refusal.h"
 #include "api/request/relay.h"
 
 /* Of those who need no key: a login's has a few hundred bytes. */
@@ -277,5 +278,6 @@ void routes_answer(struct exchange *x)
     }
     if (!done) {
         exchange_fail(x);
+        refusal_note_native(x);
     }
 }

@@ -10,6 +10,7 @@
 #include "api/router/routes.h"
 #include "api/shard/claims.h"
 #include "api/shard/fence.h"
+#include "api/v1/office/refusals.h"
 
 struct rpc {
     struct exchange *x;
@@ -99,7 +100,7 @@ static const char *check_joinable(const struct shard_call *call, const struct rp
 {
     struct shard_state state;
 
-    if (!h->joining || h->method == RPC_RELAY) {
+    if (!h->joining || h->method >= RPC_RELAY) {
         return RPC_NOT_A_SHARD_TEXT;
     }
     if (h->method == RPC_IDENTIFY) {
@@ -250,6 +251,20 @@ static void serve_relay(struct exchange *x, const struct sink *sink)
     bytes_release(&out);
 }
 
+static void serve_refusals(struct rpc *r)
+{
+    struct bytes replies = {0};
+
+    refusals_of_cluster(r->x, r->body, &replies);
+    if (replies.len == 0) {
+        send_tagged(r, RPC_DECLINED, slice_of("it is not ready"));
+    } else {
+        send_tagged(r, RPC_OK, slice_of(""));
+        send_frame(r, slice_of_bytes(&replies));
+    }
+    bytes_release(&replies);
+}
+
 static void serve(struct exchange *x, struct rpc *r)
 {
     const struct rpc_header *h = &r->header;
@@ -269,6 +284,8 @@ static void serve(struct exchange *x, struct rpc *r)
     } else if (h->method == RPC_IDENTIFY) {
         send_tagged(r, RPC_OK, slice_of(""));
         send_frame(r, slice_of(call.shards->cluster_id));
+    } else if (h->method == RPC_REFUSALS) {
+        serve_refusals(r);
     } else {
         x->stream = serve_relay;
         return;

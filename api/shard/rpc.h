@@ -24,6 +24,7 @@ enum rpc_method {
     RPC_TICKET = 1,   /* body: the ticket's input. Data: u8 result, then the ticket's output */
     RPC_IDENTIFY = 2, /* no body. Data: the node's cluster_id */
     RPC_RELAY = 3,    /* see api/request/relay.h */
+    RPC_REFUSALS = 4, /* body: a filter. Data: see refusals_of_cluster */
 };
 
 enum rpc_flag {

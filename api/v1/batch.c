@@ -5,6 +5,7 @@
  * the whole batch; the same batch may then be sent again, as every item carries its id. */
 #include <stdlib.h>
 
+#include "api/request/refusal.h"
 #include "api/request/scale.h"
 #include "api/request/subject.h"
 #include "api/v1/commands.h"
@@ -56,35 +57,33 @@ static int read_item(struct exchange *x, const struct value *item, uint64_t orig
     return commands_append(&c, frames, problem);
 }
 
-/* After one failed lookup the remaining commands are dropped, so that a batch waits only once. */
-static void explain_amount(struct exchange *x, struct slice frame, struct cursor *commands,
-                           struct problem *problem)
+struct commands {
+    struct cursor frames;
+    bool lookup_failed; /* no further one is tried, so that a batch waits only once */
+};
+
+static void explain_rejection(struct exchange *x, struct slice frame, struct commands *commands,
+                              struct problem *problem)
 {
     struct command c;
     struct fault fault;
 
-    if (command_decode(frame.base, frame.len, &c, &fault) != 0 ||
-        scale_explain(x, &c, problem) != 0) {
-        commands->left = 0;
+    if (command_decode(frame.base, frame.len, &c, &fault) != 0) {
+        return;
     }
-}
-
-static void name_subject(struct slice frame, struct problem *problem)
-{
-    struct command c;
-    struct fault fault;
-
-    if (command_decode(frame.base, frame.len, &c, &fault) == 0) {
-        subject_of_command(problem, &c);
+    subject_of_command(problem, &c);
+    if (problem->verdict == VERDICT_BAD_AMOUNT && !commands->lookup_failed) {
+        commands->lookup_failed = scale_explain(x, &c, problem) != 0;
     }
+    refusal_note_command(x, &c, problem);
 }
 
 /* `commands` is at the frame of the outcome's command. */
-static int write_outcome(struct exchange *x, struct outcome *o, struct cursor *commands)
+static int write_outcome(struct exchange *x, struct outcome *o, struct commands *commands)
 {
     struct problem problem;
     struct slice frame;
-    bool has_command = frame_next(commands, &frame);
+    bool has_command = frame_next(&commands->frames, &frame);
     int result = 0;
 
     writer_open_map(&x->w);
@@ -94,10 +93,8 @@ static int write_outcome(struct exchange *x, struct outcome *o, struct cursor *c
         result = commands_render(&x->w, o, &x->problem);
     } else {
         problem_of_outcome(&problem, o);
-        if (has_command && o->verdict == VERDICT_BAD_AMOUNT) {
-            explain_amount(x, frame, commands, &problem);
-        } else if (has_command) {
-            name_subject(frame, &problem);
+        if (has_command) {
+            explain_rejection(x, frame, commands, &problem);
         }
         problem_write(&problem, &x->w);
     }
@@ -152,6 +149,7 @@ static void items_read(struct items *b, struct exchange *x, const struct value *
             b->ticket->n_commands++;
         } else {
             items_reject(b, x, &problem);
+            refusal_note_item(x, item, &problem);
         }
         b->ends[i] = (uint32_t)b->written.len;
     }
@@ -171,7 +169,7 @@ static void items_keep_level(struct items *b, const struct exchange *x, unsigned
     ticket_name(b->ticket, x->request_id);
     bytes_init(&b->written);
     for (size_t i = 0; i < b->n; i++) {
-        struct command c;
+        struct command c = {0};
         struct fault fault;
         struct slice frame;
 
@@ -184,6 +182,7 @@ static void items_keep_level(struct items *b, const struct exchange *x, unsigned
             b->ticket->n_commands++;
         } else {
             items_reject(b, x, &upgrade_required);
+            refusal_note_command(x, &c, &upgrade_required);
         }
         from = b->ends[i];
         b->ends[i] = (uint32_t)b->written.len;
@@ -211,7 +210,7 @@ static int items_submit(struct items *b, struct exchange *x)
 
 static int write_results(struct exchange *x, const struct items *b)
 {
-    struct cursor commands = cursor_of(b->ticket->in.base, b->ticket->in.len);
+    struct commands commands = {.frames = cursor_of(b->ticket->in.base, b->ticket->in.len)};
     struct cursor frames = cursor_of(b->ticket->out.base, b->ticket->out.len);
     struct fault fault = {"an outcome is missing"};
     struct outcome outcome;

@@ -6,6 +6,7 @@
 #include "api/v1/reconcile/reconcile.h"
 #include "api/v1/reconcile/saved.h"
 #include "api/v1/office/office.h"
+#include "api/v1/office/refusals.h"
 #include "api/v1/dialects/handlers.h"
 #include "api/v1/launch/handlers.h"
 #include "api/v1/reopening/handlers.h"
@@ -189,10 +190,14 @@ static const struct route routes[] = {
     {"GET", "/v1/providers/{id}", READERS, BODY_NONE, ON_HOME, .handle = handle_provider},
     {"PATCH", "/v1/providers/{id}", OPERATOR, BODY_REQUIRED, ON_HOME,
      .handle = handle_provider_update},
+    {"GET", "/v1/providers/{id}/requests", READERS, BODY_NONE, ON_ALL,
+     .handle = handle_provider_requests},
     {"POST", "/v1/gateways", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_gateway_create},
     {"GET", "/v1/gateways/{id}", READERS, BODY_NONE, ON_HOME, .handle = handle_gateway},
     {"PATCH", "/v1/gateways/{id}", OPERATOR, BODY_REQUIRED, ON_HOME,
      .handle = handle_gateway_update},
+    {"GET", "/v1/gateways/{id}/requests", READERS, BODY_NONE, ON_ALL,
+     .handle = handle_gateway_requests},
     {"POST", "/v1/keys", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_key_create},
     {"GET", "/v1/keys", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_keys},
     {"GET", "/v1/keys/{id}", OPERATOR | AUDITOR, BODY_NONE, ON_HOME, .handle = handle_key},

@@ -257,6 +257,23 @@ static void start_reports(struct node *n)
     n->reports = n->config.reports ? read_model_start(&options) : NULL;
 }
 
+static void reply_to_member(void *node, struct slice question, struct bytes *out)
+{
+    api_server_reply(((struct node *)node)->api, question, out);
+}
+
+static struct inquirer open_inquiries(struct node *n)
+{
+    struct inquiries_options options = {.first_number = node_wall_ms(n) << 16,
+                                        .wake = node_wake,
+                                        .reply = reply_to_member,
+                                        .context = n};
+
+    births_transport(n->births, &options.transport);
+    n->inquiries = inquiries_new(&options);
+    return inquiries_inquirer(n->inquiries);
+}
+
 static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fault)
 {
     const char *proxies[CONFIG_PROXIES_MAX];
@@ -295,6 +312,7 @@ static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fa
         return -1;
     }
     options.keyring = &keyring;
+    options.inquirer = open_inquiries(n);
     vault_bind(n->vault, &vault);
     n->reconciler = (struct reconciler){.run = reconcile_run, .preview = reconcile_preview};
     options.reconciler = &n->reconciler;
@@ -444,6 +462,7 @@ void node_close(struct node *n)
     machine_close(n->machine);
     births_close(n->births);
     log_server_free(n->log_server);
+    inquiries_free(n->inquiries);
     log_close(n->log);
     n->disk.release(n->disk.impl);
     bytes_release(&n->install_manifest);

@@ -63,6 +63,9 @@ void node_on_frame(void *node, uint64_t peer, enum frame_kind kind, struct slice
         end_for_good(n);
         return;
     }
+    if (inquiries_take(n->inquiries, peer, kind, frame)) {
+        return;
+    }
     if (kind == FRAME_STATE) {
         copy_frame(n->copy, peer, frame);
     } else if (replica_frame(n->replica, peer, kind, frame, &fault) != 0) {
@@ -373,6 +376,7 @@ static void pump(struct node *n)
     begin_checkpoint(n);
     vault_look(n->vault);
     recall_look(n);
+    inquiries_send(n->inquiries);
     if (initial_level_advance(&n->initial_level, n->replica, n->gate, node_now_ms(n)) &&
         genesis_advance(&n->genesis, &fault) != 0) {
         node_fatal(n, &fault);

@@ -14,6 +14,7 @@
 #include "node/tasks/checkpointer.h"
 #include "node/tasks/genesis.h"
 #include "node/tasks/initial_level.h"
+#include "node/tasks/inquiries.h"
 #include "node/tasks/phase_keeper.h"
 #include "node/tasks/log_server.h"
 #include "node/runtime/install.h"
@@ -73,6 +74,7 @@ struct node {
 
     struct node_vault *vault; /* lets workers look at the machine */
     struct log_server *log_server;
+    struct inquiries *inquiries;
     struct reconciler reconciler;
     struct read_model *reports; /* NULL: turned off */
     struct room room;

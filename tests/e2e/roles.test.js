@@ -106,6 +106,8 @@ const ACCESS = {
     POST /v1/reconciliations/preview
     GET /v1/reports/{name}
     GET /v1/request-counts
+    GET /v1/providers/{id}/requests
+    GET /v1/gateways/{id}/requests
     GET /v1/shards
     GET /v1/shards/conflicts
     GET /v1/shards/duplicates

@@ -256,6 +256,8 @@ static const struct dialect_route routes[] = {
     {0},
 };
 
+#define ITEM "notificationItems.NotificationRequestItem."
+
 const struct dialect adyen_dialect = {
     .name = "adyen",
     .role = ROLE_GATEWAY,
@@ -267,6 +269,9 @@ const struct dialect adyen_dialect = {
     .deadline_ms = 5000,
     .body_max = 65536,
     .routes = routes,
+    .safe_fields = {.ids = ITEM "pspReference," ITEM "originalReference," ITEM "merchantReference",
+                    .others = ITEM "eventCode," ITEM "amount.value," ITEM "amount.currency," ITEM
+                                   "success,live"},
     .statement = {.id_of = listed_id},
     .decode = body_parse_foreign,
     .authenticate = authenticate,

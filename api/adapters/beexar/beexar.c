@@ -255,6 +255,12 @@ const struct dialect beexar_dialect = {
     .body_max = 65536,
     .shortfall = SHORTFALL_CLAMP,
     .routes = routes,
+    .safe_fields = {.ids = "transactions.id_provider,issue_id",
+                    .player = "account_id",
+                    .round = "round_id,round_id_provider",
+                    .others = "currency,game_id,amount,transactions.type,transactions.amount,"
+                              "transactions.original_id_provider",
+                    .response = "code,meta.api_code"},
     .statement.id_of = statement_id,
     .launcher = &beexar_launcher,
     .decode = body_parse_foreign,

@@ -248,6 +248,12 @@ const struct dialect evolution_dialect = {
     .settlement = SETTLEMENT_ONCE,
     .shortfall = SHORTFALL_DEBT,
     .routes = routes,
+    .safe_fields = {.ids = "transaction.id,promoTransaction.id",
+                    .player = "userId",
+                    .round = "game.id",
+                    .others =
+                        "transaction.amount,promoTransaction.amount,currency,transaction.refId",
+                    .response = "status"},
     .statement.id_of = statement_id,
     .launcher = &evolution_launcher,
     .decode = body_parse_foreign,

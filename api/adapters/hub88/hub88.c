@@ -219,6 +219,11 @@ const struct dialect hub88_dialect = {
     .settlement = SETTLEMENT_CHECKED,
     .shortfall = SHORTFALL_DEBT,
     .routes = routes,
+    .safe_fields = {.ids = "transaction_uuid",
+                    .player = "user",
+                    .round = "round",
+                    .others = "amount,currency,game_code,reference_transaction_uuid",
+                    .response = "status"},
     .statement.lists_unrecorded_zero_bets = true, /* see announces_prize */
     .launcher = &hub88_launcher,
     .decode = body_parse_foreign,

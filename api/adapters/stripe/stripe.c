@@ -236,6 +236,10 @@ const struct dialect stripe_dialect = {
     .deadline_ms = 5000,
     .body_max = 524288,
     .routes = routes,
+    .safe_fields = {.ids = "data.object.id,id,data.object.payment_intent",
+                    .player = "data.object.metadata.player",
+                    .others =
+                        "type,data.object.amount,data.object.currency,data.object.status,livemode"},
     .decode = body_parse_foreign,
     .authenticate = authenticate,
     .reject = reject,

@@ -14,6 +14,7 @@
     X(ctl_game_weight_commands)                                                                    \
     X(ctl_approval_commands)                                                                       \
     X(ctl_lookup_commands)                                                                         \
+    X(ctl_refusal_commands)                                                                        \
     X(ctl_player_commands)                                                                         \
     X(ctl_catalogue_commands)                                                                      \
     X(ctl_rule_set_commands)                                                                       \

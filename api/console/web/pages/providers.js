@@ -19,6 +19,7 @@ import {
   badge, button, card, copyable, empty, facts, notice, pageHeader, stats,
 } from '../ui/widgets.js';
 import { keyList } from './keys.js';
+import { refusedList } from './refused.js';
 
 /** @returns {Promise<RequestCounts>} */
 const readCounts = () => get('/request-counts');
@@ -116,8 +117,11 @@ const connection = ({ dialect }) => [
   h('p', 'note', 'The URL has the host of this page. Replace it if your public address differs.'),
 ];
 
-/** @param {Principal} principal */
-function principalPage(principal) {
+/**
+ * @param {Principal} principal
+ * @param {Params} params
+ */
+function principalPage(principal, params) {
   const { id, dialect, disabled } = principal;
   /** @type {(text: string, run: (p: Principal) => unknown, classes?: string) => Node | false} */
   const action = (text, run, classes = 'small') =>
@@ -132,6 +136,7 @@ function principalPage(principal) {
       `The old credential works until ${formatTime(dialect.overlap_until)}.`,
       action('Revoke now', endOverlap)),
     div('card', traffic(id)),
+    card('Refused requests', refusedList(principal, params)),
     div('columns halves',
       card('Connection', connection(principal), dialect && [
         principal.role === 'provider' && action('Set up launches', editLaunch),
@@ -143,7 +148,9 @@ function principalPage(principal) {
 }
 
 /** @param {Params} params */
-export const providerPage = ({ id }) => load(() => get(path`/providers/${id}`), principalPage);
+export const providerPage = (params) =>
+  load(() => get(path`/providers/${params.id}`), (principal) => principalPage(principal, params));
 
 /** @param {Params} params */
-export const gatewayPage = ({ id }) => load(() => get(path`/gateways/${id}`), principalPage);
+export const gatewayPage = (params) =>
+  load(() => get(path`/gateways/${params.id}`), (principal) => principalPage(principal, params));

@@ -1,0 +1,21 @@
+/* A question to other members of this node's cluster, over the peer links: what node/ gives to
+ * api/. Each member replies with api_server_reply. No leader is needed, and no log is involved. */
+#ifndef FLORIN_INQUIRER_H
+#define FLORIN_INQUIRER_H
+
+#include "statemachine/base/bytes.h"
+
+struct member_reply {
+    uint64_t id; /* set by the caller, who leaves the rest zero and releases `body` */
+    bool answered;
+    struct bytes body;
+};
+
+struct inquirer {
+    void *impl;
+    /* Worker threads. Returns when all have replied or proved unreachable, or after timeout_ms. */
+    void (*ask)(void *impl, struct slice question, struct member_reply *replies, size_t n,
+                unsigned timeout_ms);
+};
+
+#endif

@@ -1,0 +1,70 @@
+/* This node's recent refusals: the requests of providers and gateways that left no ledger entry.
+ *
+ * They are kept in memory only. Each of the first PRINCIPAL_METRICS_MAX principals has a bounded
+ * list for each class, so no kind of request can push out another. A repeat only updates its entry.
+ * Any thread; a call holds one lock briefly. */
+#ifndef FLORIN_METRICS_REFUSAL_LOG_H
+#define FLORIN_METRICS_REFUSAL_LOG_H
+
+#include "statemachine/types/command.h"
+
+enum refusal_class {
+    REFUSAL_OWED,        /* a win, rollback or payment */
+    REFUSAL_OWED_DENIED, /* the same, stopped by `disabled`, `ip_allow` or `rate_per_s` */
+    REFUSAL_BET,
+    REFUSAL_ROUTINE, /* a read, a denied bet or an ignored event */
+    REFUSAL_UNAUTHENTICATED,
+    REFUSAL_CLASSES,
+};
+
+enum refusal_field_kind { KEPT_ID, KEPT_PLAYER, KEPT_ROUND, KEPT_REQUEST, KEPT_RESPONSE };
+
+struct refusal_field {
+    enum refusal_field_kind kind;
+    struct slice name, value;
+};
+
+/* Slices borrow. */
+struct refusal {
+    uint64_t at_ms, first_at_ms; /* Unix time */
+    uint64_t count;
+    struct slice request_id, from; /* of the latest attempt */
+    struct slice facts;            /* the rest, encoded: equal in a request and its repeat */
+
+    struct slice principal;
+    enum role role;
+    enum refusal_class class;
+    struct slice call;
+    unsigned status; /* HTTP */
+    struct slice code, detail;
+    struct slice fields; /* see refusal_field_append */
+};
+
+/* An empty member matches everything. Slices borrow, and have at most 255 bytes. */
+struct refusal_filter {
+    struct slice principal, player;
+    struct slice id; /* of a transaction, a round or the request; cut by refusal_clip */
+    uint32_t limit;
+};
+
+struct refusal_log;
+
+struct refusal_log *refusal_log_new(void);
+void refusal_log_free(struct refusal_log *log);
+
+/* Copies the refusal. Ignores its `first_at_ms`, `count` and `facts`. */
+void refusal_log_add(struct refusal_log *log, const struct refusal *refusal);
+
+/* Appends the newest refusals that match an encoded filter; none if that is malformed. */
+void refusal_log_select(struct refusal_log *log, struct slice filter, struct bytes *out);
+void refusal_filter_encode(const struct refusal_filter *filter, struct bytes *out);
+/* Takes the next of them. False at the end, or if it is malformed. */
+bool refusal_take(struct cursor *in, struct refusal *refusal);
+
+/* The part of a UTF-8 value that is kept. */
+struct slice refusal_clip(struct slice value);
+/* Drops the field if `fields` has no room for its kind. */
+void refusal_field_append(struct bytes *fields, struct refusal_field field);
+bool refusal_field_take(struct cursor *in, struct refusal_field *field);
+
+#endif

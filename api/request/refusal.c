@@ -1,0 +1,230 @@
+#include "api/request/refusal.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "api/codec/body.h"
+#include "api/codec/time.h"
+#include "api/request/route.h"
+#include "statemachine/base/split.h"
+
+enum { ELEMENTS_MAX = 8, REREAD_BYTES_MAX = 16 << 10 };
+
+static const struct safe_fields native = {
+    .ids = "id,items.id,transactions.id",
+    .player = "player",
+    .round = "round",
+    .others = "type,amount,currency,game,kind,bet,original,items.type,items.amount",
+};
+
+static void keep_value(struct bytes *out, struct refusal_field field, const struct value *v)
+{
+    char number[sizeof "-9223372036854775808"];
+
+    if (v->kind == VALUE_TEXT || v->kind == VALUE_REAL) {
+        field.value = (struct slice){v->text, v->n};
+    } else if (v->kind == VALUE_INTEGER) {
+        snprintf(number, sizeof number, "%" PRId64, v->integer);
+        field.value = slice_of(number);
+    } else if (v->kind == VALUE_BOOL) {
+        field.value = slice_of(v->boolean ? "true" : "false");
+    }
+    if (field.value.len > 0) {
+        refusal_field_append(out, field);
+    }
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): a tree's depth is bounded */
+static void keep_path(struct bytes *out, struct refusal_field field, const struct value *v,
+                      struct slice path)
+{
+    if (path.len == 0) {
+        keep_value(out, field, v);
+        return;
+    }
+    struct slice rest = path, key = slice_cut(&rest, '.');
+    unsigned n = 0;
+
+    for (const struct value *m = value_first(v); m != NULL && n < ELEMENTS_MAX; m = m->next) {
+        if (v->kind == VALUE_LIST) {
+            keep_path(out, field, m, path);
+            n++;
+        } else if (slice_equal(m->key, key)) {
+            keep_path(out, field, m, rest);
+        }
+    }
+}
+
+static void keep_paths(struct bytes *out, enum refusal_field_kind kind, const struct value *root,
+                       const char *paths)
+{
+    for (struct slice rest = slice_of(paths); root != NULL && rest.len > 0;) {
+        struct slice path = slice_cut(&rest, ',');
+
+        keep_path(out, (struct refusal_field){kind, .name = path}, root, path);
+    }
+}
+
+static void keep_request(struct bytes *out, const struct value *body, const struct safe_fields *f)
+{
+    keep_paths(out, KEPT_PLAYER, body, f->player);
+    keep_paths(out, KEPT_ROUND, body, f->round);
+    keep_paths(out, KEPT_ID, body, f->ids);
+    keep_paths(out, KEPT_REQUEST, body, f->others);
+}
+
+static void keep_response(struct bytes *out, const struct exchange *x, const char *paths)
+{
+    struct tree response = {0};
+
+    if (paths != NULL &&
+        body_parse_foreign(slice_of_bytes(x->out), &response, &(struct problem){0}) == 0) {
+        keep_paths(out, KEPT_RESPONSE, response.root, paths);
+    }
+    tree_release(&response);
+}
+
+static void keep_text(struct bytes *out, enum refusal_field_kind kind, const char *name,
+                      struct slice value)
+{
+    if (value.len > 0) {
+        refusal_field_append(out, (struct refusal_field){kind, slice_of(name), value});
+    }
+}
+
+/* Releases `fields`. The problem's subject is left out, because it may quote a session. */
+static void add(const struct exchange *x, const struct refused_request *request,
+                const struct problem *p, int status, struct bytes *fields)
+{
+    bool ignored = p->status == 0;
+    const char *detail = p->detail[0] != '\0' ? p->detail : p->advice;
+    const struct refusal refusal = {
+        .at_ms = time_now_ms(),
+        .request_id = slice_of(x->request_id),
+        .from = slice_of(x->remote),
+        .principal = request->principal,
+        .role = request->role,
+        .class = request->class,
+        .call = slice_of(request->call),
+        .status = (unsigned)status,
+        .code = slice_of(ignored ? "ignored" : p->code),
+        .detail = slice_of(ignored ? "The event was acknowledged, and moves no money." : detail),
+        .fields = slice_of_bytes(fields),
+    };
+
+    if (x->api->refusals != NULL) {
+        refusal_log_add(x->api->refusals, &refusal);
+    }
+    bytes_release(fields);
+}
+
+bool refusal_is_unrecorded(const struct problem *problem)
+{
+    return problem->seq == 0 && !problem->dry_run;
+}
+
+enum refusal_class refusal_class_of(const struct problem *problem, bool owed, bool read)
+{
+    if (problem->status == 401 || problem->status == 403 || problem->status == 429) {
+        return owed ? REFUSAL_OWED_DENIED : REFUSAL_ROUTINE;
+    }
+    if (owed) {
+        return REFUSAL_OWED;
+    }
+    return read ? REFUSAL_ROUTINE : REFUSAL_BET;
+}
+
+void refusal_note(const struct exchange *x, const struct refused_request *request)
+{
+    struct bytes fields = {0};
+
+    if (request->class != REFUSAL_UNAUTHENTICATED) {
+        keep_request(&fields, request->body, request->safe);
+    }
+    keep_response(&fields, x, request->safe->response);
+    add(x, request, &x->problem, x->status, &fields);
+}
+
+/* ---- /v1 ---- */
+
+static void keep_path_id(struct bytes *out, const struct exchange *x)
+{
+    if (strstr(x->route->path, "{round}") != NULL) {
+        keep_text(out, KEPT_ROUND, "round", slice_of(x->ids[0]));
+    } else if (strstr(x->route->path, "{player}") != NULL) {
+        keep_text(out, KEPT_PLAYER, "player", slice_of(x->ids[0]));
+    } else if (x->route->long_ids) {
+        keep_text(out, KEPT_ID, "id", slice_of(x->ids[0]));
+    }
+}
+
+void refusal_note_native(const struct exchange *x)
+{
+    const struct principal_name *who = &x->proven;
+    struct bytes fields = {0};
+    struct tree body = {0};
+    enum form form;
+
+    if ((who->role != ROLE_PROVIDER && who->role != ROLE_GATEWAY) ||
+        !refusal_is_unrecorded(&x->problem)) {
+        return;
+    }
+    bool read = strcmp(x->method, "GET") == 0 || strcmp(x->route->path, "/v1/authenticate") == 0;
+    bool owed = !read && strcmp(x->route->path, "/v1/bets") != 0;
+    const struct refused_request request = {slice_of(who->name), who->role,
+                                            refusal_class_of(&x->problem, owed, read),
+                                            .call = x->route->path};
+
+    /* The router reads no body of a caller whom it turns away, and a batch drops its own. */
+    if (x->tree.root == NULL && x->body.len > 0 && x->body.len <= REREAD_BYTES_MAX) {
+        form = body_form(x->headers.content_type, &form) == 0 ? form : FORM_JSON;
+        body_parse(x->body, form, &body, &(struct problem){0});
+    }
+    keep_request(&fields, x->tree.root != NULL ? x->tree.root : body.root, &native);
+    keep_path_id(&fields, x);
+    tree_release(&body);
+    add(x, &request, &x->problem, x->status, &fields);
+}
+
+static void add_item(const struct exchange *x, bool is_bet, const struct problem *problem,
+                     struct bytes *fields)
+{
+    const struct refused_request request = {slice_of(x->who.name), x->who.role,
+                                            refusal_class_of(problem, !is_bet, false),
+                                            .call = x->route->path};
+
+    add(x, &request, problem, problem->status, fields);
+}
+
+void refusal_note_item(const struct exchange *x, const struct value *item,
+                       const struct problem *problem)
+{
+    struct bytes fields = {0};
+
+    keep_request(&fields, item, &native);
+    add_item(x, slice_is(value_text(value_get(item, "type")), "bet"), problem, &fields);
+}
+
+void refusal_note_command(const struct exchange *x, const struct command *c,
+                          const struct problem *problem)
+{
+    struct bytes fields = {0};
+    char amount[AMOUNT_TEXT_MAX] = "";
+
+    if (!refusal_is_unrecorded(problem)) {
+        return;
+    }
+    if (c->type == COMMAND_BET || c->type == COMMAND_WIN) {
+        money_format(c->amount.digits, c->amount.after_point, amount);
+    }
+    keep_text(&fields, KEPT_PLAYER, "player", c->player);
+    keep_text(&fields, KEPT_ROUND, "round", c->round);
+    keep_text(&fields, KEPT_ID, "id", c->id);
+    for (size_t i = 0; i < c->n_items && i < ELEMENTS_MAX; i++) {
+        keep_text(&fields, KEPT_ID, "items.id", c->items[i].id);
+    }
+    keep_text(&fields, KEPT_REQUEST, "type", slice_of(command_type_name(c->type)));
+    keep_text(&fields, KEPT_REQUEST, "amount", slice_of(amount));
+    keep_text(&fields, KEPT_REQUEST, "currency", c->currency);
+    add_item(x, c->type == COMMAND_BET, problem, &fields);
+}
