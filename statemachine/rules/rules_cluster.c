@@ -1,5 +1,6 @@
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/rules/hooks.h"
+#include "statemachine/rules/legacy/legacy.h"
 #include "statemachine/state/backfill.h"
 
 #include "statemachine/state/rewind.h"
@@ -35,6 +36,6 @@ void rules_clock_reset(struct state *s, const struct command *c, struct decision
 
     (void)d;
     if (agreed && ahead) {
-        TRY(state_rewind, s, s->entry_ms);
+        TRY(state_rewind, s, s->entry_ms, is_legacy(s, LEGACY_REWRITING_RESETS));
     }
 }

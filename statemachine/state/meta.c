@@ -28,6 +28,10 @@ static void put_level(struct state *s)
         bytes_append_u64(&s->value, s->level_4_seq);
         put_meta(s, "level4");
     }
+    if (s->rewinds.len > 0) {
+        bytes_append(&s->value, s->rewinds.base, s->rewinds.len);
+        put_meta(s, "rewinds");
+    }
 }
 
 void state_put_meta(struct state *s, const struct applied *applied)
@@ -122,6 +126,23 @@ static int read_actions(struct state *s, struct fault *fault)
     return 0;
 }
 
+static int read_level_4(struct state *s, struct fault *fault)
+{
+    struct slice rewinds;
+    struct cursor in;
+
+    if (meta(s, "level4", 8, &in, fault) != 0) {
+        return -1;
+    }
+    s->level_4_seq = cursor_u64(&in);
+    int rc = layers_get(&s->layers, TABLE_META, slice_of("rewinds"), &rewinds, fault);
+
+    if (rc == 1) {
+        bytes_append(&s->rewinds, rewinds.base, rewinds.len);
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 static int read_level(struct state *s, struct fault *fault)
 {
     struct cursor in;
@@ -145,11 +166,8 @@ static int read_level(struct state *s, struct fault *fault)
             return -1;
         }
     }
-    if (s->level >= FEATURE_LEVEL_4) {
-        if (meta(s, "level4", 8, &in, fault) != 0) {
-            return -1;
-        }
-        s->level_4_seq = cursor_u64(&in);
+    if (s->level >= FEATURE_LEVEL_4 && read_level_4(s, fault) != 0) {
+        return -1;
     }
     if (meta(s, "resets", 4 + CLOCK_RESETS_MAX * 16, &in, fault) != 0) {
         return -1;
@@ -251,5 +269,6 @@ void state_close(struct state *s)
     bytes_release(&s->items);
     bytes_release(&s->spare);
     bytes_release(&s->payers);
+    bytes_release(&s->rewinds);
     free(s->currencies);
 }

@@ -1,6 +1,7 @@
 #include "statemachine/state/rewind.h"
 
 #include "statemachine/state/hooks.h"
+#include "statemachine/state/rewinds.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"
 #include "statemachine/types/staff/approval.h"
@@ -22,7 +23,7 @@ static bool shift(const struct rewind *w, uint64_t *deadline_ms)
     if (*deadline_ms <= w->s->clock_ms || *deadline_ms == HOLD_NEVER) {
         return false;
     }
-    *deadline_ms = w->s->clock_ms + (*deadline_ms > w->from_ms ? *deadline_ms - w->from_ms : 0);
+    *deadline_ms = rewind_deadline(*deadline_ms, w->from_ms, w->s->clock_ms);
     return true;
 }
 
@@ -31,7 +32,7 @@ static int rewind_session(const struct rewind *w, struct slice key, struct slice
 {
     struct session session;
 
-    if (session_decode(key, value, &session, fault) != 0) {
+    if (session_decode(w->s, key, value, &session, fault) != 0) {
         return -1;
     }
     if (session.info.closed_at_ms != 0 || !shift(w, &session.info.expires_at_ms)) {
@@ -49,7 +50,7 @@ static int rewind_hold(const struct rewind *w, struct slice key, struct slice va
     enum { EXPIRES_OFFSET = 16 }; /* after seq and closed_by */
     struct hold hold;
 
-    if (hold_decode(value, &hold, fault) != 0) {
+    if (hold_decode(w->s, value, &hold, fault) != 0) {
         return -1;
     }
     if (hold.closed_by != 0 || !shift(w, &hold.expires_at_ms)) {
@@ -167,7 +168,7 @@ static int rewind_table(struct state *s, uint64_t from_ms, enum store_table tabl
     return rc < 0 ? -1 : 0;
 }
 
-int state_rewind(struct state *s, uint64_t to_ms, struct fault *fault)
+int state_rewind(struct state *s, uint64_t to_ms, bool rewrites, struct fault *fault)
 {
     uint64_t from_ms = s->clock_ms;
 
@@ -177,6 +178,11 @@ int state_rewind(struct state *s, uint64_t to_ms, struct fault *fault)
     }
     s->resets[s->n_resets++] = (struct clock_reset){s->seq, to_ms};
     s->clock_ms = to_ms;
+    if (!rewrites) {
+        bytes_append_u64(&s->rewinds, from_ms);
+        bytes_append_u64(&s->rewinds, to_ms);
+        return state_expire_approvals(s, to_ms + APPROVAL_TTL_MS, fault);
+    }
     if (rewind_table(s, from_ms, TABLE_SESSION, rewind_session, fault) != 0 ||
         rewind_table(s, from_ms, TABLE_HOLD, rewind_hold, fault) != 0 ||
         rewind_table(s, from_ms, TABLE_BALANCE, rewind_purse, fault) != 0 ||

@@ -62,6 +62,8 @@
  *   player       ends with u8 1: withdrawals are locked
  *   round        ends with u32 later_bets
  *   hold         ends with u8 1: it is kept
+ *   session, hold and limit end with a u32 stamp (rewinds.h); a session then has its epoch and
+ *   currency. In a player's balance it is a u64 before the last byte, whose bit 8 announces it
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -195,6 +197,7 @@ struct purse {
     bool has_had_bonus;   /* otherwise `bonus` is unset */
     bool has_had_settle;  /* false spares each win a lookup (provisional.h) */
     uint32_t day;         /* the player's day that `used` was brought up to */
+    uint32_t stamp;       /* as decoded; see rewinds.h */
     int64_t used[LIMIT_KINDS_LEVEL_1][LIMIT_PERIODS]; /* a loss may be below zero: a profit */
     int64_t paid_out[LIMIT_PERIODS]; /* level 3: confirmed withdrawals, and refunds that stand */
     /* Level 3: `used` counts the records from this seq on. 0: no period has ended at level 3. */

@@ -76,6 +76,7 @@ struct state {
 
     struct clock_reset resets[CLOCK_RESETS_MAX]; /* the most recent ones, oldest first */
     unsigned n_resets;
+    struct bytes rewinds; /* all resets of level 4; see rewinds.h */
 
     uint64_t clock_ms;
     uint64_t entry_ms;  /* the leader's stamp on the entry being applied; may be below clock_ms */
@@ -333,7 +334,7 @@ int round_decode(struct slice value, struct round *r, struct fault *fault);
 int state_hold(const struct state *s, struct id_space ids, struct slice id, struct hold *h,
                struct fault *fault);
 void state_put_hold(struct state *s, struct id_space ids, struct slice id, const struct hold *h);
-int hold_decode(struct slice value, struct hold *h, struct fault *fault);
+int hold_decode(const struct state *s, struct slice value, struct hold *h, struct fault *fault);
 
 /* What is pending and due has become what holds. */
 int state_limits(const struct state *s, struct slice player, struct limits *l, struct fault *fault);
@@ -375,7 +376,8 @@ int transaction_decode(struct slice key, struct slice value, struct id_space *id
                        struct transaction *t, struct fault *fault);
 
 int purse_decode(struct slice value, struct purse *p, struct fault *fault);
-int session_decode(struct slice id, struct slice value, struct session *s, struct fault *fault);
+int session_decode(const struct state *s, struct slice id, struct slice value,
+                   struct session *session, struct fault *fault);
 
 /* A balance's key. */
 struct slice balance_key(struct account a, struct slice currency, char out[static STORE_KEY_MAX]);

@@ -5,6 +5,7 @@
  * knows the present period from its beginning. */
 #include <assert.h>
 
+#include "statemachine/state/rewinds.h"
 #include "statemachine/state/state_private.h"
 
 struct slice balance_key(struct account a, struct slice currency, char out[static STORE_KEY_MAX])
@@ -101,6 +102,7 @@ enum {
     HOLD_BYTES = 24,
     DEBT_REVIEW_BYTES = 16,
     BONUS_BYTES = 40,
+    WIDE_STAMP_BYTES = 8,
     COUNTED_BYTES = 8 * LIMIT_PERIODS,
     PAID_OUT_BYTES = 8 * LIMIT_PERIODS,
     ZONE_SHIFT_DAYS_MAX = 2,              /* between the dates of any two time zones */
@@ -108,7 +110,7 @@ enum {
 };
 
 /* In a last byte, which makes the length odd. */
-enum { END_MIGRATED = 1, END_BONUS = 2, END_SETTLE = 4 };
+enum { END_MIGRATED = 1, END_BONUS = 2, END_SETTLE = 4, END_STAMP = 8 };
 
 static int bad_purse(struct fault *fault)
 {
@@ -122,21 +124,26 @@ static size_t decode_end(const uint8_t *flags, size_t len, struct purse *p)
     p->migrated = (*flags & END_MIGRATED) != 0;
     p->has_had_bonus = (*flags & END_BONUS) != 0;
     p->has_had_settle = (*flags & END_SETTLE) != 0;
-    if (*flags == 0 || *flags > (END_MIGRATED | END_BONUS | END_SETTLE) ||
-        (p->has_had_bonus && len < BONUS_BYTES)) {
+    size_t size =
+        (p->has_had_bonus ? BONUS_BYTES : 0U) + (*flags & END_STAMP ? WIDE_STAMP_BYTES : 0U);
+
+    if (*flags == 0 || *flags > (END_MIGRATED | END_BONUS | END_SETTLE | END_STAMP) || len < size) {
         return 0;
     }
-    if (!p->has_had_bonus) {
-        return 1;
+    if (*flags & END_STAMP) {
+        p->stamp = load_le32(flags - WIDE_STAMP_BYTES);
     }
-    const uint8_t *at = flags - BONUS_BYTES;
+    if (!p->has_had_bonus) {
+        return 1 + size;
+    }
+    const uint8_t *at = flags - size;
 
     p->bonus = (struct purse_bonus){load_le64(at), (int64_t)load_le64(at + 8), load_le64(at + 16),
                                     load_le64(at + 24), load_le64(at + 32)};
-    return 1 + BONUS_BYTES;
+    return 1 + size;
 }
 
-static void encode_end(const struct purse *p, struct bytes *out)
+static void encode_end(const struct purse *p, uint32_t stamp, struct bytes *out)
 {
     if (p->has_had_bonus) {
         bytes_append_u64(out, p->bonus.seq);
@@ -145,7 +152,11 @@ static void encode_end(const struct purse *p, struct bytes *out)
         bytes_append_u64(out, p->bonus.spins_seq);
         bytes_append_u64(out, p->bonus.spins_until_ms);
     }
-    bytes_append_u8(out, (p->migrated ? END_MIGRATED : 0) | (p->has_had_bonus ? END_BONUS : 0) |
+    if (stamp > 0) {
+        bytes_append_u64(out, stamp);
+    }
+    bytes_append_u8(out, (stamp > 0 ? END_STAMP : 0) | (p->migrated ? END_MIGRATED : 0) |
+                             (p->has_had_bonus ? END_BONUS : 0) |
                              (p->has_had_settle ? END_SETTLE : 0));
 }
 
@@ -191,6 +202,7 @@ int purse_decode(struct slice value, struct purse *p, struct fault *fault)
         return bad_purse(fault);
     }
     p->balance_minor = (int64_t)load_le64(at);
+    p->stamp = 0;
     p->debt_minor = p->review_minor = 0;
     p->migrated = p->has_had_bonus = p->has_had_settle = false;
     memset(p->counted_from, 0, sizeof p->counted_from);
@@ -216,7 +228,7 @@ int purse_decode(struct slice value, struct purse *p, struct fault *fault)
 }
 
 /* Every bet reads and writes a purse, so it is done on bare memory, in one piece. */
-static void encode_purse(const struct purse *p, struct bytes *out)
+static void encode_purse(const struct purse *p, uint32_t stamp, struct bytes *out)
 {
     bool paid_out =
         (p->paid_out[PERIOD_DAY] | p->paid_out[PERIOD_WEEK] | p->paid_out[PERIOD_MONTH]) != 0;
@@ -253,8 +265,8 @@ static void encode_purse(const struct purse *p, struct bytes *out)
     for (period = 0; paid_out && period < LIMIT_PERIODS; period++) {
         bytes_append_u64(out, (uint64_t)p->paid_out[period]);
     }
-    if (p->migrated || p->has_had_bonus || p->has_had_settle) {
-        encode_end(p, out);
+    if (p->migrated || p->has_had_bonus || p->has_had_settle || stamp > 0) {
+        encode_end(p, stamp, out);
     }
 }
 
@@ -284,6 +296,17 @@ static void settle(const struct state *s, struct purse *p, uint32_t today)
         }
     }
     p->n_holds = n;
+}
+
+/* What was used on a day in the future counts for the day of the reset. */
+static void follow_rewinds(const struct state *s, const struct player *owner, struct purse *p)
+{
+    uint32_t reset_day = player_day(owner, rewinds_earliest_ms(s, p->stamp));
+
+    p->day = p->day < reset_day ? p->day : reset_day;
+    for (unsigned i = 0; i < p->n_holds; i++) {
+        p->holds[i].expires_at_ms = rewinds_deadline(s, p->stamp, p->holds[i].expires_at_ms);
+    }
 }
 
 void purse_key(const struct state *s, struct slice player, struct slice currency,
@@ -329,6 +352,9 @@ int state_purse_at(const struct state *s, struct layers_key *key, const struct p
     if (purse_decode(value, p, fault) != 0) {
         return -1;
     }
+    if (p->stamp < rewinds_count(s)) {
+        follow_rewinds(s, owner, p);
+    }
     settle(s, p, player_day(owner, s->clock_ms));
     return 1;
 }
@@ -337,7 +363,7 @@ void state_put_purse_at(struct state *s, struct layers_key *key, struct currency
                         int64_t before_minor, const struct purse *p)
 {
     currency->sum += (wide_sum)p->balance_minor - before_minor;
-    encode_purse(p, &s->value);
+    encode_purse(p, rewinds_count(s), &s->value);
     state_put_at(s, key);
 }
 

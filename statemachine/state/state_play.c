@@ -1,32 +1,40 @@
 /* Sessions and their tokens, rounds, holds. */
+#include "statemachine/state/rewinds.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/state/profile.h"
 
 /* ---- sessions ---- */
 
-int session_decode(struct slice id, struct slice value, struct session *s, struct fault *fault)
+int session_decode(const struct state *s, struct slice id, struct slice value,
+                   struct session *session, struct fault *fault)
 {
     struct cursor in = cursor_over(value);
 
-    s->info.id = id;
-    s->info.player = text_take(&in);
-    s->info.provider = text_take(&in);
-    s->info.game = text_take(&in);
-    s->info.opened_at_ms = cursor_u64(&in);
-    s->info.expires_at_ms = cursor_u64(&in);
-    s->info.closed_at_ms = cursor_u64(&in);
-    s->info.authenticated_at_ms = cursor_u64(&in);
-    s->info.reminder_s = cursor_u32(&in);
-    s->origin = cursor_u64(&in);
-    s->token_hash = cursor_take(&in, SECRET_HASH_BYTES);
-    s->epoch = 0;
-    s->info.currency = slice_of(NULL);
+    session->info.id = id;
+    session->info.player = text_take(&in);
+    session->info.provider = text_take(&in);
+    session->info.game = text_take(&in);
+    session->info.opened_at_ms = cursor_u64(&in);
+    session->info.expires_at_ms = cursor_u64(&in);
+    session->info.closed_at_ms = cursor_u64(&in);
+    session->info.authenticated_at_ms = cursor_u64(&in);
+    session->info.reminder_s = cursor_u32(&in);
+    session->origin = cursor_u64(&in);
+    session->token_hash = cursor_take(&in, SECRET_HASH_BYTES);
+    session->epoch = 0;
+    session->info.currency = slice_of(NULL);
     if (in.left > 0) {
-        s->epoch = cursor_u32(&in);
-        s->info.currency = text_take(&in);
+        session->epoch = cursor_u32(&in);
+        session->info.currency = text_take(&in);
     }
-    return in.failed || in.left > 0 || s->info.player.len == 0 ? state_damaged(fault, "session", id)
-                                                               : 0;
+    uint32_t stamp = rewinds_take_stamp(&in);
+
+    if (stamp < rewinds_count(s) && session->info.closed_at_ms == 0) {
+        session->info.expires_at_ms = rewinds_deadline(s, stamp, session->info.expires_at_ms);
+    }
+    return in.failed || in.left > 0 || session->info.player.len == 0
+               ? state_damaged(fault, "session", id)
+               : 0;
 }
 
 int state_session(const struct state *s, struct slice id, struct session *session,
@@ -38,7 +46,7 @@ int state_session(const struct state *s, struct slice id, struct session *sessio
     if (rc != 1) {
         return rc;
     }
-    return session_decode(id, value, session, fault) == 0 &&
+    return session_decode(s, id, value, session, fault) == 0 &&
                    state_apply_epoch(s, session, fault) == 0
                ? 1
                : -1;
@@ -64,10 +72,11 @@ void state_put_session(struct state *s, const struct session *session)
     bytes_append_u32(&s->value, info->reminder_s);
     bytes_append_u64(&s->value, session->origin);
     bytes_append(&s->value, session->token_hash, SECRET_HASH_BYTES);
-    if (session->epoch != 0 || info->currency.len > 0) {
+    if (session->epoch != 0 || info->currency.len > 0 || rewinds_count(s) > 0) {
         bytes_append_u32(&s->value, session->epoch);
         text_append(&s->value, info->currency);
     }
+    rewinds_stamp(s);
     state_put(s, TABLE_SESSION, info->id);
 }
 
@@ -242,7 +251,7 @@ void state_put_round(struct state *s, struct slice provider, struct slice player
 
 /* ---- holds ---- */
 
-int hold_decode(struct slice value, struct hold *h, struct fault *fault)
+int hold_decode(const struct state *s, struct slice value, struct hold *h, struct fault *fault)
 {
     struct cursor in = cursor_over(value);
 
@@ -253,7 +262,12 @@ int hold_decode(struct slice value, struct hold *h, struct fault *fault)
     h->player = text_take(&in);
     h->currency = text_take(&in);
     h->gateway = text_take(&in);
-    h->is_kept = take_mark(&in);
+    h->is_kept = in.left != STAMP_BYTES && take_mark(&in);
+    uint32_t stamp = rewinds_take_stamp(&in);
+
+    if (h->closed_by == 0) {
+        h->expires_at_ms = rewinds_deadline(s, stamp, h->expires_at_ms);
+    }
     return in.failed || in.left > 0 || h->amount_minor <= 0
                ? state_damaged(fault, "hold of", h->player)
                : 0;
@@ -269,7 +283,7 @@ int state_hold(const struct state *s, struct id_space ids, struct slice id, stru
     if (rc != 1) {
         return rc;
     }
-    return hold_decode(value, h, fault) == 0 ? 1 : -1;
+    return hold_decode(s, value, h, fault) == 0 ? 1 : -1;
 }
 
 void state_put_hold(struct state *s, struct id_space ids, struct slice id, const struct hold *h)
@@ -287,5 +301,6 @@ void state_put_hold(struct state *s, struct id_space ids, struct slice id, const
     if (h->is_kept) {
         bytes_append_u8(&s->value, 1);
     }
+    rewinds_stamp(s);
     state_put(s, TABLE_HOLD, id_key(ids, id, buffer));
 }

@@ -1,4 +1,7 @@
 /* Players, their limits and passwords. */
+#include <sys/param.h>
+
+#include "statemachine/state/rewinds.h"
 #include "statemachine/state/state_private.h"
 #include "statemachine/state/profile.h"
 #include "statemachine/types/zone_rules.h"
@@ -256,9 +259,24 @@ int state_limits(const struct state *s, struct slice player, struct limits *l, s
     in = cursor_over(value);
     n = cursor_u8(&in);
     for (i = 0; i < n && n <= LIMITS_PER_PLAYER; i++) {
+        take_limit(&in, &l->of[i]);
+    }
+    uint32_t stamp = rewinds_take_stamp(&in);
+
+    if (in.failed || in.left > 0 || n > LIMITS_PER_PLAYER) {
+        return state_damaged(fault, "limits of", player);
+    }
+    for (i = 0; i < n; i++) {
         struct limit *one = &l->of[l->n];
 
-        take_limit(&in, one);
+        if (l->n != i) {
+            *one = l->of[i];
+        }
+        if (one->pending && stamp < rewinds_count(s)) {
+            uint64_t latest_ms = rewinds_earliest_ms(s, stamp) + 1000 * (uint64_t)one->wait_s;
+
+            one->effective_at_ms = MIN(one->effective_at_ms, latest_ms);
+        }
         if (one->pending && !one->needs_confirmation && one->effective_at_ms <= s->clock_ms) {
             one->has_amount = one->pending_amount;
             one->amount_minor = one->pending_minor;
@@ -267,9 +285,6 @@ int state_limits(const struct state *s, struct slice player, struct limits *l, s
         if (one->has_amount || one->pending) {
             l->n++;
         }
-    }
-    if (in.failed || in.left > 0) {
-        return state_damaged(fault, "limits of", player);
     }
     return 1;
 }
@@ -294,6 +309,7 @@ void state_put_limits(struct state *s, struct slice player, const struct limits 
             bytes_append_u32(&s->value, one->wait_s);
         }
     }
+    rewinds_stamp(s);
     state_put(s, TABLE_LIMIT, player);
 }
 

@@ -157,7 +157,8 @@ static int audit_hold(struct audit *a, struct slice key, struct slice value, str
     struct hold h;
 
     (void)key;
-    if (hold_decode(value, &h, fault) != 0 || state_record(a->state, h.seq, &r, fault) != 0) {
+    if (hold_decode(a->state, value, &h, fault) != 0 ||
+        state_record(a->state, h.seq, &r, fault) != 0) {
         return -1;
     }
     if (r.type != COMMAND_WITHDRAW || r.verdict != VERDICT_APPLIED ||
@@ -187,7 +188,7 @@ static int audit_session(struct audit *a, struct slice key, struct slice value, 
     struct session session;
     struct slice id;
 
-    if (session_decode(key, value, &session, fault) != 0) {
+    if (session_decode(a->state, key, value, &session, fault) != 0) {
         return -1;
     }
     audit_index_session(a, &session.info);

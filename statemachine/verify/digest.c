@@ -42,6 +42,7 @@ int machine_digest(struct machine *m, uint8_t digest[HASH_BYTES], struct fault *
         bytes_append_u64(&head, s->resets[i].seq);
         bytes_append_u64(&head, s->resets[i].to_ms);
     }
+    bytes_append(&head, s->rewinds.base, s->rewinds.len);
     crypto_generichash_init(&hash, NULL, 0, HASH_BYTES);
     digest_part(&hash, head.base, head.len);
     bytes_release(&head);

@@ -41,8 +41,9 @@ enum legacy {
     LEGACY_GUESSES_SETTLES = FEATURE_LEVEL_4, /* wins are matched by amount (matching.h) */
     LEGACY_EXPIRING_PAYOUTS =
         FEATURE_LEVEL_4, /* a hold lapses or is cancelled despite a confirmation */
-    LEGACY_MAX_BET_EACH = FEATURE_LEVEL_4,    /* max_bet ignores the other stakes of a request */
-    LEGACY_NO_SESSION_GAME = FEATURE_LEVEL_4, /* a bet without a game has the default weight */
+    LEGACY_REWRITING_RESETS = FEATURE_LEVEL_4, /* a clock reset rewrites four tables at once */
+    LEGACY_MAX_BET_EACH = FEATURE_LEVEL_4,     /* max_bet ignores the other stakes of a request */
+    LEGACY_NO_SESSION_GAME = FEATURE_LEVEL_4,  /* a bet without a game has the default weight */
     LEGACY_SPLITS_BY_NAMED_BET = FEATURE_LEVEL_4, /* even the one win of a whole round */
     LEGACY_UNLISTED_SPINS =
         FEATURE_LEVEL_4, /* a free-spin win that matches no bonus is no exception */
