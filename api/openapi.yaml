@@ -5105,6 +5105,7 @@ components:
       properties:
         url: {type: string}
         verifier: {type: string}
+        prompt: {type: string, description: "After a sign-out, add this to `url` as the parameter `prompt`, so that the provider asks who is there."}
     SignedOn:
       allOf:
         - {$ref: "#/components/schemas/Key"}

@@ -8,6 +8,7 @@ int fetch_run(const struct fetch *f, struct bytes *body, struct problem *problem
         .ca_file = f->ca_file,
         .user = f->user,
         .password = f->password,
+        .headers = f->headers,
         .body = f->form,
         .deadline_us = f->deadline_us,
         .response_max = FETCH_BYTES_MAX,

@@ -12,6 +12,7 @@ struct fetch {
     const char *url;
     const char *ca_file;         /* or NULL */
     const char *user, *password; /* for Basic authentication, or NULL */
+    struct slice headers;        /* as in an outbound_request */
     struct slice form;           /* the body of a POST; empty: GET */
     uint64_t deadline_us;        /* by time_steady_us */
 };

@@ -109,6 +109,7 @@ static int start(struct exchange *x, const struct sso_settings *settings, void *
     writer_open_map(&x->w);
     writer_put_text(&x->w, "url", slice_of_bytes(&url));
     writer_put_string(&x->w, "verifier", verifier);
+    writer_put_string(&x->w, "prompt", settings->prompt);
     writer_close_map(&x->w);
     bytes_release(&url);
     return 0;
@@ -234,20 +235,19 @@ static int open_session(struct exchange *x, uint64_t started_ms)
 static int finish(struct exchange *x, const struct sso_settings *settings, void *request)
 {
     struct oidc_callback *callback = request;
-    struct id_token token = {0};
+    struct oidc_person person = {0};
     int rc = -1;
 
-    if (oidc_finish(settings, callback, deadline_us(x), &token, &x->problem) == 0) {
-        const struct value *groups = value_get(token.claims.root, settings->groups_claim);
-
-        make_key_id(settings->issuer, token.subject, x->who.key);
-        if (sso_settings_grant(settings, groups, &x->who.role, &x->who.rights, &x->problem) == 0 &&
-            find_principal(x, token.subject) == 0) {
+    if (oidc_finish(settings, callback, deadline_us(x), &person, &x->problem) == 0) {
+        make_key_id(settings->issuer, person.token.subject, x->who.key);
+        if (sso_settings_grant(settings, person.claims, &x->who.role, &x->who.rights,
+                               &x->problem) == 0 &&
+            find_principal(x, person.token.subject) == 0) {
             x->who.rights.expires_at_ms = time_now_ms() + settings->session_s * UINT64_C(1000);
             rc = open_session(x, callback->started_ms);
         }
     }
-    id_token_release(&token);
+    oidc_person_release(&person);
     return rc;
 }
 

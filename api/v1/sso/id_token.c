@@ -5,6 +5,7 @@
 #include <sodium.h>
 
 #include "api/codec/body.h"
+#include "api/v1/sso/groups.h"
 #include "statemachine/base/split.h"
 
 enum {
@@ -84,16 +85,31 @@ static int check_signature(const json_t *jws, struct slice key_set, struct probl
     return refuse(problem, "has a signature that matches none of the provider's keys");
 }
 
-/* Florin trusts no other audience, so a list must name it alone. */
-static bool is_audience(const struct value *claims, const char *client_id)
+/* Beside other audiences, `azp` must say that the token was issued to Florin. */
+static int check_audience(const struct value *claims, const struct id_token_expected *expected,
+                          struct problem *problem)
 {
     const struct value *audience = value_get(claims, "aud"), *party = value_get(claims, "azp");
+    struct slice own = slice_of(expected->audience);
 
-    if (value_is(audience, VALUE_LIST) && audience->n == 1) {
-        audience = value_first(audience);
+    if (value_is(audience, VALUE_MAP) || !groups_include(audience, own) ||
+        (party != NULL && !slice_equal(value_text(party), own))) {
+        return refuse(problem, "has another audience");
     }
-    return slice_is(value_text(audience), client_id) &&
-           (party == NULL || slice_is(value_text(party), client_id));
+    for (const struct value *a = value_first(audience); a != NULL; a = a->next) {
+        struct slice other = value_text(a);
+
+        if (!slice_equal(other, own) && !groups_include(expected->other_audiences, other)) {
+            return problem_set(problem, PROBLEM_SIGN_ON_REFUSED,
+                               "The ID token has another audience too, %.*s. The operator can add "
+                               "it to trusted_audiences.",
+                               (int)(other.len < ID_MAX ? other.len : ID_MAX),
+                               other.len > 0 ? other.base : "");
+        }
+    }
+    return value_is(audience, VALUE_LIST) && audience->n > 1 && party == NULL
+               ? refuse(problem, "has several audiences, and no azp")
+               : 0;
 }
 
 /* Unix seconds, without any fraction; `otherwise` if the claim is absent or no such number. */
@@ -124,8 +140,8 @@ int id_token_read_claims(struct id_token *token, const struct id_token_expected 
     if (!slice_is(value_text(value_get(claims, "iss")), expected->issuer)) {
         return refuse(problem, "has another issuer");
     }
-    if (!is_audience(claims, expected->audience)) {
-        return refuse(problem, "has another audience");
+    if (check_audience(claims, expected, problem) != 0) {
+        return -1;
     }
     if (time_claim(claims, "exp", 0) <= expected->now_s - SSO_CLOCK_SKEW_S) {
         return refuse(problem, "has expired, or this node's clock is wrong");

@@ -11,6 +11,7 @@ enum { SSO_CLOCK_SKEW_S = 60 };
 struct id_token_expected {
     const char *issuer, *audience, *nonce;
     uint64_t now_s;
+    const struct value *other_audiences; /* a list of those that are trusted, or NULL */
 };
 
 /* Owns its data. */
@@ -21,7 +22,7 @@ struct id_token {
 };
 
 /* `key_set` is the provider's JWK Set. Returns 0, or -1 with a problem that quotes nothing of the
- * token. *token starts as zero, and the caller releases it in either case. */
+ * token but an audience. *token starts as zero, and the caller releases it in either case. */
 int id_token_verify(struct slice compact, struct slice key_set,
                     const struct id_token_expected *expected, struct id_token *token,
                     struct problem *problem);

@@ -10,21 +10,17 @@
 #include "api/v1/sso/fetch.h"
 #include "statemachine/base/split.h"
 
-enum { DIGEST_SIZE = 44, URL_SIZE = SSO_TEXT_MAX + 64 };
+enum { DIGEST_SIZE = 44, URL_SIZE = SSO_TEXT_MAX + 64, ERROR_TEXT_MAX = 48 };
 
 struct provider {
     const struct sso_settings *settings;
     uint64_t deadline_us;
     struct problem *problem;
     char authorization_url[URL_SIZE], token_url[URL_SIZE], keys_url[URL_SIZE];
+    char userinfo_url[URL_SIZE];
 };
 
-struct response {
-    struct bytes body;
-    struct tree json; /* without a root if the body is no JSON object */
-};
-
-static void response_release(struct response *r)
+static void response_release(struct oidc_response *r)
 {
     tree_release(&r->json);
     bytes_release(&r->body);
@@ -50,8 +46,44 @@ static void put(struct bytes *form, const char *prefix, struct slice value)
     urlencoded_append(form, value);
 }
 
+static int quoted_length(struct slice text, size_t max)
+{
+    return (int)(text.len < max ? text.len : max);
+}
+
+/* Providers name a wrong secret in different ways. The description of an error about a credential
+ * is left out, because it might quote that. */
+static int explain_failure(const struct provider *p, const struct fetch *f, int status,
+                           const struct value *body)
+{
+    struct slice error = value_text(value_get(body, "error"));
+    struct slice description = value_text(value_get(body, "error_description"));
+
+    if (slice_is(error, "invalid_grant")) {
+        return problem_set(
+            p->problem, PROBLEM_SIGN_ON_REFUSED,
+            "The code has expired or was already used (invalid_grant). Sign on again.");
+    }
+    if (f->user != NULL && (status == 401 || slice_is(error, "invalid_client") ||
+                            slice_is(error, "unauthorized_client"))) {
+        description = slice_of("The operator must check client_id and client_secret, which may "
+                               "have expired, and that the client uses client_secret_basic.");
+    } else if (f->headers.len > 0 && status >= 400 && status < 500) {
+        description = slice_of("It refused the access token. The operator must check scope.");
+    } else if (error.len == 0) {
+        return problem_set(p->problem, PROBLEM_IDENTITY_PROVIDER,
+                           "Its %s returned %d without the expected JSON.", f->what, status);
+    } else if (f->headers.len > 0 || description.len == 0) {
+        description = slice_of("Its log may have the reason.");
+    }
+    error = error.len > 0 ? error : slice_of("no error code");
+    return problem_set(p->problem, PROBLEM_IDENTITY_PROVIDER, "Its %s returned %d (%.*s). %.*s",
+                       f->what, status, quoted_length(error, ERROR_TEXT_MAX), error.base,
+                       quoted_length(description, sizeof p->problem->detail), description.base);
+}
+
 /* Succeeds only for a 200 with a JSON object. */
-static int request(const struct provider *p, struct fetch f, struct response *r)
+static int request(const struct provider *p, struct fetch f, struct oidc_response *r)
 {
     f.ca_file = p->settings->ca_file;
     f.deadline_us = p->deadline_us;
@@ -65,16 +97,7 @@ static int request(const struct provider *p, struct fetch f, struct response *r)
         status == 200) {
         return 0;
     }
-    struct slice error = value_text(value_get(r->json.root, "error"));
-
-    if (slice_is(error, "invalid_grant")) {
-        return problem_set(p->problem, PROBLEM_SIGN_ON_REFUSED,
-                           "The code has expired or was already used. Sign on again.");
-    }
-    return problem_set(
-        p->problem, PROBLEM_IDENTITY_PROVIDER, "Its %s returned %d%s.", f.what, status,
-        slice_is(error, "invalid_client") ? ". The operator must check client_id and client_secret"
-                                          : " without the expected JSON");
+    return explain_failure(p, &f, status, r->json.root);
 }
 
 /* A remote provider may not direct a node to its own loopback interface. */
@@ -101,6 +124,9 @@ static int read_metadata(struct provider *p, const struct value *metadata)
                            "Its discovery document names another issuer. The operator must copy "
                            "that one exactly, with any final slash.");
     }
+    if (p->settings->userinfo && read_url(p, metadata, "userinfo_endpoint", p->userinfo_url) != 0) {
+        return -1;
+    }
     return read_url(p, metadata, "authorization_endpoint", p->authorization_url) != 0 ||
                    read_url(p, metadata, "token_endpoint", p->token_url) != 0
                ? -1
@@ -110,7 +136,7 @@ static int read_metadata(struct provider *p, const struct value *metadata)
 static int discover(struct provider *p)
 {
     const char *issuer = p->settings->issuer;
-    struct response r = {0};
+    struct oidc_response r = {0};
     char url[URL_SIZE];
 
     snprintf(url, sizeof url, "%s%s.well-known/openid-configuration", issuer,
@@ -169,7 +195,7 @@ static int check_state(struct oidc_callback *callback, struct problem *problem)
 }
 
 static int redeem(const struct provider *p, const struct oidc_callback *callback,
-                  struct response *r)
+                  struct oidc_response *r)
 {
     struct bytes form = {0}, user = {0}, password = {0};
 
@@ -196,11 +222,55 @@ static int redeem(const struct provider *p, const struct oidc_callback *callback
     return rc;
 }
 
+static bool fits_header(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        if ((uint8_t)text.base[i] < ' ' || (uint8_t)text.base[i] > '~') {
+            return false;
+        }
+    }
+    return text.len > 0;
+}
+
+static int read_userinfo(const struct provider *p, struct slice access_token,
+                         struct oidc_person *person)
+{
+    static const char prefix[] = "Authorization: Bearer ";
+    struct fetch f = {.what = "UserInfo endpoint", .url = p->userinfo_url};
+    struct bytes header = {0};
+
+    if (!fits_header(access_token)) {
+        return problem_set(p->problem, PROBLEM_IDENTITY_PROVIDER,
+                           "Its token endpoint returned no valid access token for UserInfo.");
+    }
+    bytes_append(&header, prefix, strlen(prefix));
+    bytes_append(&header, access_token.base, access_token.len);
+    bytes_append_u8(&header, '\0');
+    f.headers = slice_of_bytes(&header);
+    int rc = request(p, f, &person->userinfo);
+
+    bytes_release(&header);
+    person->claims = person->userinfo.json.root;
+    /* OpenID Connect Core 5.3.2. */
+    if (rc == 0 &&
+        !slice_equal(value_text(value_get(person->claims, "sub")), person->token.subject)) {
+        return problem_set(p->problem, PROBLEM_SIGN_ON_REFUSED,
+                           "The UserInfo response has another subject than the ID token.");
+    }
+    return rc;
+}
+
+void oidc_person_release(struct oidc_person *person)
+{
+    id_token_release(&person->token);
+    response_release(&person->userinfo);
+}
+
 int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, uint64_t deadline_us,
-                struct id_token *token, struct problem *problem)
+                struct oidc_person *person, struct problem *problem)
 {
     struct provider p = {s, deadline_us, .problem = problem};
-    struct response tokens = {0}, keys = {0};
+    struct oidc_response tokens = {0}, keys = {0};
     char nonce[DIGEST_SIZE];
     int rc = -1;
 
@@ -209,10 +279,14 @@ int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, ui
         request(&p, (struct fetch){.what = "key set", .url = p.keys_url}, &keys) == 0) {
         const struct id_token_expected expected = {s->issuer, s->client_id,
                                                    digest("nonce:", callback->verifier, nonce),
-                                                   time_now_ms() / 1000};
+                                                   time_now_ms() / 1000, s->trusted_audiences};
 
         rc = id_token_verify(value_text(value_get(tokens.json.root, "id_token")),
-                             slice_of_bytes(&keys.body), &expected, token, problem);
+                             slice_of_bytes(&keys.body), &expected, &person->token, problem);
+        person->claims = person->token.claims.root;
+    }
+    if (rc == 0 && s->userinfo) {
+        rc = read_userinfo(&p, value_text(value_get(tokens.json.root, "access_token")), person);
     }
     response_release(&tokens);
     response_release(&keys);

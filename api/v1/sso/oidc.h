@@ -24,8 +24,20 @@ struct oidc_callback {
     uint64_t started_ms; /* set by oidc_finish */
 };
 
-/* Redeems the code for a verified token. *token starts as zero, and the caller releases it. */
+/* Owns its data. */
+struct oidc_person {
+    struct id_token token;
+    const struct value *claims; /* those of UserInfo if the settings say so, else the token's */
+    struct oidc_response {
+        struct bytes body;
+        struct tree json; /* without a root if the body is no JSON object */
+    } userinfo;
+};
+
+void oidc_person_release(struct oidc_person *person);
+
+/* Redeems the code for verified claims. *person starts as zero, and the caller releases it. */
 int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, uint64_t deadline_us,
-                struct id_token *token, struct problem *problem);
+                struct oidc_person *person, struct problem *problem);
 
 #endif

@@ -8,6 +8,7 @@
 #include "api/codec/body.h"
 #include "api/request/fields.h"
 #include "api/v1/sso/fetch.h"
+#include "api/v1/sso/groups.h"
 #include "api/v1/staff/key_rights.h"
 #include "statemachine/base/private_file.h"
 
@@ -25,6 +26,7 @@ static const struct {
     {{"ca_file", FIELD_SKIP, AT(ca_file), false}, NULL},
     {{"scope", FIELD_SKIP, AT(scope), false}, "openid profile"},
     {{"groups_claim", FIELD_SKIP, AT(groups_claim), false}, "groups"},
+    {{"prompt", FIELD_SKIP, AT(prompt), false}, "login"},
 };
 
 enum { TEXTS = sizeof texts / sizeof *texts };
@@ -36,15 +38,17 @@ static char **text_of(struct sso_settings *s, size_t i)
 
 static int read_fields(struct sso_settings *s, struct problem *problem)
 {
-    struct field fields[TEXTS + 2] = {
+    struct field fields[TEXTS + 4] = {
         [TEXTS] = {"session_s", FIELD_TTL, AT(session_s), false},
         {"groups", FIELD_SKIP, 0, true},
+        {"userinfo", FIELD_BOOL, AT(userinfo), false},
+        {"trusted_audiences", FIELD_LIST, AT(trusted_audiences), false},
     };
 
     for (size_t i = 0; i < TEXTS; i++) {
         fields[i] = texts[i].field;
     }
-    if (fields_read(s->tree.root, fields, TEXTS + 2, s, problem) != 0) {
+    if (fields_read(s->tree.root, fields, TEXTS + 4, s, problem) != 0) {
         return -1;
     }
     for (size_t i = 0; i < TEXTS; i++) {
@@ -131,6 +135,11 @@ int sso_settings_parse(struct slice text, struct sso_settings *s, struct fault *
     if (s->session_s > SESSION_S_MAX) {
         return fault_set(fault, "session_s: expected at most %d", SESSION_S_MAX);
     }
+    for (const struct value *a = value_first(s->trusted_audiences); a != NULL; a = a->next) {
+        if (value_text(a).len == 0) {
+            return fault_set(fault, "trusted_audiences: expected a list of strings");
+        }
+    }
     s->groups = value_get(s->tree.root, "groups");
     return check_groups(s->groups, fault);
 }
@@ -189,17 +198,6 @@ void sso_settings_release(struct sso_settings *s)
     wipe(&s->text);
 }
 
-static bool is_member(const struct value *groups, struct slice name)
-{
-    for (const struct value *g = value_first(groups); g != NULL; g = g->next) {
-        if (value_is(groups, VALUE_LIST) && value_is(g, VALUE_TEXT) &&
-            slice_equal(value_text(g), name)) {
-            return true;
-        }
-    }
-    return value_is(groups, VALUE_TEXT) && slice_equal(value_text(groups), name);
-}
-
 static bool is_greater(struct decimal a, struct decimal b)
 {
     wide_sum left = a.digits, right = b.digits;
@@ -224,16 +222,18 @@ static int raise_allowance(struct rights *r, const struct allowance *to)
     return rights_allow(r, slice_of(to->currency), to->amount);
 }
 
-int sso_settings_grant(const struct sso_settings *s, const struct value *groups, enum role *role,
+int sso_settings_grant(const struct sso_settings *s, const struct value *claims, enum role *role,
                        struct rights *rights, struct problem *problem)
 {
+    const struct value *groups = groups_find(claims, slice_of(s->groups_claim));
+
     *role = ROLE_NONE;
     *rights = (struct rights){0};
     for (const struct value *g = value_first(s->groups); g != NULL; g = g->next) {
         struct rights granted = {0};
         enum role its_role = ROLE_NONE;
 
-        if (!is_member(groups, g->key) || read_group(g, &its_role, &granted, problem) != 0) {
+        if (!groups_include(groups, g->key) || read_group(g, &its_role, &granted, problem) != 0) {
             continue;
         }
         if (*role != ROLE_NONE && *role != its_role) {
@@ -254,7 +254,6 @@ int sso_settings_grant(const struct sso_settings *s, const struct value *groups,
     }
     return *role != ROLE_NONE
                ? 0
-               : problem_set(problem, PROBLEM_SIGN_ON_REFUSED,
-                             "The ID token's claim %s names no group that has access to Florin.",
-                             s->groups_claim);
+               : groups_explain(claims, s->groups_claim,
+                                s->userinfo ? "UserInfo response" : "ID token", problem);
 }

@@ -13,6 +13,9 @@ struct sso_settings {
     char *issuer, *client_id, *client_secret;
     char *ca_file; /* NULL: the system's certificate authorities */
     char *scope, *groups_claim;
+    char *prompt;                          /* for the sign-on after a sign-out */
+    bool userinfo;                         /* the groups come from there, not from the ID token */
+    const struct value *trusted_audiences; /* a list of texts, or NULL */
     uint32_t session_s;
     const struct value *groups; /* a map from a group's name to what it grants */
 
@@ -27,9 +30,9 @@ int sso_settings_parse(struct slice text, struct sso_settings *s, struct fault *
 void sso_settings_release(struct sso_settings *s);
 
 /* What a person's groups grant together: every scope of any, and the highest allowance in each
- * currency. `groups` is a list of names, one name, or NULL. Returns 0, or -1 and the problem if
+ * currency. `claims` has them as groups_claim. Returns 0, or -1 and the problem if
  * they give no role or more than one. */
-int sso_settings_grant(const struct sso_settings *s, const struct value *groups, enum role *role,
+int sso_settings_grant(const struct sso_settings *s, const struct value *claims, enum role *role,
                        struct rights *rights, struct problem *problem);
 
 #endif

@@ -174,6 +174,26 @@ static void add_word(struct cli_invocation *out, char *word)
     out->words[out->n_words++] = word;
 }
 
+/* An identity provider chooses a SUBJECT, which may start with a hyphen. So the last argument of
+ * such a command is an option only if it names one. */
+static void take_subject(const struct option_table *t, int argc, char **argv,
+                         struct cli_invocation *out)
+{
+    const struct ctl_command *c = out->command;
+
+    if (c == NULL || strcmp(c->usage, "PRINCIPAL ROLE SUBJECT") != 0 || optind >= argc ||
+        out->n_words != out->n_name_words + c->max_args - 1) {
+        return;
+    }
+    const char *word = argv[optind];
+    char name[CTL_OPTION_NAME_MAX];
+
+    snprintf(name, sizeof name, "%.*s", (int)strcspn(word, "="), word);
+    if (strcmp(word, "-h") != 0 && (strncmp(name, "--", 2) != 0 || lookup(t, name + 2) == NULL)) {
+        add_word(out, argv[optind++]);
+    }
+}
+
 int cli_parse(struct ctl *ctl, int argc, char **argv, struct cli_invocation *out)
 {
     struct option_table table;
@@ -195,6 +215,7 @@ int cli_parse(struct ctl *ctl, int argc, char **argv, struct cli_invocation *out
         } else { /* getopt has named the option */
             rc = out->command != NULL ? cli_usage_error(out->command) : CTL_USAGE;
         }
+        take_subject(&table, argc, argv, out);
     }
     while (optind < argc) {
         add_word(out, argv[optind++]);

@@ -24,12 +24,32 @@ static bool copy_parameter(struct slice address, const char *name, json_t *body)
     return false;
 }
 
+/* For an address without a code. */
+static int explain(char *line)
+{
+    for (char *plus; (plus = strchr(line, '+')) != NULL;) {
+        *plus = ' ';
+    }
+    struct slice address = slice_trimmed(slice_of(line));
+    json_t *found = json_object();
+    bool declined = copy_parameter(address, "error", found);
+    bool described = copy_parameter(address, "error_description", found);
+    int rc = declined ? ctl_fail(CTL_REFUSED, "the identity provider did not sign you on (%s)%s%s",
+                                 ctl_text(found, "error"), described ? ": " : "",
+                                 described ? ctl_text(found, "error_description") : "")
+                      : ctl_fail(CTL_USAGE,
+                                 "expected an address with a code and a state; sign on again");
+
+    json_decref(found);
+    return rc;
+}
+
 static int finish(struct ctl *ctl, const char *redirect_uri, const json_t *started)
 {
     json_t *body = json_pack("{ssss}", "redirect_uri", redirect_uri, "verifier",
                              ctl_text(started, "verifier"));
     struct ctl_reply reply = {0};
-    char line[ADDRESS_MAX];
+    char line[ADDRESS_MAX] = "";
 
     (void)fprintf(stderr,
                   "Open this in a browser and log in:\n\n%s\n\nThen paste the address that the "
@@ -39,7 +59,7 @@ static int finish(struct ctl *ctl, const char *redirect_uri, const json_t *start
 
     if (!copy_parameter(address, "code", body) || !copy_parameter(address, "state", body)) {
         json_decref(body);
-        return ctl_fail(CTL_USAGE, "expected an address with a code and a state; sign on again");
+        return explain(line);
     }
     int rc = ctl_call(ctl, "/v1/sso/finish", body, &reply);
 
@@ -89,7 +109,7 @@ static int link_subject(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_sign_on_commands[] = {
     {"key link", "PRINCIPAL ROLE SUBJECT", 3, 3, CTL_OPERATOR, link_subject,
      "Let the person whom the identity provider calls SUBJECT sign on as PRINCIPAL. ROLE is "
-     "platform, operator or auditor."},
+     "platform, operator or auditor. SUBJECT may start with a hyphen."},
     {"sign-on", "REDIRECT_URI", 1, 1, CTL_NOBODY, sign_on,
      "Sign on through the identity provider, and print a credential for FLORIN_KEY. REDIRECT_URI "
      "is registered there and is not the console's, such as http://127.0.0.1/florinctl."},

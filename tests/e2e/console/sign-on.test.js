@@ -131,7 +131,7 @@ test('the sign-in page explains a refusal and the end of a session', async (t) =
   await see(page, 'did not start in this tab');
   await page.goto(link);
   await idp.signOnInBrowser(page, 'cancel');
-  await see(page, 'did not sign you on (access_denied)');
+  await see(page, 'did not sign you on (access_denied). Not assigned');
   await idp.signOnInBrowser(page, 'stranger');
   await see(page, 'names no group');
   await idp.signOnInBrowser(page, 'anna');

@@ -80,9 +80,11 @@ test('groups add their scopes, give the highest allowance, and must agree on one
 
   for (const [groups, detail] of [
     [['finance', 'ops'], /two roles, platform and operator/],
-    [['canteen'], /names no group/],
-    [undefined, /names no group/],
-    [{ finance: 'finance' }, /names no group/],
+    [['canteen', '/finance'], /names no group that has access to Florin. It has: canteen, \/finance\./],
+    [undefined, /ID token has no claim groups/],
+    [[], /names no group: it is empty/],
+    [{ finance: 'finance' }, /not a list of names/],
+    [{ finance: {} }, /not a list of names/],
     [['ops'], /role operator, but fred has another/],
   ]) {
     idp.people.fred = groups;
@@ -192,6 +194,8 @@ test('florinctl signs on and out', async () => {
   const [florinctl, env] = [`${BUILD}/florinctl`, { FLORIN_ENDPOINTS: otherUrl }];
   const args = ['sign-on', 'http://127.0.0.1/console/'];
   assert.match((await run(florinctl, args, { env, input: 'x?code=\n' })).stderr, /code and a state/);
+  const input = 'x?state=s&error=access_denied&error_description=Not+assigned%21\n';
+  assert.match((await run(florinctl, args, { env, input })).stderr, /\(access_denied\): Not assigned!/);
   const child = spawn(florinctl, args, { env });
   const [prompt] = await once(child.stderr, 'data');
   const { code, state } = await idp.authorize({ url: /http\S+/.exec(prompt)[0] }, 'anna');
@@ -256,6 +260,76 @@ test('a token with a wrong claim, algorithm or signature is rejected', async () 
   }
   reissue({ claims: { aud: ['florin'], exp: now + 600.5 } });
   await idp.signOn(url, 'anna');
+});
+
+test('the claims of well-known providers sign on, by settings', async () => {
+  const zitadel = 'urn:zitadel:iam:org:project:roles';
+  for (const [groups_claim, claims, more] of [
+    ['realm_access.roles', { realm_access: { roles: ['offline_access', 'support'] } }],
+    ['resource_access.florin.example.roles', { resource_access: { florin: {}, 'florin.example': { roles: ['support'] } } }],
+    ['https://example.com/roles', { 'https://example.com/roles': ['support'] }],
+    ['cognito:groups', { 'cognito:groups': ['support'] }],
+    ['hd', { hd: 'support' }],
+    [zitadel, { [zitadel]: { support: { 1: 'example.com' } }, aud: ['project', 'florin'], azp: 'florin' },
+      { trusted_audiences: ['project'] }],
+  ]) {
+    idp.configure({ groups_claim, ...more });
+    reissue({ claims: { groups: ['ops'], ...claims } });
+    assert.deepEqual((await idp.signOn(url, 'anna')).scopes, ['read', 'players'], groups_claim);
+  }
+  assert.equal((await start()).body.prompt, 'login');
+  idp.configure({ prompt: 'select_account' });
+  assert.equal((await start()).body.prompt, 'select_account');
+});
+
+test('a further audience must be trusted, and group overage is named', async () => {
+  idp.configure({ trusted_audiences: ['project'] });
+  for (const [claims, detail] of [
+    [{ aud: ['florin', 'project', 'shop'], azp: 'florin' }, /audience too, shop\. .* trusted_audiences/],
+    [{ aud: ['florin', 'project'] }, /no azp/],
+    [{ aud: ['florin', 'project'], azp: 'project' }, /another audience/],
+    [{ aud: ['project'], azp: 'florin' }, /another audience/],
+    [{ groups: undefined, _claim_names: { groups: 'src1' } }, /overage/],
+    [{ groups: undefined, hasgroups: true }, /overage/],
+  ]) {
+    reissue({ claims });
+    assertRefused(await idp.attempt(url, 'anna'), detail);
+  }
+});
+
+test('with userinfo, the groups come from there, and only for the same subject', async () => {
+  reissue({ claims: { groups: undefined } });
+  assertRefused(await idp.attempt(url, 'anna'), /ID token has no claim groups.* userinfo/);
+  idp.configure({ userinfo: true });
+  assert.deepEqual((await idp.signOn(url, 'anna')).scopes, ['read', 'players']);
+  for (const [response, detail, code] of [
+    [{ body: { sub: 'id-eve', groups: ['support'] } }, /another subject/],
+    [{ body: { sub: 'id-anna' } }, /UserInfo response has no claim groups/],
+    [{ status: 401, body: { error: 'invalid_token', error_description: 'Bad token xyz' } },
+      /401 \(invalid_token\)\. It refused the access token\. [^x]*$/, 'identity_provider_error'],
+  ]) {
+    idp.rewrite = (ctx) => ctx.path === '/me' && Object.assign(ctx, response);
+    assertRefused(await idp.attempt(url, 'anna'), detail, code);
+  }
+});
+
+test('the provider’s own error is named', async () => {
+  for (const [status, error, detail] of [
+    [401, 'unauthorized_client', /401 \(unauthorized_client\)\. .* client_secret/],
+    [401, 'access_denied', /401 \(access_denied\)\. .* client_secret/],
+    [400, 'invalid_request', /400 \(invalid_request\)\. In its own words$/],
+  ]) {
+    const body = { error, error_description: 'In its own words' };
+    idp.rewrite = (ctx) => ctx.path === '/token' && Object.assign(ctx, { status, body });
+    assertRefused(await idp.attempt(url, 'anna'), detail, 'identity_provider_error');
+  }
+});
+
+test('key link takes a subject that starts with a hyphen', async () => {
+  for (const [n, args] of [['-hT3_x', '--json'], ['--json', '--Qx9'], ['--json', '--', '--json']].entries()) {
+    const linked = JSON.parse(await home.ctlOk('key', 'link', `hyphen-${n}`, 'auditor', ...args));
+    assert.equal(linked.subject, ['-hT3_x', '--Qx9', '--json'][n]);
+  }
 });
 
 test('the provider rotates its keys, and a retired one is rejected', async () => {
@@ -329,6 +403,7 @@ test('florind --check rejects an unsafe or mistaken sso_file', async () => {
     [{ issuer: 'http://127.0.0.1@id.invalid' }, /https/],
     [{ group: {} }, /group/],
     [{ session_s: 90000 }, /session_s/],
+    [{ trusted_audiences: [290] }, /trusted_audiences/],
     [{ groups: { all: { role: 'platform' } } }, /group all: .*with scopes/],
     [{ groups: { all: { role: 'provider' } } }, /group all/],
   ]) {

@@ -170,7 +170,7 @@ async function logIn(provider, ctx) {
   const grant = new provider.Grant({ accountId, clientId: 'florin' });
   grant.addOIDCScope('openid profile');
   const result = ctx.query.login === 'cancel'
-    ? { error: 'access_denied' }
+    ? { error: 'access_denied', error_description: 'Not assigned' }
     : { login: { accountId }, consent: { grantId: await grant.save() } };
   ctx.status = 303;
   ctx.redirect(await provider.interactionResult(ctx.req, ctx.res, result));
