@@ -1,9 +1,7 @@
 /* Adyen's standard payment webhooks. See docs/integrating/dialects/adyen.md. */
-#include <inttypes.h>
-#include <stdio.h>
-
 #include "api/codec/body.h"
 #include "api/dialect/dialect.h"
+#include "api/dialect/game_list.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
 
 enum { OPTION_LIVEMODE };
@@ -14,9 +12,9 @@ enum field { PSP, ORIGINAL, MERCHANT, REFERENCE, VALUE, CURRENCY, CODE, SUCCESS,
 
 struct notification {
     struct slice fields[FIELDS], signature;
-    int64_t value;
+    int64_t value;       /* -1 if it is absent or no integer */
     bool is_resubmitted; /* from the unsigned `reason`, so it may only hold an event back */
-    char value_text[sizeof "-9223372036854775808"];
+    char digits[FIELDS][24];
 };
 
 static const struct translation {
@@ -60,15 +58,28 @@ static const struct translation *translation_of(struct slice code)
     return t;
 }
 
-/* The values are joined by colons without escaping, so only one of them may contain any. */
-static struct slice read_signed(struct call *call, const struct value *object, const char *name)
+/* The signature covers a value's text, whatever its JSON type. */
+static void read_signed(struct notification *n, enum field field, const struct value *object,
+                        const char *name)
 {
-    struct slice text = call_text(call, object, name, OPTIONAL);
+    const struct value *value = value_get(object, name);
 
-    if (text.len > 0 && memchr(text.base, ':', text.len) != NULL) {
-        call_expect(call, name, "text without a colon");
+    n->fields[field] = value_is(value, VALUE_BOOL) ? slice_of(value->boolean ? "true" : "false")
+                                                   : value_as_text(value, n->digits[field]);
+}
+
+/* The values are joined by colons without escaping. If any but the reference has one, the same
+ * signature fits other values too. */
+static bool is_ambiguous(const struct notification *n)
+{
+    for (enum field i = 0; i < FIELDS; i++) {
+        struct slice text = n->fields[i];
+
+        if (i != REFERENCE && text.len > 0 && memchr(text.base, ':', text.len) != NULL) {
+            return true;
+        }
     }
-    return text;
+    return false;
 }
 
 /* Adyen submits a refund again after a technical failure, perhaps under the same reference. */
@@ -88,23 +99,26 @@ static void read_notification(struct call *call, struct notification *n)
     }
     const struct value *item =
         call_field(call, items, "NotificationRequestItem", VALUE_MAP, REQUIRED);
-    const struct value *amount = call_field(call, item, "amount", VALUE_MAP, OPTIONAL);
-    const struct value *value = call_field(call, amount, "value", VALUE_INTEGER, OPTIONAL);
+    const struct value *amount = value_get(item, "amount"), *value = value_get(amount, "value");
 
-    *n = (struct notification){.value = value != NULL ? value->integer : 0};
-    if (value != NULL) {
-        snprintf(n->value_text, sizeof n->value_text, "%" PRId64, n->value);
-    }
-    n->fields[PSP] = read_signed(call, item, "pspReference");
-    n->fields[ORIGINAL] = read_signed(call, item, "originalReference");
-    n->fields[MERCHANT] = read_signed(call, item, "merchantAccountCode");
-    n->fields[REFERENCE] = call_text(call, item, "merchantReference", OPTIONAL);
-    n->fields[VALUE] = slice_of(n->value_text);
-    n->fields[CURRENCY] = read_signed(call, amount, "currency");
-    n->fields[CODE] = read_signed(call, item, "eventCode");
-    n->fields[SUCCESS] = read_signed(call, item, "success");
+    *n = (struct notification){.value = value_is(value, VALUE_INTEGER) ? value->integer : -1};
+    read_signed(n, PSP, item, "pspReference");
+    read_signed(n, ORIGINAL, item, "originalReference");
+    read_signed(n, MERCHANT, item, "merchantAccountCode");
+    read_signed(n, REFERENCE, item, "merchantReference");
+    read_signed(n, VALUE, amount, "value");
+    read_signed(n, CURRENCY, amount, "currency");
+    read_signed(n, CODE, item, "eventCode");
+    read_signed(n, SUCCESS, item, "success");
     n->is_resubmitted = is_resubmission(value_text(value_get(item, "reason")));
     n->signature = value_text(value_get(value_get(item, "additionalData"), "hmacSignature"));
+}
+
+/* Adyen's newer webhooks, such as a notice of change, have a `type` and no items. None is booked.
+ */
+static bool has_newer_form(const struct value *body)
+{
+    return value_get(body, "notificationItems") == NULL && value_get(body, "type") != NULL;
 }
 
 static bool authenticate(struct call *call, const struct dialect_key *key)
@@ -112,6 +126,10 @@ static bool authenticate(struct call *call, const struct dialect_key *key)
     struct slice parts[2 * FIELDS];
     struct notification n;
 
+    if (has_newer_form(call_body(call))) {
+        return dialect_key_hmac_is(key, &call->x->body, 1,
+                                   slice_of(exchange_header(call->x, "HmacSignature")));
+    }
     read_notification(call, &n);
     for (size_t i = 0; i < FIELDS; i++) {
         parts[2 * i] = n.fields[i];
@@ -129,19 +147,21 @@ static uint8_t currency_decimals(const char *code)
     return strstr("BHD IQD JOD KWD LYD OMR TND", code) != NULL ? 3 : 2;
 }
 
+static bool has_money(const struct notification *n)
+{
+    char code[CURRENCY_LEN + 1] = "";
+
+    if (n->fields[CURRENCY].len == CURRENCY_LEN) {
+        memcpy(code, n->fields[CURRENCY].base, CURRENCY_LEN);
+    }
+    return n->value > 0 && strspn(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == CURRENCY_LEN &&
+           strstr("BYR GHC MRO", code) == NULL; /* obsolete, so their decimals are in doubt */
+}
+
 /* The amount has no trailing zeros, so it fits every scale at which it is exact. */
 static void set_money(struct call *call, const struct notification *n)
 {
-    struct slice currency = n->fields[CURRENCY];
-    char *code = call->storage.currency;
-
-    if (currency.len == CURRENCY_LEN) {
-        memcpy(code, currency.base, CURRENCY_LEN);
-    }
-    if (strspn(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != CURRENCY_LEN ||
-        strstr("BYR GHC MRO", code) != NULL) {
-        call_expect(call, "currency", "the upper-case code of a currency that is in use");
-    }
+    char *code = memcpy(call->storage.currency, n->fields[CURRENCY].base, CURRENCY_LEN);
     struct decimal amount = {n->value, currency_decimals(code)};
 
     for (; amount.after_point > 0 && amount.digits % 10 == 0; amount.after_point--) {
@@ -159,6 +179,7 @@ static struct slice player_of(struct slice reference)
     return reference;
 }
 
+/* An event that cannot be booked as it stands becomes a notice for staff. */
 static void translate_follow_up(struct call *call, const struct notification *n,
                                 struct translation t)
 {
@@ -170,7 +191,7 @@ static void translate_follow_up(struct call *call, const struct notification *n,
     } else if (t.flags & PAYMENT_OF_DISPUTE) {
         original = id;
     }
-    if (original.len == 0 || n->value == 0 || (t.event == PAYMENT_REFUNDED && n->is_resubmitted)) {
+    if (original.len == 0 || !has_money(n) || (t.event == PAYMENT_REFUNDED && n->is_resubmitted)) {
         t = (struct translation){t.code, .event = PAYMENT_NOTICE};
         original = n->fields[ORIGINAL];
     }
@@ -191,33 +212,46 @@ static bool is_true(struct call *call, const char *name, struct slice text)
     return slice_is(text, "true");
 }
 
+static void translate(struct call *call, const struct notification *n, const struct translation *t)
+{
+    if (t->event != PAYMENT_RECEIVED || n->value < 0 || (n->value > 0 && !has_money(n))) {
+        translate_follow_up(call, n, *t);
+    } else if (n->value > 0) { /* zero only verifies a card */
+        call_payment(call, PAYMENT_RECEIVED, n->fields[PSP], slice_of(""));
+        call_payment_flags(call, PAYMENT_KEEP);
+        call->command.player = foreign_id(player_of(n->fields[REFERENCE]), call->storage.player);
+    }
+    if (has_money(n)) {
+        set_money(call, n);
+    }
+}
+
+/* An error holds up Adyen's queue, so an event that books nothing gets none. */
 static void parse_event(struct call *call, const struct value *body)
 {
     struct notification n;
 
-    read_notification(call, &n);
-    const struct translation *t = translation_of(n.fields[CODE]);
-    bool live = is_true(call, "live", call_text(call, body, "live", REQUIRED));
-
-    if (t->code == NULL || (!live && call_option(call, OPTION_LIVEMODE)) ||
-        !is_true(call, "success", n.fields[SUCCESS])) {
+    if (has_newer_form(body)) {
         return;
     }
-    if (!slice_equal(n.fields[MERCHANT], call->settings->merchant_id)) {
+    read_notification(call, &n);
+    const struct translation *t = translation_of(n.fields[CODE]);
+
+    if (t->code == NULL || !is_true(call, "success", n.fields[SUCCESS])) {
+        return;
+    }
+    if (!is_true(call, "live", call_text(call, body, "live", REQUIRED)) &&
+        call_option(call, OPTION_LIVEMODE)) {
+        return;
+    }
+    if (is_ambiguous(&n)) {
+        call_expect(call, "signed values", "no colon, except in merchantReference");
+    } else if (!slice_equal(n.fields[MERCHANT], call->settings->merchant_id)) {
         call_expect(call, "merchantAccountCode", "this gateway's merchant_id");
     } else if (n.fields[PSP].len == 0) {
         call_expect(call, "pspReference", "text that is not empty");
-    } else if (n.value < 0 || n.fields[VALUE].len == 0) {
-        call_expect(call, "amount.value", "an integer that is not negative");
-    } else if (t->event != PAYMENT_RECEIVED) {
-        translate_follow_up(call, &n, *t);
-    } else if (n.value > 0) { /* zero only verifies a card */
-        call_payment(call, PAYMENT_RECEIVED, n.fields[PSP], slice_of(""));
-        call_payment_flags(call, PAYMENT_KEEP);
-        call->command.player = foreign_id(player_of(n.fields[REFERENCE]), call->storage.player);
-    }
-    if (n.value > 0) {
-        set_money(call, &n);
+    } else {
+        translate(call, &n, t);
     }
 }
 

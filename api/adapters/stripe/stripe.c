@@ -158,12 +158,26 @@ static void parse_refund(struct call *call, const struct value *refund, bool cre
     }
 }
 
+/* A thin event has the name of its snapshot event after "v1.", and no amounts. */
+static bool stands_for_booking(struct slice thin_type)
+{
+    slice_cut(&thin_type, '.');
+    if (slice_is(thin_type, "payment_intent.succeeded")) {
+        return true;
+    }
+    struct slice resource = slice_cut(&thin_type, '.');
+
+    return slice_is(resource, "refund") ||
+           (slice_is(resource, "charge") && slice_is(slice_cut(&thin_type, '.'), "dispute"));
+}
+
 static void parse_event(struct call *call, const struct value *event)
 {
     const struct value *object = value_get(value_get(event, "data"), "object");
     struct slice type = call_text(call, event, "type", REQUIRED);
 
-    if (slice_is(value_text(value_get(event, "object")), "v2.core.event")) {
+    if (slice_is(value_text(value_get(event, "object")), "v2.core.event") &&
+        stands_for_booking(type)) {
         call_expect(call, "object", "a snapshot event; thin events carry no amounts");
     }
     if (!call_flag(call, event, "livemode") && call_option(call, OPTION_LIVEMODE)) {

@@ -134,9 +134,28 @@ test("amounts follow Adyen's table, and a payment waits for its currency", async
   await c.deliver(payment('odd', 'CLP', 1250, 'CLP'));
   assert.deepEqual(await causes(c), ['payment odd bad_amount']);
   await dismiss((await c.kept())[0].id);
-  for (const code of ['BYR', 'eur', 'EURO', 'E F']) {
-    assert.equal(await c.adyen.deliver(payment('bad', 'CLP', 100, code)), 400, code);
-  }
+});
+
+test('an authentic event without a usable amount is kept for staff', async () => {
+  const c = await open();
+  await c.deliver(payment('P', c.player, 100_00));
+  const amounts = [undefined, { currency: 'EUR' }, { value: 1_00 }, ...[-1, 1.5, '100'].map((value) => ({ value, currency: 'EUR' })),
+    ...['BYR', 'eur', 'EURO', 'E F'].map((currency) => ({ value: 1_00, currency }))];
+  const events = amounts.flatMap((amount, n) => [
+    { ...event('CANCELLATION', `C${n}`, 'P'), amount }, { ...payment(`A${n}`, c.player), amount }]);
+  await c.deliver(...events, ...events);
+  assert.deepEqual((await c.kept()).map((kept) => [kept.transaction, kept.event, kept.cause]),
+    events.map(({ pspReference, eventCode }) => [pspReference, eventCode, 'needs_review']));
+  assert.equal(await c.net(c.player), 100);
+  for (const { id } of await c.kept()) assert.equal((await dismiss(id)).status, 200);
+});
+
+test('a notice of change is acknowledged if its body is signed', async () => {
+  const c = await open();
+  const body = JSON.stringify({ type: 'ach.notificationOfChange', environment: 'live', data: { pspReference: 'P' } });
+  const status = async (headers) => (await c.adyen.attempt('webhook', body, headers)).status;
+  assert.equal(await status({ hmacsignature: c.adyen.signBody(body) }), 200);
+  assert.deepEqual([await status(), await status({ hmacsignature: c.adyen.signBody(`${body} `) })], [401, 401]);
 });
 
 test('failures, test events and other event codes book nothing', async () => {
@@ -145,6 +164,9 @@ test('failures, test events and other event codes book nothing', async () => {
   for (const each of [
     { ...paid, success: 'false' }, { ...paid, live: 'false' }, payment('P', c.player, 0),
     event('REPORT_AVAILABLE', 'settlement_detail_report_batch_1.csv', undefined, 0),
+    event('REPORT_AVAILABLE', 'payments_2026-01-31_23:59:59.csv', undefined, 0),
+    { ...event('RECURRING_CONTRACT', 'a:b', 'c:d'), amount: undefined, merchantAccountCode: 'Other', success: true, live: null },
+    { ...paid, pspReference: 'P:1', success: 'false' },
     event('NOTIFICATION_OF_CHARGEBACK', 'D', 'P', 100_00),
   ]) {
     assert.equal((await c.adyen.post('webhook', each)).body.ignored, true);
@@ -170,8 +192,7 @@ test('each signed value is checked, and a malformed request books nothing', asyn
   }
   for (const change of [
     { pspReference: 'P:1' }, { pspReference: '' }, { merchantAccountCode: 'Other' },
-    { success: true }, { amount: { value: -1, currency: 'EUR' } },
-    { amount: { value: 1.5, currency: 'EUR' } },
+    { success: 'yes' }, { originalReference: ':' },
   ]) {
     assert.equal(await status(c.adyen.item({ ...paid, ...change })), 400, JSON.stringify(change));
   }

@@ -182,6 +182,7 @@ test('signatures and bad events', async () => {
   for (const change of [{ secret: 'whsec_other' }, { clockOffsetS: -302 }]) {
     assert.equal(await Object.assign(new Stripe(cluster), stripe, change).deliver(paid), 400);
   }
+  assert.equal(await stripe.deliver({ object: 'v2.core.event', type: 'v2.core.event_destination.ping' }), 200);
   const thin = { object: 'v2.core.event', type: 'v1.payment_intent.succeeded' };
   for (const bad of ['{', thin, ...['1', 1.5, -1].map((n) => payment('pi_f', w.player, n))]) {
     assert.equal(await stripe.deliver(bad), 400);

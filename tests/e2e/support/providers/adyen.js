@@ -19,8 +19,13 @@ export class Adyen extends Client {
   /** The signed NotificationRequestItem. */
   item(event) {
     const item = { merchantAccountCode: this.merchantId, ...event };
-    const hmacSignature = new HmacValidator().calculateHmac(item, this.secret);
+    const hmacSignature = new HmacValidator().calculateHmac({ ...item, amount: item.amount ?? {} }, this.secret);
     return { ...item, additionalData: { hmacSignature } };
+  }
+
+  /** The header of a webhook that has no items. */
+  signBody(body) {
+    return new HmacValidator().calculateHmac(body, this.secret);
   }
 
   encode({ live = 'true', ...event }) {
