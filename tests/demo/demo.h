@@ -10,8 +10,18 @@
 #define CURRENCY "EUR"
 #define MAX_WIN  (1000 * PROVIDER_UNIT)
 
-/* Each provider, and the gateway, is named after its dialect. */
-enum partner { HUB88, EVOLUTION, SLOTEGRATOR, BEEXAR, STRIPE, PARTNERS, PROVIDERS = STRIPE };
+/* Each provider, and each gateway, is named after its dialect. */
+enum partner {
+    HUB88,
+    EVOLUTION,
+    SLOTEGRATOR,
+    BEEXAR,
+    QTECH,
+    STRIPE,
+    ADYEN,
+    PARTNERS,
+    PROVIDERS = STRIPE
+};
 
 /* The first REGULARS play all the time. The others each have one incident. */
 enum { REGULARS = 40, PLAYERS = REGULARS + 11 };

@@ -80,14 +80,20 @@ bool demo_send(struct demo *d, enum partner from, struct provider_call call)
     return accepted;
 }
 
-struct provider_text demo_deposit(struct demo *d, const char *player, int64_t amount)
+static struct provider_text deposit_at(struct demo *d, enum partner gateway, const char *player,
+                                       int64_t amount)
 {
-    struct provider_text id = demo_id("pi_");
+    struct provider_text id = demo_id(gateway == STRIPE ? "pi_" : "PSP");
 
-    demo_send(d, STRIPE,
+    demo_send(d, gateway,
               (struct provider_call){PROVIDER_PAYMENT, player, CURRENCY, .id = id.text,
                                      .amount = amount});
     return id;
+}
+
+struct provider_text demo_deposit(struct demo *d, const char *player, int64_t amount)
+{
+    return deposit_at(d, STRIPE, player, amount);
 }
 
 struct provider_text demo_withdraw(struct demo *d, const char *player, int64_t amount)
@@ -136,7 +142,7 @@ void demo_play(struct demo *d, uint64_t seconds)
 
         if (player->token[0] != '\0') {
             if (arrives || one_in(100)) {
-                demo_deposit(d, player->id, 25 * player->usual_stake);
+                deposit_at(d, turn % 2 == 0 ? STRIPE : ADYEN, player->id, 25 * player->usual_stake);
             }
             play_round(d, player);
         }

@@ -1,6 +1,7 @@
-/* Creates the providers, the gateway, the players and their sessions. Safe to repeat. */
+/* Creates the providers, the gateways, the players and their sessions. Safe to repeat. */
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
+#include <sodium.h>
 #include <stdlib.h>
 
 #include "tests/demo/demo.h"
@@ -41,21 +42,29 @@ static json_t *new_key_pair(char *pem, int size)
     return json_string(public_pem);
 }
 
+static const char *merchant_of(enum partner p)
+{
+    return p == SLOTEGRATOR || p == ADYEN ? MERCHANT_ID : NULL;
+}
+
 /* Each run sets new credentials, so none has to be kept. */
 static json_t *new_settings(struct demo *d, enum partner p)
 {
     char *credential = d->partners[p].credential;
     json_t *dialect = json_pack("{ss si ss*}", "name", d->partners[p].name, "overlap_s", 0,
-                                "merchant_id", p == SLOTEGRATOR ? MERCHANT_ID : NULL);
+                                "merchant_id", merchant_of(p));
 
     if (p == HUB88) {
         json_object_set_new(dialect, "public_key",
                             new_key_pair(credential, sizeof d->partners[p].credential));
     } else {
-        snprintf(credential, sizeof d->partners[p].credential, "%s", provider_uuid().text);
+        uint8_t secret[32];
+
+        randombytes_buf(secret, sizeof secret);
+        sodium_bin2hex(credential, sizeof d->partners[p].credential, secret, sizeof secret);
         json_object_set_new(dialect, "secret", json_string(credential));
     }
-    if (p == STRIPE) {
+    if (p >= PROVIDERS) {
         return json_pack("{so}", "dialect", dialect);
     }
     return json_pack("{so s[{ss ss}]}", "dialect", dialect, "max_win", "currency", CURRENCY,
@@ -64,10 +73,11 @@ static json_t *new_settings(struct demo *d, enum partner p)
 
 static void add_partner(struct demo *d, enum partner p)
 {
-    static const char *const names[] = {"hub88", "evolution", "slotegrator", "beexar", "stripe"};
-    const char *collection = p == STRIPE ? "/v1/gateways" : "/v1/providers";
+    static const char *const names[] = {"hub88", "evolution", "slotegrator", "beexar",
+                                        "qtech", "stripe",    "adyen"};
+    const char *collection = p >= PROVIDERS ? "/v1/gateways" : "/v1/providers";
     const struct provider_config config = {names[p], d->partners[p].url, d->partners[p].credential,
-                                           p == SLOTEGRATOR ? MERCHANT_ID : NULL};
+                                           merchant_of(p)};
     struct ctl_reply reply = {0};
     struct fault fault;
     const char *url = "";
@@ -93,6 +103,7 @@ static void add_player(struct demo *d, unsigned n)
         [EVOLUTION] = {"roulette", "blackjack", "baccarat"},
         [SLOTEGRATOR] = {"keno", "scratch-card", "video-poker"},
         [BEEXAR] = {"dice", "crash", "plinko"},
+        [QTECH] = {"fishing", "mahjong", "sic-bo"},
     };
     static const char *const countries[] = {"DE", "FI", "IE", "MT", "NL"};
     static const int64_t stakes_in_cents[] = {20, 50, 100, 100, 200, 500, 1000};
@@ -101,7 +112,7 @@ static void add_player(struct demo *d, unsigned n)
     const char *token = "";
 
     snprintf(p->id, sizeof p->id, "player-%u", 1001 + n);
-    p->provider = n % PROVIDERS;
+    p->provider = n % (n < REGULARS ? PROVIDERS : QTECH);
     p->game = games[p->provider][n % 3];
     p->usual_stake = stakes_in_cents[n % 7] * PROVIDER_CENT;
     demo_staff(d, "POST", "/v1/players",
