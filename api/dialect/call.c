@@ -4,7 +4,10 @@
 #include <sodium.h>
 #include <stdio.h>
 
+#include "api/codec/time.h"
 #include "api/dialect/dialect.h"
+
+enum { ROTATION_DOUBT_MS = 24 * 3600 * 1000 };
 
 void call_init(struct call *call, struct exchange *x, const struct dialect *dialect,
                const struct dialect_settings *settings)
@@ -240,6 +243,14 @@ void call_take_result(struct call *call, struct slice payload)
 bool call_is_denied(const struct call *call)
 {
     return call->x->problem.status == 401 || call->x->problem.status == 403;
+}
+
+bool call_is_stranger(const struct call *call)
+{
+    uint64_t end_ms = call->settings->previous_until_ms, now_ms = time_now_ms();
+    uint64_t distance_ms = end_ms > now_ms ? end_ms - now_ms : now_ms - end_ms;
+
+    return call->x->problem.status == 401 && distance_ms > ROTATION_DOUBT_MS;
 }
 
 /* Whether a change of settings or funds can make the same win or rollback succeed. */

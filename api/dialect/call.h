@@ -156,6 +156,9 @@ void call_take_result(struct call *call, struct slice payload);
 bool call_is_retryable(struct call *call);
 /* True if the problem is a wrong credential, a barred address or a disabled provider. */
 bool call_is_denied(const struct call *call);
+/* True if the problem is a wrong credential that no recent rotation explains. Within a day of the
+ * end of the previous one, the request may repeat one that was applied under it. */
+bool call_is_stranger(const struct call *call);
 /* True if the problem is an unknown path or method. */
 bool call_has_no_route(const struct call *call);
 

@@ -185,8 +185,7 @@ static void render_list(struct call *call, struct writer *w)
 }
 
 /* A denied provider may be repeating a list that was applied, and Beexar does not roll back after a
- * final error. Either side may have changed the secret since, so the signature cannot rule that
- * out. */
+ * final error. */
 static bool may_repeat_bet(const struct call *call)
 {
     return call_is_denied(call) && call->route != NULL && call->route->parse == parse_betwin;
@@ -210,7 +209,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
         {"outcome_unknown", "504"},
         {NULL, "503"},
     };
-    bool retryable = call_is_retryable(call) || may_repeat_bet(call);
+    bool retryable = !call_is_stranger(call) && (call_is_retryable(call) || may_repeat_bet(call));
 
     writer_put_string(w, "code", retryable ? "internal" : "invalid_argument");
     writer_put_string(w, "msg", call_message(call));

@@ -200,7 +200,8 @@ static int reject(struct call *call, const struct problem *problem, struct write
 
     /* Evolution retries on any HTTP status but 200. A debit may repeat one that was applied, and
      * Evolution would not cancel it after a final error. */
-    if (call_is_denied(call) && (call_is_retryable(call) || is_debit)) {
+    if (call_is_denied(call) &&
+        (call_is_retryable(call) || (is_debit && !call_is_stranger(call)))) {
         write_status(call, w, status);
         return problem->status;
     }

@@ -142,12 +142,20 @@ static void step_denied(struct trial *t, const char *what, struct provider_call 
 {
     bool is_owed = call.action == PROVIDER_WIN || call.action == PROVIDER_ROLLBACK;
 
-    if ((is_owed && !t->list->always_rejects_credential) ||
-        (call.action == PROVIDER_BET && t->list->retries_denied_bet)) {
+    if (is_owed && !t->list->always_rejects_credential) {
         step_deferred(t, what, call);
-    } else {
-        step_rejected(t, what, call, t->list->bad_signature);
+        return;
     }
+    call.no_retry = t->list->defers_after_rotation && call.action != PROVIDER_BALANCE;
+    struct provider_result r = send_one(t, &call);
+
+    if (call.no_retry && r.outcome == PROVIDER_UNKNOWN) {
+        expect_outcome(t, what, &r, PROVIDER_UNKNOWN, "");
+    } else {
+        expect_outcome(t, what, &r, PROVIDER_REJECTED, t->list->bad_signature);
+    }
+    expect_ledger(t, what, 0);
+    expect_shown(t, what, &r, t->balance);
 }
 
 void step_unauthenticated(struct trial *t, struct provider_call call)

@@ -95,7 +95,8 @@ const struct protocol protocol_beexar = {
         {
             .suite = SUITE_GAMES,
             .bad_signature = "403",
-            .retries_denied_bet = true,
+            .always_rejects_credential = true,
+            .defers_after_rotation = true,
             .insufficient_funds = "100",
             .bet_after_rollback = "409",
             .repeat_balance = REPEAT_FIRST,

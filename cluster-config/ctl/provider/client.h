@@ -77,9 +77,9 @@ struct checklist {
     const char *expired_token;    /* NULL: the protocol has no token */
     const char *unknown_rollback; /* NULL: it succeeds */
     enum repeat_balance repeat_balance;
-    bool retries_denied_bet;        /* a final error would leave an earlier attempt uncancelled */
-    bool always_rejects_credential; /* a wrong one gets `bad_signature` on wins and rollbacks too */
-    unsigned signature_window_s;    /* 0: no time is signed */
+    bool always_rejects_credential; /* wins and rollbacks get `bad_signature` too */
+    bool defers_after_rotation; /* ... but for a day after a new secret, a transaction is retried */
+    unsigned signature_window_s; /* 0: no time is signed */
 };
 
 /* NULL for an unknown dialect. */

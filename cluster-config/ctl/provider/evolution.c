@@ -87,7 +87,7 @@ const struct protocol protocol_evolution = {
         {
             .suite = SUITE_GAMES,
             .bad_signature = "INVALID_TOKEN_ID",
-            .retries_denied_bet = true,
+            .defers_after_rotation = true,
             .insufficient_funds = "INSUFFICIENT_FUNDS",
             .bet_after_rollback = "FINAL_ERROR_ACTION_FAILED",
             .expired_token = "INVALID_SID",

@@ -24,7 +24,8 @@ void rules_dialect_change(struct state *s, const struct command *c, const struct
         *verdict = VERDICT_IDS_SCOPE_FIXED;
         return;
     }
-    dialect_settings_apply(&settings, &change, s->clock_ms);
+    dialect_settings_apply(&settings, &change, s->clock_ms,
+                           !is_legacy(s, LEGACY_FORGETS_ENDED_KEYS));
     state_put_dialect(s, c->name, &settings);
 }
 

@@ -151,9 +151,10 @@ unsigned dialect_change_level(struct slice payload)
 }
 
 void dialect_settings_apply(struct dialect_settings *settings, const struct dialect_change *change,
-                            uint64_t now_ms)
+                            uint64_t now_ms, bool keeps_end)
 {
     const struct dialect_settings *to = &change->to;
+    uint64_t former_end_ms = settings->previous_until_ms;
 
     settings->name = to->name;
     launch_apply(&settings->launch, change);
@@ -174,8 +175,10 @@ void dialect_settings_apply(struct dialect_settings *settings, const struct dial
     if (change->sets_overlap) {
         settings->previous_until_ms = now_ms + UINT64_C(1000) * change->overlap_s;
     }
-    if (settings->previous_key.len == 0 || settings->previous_until_ms <= now_ms) {
+    if (settings->previous_key.len == 0) {
+        settings->previous_until_ms = keeps_end ? former_end_ms : 0;
+    } else if (settings->previous_until_ms <= now_ms) {
         settings->previous_key.len = 0;
-        settings->previous_until_ms = 0;
+        settings->previous_until_ms = keeps_end ? now_ms : 0;
     }
 }

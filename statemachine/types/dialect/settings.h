@@ -30,11 +30,11 @@ struct launch_settings {
 struct dialect_settings {
     struct slice name;
     struct slice merchant_id;
-    uint32_t options;          /* bits that the dialect defines */
-    uint32_t deadline_ms;      /* how long a request may wait for the ledger */
-    struct slice key;          /* an encrypted secret, or a public key in PEM */
-    struct slice previous_key; /* also accepted before previous_until_ms */
-    uint64_t previous_until_ms;
+    uint32_t options;           /* bits that the dialect defines */
+    uint32_t deadline_ms;       /* how long a request may wait for the ledger */
+    struct slice key;           /* an encrypted secret, or a public key in PEM */
+    struct slice previous_key;  /* also accepted before previous_until_ms */
+    uint64_t previous_until_ms; /* 0: no key has been replaced, or its end is forgotten */
     struct launch_settings launch;
 };
 
@@ -68,8 +68,9 @@ int dialect_change_decode(struct slice payload, struct dialect_change *change);
 /* The feature level that a payload needs. */
 unsigned dialect_change_level(struct slice payload);
 
-/* Merges a change. A new key makes the current key the previous one. */
+/* Merges a change. A new key makes the current key the previous one. With `keeps_end` (feature
+ * level 4), previous_until_ms stays after that key has ended. */
 void dialect_settings_apply(struct dialect_settings *settings, const struct dialect_change *change,
-                            uint64_t now_ms);
+                            uint64_t now_ms, bool keeps_end);
 
 #endif

@@ -108,6 +108,35 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
   });
 }
 
+test('a wrong secret gets the final error, except around a rotation', async () => {
+  const isFinal = {
+    beexar: ({ status, body }) => status === 400 && body.meta.api_code === '403',
+    evolution: ({ status, body }) => status === 200 && body.status === 'INVALID_TOKEN_ID',
+  };
+  for (const [name, final] of Object.entries(isFinal)) {
+    const { Client, bet, win, rollback } = GAMES[name];
+    const client = await new Client(cluster).create({ deadline_ms: 30_000 });
+    const w = await client.newWallet();
+    const stranger = new Client(cluster, client.id);
+    const calls = name === 'beexar' ? [bet, win, rollback] : [bet];
+    for (const [change, expected] of [
+      [{ overlap_s: 0 }, true], // nothing has been replaced
+      [{ secret: 'second' }, false],
+      [{ overlap_s: 2 * 86_400 }, true], // the previous secret works for days
+      [{ overlap_s: 0 }, false],
+      [{ deadline_ms: 29_000 }, false],
+    ]) {
+      await client.update({ dialect: change });
+      for (const call of calls) {
+        const response = await stranger.firstResponse((c) => call(c, w, 'b', 100));
+        assert.equal(final(response), expected, `${name} ${JSON.stringify(change)} ${response.text}`);
+      }
+    }
+  }
+  const { id } = await new Beexar(cluster).create();
+  assert.ok(isFinal.beexar(await cluster.request(null, 'POST', `/p/${id}/betwin`, {})), 'without a signature');
+});
+
 test('beexar: a repeated bet is retried under any secret, and the error reveals nothing', async () => {
   const client = await new Beexar(cluster).create({ deadline_ms: 30_000 });
   const w = await client.newWallet();
