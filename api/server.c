@@ -323,6 +323,7 @@ static void release(struct api_server *s)
     https_close(s->ipv6);
     delays_free(s->shared.delays);
     mg_exit_library();
+    game_caches_free(s->api.game_caches); /* its threads use the shards and the monitor */
     if (s->api.shards != NULL) {
         monitor_stop(s->api.monitor);
         shard_poller_stop(s->poller);
@@ -334,7 +335,6 @@ static void release(struct api_server *s)
     metrics_free(s->api.metrics);
     principal_metrics_free(s->api.principal_metrics);
     refusal_log_free(s->api.refusals);
-    game_caches_free(s->api.game_caches);
     uplinks_free(s->api.uplinks);
     endpoints_free(s->api.endpoints);
     limiter_free(s->api.limiter);
@@ -381,7 +381,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .credentials = credentials_new(options->gate, limiter, &s->keyring),
         .endpoints = endpoints_new(dialect_registry),
         .uplinks = uplinks,
-        .game_caches = game_caches_new(uplinks, options->reporter),
+        .game_caches = game_caches_new(&s->api),
         .principal_metrics = principal_metrics_new(),
         .refusals = refusal_log_new(),
         .inquirer = options->inquirer,

@@ -10,7 +10,7 @@
 
 enum { TEXT_MAX = 256, COUNTRIES_MAX = 300, FORMS = FORM_MSGPACK + 1 };
 
-/* `rendered` holds these three as frames for each game. */
+/* `rendered` holds these three as frames for each game. Nodes exchange it, so its form is fixed. */
 struct listed_game {
     struct slice id, forms[FORMS];
 };
@@ -182,6 +182,29 @@ void game_list_release(struct game_list *list)
     bytes_release(&list->rendered);
     free(list->by_id);
     *list = (struct game_list){0};
+}
+
+struct slice game_list_export(const struct game_list *list)
+{
+    return slice_of_bytes(&list->rendered);
+}
+
+int game_list_import(struct game_list *list, struct slice exported)
+{
+    struct cursor in = cursor_of(exported.base, exported.len);
+    struct slice frame;
+    size_t n = 0;
+
+    while (frame_next(&in, &frame)) {
+        n++;
+    }
+    if (in.failed || in.left > 0 || n % (1 + FORMS) != 0 || n / (1 + FORMS) > GAMES_MAX) {
+        return -1;
+    }
+    bytes_append(&list->rendered, exported.base, exported.len);
+    list->count = n / (1 + FORMS);
+    game_list_finish(list);
+    return 0;
 }
 
 static size_t first_after(const struct game_list *list, struct slice id)

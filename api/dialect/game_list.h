@@ -35,6 +35,11 @@ void game_list_add(struct game_list *list, const struct game *game);
 void game_list_finish(struct game_list *list);
 void game_list_release(struct game_list *list);
 
+/* A finished list as another node imports it. Borrows from the list. */
+struct slice game_list_export(const struct game_list *list);
+/* Makes an empty list a finished copy. -1 if the bytes are cut short; the list then stays empty. */
+int game_list_import(struct game_list *list, struct slice exported);
+
 /* Writes the members `games` and `next`: at most `limit` games whose ids follow `after`. */
 void game_list_write(const struct game_list *list, struct slice after, size_t limit,
                      struct writer *w);

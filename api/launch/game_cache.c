@@ -1,5 +1,6 @@
 #include "api/launch/game_cache.h"
 
+#include <sodium.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <sys/prctl.h>
@@ -7,14 +8,19 @@
 
 #include "api/codec/time.h"
 #include "api/dialect/launch_setup.h"
+#include "api/launch/game_peers.h"
 #include "api/metrics/series.h"
 
 enum {
     PAGE_TIMEOUTS = 6, /* a page may take this many times launch_timeout_ms */
     FETCH_MAX_S = 3600,
     RETRY_S = 30, /* after a failed fetch */
-    THROTTLED_MAX = 5,
+    /* After a 429. The pauses double up to more than a minute, the longest limit that is known. */
+    THROTTLED_MAX = 9,
     THROTTLED_PAUSE_MS = 1000,
+    THROTTLED_PAUSE_MAX_MS = 64000,
+    PEER_PAUSE_MS = 250, /* while another node is fetching; doubles likewise */
+    PEER_PAUSE_MAX_MS = 4000,
 };
 
 struct game_cache {
@@ -27,21 +33,22 @@ struct game_cache {
     struct endpoint *owner; /* those with which `games` was fetched; NULL: there is no list */
     struct game_list games;
     uint64_t fetched_at_ms, ended_us;
+    uint64_t age_s;     /* of the list when its fetch ended: not 0 if another node had it */
+    uint64_t turn;      /* see struct game_offer */
     struct fault error; /* of the latest fetch that ended; empty after a success */
     pthread_t thread;
     bool fetching, joinable;
 };
 
 struct game_caches {
-    struct uplinks *uplinks;
-    struct reporter *reporter;
+    const struct api *api;
     pthread_mutex_t lock; /* guards what follows */
     pthread_cond_t changed;
     bool stopping;
     struct game_cache *first;
 };
 
-struct game_caches *game_caches_new(struct uplinks *uplinks, struct reporter *reporter)
+struct game_caches *game_caches_new(const struct api *api)
 {
     struct game_caches *caches = calloc(1, sizeof *caches);
     pthread_condattr_t attributes;
@@ -49,8 +56,7 @@ struct game_caches *game_caches_new(struct uplinks *uplinks, struct reporter *re
     if (caches == NULL) {
         abort();
     }
-    caches->uplinks = uplinks;
-    caches->reporter = reporter;
+    caches->api = api;
     pthread_mutex_init(&caches->lock, NULL);
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
@@ -98,92 +104,160 @@ static void await_fetch(struct game_cache *cache, unsigned ms)
     }
 }
 
-/* On the fetching thread, which thus sleeps unless the node stops. */
-static void pause_fetch(struct game_cache *cache, unsigned ms)
+/* On the fetching thread, which thus sleeps. False if the node stops. */
+static bool pause_fetch(struct game_cache *cache, unsigned ms)
 {
     pthread_mutex_lock(&cache->all->lock);
     await_fetch(cache, ms);
+    bool goes_on = !cache->all->stopping;
+
     pthread_mutex_unlock(&cache->all->lock);
+    return goes_on;
 }
 
-/* All nodes share the provider's rate limit, so a page is asked for again after a 429. */
-static int fetch_page(struct game_cache *cache, const struct uplink_request *request,
-                      struct game_list *games, struct list_position *position, struct fault *fault)
+/* One run of the fetching thread. */
+struct fetch {
+    struct game_cache *cache;
+    struct game_search search;
+    uint64_t deadline_us;
+    struct game_list games;
+    uint64_t shared_at_ms; /* not 0: `games` is another node's list of that time */
+    struct list_position position;
+    struct fault fault;
+};
+
+/* Of everything that can change what the provider answers. */
+static void digest_settings(const struct endpoint *e, uint8_t digest[static GAME_DIGEST_BYTES])
+{
+    const struct slice others[] = {slice_of(e->name), e->settings.merchant_id, e->settings.key};
+    struct bytes all = {0};
+
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        frame_append(&all, others[i].base, others[i].len);
+    }
+    for (size_t i = 0; i < LAUNCH_TEXTS; i++) {
+        frame_append(&all, e->settings.launch.texts[i].base, e->settings.launch.texts[i].len);
+    }
+    crypto_generichash(digest, GAME_DIGEST_BYTES, all.base, all.len, NULL, 0);
+    bytes_release(&all);
+}
+
+/* Takes a fresh list from another node, and waits for one that began earlier. */
+static bool take_shared(struct fetch *f)
+{
+    const struct endpoint *e = f->cache->tried;
+    enum game_finding found;
+    unsigned pause_ms = PEER_PAUSE_MS / 2;
+
+    f->search.fresh_after_ms =
+        time_now_ms() - UINT64_C(1000) * launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
+    do {
+        found = game_peers_search(f->cache->all->api, &f->search, &f->games, &f->shared_at_ms);
+        pause_ms = MIN(2 * pause_ms, PEER_PAUSE_MAX_MS);
+    } while (found == GAMES_COMING && time_steady_us() < f->deadline_us &&
+             pause_fetch(f->cache, pause_ms));
+    return found == GAMES_TAKEN;
+}
+
+/* A page is asked for again after a 429, unless the node that used up the limit shares its list. */
+static int fetch_page(struct fetch *f, const struct uplink_request *request)
 {
     struct provider_response response = {0};
-    int rc = uplink_send(cache->uplink, request, &response, fault);
+    int rc = uplink_send(f->cache->uplink, request, &response, &f->fault);
 
     for (unsigned i = 0; response.status == 429 && i < THROTTLED_MAX; i++) {
         response_release(&response);
-        pause_fetch(cache, THROTTLED_PAUSE_MS << i);
-        rc = uplink_send(cache->uplink, request, &response, fault);
+        if (!pause_fetch(f->cache,
+                         (unsigned)MIN(THROTTLED_PAUSE_MS << i, THROTTLED_PAUSE_MAX_MS))) {
+            return -1;
+        }
+        if (request->page == 1 && take_shared(f)) {
+            return 0;
+        }
+        rc = uplink_send(f->cache->uplink, request, &response, &f->fault);
     }
     if (rc == 0) {
-        rc =
-            response_games(request->endpoint->dialect->launcher, &response, games, position, fault);
+        rc = response_games(request->endpoint->dialect->launcher, &response, &f->games,
+                            &f->position, &f->fault);
     }
     response_release(&response);
     return rc;
 }
 
-static int fetch_pages(struct game_cache *cache, struct game_list *games, struct fault *fault)
+static int fetch_pages(struct fetch *f)
 {
-    const struct endpoint *e = cache->tried;
-    uint64_t deadline_us = time_steady_us() + UINT64_C(1000000) * FETCH_MAX_S;
+    const struct endpoint *e = f->cache->tried;
     struct uplink_request request = {
         e, UPLINK_GAMES, .page = 1,
         .timeout_ms = PAGE_TIMEOUTS * launch_number(&e->settings.launch, LAUNCH_TIMEOUT_MS)};
-    struct list_position position = {0};
-    int rc = fetch_page(cache, &request, games, &position, fault);
+    uint64_t start_us = time_steady_us();
+    int rc = fetch_page(f, &request);
 
-    while (rc == 0 && !position.is_complete) {
-        pause_fetch(cache, e->dialect->launcher->page_pause_ms);
+    while (rc == 0 && f->shared_at_ms == 0 && !f->position.is_complete) {
+        pause_fetch(f->cache, e->dialect->launcher->page_pause_ms);
         request.page++;
-        request.cursor = (const char *)position.cursor.base;
-        rc = time_steady_us() > deadline_us ? fault_set(fault, "the pages took more than an hour")
-                                            : fetch_page(cache, &request, games, &position, fault);
+        request.cursor = (const char *)f->position.cursor.base;
+        rc = time_steady_us() > f->deadline_us
+                 ? fault_set(&f->fault, "the pages took more than an hour")
+                 : fetch_page(f, &request);
     }
-    bytes_release(&position.cursor);
-    if (rc == 0) {
-        game_list_finish(games);
+    bytes_release(&f->position.cursor);
+    if (rc == 0 && f->shared_at_ms == 0) {
+        game_list_finish(&f->games);
     }
+    uplink_count(f->cache->uplink, UPLINK_GAMES, rc == 0, start_us);
     return rc;
+}
+
+/* Takes over f->games. */
+static void end_fetch(struct fetch *f, bool ok)
+{
+    struct game_cache *cache = f->cache;
+    uint64_t now_ms = time_now_ms();
+
+    pthread_mutex_lock(&cache->all->lock);
+    if (ok) {
+        game_list_release(&cache->games);
+        cache->games = f->games;
+        cache->fetched_at_ms = f->shared_at_ms != 0 ? MIN(f->shared_at_ms, now_ms) : now_ms;
+        endpoint_release(cache->owner);
+        cache->owner = endpoint_retain(cache->tried);
+    } else {
+        game_list_release(&f->games);
+    }
+    cache->error = ok ? (struct fault){""} : f->fault;
+    cache->age_s = ok ? (now_ms - cache->fetched_at_ms) / 1000 : 0;
+    cache->ended_us = time_steady_us();
+    cache->turn = 0;
+    cache->fetching = false;
+    pthread_cond_broadcast(&cache->all->changed);
+    pthread_mutex_unlock(&cache->all->lock);
 }
 
 static void *fetch(void *context)
 {
     struct game_cache *cache = context;
-    uint64_t start_us = time_steady_us();
-    struct game_list games = {0};
-    struct fault fault;
+    const struct api *api = cache->all->api;
+    struct fetch f = {cache, .deadline_us = time_steady_us() + UINT64_C(1000000) * FETCH_MAX_S};
 
     prctl(PR_SET_NAME, "game-list");
-    bool ok = fetch_pages(cache, &games, &fault) == 0;
-
-    uplink_count(cache->uplink, UPLINK_GAMES, ok, start_us);
-    if (!ok) {
-        report(cache->all->reporter, LEVEL_WARN, "launch",
-               "game list not refreshed: any earlier list is still served; check the provider",
-               "provider=%s why=\"%s\"", cache->tried->name, fault.text);
-        game_list_release(&games);
-    } else if (games.skipped > 0) {
-        report(cache->all->reporter, LEVEL_WARN, "launch",
-               "games without a usable id are left out of the list; tell the provider",
-               "provider=%s games=%zu", cache->tried->name, games.skipped);
-    }
+    digest_settings(cache->tried, f.search.digest);
+    game_peers_join(api); /* first, so that every node with a later turn finds this one */
     pthread_mutex_lock(&cache->all->lock);
-    if (ok) {
-        game_list_release(&cache->games);
-        cache->games = games;
-        cache->fetched_at_ms = time_now_ms();
-        endpoint_release(cache->owner);
-        cache->owner = endpoint_retain(cache->tried);
-    }
-    cache->error = ok ? (struct fault){""} : fault;
-    cache->ended_us = time_steady_us();
-    cache->fetching = false;
-    pthread_cond_broadcast(&cache->all->changed);
+    cache->turn = f.search.turn = game_peers_turn();
     pthread_mutex_unlock(&cache->all->lock);
+    bool ok = take_shared(&f) || fetch_pages(&f) == 0;
+
+    if (!ok) {
+        report(api->reporter, LEVEL_WARN, "launch",
+               "game list not refreshed: any earlier list is still served; check the provider",
+               "provider=%s why=\"%s\"", cache->tried->name, f.fault.text);
+    } else if (f.games.skipped > 0) {
+        report(api->reporter, LEVEL_WARN, "launch",
+               "games without a usable id are left out of the list; tell the provider",
+               "provider=%s games=%zu", cache->tried->name, f.games.skipped);
+    }
+    end_fetch(&f, ok);
     return NULL;
 }
 
@@ -219,19 +293,28 @@ static bool same_account(const struct endpoint *a, const struct endpoint *b)
            slice_equal(a->settings.merchant_id, b->settings.merchant_id);
 }
 
-static bool same_settings(const struct endpoint *a, const struct endpoint *b)
+static bool has_digest(const struct endpoint *e, const void *digest)
 {
-    return same_account(a, b) && same_text(a, b, LAUNCH_PROXY) && same_text(a, b, LAUNCH_SECRET) &&
-           same_text(a, b, LAUNCH_LIST_SECRET) && slice_equal(a->settings.key, b->settings.key);
+    uint8_t own[GAME_DIGEST_BYTES];
+
+    if (e == NULL) {
+        return false;
+    }
+    digest_settings(e, own);
+    return memcmp(own, digest, sizeof own) == 0;
 }
 
 static void fetch_if_due(struct game_cache *cache, struct endpoint *e)
 {
     uint64_t refresh_s = launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
-    uint64_t rest_s = cache->error.text[0] != '\0' ? MIN(refresh_s, RETRY_S) : refresh_s;
+    uint64_t rest_s = cache->error.text[0] != '\0' ? MIN(refresh_s, RETRY_S)
+                                                   : refresh_s - MIN(refresh_s, cache->age_s);
+    uint8_t digest[GAME_DIGEST_BYTES];
 
+    digest_settings(e, digest);
     if (cache->fetching || cache->all->stopping ||
-        (same_settings(cache->tried, e) && time_steady_us() < cache->ended_us + rest_s * 1000000)) {
+        (has_digest(cache->tried, digest) &&
+         time_steady_us() < cache->ended_us + rest_s * 1000000)) {
         return;
     }
     if (cache->joinable) {
@@ -269,7 +352,7 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
                      size_t limit)
 {
     struct game_caches *caches = x->api->game_caches;
-    struct uplink *uplink = uplink_of(caches->uplinks, endpoint);
+    struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
 
     pthread_mutex_lock(&caches->lock);
     struct game_cache *cache = cache_of(caches, uplink);
@@ -285,6 +368,28 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
 
     pthread_mutex_unlock(&caches->lock);
     return rc;
+}
+
+void game_cache_offer(struct game_caches *caches, struct slice question, struct bytes *offer,
+                      struct bytes *games)
+{
+    bool is_valid = question.len == GAME_DIGEST_BYTES + 1;
+    struct game_offer found = {0};
+
+    pthread_mutex_lock(&caches->lock);
+    for (const struct game_cache *c = caches->first; c != NULL && is_valid; c = c->next) {
+        if (has_digest(c->tried, question.base)) {
+            found.turn = c->turn;
+        }
+        if (has_digest(c->owner, question.base)) {
+            struct slice exported = game_list_export(&c->games);
+
+            found.fetched_at_ms = c->fetched_at_ms;
+            bytes_append(games, exported.base, question.base[GAME_DIGEST_BYTES] ? exported.len : 0);
+        }
+    }
+    pthread_mutex_unlock(&caches->lock);
+    game_offer_append(offer, &found);
 }
 
 void game_caches_write_metrics(struct game_caches *caches, struct bytes *out)

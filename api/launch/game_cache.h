@@ -1,14 +1,15 @@
 /* This node's copy of each provider's game list, in memory.
  *
  * A request that finds the list missing or old starts a thread that fetches it, at most one for
- * each provider. The old list is served meanwhile, and stays if the fetch fails. Any thread. */
+ * each provider. It takes another node's list if it can (game_peers.h). The old list is served
+ * meanwhile, and stays if the fetch fails. Any thread. */
 #ifndef FLORIN_GAME_CACHE_H
 #define FLORIN_GAME_CACHE_H
 
 #include "api/launch/uplink.h"
 
-/* Borrows both. */
-struct game_caches *game_caches_new(struct uplinks *uplinks, struct reporter *reporter);
+/* Borrows the api, which must be complete before the first request. */
+struct game_caches *game_caches_new(const struct api *api);
 /* Ends the waits for fetches, and starts no more. The fetches end with uplinks_stop, which must
  * precede game_caches_free. */
 void game_caches_stop(struct game_caches *caches);
@@ -18,6 +19,10 @@ void game_caches_free(struct game_caches *caches);
  * x->timeout_ms for one. 0, or -1 with x->problem. Worker threads. */
 int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice after,
                      size_t limit);
+
+/* Appends the two parts of the answer to another node's question: see game_peers.h. */
+void game_cache_offer(struct game_caches *caches, struct slice question, struct bytes *offer,
+                      struct bytes *games);
 
 /* Appends Prometheus text. */
 void game_caches_write_metrics(struct game_caches *caches, struct bytes *out);

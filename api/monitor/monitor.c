@@ -220,6 +220,11 @@ void monitor_stop(struct monitor *m)
     free(m);
 }
 
+const struct self_report *monitor_self(const struct monitor *m)
+{
+    return &m->self;
+}
+
 void monitor_write_metrics(struct monitor *m, struct bytes *out)
 {
     metrics_one(out, "florin_secrets_undecryptable", "gauge",

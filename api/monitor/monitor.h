@@ -13,6 +13,7 @@ struct monitor *monitor_start(const struct api *api, const struct listeners *lis
 void monitor_stop(struct monitor *monitor);
 
 /* Any thread. */
+const struct self_report *monitor_self(const struct monitor *monitor);
 void monitor_write_metrics(struct monitor *monitor, struct bytes *out);
 
 #endif

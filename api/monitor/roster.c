@@ -157,3 +157,15 @@ int roster_report(const struct shard_call *call, const struct self_report *self)
     bytes_release(&storage);
     return rc;
 }
+
+int roster_join(const struct shard_call *call, const struct self_report *self)
+{
+    struct bytes storage = {0};
+    struct roster roster;
+    int rc = roster_read(call, SHARD_LOCAL, TICKET_QUERY, &roster, &storage) != 0
+                 ? -1
+                 : update_entry(call, self, &roster);
+
+    bytes_release(&storage);
+    return rc;
+}

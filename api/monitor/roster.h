@@ -35,7 +35,9 @@ void self_report_init(struct self_report *self, const struct listeners *listener
                       const struct keyring *keyring);
 
 /* Brings this node's entry up to date. A cluster gets no roster until it has shards, or a node with
- * several keys. */
+ * several keys, or a node joins it. */
 int roster_report(const struct shard_call *call, const struct self_report *self);
+/* The same from the latest roster, which it creates if there is none. */
+int roster_join(const struct shard_call *call, const struct self_report *self);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "api/codec/time.h"
+#include "api/launch/game_cache.h"
 #include "api/request/closed.h"
 #include "api/request/relay.h"
 #include "api/router/routes.h"
@@ -265,6 +266,22 @@ static void serve_refusals(struct rpc *r)
     bytes_release(&replies);
 }
 
+/* A game list belongs to no shard, so any node with the key may have it. */
+static void serve_games(struct rpc *r)
+{
+    enum { PIECE_BYTES = 1 << 20 };
+    struct bytes offer = {0}, games = {0};
+
+    game_cache_offer(r->x->api->game_caches, r->body, &offer, &games);
+    send_tagged(r, RPC_OK, slice_of(""));
+    send_frame(r, slice_of_bytes(&offer));
+    for (size_t at = 0; at < games.len; at += PIECE_BYTES) {
+        send_piece(r, games.base + at, games.len - at < PIECE_BYTES ? games.len - at : PIECE_BYTES);
+    }
+    bytes_release(&offer);
+    bytes_release(&games);
+}
+
 static void serve(struct exchange *x, struct rpc *r)
 {
     const struct rpc_header *h = &r->header;
@@ -277,6 +294,8 @@ static void serve(struct exchange *x, struct rpc *r)
     if (!view.ready && h->method == RPC_TICKET &&
         (h->kind != TICKET_STALE_QUERY || (h->flags & RPC_AUTHORITATIVE))) {
         send_tagged(r, RPC_NO_LEADER, slice_of("it has no leader"));
+    } else if (h->method == RPC_GAMES) {
+        serve_games(r);
     } else if ((reason = check_call(&call, h)) != NULL) {
         send_tagged(r, RPC_DECLINED, slice_of(reason));
     } else if (h->method == RPC_TICKET) {

@@ -62,8 +62,8 @@ int rpc_header_decode(struct slice encoded, struct rpc_header *header)
     header->request_id = text_take_id(&in);
     header->kind = cursor_u8(&in);
     header->n_commands = cursor_u32(&in) - count_offset(header);
-    return in.failed || in.left > 0 || header->method < RPC_TICKET ||
-                   header->method > RPC_REFUSALS || header->kind > TICKET_STALE_QUERY
+    return in.failed || in.left > 0 || header->method < RPC_TICKET || header->method > RPC_GAMES ||
+                   header->kind > TICKET_STALE_QUERY
                ? -1
                : 0;
 }

@@ -25,6 +25,7 @@ enum rpc_method {
     RPC_IDENTIFY = 2, /* no body. Data: the node's cluster_id */
     RPC_RELAY = 3,    /* see api/request/relay.h */
     RPC_REFUSALS = 4, /* body: a filter. Data: see refusals_of_cluster */
+    RPC_GAMES = 5,    /* see api/launch/game_peers.h; also within an unsharded cluster */
 };
 
 enum rpc_flag {

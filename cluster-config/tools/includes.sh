@@ -14,7 +14,7 @@ features+=' features/settle rules/legacy/settle features/merge'
 layers='
 statemachine   base types store store/lmdb state rules '"$features"' . queries verify files
 consensus      os . gate log peer membership snapshot raft replica
-api            codec http throttle metrics backend shard auth request dialect launch monitor v1|adapters/*|console router tls .
+api            codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
 cluster-config config pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/checklist|ctl/archive|ctl/files|ctl/report|ctl/export ctl/publish ctl/commands ctl
 jepsen         history checks html power runner .'

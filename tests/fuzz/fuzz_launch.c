@@ -1,5 +1,5 @@
-/* A provider's response, read by every launcher as a launch, an error, a game list and tables; and
- * the body of POST /v1/launches. Each input is tried as all of them. */
+/* A provider's response, read by every launcher as a launch, an error, a game list and tables; the
+ * body of POST /v1/launches; and another node's game list. Each input is tried as all of them. */
 #include <assert.h>
 
 #include "api/adapters/registry.h"
@@ -106,5 +106,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         }
     }
     read_request(body);
+
+    struct game_list imported = {0};
+
+    if (game_list_import(&imported, body) == 0) {
+        assert(slice_equal(game_list_export(&imported), body));
+    }
+    game_list_release(&imported);
     return 0;
 }
