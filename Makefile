@@ -72,8 +72,9 @@ CONFIG_OBJECTS       := $(filter-out %/ctl_main.o,$(call objects,cluster-config)
 NODE_OBJECTS         := $(filter-out %/main.o,$(call objects,node))
 ALL_OBJECTS := $(STATEMACHINE_OBJECTS) $(CONSENSUS_OBJECTS) $(API_OBJECTS) $(CONFIG_OBJECTS) \
                $(NODE_OBJECTS)
-# florinctl decodes log entries to replay an archive.
-CTL_OBJECTS := $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) $(BUILD)/consensus/replica/entry.o
+# florinctl decodes log entries to replay an archive, and looks names up as a node does.
+CTL_OBJECTS := $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) $(BUILD)/consensus/replica/entry.o \
+               $(BUILD)/consensus/os/resolver.o $(BUILD)/api/http/resolve.o
 
 BINARIES := $(BUILD)/florind $(BUILD)/florinctl
 

@@ -336,6 +336,7 @@ static void release(struct api_server *s)
     principal_metrics_free(s->api.principal_metrics);
     refusal_log_free(s->api.refusals);
     uplinks_free(s->api.uplinks);
+    resolver_free(s->api.resolver);
     endpoints_free(s->api.endpoints);
     limiter_free(s->api.limiter);
     streams_free(s->api.streams);
@@ -367,8 +368,9 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     struct limiter *limiter = limiter_new();
     unsigned threads = workers(options->num_threads);
     unsigned streams = (threads + 3) / 4; /* each keeps a worker for as long as it lasts */
+    struct resolver *resolver = resolver_new(RESOLVE_REFRESH_MS, options->reporter);
     /* Another quarter may wait for providers. */
-    struct uplinks *uplinks = uplinks_new(streams, &s->keyring, options->launch_ca_file);
+    struct uplinks *uplinks = uplinks_new(streams, &s->keyring, options->launch_ca_file, resolver);
 
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
@@ -380,6 +382,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .gate = options->gate,
         .credentials = credentials_new(options->gate, limiter, &s->keyring),
         .endpoints = endpoints_new(dialect_registry),
+        .resolver = resolver,
         .uplinks = uplinks,
         .game_caches = game_caches_new(&s->api),
         .principal_metrics = principal_metrics_new(),
@@ -407,8 +410,8 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .keyring = &s->keyring,
     };
     if (options->cluster_id != NULL) {
-        s->api.shards =
-            shards_new(options->gate, &s->origins, options->cluster_id, &s->keyring, threads);
+        s->api.shards = shards_new(options->gate, &s->origins, options->cluster_id, &s->keyring,
+                                   resolver, threads);
         s->api.shards->drill = options->restoration.drill;
         s->poller = shard_poller_start(s->api.shards, options->reporter);
         s->api.monitor =

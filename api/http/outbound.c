@@ -1,6 +1,7 @@
 #include "api/http/outbound.h"
 
 #include <curl/curl.h>
+#include <stdlib.h>
 #include <openssl/err.h>
 #include <openssl/x509_vfy.h>
 
@@ -135,16 +136,42 @@ static CURLcode perform(CURL *curl, struct transfer *t, struct curl_slist *heade
     return curl_easy_perform(curl);
 }
 
+static bool may_use_proxy(const struct outbound_request *r)
+{
+    if (r->proxy != NULL) {
+        return r->proxy[0] != '\0';
+    }
+    return getenv("https_proxy") != NULL || getenv("HTTPS_PROXY") != NULL ||
+           getenv("all_proxy") != NULL || getenv("ALL_PROXY") != NULL;
+}
+
+/* Waits in steps, so that the request can be cancelled. */
+static int resolve(const struct outbound_request *r, struct curl_slist **list, struct fault *fault)
+{
+    enum { STEP_MS = 100 };
+    enum resolver_result result;
+
+    do {
+        result = resolve_url(r->resolver, r->url, STEP_MS, list, fault);
+    } while (result == RESOLVER_PENDING && time_steady_us() + 1000 * STEP_MS < r->deadline_us &&
+             (r->cancel == NULL || !atomic_load(r->cancel)));
+    return result == RESOLVER_FOUND ? 0 : -1;
+}
+
 int outbound_send(struct outbound_client *client, const struct outbound_request *request,
                   struct bytes *response, struct fault *fault)
 {
     struct transfer transfer = {request, .response = response};
-    struct curl_slist *headers = NULL;
+    struct curl_slist *headers = NULL, *addresses = NULL;
     long status = 0;
 
     if (client == NULL) {
         return fault_set(fault, "%s", curl_easy_strerror(CURLE_FAILED_INIT));
     }
+    if (!may_use_proxy(request) && resolve(request, &addresses, fault) != 0) {
+        return -1;
+    }
+    curl_easy_setopt(client, CURLOPT_RESOLVE, addresses);
     for (struct slice rest = request->headers; rest.len > 0;) {
         struct curl_slist *longer = curl_slist_append(headers, slice_cut(&rest, '\0').base);
 
@@ -155,6 +182,7 @@ int outbound_send(struct outbound_client *client, const struct outbound_request 
     curl_easy_getinfo(client, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_reset(client);
     curl_slist_free_all(headers);
+    curl_slist_free_all(addresses);
     if (transfer.too_large) {
         return fault_set(fault, "the response exceeds %zu KiB", request->response_max >> 10);
     }

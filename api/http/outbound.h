@@ -5,6 +5,7 @@
 
 #include <stdatomic.h>
 
+#include "api/http/resolve.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
 
@@ -30,6 +31,7 @@ void outbound_client_free(struct outbound_client *client);
 struct outbound_request {
     const char *url;
     const char *proxy;           /* "": none. NULL: the environment's */
+    struct resolver *resolver;   /* unused with a proxy, which looks the host up itself */
     const char *ca_file;         /* NULL: the system's */
     const char *user, *password; /* for Basic authentication, or NULL */
     struct slice headers;        /* lines of "Name: value", each ending in NUL */
@@ -40,7 +42,7 @@ struct outbound_request {
 };
 
 /* Appends the response's body and returns its status, or returns -1. The fault quotes nothing of
- * the request or the response. */
+ * the response, and only the host of the request. */
 int outbound_send(struct outbound_client *client, const struct outbound_request *request,
                   struct bytes *response, struct fault *fault);
 

@@ -52,6 +52,7 @@ struct uplink {
 struct uplinks {
     const struct keyring *keyring;
     const char *ca_file;
+    struct resolver *resolver;
     atomic_bool stopping;
     pthread_mutex_t lock; /* guards what follows */
     unsigned slots, slots_free;
@@ -59,7 +60,8 @@ struct uplinks {
     struct uplink *first; /* one for each provider that has been called */
 };
 
-struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file)
+struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file,
+                            struct resolver *resolver)
 {
     struct uplinks *uplinks = calloc(1, sizeof *uplinks);
 
@@ -68,6 +70,7 @@ struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const
     }
     uplinks->keyring = keyring;
     uplinks->ca_file = ca_file;
+    uplinks->resolver = resolver;
     uplinks->slots = uplinks->slots_free = slots;
     pthread_mutex_init(&uplinks->lock, NULL);
     return uplinks;
@@ -257,6 +260,7 @@ static int attempt(struct uplink *uplink, const struct attempt *a,
         const struct outbound_request outbound = {
             .url = (const char *)r.url.base,
             .proxy = proxy,
+            .resolver = uplink->all->resolver,
             .ca_file = uplink->all->ca_file,
             .user = r.password != NULL ? r.id : NULL,
             .password = r.password,

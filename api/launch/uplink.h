@@ -6,13 +6,15 @@
 #ifndef FLORIN_UPLINK_H
 #define FLORIN_UPLINK_H
 
+#include "api/http/resolve.h"
 #include "api/dialect/endpoints.h"
 #include "api/launch/response.h"
 
 enum uplink_call { UPLINK_LAUNCH, UPLINK_GAMES, UPLINK_TABLES, UPLINK_CALLS };
 
 /* Borrows the keyring and `ca_file`, which is NULL for the system's authorities. */
-struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file);
+struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file,
+                            struct resolver *resolver);
 /* See api_server_wind_down. */
 bool uplinks_wind_down(struct uplinks *uplinks);
 /* Makes every call fail within a second, from now on. */

@@ -6,6 +6,7 @@
 #ifndef FLORIN_EXCHANGE_H
 #define FLORIN_EXCHANGE_H
 
+#include "api/http/resolve.h"
 #include "api/backend/ask.h"
 #include "api/backend/inquirer.h"
 #include "api/backend/phase_view.h"
@@ -33,7 +34,8 @@ struct api {
     struct shards *shards; /* NULL: this server cannot be a shard */
     struct credentials *credentials;
     struct endpoints *endpoints; /* of the dialects */
-    struct uplinks *uplinks;     /* to the game providers */
+    struct resolver *resolver;
+    struct uplinks *uplinks; /* to the game providers */
     struct game_caches *game_caches;
     struct metrics *metrics;
     struct principal_metrics *principal_metrics;

@@ -34,6 +34,7 @@ struct pool {
 struct rpc_client {
     const struct keyring *keys;
     const struct gate *gate;
+    struct resolver *resolver;
     struct curl_slist *headers;
     struct pool pools[RPC_POOL_PROBES + 1];
 };
@@ -51,7 +52,8 @@ struct attempt {
     bool complete;
 };
 
-struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate)
+struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate,
+                                  struct resolver *resolver)
 {
     struct rpc_client *client = calloc(1, sizeof *client);
 
@@ -60,6 +62,7 @@ struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate 
     }
     client->keys = keys;
     client->gate = gate;
+    client->resolver = resolver;
     client->headers = curl_slist_append(NULL, "Content-Type: application/octet-stream");
     client->headers = curl_slist_append(client->headers, "Expect:");
     for (unsigned i = 0; i <= RPC_POOL_PROBES; i++) {
@@ -309,7 +312,7 @@ static long time_left_ms(const struct rpc_call *call)
 }
 
 /* The further keys reach a node that has not been given this node's first one yet. */
-static void try_endpoint(struct attempt *a, CURL *curl)
+static void try_keys(struct attempt *a, CURL *curl)
 {
     const struct keyring *keys = a->client->keys;
 
@@ -323,6 +326,32 @@ static void try_endpoint(struct attempt *a, CURL *curl)
         }
     }
     explain(a, CAUSE_SECRET_BOX, slice_of("its secret_box_file differs from this node's"));
+}
+
+static enum resolver_result resolve(const struct rpc_client *client, struct slice endpoint,
+                                    long wait_ms, struct curl_slist **list, struct fault *fault)
+{
+    char url[SHARD_URL_MAX + 1];
+
+    snprintf(url, sizeof url, "%.*s", (int)endpoint.len, endpoint.base);
+    return resolve_url(client->resolver, url, (uint64_t)wait_ms, list, fault);
+}
+
+/* A look-up that outlasts the wait goes on, and serves a later call. */
+static void try_endpoint(struct attempt *a, CURL *curl, long left_ms)
+{
+    long wait_ms = at_most(left_ms / 2, CONNECT_TIMEOUT_MS);
+    struct curl_slist *addresses;
+    struct fault fault;
+
+    if (resolve(a->client, a->url, wait_ms, &addresses, &fault) != RESOLVER_FOUND) {
+        explain(a, CAUSE_UNREACHABLE, slice_of(fault.text));
+        return;
+    }
+    curl_easy_setopt(curl, CURLOPT_RESOLVE, addresses);
+    try_keys(a, curl);
+    curl_easy_setopt(curl, CURLOPT_RESOLVE, NULL);
+    curl_slist_free_all(addresses);
 }
 
 /* Of the untried endpoints: the first healthy one from `first` on, else the earliest to fail. */
@@ -359,13 +388,14 @@ static enum round try_endpoints(struct rpc_client *client, struct rpc_call *call
     for (unsigned i = 0, tried = 0; i < n; i++) {
         unsigned index = choose_endpoint(pool, connection->endpoint, n, tried);
         struct attempt a = {client, call, .url = urls[index]};
+        long left_ms = time_left_ms(call);
 
-        if (time_left_ms(call) <= 0) {
+        if (left_ms <= 0) {
             return ROUND_FAILED;
         }
         tried |= 1U << index;
         connection->endpoint = index;
-        try_endpoint(&a, connection->curl);
+        try_endpoint(&a, connection->curl, left_ms);
         if (is_cancelled(call)) { /* the endpoint is not at fault */
             return ROUND_FAILED;
         }

@@ -7,12 +7,14 @@
 #define FLORIN_SHARD_CLIENT_H
 
 #include "api/backend/keyring.h"
+#include "api/http/resolve.h"
 #include "api/shard/rpc.h"
 
 struct rpc_client;
 
-/* Borrows both. Long-running calls end when the gate reports that the node is stopping. */
-struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate);
+/* Borrows all three. Long-running calls end when the gate reports that the node is stopping. */
+struct rpc_client *rpc_client_new(const struct keyring *keys, const struct gate *gate,
+                                  struct resolver *resolver);
 void rpc_client_free(struct rpc_client *client);
 
 /* Its calls keep no connection open, and do not wait for an election. */

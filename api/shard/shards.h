@@ -46,7 +46,8 @@ struct shards {
 
 /* Borrows the gate and the origins. */
 struct shards *shards_new(struct gate *gate, struct origins *origins, const char *cluster_id,
-                          const struct keyring *keyring, unsigned workers);
+                          const struct keyring *keyring, struct resolver *resolver,
+                          unsigned workers);
 void shards_free(struct shards *shards);
 
 /* The context of one operation, used by one thread. All pointers are borrowed. */

@@ -7,7 +7,8 @@
 #include "api/shard/placement_cache.h"
 
 struct shards *shards_new(struct gate *gate, struct origins *origins, const char *cluster_id,
-                          const struct keyring *keyring, unsigned workers)
+                          const struct keyring *keyring, struct resolver *resolver,
+                          unsigned workers)
 {
     struct shards *shards = calloc(1, sizeof *shards);
 
@@ -20,7 +21,7 @@ struct shards *shards_new(struct gate *gate, struct origins *origins, const char
     snprintf(shards->cluster_id, sizeof shards->cluster_id, "%s", cluster_id);
     shards->has_key = keyring->count > 0;
     envelope_derive_keys(keyring, &shards->keys);
-    shards->client = rpc_client_new(&shards->keys, gate);
+    shards->client = rpc_client_new(&shards->keys, gate, resolver);
     shards->placements = placement_cache_new();
     pthread_mutex_init(&shards->lock, NULL);
     pthread_mutex_init(&shards->probe_lock, NULL);

@@ -26,8 +26,8 @@ imports="
 statemachine/
 statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
-api/                $wallet statemachine/files/ consensus/submit.h
-cluster-config/     $wallet statemachine/files/
+api/                $wallet statemachine/files/ consensus/submit.h consensus/os/resolver.h
+cluster-config/     $wallet statemachine/files/ api/http/resolve.h
 cluster-config/archive/ $wallet statemachine/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"

@@ -97,21 +97,6 @@ bool peer_address_loopback(const struct sockaddr *address)
     return false;
 }
 
-const struct sockaddr *peer_address_nth(const struct addrinfo *list, unsigned n)
-{
-    const struct addrinfo *a;
-    unsigned count = 0;
-
-    for (a = list; a != NULL; a = a->ai_next) {
-        count++;
-    }
-    a = list;
-    for (n %= count; n > 0; n--) {
-        a = a->ai_next;
-    }
-    return a->ai_addr;
-}
-
 void peer_address_text(const struct sockaddr *address, char text[PEER_ADDRESS_MAX])
 {
     char host[INET6_ADDRSTRLEN] = "?";

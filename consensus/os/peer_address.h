@@ -28,10 +28,6 @@ int peer_address_parse(struct peer_address *address, const char *text, bool list
 /* 127.0.0.0/8 or ::1, nothing else. */
 bool peer_address_loopback(const struct sockaddr *address);
 
-/* Which of a name's addresses the n-th attempt takes ("localhost" may be 127.0.0.1 and ::1): each
- * in turn, over and over. The list is not empty. */
-const struct sockaddr *peer_address_nth(const struct addrinfo *list, unsigned n);
-
 /* "127.0.0.1:7001", "[::1]:7001". */
 void peer_address_text(const struct sockaddr *address, char text[PEER_ADDRESS_MAX]);
 

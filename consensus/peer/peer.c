@@ -55,6 +55,8 @@ static const char *remedy_for(unsigned reason)
     case PEER_UNREACHABLE:
         return "start florind on the peer, or repair the network; if its data is lost, see "
                "docs/operating/membership.md";
+    case PEER_DNS:
+        return "check the member's name, and the name servers in /etc/resolv.conf";
     case PEER_TWICE:
         return "if two copies of this node run, stop both and replace the node";
     case PEER_IO:
@@ -357,6 +359,7 @@ static struct peer_links *links_new(const struct peer_options *o)
     memcpy(links->self.secret, o->secret, sizeof links->self.secret);
     links->self.is_peer = is_peer;
     links->self.context = links;
+    links->resolver = resolver_new(PEER_DNS_REFRESH_MS, o->reporter);
 
     uv_tcp_init(o->loop, &links->listener);
     uv_timer_init(o->loop, &links->timer);
@@ -417,6 +420,7 @@ void peer_links_unhold(struct peer_links *links)
     }
     sodium_memzero(&links->self, sizeof links->self);
     tls_close(links->tls);
+    resolver_free(links->resolver);
     free(links);
     if (done != NULL) {
         done(context);

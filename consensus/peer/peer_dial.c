@@ -1,6 +1,6 @@
 /* The dialling side of a link: resolve, connect, handshake, then watch for the end.
  *
- *     waiting (out NULL) -> resolving -> connecting -> handshake -> up
+ *     waiting (out NULL; also for a name's first address) -> connecting -> handshake -> up
  *
  * Every failure goes back to waiting through peer_link_fail: 50 ms after the first, doubling to one
  * second. A link that had worked is dialled again at once, since its peer most likely restarted or
@@ -9,14 +9,14 @@
 #include "consensus/peer/peer_private.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "consensus/os/peer_address.h"
 
-static void outbound_unhold(struct peer_outbound *out)
+static void on_closed(uv_handle_t *handle)
 {
-    if (--out->held > 0) {
-        return;
-    }
+    struct peer_outbound *out = handle->data;
+
     bytes_release(&out->queue);
     bytes_release(&out->writing);
     tls_session_free(out->tls);
@@ -24,17 +24,9 @@ static void outbound_unhold(struct peer_outbound *out)
     free(out);
 }
 
-static void on_closed(uv_handle_t *handle)
-{
-    outbound_unhold(handle->data);
-}
-
 void peer_outbound_abandon(struct peer_outbound *out)
 {
     out->link = NULL;
-    if (out->held > 1) {
-        uv_cancel((uv_req_t *)&out->resolve); /* when it runs already, it ends by itself */
-    }
     uv_close((uv_handle_t *)&out->tcp, on_closed);
 }
 
@@ -254,59 +246,51 @@ static void outbound_connect(struct peer_outbound *out, const struct sockaddr *a
     }
 }
 
-static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *list)
+/* Fills in the numeric address of a name: each of its addresses in turn. */
+static enum resolver_result resolve(struct peer_link *link, struct peer_address *address,
+                                    struct fault *fault)
 {
-    struct peer_outbound *out = request->data;
+    struct resolved found;
+    enum resolver_result result =
+        resolver_get(link->links->resolver, address->host, 0, &found, fault);
 
-    if (out->link != NULL && (status != 0 || list == NULL)) {
-        struct fault why;
+    if (result == RESOLVER_FOUND) {
+        union resolved_address *next = &found.addresses[link->attempts++ % found.n];
 
-        fault_set(&why, "cannot resolve its name: %s",
-                  status != 0 ? uv_strerror(status) : "no address");
-        peer_link_fail(out->link, PEER_UNREACHABLE, why.text);
-    } else if (out->link != NULL) {
-        outbound_connect(out, peer_address_nth(list, out->link->attempts++));
+        *(next->any.sa_family == AF_INET6 ? &next->v6.sin6_port : &next->v4.sin_port) =
+            htons(address->port_number);
+        memcpy(&address->numeric, next, sizeof *next);
     }
-    uv_freeaddrinfo(list);
-    outbound_unhold(out);
-}
-
-static void outbound_resolve(struct peer_outbound *out, const struct peer_address *address)
-{
-    struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
-    int rv;
-
-    out->resolve.data = out;
-    rv = uv_getaddrinfo(out->links->options.loop, &out->resolve, on_resolved, address->host,
-                        address->port, &hints);
-    if (rv != 0) {
-        peer_link_fail(out->link, PEER_UNREACHABLE, uv_strerror(rv));
-        return;
-    }
-    out->held++;
+    return result;
 }
 
 void peer_link_dial(struct peer_link *link)
 {
     struct peer_links *links = link->links;
-    struct peer_outbound *out = peer_allocate(sizeof *out);
     struct peer_address address;
     struct fault fault;
+    bool parsed = peer_address_parse(&address, link->address, false, &fault) == 0;
+
+    if (parsed && address.numeric.ss_family == AF_UNSPEC &&
+        resolve(link, &address, &fault) == RESOLVER_PENDING) {
+        link->redial_at_ms = uv_now(links->options.loop) + PEER_DNS_POLL_MS;
+        return;
+    }
+    struct peer_outbound *out = peer_allocate(sizeof *out);
 
     uv_tcp_init(links->options.loop, &out->tcp);
     out->tcp.data = out;
     out->links = links;
     out->link = link;
-    out->held = 1;
     out->deadline_ms = uv_now(links->options.loop) + links->options.connect_timeout_ms;
     link->out = out;
     links->held++;
 
-    if (peer_address_parse(&address, link->address, false, &fault) != 0) {
+    if (!parsed) {
         peer_link_fail(link, PEER_UNREACHABLE, fault.text);
-    } else if (address.numeric.ss_family != AF_UNSPEC) {
-        outbound_connect(out, (const struct sockaddr *)&address.numeric);
+    } else if (address.numeric.ss_family == AF_UNSPEC) {
+        peer_link_fail(link, PEER_DNS, fault.text);
     } else {
-        outbound_resolve(out, &address);
+        outbound_connect(out, (const struct sockaddr *)&address.numeric);
     }
 }

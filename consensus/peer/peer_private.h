@@ -12,6 +12,7 @@
 #ifndef FLORIN_PEER_PRIVATE_H
 #define FLORIN_PEER_PRIVATE_H
 
+#include "consensus/os/resolver.h"
 #include "consensus/peer/frame.h"
 #include "consensus/peer/peer.h"
 #include "consensus/peer/tls.h"
@@ -22,6 +23,8 @@ enum {
     PEER_REDIAL_FIRST_MS = 50,    /* wait after a failed attempt; doubles ... */
     PEER_REDIAL_MAX_MS = 1000,    /* ... up to this */
     PEER_AT_ONCE_EVERY_MS = 1000, /* redial without a wait at most so often */
+    PEER_DNS_POLL_MS = 10,        /* while a name has no address yet */
+    PEER_DNS_REFRESH_MS = 1000,   /* while a name is being dialled */
     PEER_SAY_EVERY_MS = 1000,     /* one line per reason */
     PEER_READ_BYTES = 4096,       /* what a handshake, or TLS, reads at once */
 };
@@ -37,6 +40,7 @@ enum peer_reason {
     PEER_IO,      /* what the system says of a socket */
     PEER_LOST,    /* a link that worked */
     PEER_UNREACHABLE,
+    PEER_DNS,
     PEER_QUEUE_FULL,
     PEER_TWICE, /* one id, two connections */
     PEER_REASONS,
@@ -45,12 +49,10 @@ enum peer_reason {
 /* Our end of one connection that we dialled. */
 struct peer_outbound {
     uv_tcp_t tcp;
-    uv_getaddrinfo_t resolve;
     uv_connect_t connect;
     uv_write_t write;
     struct peer_links *links;
     struct peer_link *link; /* NULL: given up */
-    unsigned held;          /* by the handle and by a resolving; freed at zero */
     uint64_t deadline_ms;   /* for what comes before the link is up */
     bool connected;         /* so now it is the handshake that is waited for */
     struct handshake handshake;
@@ -98,6 +100,7 @@ struct peer_links {
     struct peer_options options; /* cluster_id, listen and secret are not kept */
     struct handshake_self self;
     struct tls *tls; /* NULL without */
+    struct resolver *resolver;
     uv_tcp_t listener;
     uv_timer_t timer; /* one for all waits: the earliest */
     uv_idle_t idle;   /* runs only while something is dirty ... */

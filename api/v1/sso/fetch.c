@@ -5,6 +5,7 @@ int fetch_run(const struct fetch *f, struct bytes *body, struct problem *problem
     const struct outbound_request request = {
         .url = f->url,
         .proxy = url_classify(f->url) == URL_LOOPBACK ? "" : NULL,
+        .resolver = f->resolver,
         .ca_file = f->ca_file,
         .user = f->user,
         .password = f->password,

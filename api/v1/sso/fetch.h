@@ -10,6 +10,7 @@ enum { FETCH_BYTES_MAX = 256 << 10 };
 struct fetch {
     const char *what; /* for messages: "token endpoint" */
     const char *url;
+    struct resolver *resolver;
     const char *ca_file;         /* or NULL */
     const char *user, *password; /* for Basic authentication, or NULL */
     struct slice headers;        /* as in an outbound_request */

@@ -102,8 +102,8 @@ static int start(struct exchange *x, const struct sso_settings *settings, void *
     const struct oidc_callback *callback = request;
     struct bytes url = {0};
 
-    if (oidc_start(settings, callback->redirect_uri, deadline_us(x), verifier, &url, &x->problem) !=
-        0) {
+    if (oidc_start(settings, x->api->resolver, callback->redirect_uri, deadline_us(x), verifier,
+                   &url, &x->problem) != 0) {
         return -1;
     }
     writer_open_map(&x->w);
@@ -238,7 +238,8 @@ static int finish(struct exchange *x, const struct sso_settings *settings, void 
     struct oidc_person person = {0};
     int rc = -1;
 
-    if (oidc_finish(settings, callback, deadline_us(x), &person, &x->problem) == 0) {
+    if (oidc_finish(settings, x->api->resolver, callback, deadline_us(x), &person, &x->problem) ==
+        0) {
         make_key_id(settings->issuer, person.token.subject, x->who.key);
         if (sso_settings_grant(settings, person.claims, &x->who.role, &x->who.rights,
                                &x->problem) == 0 &&

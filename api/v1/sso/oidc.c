@@ -15,6 +15,7 @@ enum { DIGEST_SIZE = 44, URL_SIZE = SSO_TEXT_MAX + 64, ERROR_TEXT_MAX = 48 };
 struct provider {
     const struct sso_settings *settings;
     uint64_t deadline_us;
+    struct resolver *resolver;
     struct problem *problem;
     char authorization_url[URL_SIZE], token_url[URL_SIZE], keys_url[URL_SIZE];
     char userinfo_url[URL_SIZE];
@@ -86,6 +87,7 @@ static int explain_failure(const struct provider *p, const struct fetch *f, int 
 static int request(const struct provider *p, struct fetch f, struct oidc_response *r)
 {
     f.ca_file = p->settings->ca_file;
+    f.resolver = p->resolver;
     f.deadline_us = p->deadline_us;
     int status = fetch_run(&f, &r->body, p->problem);
 
@@ -149,10 +151,11 @@ static int discover(struct provider *p)
     return rc;
 }
 
-int oidc_start(const struct sso_settings *s, struct slice redirect_uri, uint64_t deadline_us,
-               char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url, struct problem *problem)
+int oidc_start(const struct sso_settings *s, struct resolver *resolver, struct slice redirect_uri,
+               uint64_t deadline_us, char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url,
+               struct problem *problem)
 {
-    struct provider p = {s, deadline_us, .problem = problem};
+    struct provider p = {s, deadline_us, resolver, .problem = problem};
     uint8_t random[32];
     char text[2 * sizeof random + 1];
 
@@ -266,10 +269,11 @@ void oidc_person_release(struct oidc_person *person)
     response_release(&person->userinfo);
 }
 
-int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, uint64_t deadline_us,
-                struct oidc_person *person, struct problem *problem)
+int oidc_finish(const struct sso_settings *s, struct resolver *resolver,
+                struct oidc_callback *callback, uint64_t deadline_us, struct oidc_person *person,
+                struct problem *problem)
 {
-    struct provider p = {s, deadline_us, .problem = problem};
+    struct provider p = {s, deadline_us, resolver, .problem = problem};
     struct oidc_response tokens = {0}, keys = {0};
     char nonce[DIGEST_SIZE];
     int rc = -1;

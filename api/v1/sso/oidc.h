@@ -9,14 +9,15 @@
 #ifndef FLORIN_SSO_OIDC_H
 #define FLORIN_SSO_OIDC_H
 
+#include "api/http/resolve.h"
 #include "api/v1/sso/id_token.h"
 #include "api/v1/sso/settings.h"
 
 enum { OIDC_FLOW_S = 600, OIDC_VERIFIER_SIZE = 96 };
 
 /* Makes a verifier, and appends the URL at which the person authenticates. */
-int oidc_start(const struct sso_settings *s, struct slice redirect_uri, uint64_t deadline_us,
-               char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url,
+int oidc_start(const struct sso_settings *s, struct resolver *resolver, struct slice redirect_uri,
+               uint64_t deadline_us, char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url,
                struct problem *problem);
 
 struct oidc_callback {
@@ -37,7 +38,8 @@ struct oidc_person {
 void oidc_person_release(struct oidc_person *person);
 
 /* Redeems the code for verified claims. *person starts as zero, and the caller releases it. */
-int oidc_finish(const struct sso_settings *s, struct oidc_callback *callback, uint64_t deadline_us,
-                struct oidc_person *person, struct problem *problem);
+int oidc_finish(const struct sso_settings *s, struct resolver *resolver,
+                struct oidc_callback *callback, uint64_t deadline_us, struct oidc_person *person,
+                struct problem *problem);
 
 #endif

@@ -61,6 +61,12 @@ const char *ctl_http_header(const struct ctl *ctl, const char *name);
 /* Sets a curl handle's URL, protocols and trusted authority. False if curl refuses one. */
 bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url);
 
+/* Sets *list to a value for CURLOPT_RESOLVE, which the caller frees after the transfer. False if
+ * the URL's host has no address. A name's first look-up can take RESOLVER_DEADLINE_MS. */
+struct curl_slist;
+bool ctl_http_resolve(const struct ctl *ctl, const char *url, struct curl_slist **list,
+                      struct fault *fault);
+
 /* Describes a response that is no success, with its endpoint. */
 void ctl_reply_fault(const struct ctl *ctl, unsigned endpoint, const struct ctl_reply *reply,
                      struct fault *fault);

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "api/http/resolve.h"
 #include "cluster-config/ctl/client/path.h"
 #include "statemachine/base/write_behind.h"
 
@@ -20,6 +21,8 @@ enum {
 struct ctl_http {
     CURL *curl;
     struct bytes answer;
+    struct reporter reporter;
+    struct resolver *resolver;
 };
 
 struct transfer {
@@ -30,6 +33,13 @@ struct transfer {
     int file_error; /* an errno */
     bool reached;   /* there was a connection, so the request may have been sent */
 };
+
+static void print_line(struct reporter *r, enum level level, const char *room, const char *message,
+                       const char *fields)
+{
+    (void)r, (void)level, (void)room;
+    ctl_fail(CTL_OK, "%s: %s", message, fields);
+}
 
 int ctl_http_open(struct ctl *ctl)
 {
@@ -46,6 +56,11 @@ int ctl_http_open(struct ctl *ctl)
         return ctl_fail(CTL_UNAVAILABLE, "libcurl could not be set up");
     }
     bytes_init(&h->answer);
+    h->reporter = (struct reporter){print_line, LEVEL_INFO};
+    h->resolver = resolver_new(RESOLVE_REFRESH_MS, &h->reporter);
+    for (unsigned i = 0; i < ctl->n_endpoints; i++) { /* so that slow look-ups overlap */
+        resolve_url(h->resolver, ctl->endpoints[i], 0, NULL, &(struct fault){""});
+    }
     ctl->http = h;
     return CTL_OK;
 }
@@ -55,6 +70,7 @@ void ctl_http_close(struct ctl *ctl)
     if (ctl->http == NULL) {
         return;
     }
+    resolver_free(ctl->http->resolver);
     curl_easy_cleanup(ctl->http->curl);
     curl_global_cleanup();
     bytes_release(&ctl->http->answer);
@@ -143,6 +159,13 @@ bool ctl_http_prepare(const struct ctl *ctl, void *curl, const char *url)
            curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
            curl_easy_setopt(curl, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_2) == CURLE_OK &&
            (ca == NULL || curl_easy_setopt(curl, CURLOPT_CAINFO, ca) == CURLE_OK);
+}
+
+bool ctl_http_resolve(const struct ctl *ctl, const char *url, struct curl_slist **list,
+                      struct fault *fault)
+{
+    return resolve_url(ctl->http->resolver, url, RESOLVER_DEADLINE_MS, list, fault) ==
+           RESOLVER_FOUND;
 }
 
 static void ctl_http_fault(const struct ctl *ctl, unsigned endpoint, CURLcode curl_code,
@@ -307,16 +330,24 @@ enum ctl_try ctl_http_try(struct ctl *ctl, unsigned endpoint, const struct ctl_r
 {
     struct ctl_http *h = ctl->http;
     struct transfer t = {.http = h, .request = request, .endpoint = endpoint};
-    struct curl_slist *headers = headers_make(ctl, request->csv != NULL, timeout_ms);
+    struct curl_slist *addresses;
 
     bytes_clear(&h->answer);
     curl_easy_reset(h->curl); /* keeps the connections */
+    if (!ctl_http_resolve(ctl, ctl->endpoints[endpoint], &addresses, fault)) {
+        return TRY_UNREACHED;
+    }
+    struct curl_slist *headers = headers_make(ctl, request->csv != NULL, timeout_ms);
+
+    curl_easy_setopt(h->curl, CURLOPT_RESOLVE, addresses);
     bool ready =
         headers != NULL && set_url(ctl, endpoint, request->path) && set_up(&t, timeout_ms, headers);
     CURLcode rc = ready ? perform(&t) : CURLE_FAILED_INIT;
 
     curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, NULL);
+    curl_easy_setopt(h->curl, CURLOPT_RESOLVE, NULL);
     curl_slist_free_all(headers);
+    curl_slist_free_all(addresses);
     if (t.file_error != 0) {
         fault_set(fault, "the file can't be written: %s", strerror(t.file_error));
         return TRY_NOT_KEPT;

@@ -23,6 +23,7 @@ struct transfer {
     struct attempt attempt;
     struct provider_result *result;
     CURL *curl;
+    struct curl_slist *addresses;
     CURLcode error;
 };
 
@@ -127,7 +128,12 @@ static void start(struct provider *p, const struct provider_call *call, struct t
     t->curl = c;
     t->error = CURLE_FAILED_INIT;
     encode(p, call, a);
+    if (!ctl_http_resolve(p->ctl, (const char *)a->url.base, &t->addresses, &(struct fault){""})) {
+        t->error = CURLE_COULDNT_RESOLVE_HOST;
+        return;
+    }
     if (c != NULL && ctl_http_prepare(p->ctl, c, (const char *)a->url.base) &&
+        curl_easy_setopt(c, CURLOPT_RESOLVE, t->addresses) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_MS) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)p->ctl->options.timeout_ms) == CURLE_OK &&
         curl_easy_setopt(c, CURLOPT_HTTPHEADER, a->headers) == CURLE_OK &&
@@ -177,6 +183,7 @@ static void finish(struct provider *p, struct transfer *t)
     curl_multi_remove_handle(p->multi, t->curl);
     curl_easy_cleanup(t->curl);
     curl_slist_free_all(a->headers);
+    curl_slist_free_all(t->addresses);
     json_decref(a->json);
     bytes_release(&a->url);
     bytes_release(&a->body);

@@ -15,6 +15,7 @@ enum { PAGE_EVENTS = 100, LINE_MAX_BYTES = 128, RETRY_AFTER_MAX_S = 86400 };
 struct webhook {
     struct sink sink;
     CURL *curl;
+    const struct ctl *ctl;
     struct webhook_keys keys;
     struct bytes signatures;
 };
@@ -59,17 +60,24 @@ static struct curl_slist *make_headers(struct webhook *h, const struct page_even
 static bool post(struct webhook *h, const struct page_event *event, struct sink_failure *failure)
 {
     curl_off_t retry_after_s = 0;
+    struct curl_slist *addresses;
     long status = 0;
 
+    if (!ctl_http_resolve(h->ctl, ctl_option(h->ctl, "webhook"), &addresses, &failure->fault)) {
+        return false;
+    }
     struct curl_slist *headers = make_headers(h, event);
 
+    curl_easy_setopt(h->curl, CURLOPT_RESOLVE, addresses);
     curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(h->curl, CURLOPT_POSTFIELDSIZE, (long)event->json.len);
     curl_easy_setopt(h->curl, CURLOPT_POSTFIELDS, event->json.base);
     CURLcode rc = curl_easy_perform(h->curl);
 
     curl_easy_setopt(h->curl, CURLOPT_HTTPHEADER, NULL);
+    curl_easy_setopt(h->curl, CURLOPT_RESOLVE, NULL);
     curl_slist_free_all(headers);
+    curl_slist_free_all(addresses);
     if (rc != CURLE_OK) {
         fault_set(&failure->fault, "%s%s", curl_easy_strerror(rc),
                   rc == CURLE_PEER_FAILED_VERIFICATION ? "; --receiver-ca names its authority"
@@ -148,6 +156,7 @@ static int set_up(struct webhook *h, const struct ctl *ctl)
     struct ctl receiver = *ctl; /* --ca is the authority of the nodes */
 
     receiver.options.ca = ctl_option(ctl, "receiver-ca");
+    h->ctl = ctl;
     h->curl = curl_easy_init();
     if (h->curl == NULL || !is_http_url(url) || !ctl_http_prepare(&receiver, h->curl, url)) {
         return ctl_fail(CTL_USAGE, "--webhook: expected a URL such as https://HOST/PATH");

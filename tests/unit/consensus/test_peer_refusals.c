@@ -412,22 +412,6 @@ static void test_address_check(void **state)
     }
 }
 
-static void test_addresses_in_turn(void **state)
-{
-    struct sockaddr one, two, three;
-    struct addrinfo third = {.ai_addr = &three};
-    struct addrinfo second = {.ai_addr = &two, .ai_next = &third};
-    struct addrinfo first = {.ai_addr = &one, .ai_next = &second};
-    const struct sockaddr *expected[] = {&one, &two, &three, &one, &two, &three, &one};
-    unsigned i;
-
-    (void)state;
-    for (i = 0; i < sizeof expected / sizeof expected[0]; i++) {
-        assert_ptr_equal(peer_address_nth(&first, i), expected[i]);
-        assert_ptr_equal(peer_address_nth(&third, i), &three);
-    }
-}
-
 /* Nothing but loopback is dialled, whatever the configuration says; the node goes on. */
 static void test_dials_loopback_only(void **state)
 {
@@ -467,7 +451,6 @@ int main(void)
         cmocka_unit_test(test_false_acceptors),
         cmocka_unit_test(test_open_refuses),
         cmocka_unit_test(test_address_check),
-        cmocka_unit_test(test_addresses_in_turn),
         cmocka_unit_test(test_dials_loopback_only),
     };
 

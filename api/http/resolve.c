@@ -1,0 +1,63 @@
+#include "api/http/resolve.h"
+
+#include <arpa/inet.h>
+#include <curl/curl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+/* libcurl answers for localhost and its subdomains itself, and converts international names. */
+static bool needs_dns(const char *host)
+{
+    const char *dot = strrchr(host, '.');
+    struct in_addr numeric;
+
+    for (const char *c = host; *c != '\0'; c++) {
+        if ((unsigned char)*c > 127) {
+            return false;
+        }
+    }
+    return host[0] != '[' && inet_pton(AF_INET, host, &numeric) != 1 &&
+           strcasecmp(dot != NULL ? dot + 1 : host, "localhost") != 0;
+}
+
+static struct curl_slist *list_of(const char *host, const char *port, const struct resolved *found)
+{
+    char entry[300 + RESOLVER_ADDRESSES_MAX * (INET6_ADDRSTRLEN + 3)], text[INET6_ADDRSTRLEN];
+    size_t len = (size_t)snprintf(entry, sizeof entry, "%s:%s", host, port);
+
+    for (unsigned i = 0; i < found->n; i++) {
+        const union resolved_address *a = &found->addresses[i];
+        bool v6 = a->any.sa_family == AF_INET6;
+
+        inet_ntop(a->any.sa_family, v6 ? (const void *)&a->v6.sin6_addr : &a->v4.sin_addr, text,
+                  sizeof text);
+        len += (size_t)snprintf(entry + len, sizeof entry - len, v6 ? "%c[%s]" : "%c%s",
+                                i == 0 ? ':' : ',', text);
+    }
+    return curl_slist_append(NULL, entry);
+}
+
+enum resolver_result resolve_url(struct resolver *resolver, const char *url, uint64_t wait_ms,
+                                 struct curl_slist **list, struct fault *fault)
+{
+    CURLU *parsed = curl_url();
+    char *host = NULL, *port = NULL;
+    struct resolved found = {0};
+    enum resolver_result result = RESOLVER_FOUND;
+
+    /* The transfer reports a bad URL. */
+    if (curl_url_set(parsed, CURLUPART_URL, url, CURLU_GUESS_SCHEME) == CURLUE_OK &&
+        curl_url_get(parsed, CURLUPART_HOST, &host, 0) == CURLUE_OK && needs_dns(host) &&
+        curl_url_get(parsed, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK) {
+        result = resolver_get(resolver, host, wait_ms, &found, fault);
+    }
+    if (list != NULL) {
+        *list = found.n > 0 ? list_of(host, port, &found) : NULL;
+    }
+    curl_free(host);
+    curl_free(port);
+    curl_url_cleanup(parsed);
+    return result;
+}
