@@ -240,6 +240,11 @@ bool shard_call_needs_upgrade(const struct shard_call *call)
     return strcmp(call->problem->code, verdict_code(VERDICT_UPGRADE_REQUIRED)) == 0;
 }
 
+bool shard_call_awaits_dns(const struct shard_call *call)
+{
+    return strstr(call->problem->detail, RESOLVER_RUNNING_TEXT) != NULL;
+}
+
 int shard_call_reject(const struct shard_call *call, enum verdict verdict)
 {
     problem_of_verdict(call->problem, verdict);

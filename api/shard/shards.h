@@ -92,6 +92,8 @@ int shard_send(const struct shard_call *call, unsigned shard, enum command_type 
                const struct bytes *payload, struct bytes *reply);
 /* True if the call's problem is that a shard's feature level is too low. */
 bool shard_call_needs_upgrade(const struct shard_call *call);
+/* True if it is that an endpoint's name has no address yet, which says nothing of the endpoint. */
+bool shard_call_awaits_dns(const struct shard_call *call);
 /* Sets the call's problem and returns -1. */
 int shard_call_reject(const struct shard_call *call, enum verdict verdict);
 /* QUERY_SHARD. The slices of *state are cleared. */

@@ -206,13 +206,15 @@ static enum resolver_result result_of(const struct name *name, struct resolved *
         *found = name->good;
         return RESOLVER_FOUND;
     }
+    bool pending = now_ms() < awaited_until_ms(name);
+
     if (name->ended_ms != 0) {
         fault_set(fault, "the DNS look-up of %s failed: %s", name->host, gai_strerror(name->error));
     } else {
-        fault_set(fault, "the DNS look-up of %s has no answer after %llu ms", name->host,
-                  (unsigned long long)(now_ms() - name->started_ms));
+        fault_set(fault, "the DNS look-up of %s %s", name->host,
+                  pending ? RESOLVER_RUNNING_TEXT : "timed out");
     }
-    return now_ms() < awaited_until_ms(name) ? RESOLVER_PENDING : RESOLVER_FAILED;
+    return pending ? RESOLVER_PENDING : RESOLVER_FAILED;
 }
 
 enum resolver_result resolver_get(struct resolver *resolver, const char *host, uint64_t wait_ms,

@@ -15,6 +15,9 @@ enum {
     RESOLVER_ADDRESSES_MAX = 16,  /* of one name; further ones are ignored */
 };
 
+/* In the fault of a name whose first look-up has not reached its deadline. */
+#define RESOLVER_RUNNING_TEXT "is still running"
+
 /* The ports are 0. */
 struct resolved {
     unsigned n;

@@ -83,7 +83,7 @@ static int reject(struct change *c)
 {
     const struct problem cause = *c->edit.call.problem;
 
-    return shard_call_left_ms(&c->edit.call) == 1
+    return shard_call_left_ms(&c->edit.call) == 1 || shard_call_awaits_dns(&c->edit.call)
                ? -1
                : problem_set(c->edit.call.problem, PROBLEM_SHARD_CONFLICT, "%s", cause.detail);
 }

@@ -14,7 +14,9 @@ static enum probe probe(const struct shard_call *call, unsigned shard,
                         const struct shard_status *status, struct shard_status *found)
 {
     if (shard_identify(call, shard, found->cluster_id) != 0) {
-        return strcmp(call->problem->code, "overloaded") == 0 ? PROBE_BUSY : PROBE_SILENT;
+        bool busy = strcmp(call->problem->code, "overloaded") == 0 || shard_call_awaits_dns(call);
+
+        return busy ? PROBE_BUSY : PROBE_SILENT;
     }
     if (strcmp(found->cluster_id, status->cluster_id) != 0) {
         return PROBE_RIVAL;
