@@ -159,9 +159,10 @@ static int ctl_cluster_remove(struct ctl *ctl, char **args, int n_args)
 struct replacement {
     json_int_t old, new;
     const char *address;
-    bool has_old; /* still a member */
-    bool has_new; /* a member already */
-    bool raised;  /* it has a vote, or the old one has none either */
+    bool takes_address; /* of the old one, which must then go first */
+    bool has_old;       /* still a member */
+    bool has_new;       /* a member already */
+    bool raised;        /* it has a vote, or the old one has none either */
 };
 
 static bool role_is(const json_t *member, const char *role)
@@ -169,6 +170,23 @@ static bool role_is(const json_t *member, const char *role)
     const char *text = json_string_value(json_object_get(member, "role"));
 
     return text != NULL && strcmp(text, role) == 0;
+}
+
+/* The removal cannot be undone, so what would stop the new node is checked before it. */
+static int check_takeover(const struct ctl_view *v, const json_t *old, const struct replacement *r)
+{
+    json_int_t highest = json_integer_value(json_object_get(v->best, "highest_member_id"));
+
+    if (json_is_true(json_object_get(old, "connected"))) {
+        return ctl_fail(CTL_REFUSED,
+                        "node %" JSON_INTEGER_FORMAT " still runs at %s: stop it for good, or give "
+                        "the new node another address",
+                        r->old, r->address);
+    }
+    if (r->new <= highest) {
+        return ctl_fail(CTL_REFUSED, "the new id must be above %" JSON_INTEGER_FORMAT, highest);
+    }
+    return CTL_OK;
 }
 
 /* Where the cluster is: how much of the dance is done. */
@@ -183,6 +201,7 @@ static int look(struct ctl *ctl, struct replacement *r)
     old = ctl_view_member(&v, r->old);
     new = ctl_view_member(&v, r->new);
     address = json_string_value(json_object_get(new, "address"));
+    r->takes_address = new == NULL &&strcmp(ctl_text(old, "address"), r->address) == 0;
     r->has_old = old != NULL;
     r->has_new = new != NULL;
     r->raised = role_is(new, "voter") || role_is(old, "standby");
@@ -192,12 +211,15 @@ static int look(struct ctl *ctl, struct replacement *r)
     } else if (old == NULL && new == NULL) {
         rc = ctl_fail(CTL_REFUSED,
                       "neither node %" JSON_INTEGER_FORMAT " nor node %" JSON_INTEGER_FORMAT
-                      " is a member",
+                      " is a member; if the old one has been removed, go on with `cluster add` "
+                      "and, for a voter, `cluster promote`",
                       r->old, r->new);
     } else if (address != NULL && strcmp(address, r->address) != 0) {
         rc = ctl_fail(CTL_REFUSED,
                       "node %" JSON_INTEGER_FORMAT " is a member already, with the address %s",
                       r->new, address);
+    } else if (r->takes_address) {
+        rc = check_takeover(&v, old, r);
     }
     ctl_view_release(&v);
     return rc;
@@ -254,6 +276,10 @@ static int ctl_cluster_replace(struct ctl *ctl, char **args, int n_args)
     if (rc == CTL_OK) {
         rc = look(ctl, &r);
     }
+    if (rc == CTL_OK && r.takes_address) {
+        rc = remove_old(ctl, &r);
+        r.has_old = false;
+    }
     if (rc == CTL_OK && !r.has_new) {
         rc = add_new(ctl, &r);
     }
@@ -281,7 +307,8 @@ const struct ctl_command ctl_member_commands[] = {
      "Remove and stop a node. Its id cannot be reused. A leader transfers leadership first."},
     {"cluster replace", "OLD_ID NEW_ID ADDRESS [--wait TIME]", 3, 3, CTL_OPERATOR,
      ctl_cluster_replace,
-     "Add the new node, promote it and remove the old one. Repeat the command to resume after an "
+     "Add the new node, promote it and remove the old one. If ADDRESS is the old node's, that must "
+     "be stopped, and is removed first. Repeat the command to resume after an "
      "interruption."},
     {0},
 };
