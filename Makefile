@@ -108,6 +108,7 @@ CHECKER         := $(BUILD)/jepsen/checker
 JEPSEN          := $(BUILD)/jepsen/jepsen
 JEPSEN_OBJECTS  := $(BUILD)/jepsen/main.o $(call objects,jepsen/runner)
 POWER           := $(BUILD)/jepsen/power.so
+NAMES           := $(BUILD)/jepsen/names.so
 MODEL           := $(BUILD)/tests/model/model
 
 .PHONY: all help deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
@@ -189,7 +190,9 @@ $(JEPSEN): $(JEPSEN_OBJECTS) $(CHECKER_ARCHIVE) $(CLUSTER_PARTS) $(ROOMS_ARCHIVE
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 # Loaded before a node: no checked wrappers, it defines the functions that they would replace.
-$(POWER): $(wildcard jepsen/power/*.c) jepsen/power/power.h jepsen/power/power_private.h | $(BUILD)/.checked
+$(POWER): $(wildcard jepsen/power/*.c) jepsen/power/power.h jepsen/power/power_private.h
+$(NAMES): jepsen/names/names.c
+$(POWER) $(NAMES): | $(BUILD)/.checked
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(filter-out -fPIE -D_FORTIFY_SOURCE=2 -fsanitize=% -MMD -MP,$(CFLAGS)) -fPIC -shared $(filter %.c,$^) -ldl -o $@
 
@@ -404,11 +407,11 @@ asan-untimed:
 # CLIENTS= RATE=steps a second SEED=. The report is jepsen/report/index.html.
 jepsen: ## inject faults into real nodes and check linearizability (as root): NODES= SHARDS= TIME= SEED=
 	@cluster-config/tools/deps.sh run jepsen
-	@$(MAKE) --no-print-directory -j$(JOBS) $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
+	@$(MAKE) --no-print-directory -j$(JOBS) $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
 	@BUILD=$(BUILD) TIME=$(or $(TIME),600) jepsen/run.sh
 
 # A short one for `make check`; where it can't run, it says so.
-jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(CHECKER)
+jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
 tsan: ## unit tests and the shard, report, dialect, launch and archive end-to-end tests under TSan

@@ -35,5 +35,6 @@ options=()
 [ -z "${SEED:-}" ] || options+=(--seed "$SEED")
 [ -z "${KEEP:-}" ] || options+=(--keep)
 exec "$BUILD/jepsen/jepsen" --florind "$BUILD/florind" --florinctl "$BUILD/florinctl" --checker "$BUILD/jepsen/checker" \
-    --preload "$(realpath "$BUILD")/jepsen/power.so:$faketime" --time "$TIME" --out "${OUT:-jepsen/report}" \
+    --preload "$(realpath "$BUILD")/jepsen/power.so:$(realpath "$BUILD")/jepsen/names.so:$faketime" \
+    --time "$TIME" --out "${OUT:-jepsen/report}" \
     "${options[@]}"

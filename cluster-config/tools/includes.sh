@@ -17,7 +17,7 @@ consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
 cluster-config config pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/checklist|ctl/archive|ctl/files|ctl/report|ctl/export ctl/publish ctl/commands ctl
-jepsen         history checks html power runner .'
+jepsen         history checks html power names runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.
 wallet='statemachine/base/ statemachine/types/ statemachine/machine.h statemachine/backup.h'

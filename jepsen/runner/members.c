@@ -116,7 +116,7 @@ bool members_settle(struct run *run, unsigned limit_s)
     snprintf(id, sizeof id, "%d", m->node + 1);
     snprintf(old, sizeof old, "%d", m->old + 1);
     snprintf(limit, sizeof limit, "%us", limit_s);
-    snprintf(address, sizeof address, "%s:%u", run->cluster.nodes[m->node].host,
+    snprintf(address, sizeof address, "%s:%u", run->cluster.nodes[m->node].name,
              run->cluster.nodes[m->node].peer_port);
 #define WORDS(...)                                                                                 \
     (const char *const[])                                                                          \

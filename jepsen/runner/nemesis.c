@@ -10,7 +10,7 @@ static const struct nemesis *const all[] = {
     &nemesis_kill,        &nemesis_pause,      &nemesis_restart,         &nemesis_transfer,
     &nemesis_partition,   &nemesis_slow,       &nemesis_lossy,           &nemesis_clock,
     &nemesis_lost_writes, &nemesis_slow_disk,  &nemesis_disk_full,       &nemesis_corrupt,
-    &nemesis_members,     &nemesis_shard_kill, &nemesis_shard_partition,
+    &nemesis_members,     &nemesis_shard_kill, &nemesis_shard_partition, &nemesis_slow_dns,
 };
 
 enum { ALL = sizeof all / sizeof *all };

@@ -13,8 +13,9 @@ enum nemesis_kind { NEMESIS_NODE, NEMESIS_LINK, NEMESIS_CLOCK, NEMESIS_DISK, NEM
 struct attack {
     struct run *run;
     const struct nemesis *nemesis;
-    unsigned nodes; /* bit i: node i was chosen (0 ..) */
-    char what[160]; /* for the history and for people */
+    unsigned nodes;    /* bit i: node i was chosen (0 ..) */
+    bool must_recover; /* the chosen nodes must serve again while it holds */
+    char what[160];    /* for the history and for people */
 };
 
 struct nemesis {
@@ -26,11 +27,14 @@ struct nemesis {
 
 extern const struct nemesis nemesis_kill, nemesis_pause, nemesis_restart, nemesis_transfer;
 extern const struct nemesis nemesis_partition, nemesis_slow, nemesis_lossy;
-extern const struct nemesis nemesis_clock;
+extern const struct nemesis nemesis_clock, nemesis_slow_dns;
 extern const struct nemesis nemesis_lost_writes, nemesis_slow_disk, nemesis_disk_full;
 extern const struct nemesis nemesis_corrupt;
 extern const struct nemesis nemesis_members;
 extern const struct nemesis nemesis_shard_kill, nemesis_shard_partition;
+
+/* From now on, each look-up of a node's name takes so long, and then may fail. */
+void nemesis_set_names(const struct run *run, unsigned delay_ms, bool fail);
 
 /* Holds faults against the cluster, by run->chance, for run->options.seconds; then none holds. */
 void nemesis_rage(struct run *run);

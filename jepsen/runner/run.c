@@ -116,6 +116,8 @@ static void enter_node(void *context, int i)
     setenv(POWER_FIFO, text, 1);
     snprintf(text, sizeof text, "%s/node%d", run->cluster.folder, i + 1);
     setenv(POWER_DISK, text, 1);
+    snprintf(text, sizeof text, "%s/names", run->cluster.folder);
+    setenv("FLORIN_TEST_NAMES", text, 1);
     setenv("LD_PRELOAD", run->options.preload, 1);
 }
 
@@ -138,7 +140,8 @@ static void furnish(const struct run *run, int i)
 
 static void address_node(struct cluster *c, int i)
 {
-    snprintf(c->nodes[i].host, sizeof c->nodes[i].host, "127.73.0.%d", i + 1);
+    snprintf(c->nodes[i].host, sizeof c->nodes[i].host, RUN_ADDRESS, i + 1);
+    snprintf(c->nodes[i].name, sizeof c->nodes[i].name, RUN_NAME, i + 1);
 }
 
 void run_create(struct run *run, const char *key, const char *path, const char *body)
@@ -184,6 +187,7 @@ static void make_cluster(struct run *run)
         address_node(c, i);
         furnish(run, i);
     }
+    nemesis_set_names(run, 0, false);
     c->shard_size = run->options.shards > 1 ? (int)run->options.nodes : 0;
     c->secret_box = true;
     c->config = "http_threads = 320\ncheckpoint_interval = 2s\nraft_trailing = 2000\n";

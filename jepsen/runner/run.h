@@ -14,6 +14,10 @@ enum { CLIENTS_MAX = 128 };
 #define STRICT_KEY_ID     "st"
 #define STRICT_KEY_SECRET "strict-provider-secret-for-tests"
 
+/* Of a node, by its id. Nodes reach each other by name, and clients reach them by address. */
+#define RUN_ADDRESS "127.73.0.%d"
+#define RUN_NAME    "node%d.test"
+
 struct options {
     const char *florind, *florinctl, *checker; /* programs */
     const char *ground;                        /* jepsen/ground.sh */

@@ -59,13 +59,17 @@ void shards_record_event(struct run *run, const char *f, json_t *value)
     json_decref(value);
 }
 
-static void list_urls(const struct run *run, unsigned shard, char urls[static URLS_MAX])
+static void list_urls(const struct run *run, unsigned shard, bool by_name,
+                      char urls[static URLS_MAX])
 {
     unsigned n = run->options.nodes;
+    size_t len = 0;
 
     for (unsigned i = 0; i < n; i++) {
-        cluster_url(&run->cluster, (int)(shard * n + i), urls, "%s", i + 1 < n ? "," : "");
-        urls += strlen(urls);
+        const struct cluster_node *node = &run->cluster.nodes[shard * n + i];
+
+        len += (size_t)snprintf(urls + len, URLS_MAX - len, "%shttp://%s:%u", i > 0 ? "," : "",
+                                by_name ? node->name : node->host, node->http_port);
     }
 }
 
@@ -73,8 +77,8 @@ static void join(struct run *run, unsigned shard)
 {
     char home[URLS_MAX], urls[URLS_MAX];
 
-    list_urls(run, 0, home);
-    list_urls(run, shard, urls);
+    list_urls(run, 0, false, home);
+    list_urls(run, shard, true, urls);
     if (cluster_ctl(&run->cluster, run->cluster.operator_key, "shard", "add", shard_name(shard),
                     urls, "--endpoints", home, "--timeout", "60s") != 0) {
         run_die("cannot add shard %s", shard_name(shard));

@@ -97,7 +97,8 @@ static void write_config(struct cluster *c, int i, const char *cluster_id)
             continue;
         }
         len += (size_t)snprintf(text + len, sizeof text - len, "member = %d %s:%u\n", j + 1,
-                                c->nodes[j].host, c->nodes[j].peer_port);
+                                c->nodes[j].name[0] != '\0' ? c->nodes[j].name : c->nodes[j].host,
+                                c->nodes[j].peer_port);
     }
     snprintf(name, sizeof name, "node%d.conf", i + 1);
     write_file(c, name, 0644, text);

@@ -21,6 +21,7 @@ struct cluster_node {
     /* Its own address, set before cluster_make; then its ports are fixed. "": a free port of
      * 127.0.0.1. */
     char host[40];
+    char name[24]; /* stands for the host in `member` lines, unless it is "" */
 };
 
 struct cluster {

@@ -7,7 +7,7 @@ E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test
 E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/%),$(E2E_TESTS))
 E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
 
-e2e: $(BINARIES) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
+e2e: $(BINARIES) $(NAMES) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
 	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)
 
 e2e: $(if $(filter tests/e2e/client/%,$(E2E_TESTS)),$(CLIENT))

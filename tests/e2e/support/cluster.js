@@ -65,7 +65,7 @@ class Node {
       ...Object.entries(settings)
         .filter(([, value]) => value !== undefined)
         .map(([key, value]) => `${key} = ${value}\n`),
-      ...this.cluster.founders.map((node) => `member = ${node.id} ${node.peerAddress}\n`),
+      ...this.cluster.founders.map((node) => `member = ${node.id} ${node.memberAddress ?? node.peerAddress}\n`),
     ];
     return this.cluster.write(`node${this.id}.conf`, lines.join(''));
   }
