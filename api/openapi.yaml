@@ -5532,6 +5532,7 @@ components:
         verified: {type: boolean}
         outdated: {type: boolean, description: "Present if the node had no space for a checkpoint and verified an earlier one."}
         breaks: {type: string, description: "The first failed check. Present only if `verified` is false."}
+        warning: {type: string, description: "Names an entry with a known flaw that affects no money."}
         node: {type: integer, format: int64}
         seq: {type: integer, format: int64, description: "The last ledger entry that the verification covers."}
         hash: {type: string, description: "The hash of entry `seq`, the head of the chain."}

@@ -179,6 +179,8 @@ int machine_invariants(const struct machine *m, struct fault *fault);
  * balance and every sum. For tests and verification; its time grows with the state. The key of
  * its checksums is the hash key of the machine's options. */
 int machine_audit(struct machine *m, struct fault *fault);
+/* The same, but what is only an audit_report's warning passes, and is left in *warning. */
+int machine_audit_lenient(struct machine *m, struct fault *warning, struct fault *fault);
 
 /* What a currency's accounts hold together; house is all that is none of the others. */
 struct audit_total {
@@ -200,6 +202,7 @@ struct audit_report {
      */
     bool by_lookup;
 
+    struct fault warning; /* names records with a known, harmless flaw; or empty */
     uint64_t records, actions, players, balances;
     struct audit_total *totals; /* by currency; filled on 0 */
     size_t n_totals;

@@ -215,6 +215,9 @@ static void write_report(struct writer *w, const struct audit_report *r)
 {
     size_t i;
 
+    if (r->warning.text[0] != '\0') {
+        writer_put_string(w, "warning", r->warning.text);
+    }
     writer_put_u64(w, "actions", r->actions);
     writer_put_u64(w, "players", r->players);
     writer_put_u64(w, "balances", r->balances);

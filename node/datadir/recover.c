@@ -15,6 +15,7 @@
 #include "node/datadir/format.h"
 #include "node/os/logfmt.h"
 #include "node/datadir/restored.h"
+#include "node/datadir/restore.h"
 #include "node/datadir/seed.h"
 #include "statemachine/backup.h"
 
@@ -175,7 +176,7 @@ static int audit_state(struct survivor *s, struct fault *fault)
 {
     struct fault why;
 
-    if (machine_audit(s->machine, &why) != 0) {
+    if (node_restore_audit(s->machine, &why) != 0) {
         return fault_set(fault,
                          "%s does not verify: %.300s; recover another survivor, or restore "
                          "a backup",

@@ -129,6 +129,17 @@ static int make_log(const struct backup_seal *seal, const struct machine *m,
     return folder_sync(c->data_dir, fault);
 }
 
+int node_restore_audit(struct machine *m, struct fault *fault)
+{
+    struct fault warning;
+    int rc = machine_audit_lenient(m, &warning, fault);
+
+    if (rc == 0 && warning.text[0] != '\0') {
+        fprintf(stderr, "florind: warning: %s\n", warning.text);
+    }
+    return rc;
+}
+
 static int open_sound(const char *backup, struct backup_seal *seal, struct machine **m,
                       struct fault *fault)
 {
@@ -139,7 +150,7 @@ static int open_sound(const char *backup, struct backup_seal *seal, struct machi
         backup_open(backup, seal, hash_key, m, fault) != 0) {
         return -1;
     }
-    if (machine_audit(*m, fault) != 0) {
+    if (node_restore_audit(*m, fault) != 0) {
         machine_close(*m);
         return -1;
     }

@@ -23,6 +23,9 @@ struct restore_options {
 /* `configs` are of the `n` nodes to make: usually one, or all those of this machine. Each function
  * returns 0, or -1 with the fault. */
 
+/* Verifies a state that is to be restored or recovered, and prints its warning, if it has one. */
+int node_restore_audit(struct machine *m, struct fault *fault);
+
 /* Checks that these nodes can be made from the sealed state. Changes nothing. */
 int node_restore_check(const struct backup_seal *seal, const struct florin_config *configs,
                        size_t n, struct fault *fault);

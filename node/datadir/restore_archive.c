@@ -18,7 +18,7 @@ int node_restore_archive(const struct archive_target *target, const struct flori
         fprintf(stderr, "florind: warning: %s\n", r.warning.text);
     }
     if (rc == 0 && node_restore_check(&r.seal, configs, n, fault) == 0 &&
-        machine_audit(r.machine, fault) == 0) {
+        node_restore_audit(r.machine, fault) == 0) {
         printf("history %s verifies up to seq %" PRIu64 ", at %s\n", r.base.history, r.seal.seq,
                archive_time(r.seal.clock_ms, time));
         rc = node_restore_state(r.state_path, &r.seal, r.machine, configs, n, &closed, fault);

@@ -219,13 +219,24 @@ int machine_audit_report(struct machine *m, struct audit_report *report, struct 
     return rc;
 }
 
-int machine_audit(struct machine *m, struct fault *fault)
+int machine_audit_lenient(struct machine *m, struct fault *warning, struct fault *fault)
 {
     struct audit_report report = {0};
 
     memcpy(report.key, m->options.hash_key, sizeof report.key);
     int rc = machine_audit_report(m, &report, fault);
 
+    *warning = report.warning;
     audit_report_release(&report);
     return rc;
+}
+
+int machine_audit(struct machine *m, struct fault *fault)
+{
+    struct fault warning;
+
+    if (machine_audit_lenient(m, &warning, fault) != 0) {
+        return -1;
+    }
+    return warning.text[0] == '\0' ? 0 : fault_set(fault, "audit: %s", warning.text);
 }

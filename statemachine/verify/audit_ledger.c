@@ -76,6 +76,38 @@ static int move(struct audit *a, const struct record *r, struct account account,
     return 0;
 }
 
+static bool states_books_of(const struct audit *a, const struct record *r, struct slice currency)
+{
+    const struct account player = {ACCOUNT_PLAYER, r->player}, debt = {ACCOUNT_DEBT, r->player};
+    char key[STORE_KEY_MAX];
+
+    return r->debt_minor == -audit_book(a, TABLE_BALANCE, balance_key(debt, currency, key)) &&
+           r->balance_minor == audit_book(a, TABLE_BALANCE, balance_key(player, currency, key));
+}
+
+/* A merge that adopts the end of a round writes the currency of the owner's round, but the balance
+ * and debt in that of the stray's. Such a record moves nothing. A round void is never marked as
+ * adopted. Returns 1 if `r` may be such a record, 0 or -1. */
+static int is_merged_round_end(const struct audit *a, const struct record *r, struct fault *fault)
+{
+    bool ends_round =
+        r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_ROUND_CLOSE && r->adopted);
+    struct player player;
+
+    if (!ends_round || r->n_postings > 0) {
+        return 0;
+    }
+    int rc = state_player(a->state, r->player, &player, fault);
+
+    for (unsigned i = 0; rc == 1 && i < player.n_held; i++) {
+        if (states_books_of(a, r, player.held[i])) {
+            return 1;
+        }
+    }
+    /* The owner may have no balance in the stray's currency. */
+    return rc == 1 ? r->balance_minor == 0 && r->debt_minor == 0 : rc;
+}
+
 static int audit_postings(struct audit *a, const struct record *r, struct fault *fault)
 {
     struct account player = {ACCOUNT_PLAYER, r->player};
@@ -100,14 +132,22 @@ static int audit_postings(struct audit *a, const struct record *r, struct fault 
     if (error != NULL) {
         return audit_wrong(fault, r->seq, error);
     }
+    if (states_books_of(a, r, r->currency)) {
+        return 0;
+    }
+    int merged = is_merged_round_end(a, r, fault);
+
+    if (merged < 0) {
+        return -1;
+    }
+    if (merged == 1) {
+        a->first_misstated = a->n_misstated++ == 0 ? r->seq : a->first_misstated;
+        return 0;
+    }
     if (r->debt_minor != -audit_book(a, TABLE_BALANCE, balance_key(debt, r->currency, buffer))) {
         return audit_wrong(fault, r->seq, "its debt is not the player's");
     }
-    if (r->balance_minor !=
-        audit_book(a, TABLE_BALANCE, balance_key(player, r->currency, buffer))) {
-        return audit_wrong(fault, r->seq, "its balance is not the player's");
-    }
-    return 0;
+    return audit_wrong(fault, r->seq, "its balance is not the player's");
 }
 
 enum { PLAYER_BOOKS = 3 };
@@ -192,6 +232,12 @@ int audit_ledger(struct audit *a, struct fault *fault)
     }
     if (memcmp(a->chain, a->state->hash, HASH_BYTES) != 0) {
         return fault_set(fault, "audit: the head is not the last record's hash");
+    }
+    if (a->n_misstated > 0) {
+        fault_set(&a->watch.report->warning,
+                  "ledger record %llu ends a round and states the player's balance in another "
+                  "currency, as a shard merge can (%llu such in all); no money is affected",
+                  (unsigned long long)a->first_misstated, (unsigned long long)a->n_misstated);
     }
     return 0;
 }

@@ -179,6 +179,9 @@ int ctl_audit_state(struct machine *m, const struct backup_seal *seal, json_t *f
 
     if (rv == 0) {
         json_object_update_new(found, ctl_backup_describe(seal));
+        if (report.warning.text[0] != '\0') {
+            json_object_set_new(found, "warning", json_string(report.warning.text));
+        }
         put_number(found, "actions", report.actions);
         put_number(found, "players", report.players);
         put_number(found, "balances", report.balances);

@@ -21,6 +21,7 @@ export async function restoreInto(cluster, file, flags) {
   cluster.id = `restored-${digest.slice(0, 8)}`;
   const { code, stderr } = await run(node.binary, ['--restore', file, '--config', node.writeConfig(), ...flags]);
   assert.equal(code, 0, stderr);
+  cluster.restoreWarnings = stderr;
   await node.start().ready();
   return cluster;
 }
