@@ -75,12 +75,14 @@ static void list_urls(const struct run *run, unsigned shard, bool by_name,
 
 static void join(struct run *run, unsigned shard)
 {
-    char home[URLS_MAX], urls[URLS_MAX];
+    char home[URLS_MAX], home_names[URLS_MAX], urls[URLS_MAX];
 
     list_urls(run, 0, false, home);
+    list_urls(run, 0, true, home_names);
     list_urls(run, shard, true, urls);
     if (cluster_ctl(&run->cluster, run->cluster.operator_key, "shard", "add", shard_name(shard),
-                    urls, "--endpoints", home, "--timeout", "60s") != 0) {
+                    urls, "--endpoints", home, "--home-endpoints", home_names, "--timeout",
+                    "60s") != 0) {
         run_die("cannot add shard %s", shard_name(shard));
     }
 }
