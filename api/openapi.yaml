@@ -2845,6 +2845,37 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Audit"}}
         default: {$ref: "#/components/responses/Problem"}
+  /v1/verify/tables:
+    post:
+      operationId: digestTables
+      tags: [Ledger]
+      summary: Get a digest of each of this node's tables
+      description: |
+        Reads every replicated table as it was after the Raft log entry `index`. Nodes of one cluster
+        give the same result for the same index; `florinctl verify --replicas` compares them. Take the
+        index from `applied_index` in `GET /v1/cluster`, and ask all nodes at once: a node responds
+        with 503 `unavailable` once it has a later checkpoint, or if it does not reach the index in time.
+        The duration grows with the ledger. A node runs one at a time (503 `overloaded`), and it counts
+        against the key's rate of verifications.
+      x-florin-roles: [operator, auditor]
+      parameters:
+        - {$ref: "#/components/parameters/Shard"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [index]
+              additionalProperties: false
+              properties:
+                index: {type: integer, format: int64, minimum: 1}
+      responses:
+        "200":
+          description: The digests.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/TableDigests"}}
+        default: {$ref: "#/components/responses/Problem"}
   /healthz:
     get:
       operationId: getLiveness
@@ -5525,6 +5556,21 @@ components:
       type: object
       properties:
         leader: {type: integer, format: int64, nullable: true, description: "The new leader, or null if it is not known yet."}
+    TableDigests:
+      type: object
+      required: [node, index, tables]
+      properties:
+        node: {type: integer, format: int64}
+        index: {type: integer, format: int64}
+        tables:
+          type: array
+          items:
+            type: object
+            required: [table, rows, digest]
+            properties:
+              table: {type: string, description: "`meta` stands for ledger time, the feature level and the chain heads."}
+              rows: {type: integer, format: int64}
+              digest: {type: string, description: "BLAKE2b-256 of the rows in key order, in hex."}
     Audit:
       type: object
       required: [verified, node, seq, hash, applied_index]

@@ -215,4 +215,15 @@ void audit_report_release(struct audit_report *report);
 /* A digest of the whole state (all tables, in key order): equal on replicas at the same index. */
 int machine_digest(struct machine *m, uint8_t digest[HASH_BYTES], struct fault *fault);
 
+struct table_digest {
+    const char *name; /* static; NULL for a table that replicas need not agree on */
+    uint64_t rows;
+    uint8_t digest[HASH_BYTES];
+};
+
+/* The same for each table; "meta" stands for the clock, the level and the chain heads. A view's own
+ * thread may do it. -1 also if `watch` ends it. */
+int machine_table_digests(struct machine *m, struct store_watch watch,
+                          struct table_digest digests[TABLE_COUNT], struct fault *fault);
+
 #endif

@@ -14,6 +14,7 @@ enum vault_result {
     VAULT_AWAY,    /* the node is stopping, or is being given another state: try again */
     VAULT_BROKEN,  /* the fault says why */
     VAULT_UNSOUND, /* audit only: the state is not in order; the fault names the first thing */
+    VAULT_PASSED,  /* digest only: the node has left that index behind */
 };
 
 struct vault_backup;
@@ -39,6 +40,11 @@ struct vault {
                                struct fault *fault);
     /* How far the running audit is, or -1 without one. Does not wait. The function may be NULL. */
     int (*audit_percent)(void *impl);
+
+    /* The digests of the state after log entry `index`, which this node has applied. One at a time.
+     * The function may be NULL. */
+    enum vault_result (*digest)(void *impl, uint64_t index,
+                                struct table_digest digests[TABLE_COUNT], struct fault *fault);
 };
 
 #endif

@@ -34,6 +34,9 @@ static int refuse(struct exchange *x, enum vault_result result, const char *what
         return problem_set(
             &x->problem, PROBLEM_UNAVAILABLE,
             "This node is stopping or installing a snapshot. Retry on another node.");
+    case VAULT_PASSED:
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                           "This node has a checkpoint beyond that index. Ask for a later one.");
     default:
         return problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault->text);
     }
@@ -277,6 +280,74 @@ int handle_verify(struct exchange *x)
                "alone, and restore a backup if all fail\"",
                fault.text);
     }
+    writer_close_map(&x->w);
+    return 0;
+}
+
+static int wait_for_index(struct exchange *x, uint64_t index, struct cluster_status *status)
+{
+    const struct timespec moment = {0, MOMENT_MS * 1000000L};
+
+    for (unsigned waited_ms = 0; ask_status(x, status) == 0; waited_ms += MOMENT_MS) {
+        if (status->applied_index >= index) {
+            return 0;
+        }
+        if (waited_ms >= x->timeout_ms) {
+            return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                               "This node has applied the log only up to index %llu. Retry later.",
+                               (unsigned long long)status->applied_index);
+        }
+        nanosleep(&moment, NULL);
+    }
+    return -1;
+}
+
+/* The audit event comes last: a checkpoint could pass the index while it is written. */
+int handle_verify_tables(struct exchange *x)
+{
+    static const struct field fields[] = {{"index", FIELD_SEQ, 0, true}};
+    const struct limiter_rule by_key = {AUDITS_OF_KEY, AUDIT_OF_KEY_EVERY_S * SECOND_NS};
+    const struct vault *vault = &x->api->vault;
+    struct table_digest digests[TABLE_COUNT];
+    struct cluster_status status;
+    struct fault fault;
+    uint64_t index;
+    char hex[HEX_MAX];
+
+    if (fields_read(x->tree.root, fields, 1, &index, &x->problem) != 0) {
+        return -1;
+    }
+    if (vault->digest == NULL) {
+        return problem_set(&x->problem, PROBLEM_NOT_FOUND, "%s", "");
+    }
+    if (exchange_take(x, "/verify/", slice_of(x->who.key), by_key) != 0 ||
+        wait_for_index(x, index, &status) != 0) {
+        return -1;
+    }
+    enum vault_result result = vault->digest(vault->impl, index, digests, &fault);
+
+    if (result != VAULT_OK) {
+        return refuse(x, result, "A comparison", &fault);
+    }
+    if (record(x, "verify_tables", TICKET_QUERY) != 0) {
+        return -1;
+    }
+    writer_open_map(&x->w);
+    writer_put_u64(&x->w, "node", status.node_id);
+    writer_put_u64(&x->w, "index", index);
+    writer_key(&x->w, "tables");
+    writer_open_list(&x->w);
+    for (size_t i = 0; i < TABLE_COUNT; i++) {
+        if (digests[i].name != NULL) {
+            render_hex(digests[i].digest, HASH_BYTES, hex);
+            writer_open_map(&x->w);
+            writer_put_string(&x->w, "table", digests[i].name);
+            writer_put_u64(&x->w, "rows", digests[i].rows);
+            writer_put_string(&x->w, "digest", hex);
+            writer_close_map(&x->w);
+        }
+    }
+    writer_close_list(&x->w);
     writer_close_map(&x->w);
     return 0;
 }

@@ -89,6 +89,7 @@ int handle_log(struct exchange *x);
 /* backup.c */
 int handle_backup(struct exchange *x);
 int handle_verify(struct exchange *x);
+int handle_verify_tables(struct exchange *x);
 
 /* audit.c */
 int handle_audit(struct exchange *x);

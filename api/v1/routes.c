@@ -247,6 +247,8 @@ static const struct route routes[] = {
     {"GET", "/v1/log", OPERATOR, BODY_NONE, ON_NAMED_NODE, .handle = handle_log, .polled = true},
     {"POST", "/v1/verify", OPERATOR | AUDITOR, BODY_OPTIONAL, ON_NAMED_NODE,
      .handle = handle_verify, .reads_query = true},
+    {"POST", "/v1/verify/tables", OPERATOR | AUDITOR, BODY_REQUIRED, ON_NAMED_NODE,
+     .handle = handle_verify_tables},
 
     {"GET", "/healthz", ANYBODY, BODY_NONE, ON_THIS_NODE, .handle = handle_health},
     {"GET", "/readyz", ANYBODY, BODY_NONE, ON_THIS_NODE, .handle = handle_ready},

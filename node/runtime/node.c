@@ -347,6 +347,7 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
     }
     vault.cluster_id = n->config.cluster_id;
     vault.pressure = &n->pressure;
+    vault.log = &n->log;
     n->config = *config;
     if (config->store_map_bytes == 0) {
         n->config.store_map_bytes = map_size_auto_bytes(config->data_dir);

@@ -279,5 +279,6 @@ void vault_bind(struct node_vault *v, struct vault *vault)
         .backup_end = vault_end_backup,
         .audit = audit,
         .audit_percent = audit_percent,
+        .digest = vault_digest,
     };
 }

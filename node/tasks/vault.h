@@ -18,6 +18,7 @@
 #define FLORIN_NODE_VAULT_H
 
 #include "api/backend/vault.h"
+#include "consensus/log/log.h"
 #include "consensus/os/pace.h"
 
 enum {
@@ -31,6 +32,7 @@ struct node_vault;
 struct vault_options {
     const char *cluster_id; /* borrowed */
     uint64_t node_id;
+    struct log *const *log;          /* borrowed; open while the vault is */
     const struct pressure *pressure; /* borrowed; or NULL */
     void (*wake)(void *context);     /* any thread: the loop is to look at the vault */
     void *context;

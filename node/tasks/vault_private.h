@@ -1,4 +1,5 @@
-/* The vault's inside: vault.c (the loop's side, who is in, audits) and vault_backup.c. */
+/* The vault's inside: vault.c (the loop's side, who is in, audits), vault_backup.c and
+ * vault_digest.c. */
 #ifndef FLORIN_VAULT_PRIVATE_H
 #define FLORIN_VAULT_PRIVATE_H
 
@@ -35,7 +36,7 @@ struct node_vault {
     struct machine *machine; /* NULL: closed */
     bool closing;
     unsigned users;
-    bool backing_up, auditing;
+    bool backing_up, auditing, digesting;
     unsigned audit_percent;
     /* Wishes for a checkpoint are numbered: the last one, and those that the last checkpoint to
      * begin, and to end, came after. */
@@ -50,7 +51,7 @@ struct node_vault {
     const char *cancelled;    /* the reason, or NULL */
 };
 
-/* Takes *busy, one of the vault's two flags. */
+/* Takes *busy, one of the vault's flags. */
 enum vault_result vault_enter(struct node_vault *v, bool *busy, struct machine **machine);
 void vault_leave(struct node_vault *v, bool *busy);
 bool vault_asked_to_leave(struct node_vault *v);
@@ -63,5 +64,7 @@ enum vault_result vault_have_checkpoint(struct node_vault *v, bool *outdated, st
 enum vault_result vault_begin_backup(void *impl, struct vault_backup **backup, struct fault *fault);
 int64_t vault_read_backup(struct vault_backup *b, void *data, size_t cap, struct fault *fault);
 void vault_end_backup(struct vault_backup *b);
+enum vault_result vault_digest(void *impl, uint64_t index, struct table_digest digests[TABLE_COUNT],
+                               struct fault *fault);
 
 #endif

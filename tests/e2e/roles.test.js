@@ -126,7 +126,8 @@ const ACCESS = {
     GET /v1/secret-box
     GET /v1/keys
     GET /v1/keys/{id}
-    POST /v1/verify`,
+    POST /v1/verify
+    POST /v1/verify/tables`,
   operator: `
     GET /v1/backup
     GET /v1/log

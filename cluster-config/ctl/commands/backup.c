@@ -5,6 +5,7 @@
 #include "cluster-config/ctl/archive/ctl_backup.h"
 #include "cluster-config/ctl/archive/verify.h"
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/commands/replicas.h"
 
 enum { AUDIT_MS_MAX = 24 * 3600 * 1000, POLL_MS = 1000 };
 
@@ -165,12 +166,18 @@ static int verify_node(struct ctl *ctl)
 
 static int ctl_verify(struct ctl *ctl, char **args, int n_args)
 {
+    if (ctl_flag(ctl, "replicas") && (n_args > 0 || ctl->options.stale)) {
+        return ctl_fail(CTL_USAGE, "--replicas compares running nodes: no FILE, DIR or --stale");
+    }
     if (n_args == 1 && archive_is_directory(args[0])) {
         return archive_verify(ctl, args[0]);
     }
     struct archive_options options = archive_options_of(ctl);
     if (archive_options_given(&options)) {
         return ctl_fail(CTL_USAGE, ARCHIVE_OPTIONS_MISPLACED);
+    }
+    if (ctl_flag(ctl, "replicas")) {
+        return ctl_verify_replicas(ctl);
     }
     return n_args == 1 ? verify_file(ctl, args[0]) : verify_node(ctl);
 }
@@ -180,10 +187,10 @@ static int ctl_verify(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_backup_commands[] = {
     {"backup", "FILE [--force] [--stale]", 1, 1, CTL_OPERATOR, ctl_backup,
      "Write a consistent backup to FILE. --stale backs up one node's state without a quorum."},
-    {"verify", "[FILE | DIR] [--stale] " ARCHIVE_POINT, 0, 1, CTL_OPERATOR, ctl_verify,
+    {"verify", "[FILE | DIR] [--stale] [--replicas] " ARCHIVE_POINT, 0, 1, CTL_OPERATOR, ctl_verify,
      "Verify the backup FILE or the archive DIR locally. Without either, a node verifies its own "
      "state. For DIR it prints what can be restored; --to-time or --to-seq checks only that point, "
-     "and N may be `latest`."},
+     "and N may be `latest`. --replicas instead compares every table between the nodes."},
     {"restore",
      "FILE | DIR --config NODE.conf [--config NODE.conf]... [--closed] [--drill] " ARCHIVE_POINT, 0,
      0, CTL_NOBODY, NULL,

@@ -91,6 +91,11 @@ static void keep_endpoints(struct ctl *ctl, const json_t *shards, const json_t *
     }
 }
 
+static bool addresses_nodes(const struct ctl *ctl, const struct ctl_command *command)
+{
+    return STARTS_WITH(command->name, "cluster", "top") || ctl_flag(ctl, "replicas");
+}
+
 static int run_on_each(const struct ctl *ctl, const json_t *shards,
                        const struct ctl_command *command, char **args, int n_args)
 {
@@ -106,7 +111,7 @@ static int run_on_each(const struct ctl *ctl, const json_t *shards,
         } else if (strcmp(ctl->shard, one.shard) != 0) {
             continue;
         }
-        if (STARTS_WITH(command->name, "cluster", "top")) {
+        if (addresses_nodes(ctl, command)) {
             keep_endpoints(&one, shards, json_array_get(shards, i));
         }
         int rc = command->run(&one, args, n_args);
@@ -118,7 +123,7 @@ static int run_on_each(const struct ctl *ctl, const json_t *shards,
 
 int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args)
 {
-    bool per_node = STARTS_WITH(command->name, "cluster", "top");
+    bool per_node = addresses_nodes(ctl, command);
     bool repeatable = STARTS_WITH(command->name, "cluster status", "cluster open",
                                   "cluster rejected", "cluster waived", "verify") ||
                       ctl->options.verify;
@@ -141,7 +146,7 @@ int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char *
     if (rc == CTL_OK) {
         rc = run_on_each(ctl, json_object_get(reply.body, "shards"), command, args, n_args);
     }
-    if (rc == CTL_OK && ctl->shard == NULL && STARTS_WITH(command->name, "verify")) {
+    if (rc == CTL_OK && ctl->shard == NULL && !per_node && STARTS_WITH(command->name, "verify")) {
         rc = ctl_shard_verify_players(ctl, json_object_get(reply.body, "shards"));
     }
     ctl_reply_release(&reply);

@@ -2,12 +2,12 @@
 // spoil one in the files: a space in a bet's id makes it invalid.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { files, verify } from '../archive/support.js';
 import { startCluster } from '../support/cluster.js';
+import { patchLog } from '../support/raft-log.js';
 import { waitFor } from '../support/util.js';
 import { auditEvents, balance, CONFIG, money, waits } from './support.js';
 
@@ -22,29 +22,6 @@ const batch = (...ids) =>
   cluster.ok('provider', 'POST', '/v1/batches', {
     transactions: ids.map((id, i) => ({ type: 'bet', ...money(id, 'alice', `${2 ** i}`) })),
   });
-
-function crc32c(bytes) {
-  let crc = ~0;
-  for (const byte of bytes) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
-  }
-  return ~crc >>> 0;
-}
-
-/** Returns the index of the entry. */
-function spoilLog(node, id) {
-  const dir = join(node.dataDir, 'raft');
-  const name = readdirSync(dir).find((file) => readFileSync(join(dir, file)).includes(id));
-  const data = readFileSync(join(dir, name));
-  const record = data.lastIndexOf('FLrc', data.indexOf(id));
-  data.write(' ', data.indexOf(id));
-  const payload = data.subarray(record + 48, record + 48 + data.readUInt32LE(record + 4));
-  data.writeUInt32LE(crc32c(payload), record + 40);
-  data.writeUInt32LE(crc32c(data.subarray(record, record + 44)), record + 44);
-  writeFileSync(join(dir, name), data);
-  return Number(data.readBigUInt64LE(record + 8));
-}
 
 test('an archive that holds the command restores up to it', async () => {
   await cluster.ctlOk('archive', 'archive');
@@ -71,7 +48,7 @@ test('recover leaves out the commands that stop every node, and no other', async
     });
   }
   await Promise.all(cluster.nodes.map((node) => node.kill()));
-  const [index] = cluster.nodes.flatMap((node) => ['one-poison', 'two-poison'].map((id) => spoilLog(node, id)));
+  const [index] = cluster.nodes.flatMap((node) => ['one-poison', 'two-poison'].map((id) => patchLog(node, id, ' ')));
 
   const [node] = cluster.nodes;
   const ends = cluster.nodes.map((each) => each.start().exited.then((code) => [each, code]));
