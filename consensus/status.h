@@ -91,6 +91,8 @@ struct cluster_status {
     uint64_t queue_tickets, queue_bytes;    /* waiting in the gate now */
     uint64_t queue_limit;                   /* tickets that may: it falls when they take long */
 
+    uint64_t archived_ms; /* the latest that any member knows (replica_set_archived); 0: never */
+
     /* Disk. `short_of_room`: this node's; `no_room`: it leads, and refuses writes. */
     uint64_t disk_free_bytes, disk_reserve_bytes;
     bool short_of_room, no_room;

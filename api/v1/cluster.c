@@ -97,6 +97,19 @@ static void write_disk(struct writer *w, const struct cluster_status *s)
     writer_close_map(w);
 }
 
+static void write_archive(struct writer *w, const struct cluster_status *s)
+{
+    if (s->archived_ms == 0) {
+        return;
+    }
+    writer_key(w, "archive");
+    writer_open_map(w);
+    render_put_time(w, "complete_until", s->archived_ms);
+    writer_put_u64(w, "lag_s",
+                   s->wall_ms > s->archived_ms ? (s->wall_ms - s->archived_ms) / 1000 : 0);
+    writer_close_map(w);
+}
+
 static uint64_t percent(const struct status_copy *c)
 {
     if (c->total == 0) {
@@ -198,6 +211,7 @@ int handle_cluster(struct exchange *x)
     write_members(w, &s);
     write_disk(w, &s);
     write_store(w, &s);
+    write_archive(w, &s);
     writer_put_u64(w, "members_index", s.members_index);
     writer_put_u64(w, "highest_member_id", s.highest_member_id);
     writer_put_bool(w, "change_under_way", s.change_index != 0);

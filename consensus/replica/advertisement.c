@@ -18,9 +18,12 @@ void advertisement_encode(const struct advertisement *a, struct bytes *out)
         bytes_append_u64(out, a->health.lags[i].id);
         bytes_append_u64(out, a->health.lags[i].entries);
     }
-    if (a->api_url.len > 0) {
+    if (a->api_url.len > 0 || a->health.archived_ms != 0) {
         bytes_append_u8(out, (uint8_t)a->api_url.len);
         bytes_append(out, a->api_url.base, a->api_url.len);
+    }
+    if (a->health.archived_ms != 0) {
+        bytes_append_u64(out, a->health.archived_ms);
     }
 }
 
@@ -46,6 +49,7 @@ static struct slice decode_url(struct cursor *in)
     for (size_t i = 0; valid && i < url.len; i++) {
         valid = url.base[i] > ' ' && url.base[i] <= '~';
     }
+    in->failed = !valid;
     return valid ? url : slice_of("");
 }
 
@@ -61,6 +65,9 @@ bool advertisement_decode(struct slice frame, struct advertisement *a)
 
     a->health = decode_health(&optional);
     a->api_url = a->health.known ? decode_url(&optional) : slice_of("");
+    if (a->health.known && !optional.failed) {
+        a->health.archived_ms = cursor_u64(&optional);
+    }
     return !in.failed && kind == ROOM_LEVEL && a->max_level > 0 &&
            a->version.len < STATUS_VERSION_MAX && id_valid(a->version);
 }

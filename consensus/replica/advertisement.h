@@ -1,6 +1,7 @@
 /* A node's feature level advertisement: u8 ROOM_LEVEL, u8 level, u8 length, version. Its health
  * may follow: u64 free bytes, u8 count, then u64 id and u64 lag for each member. After that may
- * come u8 length and its API's URL. Later releases may append fields. Pure; any thread. */
+ * come u8 length and its API's URL, and then u64 `archived_ms`. Later releases may append fields.
+ * Pure; any thread. */
 #ifndef FLORIN_ADVERTISEMENT_H
 #define FLORIN_ADVERTISEMENT_H
 
@@ -11,6 +12,7 @@ struct peer_health {
     bool known;     /* false if the fields are absent or malformed */
     uint8_t n_lags; /* zero unless the node is the leader */
     uint64_t disk_free_bytes;
+    uint64_t archived_ms; /* see replica_set_archived */
     struct member_lag {
         uint64_t id, entries;
     } lags[STATUS_MEMBERS_MAX];

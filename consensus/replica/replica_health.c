@@ -1,10 +1,12 @@
-/* Lets any node report every member's free disk space and replication lag. The figures are for
- * display only: no decision depends on them. They travel in advertisements (advertisement.h). */
+/* Lets any node report every member's free disk space and replication lag, and the archive's
+ * progress. The figures are for display only: no decision depends on them. They travel in
+ * advertisements (advertisement.h). */
 #include "consensus/replica/replica_private.h"
 
 static struct peer_health own_health(const struct replica *r, const struct cluster_status *s)
 {
-    struct peer_health health = {.known = true, .disk_free_bytes = r->disk_free_bytes};
+    struct peer_health health = {
+        .known = true, .disk_free_bytes = r->disk_free_bytes, .archived_ms = r->archived_ms};
 
     for (uint32_t i = 0; s->leader_id == s->node_id && i < s->n_members; i++) {
         uint64_t id = s->members[i].id, match = s->members[i].match_index;
@@ -23,6 +25,11 @@ static struct peer_health own_health(const struct replica *r, const struct clust
 void replica_set_disk_free(struct replica *r, uint64_t bytes)
 {
     r->disk_free_bytes = bytes;
+}
+
+void replica_set_archived(struct replica *r, uint64_t unix_ms)
+{
+    r->archived_ms = unix_ms;
 }
 
 struct peer_health replica_health(const struct replica *r)
@@ -48,9 +55,11 @@ void replica_health_status(const struct replica *r, struct cluster_status *s)
 {
     struct peer_health leader = health_of(r, s, s->leader_id);
 
+    s->archived_ms = r->archived_ms;
     for (uint32_t i = 0; i < s->n_members; i++) {
         struct peer_health health = health_of(r, s, s->members[i].id);
 
+        s->archived_ms = health.archived_ms > s->archived_ms ? health.archived_ms : s->archived_ms;
         s->members[i].has_disk = health.known && s->members[i].connected;
         s->members[i].disk_free_bytes = health.disk_free_bytes;
         s->members[i].has_lag = false;

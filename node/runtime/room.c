@@ -105,6 +105,7 @@ int room_look(struct node *n, struct fault *fault)
     n->room.look_at_ms = now + LOOK_EVERY_MS;
     n->room.free_bytes = free_bytes(n);
     replica_set_disk_free(n->replica, n->room.free_bytes);
+    replica_set_archived(n->replica, log_server_archived_ms(n->log_server));
     judge(n);
     if (n->room.checkpoint_waits && !checkpointer_busy(n->checkpointer) && room_for_checkpoint(n)) {
         checkpointer_start(n->checkpointer, n->machine);

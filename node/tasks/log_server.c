@@ -146,3 +146,8 @@ struct log_feed log_server_feed(struct log_server *s)
 {
     return (struct log_feed){s, read_page, backed_up, status};
 }
+
+uint64_t log_server_archived_ms(const struct log_server *s)
+{
+    return s->archive.complete.unix_ms;
+}

@@ -22,6 +22,9 @@ struct log_server *log_server_new(const struct log_server_options *options);
 void log_server_free(struct log_server *s); /* no worker may be inside */
 struct log_feed log_server_feed(struct log_server *s);
 
+/* The archive has every command before this Unix time, as far as this node knows. 0: never. */
+uint64_t log_server_archived_ms(const struct log_server *s);
+
 /* `committed` is the last entry that is committed and durable here. `leader_commit` is the commit
  * index that the leader last announced, or 0 without a leader. Main loop, at least once a second.
  */

@@ -135,6 +135,30 @@ static void show_clocks(const struct ctl_view *v)
     }
 }
 
+static void show_archive(const struct ctl_view *v)
+{
+    const json_t *freshest = NULL;
+    json_t *row;
+    size_t i;
+
+    json_array_foreach(v->rows, i, row)
+    {
+        const json_t *archive = json_object_get(row, "archive");
+
+        if (archive != NULL &&
+            (freshest == NULL || number(archive, "lag_s") < number(freshest, "lag_s"))) {
+            freshest = archive;
+        }
+    }
+    const char *until = json_string_value(json_object_get(freshest, "complete_until"));
+
+    if (until == NULL) {
+        puts("archive lag: no archiver has reported");
+        return;
+    }
+    printf("archive lag: %lld s (complete until %s)\n", number(freshest, "lag_s"), until);
+}
+
 static void show_phases(const struct ctl_view *v)
 {
     json_t *row;
@@ -176,6 +200,7 @@ static int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
             rc = show_members(&v);
             show_level(&v);
             show_clocks(&v);
+            show_archive(&v);
             show_phases(&v);
         }
     }
@@ -229,7 +254,7 @@ static int ctl_cluster_transfer(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_cluster_commands[] = {
     {"cluster status", "", 0, 0, CTL_OPERATOR, ctl_cluster_status,
      "Show each endpoint's state, term, leader, commit index, applied index and readiness, then "
-     "the members, the feature level and the clock skew."},
+     "the members, the feature level, the clock skew and the archive's lag."},
     {"cluster transfer", "[NODE_ID]", 0, 1, CTL_OPERATOR, ctl_cluster_transfer,
      "Transfer leadership to NODE_ID, or to the most up-to-date follower."},
     {0},

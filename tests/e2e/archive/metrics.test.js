@@ -32,6 +32,17 @@ test('a node without an archiver or a backup reports neither', async () => {
   assert.equal(await metric(first, 'florin_backup_timestamp_seconds'), 0);
   assert.equal(await metric(first, 'florin_archive_lag_seconds'), NaN);
   assert.equal(await metric(first, 'florin_archive_lag_entries'), NaN);
+  assert.match((await cluster.ctl('cluster', 'status')).stdout, /^archive lag: no archiver has reported$/m);
+});
+
+test('the cluster status of every node has what an archiver told one of them', async () => {
+  await report(first, await settle(first));
+  const archiveAt = async (node) => (await node.request('auditor', 'GET', '/v1/cluster')).body.archive;
+  await waitFor('the other node to hear of it', () => archiveAt(second));
+  const { complete_until: until } = await archiveAt(second);
+  assert.equal(Math.floor(Date.parse(until) / 1000), await completeAt(first));
+  assert.match((await cluster.ctl('cluster', 'status')).stdout,
+    new RegExp(`^archive lag: \\d+ s \\(complete until ${until}\\)$`, 'm'));
 });
 
 test('the archive is complete up to the first command that it lacks, on any node', async () => {

@@ -155,6 +155,23 @@ static void test_the_url_is_optional_and_printable(void **state)
 }
 
 /* Node 2 is no member here, as the leader is none to a joiner. */
+static void test_the_archive_time_follows_even_an_empty_url(void **state)
+{
+    struct advertisement sent = {4, slice_of("v"), {.known = true, .archived_ms = 7}, slice_of("")},
+                         got;
+    struct bytes frame = {0};
+
+    (void)state;
+    advertisement_encode(&sent, &frame);
+    assert_true(advertisement_decode(slice_of_bytes(&frame), &got));
+    assert_int_equal(got.health.archived_ms, 7);
+
+    frame.len--;
+    assert_true(advertisement_decode(slice_of_bytes(&frame), &got));
+    assert_true(got.health.known && got.health.archived_ms == 0);
+    bytes_release(&frame);
+}
+
 static void test_an_unknown_peer_gets_the_advertisement_again(void **state)
 {
     static const char level[] = {ROOM_LEVEL, 3, 1, 'v'}, status[] = {ROOM_DISK, 0};
@@ -181,6 +198,7 @@ int main(void)
         cmocka_unit_test(test_an_old_node_is_excluded_after_activation),
         cmocka_unit_test(test_malformed_advertisements_are_dropped),
         cmocka_unit_test(test_the_url_is_optional_and_printable),
+        cmocka_unit_test(test_the_archive_time_follows_even_an_empty_url),
         cmocka_unit_test(test_an_unknown_peer_gets_the_advertisement_again),
     };
 
