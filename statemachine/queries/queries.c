@@ -282,6 +282,27 @@ static int head(struct machine *m, const struct query *q, struct answer *a, stru
     return 0;
 }
 
+/* A bonus that has ended never becomes active again. */
+static int forfeits_ended_bonus(const struct state *s, const struct command *c, struct fault *fault)
+{
+    struct bonus bonus;
+    uint64_t seq;
+
+    if (c->type != COMMAND_BONUS_END) {
+        return 0;
+    }
+    if (state_find_bonus(s, c->player, c->original, &seq, fault) < 0) {
+        return -1;
+    }
+    if (seq == 0) {
+        return 0;
+    }
+    if (state_bonus(s, seq, &bonus, fault) != 0) {
+        return -1;
+    }
+    return bonus.state != BONUS_ACTIVE || state_is_past(s, bonus.expires_at_ms);
+}
+
 static int ask_for_payload(struct machine *m, const struct query *q, struct answer *a,
                            struct fault *fault)
 {
@@ -308,7 +329,7 @@ static int ask_for_payload(struct machine *m, const struct query *q, struct answ
     case QUERY_WAIVED:
         return query_reopening(&m->state, q, &m->records, a, fault);
     case QUERY_APPROVALS:
-        return query_approvals(&m->state, q, &m->records, a, fault);
+        return query_approvals(&m->state, q, forfeits_ended_bonus, &m->records, a, fault);
     case QUERY_RECONCILIATIONS:
         return query_reconciliations(&m->state, q, &m->records, a, fault);
     case QUERY_BONUSES:

@@ -27,8 +27,13 @@ typedef void rule_runner(rule_fn *rule, struct state *s, const struct command *c
 void rules_for_person(rule_runner *run, rule_fn *rule, struct state *s, const struct command *c,
                       struct decision *d);
 
-/* QUERY_APPROVALS. The payload is appended to `out`. 0, or -1 if the replica is broken. */
-int query_approvals(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
-                    struct fault *fault);
+/* Whether nothing is left for this operation to do, now or later: 1, 0 or -1. */
+typedef int obsolete_fn(const struct state *s, const struct command *operation,
+                        struct fault *fault);
+
+/* QUERY_APPROVALS, which shows a pending approval of an obsolete operation as superseded. The
+ * payload is appended to `out`. 0, or -1 if the replica is broken. */
+int query_approvals(struct state *s, const struct query *q, obsolete_fn *is_obsolete,
+                    struct bytes *out, struct answer *a, struct fault *fault);
 
 #endif

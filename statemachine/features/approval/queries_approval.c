@@ -1,17 +1,38 @@
 /* QUERY_APPROVALS: see types/staff/approval.h. */
 #include "statemachine/features/approval/approval.h"
 
-static int count_pending(const struct state *s, const struct approval_queue *queue,
+static int update_status(const struct state *s, obsolete_fn *is_obsolete, struct approval *a,
                          struct fault *fault)
+{
+    struct command operation;
+
+    a->status = approval_status_at(a, s->clock_ms);
+    if (a->status != APPROVAL_PENDING) {
+        return 0;
+    }
+    if (command_decode(a->operation.base, a->operation.len, &operation, fault) != 0) {
+        return -1;
+    }
+    int rc = is_obsolete(s, &operation, fault);
+
+    if (rc == 1) {
+        a->status = APPROVAL_SUPERSEDED;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+static int count_pending(const struct state *s, obsolete_fn *is_obsolete,
+                         const struct approval_queue *queue, struct fault *fault)
 {
     struct approval a;
     int n = 0;
 
     for (unsigned i = 0; i < queue->n; i++) {
-        if (state_approval(s, queue->numbers[i], &a, fault) != 0) {
+        if (state_approval(s, queue->numbers[i], &a, fault) != 0 ||
+            update_status(s, is_obsolete, &a, fault) != 0) {
             return -1;
         }
-        n += approval_status_at(&a, s->clock_ms) == APPROVAL_PENDING;
+        n += a.status == APPROVAL_PENDING;
     }
     return n;
 }
@@ -39,8 +60,8 @@ static uint64_t number_below(const struct query *q, struct approval_queue *queue
     return queue->n > 0 ? queue->numbers[queue->n - 1] : 0;
 }
 
-static int list(const struct state *s, const struct query *q, struct bytes *out,
-                struct fault *fault)
+static int list(const struct state *s, const struct query *q, obsolete_fn *is_obsolete,
+                struct bytes *out, struct fault *fault)
 {
     uint64_t before = q->seq != 0 ? q->seq : UINT64_MAX, number;
     struct approval_queue queue;
@@ -48,7 +69,7 @@ static int list(const struct state *s, const struct query *q, struct bytes *out,
     int n_pending;
 
     if (state_approval_queue(s, &queue, fault) != 0 ||
-        (n_pending = count_pending(s, &queue, fault)) < 0) {
+        (n_pending = count_pending(s, is_obsolete, &queue, fault)) < 0) {
         return -1;
     }
     bytes_append_u32(out, (uint32_t)n_pending);
@@ -58,10 +79,10 @@ static int list(const struct state *s, const struct query *q, struct bytes *out,
             store_le64(out->base + 4, before);
             break;
         }
-        if (state_approval(s, number, &a, fault) != 0) {
+        if (state_approval(s, number, &a, fault) != 0 ||
+            update_status(s, is_obsolete, &a, fault) != 0) {
             return -1;
         }
-        a.status = approval_status_at(&a, s->clock_ms);
         if (matches(q, &a)) {
             approval_append(out, &a);
             shown++;
@@ -71,16 +92,16 @@ static int list(const struct state *s, const struct query *q, struct bytes *out,
     return 0;
 }
 
-int query_approvals(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
-                    struct fault *fault)
+int query_approvals(struct state *s, const struct query *q, obsolete_fn *is_obsolete,
+                    struct bytes *out, struct answer *a, struct fault *fault)
 {
     struct approval approval;
     int rc;
 
     if (q->name.len == 0) {
-        rc = list(s, q, out, fault);
+        rc = list(s, q, is_obsolete, out, fault);
     } else if ((rc = state_approval_by_id(s, q->name, &approval, fault)) == 1) {
-        approval.status = approval_status_at(&approval, s->clock_ms);
+        rc = update_status(s, is_obsolete, &approval, fault);
         approval_append(out, &approval);
     } else {
         a->verdict = VERDICT_UNKNOWN_APPROVAL;
