@@ -1962,6 +1962,24 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/GameWeights"}}
         default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: listGameWeights
+      tags: [Bonuses]
+      summary: List the sets of game weights by id
+      description: Needs feature level 4.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/PageAfter"
+        - $ref: "#/components/parameters/PageNext"
+        - $ref: "#/components/parameters/Prefix"
+      responses:
+        "200":
+          description: A page. It can be short or empty and still have a `next`.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/GameWeightsList"}}
+        default: {$ref: "#/components/responses/Problem"}
   /v1/game-weights/{id}:
     parameters:
       - name: id
@@ -3950,6 +3968,7 @@ components:
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
         expires_at: {$ref: "#/components/schemas/Time"}
+        limit: {allOf: [{$ref: "#/components/schemas/ReachedLimit"}], description: "With the outcome `limit_reached`, in lookups and searches. Feature level 4."}
         reversed_by: {type: string}
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}
         provider: {$ref: "#/components/schemas/Id"}
@@ -4060,6 +4079,12 @@ components:
       properties:
         bonuses: {type: array, items: {$ref: "#/components/schemas/Bonus"}}
         next: {type: integer, format: int64, nullable: true}
+    GameWeightsList:
+      type: object
+      required: [game_weights, next]
+      properties:
+        game_weights: {type: array, items: {$ref: "#/components/schemas/GameWeights"}}
+        next: {type: string, nullable: true}
     GameWeights:
       type: object
       additionalProperties: false
@@ -4170,6 +4195,7 @@ components:
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
         expires_at: {$ref: "#/components/schemas/Time"}
+        limit: {allOf: [{$ref: "#/components/schemas/ReachedLimit"}], description: "With the outcome `limit_reached`, in lookups and searches. Feature level 4."}
         reversed_by: {type: string}
         lifecycle: {$ref: "#/components/schemas/Lifecycle"}
         shard: {$ref: "#/components/schemas/ShardId"}
@@ -4818,7 +4844,7 @@ components:
       required: [approval, status, requested_by, requested_key, requested_at, expires_at, operation, amounts]
       properties:
         approval: {$ref: "#/components/schemas/Id"}
-        status: {type: string, enum: [pending, approved, rejected, expired, failed, superseded], description: "`failed`: it was approved, but the operation was rejected. `superseded`: another request used the operation's id first."}
+        status: {type: string, enum: [pending, approved, rejected, expired, failed, superseded], description: "`failed`: it was approved, but the operation was rejected. `superseded`: another request used the operation's id first, or the bonus that it would forfeit has ended."}
         requested_by: {$ref: "#/components/schemas/Id"}
         requested_key: {$ref: "#/components/schemas/Id"}
         requested_at: {type: string, format: date-time}
@@ -5241,6 +5267,13 @@ components:
         system_clock: {$ref: "#/components/schemas/Time"}
         clock_skew_ms: {type: integer, format: int64, description: "Ledger time minus this node's system clock."}
         clock_step_pending: {type: boolean, description: "Whether a forward step of the system clock awaits confirmation."}
+        archive:
+          type: object
+          description: The latest progress that an archiver has reported to any member. Absent if none has.
+          required: [complete_until, lag_s]
+          properties:
+            complete_until: {$ref: "#/components/schemas/Time"}
+            lag_s: {type: integer, format: int64, description: "The age of `complete_until` by this node's clock."}
         members_index: {type: integer, format: int64, description: "The log index of the current membership."}
         highest_member_id: {type: integer, format: int64, description: "A new member needs a higher id."}
         change_under_way: {type: boolean}

@@ -225,13 +225,7 @@ static void write_funds(const struct problem *p, struct writer *w)
     writer_put_string(w, "available", text);
     money_format(p->debt_minor, p->scale, text);
     writer_put_string(w, "debt", text);
-    if (p->limit.known) {
-        writer_key(w, "limit");
-        writer_open_map(w);
-        writer_put_string(w, "kind", limit_kind_name(p->limit.kind));
-        writer_put_string(w, "period", limit_period_name(p->limit.period));
-        writer_close_map(w);
-    }
+    problem_put_limit(w, p->limit);
 }
 
 static void write_detail(const struct problem *p, struct writer *w)
@@ -292,4 +286,15 @@ void problem_write(const struct problem *p, struct writer *w)
         writer_put_bool(w, "replayed", true);
     }
     writer_put_given(w, "rolled_back_by", slice_of(p->rolled_back_by));
+}
+
+void problem_put_limit(struct writer *w, struct reached_limit limit)
+{
+    if (limit.known) {
+        writer_key(w, "limit");
+        writer_open_map(w);
+        writer_put_string(w, "kind", limit_kind_name(limit.kind));
+        writer_put_string(w, "period", limit_period_name(limit.period));
+        writer_close_map(w);
+    }
 }

@@ -94,4 +94,7 @@ void problem_of_verdict(struct problem *p, enum verdict v);
 /* Writes the members, without the braces: a batch puts them beside others. */
 void problem_write(const struct problem *p, struct writer *w);
 
+/* Writes the member `limit` if it is known. */
+void problem_put_limit(struct writer *w, struct reached_limit limit);
+
 #endif

@@ -137,6 +137,7 @@ static const struct route routes[] = {
     {"POST", "/v1/players/{player}/bonuses/{id}/forfeit", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_bonus_forfeit, .long_ids = true, .needs = SCOPE_BONUSES},
     {"POST", "/v1/game-weights", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_weights_create},
+    {"GET", "/v1/game-weights", READERS, BODY_NONE, ON_HOME, .handle = handle_weights_list},
     {"GET", "/v1/game-weights/{id}", READERS, BODY_NONE, ON_HOME, .handle = handle_weights},
     {"POST", "/v1/grants", PLATFORM, BODY_REQUIRED, ON_OWNER, .handle = handle_grant_create,
      .needs = SCOPE_BONUSES},

@@ -31,6 +31,7 @@ const char *item_state_name(enum item_state state)
         [ITEM_OPEN] = "open",
         [ITEM_REJECTED] = "rejected",
         [ITEM_CLOSED_WITH_FUNDS] = "closed_with_funds",
+        [ITEM_LIMIT_REACHED] = "", /* the outcome says so */
     };
 
     return names[state];
@@ -115,6 +116,10 @@ void list_item_append(const struct list_item *item, struct bytes *out)
     if (item->unheld_minor != 0) {
         bytes_append_u64(out, (uint64_t)item->unheld_minor);
     }
+    if (item->state == ITEM_LIMIT_REACHED) {
+        bytes_append_u8(out, (uint8_t)item->limit.kind);
+        bytes_append_u8(out, (uint8_t)item->limit.period);
+    }
     bytes_append_u64(out, item->ends_at_ms);
     text_append(out, item->name);
     bytes_append_u32(out, (uint32_t)item->body.len);
@@ -161,6 +166,10 @@ int list_step_next(struct list_step *step, struct list_item *item)
     item->provisional_minor = state & HAS_ROUND ? (int64_t)cursor_u64(in) : 0;
     item->unheld_minor = state & HAS_UNHELD ? (int64_t)cursor_u64(in) : 0;
     in->failed |= item->unheld_minor < 0;
+    item->limit.known = item->state == ITEM_LIMIT_REACHED;
+    item->limit.kind = item->limit.known ? cursor_u8(in) : 0;
+    item->limit.period = item->limit.known ? cursor_u8(in) : 0;
+    in->failed |= item->limit.kind >= LIMIT_KINDS || item->limit.period >= LIMIT_PERIODS;
     item->ends_at_ms = cursor_u64(in);
     item->name = text_take(in);
     item->body.len = cursor_u32(in);

@@ -6,6 +6,7 @@
 #define FLORIN_LIST_H
 
 #include "statemachine/types/command.h"
+#include "statemachine/types/outcome.h"
 
 enum {
     LIST_STEP_ROWS = 2000,     /* rows that one query examines */
@@ -39,6 +40,7 @@ enum list_kind {
     LIST_ACTIONS = 16,   /* optional principal, id (the subject) and prefix (of the call) */
     LIST_ACTIVITY = 17,  /* principal: its actions, and the records that it caused */
     LIST_RULE_SETS = 18, /* level 3, like LIST_CURRENCIES */
+    LIST_WEIGHTS = 19,   /* level 4, likewise */
     LIST_KINDS
 };
 
@@ -60,6 +62,7 @@ enum item_state {
     ITEM_OPEN,
     ITEM_REJECTED,
     ITEM_CLOSED_WITH_FUNDS, /* only as a filter of players; level 3 */
+    ITEM_LIMIT_REACHED,     /* a rejected record whose item has `limit`; level 4 */
     ITEM_STATES
 };
 
@@ -103,6 +106,7 @@ struct list_item {
      * decode them. */
     enum lifecycle lifecycle, round_lifecycle;
     int64_t unheld_minor; /* with ITEM_HELD: the part that a settle or its wins took off the hold */
+    struct reached_limit limit;
     /* Of its round, likewise. */
     uint64_t changed_by; /* the last change that the round's records may not show, or 0 */
     bool has_settle;

@@ -91,6 +91,9 @@ unsigned query_level(const struct query *q)
     if (spec->local || q->list.local) {
         return FEATURE_LEVEL_1;
     }
+    if (q->list.kind >= LIST_WEIGHTS) {
+        return FEATURE_LEVEL_4;
+    }
     if (q->list.kind >= LIST_ACTIONS) {
         return FEATURE_LEVEL_3;
     }

@@ -1,5 +1,7 @@
 #include "api/v1/bonus/render_bonus.h"
 
+#include "statemachine/types/bonus/weights.h"
+
 void render_bonus_balance(struct writer *w, struct bonus_balance bonus, int64_t available_minor,
                           int64_t debt_minor, uint8_t scale)
 {
@@ -102,4 +104,26 @@ void render_bonus(struct writer *w, const struct bonus *b)
     if (b->ended_at_ms != 0) {
         render_put_time(w, "ended_at", b->ended_at_ms);
     }
+}
+
+void render_weights(struct writer *w, struct slice id, struct slice weights)
+{
+    struct cursor in = cursor_of(weights.base, weights.len);
+
+    writer_open_map(w);
+    writer_put_text(w, "id", id);
+    writer_put_u64(w, "default", cursor_u8(&in));
+    writer_key(w, "rules");
+    writer_open_list(w);
+    while (in.left > 0 && !in.failed) {
+        const struct weight_rule rule = weight_rule_take(&in);
+
+        writer_open_map(w);
+        writer_put_text(w, "provider", rule.provider);
+        writer_put_given(w, "game", rule.game);
+        writer_put_u64(w, "percent", rule.percent);
+        writer_close_map(w);
+    }
+    writer_close_list(w);
+    writer_close_map(w);
 }

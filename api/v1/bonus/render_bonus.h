@@ -18,4 +18,7 @@ void render_bonus_terms(struct writer *w, const struct bonus_terms *terms);
 
 void render_bonus(struct writer *w, const struct bonus *b);
 
+/* Writes a whole object. */
+void render_weights(struct writer *w, struct slice id, struct slice weights);
+
 #endif

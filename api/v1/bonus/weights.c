@@ -2,6 +2,7 @@
 #include "statemachine/types/bonus/weights.h"
 
 #include "api/v1/bonus/handlers.h"
+#include "api/v1/bonus/render_bonus.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 
@@ -91,26 +92,6 @@ static int read_weights(struct exchange *x, struct command *c, struct bytes *wei
     return 0;
 }
 
-static void write_weights(struct writer *w, struct slice id, struct slice weights)
-{
-    writer_open_map(w);
-    writer_put_text(w, "id", id);
-    writer_put_u64(w, "default", (uint8_t)weights.base[0]);
-    writer_key(w, "rules");
-    writer_open_list(w);
-    for (struct cursor in = rules_of(weights); in.left > 0;) {
-        const struct weight_rule rule = weight_rule_take(&in);
-
-        writer_open_map(w);
-        writer_put_text(w, "provider", rule.provider);
-        writer_put_given(w, "game", rule.game);
-        writer_put_u64(w, "percent", rule.percent);
-        writer_close_map(w);
-    }
-    writer_close_list(w);
-    writer_close_map(w);
-}
-
 int handle_weights_create(struct exchange *x)
 {
     struct command c = {.type = COMMAND_WEIGHTS_CREATE};
@@ -122,7 +103,7 @@ int handle_weights_create(struct exchange *x)
     if (rc == 0) {
         ticket_release(held);
         x->status = 201;
-        write_weights(&x->w, c.name, c.payload);
+        render_weights(&x->w, c.name, c.payload);
     }
     bytes_release(&weights);
     return rc;
@@ -141,7 +122,7 @@ int handle_weights(struct exchange *x)
     bool valid = weights_valid(a.payload);
 
     if (valid) {
-        write_weights(&x->w, q.name, a.payload);
+        render_weights(&x->w, q.name, a.payload);
     }
     ticket_release(held);
     return valid ? 0 : problem_set(&x->problem, PROBLEM_INTERNAL, "the weights are malformed");

@@ -56,7 +56,7 @@ static int decode(enum list_kind kind, struct listed *listed, union body *body, 
     struct slice bytes = listed->item.body;
 
     *listed = (struct listed){.item = listed->item};
-    if (kind < LIST_WITHDRAWALS || kind == LIST_RULE_SETS) {
+    if (kind < LIST_WITHDRAWALS || kind == LIST_RULE_SETS || kind == LIST_WEIGHTS) {
         listed->answer = &body->answer;
         return answer_decode(bytes.base, bytes.len, &body->answer, fault);
     }
@@ -297,6 +297,7 @@ void listing_put_state(struct writer *w, const struct listed *listed)
         render_put_money(w, "held_amount", listed->record->amount_minor - item->unheld_minor,
                          listed->record->scale);
     }
+    problem_put_limit(w, item->limit);
     if (item->ends_at_ms != 0) {
         render_put_time(w, "expires_at", item->ends_at_ms);
     }

@@ -1,6 +1,7 @@
 /* The paged lists: GET /v1/players, /providers, /sessions and so on. */
 #include <stdio.h>
 
+#include "api/v1/bonus/render_bonus.h"
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
 #include "api/v1/office/player_view.h"
@@ -90,6 +91,11 @@ static void write_rule_set(struct listing *l, const struct listed *listed)
     render_rule_set(&l->x->w, listed->item.name, listed->answer->payload);
 }
 
+static void write_weights(struct listing *l, const struct listed *listed)
+{
+    render_weights(&l->x->w, listed->item.name, listed->answer->payload);
+}
+
 static void write_session(struct listing *l, const struct listed *listed)
 {
     writer_open_map(&l->x->w);
@@ -134,6 +140,13 @@ int handle_currency_list(struct exchange *x)
 int handle_rule_set_list(struct exchange *x)
 {
     static const struct list_spec spec = {"rule_sets", LIST_RULE_SETS, .write = write_rule_set};
+
+    return handle_list(x, &spec);
+}
+
+int handle_weights_list(struct exchange *x)
+{
+    static const struct list_spec spec = {"game_weights", LIST_WEIGHTS, .write = write_weights};
 
     return handle_list(x, &spec);
 }

@@ -10,6 +10,7 @@ int handle_provider_list(struct exchange *x);
 int handle_gateway_list(struct exchange *x);
 int handle_currency_list(struct exchange *x);
 int handle_rule_set_list(struct exchange *x);
+int handle_weights_list(struct exchange *x);
 int handle_session_list(struct exchange *x);
 int handle_withdrawal_list(struct exchange *x);
 int handle_held_win_list(struct exchange *x);

@@ -40,6 +40,7 @@ static const char *const rule_set_columns[] = {"id",
                                                "withdrawals_no_expiry",
                                                "max_wagering",
                                                NULL};
+static const char *const weights_columns[] = {"id", "default", NULL};
 static const char *const currency_columns[] = {"code", "scale", NULL};
 static const char *const session_columns[] = {"id",    "player",    "provider",   "game",
                                               "state", "opened_at", "expires_at", NULL};
@@ -336,6 +337,7 @@ LIST_COMMAND(players, "/v1/players", player_columns)
 LIST_COMMAND(providers, "/v1/providers", principal_columns)
 LIST_COMMAND(gateways, "/v1/gateways", principal_columns)
 LIST_COMMAND(currencies, "/v1/currencies", currency_columns)
+LIST_COMMAND(game_weights, "/v1/game-weights", weights_columns)
 LIST_COMMAND(rule_sets, "/v1/rule-sets", rule_set_columns)
 LIST_COMMAND(sessions, "/v1/sessions", session_columns)
 LIST_COMMAND(withdrawals, "/v1/withdrawals", withdrawal_columns)
@@ -396,6 +398,8 @@ const struct ctl_command ctl_lookup_commands[] = {
      "List currencies."},
     {"rule-set list", "[--prefix TEXT] " PAGED, 0, 0, CTL_OPERATOR, list_rule_sets,
      "List rule sets."},
+    {"game-weights list", "[--prefix TEXT] " PAGED, 0, 0, CTL_PLATFORM, list_game_weights,
+     "List the sets of game weights."},
     {"whoami", "", 0, 0, CTL_PLATFORM, whoami, "Show the key's id, principal, role and rights."},
     {0},
 };

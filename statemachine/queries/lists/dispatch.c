@@ -10,6 +10,7 @@ static const struct {
     [LIST_GATEWAYS] = {list_principals, false},
     [LIST_CURRENCIES] = {list_currencies, false},
     [LIST_RULE_SETS] = {list_rule_sets, false},
+    [LIST_WEIGHTS] = {list_weights, false},
     [LIST_SESSIONS] = {list_sessions, true},
     [LIST_WITHDRAWALS] = {list_holds, true},
     [LIST_HELD_WINS] = {list_holds, false},

@@ -1,5 +1,8 @@
-/* Lists of named things: players, providers, gateways, currencies, rule sets and sessions. */
+/* Lists of named things: players, providers, gateways, currencies, rule sets, game weights and
+ * sessions. */
 #include "statemachine/queries/lists/step.h"
+
+#include "statemachine/features/bonus/bonus.h"
 
 static int add_player(struct step *step, struct slice name, const struct player *p)
 {
@@ -108,6 +111,22 @@ static int rule_set_row(struct step *step, struct slice id)
 int list_rule_sets(struct step *step)
 {
     return step_scan(step, TABLE_RULE_SET, step->filter->prefix, rule_set_row);
+}
+
+static int weights_row(struct step *step, struct slice id)
+{
+    struct answer a = {.verdict = VERDICT_APPLIED};
+
+    if (state_weights(step->state, id, &a.payload, &(uint64_t){0}, step->fault) != 1) {
+        return -1;
+    }
+    step_add_answer(step, (struct list_item){.name = id}, QUERY_WEIGHTS, &a);
+    return 0;
+}
+
+int list_weights(struct step *step)
+{
+    return step_scan(step, TABLE_WEIGHTS, step->filter->prefix, weights_row);
 }
 
 static int session_row(struct step *step, struct slice key)

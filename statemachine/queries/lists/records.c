@@ -58,6 +58,22 @@ static int withdrawal_state(struct step *step, struct id_space ids, const struct
     return 0;
 }
 
+static int name_limit(const struct step *step, const struct record *r, struct list_item *item)
+{
+    struct transaction t;
+
+    if (r->verdict != VERDICT_LIMIT_REACHED || step->state->level < FEATURE_LEVEL_4) {
+        return 0;
+    }
+    int rc = state_transaction_of(step->state, r, &t, step->fault);
+
+    if (rc == 1 && t.limit.known) {
+        item->state = ITEM_LIMIT_REACHED;
+        item->limit = t.limit;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
 /* What has become of a record since it was written. */
 static int record_state(struct step *step, const struct record *r, struct list_item *item)
 {
@@ -67,7 +83,7 @@ static int record_state(struct step *step, const struct record *r, struct list_i
     int rc;
 
     if (r->verdict != VERDICT_APPLIED) {
-        return 0;
+        return name_limit(step, r, item);
     }
     if (state_id_space(step->state, r->principal, r->player, &ids, step->fault) != 0) {
         return -1;

@@ -46,7 +46,7 @@ int step_scan_index(struct step *step, enum index_kind kind, struct slice name, 
 
 /* One function for each kind of list: names.c, records.c, history.c, activity.c. */
 typedef int list_fn(struct step *step);
-list_fn list_players, list_principals, list_currencies, list_rule_sets, list_sessions;
+list_fn list_players, list_principals, list_currencies, list_rule_sets, list_weights, list_sessions;
 list_fn list_holds, list_round, list_rounds, list_record, list_references, list_house_entries,
     list_by_id, list_by_scoped_id;
 list_fn list_history, list_balance_at;
