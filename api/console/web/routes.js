@@ -16,6 +16,7 @@ import { reconciliationPage } from './pages/reconciliation.js';
 import { reportsPage } from './pages/reports.js';
 import { roundPage } from './pages/round.js';
 import { searchPage } from './pages/search.js';
+import { setupPage } from './pages/setup.js';
 import { personPage, staffPage } from './pages/staff.js';
 import { transactionPage } from './pages/transaction.js';
 import { unallocatedPage } from './pages/unallocated.js';
@@ -39,6 +40,7 @@ export const ROUTES = [
   { name: 'reports', render: reportsPage, icon: 'report', group: 'Finance' },
   { name: 'reconciliation', render: reconciliationPage, icon: 'reconcile' },
   { name: 'providers', render: providersPage, icon: 'plug', group: 'Operations' },
+  { name: 'setup', render: setupPage, icon: 'settings' },
   { name: 'cluster', render: clusterPage, icon: 'cluster' },
   { name: 'staff', render: staffPage, icon: 'staff', needs: 'audit' },
   { name: 'keys', render: keysPage, icon: 'key', needs: 'audit' },

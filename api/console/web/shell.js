@@ -161,6 +161,9 @@ export function startShell() {
       for (const dialog of document.querySelectorAll('dialog')) dialog.close();
       scrollTo(0, 0);
     }
+    for (const link of document.querySelectorAll('nav [aria-current]')) { // both scroll on a phone
+      if (link instanceof HTMLElement) link.parentElement?.scrollTo(link.offsetLeft - 100, 0);
+    }
     main.focus({ preventScroll: true });
   });
   addEventListener('click', ({ target }) => { // a link to the current page reads it again

@@ -203,7 +203,7 @@ test('an operator gives a person a preset, an allowance and an expiry, and chang
 test('an operator reviews a person’s work, and cuts off their sign-on and keys', async () => {
   const spare = await addStaff(cluster, 'anna', { scopes: ['read'], allowance: [] });
   await operator.open('person', { id: 'anna' });
-  await operator.see(/Asked to leave.*until=2099-06-30.*Missing win.*500\.00/, operator.card('Activity'));
+  await operator.see(/Asked to leave.*Until: 2099-06-30.*Missing win.*500\.00/, operator.card('Activity'));
   await operator.look('person');
   assert.match(readFileSync((await operator.download('CSV')).path, 'utf8'), /Paid by bank transfer/);
   await operator.perform('Cut off');

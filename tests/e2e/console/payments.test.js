@@ -158,7 +158,7 @@ test('a refund without its payment is queued until it is dismissed', async () =>
   await tab.see('12.50', row('8835511210681323'));
   await tab.look('kept-events');
   await tab.perform('Dismiss', { Reason });
-  await tab.see('No kept events');
+  await tab.see('No unbooked gateway events');
 });
 
 test('a win on a closed account is queued until it is paid out', async () => {

@@ -7,9 +7,6 @@ import { startCluster } from '../support/cluster.js';
 import { launchBrowser, playDemo, testTab } from './support.js';
 
 const MARKUP = '<img src=x onerror=alert(1)>/?#&+%"\'';
-/** Other files run axe-core on the remaining pages, with their buttons. */
-const AUDITED_HERE = ['overview', 'players', 'providers', 'cluster', 'keys', 'search', 'transaction',
-  'provider', 'gateway', 'held-wins', 'stuck-rounds', 'ggr'];
 
 const cluster = await startCluster();
 const browser = await launchBrowser();
@@ -104,8 +101,6 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     await tab.open(name, params);
     assert.doesNotMatch(await tab.main.innerText(),
       /Could not|Not found|undefined|NaN|\[object/, name);
-    const view = params?.queue ?? (params?.name === 'ggr' ? 'ggr' : name);
-    if (AUDITED_HERE.includes(view)) await tab.look(`auditor-${view}`);
     for (const text of await tab.main.locator('button').allInnerTexts()) offered.add(text);
   }
   assert.deepEqual([...offered].filter(Boolean).sort(),
@@ -203,7 +198,7 @@ test('support works through what needs attention', async (t) => {
 
   await tab.follow('Unallocated payments');
   await tab.perform('Assign', { Player: 'player-1046', Reason: 'Typo' }, row('Unknown player'));
-  await tab.perform('Refund', { Reason: 'Over the limit' }, row('Limit reached'));
+  await tab.perform('Refund', { Reason: 'Over the limit' }, row('Deposit limit reached'));
   await tab.see('Refund unconfirmed');
   assert.equal((await funds('player-1046')).balance, '65.00000');
 

@@ -132,23 +132,42 @@ class Tab {
     return tab;
   }
 
-  /** Checks the page with axe-core in both themes. SCREENSHOTS=DIR also saves pictures. */
-  async look(name) {
+  /** Runs axe-core. SCREENSHOTS=DIR also saves a picture. */
+  async audit(name, theme, runOnly) {
     if (!(await this.page.evaluate(() => 'axe' in globalThis))) await this.page.evaluate(axe.source);
-    for (const theme of ['dark', 'light']) {
-      const found = await this.page.evaluate(async (chosen) => {
-        document.documentElement.dataset.theme = chosen;
-        const only = chosen === 'dark' && { runOnly: ['color-contrast', 'link-in-text-block'] };
-        const options = { preload: false, resultTypes: ['violations'], ...only };
-        return (await globalThis.axe.run(options)).violations;
-      }, theme);
-      if (process.env.SCREENSHOTS) {
-        const path = join(process.env.SCREENSHOTS, `${name}-${theme}.png`);
-        await this.page.screenshot({ path, fullPage: true, caret: 'initial' });
-      }
-      const serious = found.filter(({ impact }) => ['serious', 'critical'].includes(impact));
-      assert.deepEqual(serious.flatMap(({ id, nodes }) =>
-        nodes.map(({ html, failureSummary }) => `${name}, ${theme}, ${id}: ${html} ${failureSummary}`)), []);
+    const found = await this.page.evaluate(async ([chosen, only]) => {
+      document.documentElement.dataset.theme = chosen;
+      const options = { preload: false, resultTypes: ['violations'], ...only };
+      return (await globalThis.axe.run(options)).violations;
+    }, [theme, runOnly && { runOnly }]);
+    if (process.env.SCREENSHOTS) {
+      const path = join(process.env.SCREENSHOTS, `${name}.png`);
+      await this.page.screenshot({ path, fullPage: true, caret: 'initial' });
+    }
+    const serious = found.filter(({ impact }) => ['serious', 'critical'].includes(impact));
+    assert.deepEqual(serious.flatMap(({ id, nodes }) =>
+      nodes.map(({ html, failureSummary }) => `${name}, ${id}: ${html} ${failureSummary}`)), []);
+  }
+
+  /** Checks the page in both themes. */
+  async look(name) {
+    await this.audit(`${name}-dark`, 'dark', ['color-contrast', 'link-in-text-block']);
+    await this.audit(`${name}-light`, 'light');
+  }
+
+  /** Checks the page on a phone, where no button may be out of view to the side. */
+  async lookNarrow(name, theme = 'light') {
+    const wide = this.page.viewportSize();
+    await this.page.setViewportSize({ width: 390, height: 844 });
+    try {
+      await this.audit(`${name}-narrow`, theme);
+      const outside = await this.page.locator('main, main button, dialog :is(button, input, select)')
+        .evaluateAll((all) => all.filter((each) => each.getBoundingClientRect().right > 390 ||
+          (each.matches('main') && document.documentElement.scrollWidth > 390))
+          .map((each) => each.outerHTML.slice(0, 80)));
+      assert.deepEqual(outside, [], name);
+    } finally {
+      await this.page.setViewportSize(wide);
     }
   }
 

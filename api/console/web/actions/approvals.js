@@ -5,7 +5,7 @@ import { accountName } from '../lib/accounts.js';
 import { formatMoney } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
-import { label } from '../lib/text.js';
+import { operationName } from '../lib/text.js';
 import { perform } from '../ui/dialog.js';
 import { reasonField } from '../ui/form.js';
 
@@ -31,7 +31,7 @@ export function direction({ operation: { type, debit, credit, paid }, amounts })
  * @returns {Change['facts']}
  */
 const approvalFacts = (approval) => [
-  ['Request', label(approval.operation.type)],
+  ['Request', operationName(approval.operation.type)],
   ['Player', approval.operation.player],
   ['Amount', amountText(approval)],
   ['Money moves', direction(approval)],

@@ -3,7 +3,7 @@
 import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { get, path, request } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
-import { currencyCodes, principalIds } from '../lib/catalogue.js';
+import { currencyCodes, principalIds, weightsIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
@@ -29,13 +29,15 @@ const count = (name, min, max, value) =>
 /**
  * @param {string[]} providers
  * @param {string[]} gateways
+ * @param {string[]} weights Empty below feature level 4, where a name has to be typed.
  */
-const furtherTerms = (providers, gateways) =>
+const furtherTerms = (providers, gateways, weights) =>
   h('details', {}, h('summary', {}, 'More terms'), div('fields',
     field('Spend first', select('spend', [['cash_first', 'Cash'], ['bonus_first', 'Bonus funds']])),
     field('Stakes that count', select('counts', [['bonus', 'Bonus funds'], ['all', 'All']])),
     field('A withdrawal', select('on_withdrawal', [['forfeit', 'Forfeits it'], ['keep', 'Keeps it']])),
-    field('Game weights', input('weights', { placeholder: 'None', pattern: NAME_PATTERN })),
+    field('Game weights', weights.length > 0 ? select('weights', [['', 'None'], ...weights])
+      : input('weights', { placeholder: 'None', pattern: NAME_PATTERN })),
     field('Free spins at', select('provider', [['', 'None'], ...providers])),
     field('Free spins’ game', input('game', { placeholder: 'Any' })),
     field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 1024 }),
@@ -88,7 +90,7 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
     div('fields',
       field('Maximum bet', optionalAmount('max_bet')),
       field('Maximum payout', optionalAmount('max_conversion'))),
-    furtherTerms(providers, await principalIds('gateway')),
+    furtherTerms(providers, await principalIds('gateway'), await weightsIds()),
     reasonField(),
   ],
   async prepare(values) {

@@ -100,7 +100,9 @@ export const changeStatus = (player) => perform({
   title: 'Change status',
   effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened. ' +
     'Closing needs a zero balance, and erases the password and metadata.',
-  success: 'Status changed.',
+  success: (after) => ((after.restriction ?? after).returns_at
+    ? 'The return is requested. The self-exclusion lasts until its waiting period ends.'
+    : 'Status changed.'),
   danger: true,
   fields: [
     div('fields',
@@ -116,30 +118,49 @@ export const changeStatus = (player) => perform({
 });
 
 /**
+ * Says whether the change applies already.
+ * @param {Player} player After the change.
+ * @param {Omit<Limit, 'used'>} asked
+ */
+function limitOutcome({ limits }, asked) {
+  const limit = limits.find(({ kind, period, currency, set_by: setter }) =>
+    kind === asked.kind && period === asked.period && currency === asked.currency &&
+    (setter === 'operator') === (asked.set_by === 'operator'));
+  if (!limit?.pending) return 'Limit saved.';
+  const { effective_at: at, needs_confirmation: unconfirmed } = limit.pending;
+  return `The higher limit waits until ${formatTime(at)}${unconfirmed ? ', then needs confirmation' : ''}. ` +
+    `For now, ${formatMoney(limit.amount, limit.currency)} still applies.`;
+}
+
+/**
  * @param {Player} player
  * @param {string[]} usedCurrencies
  */
-export const setLimit = async (player, usedCurrencies) => perform({
-  title: 'Set limit',
-  effect: `A new or lower limit applies at once. A higher one waits for ${coolingOff(player)}.`,
-  success: 'Limit saved.',
-  fields: [
-    div('fields',
-      field('Kind', select('kind', labelled(['deposit', 'stake', 'loss', 'net_deposit']))),
-      field('Period', select('period', labelled(['day', 'week', 'month'])))),
-    div('fields',
-      amountField(),
-      currencyField(await currencyCodes(), usedCurrencies)),
-    checkbox('The operator’s limit, which the player’s own cannot raise', 'operator'),
-    reasonField(),
-  ],
-  prepare({ kind, period, currency, amount, operator, reason }) {
-    const setter = operator ? 'operator' : undefined;
-    const limit = { kind, period, currency, amount: parseAmount(amount), set_by: setter };
-    return update(player, { limits: [limit], reason },
-      [limitName(limit), formatMoney(limit.amount, currency)]);
-  },
-});
+export async function setLimit(player, usedCurrencies) {
+  /** @type {Omit<Limit, 'used'>} */
+  let asked;
+  return perform({
+    title: 'Set limit',
+    effect: `A new or lower limit applies at once. A higher one waits for ${coolingOff(player)}.`,
+    success: (after) => limitOutcome(after, asked),
+    fields: [
+      div('fields',
+        field('Kind', select('kind', labelled(['deposit', 'stake', 'loss', 'net_deposit']))),
+        field('Period', select('period', labelled(['day', 'week', 'month'])))),
+      div('fields',
+        amountField(),
+        currencyField(await currencyCodes(), usedCurrencies)),
+      checkbox('The operator’s limit, which the player’s own cannot raise', 'operator'),
+      reasonField(),
+    ],
+    prepare({ kind, period, currency, amount, operator, reason }) {
+      const setter = operator ? 'operator' : undefined;
+      asked = { kind, period, currency, amount: parseAmount(amount), set_by: setter };
+      return update(player, { limits: [asked], reason },
+        [limitName(asked), formatMoney(asked.amount, currency)]);
+    },
+  });
+}
 
 /**
  * @param {Limit} limit
@@ -168,7 +189,7 @@ export const removeLimit = (player, limit) => perform({
 export const confirmLimit = (player, limit) => perform({
   title: 'Confirm change',
   effect: 'The waiting period is over. Confirm only at the request of whoever set the limit.',
-  success: 'Limit saved.',
+  success: (after) => limitOutcome(after, limit),
   fields: reasonField(),
   prepare({ reason }) {
     const amount = limit.pending?.amount ?? null;
@@ -186,7 +207,8 @@ export async function changeRuleSet(player) {
     title: 'Change rule set',
     effect: `Stricter terms apply at once, and looser ones after ${coolingOff(player)}. ` +
       'A running self-exclusion keeps its terms.',
-    success: 'Rule set changed.',
+    success: ({ former_terms: former }) => `Rule set changed.${
+      former ? ` Stricter former terms apply until ${formatTime(former.until)}.` : ''}`,
     fields: [field('Rule set', select('id', choices, player.rule_set)), reasonField()],
     prepare: ({ id, reason }) =>
       update(player, { rule_set: id || null, reason }, ['Rule set', id || 'None']),

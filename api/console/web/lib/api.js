@@ -1,29 +1,19 @@
 // Requests to /v1 of the server that delivered the page.
+/** @import {Problem} from './problems.js' */
 /** @import {Query} from './types.js' */
 import { h } from './dom.js';
+import { problemText } from './problems.js';
 import { pageSignal, queryString } from './router.js';
-import { session, sessionRejected } from './session.js';
-import { label } from './text.js';
-
-/**
- * The title of a 400 addresses a programmer. Its detail, "rate_per_s: expected ...", names a field.
- * @param {number} status
- * @param {{title?: string, detail?: string}} problem
- */
-function describe(status, { title = `The server returned ${status}.`, detail = '' }) {
-  if (status !== 400 || !detail) return `${title} ${detail}`.trim();
-  return detail.replace(/^[a-z_]+/, label).replace(/(?<!\.)$/, '.');
-}
+import { can, session, sessionRejected } from './session.js';
 
 export class ApiError extends Error {
   /**
    * @param {number} status 0 if no complete response arrived.
-   * @param {{code?: string, title?: string, detail?: string,
-   *   progress?: {done: number, total: number}}} problem
+   * @param {Problem} problem
    * @param {boolean} [noLeader]
    */
   constructor(status, problem, noLeader = false) {
-    super(describe(status, problem));
+    super(problemText(status, problem, !can('support')));
     this.status = status;
     this.problem = problem;
     this.noLeader = noLeader;

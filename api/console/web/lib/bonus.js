@@ -1,14 +1,7 @@
 // A bonus's terms, and an entry's bonus part, as text.
 /** @import {BonusTerms, Entry, Operation} from './types.js' */
 import { formatAmount, formatMoney, isZero, negate } from './amount.js';
-import { plural } from './text.js';
-
-/** @param {number} seconds */
-function duration(seconds) {
-  const [unit, size] = Object.entries({ day: 86_400, hour: 3600, minute: 60 })
-    .find(([, each]) => seconds % each === 0) ?? ['second', 1];
-  return plural(seconds / size, unit);
-}
+import { formatDuration } from './text.js';
 
 /**
  * @param {BonusTerms} terms
@@ -18,7 +11,7 @@ function duration(seconds) {
 export const termFacts = (terms, currency) => [
   ['Wagering', terms.wagering === 0 ? 'None: it is cash at once'
     : `${terms.wagering} times, in ${terms.counts === 'all' ? 'any stakes' : 'bonus funds'}`],
-  ['Lasts', duration(terms.expires_s)],
+  ['Lasts', formatDuration(terms.expires_s)],
   ['Spent first', terms.spend === 'bonus_first' ? 'Bonus funds' : 'Cash'],
   ['Maximum bet', terms.max_bet && formatMoney(terms.max_bet, currency)],
   ['Maximum payout', terms.max_conversion ? formatMoney(terms.max_conversion, currency) : 'None'],

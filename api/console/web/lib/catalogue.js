@@ -5,11 +5,11 @@ import { readCluster } from './health.js';
 
 /**
  * @param {string} name
- * @returns {Promise<Params[]>} Empty at feature level 1, which has no lists.
+ * @returns {Promise<Params[]>} Empty if the feature level has no such list.
  */
 async function list(name) {
   try {
-    return (await get(`/${name}`, { limit: 1000 }))[name];
+    return (await get(`/${name}`, { limit: 1000 }))[name.replace('-', '_')];
   } catch (error) {
     if (error instanceof ApiError && error.problem.code === 'upgrade_required') return [];
     throw error;
@@ -17,6 +17,8 @@ async function list(name) {
 }
 
 export const currencyCodes = async () => (await list('currencies')).map(({ code }) => code);
+
+export const weightsIds = async () => (await list('game-weights')).map(({ id }) => id);
 
 /** @param {Kind} kind */
 export const principalIds = async (kind) => (await list(`${kind}s`)).map(({ id }) => id);

@@ -1,6 +1,7 @@
 // The state of the cluster, as the responding node sees it. Reading it needs no leader.
 /** @import {Cluster, Shard} from './types.js' */
 import { request, send } from './api.js';
+import { formatAge } from './text.js';
 
 /**
  * @param {string} [shard] Default: the shard of the responding node.
@@ -36,6 +37,15 @@ export const otherConsoles = ({ node, members }) => members.flatMap(({ id, url =
 });
 
 /**
+ * Like the alert FlorinArchiveLagging, which also ends two days after an archiver is retired.
+ * @param {Cluster} cluster
+ */
+function archiveWarning({ archive }) {
+  const lag = archive?.lag_s ?? 0;
+  return lag > 120 && lag < 2 * 86_400 && `The archive is ${formatAge(lag)} behind. Check the archiver.`;
+}
+
+/**
  * What on-call staff should look at, most urgent first.
  * @param {Cluster} cluster
  */
@@ -48,7 +58,8 @@ export function warningsOf(cluster) {
     disk.writes_refused && 'Writes are rejected because too few voters have disk space.',
     ...members.map(({ id, connected }) => !connected && `Node ${id} is unreachable.`),
     disk.short && `Node ${node} is low on disk space.`,
-    store.nearly_full && `The store of node ${node} is nearly full. Raise store_map_bytes.`,
+    store.nearly_full && `The store of node ${node} is nearly full. Raise its size limit and restart it.`,
+    archiveWarning(cluster),
     clock_step_pending && 'The clock jumped. If it is right, run florinctl cluster confirm-clock.',
     feature_level === 1 && 'Most of the console needs florinctl cluster upgrade.',
     [2, 3].includes(feature_level) && 'The corrected money rules need florinctl cluster upgrade.',

@@ -6,9 +6,13 @@ const LABELS = new Map(Object.entries({
   bets: 'Stakes',
   bonus_bets: 'Bonus stakes',
   cut_off: 'Cut-off',
+  forbidden: 'Not allowed',
   ggr: 'GGR',
+  grant: 'Free spins',
   hmac: 'HMAC',
+  hold_closed: 'No longer pending',
   id: 'ID',
+  kept_event_dismiss: 'Dismissal of a gateway event',
   ngr: 'NGR',
   rtp: 'RTP',
   self_excluded: 'Self-excluded',
@@ -16,6 +20,11 @@ const LABELS = new Map(Object.entries({
   settle: 'Missing win',
   settle_final: 'Missing win made final',
   sso: 'Single sign-on',
+  tombstone: 'Nothing to reverse',
+  unallocated_assign: 'Payment assignment',
+  unallocated_refund: 'Payment refund',
+  withdrawal_cancel: 'Withdrawal cancellation',
+  withdrawal_confirm: 'Withdrawal confirmation',
 }));
 
 /**
@@ -24,6 +33,16 @@ const LABELS = new Map(Object.entries({
  */
 export const label = (code) =>
   LABELS.get(code) ?? code.charAt(0).toUpperCase() + code.slice(1).replace(/[_-]/g, ' ');
+
+/** @param {string} type Of a request for approval. Staff can end a bonus only by forfeiting it. */
+export const operationName = (type) => (type === 'bonus_end' ? 'Bonus forfeit' : label(type));
+
+/**
+ * "Daily net deposit limit".
+ * @param {{kind: string, period: string}} limit
+ */
+export const limitText = ({ kind, period }) =>
+  `${period === 'day' ? 'Daily' : `${label(period)}ly`} ${kind.replace('_', ' ')} limit`;
 
 /** @param {number} count */
 export const formatCount = (count) => count.toLocaleString('en-US');
@@ -35,6 +54,20 @@ export const formatCount = (count) => count.toLocaleString('en-US');
  */
 export const plural = (count, one, many = `${one}s`) =>
   `${formatCount(count)} ${count === 1 ? one : many}`;
+
+const UNITS = Object.entries({ day: 86_400, hour: 3600, minute: 60 });
+
+/** @param {number} seconds Shown exactly, in the largest unit that divides them. */
+export function formatDuration(seconds) {
+  const [unit, size] = UNITS.find(([, each]) => seconds > 0 && seconds % each === 0) ?? ['second', 1];
+  return plural(seconds / size, unit);
+}
+
+/** @param {number} seconds Rounded down to the largest unit that fits twice. */
+export function formatAge(seconds) {
+  const [unit, size] = UNITS.find(([, each]) => seconds >= 2 * each) ?? ['second', 1];
+  return plural(Math.floor(seconds / size), unit);
+}
 
 /** @param {number} bytes */
 export function formatBytes(bytes) {

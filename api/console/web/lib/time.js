@@ -44,14 +44,6 @@ export function knownZone(name = 'UTC') {
   }
 }
 
-/**
- * An audit event's detail, with "until_ms=1798264540411" as a time. A reason stays as it was typed.
- * @param {string} [detail]
- */
-export const withTimes = (detail) =>
-  detail?.replace(/\breason=.*|\b(until|expires_at)_ms=([1-9]\d{11,14})\b/g,
-    (all, name, ms) => (name ? `${name}=${formatTime(Number(ms))}` : all));
-
 /** @param {string} date */
 export const formatDay = (date) =>
   new Date(date).toLocaleDateString('en-US', { timeZone: 'UTC', month: 'short', day: 'numeric' });

@@ -15,7 +15,8 @@
  *   provider: string, gateway?: string, currency: string, amount: string, balance: string,
  *   requested?: string, debt?: string, debit: string, credit: string, postings: Posting[],
  *   round?: string, game?: string, session?: string, bet?: string, original?: string,
- *   kind?: string, held?: boolean, held_amount?: string, state?: string, expires_at?: string,
+ *   kind?: string, held?: boolean, held_amount?: string,
+ *   limit?: {kind: string, period: string}, state?: string, expires_at?: string,
  *   reversed_by?: string,
  *   settled_by?: string, actor?: string, key?: string, reason?: string, metadata?: Params,
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
@@ -98,6 +99,7 @@
  * @typedef {{node: number, leader: number | null, term: number, feature_level: number,
  *   members: Member[], highest_member_id: number, commit_index: number, applied_index: number,
  *   checkpoint_index: number, applied_seq: number, started_at: string, clock_skew_ms: number,
+ *   archive?: {complete_until: string, lag_s: number},
  *   clock_step_pending: boolean, change_under_way: boolean, shard?: string, phase?: string,
  *   copies: {direction: string, peer: number, percent: number}[],
  *   disk: {free_bytes: number, reserve_bytes: number, short: boolean, writes_refused: boolean},
@@ -128,6 +130,14 @@
  *   differences: Difference[], id: string, warning?: string, skipped_categories?: Row[],
  *   status?: string, open?: number, resolved?: number, saved_by?: string, saved_at?: string,
  *   options?: Params, next: number | null}} Reconciliation
+ */
+
+/**
+ * @typedef {{id: string, cooling_off_s: number, confirm_increase?: boolean, return_wait_s?: number,
+ *   withdrawals_no_expiry?: boolean, max_wagering?: number,
+ *   default_limits?: {kind: string, period: string, currency: string, amount: string}[]}} RuleSet
+ * @typedef {{id: string, default: number,
+ *   rules: {provider: string, game?: string, percent: number}[]}} GameWeights
  */
 
 export {};

@@ -6,9 +6,10 @@ import { get, getSome, path } from '../lib/api.js';
 import { grantFacts } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
 import { duplicateWarnings } from '../lib/duplicates.js';
+import { causeText } from '../lib/problems.js';
 import { href } from '../lib/router.js';
 import { session } from '../lib/session.js';
-import { label } from '../lib/text.js';
+import { operationName } from '../lib/text.js';
 import { staffButton } from '../ui/access.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { idLink, personLink, playerLink, roundLink, searchLink } from '../ui/links.js';
@@ -41,7 +42,7 @@ export function pendingApprovals(player, except) {
   const show = ({ approvals }) => fill(slot, approvals.map((each) => each.approval !== except &&
     notice('info',
       `${except ? 'Also waiting for this player' : 'Waiting for approval'}: ` +
-      `${label(each.operation.type)}, ${amountText(each)}, requested by ${each.requested_by}.`,
+      `${operationName(each.operation.type)}, ${amountText(each)}, requested by ${each.requested_by}.`,
       approvalLink(each, 'Open request'))));
   if (player) get('/approvals', { player, limit: 10 }).then(show, () => {});
   return slot;
@@ -51,7 +52,7 @@ export function pendingApprovals(player, except) {
 const approvalTable = ({ approvals }) =>
   table(approvals, [
     { title: 'Requested', cell: (each) => time(each.requested_at) },
-    { title: 'Request', cell: (each) => approvalLink(each, label(each.operation.type)) },
+    { title: 'Request', cell: (each) => approvalLink(each, operationName(each.operation.type)) },
     { title: 'Status', cell: (each) => badge(each.status) },
     { title: 'Player', cell: (each) => playerLink(each.operation.player) },
     { title: 'By', cell: (each) => personLink(each.requested_by) },
@@ -79,11 +80,13 @@ function explanation(approval) {
     return notice('info', `No money has moved yet.${
       isOwn(approval) ? ' This is your own request, so a colleague has to decide it.' : ''}`);
   }
-  const cause = code === 'stale' ? 'the amount or the round has changed' : label(code).toLowerCase();
+  if (status === 'superseded' && approval.operation.type === 'bonus_end') {
+    return notice('info', 'The bonus has ended, so there is nothing left to decide.');
+  }
   return notice('warn', {
     rejected: 'This request was rejected. No money moved.',
     expired: 'This request waited too long, or a restore ended it. No money moved.',
-    failed: `This request could not be applied: ${cause}. No money moved.`,
+    failed: `This request could not be applied, and no money moved. ${causeText(code)}`,
   }[status] ?? 'The same operation was booked in another way. This request moved no money.');
 }
 
@@ -99,7 +102,7 @@ function requestFacts(approval) {
     ['Round', roundLink(round, { provider, player })],
     ['Bet', searchLink(bet, player)],
     ['Game', game],
-    ['Concerns', searchLink(original, player)],
+    [approval.operation.type === 'bonus_end' ? 'Bonus' : 'Concerns', searchLink(original, player)],
     ['Provider', idLink('provider', provider)],
     ['Gateway', idLink('gateway', gateway)],
     ['Transaction', id],
@@ -117,7 +120,7 @@ export const approvalPage = ({ id }) =>
   load(() => readApproval(id), (approval) => {
     const pending = approval.status === 'pending';
     return [
-      pageHeader(`${label(approval.operation.type)}: ${amountText(approval)}`, {
+      pageHeader(`${operationName(approval.operation.type)}: ${amountText(approval)}`, {
         above: h('a', { href: href('approvals') }, 'Approvals'),
         beside: badge(approval.status),
         actions: pending && !isOwn(approval) && [

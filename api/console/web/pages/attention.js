@@ -19,7 +19,7 @@ import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { card, empty, pageHeader, tabs, time } from '../ui/widgets.js';
 import { isUnsettled } from './player.js';
-import { intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
+import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
 
@@ -98,7 +98,7 @@ const unallocatedColumns = () => [
   { title: 'Payment', cell: ({ id, gateway }) => idLink('unallocated', id, { gateway }) },
   { title: 'Gateway', cell: (payment) => idLink('gateway', payment.gateway), class: 'wide' },
   { title: 'Sent for', cell: intendedPlayer },
-  { title: 'Cause', cell: (payment) => label(payment.cause) },
+  { title: 'Cause', cell: causeOf },
   { title: 'Status', cell: paymentBadge },
   {
     title: 'Amount',
@@ -181,8 +181,8 @@ export const QUEUES = [
   },
   {
     name: 'kept-events',
-    title: 'Kept events',
-    summary: 'Reported by a gateway but not booked',
+    title: 'Unbooked gateway events',
+    summary: 'Reported, but not in the ledger',
     read: reader('/kept-events', 'events'),
     columns: keptColumns,
   },

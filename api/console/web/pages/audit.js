@@ -1,11 +1,13 @@
 // The audit log and integrity verification.
 /** @import {AuditEvent, Params, Verification} from '../lib/types.js' */
 import { download, getSome, request } from '../lib/api.js';
+import { actionName } from '../lib/audit.js';
 import { listShards } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { formatCount, label, messageOf } from '../lib/text.js';
-import { periodOf, withTimes } from '../lib/time.js';
+import { periodOf } from '../lib/time.js';
+import { changeLines } from '../ui/audit.js';
 import { inform } from '../ui/dialog.js';
 import { dateInput, field, filtered, input, select, shardOptions, switcher } from '../ui/form.js';
 import { personLink } from '../ui/links.js';
@@ -19,16 +21,17 @@ import {
 const showEvent = (event) =>
   inform(`Event ${formatCount(event.number)}`, facts([
     ['Time', event.at],
-    ['Action', [label(event.call), ' ', badge(event.outcome)]],
+    ['Action', [actionName(event.call), ' ', badge(event.outcome)]],
     ['Subject', event.subject],
-    ['Change', event.detail],
+    ['Change', changeLines(event.detail)],
     ['By', `${event.principal} (${event.role})`],
     ['Key ID', event.key],
     ['Client', `${event.from}, through node ${event.node}`],
     ['Request', event.request],
     ['Hash', copyable(event.hash, 'hash')],
     ['Previous hash', copyable(event.prev_hash, 'previous hash')],
-  ]));
+  ]), event.detail &&
+    h('details', {}, h('summary', {}, 'As recorded'), h('code', {}, `${event.call} ${event.detail}`)));
 
 /** @param {{actions: AuditEvent[], next: number | null}} page */
 const eventTable = ({ actions }) =>
@@ -37,10 +40,10 @@ const eventTable = ({ actions }) =>
     { title: 'By', cell: ({ principal }) => personLink(principal) },
     {
       title: 'Action',
-      cell: ({ call, outcome }) => [label(call), ' ', outcome !== 'applied' && badge(outcome)],
+      cell: ({ call, outcome }) => [actionName(call), ' ', outcome !== 'applied' && badge(outcome)],
     },
     { title: 'Subject', cell: ({ subject }) => clipped(subject) },
-    { title: 'Change', cell: ({ detail }) => withTimes(detail), class: 'wrap wide' },
+    { title: 'Change', cell: ({ detail }) => changeLines(detail), class: 'wrap' },
     {
       title: '',
       class: 'actions',
@@ -51,7 +54,7 @@ const eventTable = ({ actions }) =>
 
 /** Each is a prefix of the names of the calls. */
 const CALLS = [['', 'Any'], ['player', 'Players'], ['key', 'Keys'], ['approval', 'Approvals'],
-  ['principal', 'Providers and gateways'], ['member', 'Members'], ['cluster', 'Cluster']];
+  ['principal', 'Providers and gateways'], ['member', 'Nodes'], ['cluster', 'Cluster']];
 
 /**
  * @param {Params} params

@@ -1,4 +1,4 @@
-// Members, leader, replication lag, versions and disk. The page works without a leader.
+// Members, leader, replication lag, versions, disk and archive. The page works without a leader.
 /** @import {MemberAction} from '../actions/cluster.js' */
 /** @import {Cluster, Member, Params, Shard} from '../lib/types.js' */
 import { addMember, changeMember } from '../actions/cluster.js';
@@ -7,7 +7,7 @@ import { div, fill, h } from '../lib/dom.js';
 import { readCluster, warningsOf } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
-import { formatBytes, formatCount, plural } from '../lib/text.js';
+import { formatAge, formatBytes, formatCount, plural } from '../lib/text.js';
 import { shardOptions, switcher } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
@@ -60,7 +60,7 @@ const memberTable = (cluster) =>
   ]);
 
 /** @param {Cluster} cluster */
-function summary({ leader, term, members, applied_seq, feature_level, shard }) {
+function summary({ leader, term, members, applied_seq, feature_level, shard, archive }) {
   const voters = members.filter(({ role }) => role === 'voter');
   const connected = voters.filter((voter) => voter.connected).length;
   const versions = new Set(members.map(({ version }) => version).filter(Boolean));
@@ -72,6 +72,9 @@ function summary({ leader, term, members, applied_seq, feature_level, shard }) {
       `${Math.floor(voters.length / 2) + 1} needed`,
     ],
     ['Ledger entries', formatCount(applied_seq), shard ? `In shard ${shard}` : 'On this node'],
+    archive
+      ? ['Archive lag', formatAge(archive.lag_s), ['Complete until ', time(archive.complete_until)]]
+      : ['Archive lag', 'No archive', 'No archiver has reported'],
     ['Version', versions.size > 1 ? 'Mixed' : [...versions], `Feature level ${feature_level}`],
   ]));
 }

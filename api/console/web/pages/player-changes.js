@@ -4,7 +4,7 @@ import { limitName, zoneOf } from '../actions/player.js';
 import { formatMoney } from '../lib/amount.js';
 import { getSome, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
-import { label } from '../lib/text.js';
+import { formatDuration, label } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
 import { personLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
@@ -42,7 +42,7 @@ function changes(event, player) {
       `Withdrawals ${event.withdrawals_locked ? 'locked' : 'unlocked'}`,
     ...limits.map((limit) => `${limitName(limit)}: ${limit.amount === null
       ? `limit in ${limit.currency} removed` : formatMoney(limit.amount, limit.currency)}`),
-    reminder !== undefined && (reminder ? `Reminder every ${reminder} s` : 'No reminder'),
+    reminder !== undefined && (reminder ? `Reminder every ${formatDuration(reminder)}` : 'No reminder'),
     currencies && `Currencies: ${currencies.join(', ') || 'any'}`,
     event.time_zone && `Time zone: ${event.time_zone}`,
   ].filter(Boolean);

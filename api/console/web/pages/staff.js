@@ -2,6 +2,7 @@
 /** @import {Activity, Key, Params, Preset} from '../lib/types.js' */
 import { createStaffKey, cutOff, linkSignOn } from '../actions/keys.js';
 import { download, getSome } from '../lib/api.js';
+import { actionName } from '../lib/audit.js';
 import { allKeys, staffPresets } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { allowanceText, keyStatus, scopesText } from '../lib/rights.js';
@@ -9,7 +10,8 @@ import { href } from '../lib/router.js';
 import { can, session } from '../lib/session.js';
 import { isOffered } from '../lib/sign-on.js';
 import { label } from '../lib/text.js';
-import { periodOf, withTimes } from '../lib/time.js';
+import { periodOf } from '../lib/time.js';
+import { changeLines } from '../ui/audit.js';
 import { dateInput, field, filtered } from '../ui/form.js';
 import { personLink, playerLink, searchLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
@@ -73,13 +75,14 @@ export const staffPage = () => [
 const activityTable = ({ rows }) =>
   table(rows, [
     { title: 'Time', cell: (row) => time(row.at) },
-    { title: 'Action', cell: ({ type, outcome }) =>
-      [label(type), ' ', outcome !== 'applied' && badge(outcome)] },
+    { title: 'Action', cell: ({ source, type, outcome }) =>
+      [source === 'audit' ? actionName(type) : label(type), ' ',
+        outcome !== 'applied' && badge(outcome)] },
     { title: 'Subject', cell: ({ source, type, subject }) =>
       source === 'ledger' || type.startsWith('player_') ? playerLink(subject) : clipped(subject) },
     { title: 'Transaction', cell: ({ id, subject }) => searchLink(id, subject), class: 'wide' },
     { title: 'Detail', class: 'wrap', cell: ({ source, detail }) =>
-      source === 'audit' ? withTimes(detail) : detail },
+      source === 'audit' ? changeLines(detail) : detail },
     { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency ?? '' },
   ], empty('No activity', 'This person changed nothing in this period.', 'audit'));
 

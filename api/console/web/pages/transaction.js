@@ -19,6 +19,7 @@ import {
 } from '../ui/entries.js';
 import { idLink, personLink, playerLink, scopeOf, searchLink, transactionLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
+import { entryBadge } from '../ui/outcome.js';
 import {
   badge, card, copyable, facts, metadata, money, notice, pageHeader, time,
 } from '../ui/widgets.js';
@@ -125,7 +126,7 @@ function details(entry) {
 function render(entry) {
   if (entry.transactions) {
     return [
-      pageHeader(entry.id, { above: 'Atomic transaction', beside: badge(entry.outcome) }),
+      pageHeader(entry.id, { above: 'Combined transaction', beside: badge(entry.outcome) }),
       card('Timeline', timeline(entry.transactions)),
     ];
   }
@@ -134,7 +135,7 @@ function render(entry) {
   return [
     pageHeader(amount ? formatMoney(amount, entry.currency) : entry.id, {
       above: typeName(entry),
-      beside: badge(stateOf(entry)),
+      beside: entryBadge(stateOf(entry), entry),
       actions: actions(entry),
     }),
     explanation(entry),

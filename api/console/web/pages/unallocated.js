@@ -32,6 +32,9 @@ export const intendedPlayer = ({ named_player: player, cause }) =>
   cause === 'unknown_player' ? clipped(player) : playerLink(player);
 
 /** @param {Unallocated} payment */
+export const causeOf = ({ cause }) => (cause === 'limit_reached' ? 'Deposit limit reached' : label(cause));
+
+/** @param {Unallocated} payment */
 function explanation({ status, remaining, unconfirmed_refund: unconfirmed, currency }) {
   return [
     status === 'open' && notice('warn',
@@ -67,13 +70,13 @@ export const unallocatedPage = (params) => load(() => readPayment(params), ([pay
     ...explanation(payment),
     div('columns',
       card('Timeline', entries.length > 0 ? timeline(entries) :
-        h('p', 'note', 'Entries from before feature level 3 are not listed.')),
+        h('p', 'note', 'This payment is too old for its entries to be listed.')),
       card('Details', facts([
         ['ID', copyable(id, 'ID')],
         ['Gateway', idLink('gateway', gateway)],
         ['Received', time(payment.at)],
         ['Sent for', intendedPlayer(payment)],
-        ['Cause', label(payment.cause)],
+        ['Cause', causeOf(payment)],
         ['Remaining', money(payment.remaining, currency)],
         ['Assigned to', playerLink(player)],
         ['Deposit', transactionLink(payment.deposit, { gateway, player })],

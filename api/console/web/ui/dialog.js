@@ -16,7 +16,7 @@ import { button, facts, notice, toast } from './widgets.js';
  * @property {string} effect What will happen.
  * @property {Child} [fields]
  * @property {(values: Params) => Change | Promise<Change>} prepare Changes nothing; may throw.
- * @property {string} success
+ * @property {string | ((result: any) => string)} success
  * @property {(result: any) => void} [done]
  * @property {boolean} [movesMoney] Sends the request through the outbox.
  * @property {boolean} [danger]
@@ -74,7 +74,7 @@ function announce(action, result) {
     ? 'This was already booked. No money moved again.'
     : 'This had been done before, so nothing changed.';
   if (result.replayed) toast(repeated, 'info');
-  else toast(action.success);
+  else toast(typeof action.success === 'string' ? action.success : action.success(result));
   refresh();
   action.done?.(result);
 }

@@ -6,8 +6,9 @@ import { bonusPart } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
 import { formatCount, label } from '../lib/text.js';
 import { idLink, personLink, playerLink, roundLink, transactionLink } from './links.js';
+import { entryBadge } from './outcome.js';
 import { table } from './table.js';
-import { badge, clipped, copyable, facts, money, muted, time, toneOf } from './widgets.js';
+import { clipped, copyable, facts, money, muted, time, toneOf } from './widgets.js';
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'refund', 'chargeback', 'reversal', 'correction',
@@ -113,7 +114,7 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
     { title: 'Time', cell: (e) => time(e.at) },
     {
       title: 'Type',
-      cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && badge(stateOf(e)),
+      cell: (e) => [typeName(e), ' ', stateOf(e) !== 'applied' && entryBadge(stateOf(e), e),
         ' ', muted([e.replaces && `${formatAmount(e.replaces)} paid before`, bonusPart(e)]
           .filter(Boolean).join(', '))],
     },
@@ -152,7 +153,7 @@ export const timeline = (entries, current) =>
     const debt = entry.debt && `, debt ${formatAmount(entry.debt)}`;
     return h('li', toneOf(stateOf(entry)),
       div('row spread',
-        div('row', h('strong', {}, typeName(entry)), badge(stateOf(entry))),
+        div('row', h('strong', {}, typeName(entry)), entryBadge(stateOf(entry), entry)),
         amount && h('strong', amountTone(entry), money(amount, entry.currency))),
       div('row spread muted',
         div('row', time(entry.at), transactionLink(entry.id, entry)),

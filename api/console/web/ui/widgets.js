@@ -51,7 +51,7 @@ export const money = (amount, currency) =>
 export function toast(text, tone = 'good') {
   const element = notice(tone, text);
   document.querySelector('.toasts')?.replaceChildren(element);
-  setTimeout(() => element.remove(), tone === 'good' ? 5000 : 15_000);
+  setTimeout(() => element.remove(), tone === 'good' && text.length < 60 ? 5000 : 15_000);
 }
 
 /**

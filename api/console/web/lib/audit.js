@@ -1,0 +1,127 @@
+// Audit events in words. Their `detail` is "name=value" text that is part of the hash chain.
+import { formatMoney } from './amount.js';
+import { formatDuration, label, limitText, operationName } from './text.js';
+import { formatTime } from './time.js';
+
+/** By `call`. They name what was asked for, because the outcome may be a rejection. */
+const ACTIONS = new Map(Object.entries({
+  approval_approve: 'Approve request',
+  approval_reject: 'Reject request',
+  backup: 'Take backup',
+  clock_reset: 'Set clock',
+  cluster_open: 'Reopen cluster',
+  cluster_restore: 'Restore cluster',
+  cluster_upgrade: 'Raise feature level',
+  currency_create: 'Create currency',
+  grant: 'Grant free spins',
+  grant_cancel: 'Cancel free spins',
+  kept_event_dismiss: 'Dismiss gateway event',
+  kept_event_retry: 'Retry gateway event',
+  key_create: 'Create key',
+  key_update: 'Change key',
+  log_read: 'Read log for archive',
+  member_add: 'Add node',
+  member_demote: 'Demote node',
+  member_promote: 'Promote node',
+  member_remove: 'Remove node',
+  password_set: 'Set password',
+  player_create: 'Create player',
+  player_update: 'Change player',
+  principal_create: 'Create provider or gateway',
+  principal_update: 'Change provider or gateway',
+  reconciliation_resolve: 'Resolve differences',
+  reconciliation_save: 'Save reconciliation',
+  rule_set_create: 'Create rule set',
+  secret_reencrypt: 'Re-encrypt secret',
+  session_close: 'End session',
+  session_open: 'Open session',
+  session_rotate: 'Renew session token',
+  shard_join: 'Join shards',
+  shard_update: 'Change shard',
+  sso_link: 'Link sign-on',
+  transfer: 'Change leader',
+  verify: 'Run verification',
+  weights_create: 'Create game weights',
+}));
+
+/** @param {string} call */
+export const actionName = (call) => ACTIONS.get(call) ?? label(call);
+
+/** By field, without its unit. */
+const NAMES = new Map(Object.entries({
+  allow_adjust: 'Adjustments allowed',
+  allowance: 'Daily allowance',
+  as_of_seq: 'As of ledger entry',
+  confirm_increase: 'A higher limit needs confirmation',
+  cooling_off: 'Cooling-off period',
+  expires_at: 'Expires',
+  file_sha256: 'File checksum',
+  ids_scope: 'IDs are unique per',
+  ip_allow: 'Allowed addresses',
+  max_wagering: 'Highest wagering',
+  max_win: 'Maximum win',
+  principal: 'Owner',
+  rate_per_s: 'Requests per second',
+  require_session: 'Session required',
+  return_wait: 'Wait after asking to return',
+  returns_at: 'Returns',
+  review_settles: 'Review wins after a missing win',
+  scale: 'Decimal places',
+  shared_ids: 'Shares IDs with the platform',
+  withdrawals_no_expiry: 'Withdrawals never expire',
+}));
+
+const SETTERS = new Map([['limit', ''], ['operator_limit', ' (operator’s)'], ['default_limit', ' (default)']]);
+
+/** @param {string} text Such as "EUR:100.00". A currency's code can hold a colon. */
+function moneyText(text) {
+  const [, currency, amount] = /^(.+):(-?[\d.]+|none)$/.exec(text) ?? [];
+  if (!amount) return text;
+  return amount === 'none' ? `removed in ${currency}` : formatMoney(amount, currency);
+}
+
+/**
+ * @param {string} field
+ * @param {string} value
+ */
+function valueText(field, value) {
+  const isNumber = /^\d{1,15}$/.test(value);
+  if (isNumber && /^until_ms$|_at_ms$/.test(field)) return formatTime(Number(value));
+  if (isNumber && field.endsWith('_ms')) return `${value} ms`;
+  if (isNumber && /(?<!_per)_s$/.test(field)) return formatDuration(Number(value));
+  switch (field) {
+    case 'allowance': return value === 'any' ? 'unlimited' : moneyText(value);
+    case 'amount': case 'max_win': return moneyText(value);
+    case 'operation': return operationName(value);
+    case 'ids_scope': return value === 'principal' ? 'provider or gateway' : value;
+    case 'status': case 'kind': case 'role': case 'type': return label(value);
+    case 'scopes': case 'currencies': case 'ip_allow': case 'differences':
+      return value.replaceAll(',', ', ');
+    case 'reason': case 'note': case 'id': case 'player': return value;
+    default: return value.replace(/^true$/, 'yes').replace(/^false$/, 'no');
+  }
+}
+
+/**
+ * @param {string} field
+ * @param {string} value
+ */
+function lineOf(field, value) {
+  if (SETTERS.has(field)) {
+    const [kind, period = '', amount = ''] = value.split('/');
+    return `${limitText({ kind, period })}${SETTERS.get(field)}: ${moneyText(amount)}`;
+  }
+  const name = field.replace(/(?<!_per)_m?s$/, '');
+  return `${NAMES.get(name) ?? label(name)}: ${valueText(field, value)}`;
+}
+
+/**
+ * "frozen=true reason=a=b" becomes ["Frozen: yes", "Reason: a=b"]. Free text comes last.
+ * @param {string} [detail]
+ */
+export function detailLines(detail = '') {
+  const pairs = /(reason|note)=(.*)|([a-z][a-z\d_]*)=(.*?)(?: (?=[a-z][a-z\d_]*=)|$)/gy;
+  const lines = [...detail.matchAll(pairs)].map(([, free, text, field, value]) =>
+    lineOf(free ?? field, text ?? value));
+  return lines.length > 0 || !detail ? lines : [detail];
+}

@@ -1,0 +1,82 @@
+// The server's errors in the words of a screen. The server writes them for programmers.
+import { label, limitText } from './text.js';
+
+/**
+ * @typedef {object} Problem
+ * @property {string} [code]
+ * @property {string} [title]
+ * @property {string} [detail]
+ * @property {{kind: string, period: string}} [limit]
+ * @property {{done: number, total: number}} [progress]
+ */
+
+/** By code. Each replaces a title and an advice that staff could not follow. */
+const TEXTS = new Map(Object.entries({
+  already_settled: 'The bet already has a result. To change it, void its win first.',
+  bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
+  cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
+  currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',
+  exceeds_deposit: 'Refunds and chargebacks together cannot exceed their deposit.',
+  hold_closed: 'The withdrawal has already been confirmed or cancelled, or has expired. If an ' +
+    'expired one was paid out, create a new withdrawal and confirm it.',
+  id_used: 'A node’s ID can never be used again. Choose a higher one than any node has had.',
+  invalid_bet: 'The bet was rejected or voided, or belongs to another player, currency or round.',
+  payment_resolved: 'The payment has already been assigned or refunded. If it still shows as open, ' +
+    'the player has it as a deposit: refund that deposit first.',
+  player_in_debt: 'A player in debt gets no bonus.',
+  stale: 'The amount or the round has changed.',
+  unknown_currency: 'There is no such currency. The Setup page lists them.',
+  unknown_gateway: 'There is no such gateway. The Providers page lists them.',
+  unknown_kept_event: 'This event has been booked or dismissed in the meantime.',
+  unknown_player: 'There is no such player. Check the spelling and the capital letters.',
+  unknown_provider: 'There is no such provider. The Providers page lists them.',
+  unknown_rule_set: 'There is no such rule set. The Setup page lists them.',
+  unknown_weights: 'There are no such game weights. An operator creates them on the Setup page.',
+  until_in_past: 'The end of the exclusion is in the past. Choose a later day.',
+  wagering_too_high: 'The player’s rule set does not allow this much wagering. Choose less.',
+  withdrawal_pending: 'A bonus for a deposit has to wait until the pending withdrawal has ended.',
+  withdrawals_locked: 'The player’s withdrawals are locked. Unlock them first.',
+}));
+
+const FOR_PROGRAMMERS = /\/v1\b|openapi\.yaml|\bnew id\b|without an id|DISPUTE:/;
+
+/**
+ * Why an approved request could not be applied.
+ * @param {string} code
+ */
+export const causeText = (code) => TEXTS.get(code) ?? `${label(code)}.`;
+
+/**
+ * Leaves out advice about routes and ids, which the console chooses by itself.
+ * @param {string} detail
+ */
+const withoutRoutes = (detail) =>
+  detail.split(/(?<=\.) /).filter((sentence) =>
+    !FOR_PROGRAMMERS.test(sentence.replace(/"[^"]*"/g, ''))).join(' ');
+
+/**
+ * "max_bet" becomes "max bet". What the user typed is in quotes, and stays.
+ * @param {string} text
+ */
+const inWords = (text) => text.replace(/"[^"]*"|`|\b[a-z]+(?:_[a-z]+)+\b/g,
+  (found) => (found.startsWith('"') ? found : found.replace('`', '').replaceAll('_', ' ')));
+
+/**
+ * @param {number} status
+ * @param {Problem} problem
+ * @param {boolean} technical The reader edits configuration files, and needs their exact keys.
+ */
+export function problemText(status, problem, technical) {
+  const { code = '', title = `The server returned ${status}.`, detail = '', limit } = problem;
+  if (limit) return `${limitText(limit)} reached. Lower the amount or wait for the next ${limit.period}.`;
+  const own = TEXTS.get(code);
+  if (own) return own;
+  const advice = withoutRoutes(detail);
+  // The title of a 400 says nothing. Its detail, "rate_per_s: expected ...", names a field, and may
+  // list the columns of the user's file.
+  if (status === 400 && advice) {
+    return advice.replace(/^[a-z_]+/, label).replaceAll('`', '').replace(/(?<!\.)$/, '.');
+  }
+  const text = `${title} ${advice}`.trim();
+  return technical ? text : inWords(text);
+}

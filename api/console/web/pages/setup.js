@@ -1,0 +1,70 @@
+// Currencies, rule sets and game weights. Everyone can read them, and operators add to them.
+/** @import {Child} from '../lib/dom.js' */
+/** @import {GameWeights, Params, RuleSet} from '../lib/types.js' */
+import { createCurrency, createRuleSet, createWeights } from '../actions/setup.js';
+import { getSome } from '../lib/api.js';
+import { div } from '../lib/dom.js';
+import { href } from '../lib/router.js';
+import { can } from '../lib/session.js';
+import { ruleSetFacts, weightFacts } from '../lib/setup.js';
+import { label, plural } from '../lib/text.js';
+import { inform } from '../ui/dialog.js';
+import { paged } from '../ui/load.js';
+import { table } from '../ui/table.js';
+import { button, card, clipped, empty, facts, pageHeader, tabs } from '../ui/widgets.js';
+
+/** @param {() => unknown} create */
+const copyButton = (create) => can('operate') && button('Copy', create, 'small');
+
+/** @param {{code: string, scale: number}[]} currencies */
+const currencyTable = (currencies) =>
+  div('card', table(currencies, [
+    { title: 'Currency', cell: ({ code }) => code },
+    { title: 'Decimal places', cell: ({ scale }) => scale, class: 'num' },
+    { title: 'Smallest amount', class: 'num',
+      cell: ({ scale }) => (scale === 0 ? '1' : `0.${'1'.padStart(scale, '0')}`) },
+  ], empty('No currencies', 'Money needs one before it can move.', 'settings')));
+
+/** @param {RuleSet[]} sets */
+const ruleSetCards = (sets) => sets.length === 0
+  ? div('card', empty('No rule sets', 'Without one, a higher limit waits for 24 hours.', 'settings'))
+  : div('columns halves', sets.map((set) =>
+    card(set.id, facts(ruleSetFacts(set)), copyButton(() => createRuleSet(set)))));
+
+/** @param {GameWeights[]} sets */
+const weightsTable = (sets) =>
+  div('card', table(sets, [
+    { title: 'Name', cell: ({ id }) => clipped(id) },
+    { title: 'Rules', cell: ({ rules }) => plural(rules.length, 'rule') },
+    { title: 'Other games count', cell: (set) => `${set.default}%`, class: 'num' },
+    { title: '', class: 'actions', cell: (set) => [
+      button('Show', () => inform(`Game weights ${set.id}`, facts(weightFacts(set))), 'small'),
+      copyButton(() => createWeights(set)),
+    ] },
+  ], empty('No game weights', 'Without them, every stake counts in full towards wagering.', 'settings')));
+
+/**
+ * `name` is also the list's path.
+ * @type {{name: string, action: string, create: () => unknown, render: (items: any[]) => Child}[]}
+ */
+const SECTIONS = [
+  { name: 'currencies', action: 'Create currency', create: createCurrency, render: currencyTable },
+  { name: 'rule-sets', action: 'Create rule set', create: createRuleSet, render: ruleSetCards },
+  { name: 'game-weights', action: 'Create game weights', create: createWeights, render: weightsTable },
+];
+
+/** @param {Params} params */
+export function setupPage(params) {
+  const section = SECTIONS.find(({ name }) => name === params.section) ?? SECTIONS[0];
+  const member = section.name.replace('-', '_');
+  return [
+    pageHeader('Setup', {
+      below: 'Only an operator can add to these lists. Nothing in them can be changed or removed.',
+      actions: can('operate') && button(section.action, section.create, 'primary'),
+    }),
+    tabs(SECTIONS.map(({ name }) =>
+      ({ text: label(name), href: href('setup', { section: name }), current: name === section.name }))),
+    paged((after) => getSome(`/${section.name}`, member, { after, limit: 50 }),
+      (page) => section.render(page[member])),
+  ];
+}

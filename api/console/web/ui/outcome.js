@@ -1,0 +1,26 @@
+// The badge of a ledger entry.
+/** @import {Entry} from '../lib/types.js' */
+import { get, path } from '../lib/api.js';
+import { limitText } from '../lib/text.js';
+import { scopeOf } from './links.js';
+import { badge } from './widgets.js';
+
+/** @param {Entry} entry */
+const readLimit = async (entry) =>
+  entry.limit ?? (await get(path`/transactions/${entry.id}`, scopeOf(entry))).limit;
+
+/**
+ * Says which limit rejected the entry. A history lacks that, so the entry is then looked up; if
+ * that fails, the badge keeps its general text.
+ * @param {string} state
+ * @param {Entry} entry
+ */
+export function entryBadge(state, entry) {
+  const element = badge(state);
+  if (state === 'limit_reached') {
+    readLimit(entry).then((limit) => {
+      if (limit) element.textContent = `${limitText(limit)} reached`;
+    }, () => {});
+  }
+  return element;
+}
