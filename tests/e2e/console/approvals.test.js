@@ -213,7 +213,7 @@ test('an operator reviews a person’s work, and cuts off their sign-on and keys
 
   await operator.open('audit');
   await operator.fill({ By: 'boris', Action: 'Approvals' });
-  await operator.see(/^(?!.*Key update).*Approval reject/, operator.card('Audit log'));
+  await operator.see(/^(?!.*Change key).*Reject request/, operator.card('Audit log'));
   await operator.look('audit');
   const rows = readFileSync((await operator.download('CSV')).path, 'utf8').trim().split('\n');
   assert.deepEqual(rows.slice(1).map((row) => row.includes('boris')), Array(5).fill(true));

@@ -80,7 +80,7 @@ test('the cluster page and verification follow the selector', async (t) => {
   assert.equal((await home.ok('operator', 'GET', '/v1/cluster')).members.length, 2);
 
   await tab.open('audit');
-  await tab.see('Member add', tab.card('Audit log'));
+  await tab.see('Add node', tab.card('Audit log'));
   await choose(tab, 's2');
   await tab.button('Run verification').click();
   await tab.see((await site.ledger('s2')).at(-1).hash, tab.card('Verification'));
