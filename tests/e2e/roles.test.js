@@ -76,6 +76,7 @@ const ACCESS = {
     GET /v1/reconciliations/{id}
     GET /v1/players/{player}/bonuses
     GET /v1/players/{player}/bonuses/{id}
+    GET /v1/game-weights
     GET /v1/game-weights/{id}
     GET /v1/grants/{id}
     GET /v1/unallocated

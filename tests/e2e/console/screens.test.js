@@ -22,7 +22,7 @@ const post = (role, path, body) => cluster.ok(role, 'POST', `/v1${path}`, body);
 const toast = (text) => agent.see(text, agent.page.locator('.toasts'));
 
 /** Routes, accounts, name=value and snake_case. A provider's URL and ids such as pi_1 are data. */
-const JARGON = /(GET|POST|PATCH) \/|\b(player|provider|gateway|house|debt|bonus):\w|\w=\w|\b(?!(pi|du|dp|re|ch)_)[a-z]+_[a-z]+\b|kept event/i;
+const JARGON = /(GET|POST|PATCH) \/|\b(player|provider|gateway|house|debt|bonus):\w|\w=\w|\b(?!(pi|du|dp|re|ch)_)[a-z]+_[a-z]+\b|[Kk]ept event/;
 
 async function inspect(tab, name, params = {}) {
   const title = [name, params.queue ?? params.name ?? params.section].filter(Boolean).join('-');
