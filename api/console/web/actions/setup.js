@@ -38,7 +38,7 @@ export const createCurrency = () => perform({
     if (twin === code) throw new Error('This currency exists already.');
     return {
       call: { method: 'POST', path: '/currencies', body: { code, scale: Number(scale) } },
-      facts: [['Code', code], ['Decimal places', Number(scale)]],
+      facts: [['Code', code], ['Decimal places', scale]],
       warnings: twin ? [`${twin} exists already. ${code} would be a separate currency.`] : [],
     };
   },

@@ -90,7 +90,7 @@ function valueText(field, value) {
   if (isNumber && field.endsWith('_ms')) return `${value} ms`;
   if (isNumber && /(?<!_per)_s$/.test(field)) return formatDuration(Number(value));
   switch (field) {
-    case 'allowance': return value === 'any' ? 'unlimited' : moneyText(value);
+    case 'allowance': return moneyText(value).replace(/^any$/, 'unlimited').replace(/^none$/, 'zero');
     case 'amount': case 'max_win': return moneyText(value);
     case 'operation': return operationName(value);
     case 'ids_scope': return value === 'principal' ? 'provider or gateway' : value;
