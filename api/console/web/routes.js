@@ -7,7 +7,9 @@ import { approvalPage, approvalsPage } from './pages/approvals.js';
 import { attentionPage } from './pages/attention.js';
 import { auditPage } from './pages/audit.js';
 import { clusterPage } from './pages/cluster.js';
+import { dueDiligencePage } from './pages/due-diligence.js';
 import { keysPage } from './pages/keys.js';
+import { monthEndPage } from './pages/month-end.js';
 import { overviewPage } from './pages/overview.js';
 import { playerPage } from './pages/player.js';
 import { playersPage } from './pages/players.js';
@@ -18,6 +20,7 @@ import { roundPage } from './pages/round.js';
 import { searchPage } from './pages/search.js';
 import { setupPage } from './pages/setup.js';
 import { personPage, staffPage } from './pages/staff.js';
+import { statementPage } from './pages/statement.js';
 import { transactionPage } from './pages/transaction.js';
 import { unallocatedPage } from './pages/unallocated.js';
 
@@ -37,8 +40,10 @@ export const ROUTES = [
   { name: 'players', render: playersPage, icon: 'player', group: 'Support' },
   { name: 'attention', render: attentionPage, icon: 'inbox' },
   { name: 'approvals', render: approvalsPage, icon: 'check' },
+  { name: 'due-diligence', render: dueDiligencePage, icon: 'search' },
   { name: 'reports', render: reportsPage, icon: 'report', group: 'Finance' },
   { name: 'reconciliation', render: reconciliationPage, icon: 'reconcile' },
+  { name: 'month-end', render: monthEndPage, icon: 'calendar' },
   { name: 'providers', render: providersPage, icon: 'plug', group: 'Operations' },
   { name: 'setup', render: setupPage, icon: 'settings' },
   { name: 'cluster', render: clusterPage, icon: 'cluster' },
@@ -47,6 +52,7 @@ export const ROUTES = [
   { name: 'audit', render: auditPage, icon: 'audit', needs: 'audit' },
   { name: 'search', render: searchPage },
   { name: 'player', render: playerPage, parent: 'players' },
+  { name: 'statement', render: statementPage, parent: 'players' },
   { name: 'round', render: roundPage, parent: 'players' },
   { name: 'transaction', render: transactionPage, parent: 'players' },
   { name: 'unallocated', render: unallocatedPage, parent: 'attention' },

@@ -10,8 +10,9 @@ import { plural } from '../lib/text.js';
 import { addDays, formatDay, today, zone } from '../lib/time.js';
 import { barChart } from '../ui/chart.js';
 import { entryTable } from '../ui/entries.js';
-import { shardOptions, switcher } from '../ui/form.js';
+import { filtered, shardOptions, switcher } from '../ui/form.js';
 import { load } from '../ui/load.js';
+import { rememberedSegmentFields, rememberedSegments, segmentQuery } from '../ui/segments.js';
 import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widgets.js';
 import { QUEUES, reader } from './attention.js';
 
@@ -31,21 +32,24 @@ async function recentRows(name, days, query) {
   return rows;
 }
 
-/** All currencies, the one with the most bets first. */
-async function rankedCurrencies() {
+/**
+ * All currencies, the one with the most bets first.
+ * @param {Params} segments
+ */
+async function rankedCurrencies(segments) {
   const [codes, played] = await Promise.all([
     currencyCodes(),
-    recentRows('ggr', DAYS, {}).catch(() => []), // the figures below report the error
+    recentRows('ggr', DAYS, segments).catch(() => []), // the figures below report the error
   ]);
   played.sort((a, b) => b.bet_count - a.bet_count);
   return [...new Set([...played.map((row) => row.currency), ...codes])];
 }
 
-/** @param {string} currency */
-function todaysFigures(currency) {
+/** @param {Params} filter A currency and segments. */
+function todaysFigures(filter) {
   const read = () => Promise.all(['ggr', 'payments', 'liability'].map(async (name) =>
-    (await recentRows(name, 1, { currency, group_by: 'currency' }))[0] ?? {}));
-  const figure = (amount = '0') => money(amount, currency);
+    (await recentRows(name, 1, { ...filter, group_by: 'currency' }))[0] ?? {}));
+  const figure = (amount = '0') => money(amount, filter.currency);
   return div('card', load(read, ([ggr, payments, liability]) => stats([
     ['Stakes today', figure(ggr.bets), plural(ggr.bet_count ?? 0, 'bet')],
     [
@@ -144,19 +148,33 @@ function liveTransactions(shards, shardChoice) {
 }
 
 /** @param {Params} params */
-export const overviewPage = (params) =>
-  load(() => Promise.all([rankedCurrencies(), listShards()]), ([currencies, shards]) => {
+export function overviewPage(params) {
+  const read = () => Promise.all([rankedCurrencies(rememberedSegments(params)), listShards()]);
+  return load(read, ([currencies, shards]) => {
     const currency = params.currency ?? currencies[0] ?? '';
     const everyShard = shards.length ? shards.map(({ id }) => id) : [undefined];
-    const daily = () => recentRows('ggr', DAYS, { currency, group_by: 'day' });
+
+    /** @param {Params} segments */
+    function figures(segments) {
+      const filter = { currency, ...segmentQuery(segments) };
+      const daily = () => recentRows('ggr', DAYS, { ...filter, group_by: 'day' });
+      return [
+        todaysFigures(filter),
+        div('columns overview',
+          card(`Last ${DAYS} days`, load(daily, (rows) => dailyChart(rows, currency), 30_000),
+            h('a', { href: href('reports', filter) }, 'Open report')),
+          card('Needs attention', attention(everyShard))),
+      ];
+    }
+
+    const [segmentChoice, results] = filtered(rememberedSegmentFields(params), figures);
     return [
-      pageHeader('Overview', { actions: switcher('currency', currencies, currency) }),
-      todaysFigures(currency),
-      div('columns overview',
-        card(`Last ${DAYS} days`, load(daily, (rows) => dailyChart(rows, currency), 30_000),
-          h('a', { href: href('reports', { currency }) }, 'Open report')),
-        card('Needs attention', attention(everyShard))),
+      pageHeader('Overview', {
+        actions: div('filters-beside', segmentChoice, switcher('currency', currencies, currency)),
+      }),
+      results,
       liveTransactions(params.shard ? [params.shard] : everyShard,
         switcher('shard', [['', 'All shards'], ...shardOptions(shards)], params.shard)),
     ];
   });
+}

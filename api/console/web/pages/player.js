@@ -163,7 +163,7 @@ export const playerPage = (params) =>
       div('columns',
         div('stack',
           card('Balances', balanceTable(balances),
-            h('a', { href: href('reports', { name: 'statement', player: player.id }) },
+            h('a', { href: href('statement', { id: player.id }) },
               'Statement')),
           card('Limits', limitTable(player),
             staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),

@@ -38,15 +38,36 @@ function queryOf({ settings: { issuer, ...settings }, columns }) {
   return { ...settings, ...columns, [kind]: id };
 }
 
+/**
+ * By its first bytes: some systems give a text file the extension .xls.
+ * @param {File} file
+ */
+async function isWorkbook(file) {
+  const head = `${new Uint8Array(await file.slice(0, 4).arrayBuffer())}`;
+  return ['80,75,3,4', '208,207,17,224'].includes(head) && !/\.zip$/i.test(file.name);
+}
+
+/** @param {string} name */
+const workbookAdvice = (name) => [
+  h('p', {}, h('strong', {}, h('bdi', {}, name), ' is a workbook. The console reads only CSV.')),
+  h('ol', {},
+    h('li', {}, 'Open the sheet with the transactions. Format long IDs as whole numbers, so that ' +
+      'none looks like 1.23E+11, and show every decimal place of the amounts.'),
+    h('li', {}, 'In Excel, choose File, Save As, and the type “CSV UTF-8”. In LibreOffice, choose ' +
+      '“Text CSV”.'),
+    h('li', {}, 'Drop that file here.')),
+  h('p', {}, 'Or ask the sender for a CSV file. The command line reads .xlsx files as they are: ',
+    h('code', {}, 'florinctl reconcile --provider ID FILE.xlsx')),
+];
+
 function dropZone() {
   const problem = div('slot');
 
   /** @param {File | undefined} file */
-  function take(file) {
+  async function take(file) {
     if (!file) return;
-    if (/\.(xlsx?|ods)$/i.test(file.name)) {
-      fill(problem,
-        notice('bad', `${file.name} is a workbook. Save it as CSV, or use florinctl reconcile.`));
+    if (await isWorkbook(file).catch(() => false)) { // the preview reports an unreadable file
+      fill(problem, notice('bad', workbookAdvice(file.name)));
     } else if (file.size > FILE_BYTES_MAX) {
       fill(problem, notice('bad', `${file.name} is larger than 1 GiB. Split it by period.`));
     } else {

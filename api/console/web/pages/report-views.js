@@ -1,17 +1,20 @@
-// A page of any report as totals, a chart and a table. Currencies are never added together.
-/** @import {Report, Row} from '../lib/types.js' */
+// A page of any report as totals, a chart, a table and downloads.
+// Currencies are never added together.
+/** @import {Params, Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
 import { accountName } from '../lib/accounts.js';
 import { isZero, sum } from '../lib/amount.js';
+import { download } from '../lib/api.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
 import { formatCount, label } from '../lib/text.js';
 import { addDays, formatDay, formatTime } from '../lib/time.js';
 import { barChart } from '../ui/chart.js';
 import { select } from '../ui/form.js';
+import { icon } from '../ui/icons.js';
 import { playerLink, roundLink, searchLink, transactionLink } from '../ui/links.js';
 import { table } from '../ui/table.js';
-import { card, clipped, money, muted, stats } from '../ui/widgets.js';
+import { button, card, clipped, money, muted, stats } from '../ui/widgets.js';
 
 /** The chart's horizontal axis is the first of these that the report has. */
 const AXES =
@@ -151,3 +154,17 @@ export function reportTable({ report, columns, rows, as_of_seq, shards }, tz) {
       omitted && ` Zero or empty in these rows: ${omitted}.`),
   ];
 }
+
+/**
+ * @param {string} name
+ * @param {() => Params} currentQuery May throw, with a message for the user.
+ * @param {{classes?: string, stem?: string}} [options] `stem` starts the file's name.
+ */
+export const downloadButtons = (name, currentQuery, { classes, stem = name } = {}) =>
+  Object.entries({ csv: 'CSV', xlsx: 'Excel' }).map(([format, text]) =>
+    button([icon('download'), text], () => {
+      const query = currentQuery();
+      const parts = [stem, query.player, query.from, query.to].filter(Boolean);
+      return download({ path: `/reports/${name}`, query: { ...query, format } },
+        `${parts.join('_')}.${format}`);
+    }, classes));

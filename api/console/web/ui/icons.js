@@ -5,6 +5,7 @@ const CIRCLE = 'M10 2.5a7.5 7.5 0 1 0 0 15 7.5 7.5 0 0 0 0-15';
 const PATHS = {
   alert: `${CIRCLE}M10 6.5v4M10 13.5h.01`,
   audit: 'M10 2.5 4 5v5c0 3.5 2.5 6 6 7.5 3.5-1.5 6-4 6-7.5V5zM7.5 10l2 2 3-4',
+  calendar: 'M3 4.5h14V17H3zM3 8.5h14M7 2.5v4M13 2.5v4',
   check: `${CIRCLE}M7 10l2 2.5 4-5`,
   cluster: 'M3 3.5h14v5H3zM3 11.5h14v5H3zM6 6h.01M6 14h.01',
   copy: 'M7 7h10v10H7zM4 13H3V3h10v1',

@@ -1,0 +1,171 @@
+// The players who reached a threshold, and dormant accounts, each with the withdrawal lock.
+/** @import {Child} from '../lib/dom.js' */
+/** @import {Params, Player, Report, Row} from '../lib/types.js' */
+/** @import {Column} from '../ui/table.js' */
+import { toggleWithdrawalLock } from '../actions/player.js';
+import { parseAmount } from '../lib/amount.js';
+import { get, path } from '../lib/api.js';
+import { currencyCodes } from '../lib/catalogue.js';
+import { div, h } from '../lib/dom.js';
+import { href } from '../lib/router.js';
+import { can } from '../lib/session.js';
+import { label, messageOf } from '../lib/text.js';
+import { formatTime } from '../lib/time.js';
+import { staffButton } from '../ui/access.js';
+import { field, filtered, input, labelled, select } from '../ui/form.js';
+import { playerLink } from '../ui/links.js';
+import { load, paged } from '../ui/load.js';
+import { periodFields } from '../ui/period.js';
+import { rememberedSegmentFields, segmentQuery } from '../ui/segments.js';
+import { table } from '../ui/table.js';
+import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
+import { statusBadges } from './players.js';
+import { downloadButtons } from './report-views.js';
+
+const PAGE_ROWS = 25;
+
+/** @type {Record<string, string>} */
+const MEASURES = {
+  deposits: 'Deposits count in full, even if they were later refunded or charged back.',
+  net_deposits: 'Net deposits are deposits less confirmed withdrawals, refunds and chargebacks.',
+  withdrawals: 'A withdrawal counts when it is confirmed.',
+  loss: 'Loss is cash staked less cash won, after rollbacks. Bonus funds do not count.',
+};
+
+/**
+ * @param {string} name
+ * @param {string | undefined} value
+ * @param {string} [placeholder]
+ */
+const daysInput = (name, value, placeholder) =>
+  input(name, { value, placeholder, size: 6, inputmode: 'numeric' });
+
+/**
+ * @typedef {object} List
+ * @property {string} title
+ * @property {(params: Params, currencies: string[]) => HTMLElement[]} fields
+ * @property {(values: Params) => Params} query Throws if a value cannot be read.
+ * @property {(query: Params) => Column<Row>[]} columns
+ * @property {(query: Params) => string} note
+ * @property {string} ifEmpty
+ */
+
+/** @type {Record<string, List>} By the name of the report. */
+const LISTS = {
+  thresholds: {
+    title: 'Thresholds',
+    fields: (params, currencies) => [
+      field('Measure', select('measure', labelled(Object.keys(MEASURES)), params.measure)),
+      field('At least',
+        input('amount', { value: params.amount ?? '2000', size: 8, inputmode: 'decimal' })),
+      field('Currency',
+        select('currency', currencies, params.currency ?? currencies.find((code) => code === 'EUR'))),
+      field('Within days',
+        daysInput('window_days', params.measure ? params.window_days : '180', 'Ever')),
+      ...periodFields(params, { allTime: true }),
+    ],
+    query(values) {
+      if (!values.amount) throw new Error('Enter the amount that players must have reached.');
+      return { ...values, amount: parseAmount(values.amount) };
+    },
+    columns: ({ tz }) => [
+      { title: 'Reached', cell: (row) => h('time', {}, formatTime(row.reached_at, tz).slice(0, 16)) },
+      { title: 'Sum then', amount: (row) => row.sum },
+      { title: 'Latest sum', amount: (row) => row.latest_sum },
+    ],
+    note: ({ measure }) => `${MEASURES[measure]} Times are rounded down to a quarter of an hour. ` +
+      'The sums of an imported player lack what happened before the import.',
+    ifEmpty: 'No player has reached this amount',
+  },
+  dormant: {
+    title: 'Dormant accounts',
+    fields: (params, currencies) => [
+      field('Idle for days', daysInput('days', params.days ?? '365')),
+      field('Currency', select('currency', [['', 'All'], ...currencies], params.currency)),
+    ],
+    query(values) {
+      if (!values.days) throw new Error('Enter the number of days.');
+      return values;
+    },
+    columns: () => [
+      { title: 'Idle since', cell: (row) => h('time', {}, formatTime(row.idle_since)) },
+      { title: 'Last activity', cell: (row) => label(row.last_activity) },
+    ],
+    note: () => 'These players have a cash balance, and no bet, deposit, withdrawal or session in ' +
+      'that time.',
+    ifEmpty: 'No dormant accounts',
+  },
+};
+
+/**
+ * @param {string} name
+ * @param {Params} query
+ * @param {string | number | undefined} after
+ * @returns {Promise<Report>} Each row also has the player's current `account`.
+ */
+async function readPage(name, query, after) {
+  /** @type {Report} */
+  const page = await get(`/reports/${name}`, { ...query, after, limit: PAGE_ROWS });
+  const rows = await Promise.all(page.rows.map(async (row) => ({
+    ...row,
+    // A browser cannot ask for the players "." and "..".
+    account: /^\.\.?$/.test(row.player) ? undefined : await get(path`/players/${row.player}`),
+  })));
+  return { ...page, rows };
+}
+
+/** @param {Player} player */
+const lockButton = (player) =>
+  staffButton('players', `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
+    () => toggleWithdrawalLock(player), 'small');
+
+/**
+ * @param {List} list
+ * @param {Params} query
+ * @param {Row[]} rows
+ */
+const playerTable = (list, query, rows) =>
+  table(rows, [
+    {
+      title: 'Player',
+      cell: (row) =>
+        [playerLink(row.player), ' ', row.imported === 'yes' && h('span', 'badge info', 'Imported')],
+    },
+    { title: 'Status', cell: (row) => row.account && statusBadges(row.account) },
+    ...list.columns(query),
+    { title: 'Balance', amount: (row) => row.balance, currency: (row) => row.currency },
+    can('support') &&
+      { title: '', class: 'actions', cell: (row) => row.account && lockButton(row.account) },
+  ], empty(list.ifEmpty, 'Check the filters if you expected some.', 'player'));
+
+/** @param {Params} params */
+export function dueDiligencePage(params) {
+  const name = params.list === 'dormant' ? 'dormant' : 'thresholds';
+  const list = LISTS[name];
+  let typed = params;
+  const currentQuery = () => ({ ...list.query(typed), ...segmentQuery(typed) });
+
+  /**
+   * @param {Params} values
+   * @returns {Child}
+   */
+  function show(values) {
+    typed = values;
+    try {
+      const query = currentQuery();
+      return card('Players', [
+        paged((after) => readPage(name, query, after), ({ rows }) => playerTable(list, query, rows)),
+        h('p', 'note', list.note(query)),
+      ]);
+    } catch (error) {
+      return div('card', empty('Check the filters', messageOf(error), 'alert'));
+    }
+  }
+
+  return load(currencyCodes, (currencies) => [
+    pageHeader('Due diligence', { actions: downloadButtons(name, currentQuery) }),
+    tabs(Object.entries(LISTS).map(([key, { title }]) =>
+      ({ text: title, href: href('due-diligence', { list: key }), current: key === name }))),
+    filtered([list.fields(params, currencies), rememberedSegmentFields(params)], show),
+  ]);
+}

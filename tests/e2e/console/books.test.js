@@ -1,0 +1,190 @@
+// Due diligence, a player's statement, month end, and the filters of the pages with figures.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { fakeClock } from '../support/clock.js';
+import { createCluster } from '../support/cluster.js';
+import { launchBrowser, testTab } from './support.js';
+
+const [cluster, browser] = await Promise.all([createCluster({ nodes: 1 }), launchBrowser()]);
+after(() => Promise.all([browser.close(), cluster.stop()]));
+const secondsTo = (time, from = Date.now()) => Math.round((Date.parse(time) - from) / 1000);
+const clock = fakeClock(cluster, secondsTo('2024-02-20T12:01Z'));
+const goTo = (time) => clock.advance(secondsTo(time, Date.parse(clock.now())));
+await cluster.start();
+await cluster.seed();
+
+let ids = 0;
+const post = (who, path, body) => cluster.ok(who, 'POST', `/v1/${path}`, body);
+const money = (player, amount, more) => ({ id: `t${++ids}`, player, currency: 'EUR', amount, ...more });
+const pay = (path, player, amount, more) => post('platform', path, money(player, amount, { gateway: 'bank', ...more }));
+const play = (path, player, amount, more) => post('provider', path, money(player, amount, { round: 'r', game: 'starburst', ...more }));
+
+await post('platform', 'players', { id: 'kiri', time_zone: 'Pacific/Auckland' });
+await post('platform', 'players', { id: 'qa', segment: 'test' });
+await post('platform', 'imports/players', { players: ['big', 'idle'].map((id) => ({ id, currency: 'EUR', balance: '12' })) });
+await pay('deposits', 'kiri', '100', { id: 'first' });
+await goTo('2024-02-29T13:01Z'); // 1 March in Auckland
+await play('bets', 'kiri', '30');
+await play('wins', 'kiri', '0');
+await goTo('2024-03-10T09:20Z');
+await pay('deposits', 'big', '50000');
+await pay('withdrawals', 'big', '50000');
+await pay('deposits', 'qa', '9000');
+await pay('chargebacks', 'kiri', '100', { original: 'first' });
+await pay('deposits', 'kiri', '80');
+await post('platform', 'bonuses', money('kiri', '10', { wagering: 1, expires_s: 600, spend: 'bonus_first' }));
+await play('bets', 'kiri', '4', { round: 'b1' });
+await play('wins', 'kiri', '9', { round: 'b1' });
+await play('bets', 'kiri', '6', { round: 'b2' });
+await post('platform', 'corrections', money('kiri', '5', { reason: 'Internal note' }));
+await pay('withdrawals', 'kiri', '20', { id: 'out' });
+await post('platform', 'withdrawals/out/confirm');
+await cluster.ok('platform', 'POST', '/v1/reconciliations?gateway=bank&save=bank-march&from=2024-03-01&to=2024-03-31',
+  'id,currency,amount\n', { 'content-type': 'text/csv' });
+await goTo(new Date().toISOString());
+await play('bets', 'qa', '4000');
+await play('bets', 'kiri', '7', { round: 'today' });
+
+const signIn = (t, role) => testTab(t, browser, cluster.nodes[0], role);
+const cellsOf = (card) => card.locator('tbody tr').evaluateAll((rows) => rows.map((row) => [...row.cells].map((cell) => cell.textContent.trim())));
+
+async function type(tab, name, value) {
+  await tab.fill({ [name]: value });
+  await tab.page.getByLabel(name, { exact: true }).blur();
+}
+
+/** Also on a phone, where nothing may widen the page. */
+async function look(tab, name) {
+  await tab.loaded();
+  await tab.look(name);
+  await tab.page.setViewportSize({ width: 390, height: 800 });
+  await tab.page.waitForFunction(() => document.documentElement.scrollWidth <= 390);
+  if (process.env.SCREENSHOTS) await tab.look(`${name}-phone`);
+  await tab.page.setViewportSize({ width: 1440, height: 900 });
+}
+
+test('staff find who reached a threshold, and lock their withdrawals', async (t) => {
+  const tab = await signIn(t, 'platform');
+  await tab.open('due-diligence');
+  assert.deepEqual(await cellsOf(tab.card('Players')),
+    [['big Imported', 'Active', '2024-03-10 09:15', '50,000.00', '0.00', '50,012.00 EUR', 'Lock withdrawals']]);
+  await tab.perform('Lock withdrawals', { Reason: 'Source of funds' });
+  await tab.see(/Withdrawals locked.*Unlock withdrawals/, tab.card('Players'));
+  assert.equal((await cluster.ok('auditor', 'GET', '/v1/players/big')).withdrawals_locked, true);
+  await type(tab, 'At least', '1,500');
+  await tab.see('is ambiguous');
+  await type(tab, 'At least', '150,00');
+  await type(tab, 'Within days', '');
+  await tab.page.reload();
+  await tab.see(/big.*kiri.*180\.00180\.00/, tab.card('Players'));
+  await look(tab, 'thresholds');
+  assert.match(readFileSync((await tab.download('CSV')).path, 'utf8'), /^player,.*\r\nbig,.*\r\nkiri,.*\r\n$/);
+
+  await tab.follow('Dormant accounts');
+  await tab.see(/big.*Withdrawal50,012.*idle.*2024-02-20.*None12\.00.*Lock withdrawals/, tab.card('Players'));
+  await look(tab, 'dormant');
+});
+
+test('a statement is in the player’s time zone, adds up, and prints alone', async (t) => {
+  const tab = await signIn(t, 'platform');
+  await tab.open('player', { id: 'kiri' });
+  await tab.follow('Statement');
+  await tab.fill({ From: '2024-03-01', To: '2024-03-31' });
+  await tab.see('2024-03-01 to 2024-03-31Time zonePacific/Auckland', tab.card('Account statement'));
+  assert.deepEqual((await tab.card('EUR').locator('dl').innerText()).replaceAll(' EUR', '').split('\n'), [
+    'Opening balance', '100.00', 'Deposits', '80.00', 'Withdrawals', '−20.00', 'Refunds and chargebacks', '−100.00',
+    'Bets', '−30.00', 'Adjustments', '5.00', 'Bonuses converted to cash', '9.00', 'Closing balance', '44.00',
+  ]);
+  const rows = await cellsOf(tab.card('EUR'));
+  assert.match(rows[0][0], /^2024-03-01 02:0/);
+  assert.deepEqual(rows.map((row) => row[1]), [
+    'Bet, starburst', 'Deposit charged back30.00 is owed', 'Deposit30.00 repaid what was owed', 'Bonus granted', 'Bet, starburst',
+    'Win, starburst', 'Bet, starburstIncludes 9.00 of bonus converted to cash', 'Adjustment', 'Withdrawal requested', 'Withdrawal paid',
+  ]);
+  await look(tab, 'statement');
+
+  await tab.page.evaluate(() => (document.documentElement.dataset.theme = 'dark'));
+  await tab.page.emulateMedia({ media: 'print' });
+  assert.equal(await tab.page.locator('body').innerText(), await tab.page.locator('.statement').innerText());
+  assert.equal(await tab.card('EUR').evaluate((card) => getComputedStyle(card).backgroundColor), 'rgb(255, 255, 255)');
+  if (process.env.SCREENSHOTS) await tab.page.pdf({ path: join(process.env.SCREENSHOTS, 'statement.pdf'), format: 'A4' });
+  await tab.page.emulateMedia({ media: null });
+});
+
+test('month end ties out the reports, and shows a difference', async (t) => {
+  const tab = await signIn(t, 'platform');
+  await tab.open('month-end', { month: '2024-03' });
+  assert.deepEqual((await cellsOf(tab.card('Tie-outs in EUR'))).map((row) => row.slice(1).join(' ')), [
+    '94.00 94.00 Agrees', '50,068.00 50,068.00 Agrees', '50,068.00 50,068.00 Agrees', '1.00 1.00 Agrees',
+    '49,960.00 49,960.00 Agrees', '0.00 0.00 Agrees', '10.00 10.00 Agrees', '50,292.00 50,292.00 Agrees',
+  ]);
+  await tab.see(/Stuck rounds1Held wins0/, tab.card('Still open'));
+  await tab.see(/demoNonebank \(gateway\)bank-marchOpen/, tab.card('Reconciliations'));
+  await look(tab, 'month-end');
+  const [file] = await Promise.all([tab.page.waitForEvent('download'),
+    tab.button('CSV', tab.main.getByRole('row', { name: 'Journal CSV' })).click()]);
+  assert.equal(file.suggestedFilename(), 'journal_2024-03-01_2024-03-31.csv');
+  assert.equal(readFileSync(await file.path(), 'utf8'),
+    await cluster.ok('auditor', 'GET', '/v1/reports/journal?from=2024-03-01&to=2024-03-31&exclude_segment=test&format=csv'));
+
+  await tab.page.route(/reports\/payments/, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: (await response.text()).replace('49960.00000', '49960.00001') });
+  });
+  await tab.open('month-end', { month: '2024-03' });
+  await tab.see(/49,960\.00001.*Differs/, tab.card('Tie-outs in EUR'));
+});
+
+test('a preset’s dates follow the time zone, and typed dates stay', async (t) => {
+  const tab = await signIn(t, 'platform');
+  const day = (timeZone) => new Date().toLocaleDateString('sv-SE', { timeZone });
+  const expectToday = async (zone, change) => {
+    const before = day(zone);
+    await change();
+    assert.ok([before, day(zone)].includes(await tab.page.getByLabel('From', { exact: true }).inputValue()), zone);
+  };
+  const prefer = async (zone) => {
+    await tab.page.getByRole('button', { name: /^Preferences/ }).click();
+    await tab.fill({ 'Time zone': zone }, tab.dialog);
+    await tab.navigate(() => tab.button('Save').click());
+  };
+  await tab.open('reports');
+  await tab.fill({ Period: 'Today' });
+  // These zones are 25 hours apart, so they never share a date.
+  for (const zone of ['Pacific/Pago_Pago', 'Pacific/Kiritimati']) await expectToday(zone, () => tab.fill({ 'Time zone': zone }));
+  await expectToday('Pacific/Pago_Pago', () => prefer('Pacific/Pago_Pago'));
+  await tab.fill({ From: '2024-03-01', 'Time zone': 'Europe/Malta' });
+  await prefer('UTC');
+  assert.match(tab.page.url(), /from=2024-03-01/);
+});
+
+test('a workbook gets advice whatever its name, and a text file named .xls is read', async (t) => {
+  const tab = await signIn(t, 'platform');
+  const upload = (name, buffer) => tab.page.locator('input[type=file]').setInputFiles({ name, mimeType: 'application/octet-stream', buffer });
+  await cluster.ctlOk('report', 'ggr', '--output', cluster.path('book.xlsx'));
+  await tab.open('reconciliation');
+  await upload('March.xlsm', readFileSync(cluster.path('book.xlsx')));
+  await tab.see(/March\.xlsm is a workbook.*CSV UTF-8.*florinctl reconcile/, tab.main.getByRole('alert'));
+  await look(tab, 'workbook');
+  await upload('bank.xls', Buffer.from('id\ttype\tcurrency\tamount\nfirst\tdeposit\tEUR\t100\n'));
+  await tab.see('first', tab.card('Columns'));
+});
+
+test('the overview leaves out test players, and remembers another choice', async (t) => {
+  const tab = await signIn(t, 'auditor');
+  const link = () => tab.main.getByRole('link', { name: 'Open report' }).getAttribute('href');
+  const stakes = async () => Math.max(...(await tab.page.evaluate(() =>
+    globalThis.Chart.getChart(document.querySelector('canvas')).data.datasets[0].data)));
+  await tab.open('overview');
+  assert.equal(await stakes(), 7);
+  assert.match(await tab.stat('Player liability').innerText(), /50,061\.00/);
+  assert.match(await link(), /exclude_segment=test/);
+  await look(tab, 'overview-segments');
+  await type(tab, 'Without segments', '');
+  await tab.open('overview');
+  assert.equal(await stakes(), 4007);
+  assert.match(await tab.stat('Player liability').innerText(), /55,061\.00/);
+});
