@@ -175,7 +175,7 @@ test('support resolves a dispute; markup stays text and amounts stay exact', asy
   await tab.page.keyboard.insertText(` ${id} `);
   await tab.page.keyboard.press('Enter');
   await tab.see(hash, tab.card('Timeline'));
-  await tab.see(`player:${player}`, tab.card('Timeline'));
+  await tab.see(`Balance of ${player}`, tab.card('Timeline'));
   await tab.follow(round);
   await tab.perform('Void round', { Reason: `why${MARKUP}` });
   await tab.see('Voided');
