@@ -86,7 +86,7 @@ const navigation = (current) =>
 function searchBox() {
   const box = input('q', {
     type: 'search',
-    placeholder: 'Player, transaction or round ID',
+    placeholder: 'Player, email address or any ID',
     'aria-label': 'Search',
     'aria-keyshortcuts': '/',
   });

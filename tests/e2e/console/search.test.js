@@ -6,9 +6,11 @@ import { after, test } from 'node:test';
 import { allRows } from '../reports/support.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
+import { launchBrowser, testTab } from './support.js';
 
 const site = await startShards(2, { nodes: 1 });
-after(() => site.stop());
+const browser = await launchBrowser();
+after(() => Promise.all([browser.close(), site.stop()]));
 const { home, s2 } = site.shards;
 
 const create = (id, shard, metadata) => home.ok('platform', 'POST', '/v1/players', { id, shard, metadata });
@@ -95,6 +97,80 @@ test('the history is filtered by game and amount, and exceptions by player', asy
   await home.ok('platform', 'POST', '/v1/corrections', { id: 'c1', player: 'other', currency: 'EUR', amount: '1', reason: 'Goodwill' });
   assert.deepEqual((await rows('player-77')).map(({ round }) => round), ['h0', 'h1', 'h2', 'h3', 'h4']);
   assert.deepEqual((await rows('other')).map(({ kind }) => kind), ['stuck_round', 'correction']);
+});
+
+/** Checks the page at 390 px, where it must not scroll sideways, and on a desktop. */
+async function look(tab, name) {
+  for (const width of [390, 1440]) {
+    await tab.page.setViewportSize({ width, height: 900 });
+    assert.ok(await tab.page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), name);
+    if (process.env.SCREENSHOTS || width === 390) await tab.look(`${name}-${width}`);
+  }
+}
+
+const player = 'player-1025';
+const roundsIn = (card) => card.locator('tbody td:first-child').allInnerTexts();
+
+test('an agent with an email address and a time finds the lost round and settles it', async (t) => {
+  for (let n = 0; n < 20; n++) {
+    const round = `spin-${n}`;
+    await play('bet', { id: `b${n}`, player, round, game: n % 2 ? 'dice' : 'reels', amount: n === 2 ? '5' : '1' });
+    if (n !== 2) await play('win', { id: `w${n}`, player, bet: `b${n}`, amount: n === 7 ? '12' : '0' });
+  }
+  const { opened_at: at } = await home.ok('auditor', 'GET', '/v1/rounds/spin-2');
+  const inTokyo = (minutes) => new Date(Date.parse(at) + (9 * 60 + minutes) * 60_000).toISOString().slice(0, 16);
+
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await tab.page.evaluate(() => localStorage.setItem('florin.zone', 'Asia/Tokyo'));
+  await tab.page.getByRole('searchbox').fill('zoe.weiss@example.com');
+  await tab.navigate(() => tab.page.keyboard.press('Enter'));
+  await tab.see('Zoë Weiß', tab.card('Players'));
+  await look(tab, 'search');
+  await tab.follow(player);
+  await tab.see(/EUR500\.000\.0024\.0012\.00−12\.00/, tab.card('Lifetime totals'));
+  const [open, history] = [tab.card('Open rounds'), tab.card('History')];
+  assert.deepEqual(await roundsIn(open), ['spin-2']);
+  await tab.page.setViewportSize({ width: 1100, height: 900 });
+  assert.ok(await history.getByRole('link', { name: 'spin-19' }).first().isVisible());
+  await tab.page.setViewportSize({ width: 1440, height: 900 });
+
+  const filter = async (values) => {
+    await tab.fill(values, history);
+    await tab.page.keyboard.press('Enter');
+    await history.getByLabel('Game').focus();
+    await tab.loaded();
+  };
+  await filter({ Show: 'Rounds', Amount: '12,00' });
+  assert.deepEqual(await roundsIn(history), ['spin-7']);
+  await filter({ Amount: 'many' });
+  await tab.see('is not an amount', history);
+  await filter({ Amount: '2 - 20', Game: 'reels', 'Or within 30 minutes of': inTokyo(-45) });
+  await tab.see('No rounds', history);
+  await filter({ 'Or within 30 minutes of': inTokyo(-10) });
+  assert.deepEqual(await roundsIn(history), ['spin-2']);
+  await look(tab, 'player-rounds');
+
+  await tab.perform('Pay missing win', { Amount: '40', Reason: 'Ticket 7' }, history);
+  await tab.see('528.00', tab.card('Balances'));
+  await tab.see('No round is waiting', open);
+  const { type, round, amount } = (await site.ledger('s2')).at(-1);
+  assert.deepEqual([type, round, Number(amount)], ['settle', 'spin-2', 40]);
+});
+
+test('a settle can be marked final only until a win replaces a part of it', async (t) => {
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await play('bet', { id: 'late-bet', player, round: 'late', amount: '1' });
+  await home.ok('platform', 'POST', '/v1/rounds/late/settle',
+    { id: 'advance', player, provider: 'demo', currency: 'EUR', amount: '40', reason: 'Ticket 8' });
+  const offers = async () => {
+    await tab.open('round', { id: 'late', provider: 'demo', player });
+    const onRound = await tab.button('Mark win final').count();
+    await tab.follow('advance');
+    return [onRound, await tab.button('Mark win final').count()];
+  };
+  assert.deepEqual(await offers(), [1, 1]);
+  await play('win', { id: 'late-win', player, round: 'late', amount: '15' });
+  assert.deepEqual(await offers(), [0, 0]);
 });
 
 test('a rebuilt model finds the players again, and without one the search says what it lacks', async () => {

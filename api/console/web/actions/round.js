@@ -1,7 +1,7 @@
 // Settling, closing and voiding a round. Each applies only to the round as the person saw it.
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Round} from '../lib/types.js' */
-import { formatMoney, parseAmount } from '../lib/amount.js';
+import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
@@ -10,10 +10,19 @@ import { amountField, field, input, reasonField, select } from '../ui/form.js';
 
 /**
  * @param {{round?: string, provider?: string, player?: string}} name
+ * @param {number} [limit] Of its transactions.
  * @returns {Promise<Round>}
  */
-export const readRound = ({ round = '', provider, player }) =>
-  get(path`/rounds/${round}`, { provider, player, limit: 1 });
+export const readRound = ({ round = '', provider, player }, limit = 1) =>
+  get(path`/rounds/${round}`, { provider, player, limit });
+
+/** @param {Round} round */
+export const canSettle = ({ state, provisional }) =>
+  ['open', 'closed'].includes(state) && provisional === undefined;
+
+/** @param {Round} round The ledger refuses once a win has replaced any part of the settle. */
+export const canFinalize = ({ provisional, settle_amount: paid = provisional, settle_final: final }) =>
+  !isZero(provisional) && provisional === paid && !final;
 
 /**
  * The field with which the ledger rejects a request if the round changes. It needs feature level 3.

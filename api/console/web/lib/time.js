@@ -60,11 +60,12 @@ export const addDays = (date, days) =>
 
 /**
  * The first instant of a date. A binary search also copes with zones that skip midnight.
- * @param {string} date
+ * @param {string} date May continue with a space and a time.
  * @param {string} timeZone
  */
 export function startOfDay(date, timeZone) {
-  let [before, start] = [Date.parse(date) - DAY_MS, Date.parse(date) + DAY_MS];
+  const midnight = Date.parse(date.slice(0, 10));
+  let [before, start] = [midnight - DAY_MS, midnight + 2 * DAY_MS];
   while (start - before > 1) {
     const middle = Math.floor((before + start) / 2);
     if (formatTime(middle, timeZone) < date) before = middle;
@@ -87,6 +88,13 @@ export const endOfDay = (date, timeZone) =>
  */
 export const periodOf = ({ from, to }) =>
   ({ from: from && startOfDay(from, zone()), to: to && endOfDay(to, zone()) });
+
+/** @param {string} local Such as "2026-03-31T21:40". The period has 30 minutes on each side. */
+export function periodAround(local) {
+  const ms = Date.parse(startOfDay(local.replace('T', ' '), zone()));
+  const [from, to] = [ms - 1_800_000, ms + 1_800_000].map((each) => new Date(each).toISOString());
+  return { from, to };
+}
 
 /** @param {number} ms */
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

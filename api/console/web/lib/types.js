@@ -35,7 +35,7 @@
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
  *   transactions: Entry[], next: number | null, lifecycle?: string, last_seq: number,
- *   provisional?: string, settle_final?: boolean}} Round
+ *   provisional?: string, settle_amount?: string, settle_final?: boolean}} Round
  * @typedef {{id: string, gateway: string, cause: string, currency: string, remaining: string,
  *   named_player?: string, at: string, status: string, amount: string, player?: string,
  *   unconfirmed_refund: string, deposit?: string, entries?: Entry[], shard?: string}} Unallocated
@@ -61,8 +61,8 @@
  *   limits?: {kind: string, period: string, currency: string, amount: string | null,
  *     set_by?: string}[],
  *   rule_set?: string | null, returns_at?: string, reason?: string}} PlayerEvent
- * @typedef {{id: string, provider?: string, game?: string, state: string, opened_at: string,
- *   expires_at: string, closed_at?: string}} Session
+ * @typedef {{id: string, player: string, provider?: string, game?: string, state: string,
+ *   opened_at: string, expires_at: string, closed_at?: string}} Session
  */
 
 /**

@@ -12,19 +12,18 @@ import { principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
-import { formatTime, periodOf } from '../lib/time.js';
+import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
-import { ENTRY_TYPES, entryTable } from '../ui/entries.js';
-import { dateInput, field, filtered, input, labelled, select } from '../ui/form.js';
 import { idLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
-  badge, card, clipped, empty, facts, metadata, notice, pageHeader, time,
+  badge, card, clipped, facts, metadata, notice, pageHeader, time,
 } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
 import { bonusCard } from './player-bonuses.js';
 import { changeList, statusText } from './player-changes.js';
+import { historyCard, openRoundsCard, totalsCard } from './player-play.js';
 import { statusBadges } from './players.js';
 
 /** @param {Balance} funds */
@@ -87,30 +86,6 @@ function limitTable(player) {
   ];
 }
 
-/**
- * @param {Params} params
- * @param {string[]} providers
- * @param {string[]} currencies
- */
-function historyList(params, providers, currencies) {
-  const any = ['', 'Any'];
-  const ifEmpty = empty('No transactions', 'Nothing matches these filters.');
-  return filtered([
-    field('Type', select('type', [any, ...labelled(ENTRY_TYPES)], params.type)),
-    field('Provider', select('provider', [any, ...providers], params.provider)),
-    currencies.length > 1 &&
-      field('Currency', select('currency', [any, ...currencies], params.currency)),
-    field('Round', input('round', { value: params.round, placeholder: 'Any', size: 12 })),
-    field('From', dateInput('from', params.from)),
-    field('To', dateInput('to', params.to)),
-  ], ({ from, to, ...filter }) => {
-    const query = { ...filter, ...periodOf({ from, to }), limit: 15 };
-    return paged(
-      (before) => get(path`/players/${params.id}/transactions`, { ...query, before }),
-      (page) => entryTable(page.transactions, { onePlayer: true, ifEmpty }));
-  });
-}
-
 /** @param {{sessions: Session[], next: string | null}} page */
 const sessionTable = ({ sessions }) =>
   table(sessions, [
@@ -165,6 +140,7 @@ export const playerPage = (params) =>
           card('Balances', balanceTable(balances),
             h('a', { href: href('statement', { id: player.id }) },
               'Statement')),
+          totalsCard(player.id),
           card('Limits', limitTable(player),
             staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),
         card('Details', [facts([
@@ -179,9 +155,10 @@ export const playerPage = (params) =>
           ['Shard', player.shard],
         ]), metadata(player.metadata)],
         staffButton('players', 'Change rule set', () => changeRuleSet(player), 'small'))),
+      openRoundsCard(player.id),
+      historyCard(params, providers, currencies),
       bonusCard(player.id, currencies, providers),
       card('Status and limit changes', changeList(player)),
-      card('History', historyList(params, providers, currencies)),
       card('Sessions',
         paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable,
           'sessions')),

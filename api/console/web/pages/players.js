@@ -2,7 +2,7 @@
 /** @import {Params, Player} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
 import { get } from '../lib/api.js';
-import { div } from '../lib/dom.js';
+import { div, h } from '../lib/dom.js';
 import { staffButton } from '../ui/access.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { playerLink } from '../ui/links.js';
@@ -18,15 +18,20 @@ export const statusBadges = ({ status, frozen, restriction, withdrawals_locked: 
   locked && badge('withdrawals_locked'),
 ];
 
-/** @param {Player[]} players */
-export const playerTable = (players) =>
+/**
+ * @param {Player[]} players
+ * @param {boolean} [withDetails] Shows the metadata, which tells the matches of a search apart.
+ */
+export const playerTable = (players, withDetails = false) =>
   table(players, [
     { title: 'Player', cell: (player) => playerLink(player.id) },
+    withDetails && { title: 'Details', cell: (player) =>
+      Object.values(player.metadata ?? {}).map((value) => div({}, h('bdi', {}, value))), class: 'wrap' },
     { title: 'Status', cell: statusBadges },
     { title: 'Currencies', cell: (player) => player.currencies?.join(', ') || 'Any' },
     players.some((player) => player.shard) && { title: 'Shard', cell: (player) => player.shard },
     { title: 'Created', cell: (player) => time(player.created_at), class: 'num' },
-  ], empty('No players found', 'IDs are case-sensitive.', 'player'));
+  ], empty('No players found', 'This filter is case-sensitive. The search box also finds parts of IDs.', 'player'));
 
 /** @param {Params} params */
 export const playersPage = ({ prefix, status }) => [

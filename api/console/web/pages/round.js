@@ -1,7 +1,7 @@
 // One round as a timeline.
 /** @import {Params, Round} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
-import { endRound, finalizeSettle, settleRound } from '../actions/round.js';
+import { canFinalize, canSettle, endRound, finalizeSettle, settleRound } from '../actions/round.js';
 import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
@@ -20,10 +20,8 @@ const actions = (round) => [
     staffButton('disputes', 'Close round', () => endRound(round, 'close')),
   ['open', 'closed'].includes(round.state) &&
     staffButton('disputes', 'Void round', () => endRound(round, 'void'), 'danger'),
-  ['open', 'closed'].includes(round.state) && round.provisional === undefined &&
-    staffButton('disputes', 'Pay missing win', () => settleRound(round)),
-  !isZero(round.provisional) && !round.settle_final &&
-    staffButton('disputes', 'Mark win final', () => finalizeSettle(round)),
+  canSettle(round) && staffButton('disputes', 'Pay missing win', () => settleRound(round)),
+  canFinalize(round) && staffButton('disputes', 'Mark win final', () => finalizeSettle(round)),
 ];
 
 /** @param {Params} params */

@@ -1,5 +1,5 @@
 // The results of the search box. A single exact match opens at once.
-/** @import {Entry, Params, Player, Round} from '../lib/types.js' */
+/** @import {Entry, Params, Player, Round, Session} from '../lib/types.js' */
 import { get } from '../lib/api.js';
 import { div } from '../lib/dom.js';
 import { href } from '../lib/router.js';
@@ -11,14 +11,18 @@ import { table } from '../ui/table.js';
 import { badge, card, clipped, empty, notice, pageHeader, time } from '../ui/widgets.js';
 import { playerTable } from './players.js';
 
-/** @typedef {{players: Player[], transactions: Entry[], rounds: Round[], more: boolean}} Matches */
+/**
+ * @typedef {{players: Player[], transactions: Entry[], rounds: Round[], sessions?: Session[],
+ *   more: boolean, players_incomplete?: boolean}} Matches
+ */
 
 /**
  * @param {Matches} matches
  * @param {string} text
  */
-function onlyMatch({ players, transactions, rounds, more }, text) {
+function onlyMatch({ players, transactions, rounds, sessions = [], more }, text) {
   const addresses = [
+    ...sessions.map(() => false),
     ...players.map(({ id }) => id === text && href('player', { id })),
     ...transactions.map((entry) => href('transaction', { id: entry.id, ...scopeOf(entry) })),
     ...rounds.map((round) => href('round', { id: round.round, ...scopeOf(round) })),
@@ -27,9 +31,11 @@ function onlyMatch({ players, transactions, rounds, more }, text) {
 }
 
 /** @param {Matches} matches */
-function results({ players, transactions, rounds, more }) {
+function results({ players, transactions, rounds, sessions = [], more, players_incomplete }) {
   const found = [
-    more && notice('info', 'There may be more matches. Type more of the ID, or add a filter.'),
+    more && notice('info', 'There may be more matches. Type more, or add a filter.'),
+    players_incomplete && notice('warn', 'Some players may be missing, because the search index ' +
+      'is behind or switched off. The start of a player’s ID, in the right case, still works.'),
     transactions.length > 0 && card('Transactions', entryTable(transactions)),
     rounds.length > 0 && card('Rounds', table(rounds, [
       { title: 'Round', cell: (round) => roundLink(round.round, round) },
@@ -39,16 +45,24 @@ function results({ players, transactions, rounds, more }) {
       { title: 'Game', cell: (round) => clipped(round.game), class: 'wide' },
       { title: 'Opened', cell: (round) => time(round.opened_at), class: 'num' },
     ])),
-    players.length > 0 && card('Players', playerTable(players)),
+    sessions.length > 0 && card('Sessions', table(sessions, [
+      { title: 'Player', cell: (session) => playerLink(session.player) },
+      { title: 'Provider', cell: (session) => idLink('provider', session.provider) },
+      { title: 'Game', cell: (session) => clipped(session.game) },
+      { title: 'Opened', cell: (session) => time(session.opened_at) },
+      { title: 'Until', cell: (session) => time(session.closed_at ?? session.expires_at) },
+    ])),
+    players.length > 0 && card('Players', playerTable(players, true)),
   ];
-  const advice = 'IDs are case-sensitive. A transaction or round needs its complete ID.';
+  const advice = 'A transaction, round or session needs its complete ID, in the right case.';
   return found.some(Boolean) ? found : div('card', empty('No matches', advice, 'search'));
 }
 
 /** @param {Params} params */
 export function searchPage({ q, provider, player }) {
   if (!q) {
-    return empty('Search', 'Paste a player, transaction or round ID into the box above.', 'search');
+    return empty('Search', 'Type an ID into the box above, or part of a player’s ID or details, ' +
+      'such as an email address.', 'search');
   }
   return [
     pageHeader(q, { above: 'Search results' }),

@@ -1,10 +1,10 @@
 // One transaction, with the entries that settled or reversed it.
-/** @import {Entry, Params} from '../lib/types.js' */
+/** @import {Entry, Params, Round} from '../lib/types.js' */
 import { nounOf, releaseWin, voidTransaction } from '../actions/money.js';
 import {
   cancelWithdrawal, confirmWithdrawal, reverseTakeBack, takeBack,
 } from '../actions/payments.js';
-import { finalizeSettle } from '../actions/round.js';
+import { canFinalize, finalizeSettle, readRound } from '../actions/round.js';
 import { formatMoney, isZero } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
@@ -25,8 +25,11 @@ import {
 } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
 
-/** @param {Entry} entry */
-function actions(entry) {
+/**
+ * @param {Entry} entry
+ * @param {Round} [round] Of a settle.
+ */
+function actions(entry, round) {
   const { type, state } = entry;
   if (entry.outcome !== 'applied' || entry.reversed_by) return [];
   if (type === 'withdrawal') {
@@ -47,7 +50,7 @@ function actions(entry) {
   return [
     (['bet', 'win', 'settle'].includes(type) || state === 'held') &&
       staffButton('disputes', `Void ${nounOf(entry)}`, () => voidTransaction(entry), 'danger'),
-    type === 'settle' && !entry.related?.some((each) => each.type === 'settle_final') &&
+    round && canFinalize(round) &&
       staffButton('disputes', 'Mark win final', () => finalizeSettle(entry)),
     state === 'held' &&
       staffButton('disputes', `Release ${nounOf(entry)}`, () => releaseWin(entry), 'primary'),
@@ -122,8 +125,8 @@ function details(entry) {
   ]);
 }
 
-/** @param {Entry} entry */
-function render(entry) {
+/** @param {{entry: Entry, round?: Round}} found */
+function render({ entry, round }) {
   if (entry.transactions) {
     return [
       pageHeader(entry.id, { above: 'Combined transaction', beside: badge(entry.outcome) }),
@@ -136,7 +139,7 @@ function render(entry) {
     pageHeader(amount ? formatMoney(amount, entry.currency) : entry.id, {
       above: typeName(entry),
       beside: entryBadge(stateOf(entry), entry),
-      actions: actions(entry),
+      actions: actions(entry, round),
     }),
     explanation(entry),
     pendingApprovals(entry.player),
@@ -148,4 +151,8 @@ function render(entry) {
 
 /** @param {Params} params */
 export const transactionPage = (params) =>
-  load(() => get(path`/transactions/${params.id}`, scopeOf(params)), render);
+  load(async () => {
+    const entry = await get(path`/transactions/${params.id}`, scopeOf(params));
+    const isSettle = entry.type === 'settle' && entry.outcome === 'applied';
+    return { entry, round: isSettle ? await readRound(entry) : undefined };
+  }, render);

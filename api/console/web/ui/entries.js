@@ -118,10 +118,11 @@ export const entryTable = (entries, { onePlayer = false, ifEmpty } = {}) =>
         ' ', muted([e.replaces && `${formatAmount(e.replaces)} paid before`, bonusPart(e)]
           .filter(Boolean).join(', '))],
     },
+    onePlayer && { title: 'Round', cell: (e) => [roundOf(e), e.game && div('muted', clipped(e.game))] },
     { title: 'Transaction', cell: (e) => transactionLink(e.id, e) },
     !onePlayer && { title: 'Player', cell: (e) => playerLink(e.player) },
     { title: 'Source', cell: (e) => (e.key ? authorOf(e) : sourceOf(e)), class: 'wide secondary' },
-    { title: 'Round', cell: roundOf, class: 'wide secondary' },
+    !onePlayer && { title: 'Round', cell: roundOf, class: 'wide secondary' },
     { title: 'Amount', amount: signedAmount, currency: (e) => e.currency, tone: amountTone },
     onePlayer && { title: 'Balance', amount: (e) => e.balance },
     onePlayer && entries.some((e) => e.debt) &&

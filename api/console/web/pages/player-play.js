@@ -1,0 +1,150 @@
+// The parts of a player's page that answer "where is my win?": open rounds, totals and history.
+/** @import {Child} from '../lib/dom.js' */
+/** @import {Entry, Params, Round, Row} from '../lib/types.js' */
+import { canSettle, readRound, settleRound } from '../actions/round.js';
+import { negate, parseAmount, sum } from '../lib/amount.js';
+import { ApiError, get, getSome, path } from '../lib/api.js';
+import { h } from '../lib/dom.js';
+import { can } from '../lib/session.js';
+import { formatCount, messageOf } from '../lib/text.js';
+import { periodAround, periodOf } from '../lib/time.js';
+import { staffButton } from '../ui/access.js';
+import { ENTRY_TYPES, entryTable, providerOf } from '../ui/entries.js';
+import { dateInput, field, filtered, input, labelled, select } from '../ui/form.js';
+import { idLink, roundLink } from '../ui/links.js';
+import { load, paged } from '../ui/load.js';
+import { table } from '../ui/table.js';
+import { badge, card, clipped, empty, time } from '../ui/widgets.js';
+
+const OPEN_ROUNDS_SHOWN = 5;
+const OPEN_ROUNDS_MAX = 10_000;
+
+/**
+ * @param {Round[]} rounds
+ * @param {HTMLElement} ifEmpty
+ */
+const roundTable = (rounds, ifEmpty) =>
+  table(rounds, [
+    { title: 'Round', cell: (round) => roundLink(round.round, round) },
+    { title: 'Opened', cell: (round) => time(round.opened_at ?? round.transactions[0]?.at) },
+    { title: 'Game', cell: (round) => clipped(round.transactions.find(({ game }) => game)?.game) },
+    { title: 'Provider', cell: (round) => idLink('provider', round.provider), class: 'wide secondary' },
+    { title: 'State', cell: (round) => badge(round.lifecycle ?? round.state) },
+    { title: 'Staked', amount: (round) => round.bet },
+    { title: 'Won', amount: (round) => round.won, currency: (round) => round.currency, tone: () => 'credit' },
+    can('support') && { title: '', class: 'actions', cell: (round) =>
+      round.state === 'open' && round.lifecycle !== 'settled' && canSettle(round) &&
+        staffButton('disputes', 'Pay missing win', () => settleRound(round), 'small') },
+  ], ifEmpty);
+
+/**
+ * A report needs every shard and the report database, and the rest of the page does not.
+ * @param {string} name
+ * @param {Record<string, string | number>} query
+ * @param {(rows: Row[], more: boolean) => Child} render
+ */
+function fromReport(name, query, render) {
+  const read = () => get(`/reports/${name}`, query).catch((error) => {
+    if (error instanceof ApiError) return error;
+    throw error;
+  });
+  return load(read, (report) => report instanceof ApiError
+    ? h('p', 'note', `This is not available now. ${messageOf(report)}`)
+    : render(report.rows, report.next !== null));
+}
+
+/** @param {string} player */
+export function openRoundsCard(player) {
+  const query = { player, kind: 'stuck_round', stuck_after_s: 0, limit: OPEN_ROUNDS_MAX };
+  const ifEmpty = h('p', 'note', 'No round is waiting for its result.');
+  return card('Open rounds', fromReport('exceptions', query, (rows, more) => {
+    const newest = rows.filter(({ round }) => round).reverse();
+    const read = async (start = 0) => {
+      const end = start + OPEN_ROUNDS_SHOWN;
+      const rounds = await Promise.all(newest.slice(start, end).map((row) => readRound(row, 50)));
+      return { rounds, next: end < newest.length ? end : null };
+    };
+    return [
+      more && h('p', 'note',
+        `These are the oldest ${formatCount(OPEN_ROUNDS_MAX)}. Find later ones in the history.`),
+      paged((start) => read(Number(start ?? 0)), ({ rounds }) => roundTable(rounds, ifEmpty), 'open'),
+    ];
+  }));
+}
+
+/** @param {string} player */
+export const totalsCard = (player) =>
+  card('Lifetime totals', fromReport('players', { player }, (rows) => {
+    const won = (/** @type {Row} */ row) => sum([row.wins, row.promo_wins, row.adjustments]);
+    return table(rows, [
+      { title: 'Currency', cell: (row) => row.currency },
+      { title: 'Deposited', amount: (row) => row.deposits },
+      { title: 'Withdrawn', amount: (row) => row.withdrawals },
+      { title: 'Cash staked', amount: (row) => row.bets },
+      { title: 'Cash won', amount: won },
+      { title: 'Net from play', amount: (row) => sum([won(row), negate(row.bets)]) },
+    ], h('p', 'note', 'No money has moved yet.'));
+  }));
+
+/**
+ * The rounds of some entries, each once.
+ * @param {Entry[]} entries
+ * @param {string} player
+ * @returns {Promise<Round[]>}
+ */
+function roundsOf(entries, player) {
+  const names = entries.map((entry) => ({ round: entry.round, provider: providerOf(entry), player }));
+  const distinct = new Map(names.map((name) => [`${name.provider} ${name.round}`, name]));
+  return Promise.all([...distinct.values()]
+    .filter(({ round, provider }) => round && provider).map((name) => readRound(name, 50)));
+}
+
+/** @param {string} typed An amount, or two with a dash between them. */
+function amountRange(typed) {
+  const [low, high = low] = typed.split(/[-–](.*)/).map((part) => part.trim());
+  return { min_amount: low && parseAmount(low), max_amount: high && parseAmount(high) };
+}
+
+/**
+ * @param {string} player
+ * @param {Params} values Of the filters.
+ */
+function history(player, { view, from, to, around, amount, ...filter }) {
+  const ifEmpty = empty(`No ${view || 'transactions'}`, 'Nothing matches these filters.');
+  return paged(async (before) => {
+    const period = around ? periodAround(around) : periodOf({ from, to });
+    const query = { ...filter, ...period, ...amountRange(amount), before, limit: view ? 30 : 15 };
+    const page = await getSome(path`/players/${player}/transactions`, 'transactions', query, 'before');
+    return { ...page, rounds: view && await roundsOf(page.transactions, player) };
+  }, ({ rounds, transactions }) =>
+    rounds ? roundTable(rounds, ifEmpty) : entryTable(transactions, { onePlayer: true, ifEmpty }));
+}
+
+/**
+ * @param {Params} params
+ * @param {string[]} providers
+ * @param {string[]} currencies
+ */
+export function historyCard(params, providers, currencies) {
+  const any = ['', 'Any'];
+  const typed = (/** @type {string} */ name, placeholder = 'Any') =>
+    input(name, { value: params[name], placeholder, size: 12 });
+  return card('History', filtered([
+    field('Show', select('view', [['', 'Transactions'], ['rounds', 'Rounds']], params.view)),
+    field('Type', select('type', [any, ...labelled(ENTRY_TYPES)], params.type)),
+    field('Provider', select('provider', [any, ...providers], params.provider)),
+    currencies.length > 1 &&
+      field('Currency', select('currency', [any, ...currencies], params.currency)),
+    field('Game', typed('game')),
+    field('Round', typed('round')),
+    field('Amount', typed('amount', '5 or 5-20')),
+    field('From', dateInput('from', params.from)),
+    field('To', dateInput('to', params.to)),
+    field('Or within 30 minutes of', input('around',
+      { type: 'datetime-local', min: '1970-01-02T00:00', max: '2999-12-31T00:00', value: params.around })),
+  ], (values) => [
+    values.game && (!values.view || values.amount) && h('p', 'note',
+      'This filter misses wins that name no game. Rounds are shown with all their wins.'),
+    history(params.id, values),
+  ]));
+}
