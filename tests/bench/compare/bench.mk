@@ -1,12 +1,15 @@
 .PHONY: bench-compare bench-ledger bench-profile
 
+# Shell commands that build the commit BASE in $$base/build.
+BUILD_BASE = set -e; commit=$$(git rev-parse --quiet --verify '$(BASE)^{commit}') || \
+    { echo 'BASE=$(BASE) is not a commit: choose one from git log' >&2; exit 1; }; \
+    base=$(BUILD)/compare/$$commit; \
+    mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
+    env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind build/florinctl >/dev/null;
+
 bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http $(BUILD)/tests/bench/bench_ledger ## compare with another commit: BASE=REV PAIRS=5 SECONDS=5 N=players LEDGER_PAIRS=3 T=entries
 	$(if $(BASE),,$(error name the commit to compare with, such as BASE=1e3017b))
-	@set -e; commit=$$(git rev-parse --quiet --verify '$(BASE)^{commit}') || \
-	    { echo 'BASE=$(BASE) is not a commit: choose one from git log' >&2; exit 1; }; \
-	base=$(BUILD)/compare/$$commit; \
-	mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
-	env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind build/florinctl >/dev/null; \
+	@$(BUILD_BASE) \
 	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000) \
 	    $(or $(LEDGER_PAIRS),3) $(or $(T),4000000)
 

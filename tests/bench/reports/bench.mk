@@ -1,4 +1,4 @@
-.PHONY: bench-reports bench-downloads
+.PHONY: bench-reports bench-downloads bench-search
 
 bench-reports: $(BINARIES) ## reports against PostgreSQL, and their cost: ENTRIES=5000000 BETS=100000 PLAYERS=10000
 	@BUILD=$(BUILD) node tests/bench/reports/month.js $(or $(ENTRIES),5000000)
@@ -6,3 +6,7 @@ bench-reports: $(BINARIES) ## reports against PostgreSQL, and their cost: ENTRIE
 
 bench-downloads: $(BINARIES) ## CPU and memory of a CSV report, and of ten times its rows: ROWS=200000
 	@BUILD=$(BUILD) node tests/bench/reports/download.js $(or $(ROWS),200000)
+
+bench-search: $(BINARIES) $(BUILD)/tests/bench/bench_search_fill ## a search for a player, and a bet's cost against a commit: PLAYERS=1000000 BETS=50000 BASE=REV
+	@$(if $(BASE),$(BUILD_BASE)) \
+	BUILD=$(BUILD) node tests/bench/reports/search.js $(or $(PLAYERS),1000000) $(or $(BETS),50000) $(if $(BASE),$$base/build)
