@@ -74,7 +74,7 @@ int player_indexer_add(struct database *db, struct feed_source *source, uint64_t
         database_invalidate(db, "built from a different audit log");
     }
     for (struct cursor in = cursor_of(page.players.base, page.players.len); in.left > 0;) {
-        struct slice player = text_take(&in), metadata;
+        struct slice player = text_take(&in), metadata = {0};
 
         frame_next(&in, &metadata);
         player_text_put(db, player, metadata);

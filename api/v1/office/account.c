@@ -100,11 +100,11 @@ static void write_transaction(struct listing *l, const struct listed *listed)
 
 /* The filters that the ledger's query lacks, and the page that they fill. */
 struct sieve {
-    char game[ID_MAX + 1];
     wide_sum min, max; /* at the largest scale; max is negative if there is none */
-    uint32_t room;
     uint64_t last_written;
+    uint32_t room;
     bool more;
+    char game[ID_MAX + 1];
 };
 
 static bool is_in_range(const struct sieve *s, int64_t minor, uint8_t scale)

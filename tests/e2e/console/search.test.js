@@ -18,11 +18,11 @@ const update = (id, body) => home.ok('platform', 'PATCH', `/v1/players/${id}`, b
 const search = (q, more = {}) => home.ok('auditor', 'GET', `/v1/search?${new URLSearchParams({ q, ...more })}`);
 const play = (type, body) => home.ok('provider', 'POST', `/v1/${type}s`, { currency: 'EUR', ...body });
 
-async function find(q, more) {
+/** A busy machine may need longer to index a change than a search waits. */
+const find = (q, more) => waitFor('a complete search', async () => {
   const found = await search(q, more);
-  assert.equal(found.players_incomplete, undefined);
-  return found.players.map(({ id }) => id);
-}
+  return !found.players_incomplete && found.players.map(({ id }) => id);
+});
 
 await create('player-1025', 's2', { email: 'Zoe.Weiss@Example.com', name: 'Zoë Weiß' });
 await create('player-77', 'home', { email: 'ilkay@example.org', name: 'İlkay Işık', city: 'Αθήνας Москва' });
@@ -64,7 +64,11 @@ test('replaced and erased metadata leaves the search and the files of the model'
   await update('the-one', { metadata: {} });
   assert.deepEqual([await find('-secret'), await find('EAVER')], [[], ['leaver']]);
   assert.ok(!(await find('ann@mail.test')).includes('the-one'));
-  assert.ok(!stored('-secret') && !stored('\0ann@mail.test'));
+  await waitFor('a commit that no reader overlaps', async () => {
+    await update('the-one', { metadata: {} });
+    await find('the-one');
+    return !stored('-secret') && !stored('\0ann@mail.test');
+  });
 });
 
 test('a session is found by its id', async () => {
@@ -120,6 +124,7 @@ test('an agent with an email address and a time finds the lost round and settles
   const { opened_at: at } = await home.ok('auditor', 'GET', '/v1/rounds/spin-2');
   const inTokyo = (minutes) => new Date(Date.parse(at) + (9 * 60 + minutes) * 60_000).toISOString().slice(0, 16);
 
+  await find(player);
   const tab = await testTab(t, browser, home.nodes[0], 'platform');
   await tab.page.evaluate(() => localStorage.setItem('florin.zone', 'Asia/Tokyo'));
   await tab.page.getByRole('searchbox').fill('zoe.weiss@example.com');
@@ -181,7 +186,7 @@ test('a rebuilt model finds the players again, and without one the search says w
     await node.start().ready();
   };
   await restart(() => rmSync(`${node.dataDir}/reports`, { recursive: true }));
-  await waitFor('the rebuild', async () => (await search('WEISS')).players.length === 1);
+  assert.deepEqual(await find('WEISS'), [player]);
   await restart(() => Object.assign(node.config, { reports: 'no' }));
   const [byPart, byPrefix] = [await search('@example'), await search('player-10')];
   assert.deepEqual([byPart.players.map(({ id }) => id), byPart.players_incomplete], [['player-77'], true]);

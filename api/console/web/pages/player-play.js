@@ -74,7 +74,7 @@ export function openRoundsCard(player) {
 
 /** @param {string} player */
 export const totalsCard = (player) =>
-  card('Lifetime totals', fromReport('players', { player }, (rows) => {
+  card('Lifetime totals', fromReport('players', { player, limit: 100 }, (rows) => {
     const won = (/** @type {Row} */ row) => sum([row.wins, row.promo_wins, row.adjustments]);
     return table(rows, [
       { title: 'Currency', cell: (row) => row.currency },

@@ -22,7 +22,7 @@ import { playerTable } from './players.js';
  */
 function onlyMatch({ players, transactions, rounds, sessions = [], more }, text) {
   const addresses = [
-    ...sessions.map(() => false),
+    ...sessions.map(() => ''),
     ...players.map(({ id }) => id === text && href('player', { id })),
     ...transactions.map((entry) => href('transaction', { id: entry.id, ...scopeOf(entry) })),
     ...rounds.map((round) => href('round', { id: round.round, ...scopeOf(round) })),
