@@ -17,7 +17,7 @@ import { table } from '../ui/table.js';
 import { badge, card, clipped, empty, time } from '../ui/widgets.js';
 
 const OPEN_ROUNDS_SHOWN = 5;
-const OPEN_ROUNDS_MAX = 10_000;
+const OPEN_ROUNDS_MAX = 1000;
 
 /**
  * @param {Round[]} rounds
