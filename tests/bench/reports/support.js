@@ -16,13 +16,16 @@ export async function timed(work) {
   return [performance.now() - began, result];
 }
 
-/** CPU seconds of a node, or of its thread with that name. */
+/** CPU seconds of a node, in steps of 10 ms, or exactly of its thread with that name. */
 export function cpuSeconds(node, thread) {
   const root = `/proc/${node.process.pid}`;
   const read = (path) => readFileSync(`${path}/stat`, 'utf8');
   const named = (task) => read(`${root}/task/${task}`).includes(`(${thread})`);
-  const stat = read(thread ? `${root}/task/${readdirSync(`${root}/task`).find(named)}` : root);
-  const [user, system] = stat.split(') ')[1].split(' ').slice(11);
+  if (thread) {
+    const task = readdirSync(`${root}/task`).find(named);
+    return parseInt(readFileSync(`${root}/task/${task}/schedstat`, 'utf8')) / 1e9;
+  }
+  const [user, system] = read(root).split(') ')[1].split(' ').slice(11);
   return (Number(user) + Number(system)) / 100;
 }
 
