@@ -4366,6 +4366,8 @@ components:
         transactions: {type: array, items: {$ref: "#/components/schemas/Entry"}}
         rounds: {type: array, items: {$ref: "#/components/schemas/RoundMatch"}}
         sessions: {type: array, items: {$ref: "#/components/schemas/Session"}}
+        requests: {type: array, items: {$ref: "#/components/schemas/RefusedRequest"}, description: "Refused requests with this transaction, round or request id."}
+        unanswered: {$ref: "#/components/schemas/Unanswered"}
         players_incomplete: {type: boolean, description: "A node's report database is off or behind, so only the players whose id starts with `q` are sure to be listed. Shown only if true."}
         more: {type: boolean, description: "There may be more matches."}
     RefusedRequests:

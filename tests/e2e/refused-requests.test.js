@@ -53,6 +53,13 @@ test('every node lists a malformed win that any node refused, and counts its rep
   assert.match(await home.ctlOk('provider', 'requests', 'demo', '--id', 'w1'), /w1 +bob .* 400 +bad_amount/);
 });
 
+test('search finds a refused request by its id or round', async () => {
+  const found = async (query) => (await complete(`/v1/search?${query}`, s2.nodes[0])).requests.map(({ id }) => id);
+  for (const query of ['q=w1', 'q=r-w1&provider=demo&player=bob']) assert.deepEqual(await found(query), ['w1']);
+  for (const query of ['q=bob', 'q=w1&provider=other', 'q=w1&player=eve']) assert.deepEqual(await found(query), []);
+  assert.match(await home.ctlOk('search', 'w1'), /^requests:\n.*\n.* bad_amount/);
+});
+
 test('what the ledger records is left out, and what it does not is kept', async () => {
   const post = (path, body) => home.request('provider', 'POST', path, body);
   assert.equal((await post('/v1/bets', win('big', { amount: '5000' }))).body.code, 'insufficient_funds');

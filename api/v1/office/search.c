@@ -2,6 +2,7 @@
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
 #include "api/v1/office/player_search.h"
+#include "api/v1/office/refusals.h"
 #include "api/v1/staff/key_rights.h"
 #include "api/v1/render.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -126,6 +127,8 @@ int handle_search(struct exchange *x)
     if (x->relayed) {
         return player_search_answer_shard(&l, slice_trimmed(slice_of(text)));
     }
+    uint32_t limit = l.query.limit;
+
     l.query.list.prefix = id;
     writer_open_map(&x->w);
     if (player_search_write(&l, slice_trimmed(slice_of(text)), &more) != 0 ||
@@ -135,6 +138,10 @@ int handle_search(struct exchange *x)
     if (write_rounds(&l, id, &more) != 0 || write_sessions(&l, id) != 0) {
         return -1;
     }
+    refusals_write(x,
+                   (struct refusal_filter){slice_of(l.provider), slice_of(l.player),
+                                           slice_trimmed(slice_of(text)), limit},
+                   &more);
     writer_put_bool(&x->w, "more", more);
     writer_close_map(&x->w);
     return 0;

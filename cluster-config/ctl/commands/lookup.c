@@ -4,9 +4,10 @@
 
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/commands/refusals.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-enum { TABLES_MAX = 4, DEFAULT_ROWS = 100 };
+enum { TABLES_MAX = 5, DEFAULT_ROWS = 100 };
 
 /* A list in a response, printed as a table. */
 struct table {
@@ -189,6 +190,7 @@ static int print_object(json_t *body, const struct table tables[static TABLES_MA
 
     json_object_del(fields, "next");
     json_object_del(fields, "more");
+    json_object_del(fields, "unanswered");
     for (size_t i = 0; i < TABLES_MAX && tables[i].member != NULL; i++) {
         json_object_del(fields, tables[i].member);
     }
@@ -204,6 +206,7 @@ static int print_object(json_t *body, const struct table tables[static TABLES_MA
             printed = true;
         }
     }
+    ctl_warn_unanswered(body);
     print_next(body, "after");
     return printed ? rc : ctl_fail(rc, "nothing found");
 }
@@ -308,7 +311,8 @@ static int search(struct ctl *ctl, char **args, int n_args)
     static const struct table tables[TABLES_MAX] = {{"players", player_columns},
                                                     {"transactions", found_columns},
                                                     {"rounds", round_columns},
-                                                    {"sessions", found_session_columns}};
+                                                    {"sessions", found_session_columns},
+                                                    {"requests", ctl_refusal_columns}};
     char path[CTL_PATH_MAX] = "/v1/search";
 
     (void)n_args;
@@ -357,7 +361,8 @@ const struct ctl_command ctl_lookup_commands[] = {
      "List the player's transactions, newest first. TIME is an RFC 3339 time or a UTC date."},
     {"search", "TEXT [--provider ID] [--player PLAYER] [--limit N] [--stale]", 1, 1, CTL_PLATFORM,
      search,
-     "Find players by part of their id or metadata, and transactions, rounds and sessions by id."},
+     "Find players by part of their id or metadata, and transactions, rounds, sessions and refused "
+     "requests by id."},
     {"transaction", "ID [--player PLAYER] [--stale]", 1, 1, CTL_PROVIDER, transaction,
      "Show the outcome of a transaction sent by the key's principal. --player is required if ids "
      "are scoped by player. Staff use `transaction show`."},

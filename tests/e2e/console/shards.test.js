@@ -37,13 +37,15 @@ test('support and finance work across shards', async (t) => {
   await tab.see(/ledger1$/, tab.stat('Missing in ledger'));
 });
 
-test('a win that another shard refused is on the provider’s page', async (t) => {
+test('a win that another shard refused is on the provider’s page and in search', async (t) => {
   const win = { id: 'lost-win', player: 'ann', currency: 'EUR', round: 'lost-round', amount: 20 };
   assert.equal((await home.request('provider', 'POST', '/v1/wins', win)).status, 400);
   const tab = await signIn(t, 'platform');
   await tab.open('provider', { id: 'demo', player: 'ann' });
   await tab.see(/lost-win.*ann.*lost-round.*Bad amount/, tab.card('Refused requests'));
   await tab.look('refused-requests');
+  await tab.follow('lost-round');
+  await tab.see(/demo.*lost-win/, tab.card('Refused requests'));
   await tab.button('Details').first().click();
   await tab.see(/amount is a number.*shard home.*Status400/, tab.page.getByRole('dialog'));
 });

@@ -28,7 +28,7 @@ const placeName = ({ shard, node }) =>
 
 /** @param {Field[]} fields */
 const fieldFacts = (fields) => fields.map(({ name, value }) =>
-  /** @type {[string, string]} */ ([name.split('.').slice(-2).join('.'), value]));
+  /** @type {[string, string]} */ ([name.replace(/^.*RequestItem\./, ''), value]));
 
 /**
  * The route's or the event's own word, such as "Win" or "Credit".

@@ -10,6 +10,7 @@ import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { badge, card, clipped, empty, notice, pageHeader, time } from '../ui/widgets.js';
 import { playerTable } from './players.js';
+import { refusedTable, unansweredNotice } from './refused.js';
 
 /**
  * @typedef {{players: Player[], transactions: Entry[], rounds: Round[], sessions?: Session[],
@@ -70,9 +71,13 @@ export function searchPage({ q, provider, player }) {
       field('Provider', input('provider', { value: provider, placeholder: 'Any' })),
       field('Player', input('player', { value: player, placeholder: 'Any' })),
     ], (filter) => load(() => get('/search', { q, ...filter, limit: 20 }), (matches) => {
-      const address = onlyMatch(matches, q);
+      const { requests = [], unanswered = [] } = matches;
+      const refused = requests.length > 0 && card('Refused requests', refusedTable(requests, true));
+      const address = !refused && onlyMatch(matches, q);
       if (address) location.replace(address);
-      return !address && results(matches);
+      const others = results(matches); // a list, or else the card that says "No matches"
+      return !address &&
+        [unansweredNotice(unanswered), refused, (Array.isArray(others) || !refused) && others];
     })),
   ];
 }
