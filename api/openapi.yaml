@@ -54,7 +54,7 @@ tags:
   - {name: Players, description: "Players, their balances and their history."}
   - {name: Sessions, description: "Sign-in, game lists, launches and session tokens."}
   - {name: Payments, description: "Deposits, withdrawals, refunds, chargebacks and unallocated payments."}
-  - {name: Bonuses, description: "Bonuses, game weights and grants."}
+  - {name: Bonuses, description: "Bonuses, free rounds, game weights and grants."}
   - {name: Support, description: "Search, corrections, held wins and approvals."}
   - {name: Ledger, description: "Ledger entries and audit events, in order."}
   - {name: Reports, description: "Reports and reconciliation."}
@@ -1841,6 +1841,111 @@ paths:
           description: The updated gateway.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Principal"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/free-rounds:
+    post:
+      operationId: grantFreeRounds
+      tags: [Bonuses]
+      summary: Issue free rounds at a provider
+      description: |
+        Needs feature level 4. Records the rounds and their bonus, then calls the provider. After 502 `provider_error` or
+        409 `free_rounds_unconfirmed`, retry with the same id: that never issues them twice. A stake that the provider does not offer
+        gets 400 `bad_amount`. An id is unique among all platforms and providers.
+      x-florin-roles: [platform]
+      x-florin-scopes: [bonuses]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/FreeRoundsGrant"}}
+      responses:
+        "201":
+          description: The free rounds. They are `issued`, unless someone has cancelled them.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FreeRounds"}}
+        "202": {$ref: "#/components/responses/Pending"}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/free-rounds/bets:
+    get:
+      operationId: listFreeRoundBets
+      tags: [Bonuses]
+      summary: Ask the provider for the stakes that free rounds may have
+      x-florin-roles: [platform, operator, auditor]
+      x-florin-scopes: [read, bonuses]
+      parameters:
+        - {name: provider, in: query, required: true, description: "The provider.", schema: {$ref: "#/components/schemas/Id"}}
+        - {name: game, in: query, required: true, description: "The game.", schema: {$ref: "#/components/schemas/LongId"}}
+        - {name: currency, in: query, required: true, description: "The player's currency.", schema: {$ref: "#/components/schemas/Id"}}
+      responses:
+        "200":
+          description: The stakes, in the provider's order.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FreeRoundBets"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/free-rounds/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: The id of the free rounds., schema: {$ref: "#/components/schemas/LongId"}}
+    get:
+      operationId: getFreeRounds
+      tags: [Bonuses]
+      summary: Read free rounds
+      x-florin-roles: [platform, operator, auditor]
+      x-florin-scopes: [read, bonuses]
+      responses:
+        "200":
+          description: What Florin has recorded. The provider is not called.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FreeRounds"}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: cancelFreeRounds
+      tags: [Bonuses]
+      summary: Cancel free rounds at the provider
+      description: |
+        Also ends their bonus, unless it has had a win. 409 `invalid_state` means that it is too late, and
+        409 `free_rounds_unconfirmed` that the provider may still have or issue them.
+      x-florin-roles: [platform]
+      x-florin-scopes: [bonuses]
+      parameters:
+        - {name: force, in: query, description: "Cancels them even without the provider's confirmation. First make sure in its back office that the player does not have them.", schema: {type: boolean}}
+      responses:
+        "200":
+          description: The cancelled free rounds.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FreeRounds"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/free-rounds/{id}/retry:
+    parameters:
+      - {name: id, in: path, required: true, description: The id of the free rounds., schema: {$ref: "#/components/schemas/LongId"}}
+    post:
+      operationId: retryFreeRounds
+      tags: [Bonuses]
+      summary: Finish issuing free rounds
+      description: The same as repeating their grant, for a caller who does not have its body.
+      x-florin-roles: [platform]
+      x-florin-scopes: [bonuses]
+      responses:
+        "200":
+          description: The free rounds. They are `issued`, unless someone has cancelled them.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FreeRounds"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/players/{player}/free-rounds:
+    parameters:
+      - {name: player, in: path, required: true, description: The player id., schema: {$ref: "#/components/schemas/LongId"}}
+    get:
+      operationId: listFreeRounds
+      tags: [Bonuses]
+      summary: List a player's free rounds, newest first
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - $ref: "#/components/parameters/Limit"
+        - {name: after, in: query, description: The `next` of the previous page., schema: {$ref: "#/components/schemas/LongId"}}
+        - {name: next, in: query, description: The same as `after`., schema: {$ref: "#/components/schemas/LongId"}}
+      responses:
+        "200":
+          description: A page.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/FreeRoundsList"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/bonuses:
     post:
@@ -4085,6 +4190,84 @@ components:
       properties:
         game_weights: {type: array, items: {$ref: "#/components/schemas/GameWeights"}}
         next: {type: string, nullable: true}
+    FreeRoundsGrant:
+      type: object
+      additionalProperties: false
+      required: [id, provider, game, player, currency, rounds, bet, expires_s]
+      properties:
+        id: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "Any but `bets`. It is also the id of their bonus."}
+        provider: {$ref: "#/components/schemas/Id"}
+        game: {$ref: "#/components/schemas/LongId"}
+        player: {$ref: "#/components/schemas/LongId"}
+        currency: {$ref: "#/components/schemas/Id"}
+        rounds: {type: integer, minimum: 1, maximum: 10000}
+        bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The whole stake of one round."}
+        expires_s: {type: integer, minimum: 1, maximum: 2419200, description: "The time to play them."}
+        bonus: {$ref: "#/components/schemas/FreeRoundsBonus"}
+        reason: {$ref: "#/components/schemas/Reason"}
+    FreeRoundsBonus:
+      type: object
+      additionalProperties: false
+      required: [wagering, max_conversion]
+      description: The bonus that takes the wins of free rounds. Without one they are cash. `BonusTerms` describes the terms.
+      properties:
+        wagering: {type: integer, minimum: 1, maximum: 200, description: "A multiple of the wins."}
+        max_conversion: {$ref: "#/components/schemas/Amount"}
+        expires_s: {type: integer, minimum: 3601, maximum: 31622400, description: "At least an hour more than that of the rounds. Default: a week more."}
+        spend: {type: string, enum: [cash_first, bonus_first]}
+        counts: {type: string, enum: [bonus, all]}
+        on_withdrawal: {type: string, enum: [forfeit, keep]}
+        max_bet: {$ref: "#/components/schemas/Amount"}
+        weights: {$ref: "#/components/schemas/Id"}
+        campaign: {$ref: "#/components/schemas/Id"}
+        deposit: {$ref: "#/components/schemas/BonusDeposit"}
+    FreeRoundsTerms:
+      type: object
+      required: [rounds, bet, expires_s]
+      properties:
+        rounds: {type: integer, minimum: 1, maximum: 10000}
+        bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The whole stake of one round."}
+        expires_s: {type: integer, minimum: 1, maximum: 2419200, description: "The time to play them."}
+        bonus: {$ref: "#/components/schemas/BonusTerms"}
+    FreeRounds:
+      type: object
+      required: [id, status, provider, game, player, currency, rounds, bet, expires_s, reference, granted_by, granted_at, expires_at]
+      properties:
+        id: {$ref: "#/components/schemas/LongId"}
+        status: {type: string, enum: [pending, unconfirmed, issued, cancelled], description: "`pending`: no request has left, or the provider refused it. `unconfirmed`: one may have reached the provider. Rounds that were played or have expired stay `issued`."}
+        provider: {$ref: "#/components/schemas/Id"}
+        game: {$ref: "#/components/schemas/LongId"}
+        player: {$ref: "#/components/schemas/LongId"}
+        currency: {$ref: "#/components/schemas/Id"}
+        rounds: {type: integer, minimum: 1, maximum: 10000}
+        bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The whole stake of one round."}
+        expires_s: {type: integer, minimum: 1, maximum: 2419200, description: "The time to play them."}
+        bonus: {$ref: "#/components/schemas/BonusTerms"}
+        reference: {allOf: [{$ref: "#/components/schemas/Id"}], description: "What Florin calls them at the provider."}
+        provider_id: {allOf: [{$ref: "#/components/schemas/LongId"}], description: "The provider's own id for them, if it has one."}
+        granted_by: {$ref: "#/components/schemas/Id"}
+        reason: {$ref: "#/components/schemas/Reason"}
+        granted_at: {$ref: "#/components/schemas/Time"}
+        expires_at: {$ref: "#/components/schemas/Time"}
+    FreeRoundsList:
+      type: object
+      required: [free_rounds, next]
+      properties:
+        free_rounds: {type: array, items: {$ref: "#/components/schemas/FreeRounds"}}
+        next: {type: string, nullable: true}
+    FreeRoundBets:
+      type: object
+      required: [bets]
+      properties:
+        bets:
+          type: array
+          maxItems: 256
+          items:
+            type: object
+            properties:
+              bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The whole stake of one round."}
+              any: {type: boolean, description: "In place of `bet`: the provider judges the stake when it issues."}
+              rounds: {type: integer, minimum: 1, maximum: 10000, description: "The only number of rounds with this stake. Absent: any."}
     GameWeights:
       type: object
       additionalProperties: false
@@ -4855,7 +5038,7 @@ components:
           type: object
           required: [type]
           properties:
-            type: {type: string, description: "A transaction type, or `void`, `grant`, `kept_event_dismiss`, `unallocated_assign` or `unallocated_refund`."}
+            type: {type: string, description: "A transaction type, or `void`, `grant`, `free_rounds`, `kept_event_dismiss`, `unallocated_assign` or `unallocated_refund`."}
             id: {type: string}
             player: {type: string}
             original: {type: string}
@@ -4870,6 +5053,7 @@ components:
             currency: {type: string, description: "This and the next two describe the grant of a bonus."}
             bonus_amount: {$ref: "#/components/schemas/Amount"}
             terms: {$ref: "#/components/schemas/BonusTerms"}
+            free_rounds: {$ref: "#/components/schemas/FreeRoundsTerms"}
             category: {type: string}
             reason: {$ref: "#/components/schemas/Reason"}
             metadata: {$ref: "#/components/schemas/Metadata"}
@@ -5696,6 +5880,7 @@ components:
         - difference_resolved
         - exceeds_deposit
         - forbidden
+        - free_rounds_unconfirmed
         - games_not_ready
         - grant_cancelled
         - history_changed
@@ -5779,6 +5964,7 @@ components:
         - unknown_session
         - unknown_shard
         - unknown_transaction
+        - unknown_free_rounds
         - unknown_weights
         - unresolved_transactions
         - until_in_past

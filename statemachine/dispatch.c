@@ -93,6 +93,9 @@ static const struct {
     [COMMAND_KEPT_DISMISS] = {.rule = rules_kept_dismiss},
     [COMMAND_WEIGHTS_CREATE] = {.rule = rules_weights_create},
     [COMMAND_BONUS_EXPIRE] = {.rule = rules_nothing},
+    [COMMAND_FREE_ROUNDS] = {.rule = rules_free_rounds},
+    [COMMAND_FREE_ROUNDS_STEP] = {.rule = rules_free_rounds_step},
+    [COMMAND_FREE_ROUNDS_CANCEL] = {.rule = rules_free_rounds_step},
     [COMMAND_CLOCK_RESET] = {.rule = rules_clock_reset},
 };
 

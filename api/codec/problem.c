@@ -132,6 +132,9 @@ static const struct kind kinds[] = {
     [PROBLEM_GAMES_NOT_READY] = {503, 1, "games_not_ready",
                                  "This node is still fetching the game list.",
                                  "Retry later. A list of thousands of games can take minutes."},
+    [PROBLEM_ROUNDS_UNCONFIRMED] =
+        {409, 0, "free_rounds_unconfirmed", "The provider may or may not have these free rounds.",
+         "Retry with the same id. Do not grant them again under another."},
     [PROBLEM_OUTCOME_UNKNOWN] = {504, 0, "outcome_unknown", "The outcome is unknown.",
                                  "The request may have been applied, or may be applied later. "
                                  "Retry with the same id until the status is neither 503 nor 504."},

@@ -5,6 +5,7 @@
 #include "statemachine/base/bytes.h"
 
 enum { TIME_TEXT_MAX = 40 };
+enum { TIME_SECONDS_LEN = 19 }; /* of the part of a rendered time before its fraction */
 
 /* The text ends in NUL; returns its length. */
 int time_render(uint64_t unix_ms, char text[static TIME_TEXT_MAX]);

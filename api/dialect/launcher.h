@@ -26,6 +26,8 @@ struct provider_request {
     unsigned page;               /* of the game list, from 1 */
     const char *cursor;          /* after the first page: what next_page returned */
 
+    const struct rounds_order *order; /* for free rounds: see issuer.h */
+
     struct slice merchant_id;
     const struct dialect_key *key; /* the wallet's, for a provider that signs both ways with it */
     char nonce[33];                /* random hex, new for each request */
@@ -37,6 +39,7 @@ struct provider_request {
     struct bytes body, headers;
     struct writer w;      /* writes JSON to `body` */
     const char *password; /* for Basic authentication as `id`, or NULL */
+    bool deletes;         /* the method is DELETE */
 };
 
 /* Appends to the URL: `path` as it is, and then `escaped` (may be NULL) with percent-encoding. */
@@ -81,6 +84,8 @@ struct launcher {
     /* Optional. write_tables fills an open list with {id, name, open}, and returns 0 or -1. */
     provider_request_fn *tables;
     int (*write_tables)(const struct value *response, struct writer *w);
+
+    const struct issuer *issuer; /* of free rounds, or NULL */
 
     /* The provider's code in an error response (which may be NULL), or NULL. It is shown and
      * logged, so it must not be a member that can quote a credential. */

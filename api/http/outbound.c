@@ -129,6 +129,8 @@ static CURLcode perform(CURL *curl, struct transfer *t, struct curl_slist *heade
     curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, (long)r->at_most_once);
+    curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, r->deletes ? "DELETE" : NULL);
     if (r->body.len > 0) {
         curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)r->body.len);
         curl_easy_setopt(curl, CURLOPT_POSTFIELDS, r->body.base);

@@ -39,6 +39,9 @@ struct outbound_request {
     uint64_t deadline_us;        /* by time_steady_us */
     size_t response_max;         /* bytes, after decompression */
     const atomic_bool *cancel;   /* ends the request within a second; may be NULL */
+    bool deletes;                /* a DELETE, without a body */
+    /* Opens a new connection. libcurl sends a request again if a reused one closes unanswered. */
+    bool at_most_once;
 };
 
 /* Appends the response's body and returns its status, or returns -1. The fault quotes nothing of

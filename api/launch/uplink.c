@@ -21,6 +21,7 @@ static const struct {
     [UPLINK_LAUNCH] = {"launch", 64 << 10, 4096},
     [UPLINK_GAMES] = {"games", 32 << 20, 2000000},
     [UPLINK_TABLES] = {"tables", 256 << 10, 32768},
+    [UPLINK_ROUNDS] = {"free_rounds", 1 << 20, 65536},
 };
 
 struct access_token {
@@ -226,6 +227,7 @@ static bool build(const struct uplinks *all, const struct attempt *a, struct pro
         return false;
     }
     r->launch = request->launch;
+    r->order = request->order;
     r->page = request->page;
     r->cursor = request->cursor;
     r->merchant_id = request->endpoint->settings.merchant_id;
@@ -269,6 +271,8 @@ static int attempt(struct uplink *uplink, const struct attempt *a,
             .deadline_us = a->deadline_us,
             .response_max = calls[request->call].bytes_max,
             .cancel = &uplink->all->stopping,
+            .deletes = r.deletes,
+            .at_most_once = r.order != NULL && r.body.len > 0,
         };
         struct outbound_client *client = take_client(uplink);
 
@@ -385,7 +389,7 @@ int uplink_send(struct uplink *uplink, const struct uplink_request *request,
     const struct endpoint *e = request->endpoint;
     const struct launcher *launcher = e->dialect->launcher;
     provider_request_fn *const builders[UPLINK_CALLS] = {launcher->launch, launcher->list,
-                                                         launcher->tables};
+                                                         launcher->tables, request->build};
     const struct attempt a = {request, builders[request->call], e->key,
                               .deadline_us =
                                   time_steady_us() + UINT64_C(1000) * request->timeout_ms};

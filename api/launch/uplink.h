@@ -10,7 +10,7 @@
 #include "api/dialect/endpoints.h"
 #include "api/launch/response.h"
 
-enum uplink_call { UPLINK_LAUNCH, UPLINK_GAMES, UPLINK_TABLES, UPLINK_CALLS };
+enum uplink_call { UPLINK_LAUNCH, UPLINK_GAMES, UPLINK_TABLES, UPLINK_ROUNDS, UPLINK_CALLS };
 
 /* Borrows the keyring and `ca_file`, which is NULL for the system's authorities. */
 struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file,
@@ -38,7 +38,9 @@ struct uplink_request {
     const struct launch *launch;
     unsigned page;
     unsigned timeout_ms;
-    const char *cursor; /* of that page; see launcher.next_page */
+    const char *cursor;         /* of that page; see launcher.next_page */
+    provider_request_fn *build; /* these two: for UPLINK_ROUNDS */
+    const struct rounds_order *order;
 };
 
 /* Blocks. 0 with a parsed success, or -1 with a fault that is safe to log. The caller releases the

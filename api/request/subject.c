@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "statemachine/types/bonus/free_rounds.h"
+
 static void quote(struct problem *p, const char *field, struct slice value)
 {
     if (p->subject[0] == '\0' && long_id_valid(value)) {
@@ -34,7 +36,9 @@ static void explain_grant(struct problem *p, const struct command *c)
 {
     struct bonus_terms terms;
 
-    if (c->type != COMMAND_BONUS_GRANT || bonus_terms_decode(c->payload, &terms) != 0) {
+    if (c->type == COMMAND_FREE_ROUNDS) {
+        terms = free_rounds_terms_of(c).bonus;
+    } else if (c->type != COMMAND_BONUS_GRANT || bonus_terms_decode(c->payload, &terms) != 0) {
         return;
     }
     if (p->verdict == VERDICT_UNKNOWN_PROVIDER) {

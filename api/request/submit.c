@@ -124,21 +124,22 @@ static int run(struct exchange *x, struct command *c, struct ticket **held, stru
 static bool leaves_no_trace(enum command_type type)
 {
     return type == COMMAND_SESSION_OPEN || type == COMMAND_SESSION_CLOSE ||
-           type == COMMAND_SESSION_ROTATE || type == COMMAND_GRANT;
+           type == COMMAND_SESSION_ROTATE || type == COMMAND_GRANT || type == COMMAND_FREE_ROUNDS;
 }
 
 /* Puts a person's request into the audit log of the shard that will decide it. */
 static int record_request(struct exchange *x, const struct command *c)
 {
     const char *call = c->disabled ? "grant_cancel" : command_type_name(c->type);
-    struct slice what = c->type == COMMAND_GRANT ? c->id : c->name;
+    struct slice what = c->id.len > 0 ? c->id : c->name;
+    struct slice provider = c->provider.len > 0 ? c->provider : c->principal;
     char note[NOTE_MAX + 1];
     struct outcome outcome = {0};
     struct ticket *held;
 
     snprintf(note, sizeof note, "id=%.*s%s%.*s%s%.*s", (int)what.len, what.base,
              c->player.len > 0 ? " player=" : "", (int)c->player.len, c->player.base,
-             c->principal.len > 0 ? " provider=" : "", (int)c->principal.len, c->principal.base);
+             provider.len > 0 ? " provider=" : "", (int)provider.len, provider.base);
     for (char *at = note; *at != '\0'; at++) {
         if (!note_valid((struct slice){at, 1})) {
             *at = '?';

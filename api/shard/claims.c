@@ -159,10 +159,12 @@ static int resubmit(struct shard_call *call, unsigned *shard, struct ticket *t)
     return rc;
 }
 
-static bool has_id(const struct shard_call *call, const struct command *c)
+static bool has_id(const struct shard_call *call, const struct command *c,
+                   const struct claimed_id *claim)
 {
-    const struct query q = {QUERY_OWNER, c->principal, c->id, .name = c->gateway,
-                            .seq = c->type == COMMAND_GRANT ? OWNED_GRANT : OWNED_TRANSACTION};
+    bool is_grant = claim->kind == CLAIM_GRANT && c->type != COMMAND_APPROVE;
+    const struct query q = {QUERY_OWNER, is_grant ? claim->principal : c->principal, c->id,
+                            .name = c->gateway, .seq = is_grant ? OWNED_GRANT : OWNED_TRANSACTION};
     struct bytes match = {0};
     bool found = shard_query(call, SHARD_LOCAL, TICKET_QUERY, &q, &match) == 0 && match.len == 1 &&
                  match.base[0] >= MATCH_CONCLUSIVE;
@@ -197,13 +199,13 @@ bool claims_admit(const struct shard_call *call, const struct ticket *t)
     struct slice frame = first_frame(&t->in); /* a batch has no payments or grants */
     struct shard_call quiet = *call;
     struct problem ignored = {0};
+    struct claimed_id id;
     struct command c;
     struct fault fault;
 
     quiet.problem = &ignored;
-    return command_decode(frame.base, frame.len, &c, &fault) != 0 ||
-           !claim_of_command(&c, &(struct claimed_id){0}) || has_id(&quiet, &c) ||
-           !claims_may_exist(&quiet);
+    return command_decode(frame.base, frame.len, &c, &fault) != 0 || !claim_of_command(&c, &id) ||
+           has_id(&quiet, &c, &id) || !claims_may_exist(&quiet);
 }
 
 int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t)

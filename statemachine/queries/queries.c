@@ -334,6 +334,7 @@ static int ask_for_payload(struct machine *m, const struct query *q, struct answ
         return query_reconciliations(&m->state, q, &m->records, a, fault);
     case QUERY_BONUSES:
     case QUERY_WEIGHTS:
+    case QUERY_FREE_ROUNDS:
         return query_for_bonus(&m->state, q, &m->records, a, fault);
     case QUERY_SECRETS:
         return query_secrets(m, q, a, fault);

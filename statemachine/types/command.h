@@ -115,6 +115,9 @@ enum command_type {
     COMMAND_KEPT_DISMISS = 91,
     COMMAND_WEIGHTS_CREATE = 78, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_EXPIRE = 79,
+    COMMAND_FREE_ROUNDS = 82, /* level 4, these three: see bonus/free_rounds.h */
+    COMMAND_FREE_ROUNDS_STEP = 83,
+    COMMAND_FREE_ROUNDS_CANCEL = 84,
 };
 
 /* A bet is WIN_PLAIN or WIN_FREESPIN. */

@@ -1,5 +1,6 @@
 #include "statemachine/types/command_spec.h"
 
+#include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/bonus/weights.h"
 #include "statemachine/types/command_fields.h"
 #include "statemachine/types/dialect/kept.h"
@@ -261,6 +262,24 @@ static const struct command_spec specs[] = {
                                 .valid = weights_command_valid,
                                 .invalid = "the weights are malformed"},
     [COMMAND_BONUS_EXPIRE] = {.name = "bonus_expire", .level = 3, .needs = ALL},
+    [COMMAND_FREE_ROUNDS] = {.name = "free_rounds",
+                             .level = 4,
+                             .traffic = TRAFFIC_STAFF,
+                             .charge = CHARGE_LARGEST,
+                             .needs =
+                                 STAFF | MONEY | BIT(KEY_GAME) | BIT(KEY_AMOUNT) | BIT(KEY_PAYLOAD),
+                             .may_have = BIT(KEY_KEY) | BIT(KEY_REASON) | BIT(KEY_CLAIM_EPOCH),
+                             .valid = free_rounds_command_valid},
+    [COMMAND_FREE_ROUNDS_STEP] = {.name = "free_rounds_step",
+                                  .level = 4,
+                                  .needs = ALL | BIT(KEY_ID) | BIT(KEY_PLAYER) | BIT(KEY_PAYLOAD),
+                                  .valid = free_rounds_command_valid},
+    [COMMAND_FREE_ROUNDS_CANCEL] = {.name = "free_rounds_cancel",
+                                    .level = 4,
+                                    .needs = ALL | BIT(KEY_ID) | BIT(KEY_PLAYER) |
+                                             BIT(KEY_PAYLOAD) | BIT(KEY_BY),
+                                    .may_have = BIT(KEY_NOTE),
+                                    .valid = free_rounds_command_valid},
     [COMMAND_UNALLOCATED] = {.name = "unallocated",
                              .level = 2,
                              .traffic = TRAFFIC_EXTERNAL,

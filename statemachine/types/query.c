@@ -68,6 +68,7 @@ static const struct query_spec specs[] = {
     [QUERY_DISPUTE] = {.level = 3, .needs = PRINCIPAL | ID},
     [QUERY_BONUSES] = {.level = 3, .needs = PLAYER, .paging = PAGED_UNLESS_ID},
     [QUERY_WEIGHTS] = {.level = 3, .needs = NAME},
+    [QUERY_FREE_ROUNDS] = {.level = 4, .needs = PLAYER, .paging = PAGED_UNLESS_ID},
     [QUERY_SECRETS] = {.level = 3, .local = true},
     [QUERY_EVENTS] = {.level = 1, .paging = PAGED, .tail = TAIL_PAYLOAD},
     [QUERY_FEED] = {.level = 2, .paging = PAGED, .tail = TAIL_PAYLOAD, .local = true},

@@ -74,6 +74,7 @@ enum query_type {
     QUERY_DISPUTE = 61,
     QUERY_BONUSES = 54, /* level 3, these two: see types/bonus */
     QUERY_WEIGHTS = 55,
+    QUERY_FREE_ROUNDS = 56, /* level 4: see types/bonus/free_rounds.h */
 };
 
 /* Ask for the status beneath a closed account, or a self-exclusion. Release 0.2.0 ignores both. */

@@ -126,6 +126,8 @@ static const struct verdict_entry verdicts[] = {
      "The player has no bonus with this id. GET /v1/players/{player}/bonuses lists them."},
     {VERDICT_UNKNOWN_WEIGHTS, 404, "unknown_weights", "There are no such game weights.",
      "No set of weights has this id. Check it, or create the set with POST /v1/game-weights."},
+    {VERDICT_UNKNOWN_FREE_ROUNDS, 404, "unknown_free_rounds", "There are no such free rounds.",
+     "No free rounds have this id. GET /v1/players/{player}/free-rounds lists a player's."},
     {VERDICT_UNKNOWN_GRANT, 404, "unknown_grant", "There is no such grant of free spins.",
      "The provider has no grant with this id. Create it with POST /v1/grants before the payout."},
     {VERDICT_GRANT_CANCELLED, 409, "grant_cancelled", "The grant of free spins was cancelled.",

@@ -49,6 +49,9 @@ const ACCESS = {
     POST /v1/reconciliations/{id}/resolve
     POST /v1/bonuses
     POST /v1/players/{player}/bonuses/{id}/forfeit
+    POST /v1/free-rounds
+    POST /v1/free-rounds/{id}/retry
+    DELETE /v1/free-rounds/{id}
     POST /v1/grants
     DELETE /v1/grants/{id}
     POST /v1/unallocated/{id}/assign
@@ -77,6 +80,9 @@ const ACCESS = {
     GET /v1/players/{player}/bonuses
     GET /v1/players/{player}/bonuses/{id}
     GET /v1/game-weights
+    GET /v1/players/{player}/free-rounds
+    GET /v1/free-rounds/bets
+    GET /v1/free-rounds/{id}
     GET /v1/game-weights/{id}
     GET /v1/grants/{id}
     GET /v1/unallocated

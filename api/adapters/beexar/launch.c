@@ -1,6 +1,25 @@
 /* No token goes out: Beexar's callbacks could not return it. */
 #include "api/adapters/beexar/launch.h"
 
+void beexar_begin(struct provider_request *r, const char *call)
+{
+    provider_request_path(r, "/api/v1/softswiss/", NULL);
+    provider_request_path(r, call, NULL);
+    writer_open_map(&r->w);
+    writer_put_string(&r->w, "casino_id", r->id);
+}
+
+void beexar_sign(struct provider_request *r)
+{
+    char hex[HMAC_HEX_MAX];
+
+    writer_close_map(&r->w);
+    struct slice body = slice_of_bytes(&r->body);
+
+    provider_request_header(r, "Content-Type", slice_of("application/json"));
+    provider_request_header(r, "X-REQUEST-SIGN", dialect_key_hmac(r->key, &body, 1, hex));
+}
+
 static void write_account(const struct launch *l, struct writer *w)
 {
     writer_key(w, "account");
@@ -17,11 +36,8 @@ static void request_launch(struct provider_request *r)
     const struct launch *l = r->launch;
     struct slice deposit_url = l->demo ? slice_of("") : l->deposit_url;
     struct writer *w = &r->w;
-    char hex[HMAC_HEX_MAX];
 
-    provider_request_path(r, "/api/v1/softswiss/launcher/", l->demo ? "demo" : "real");
-    writer_open_map(w);
-    writer_put_string(w, "casino_id", r->id);
+    beexar_begin(r, l->demo ? "launcher/demo" : "launcher/real");
     writer_put_text(w, "game", l->game);
     writer_put_text(w, "locale", l->language);
     writer_put_given(w, "ip", l->ip);
@@ -38,11 +54,7 @@ static void request_launch(struct provider_request *r)
         writer_put_given(w, "deposit_url", deposit_url);
         writer_close_map(w);
     }
-    writer_close_map(w);
-    struct slice body = slice_of_bytes(&r->body);
-
-    provider_request_header(r, "Content-Type", slice_of("application/json"));
-    provider_request_header(r, "X-REQUEST-SIGN", dialect_key_hmac(r->key, &body, 1, hex));
+    beexar_sign(r);
 }
 
 static void request_list(struct provider_request *r)
@@ -89,5 +101,6 @@ const struct launcher beexar_launcher = {
     .url_member = "launch_url",
     .list = request_list,
     .read_games = read_games,
+    .issuer = &beexar_issuer,
     .error_code = error_code,
 };

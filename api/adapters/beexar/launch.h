@@ -2,8 +2,13 @@
 #ifndef FLORIN_BEEXAR_LAUNCH_H
 #define FLORIN_BEEXAR_LAUNCH_H
 
-#include "api/dialect/launcher.h"
+#include "api/dialect/issuer.h"
 
 extern const struct launcher beexar_launcher;
+extern const struct issuer beexar_issuer;
+
+/* Opens the body of a request, and closes and signs it. */
+void beexar_begin(struct provider_request *r, const char *call);
+void beexar_sign(struct provider_request *r);
 
 #endif

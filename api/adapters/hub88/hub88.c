@@ -4,7 +4,6 @@
 #include "api/codec/time.h"
 #include "api/dialect/dialect.h"
 
-enum { HUB88_SCALE = 5 }; /* amounts count 1/100,000 of the currency */
 enum { OPTION_DEBIT_FREE_BETS };
 
 static bool authenticate(struct call *call, const struct dialect_key *key)
@@ -85,6 +84,14 @@ static void parse_bet(struct call *call, const struct value *body)
     call_step(call, bet);
 }
 
+/* Florin's own reference matches even if the response that had the reward's id was lost. */
+static struct slice spins_of(const struct value *body)
+{
+    struct slice own = value_text(value_get(value_get(body, "meta"), "operator_reference"));
+
+    return is_rounds_reference(own) ? own : value_text(value_get(body, "reward_uuid"));
+}
+
 static void parse_win(struct call *call, const struct value *body)
 {
     struct play_step win = read_transaction(call, body, COMMAND_WIN);
@@ -106,7 +113,7 @@ static void parse_win(struct call *call, const struct value *body)
         }
         win.target = linked ? win.target : slice_of("");
     }
-    call_spins(call, value_text(value_get(body, "reward_uuid")));
+    call_spins(call, spins_of(body));
     call_step(call, win);
 }
 

@@ -1,6 +1,6 @@
 #include "api/adapters/hub88/launch.h"
 
-static void begin(struct provider_request *r, const char *path)
+void hub88_begin(struct provider_request *r, const char *path)
 {
     uint64_t operator_id = 0;
 
@@ -10,7 +10,7 @@ static void begin(struct provider_request *r, const char *path)
     writer_put_u64(&r->w, "operator_id", operator_id);
 }
 
-static void sign(struct provider_request *r)
+void hub88_sign(struct provider_request *r)
 {
     char base64[RSA_BASE64_MAX];
 
@@ -25,7 +25,7 @@ static void request_launch(struct provider_request *r)
     const struct launch *l = r->launch;
     struct writer *w = &r->w;
 
-    begin(r, "/operator/generic/v2/game/url");
+    hub88_begin(r, "/operator/generic/v2/game/url");
     writer_put_given(w, "user", l->player);
     writer_put_given(w, "token", l->token);
     writer_put_text(w, "currency", l->demo ? slice_of("XXX") : l->currency);
@@ -36,13 +36,13 @@ static void request_launch(struct provider_request *r)
     writer_put_text(w, "ip", l->ip);
     writer_put_given(w, "lobby_url", l->return_url);
     writer_put_given(w, "deposit_url", l->deposit_url);
-    sign(r);
+    hub88_sign(r);
 }
 
 static void request_list(struct provider_request *r)
 {
-    begin(r, "/operator/generic/v2/game/list");
-    sign(r);
+    hub88_begin(r, "/operator/generic/v2/game/list");
+    hub88_sign(r);
 }
 
 static void read_game(const struct value *item, struct game_list *games)
@@ -98,5 +98,6 @@ const struct launcher hub88_launcher = {
     .url_member = "url",
     .list = request_list,
     .read_games = read_games,
+    .issuer = &hub88_issuer,
     .error_code = error_code,
 };

@@ -2,8 +2,15 @@
 #ifndef FLORIN_HUB88_LAUNCH_H
 #define FLORIN_HUB88_LAUNCH_H
 
-#include "api/dialect/launcher.h"
+#include "api/dialect/issuer.h"
 
 extern const struct launcher hub88_launcher;
+extern const struct issuer hub88_issuer;
+
+enum { HUB88_SCALE = 5 }; /* of its amounts, in every currency */
+
+/* Opens the body of a request, and closes and signs it. */
+void hub88_begin(struct provider_request *r, const char *path);
+void hub88_sign(struct provider_request *r);
 
 #endif

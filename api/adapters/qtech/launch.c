@@ -173,5 +173,6 @@ const struct launcher qtech_launcher = {
     .list = request_list,
     .read_games = read_games,
     .next_page = next_page,
+    .issuer = &qtech_issuer,
     .error_code = error_code,
 };

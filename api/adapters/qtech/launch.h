@@ -2,9 +2,10 @@
 #ifndef FLORIN_QTECH_LAUNCH_H
 #define FLORIN_QTECH_LAUNCH_H
 
-#include "api/dialect/launcher.h"
+#include "api/dialect/issuer.h"
 
 extern const struct launcher qtech_launcher;
+extern const struct issuer qtech_issuer;
 
 /* True for the cryptocurrencies that QTech accepts as a wallet's currency. */
 bool qtech_is_virtual(struct slice currency);

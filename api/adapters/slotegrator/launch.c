@@ -6,8 +6,7 @@
 #include "api/codec/time.h"
 #include "api/codec/urlencoded.h"
 
-/* Leaves out a field without a value. */
-static void add(struct bytes *form, const char *name, struct slice value)
+void slotegrator_add(struct bytes *form, const char *name, struct slice value)
 {
     if (value.len == 0) {
         return;
@@ -22,7 +21,7 @@ static void add(struct bytes *form, const char *name, struct slice value)
 
 /* The signed text is the headers and the form, sorted by name (see signature.c). The headers sort
  * before every lower-case name, so callers add their fields in alphabetical order. */
-static void sign(struct provider_request *r, const struct bytes *form)
+void slotegrator_sign(struct provider_request *r, const struct bytes *form)
 {
     static const char *const names[] = {"X-Merchant-Id", "X-Nonce", "X-Timestamp"};
     char now_s[24], hex[HMAC_HEX_MAX];
@@ -33,7 +32,7 @@ static void sign(struct provider_request *r, const struct bytes *form)
 
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         provider_request_header(r, names[i], values[i]);
-        add(&headers, names[i], values[i]);
+        slotegrator_add(&headers, names[i], values[i]);
     }
     const struct slice parts[] = {slice_of_bytes(&headers), slice_of("&"), slice_of_bytes(form)};
 
@@ -41,13 +40,12 @@ static void sign(struct provider_request *r, const struct bytes *form)
     bytes_release(&headers);
 }
 
-/* Releases the query. */
-static void sign_get(struct provider_request *r, const char *path, struct bytes *query)
+void slotegrator_get(struct provider_request *r, const char *path, struct bytes *query)
 {
     provider_request_path(r, path, NULL);
     bytes_append_u8(&r->url, '?');
     bytes_append(&r->url, query->base, query->len);
-    sign(r, query);
+    slotegrator_sign(r, query);
     bytes_release(query);
 }
 
@@ -57,18 +55,18 @@ static void request_launch(struct provider_request *r)
     struct bytes *form = &r->body;
 
     provider_request_path(r, l->demo ? "/games/init-demo" : "/games/init", NULL);
-    add(form, "currency", l->demo ? slice_of("") : l->currency);
-    add(form, "device", slice_of(l->mobile ? "mobile" : "desktop"));
-    add(form, "game_uuid", l->game);
-    add(form, "language", l->language);
+    slotegrator_add(form, "currency", l->demo ? slice_of("") : l->currency);
+    slotegrator_add(form, "device", slice_of(l->mobile ? "mobile" : "desktop"));
+    slotegrator_add(form, "game_uuid", l->game);
+    slotegrator_add(form, "language", l->language);
     if (!l->demo) {
-        add(form, "lobby_data", l->table);
-        add(form, "player_id", l->player);
-        add(form, "player_name", l->nickname.len > 0 ? l->nickname : l->player);
+        slotegrator_add(form, "lobby_data", l->table);
+        slotegrator_add(form, "player_id", l->player);
+        slotegrator_add(form, "player_name", l->nickname.len > 0 ? l->nickname : l->player);
     }
-    add(form, "return_url", l->return_url);
-    add(form, "session_id", l->token);
-    sign(r, form);
+    slotegrator_add(form, "return_url", l->return_url);
+    slotegrator_add(form, "session_id", l->token);
+    slotegrator_sign(r, form);
 }
 
 static void request_list(struct provider_request *r)
@@ -77,8 +75,8 @@ static void request_list(struct provider_request *r)
     char page[16];
 
     snprintf(page, sizeof page, "%u", r->page);
-    add(&query, "page", slice_of(page));
-    sign_get(r, "/games", &query);
+    slotegrator_add(&query, "page", slice_of(page));
+    slotegrator_get(r, "/games", &query);
 }
 
 static int read_games(const struct value *response, struct game_list *games)
@@ -109,9 +107,9 @@ static void request_tables(struct provider_request *r)
 {
     struct bytes query = {0};
 
-    add(&query, "currency", r->launch->currency);
-    add(&query, "game_uuid", r->launch->game);
-    sign_get(r, "/games/lobby", &query);
+    slotegrator_add(&query, "currency", r->launch->currency);
+    slotegrator_add(&query, "game_uuid", r->launch->game);
+    slotegrator_get(r, "/games/lobby", &query);
 }
 
 static void write_table(const struct value *table, struct writer *w)
@@ -160,5 +158,6 @@ const struct launcher slotegrator_launcher = {
     .read_games = read_games,
     .tables = request_tables,
     .write_tables = write_tables,
+    .issuer = &slotegrator_issuer,
     .error_code = error_code,
 };

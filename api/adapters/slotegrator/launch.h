@@ -2,8 +2,15 @@
 #ifndef FLORIN_SLOTEGRATOR_LAUNCH_H
 #define FLORIN_SLOTEGRATOR_LAUNCH_H
 
-#include "api/dialect/launcher.h"
+#include "api/dialect/issuer.h"
 
 extern const struct launcher slotegrator_launcher;
+extern const struct issuer slotegrator_issuer;
+
+/* Appends a field, unless it is empty. Fields must come in alphabetical order. */
+void slotegrator_add(struct bytes *form, const char *name, struct slice value);
+void slotegrator_sign(struct provider_request *r, const struct bytes *form);
+/* Makes a signed GET, and releases the query. */
+void slotegrator_get(struct provider_request *r, const char *path, struct bytes *query);
 
 #endif

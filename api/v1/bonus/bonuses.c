@@ -33,10 +33,10 @@ static const struct value *given(const struct value *object, const char *name)
 }
 
 /* Sets *is_other unless the field is absent or has its default. */
-static int read_choice(struct exchange *x, const char *name, const char *by_default,
-                       const char *other, bool *is_other)
+static int read_choice(struct exchange *x, const struct value *object, const char *name,
+                       const char *by_default, const char *other, bool *is_other)
 {
-    const struct value *value = given(x->tree.root, name);
+    const struct value *value = given(object, name);
 
     *is_other = slice_is(value_text(value), other);
     return value == NULL || *is_other || slice_is(value_text(value), by_default)
@@ -45,10 +45,10 @@ static int read_choice(struct exchange *x, const char *name, const char *by_defa
                              by_default, other);
 }
 
-static int read_number(struct exchange *x, const char *name, uint32_t least, uint32_t most,
-                       uint32_t *number)
+int bonus_read_number(struct exchange *x, const struct value *object, const char *name,
+                      uint32_t least, uint32_t most, uint32_t *number)
 {
-    const struct value *value = given(x->tree.root, name);
+    const struct value *value = given(object, name);
 
     if (!value_is(value, VALUE_INTEGER) || value->integer < least || value->integer > most) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
@@ -93,13 +93,14 @@ static int read_free_spins(struct exchange *x, struct grant_request *g)
     return read_foreign_id(x, spins, "reference", g->spins_reference, &g->terms.spins_reference);
 }
 
-static int read_deposit(struct exchange *x, struct grant_request *g)
+static int read_deposit(struct exchange *x, const struct value *object, struct bonus_terms *t,
+                        char storage[static ID_MAX + 1])
 {
     static const struct field fields[] = {
         {"gateway", FIELD_ID, offsetof(struct bonus_terms, deposit_gateway), true},
         {"id", FIELD_SKIP, .required = true},
     };
-    const struct value *deposit = given(x->tree.root, "deposit");
+    const struct value *deposit = given(object, "deposit");
 
     if (deposit == NULL) {
         return 0;
@@ -108,10 +109,59 @@ static int read_deposit(struct exchange *x, struct grant_request *g)
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "deposit: expected an object with gateway and id");
     }
-    if (fields_read(deposit, fields, COUNT(fields), &g->terms, &x->problem) != 0) {
+    if (fields_read(deposit, fields, COUNT(fields), t, &x->problem) != 0) {
         return -1;
     }
-    return read_foreign_id(x, deposit, "id", g->deposit_id, &g->terms.deposit_id);
+    return read_foreign_id(x, deposit, "id", storage, &t->deposit_id);
+}
+
+/* Reads the terms that no field kind covers. An absent expires_s keeps a default in *t. */
+static int read_terms(struct exchange *x, const struct value *object, struct bonus_terms *t,
+                      char deposit[static ID_MAX + 1])
+{
+    bool has_default = t->expires_s != 0 && given(object, "expires_s") == NULL;
+    uint32_t wagering = 0;
+
+    if (bonus_read_number(x, object, "wagering", 0, WAGERING_MAX, &wagering) != 0 ||
+        (!has_default &&
+         bonus_read_number(x, object, "expires_s", 1, BONUS_EXPIRES_S_MAX, &t->expires_s) != 0) ||
+        read_choice(x, object, "spend", "cash_first", "bonus_first", &t->bonus_first) != 0 ||
+        read_choice(x, object, "counts", "bonus", "all", &t->counts_all) != 0 ||
+        read_choice(x, object, "on_withdrawal", "forfeit", "keep", &t->keeps_on_withdrawal) != 0) {
+        return -1;
+    }
+    t->wagering = (uint8_t)wagering;
+    return read_deposit(x, object, t, deposit);
+}
+
+int bonus_read_spins_terms(struct exchange *x, const struct value *object, struct bonus_terms *t,
+                           char deposit[static ID_MAX + 1])
+{
+    static const struct field fields[] = {
+        {"max_conversion", FIELD_AMOUNT, offsetof(struct bonus_terms, max_conversion), true},
+        {"max_bet", FIELD_AMOUNT, offsetof(struct bonus_terms, max_bet), false},
+        {"weights", FIELD_ID, offsetof(struct bonus_terms, weights), false},
+        {"campaign", FIELD_ID, offsetof(struct bonus_terms, campaign), false},
+        {"wagering", FIELD_SKIP, .required = true},
+        {"expires_s", FIELD_SKIP, .required = false},
+        {"spend", FIELD_SKIP, .required = false},
+        {"counts", FIELD_SKIP, .required = false},
+        {"on_withdrawal", FIELD_SKIP, .required = false},
+        {"deposit", FIELD_SKIP, .required = false},
+    };
+
+    if (!value_is(object, VALUE_MAP)) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "bonus: expected an object with wagering and max_conversion");
+    }
+    if (fields_read(object, fields, COUNT(fields), t, &x->problem) != 0 ||
+        read_terms(x, object, t, deposit) != 0) {
+        return -1;
+    }
+    return t->wagering > 0
+               ? 0
+               : problem_set(&x->problem, PROBLEM_MALFORMED,
+                             "wagering: must be above 0. For wins in cash, leave out the bonus.");
 }
 
 static int read_grant(struct exchange *x, struct grant_request *g)
@@ -137,18 +187,11 @@ static int read_grant(struct exchange *x, struct grant_request *g)
         {"deposit", FIELD_SKIP, .required = false},
     };
     struct bonus_terms *t = &g->terms;
-    uint32_t wagering = 0;
 
     if (fields_read(x->tree.root, fields, COUNT(fields), g, &x->problem) != 0 ||
-        read_number(x, "wagering", 0, WAGERING_MAX, &wagering) != 0 ||
-        read_number(x, "expires_s", 1, BONUS_EXPIRES_S_MAX, &t->expires_s) != 0 ||
-        read_choice(x, "spend", "cash_first", "bonus_first", &t->bonus_first) != 0 ||
-        read_choice(x, "counts", "bonus", "all", &t->counts_all) != 0 ||
-        read_choice(x, "on_withdrawal", "forfeit", "keep", &t->keeps_on_withdrawal) != 0 ||
-        read_free_spins(x, g) != 0 || read_deposit(x, g) != 0) {
+        read_terms(x, x->tree.root, t, g->deposit_id) != 0 || read_free_spins(x, g) != 0) {
         return -1;
     }
-    t->wagering = (uint8_t)wagering;
     if (g->command.amount.digits == 0 && t->spins_provider.len == 0) {
         return problem_set(&x->problem, PROBLEM_BAD_AMOUNT,
                            "amount: must be above zero, unless the bonus has free_spins");

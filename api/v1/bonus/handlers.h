@@ -12,4 +12,11 @@ int handle_bonus_list(struct exchange *x);
 int handle_weights_create(struct exchange *x);
 int handle_weights(struct exchange *x);
 
+/* For free rounds. Both return 0, or -1 with x->problem. The second fills *t from `object`, keeps
+ * its spins and its default expires_s, and may point it at `deposit`. */
+int bonus_read_number(struct exchange *x, const struct value *object, const char *name,
+                      uint32_t least, uint32_t most, uint32_t *number);
+int bonus_read_spins_terms(struct exchange *x, const struct value *object, struct bonus_terms *t,
+                           char deposit[static ID_MAX + 1]);
+
 #endif

@@ -44,9 +44,9 @@ static void put_terms(struct writer *w, const struct bonus_terms *t)
     }
 }
 
-void render_bonus_terms(struct writer *w, const struct bonus_terms *terms)
+void render_bonus_terms(struct writer *w, const char *key, const struct bonus_terms *terms)
 {
-    writer_key(w, "terms");
+    writer_key(w, key);
     writer_open_map(w);
     put_terms(w, terms);
     writer_close_map(w);
@@ -80,7 +80,7 @@ void render_bonus_details(struct writer *w, const struct record *r)
         writer_put_string(w, "bonus_exception", bonus_exception_name(e->exception));
     }
     if (r->type == COMMAND_BONUS_GRANT) {
-        render_bonus_terms(w, &r->terms);
+        render_bonus_terms(w, "terms", &r->terms);
     }
 }
 

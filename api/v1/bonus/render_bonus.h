@@ -14,7 +14,7 @@ void render_bonus_part(struct writer *w, const struct record *r);
 void render_bonus_details(struct writer *w, const struct record *r);
 
 /* `terms`, as a map. */
-void render_bonus_terms(struct writer *w, const struct bonus_terms *terms);
+void render_bonus_terms(struct writer *w, const char *key, const struct bonus_terms *terms);
 
 void render_bonus(struct writer *w, const struct bonus *b);
 

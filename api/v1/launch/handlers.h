@@ -8,4 +8,16 @@ int handle_launch(struct exchange *x);
 int handle_game_list(struct exchange *x);
 int handle_table_list(struct exchange *x);
 
+int handle_free_rounds_grant(struct exchange *x);
+int handle_free_rounds(struct exchange *x);
+int handle_free_rounds_retry(struct exchange *x);
+int handle_free_rounds_cancel(struct exchange *x);
+int handle_free_rounds_list(struct exchange *x);
+int handle_free_rounds_bets(struct exchange *x);
+
+/* For approvals of COMMAND_FREE_ROUNDS. The first writes its terms into an open map. The second
+ * tries to issue them; if that fails, their status says so and the approval stands. */
+void free_rounds_put_operation(struct writer *w, const struct command *c);
+void free_rounds_after_approval(struct exchange *x, const struct command *c);
+
 #endif

@@ -7,6 +7,7 @@
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/bonus/render_bonus.h"
+#include "api/v1/launch/handlers.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/repeats.h"
 #include "statemachine/base/split.h"
@@ -45,7 +46,10 @@ static void write_operation(struct exchange *x, const struct command *c,
     if (c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0) {
         writer_put_text(w, "currency", c->currency);
         render_put_money(w, "bonus_amount", c->amount.digits, c->amount.after_point);
-        render_bonus_terms(w, &terms);
+        render_bonus_terms(w, "terms", &terms);
+    }
+    if (c->type == COMMAND_FREE_ROUNDS) {
+        free_rounds_put_operation(w, c);
     }
     writer_put_given(w, "category", c->category);
     writer_put_given(w, "reason", c->reason);
@@ -273,6 +277,9 @@ static int decide(struct exchange *x, enum command_type type)
                 (type == COMMAND_REJECT || prepare_operation(x, &d, &c) == 0) &&
                 commands_run(x, &c, &held, &outcome) == 0;
 
+    if (done && type == COMMAND_APPROVE && d.operation.type == COMMAND_FREE_ROUNDS) {
+        free_rounds_after_approval(x, &d.operation);
+    }
     ticket_release(read);
     if (!done) {
         return -1;

@@ -11,6 +11,7 @@
     X(ctl_money_commands)                                                                          \
     X(ctl_back_office_commands)                                                                    \
     X(ctl_bonus_commands)                                                                          \
+    X(ctl_free_rounds_commands)                                                                    \
     X(ctl_game_weight_commands)                                                                    \
     X(ctl_approval_commands)                                                                       \
     X(ctl_lookup_commands)                                                                         \

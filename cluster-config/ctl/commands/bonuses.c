@@ -1,12 +1,10 @@
 /* Grants, lists and forfeits bonuses. */
 #include "cluster-config/ctl/client/pager.h"
-#include "cluster-config/ctl/commands/money.h"
+#include "cluster-config/ctl/commands/bonus.h"
 #include "statemachine/types/bonus/bonus.h"
 
-enum { DAY_S = 86400 };
-
-static int read_number(const struct ctl *ctl, const char *option, uint64_t least, uint64_t most,
-                       uint64_t *number)
+int ctl_required_number(const struct ctl *ctl, const char *option, uint64_t least, uint64_t most,
+                        uint64_t *number)
 {
     const char *text = ctl_option(ctl, option);
 
@@ -18,7 +16,7 @@ static int read_number(const struct ctl *ctl, const char *option, uint64_t least
     return CTL_OK;
 }
 
-static int put_terms(const struct ctl *ctl, json_t *body)
+int ctl_put_bonus_terms(const struct ctl *ctl, json_t *body)
 {
     static const char *const texts[][2] = {
         {"spend", "spend"},
@@ -29,15 +27,37 @@ static int put_terms(const struct ctl *ctl, json_t *body)
         {"weights", "weights"},
         {"campaign", "campaign"},
     };
+    const char *deposit = ctl_option(ctl, "deposit");
+    const char *slash = deposit == NULL ? NULL : strchr(deposit, '/');
+
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        const char *value = ctl_option(ctl, texts[i][0]);
+
+        if (value != NULL && json_object_set_new(body, texts[i][1], json_string(value)) != 0) {
+            return ctl_fail(CTL_USAGE, "--%s is not UTF-8", texts[i][0]);
+        }
+    }
+    if (deposit != NULL &&
+        (slash == NULL ||
+         json_object_set_new(body, "deposit",
+                             json_pack("{ss% ss}", "gateway", deposit, (size_t)(slash - deposit),
+                                       "id", slash + 1)) != 0)) {
+        return ctl_fail(CTL_USAGE, "--deposit %s: expected GATEWAY/ID", deposit);
+    }
+    return CTL_OK;
+}
+
+static int put_terms(const struct ctl *ctl, json_t *body)
+{
     const char *spins = ctl_option(ctl, "free-spins");
     uint64_t wagering = 0, days = 0;
 
     if (ctl_flag(ctl, "days") == ctl_flag(ctl, "expires-s")) {
         return ctl_fail(CTL_USAGE, "give either --days or --expires-s");
     }
-    if (read_number(ctl, "wagering", 0, WAGERING_MAX, &wagering) != CTL_OK ||
+    if (ctl_required_number(ctl, "wagering", 0, WAGERING_MAX, &wagering) != CTL_OK ||
         (ctl_flag(ctl, "days") &&
-         read_number(ctl, "days", 1, BONUS_EXPIRES_S_MAX / DAY_S, &days) != CTL_OK)) {
+         ctl_required_number(ctl, "days", 1, BONUS_EXPIRES_S_MAX / DAY_S, &days) != CTL_OK)) {
         return CTL_USAGE;
     }
     json_object_set_new(body, "wagering", json_integer((json_int_t)wagering));
@@ -47,34 +67,18 @@ static int put_terms(const struct ctl *ctl, json_t *body)
     if (spins != NULL) {
         json_object_set_new(body, "free_spins", ctl_parse_game(slice_of(spins)));
     }
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        const char *value = ctl_option(ctl, texts[i][0]);
-
-        if (value != NULL && json_object_set_new(body, texts[i][1], json_string(value)) != 0) {
-            return ctl_fail(CTL_USAGE, "--%s is not UTF-8", texts[i][0]);
-        }
-    }
     return spins != NULL && json_object_get(body, "free_spins") == NULL
                ? ctl_fail(CTL_USAGE, "--free-spins is not UTF-8")
-               : CTL_OK;
+               : ctl_put_bonus_terms(ctl, body);
 }
 
-/* What ties the bonus to a provider's free spins, or to a deposit. */
-static int put_links(const struct ctl *ctl, json_t *body)
+static int put_reference(const struct ctl *ctl, json_t *body)
 {
-    const char *reference = ctl_option(ctl, "spins"), *deposit = ctl_option(ctl, "deposit");
-    const char *slash = deposit == NULL ? NULL : strchr(deposit, '/');
+    const char *reference = ctl_option(ctl, "spins");
 
     if (reference != NULL && json_object_set_new(json_object_get(body, "free_spins"), "reference",
                                                  json_string(reference)) != 0) {
         return ctl_fail(CTL_USAGE, "--spins must be UTF-8, and needs --free-spins");
-    }
-    if (deposit != NULL &&
-        (slash == NULL ||
-         json_object_set_new(body, "deposit",
-                             json_pack("{ss% ss}", "gateway", deposit, (size_t)(slash - deposit),
-                                       "id", slash + 1)) != 0)) {
-        return ctl_fail(CTL_USAGE, "--deposit %s: expected GATEWAY/ID", deposit);
     }
     return CTL_OK;
 }
@@ -88,7 +92,7 @@ static int grant(struct ctl *ctl, char **args, int n_args)
     if (body == NULL) {
         return ctl_fail(CTL_USAGE, "an argument is not UTF-8");
     }
-    if (put_terms(ctl, body) != CTL_OK || put_links(ctl, body) != CTL_OK) {
+    if (put_terms(ctl, body) != CTL_OK || put_reference(ctl, body) != CTL_OK) {
         json_decref(body);
         return CTL_USAGE;
     }

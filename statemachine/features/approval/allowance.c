@@ -8,6 +8,7 @@
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/features/approval/state_approval.h"
 #include "statemachine/state/state_shard.h"
+#include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/texts.h"
 
@@ -77,6 +78,11 @@ static unsigned payload_differences(const struct command *a, const struct comman
 {
     struct bonus_terms ours, theirs;
 
+    if (a->type == COMMAND_FREE_ROUNDS) {
+        const struct free_rounds_terms terms[] = {free_rounds_terms_of(a), free_rounds_terms_of(b)};
+
+        return free_rounds_terms_equal(&terms[0], &terms[1]) ? 0 : CONFLICT_TERMS;
+    }
     if (a->type != COMMAND_BONUS_GRANT) {
         return slice_equal(a->payload, b->payload) ? 0 : CONFLICT_TYPE;
     }

@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "statemachine/state/state_kept.h"
+#include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/command_spec.h"
 
 static void add_player(struct charge *charge, struct slice player)
@@ -141,6 +142,24 @@ static bool count_dismissal(struct state *s, const struct command *c, struct cha
     return true;
 }
 
+/* New free rounds commit to their stakes, and may book nothing. Returns whether c has made some. */
+static bool count_free_rounds(struct state *s, const struct command *c, const struct decision *d,
+                              struct charge *charge)
+{
+    struct record r = {.currency = c->currency};
+    struct currency *currency;
+
+    if (c->type != COMMAND_FREE_ROUNDS || d->verdict != VERDICT_APPLIED || d->repeats) {
+        return false;
+    }
+    NEED(state_currency, s, c->currency, &currency);
+    r.scale = currency->scale;
+    decimal_to_minor(c->amount, r.scale, &r.requested_minor);
+    r.requested_minor *= free_rounds_terms_of(c).rounds; /* the rule has checked both */
+    add_amount(charge, CHARGE_LARGEST, &r);
+    return true;
+}
+
 void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct rehearsal *r)
 {
     const enum charge_kind kind = command_spec(c->type)->charge;
@@ -151,19 +170,20 @@ void rehearse(rule_fn *execute, struct state *s, const struct command *c, struct
 
     *r = (struct rehearsal){0};
     add_player(&r->charge, c->player);
-    bool dismisses = count_dismissal(s, c, &r->charge);
+    bool commits = count_dismissal(s, c, &r->charge);
 
     s->expected = NULL; /* a rule uses up the keys that were made ahead */
     draft_begin(s, &draft);
     execute(s, c, &d);
     measure_records(s, kind, draft.seq + 1, &r->charge);
+    commits |= count_free_rounds(s, c, &d, &r->charge);
     bool succeeds = verdict_is_success(d.verdict);
 
     r->verdict = d.verdict;
     r->charge.unbounded |= kind == CHARGE_UNBOUNDED && succeeds && !d.repeats;
     r->has_outcome =
         d.verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
-        (s->seq == draft.seq && !dismisses && !r->charge.unbounded && (succeeds || d.repeats));
+        (s->seq == draft.seq && !commits && !r->charge.unbounded && (succeeds || d.repeats));
     draft_drop(s, &draft);
     s->reopening = reopening;
     s->actions = actions;

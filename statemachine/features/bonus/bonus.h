@@ -9,6 +9,8 @@
 rule_fn rules_bonus_grant;
 rule_fn rules_bonus_end;
 rule_fn rules_weights_create;
+rule_fn rules_free_rounds;
+rule_fn rules_free_rounds_step;
 
 /* Takes up to EXPIRIES_PER_ENTRY due items off the queue, and books those that are still active. */
 void bonus_expire_due(struct state *s);
@@ -20,8 +22,8 @@ uint64_t bonus_leg_of_round(const struct money *m, const struct round *round);
  * settle, or if the two belong to different bonuses. */
 bool bonus_may_follow(struct money *m, uint64_t settle_seq);
 
-/* QUERY_BONUSES and QUERY_WEIGHTS. The payload is appended to `out`. 0, or -1 if the replica is
- * broken. */
+/* QUERY_BONUSES, QUERY_WEIGHTS and QUERY_FREE_ROUNDS. The payload is appended to `out`. 0, or -1 if
+ * the replica is broken. */
 int query_for_bonus(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
                     struct fault *fault);
 

@@ -1,4 +1,4 @@
-/* QUERY_BONUSES and QUERY_WEIGHTS (types/bonus). */
+/* QUERY_BONUSES, QUERY_WEIGHTS and QUERY_FREE_ROUNDS (types/bonus). */
 #include "statemachine/features/bonus/bonus.h"
 
 enum { BONUSES_SCANNED_MAX = 2000 }; /* for one page */
@@ -107,9 +107,38 @@ static int query_weights(struct state *s, const struct query *q, struct answer *
     return rc < 0 ? -1 : 0;
 }
 
+static int query_free_rounds(struct state *s, const struct query *q, struct bytes *out,
+                             struct answer *a, struct fault *fault)
+{
+    struct free_rounds f = {.previous = q->id.len > 0 ? q->id : q->name};
+    const uint32_t limit = q->id.len > 0 ? 1 : q->limit;
+    int rc = state_player(s, q->player, &(struct player){0}, fault);
+
+    if (rc < 1) {
+        a->verdict = VERDICT_UNKNOWN_PLAYER;
+        return rc;
+    }
+    if (f.previous.len == 0 && state_newest_free_rounds(s, q->player, &f.previous, fault) < 0) {
+        return -1;
+    }
+    for (uint32_t n = 0; n < limit && f.previous.len > 0; n++) {
+        rc = state_free_rounds(s, f.previous, &f, fault);
+        if (rc < 1 || !slice_equal(f.player, q->player)) {
+            a->verdict = VERDICT_UNKNOWN_FREE_ROUNDS;
+            return rc < 0 ? -1 : 0;
+        }
+        free_rounds_append(out, &f);
+    }
+    a->payload = slice_of_bytes(out);
+    return 0;
+}
+
 int query_for_bonus(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
                     struct fault *fault)
 {
+    if (q->type == QUERY_FREE_ROUNDS) {
+        return query_free_rounds(s, q, out, a, fault);
+    }
     return q->type == QUERY_BONUSES ? query_bonuses(s, q, out, a, fault)
                                     : query_weights(s, q, a, fault);
 }

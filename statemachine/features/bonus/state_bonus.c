@@ -224,6 +224,14 @@ int state_find_spins(const struct state *s, struct slice player, struct slice pr
                : get_number(s, spins_key(player, provider, reference, key), seq, fault);
 }
 
+void state_put_spins(struct state *s, struct slice player, struct slice provider,
+                     struct slice reference, uint64_t seq)
+{
+    char key[STORE_KEY_MAX];
+
+    put_number(s, spins_key(player, provider, reference, key), seq);
+}
+
 int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
                         struct fault *fault)
 {
@@ -246,12 +254,60 @@ int state_add_bonus(struct state *s, const struct bonus *b, struct fault *fault)
     put_number(s, name_key(b->player, b->id, key), b->seq);
     put_number(s, name_key(b->player, slice_of(""), key), b->seq);
     if (b->terms.spins_reference.len > 0) {
-        put_number(s, spins_key(b->player, b->terms.spins_provider, b->terms.spins_reference, key),
-                   b->seq);
+        state_put_spins(s, b->player, b->terms.spins_provider, b->terms.spins_reference, b->seq);
     }
     return b->state == BONUS_ACTIVE
                ? push_expiry(s, (struct expiry){b->expires_at_ms, b->seq}, fault)
                : 0;
+}
+
+/* ---- Free rounds ---- */
+
+static struct slice text_key(char kind, struct slice text, char out[static STORE_KEY_MAX])
+{
+    out[0] = kind;
+    return (struct slice){out, put_key_text(out, 1, text)};
+}
+
+int state_free_rounds(const struct state *s, struct slice id, struct free_rounds *f,
+                      struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct cursor in;
+    int rc = get(s, text_key('f', id, key), &in, fault);
+
+    *f = free_rounds_take(&in);
+    return finish(rc, &in, "free rounds", fault);
+}
+
+int state_newest_free_rounds(const struct state *s, struct slice player, struct slice *id,
+                             struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+    struct cursor in;
+    int rc = get(s, text_key('g', player, key), &in, fault);
+
+    *id = (struct slice){(const char *)in.at, in.left};
+    return rc;
+}
+
+void state_put_free_rounds(struct state *s, const struct free_rounds *f)
+{
+    char key[STORE_KEY_MAX];
+
+    bytes_clear(&s->value);
+    free_rounds_append(&s->value, f);
+    state_put(s, TABLE_BONUS, text_key('f', f->id, key));
+}
+
+void state_add_free_rounds(struct state *s, const struct free_rounds *f)
+{
+    char key[STORE_KEY_MAX];
+
+    state_put_free_rounds(s, f);
+    bytes_clear(&s->value);
+    bytes_append(&s->value, f->id.base, f->id.len);
+    state_put(s, TABLE_BONUS, text_key('g', f->player, key));
 }
 
 /* ---- Legs ---- */

@@ -6,6 +6,8 @@
  *   'p' player             u64 seq of the player's newest grant
  *   'r' text player, provider, reference    u64 seq of the grant of those free spins
  *   'd' seq of the grant   u64 seq of the deposit that it names
+ *   'f' text id            free_rounds_append
+ *   'g' text player        the id of the player's newest free rounds
  *   'l' seq of a bet       struct bonus_leg, under its first bet
  *   'm' seq of a bet       u64 the first bet of its leg, u8 whether it is late
  *   's' seq of a win       struct share
@@ -22,6 +24,7 @@
 
 #include "statemachine/rules/hooks_bonus.h"
 #include "statemachine/state/hooks.h"
+#include "statemachine/types/bonus/free_rounds.h"
 
 static inline bool is_bonus_key(struct slice key)
 {
@@ -41,6 +44,8 @@ int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq
 /* Likewise. */
 int state_find_spins(const struct state *s, struct slice player, struct slice provider,
                      struct slice reference, uint64_t *seq, struct fault *fault);
+void state_put_spins(struct state *s, struct slice player, struct slice provider,
+                     struct slice reference, uint64_t seq);
 int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
                         struct fault *fault);
 void state_put_bonus_deposit(struct state *s, uint64_t bonus_seq, uint64_t seq);
@@ -86,6 +91,15 @@ int state_expiry_at(const struct state *s, uint64_t position, struct expiry *ite
 /* The first item, by time and then seq. Both return 0 or -1. */
 int state_next_expiry(const struct state *s, struct expiry *next, struct fault *fault);
 int state_pop_expiry(struct state *s, struct fault *fault);
+
+int state_free_rounds(const struct state *s, struct slice id, struct free_rounds *f,
+                      struct fault *fault);
+/* *id is empty if the player has had none. */
+int state_newest_free_rounds(const struct state *s, struct slice player, struct slice *id,
+                             struct fault *fault);
+void state_put_free_rounds(struct state *s, const struct free_rounds *f);
+/* The same, and enters them as their player's newest. */
+void state_add_free_rounds(struct state *s, const struct free_rounds *f);
 
 int state_weights(const struct state *s, struct slice id, struct slice *weights, uint64_t *origin,
                   struct fault *fault);

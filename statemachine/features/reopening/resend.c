@@ -122,8 +122,9 @@ static bool is_stray(const struct state *s, const struct command *c, enum verdic
 static void conclude(struct state *s, const struct command *c, struct attempt *a,
                      struct decision *d)
 {
-    /* Marking a settle final has no id to list it under, so its caller must get the cause. */
-    if (c->dry_run || c->type == COMMAND_SETTLE_FINAL || passes_through(d->verdict)) {
+    /* These are no transactions to list, so their callers must get the cause. */
+    if (c->dry_run || c->type == COMMAND_SETTLE_FINAL || c->type == COMMAND_FREE_ROUNDS ||
+        passes_through(d->verdict)) {
         return;
     }
     if (has_outcome(c, d)) {

@@ -55,7 +55,7 @@ static bool would_use_id(rule_fn *rule, struct state *s, const struct command *c
 
     draft_begin(s, &draft);
     rule(s, c, &d);
-    bool used = c->type == COMMAND_GRANT ? d.verdict == VERDICT_APPLIED : s->seq != draft.seq;
+    bool used = makes_grant(c) ? d.verdict == VERDICT_APPLIED : s->seq != draft.seq;
 
     draft_drop(s, &draft);
     return used;
@@ -80,9 +80,10 @@ static bool check_id(rule_fn *rule, struct state *s, const struct command *c, st
     if (!claim_of_command(c, &claim) || c->claim_epoch >= shard.epoch) {
         return false;
     }
-    const bool needs_claim = claim.kind == CLAIM_PAYMENT
-                                 ? TRY(state_claims_payment, s, claim.principal, c->staff)
-                                 : !TRY(state_grant, s, c->principal, c->id, &(struct grant){0});
+    const bool needs_claim =
+        claim.kind == CLAIM_PAYMENT
+            ? TRY(state_claims_payment, s, claim.principal, c->staff)
+            : !TRY(state_grant, s, claim.principal, claim.id, &(struct grant){0});
 
     if (!needs_claim || !would_use_id(rule, s, c)) {
         return false;

@@ -31,6 +31,11 @@ int rules_check_placement(const struct state *s, struct slice player, enum verdi
 void rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,
                              struct decision *d);
 
+static inline bool makes_grant(const struct command *c)
+{
+    return c->type == COMMAND_GRANT || c->type == COMMAND_FREE_ROUNDS;
+}
+
 /* Runs any rule. In a sharded deployment it also logs catalogue changes, and rejects a command
  * that a node with an outdated shard map has sent to the wrong shard. */
 static inline void rules_on_shard(rule_fn *rule, struct state *s, const struct command *c,
@@ -42,7 +47,7 @@ static inline void rules_on_shard(rule_fn *rule, struct state *s, const struct c
         rules_check_and_publish(rule, s, c, d);
         return;
     }
-    if ((c->gateway.len > 0 && c->id.len > 0) || c->type == COMMAND_GRANT) {
+    if ((c->gateway.len > 0 && c->id.len > 0) || makes_grant(c)) {
         rules_check_claim(rule, s, c, d);
     } else {
         rule(s, c, d);

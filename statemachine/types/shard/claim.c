@@ -1,10 +1,15 @@
 #include "statemachine/types/shard/claim.h"
 
+#include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
 
 static bool claim_of_operation(const struct command *c, struct claimed_id *claim)
 {
+    if (c->type == COMMAND_FREE_ROUNDS) {
+        *claim = (struct claimed_id){CLAIM_GRANT, slice_of(FREE_ROUNDS_OWNER), c->id};
+        return true;
+    }
     *claim = (struct claimed_id){c->type == COMMAND_GRANT ? CLAIM_GRANT : CLAIM_PAYMENT,
                                  c->type == COMMAND_DEPOSIT ? c->gateway : c->principal, c->id};
     return (c->type == COMMAND_DEPOSIT && !c->dry_run) ||

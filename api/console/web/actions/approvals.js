@@ -20,7 +20,7 @@ export function direction({ operation: { type, debit, credit, paid }, amounts })
   if (paid) {
     return `${formatMoney(paid, amounts[0].currency)} is paid out; any rest is released to the player`;
   }
-  if (['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final'].includes(type)) {
+  if (['withdrawal', 'withdrawal_cancel', 'win_release', 'settle_final', 'free_rounds'].includes(type)) {
     return undefined; // these move nothing
   }
   return debit && credit && `${accountName(debit)} → ${accountName(credit)}`;

@@ -1,5 +1,5 @@
 // A bonus's terms, and an entry's bonus part, as text.
-/** @import {BonusTerms, Entry, Operation} from './types.js' */
+/** @import {BonusTerms, Entry, Operation, RoundsTerms} from './types.js' */
 import { formatAmount, formatMoney, isZero, negate } from './amount.js';
 import { formatDuration } from './text.js';
 
@@ -25,12 +25,25 @@ export const termFacts = (terms, currency) => [
 ];
 
 /**
- * Nothing unless the operation grants a bonus.
+ * @param {RoundsTerms} terms
+ * @param {string} currency
+ * @returns {[string, string | undefined][]}
+ */
+export const roundsFacts = ({ rounds, bet, expires_s: seconds, bonus }, currency) => [
+  ['Free rounds', `${rounds} at ${formatMoney(bet, currency)}, within ${duration(seconds)}`],
+  ['Wins are', bonus ? 'A bonus with these terms' : 'Cash, without a maximum'],
+  ...(bonus ? termFacts({ ...bonus, free_spins: undefined }, currency) : []),
+];
+
+/**
+ * Nothing unless the operation grants a bonus or free rounds.
  * @param {Operation} operation
  * @returns {[string, string | undefined][]}
  */
-export const grantFacts = ({ terms, bonus_amount: amount = '0', currency = '' }) =>
-  (terms ? [['Bonus funds', formatMoney(amount, currency)], ...termFacts(terms, currency)] : []);
+export function grantFacts({ terms, free_rounds: rounds, bonus_amount: amount = '0', currency = '' }) {
+  if (rounds) return roundsFacts(rounds, currency);
+  return terms ? [['Bonus funds', formatMoney(amount, currency)], ...termFacts(terms, currency)] : [];
+}
 
 /**
  * Such as "6.00 bonus" or "80.00 converted"; empty if the entry has no bonus part.

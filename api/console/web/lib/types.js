@@ -32,6 +32,10 @@
  * @typedef {{id: string, player: string, currency: string, amount: string, state: string,
  *   funds: string, required: string, wagered: string, converted: string, granted_at: string,
  *   expires_at: string, ended_at?: string} & BonusTerms} Bonus
+ * @typedef {{rounds: number, bet: string, expires_s: number, bonus?: BonusTerms}} RoundsTerms
+ * @typedef {{id: string, status: string, provider: string, game: string, player: string,
+ *   currency: string, reference: string, granted_by: string, reason?: string, granted_at: string,
+ *   expires_at: string} & RoundsTerms} FreeRounds
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
  *   transactions: Entry[], next: number | null, lifecycle?: string, last_seq: number,
@@ -81,7 +85,7 @@
  * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
  *   bet?: string, game?: string, provider?: string, gateway?: string, debit?: string,
  *   credit?: string, paid?: string, reason?: string, category?: string, metadata?: Params,
- *   terms?: BonusTerms, bonus_amount?: string, currency?: string}} Operation
+ *   terms?: BonusTerms, free_rounds?: RoundsTerms, bonus_amount?: string, currency?: string}} Operation
  * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
  *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,
  *   decided_by?: string, decided_at?: string, decision_reason?: string, code?: string,

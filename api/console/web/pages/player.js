@@ -22,6 +22,7 @@ import {
 } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
 import { bonusCard } from './player-bonuses.js';
+import { freeRoundsCard } from './player-free-rounds.js';
 import { changeList, statusText } from './player-changes.js';
 import { historyCard, openRoundsCard, totalsCard } from './player-play.js';
 import { statusBadges } from './players.js';
@@ -158,6 +159,7 @@ export const playerPage = (params) =>
       openRoundsCard(player.id),
       historyCard(params, providers, currencies),
       bonusCard(player.id, currencies, providers),
+      freeRoundsCard(player.id, currencies, providers),
       card('Status and limit changes', changeList(player)),
       card('Sessions',
         paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable,

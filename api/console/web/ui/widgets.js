@@ -12,10 +12,10 @@ import { icon } from './icons.js';
 /** @type {Record<Exclude<Tone, 'bad'>, string[]>} Any other code is a failure or a rejection. */
 const TONES = {
   good: ['active', 'agrees', 'applied', 'approved', 'assigned', 'confirmed', 'connected',
-    'converted', 'credited', 'debited', 'released', 'resolved', 'settled', 'up'],
+    'converted', 'credited', 'debited', 'issued', 'released', 'resolved', 'settled', 'up'],
   warn: ['drill', 'duplicated', 'held', 'incomplete', 'mismatched', 'partly_returned',
     'partly_reversed', 'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone',
-    'withdrawals_locked'],
+    'unconfirmed', 'withdrawals_locked'],
   info: ['asked', 'leader', 'open', 'waiting'],
   plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'forfeited', 'refunded',
     'returned', 'reversed', 'spare', 'standby', 'superseded', 'voided', 'voter'],

@@ -1,0 +1,155 @@
+// Granting, retrying and cancelling free rounds.
+/** @import {FreeRounds, Params} from '../lib/types.js' */
+import { parseAmount } from '../lib/amount.js';
+import { get, path } from '../lib/api.js';
+import { roundsFacts } from '../lib/bonus.js';
+import { currencyCodes } from '../lib/catalogue.js';
+import { div, fill, h } from '../lib/dom.js';
+import { newId } from '../lib/outbox.js';
+import { perform } from '../ui/dialog.js';
+import {
+  NAME_PATTERN, checkbox, currencyField, field, input, reasonField, select,
+} from '../ui/form.js';
+
+const DAY_S = 86_400;
+
+const UNCONFIRMED = 'The provider has not confirmed these free rounds, and may still issue them. ' +
+  'Do not grant them again: retry them on the player’s page. If that keeps failing and the ' +
+  'provider’s back office lacks them too, cancel them.';
+
+/** @param {FreeRounds} rounds */
+export const isUnfinished = ({ status }) => status === 'pending' || status === 'unconfirmed';
+
+/**
+ * @param {string} name
+ * @param {number} max
+ * @param {number} [value] Makes it required.
+ */
+const count = (name, max, value) =>
+  input(name, { type: 'number', required: value !== undefined, min: 1, max, value });
+
+/**
+ * The fields that choose a stake. They suggest those that the provider offers for the game.
+ * @param {Node[]} controls With the names provider, game and currency.
+ */
+function stakeFields(...controls) {
+  const offered = h('datalist', { id: 'offered-bets' });
+  const hint = h('small', { role: 'status' });
+  const bet = input('bet', { required: true, inputmode: 'decimal', placeholder: '0.00', list: offered.id });
+  const group = div('fields', controls);
+  let latest = 0;
+  group.addEventListener('change', async () => {
+    const { provider, game, currency } = Object.fromEntries(new FormData(group.closest('form') ?? undefined));
+    const own = ++latest;
+    if (!provider || !game || !currency) return;
+    /** @type {{bets: {bet?: string}[] | null}} */
+    const { bets } = await get('/free-rounds/bets', { provider: `${provider}`, game: `${game}`, currency: `${currency}` })
+      .catch(() => ({ bets: null }));
+    if (own !== latest) return;
+    const stakes = [...new Set(bets?.map((each) => each.bet ?? 'any'))];
+    fill(offered, stakes.filter((value) => value !== 'any').map((value) => h('option', { value })));
+    fill(hint, bets ? `Stakes on offer: ${stakes.join(', ') || 'none'}.` : 'The provider gave no stakes for this game.');
+  });
+  return [group, offered, div('fields',
+    field('Stake per round', bet),
+    field('Rounds', count('rounds', 10_000, 10)),
+    field('Days', count('days', 28, 7), 'To play them.')), hint];
+}
+
+/**
+ * The bonus lasts a week longer than the rounds.
+ * @param {Params} values
+ */
+function bonusOf({ wagering, max_conversion: cap, campaign, days }) {
+  if (!wagering && !cap && !campaign) return undefined;
+  if (!wagering || !cap) throw new Error('A bonus needs both wagering and a maximum payout.');
+  return {
+    wagering: Number(wagering),
+    max_conversion: parseAmount(cap),
+    expires_s: (Number(days) + 7) * DAY_S,
+    ...(campaign && { campaign }),
+  };
+}
+
+/**
+ * @param {string} player
+ * @param {string[]} usedCurrencies
+ * @param {string[]} providers
+ */
+export const grantFreeRounds = async (player, usedCurrencies, providers) => perform({
+  title: 'Grant free rounds',
+  effect: 'The provider gives the player rounds of one game that cost nothing.',
+  success: 'Free rounds issued.',
+  movesMoney: true,
+  errors: { free_rounds_unconfirmed: UNCONFIRMED, bad_amount: 'The provider does not offer this stake and number of rounds for this game.' },
+  fields: [
+    stakeFields(
+      field('Provider', select('provider', [['', 'Choose…'], ...providers], '', { required: true })),
+      field('Game', input('game', { required: true })),
+      currencyField(await currencyCodes(), usedCurrencies)),
+    div('fields',
+      field('Wagering', count('wagering', 200), 'Times the wins. Empty pays cash.'),
+      field('Maximum payout', input('max_conversion', { inputmode: 'decimal' })),
+      field('Campaign', input('campaign', { placeholder: 'None', pattern: NAME_PATTERN }))),
+    reasonField(),
+  ],
+  async prepare(values) {
+    const { provider, game, currency, reason } = values;
+    const terms = {
+      rounds: Number(values.rounds),
+      bet: parseAmount(values.bet),
+      expires_s: Number(values.days) * DAY_S,
+      bonus: bonusOf(values),
+    };
+    const body = { id: newId('rounds'), provider, game, player, currency, ...terms, reason };
+    /** @type {{free_rounds: FreeRounds[]}} */
+    const { free_rounds: earlier } = await get(path`/players/${player}/free-rounds`);
+    return {
+      call: { method: 'POST', path: '/free-rounds', body },
+      facts: [['Player', player], ['Game', `${game} at ${provider}`], ...roundsFacts(terms, currency), ['Reason', reason]],
+      warnings: earlier.filter(isUnfinished).map((each) =>
+        `${each.rounds} earlier rounds of ${each.game} are ${each.status}. If these replace them, retry or cancel those first.`),
+    };
+  },
+});
+
+/**
+ * @param {FreeRounds} rounds
+ * @returns {[string, string | undefined][]}
+ */
+export const summaryOf = (rounds) => [
+  ['Player', rounds.player],
+  ['Game', `${rounds.game} at ${rounds.provider}`],
+  ['Provider’s reference', rounds.reference],
+  ...roundsFacts(rounds, rounds.currency),
+];
+
+/** @param {FreeRounds} rounds */
+export const retryFreeRounds = (rounds) => perform({
+  title: 'Retry free rounds',
+  effect: 'Asks the provider again. The player never gets them twice.',
+  success: 'The provider has answered.',
+  errors: { free_rounds_unconfirmed: UNCONFIRMED },
+  prepare: () => ({
+    call: { method: 'POST', path: path`/free-rounds/${rounds.id}/retry`, body: {} },
+    facts: summaryOf(rounds),
+  }),
+});
+
+/** @param {FreeRounds} rounds */
+export const cancelFreeRounds = (rounds) => perform({
+  title: 'Cancel free rounds',
+  effect: 'The player loses the rounds that are left, and wins that the provider has not paid yet.',
+  success: 'Free rounds cancelled.',
+  danger: true,
+  errors: {
+    free_rounds_unconfirmed: 'The provider has not confirmed that these rounds are gone. Check its ' +
+      'back office and remove them there. Then go back and tick the box.',
+  },
+  fields: checkbox('The provider’s back office shows that the player does not have them', 'force'),
+  prepare: ({ force }) => ({
+    call: { method: 'DELETE', path: path`/free-rounds/${rounds.id}`, query: force ? { force } : {} },
+    facts: summaryOf(rounds),
+    warnings: force ? ['They are cancelled here even if the provider does not confirm it.'] : [],
+  }),
+});

@@ -1,0 +1,452 @@
+#include "api/v1/launch/issuing.h"
+
+#include <stdio.h>
+
+#include "api/codec/time.h"
+#include "api/dialect/launch_setup.h"
+#include "api/request/submit.h"
+#include "api/v1/launch/callee.h"
+#include "statemachine/types/dialect/play.h"
+
+enum { PAGES_MAX = 25 };
+
+void issuing_release(struct issuing *job)
+{
+    if (job->uplink != NULL) {
+        uplink_leave(job->uplink);
+    }
+    endpoint_release(job->endpoint);
+    bytes_release(&job->row);
+}
+
+/* ---- The ledger ---- */
+
+static int find_player(struct exchange *x, struct slice id, char player[static ID_MAX + 1])
+{
+    const struct query q = {QUERY_GRANT, .principal = slice_of(FREE_ROUNDS_OWNER), .id = id};
+    struct ticket *held;
+    struct answer a;
+
+    if (reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
+        if (x->problem.verdict == VERDICT_UNKNOWN_GRANT) {
+            problem_of_verdict(&x->problem, VERDICT_UNKNOWN_FREE_ROUNDS);
+        }
+        return -1;
+    }
+    struct cursor in = cursor_of(a.payload.base, a.payload.len);
+    const struct grant grant = grant_take(&in);
+
+    snprintf(player, ID_MAX + 1, "%.*s", (int)grant.player.len, grant.player.base);
+    ticket_release(held);
+    return 0;
+}
+
+int issuing_read(struct issuing *job, struct slice id, struct slice player)
+{
+    struct exchange *x = job->x;
+    char found[ID_MAX + 1] = "";
+    struct ticket *held;
+    struct answer a;
+
+    if (player.len == 0 && find_player(x, id, found) != 0) {
+        return -1;
+    }
+    const struct query q = {QUERY_FREE_ROUNDS, .id = id,
+                            .player = player.len > 0 ? player : slice_of(found)};
+
+    if (reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    bytes_clear(&job->row);
+    bytes_append(&job->row, a.payload.base, a.payload.len);
+    ticket_release(held);
+    struct cursor in = cursor_of(job->row.base, job->row.len);
+
+    job->rounds = free_rounds_take(&in);
+    return in.failed ? problem_set(&x->problem, PROBLEM_INTERNAL, "The free rounds are malformed.")
+                     : 0;
+}
+
+/* Commits a step, and reads the rounds again. 1 if it was taken, 0 if another request has changed
+ * them first, or -1. It gets its own time, since the provider may have used up the request's. */
+static int take_step(struct issuing *job, enum free_rounds_status status, bool is_proven,
+                     uint32_t attempts, const char *note)
+{
+    const struct free_rounds_step step = {status, is_proven, attempts, slice_of(job->provider_id)};
+    const struct free_rounds *f = &job->rounds;
+    struct exchange *x = job->x;
+    struct bytes payload = {0};
+    struct outcome outcome;
+    struct ticket *held;
+
+    free_rounds_step_append(&payload, &step);
+    struct command c = {status == ROUNDS_CANCELLED ? COMMAND_FREE_ROUNDS_CANCEL
+                                                   : COMMAND_FREE_ROUNDS_STEP,
+                        .id = f->id, .player = f->player, .payload = slice_of_bytes(&payload),
+                        .note = slice_of(note)};
+
+    x->timeout_ms = x->api->deadline_ms;
+    bool taken = commands_run(x, &c, &held, &outcome) == 0;
+
+    bytes_release(&payload);
+    if (taken) {
+        ticket_release(held);
+    } else if (x->problem.verdict == VERDICT_STALE) {
+        x->problem = (struct problem){0};
+    } else {
+        return -1;
+    }
+    return issuing_read(job, f->id, f->player) != 0 ? -1 : taken;
+}
+
+/* `proof` is for the audit event: "provider", "staff", or "unsent" for rounds that never left. */
+static int record_cancel(struct issuing *job, const char *proof)
+{
+    const struct free_rounds *f = &job->rounds;
+    struct slice id = note_valid(f->id) ? f->id : f->terms.reference;
+    char note[NOTE_MAX + 1];
+
+    snprintf(note, sizeof note, "id=%.*s proof=%s", (int)id.len, id.base, proof);
+    return take_step(job, ROUNDS_CANCELLED, strcmp(proof, "unsent") != 0, f->attempts, note) < 0
+               ? -1
+               : 0;
+}
+
+/* Records what the provider has proved, if anything. */
+static int record(struct issuing *job, enum finding finding)
+{
+    bool is_news =
+        job->rounds.status != ROUNDS_ISSUED || !slice_is(job->rounds.provider_id, job->provider_id);
+
+    if (finding == FOUND_CANCELLED) {
+        return record_cancel(job, "provider");
+    }
+    return finding >= FOUND_ISSUED && is_news && take_step(job, ROUNDS_ISSUED, true, 0, "") < 0 ? -1
+                                                                                                : 0;
+}
+
+/* ---- The provider ---- */
+
+int issuing_connect(struct issuing *job)
+{
+    struct exchange *x = job->x;
+
+    if (job->uplink != NULL) {
+        return 0;
+    }
+    if (callee_find(x, job->rounds.provider, &job->endpoint) != 0) {
+        return -1;
+    }
+    const struct endpoint *e = job->endpoint;
+    struct uplink *uplink = uplink_of(x->api->uplinks, e);
+
+    job->issuer = e->dialect->launcher->issuer;
+    job->timeout_ms = callee_timeout_ms(x, e);
+    if (job->issuer == NULL) {
+        return problem_set(&x->problem, PROBLEM_LAUNCH_UNAVAILABLE,
+                           "Florin issues no free rounds at %s. Issue them yourself, and grant "
+                           "their bonus with POST /v1/bonuses.",
+                           e->dialect->name);
+    }
+    if (uplink_enter(uplink, e, UPLINK_ROUNDS, &x->problem) != 0) {
+        return -1;
+    }
+    job->uplink = uplink;
+    return 0;
+}
+
+/* The caller releases the response. job->fault says what is wrong if it proves nothing. */
+static void call_provider(struct issuing *job, provider_request_fn *build, struct slice cursor,
+                          struct provider_response *response)
+{
+    const struct rounds_order order = {&job->rounds, job->offer, cursor};
+    const struct uplink_request request = {job->endpoint, UPLINK_ROUNDS,
+                                           .timeout_ms = job->timeout_ms, .build = build,
+                                           .order = &order};
+
+    if (uplink_send(job->uplink, &request, response, &job->fault) == 0) {
+        fault_set(&job->fault, "its response is not what Florin expects");
+    }
+}
+
+int issuing_fetch_offers(struct issuing *job)
+{
+    const struct query q = {QUERY_CURRENCY, .name = job->rounds.currency};
+    struct provider_response response = {0};
+    struct ticket *held;
+    struct answer a;
+
+    if (reads_ask(job->x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    job->offers.scale = a.scale;
+    job->offers.count = job->issuer->offers == NULL; /* the first is zero: any stake */
+    if (job->issuer->offers == NULL) {
+        return 0;
+    }
+    uint64_t start_us = time_steady_us();
+
+    call_provider(job, job->issuer->offers, slice_of(""), &response);
+    bool ok = response.status == 200 &&
+              job->issuer->read_offers(&job->rounds, response.tree.root, &job->offers);
+
+    uplink_count(job->uplink, UPLINK_ROUNDS, ok, start_us);
+    response_release(&response);
+    return ok ? 0 : callee_failed(job->x, job->endpoint, &job->fault);
+}
+
+static bool fits(const struct issuing *job, const struct offer *offer)
+{
+    const struct free_rounds *f = &job->rounds;
+
+    if (offer->rounds != 0 && offer->rounds != f->terms.rounds) {
+        return false;
+    }
+    if (offer->bet.digits == 0) {
+        return job->issuer->takes_bet == NULL || job->issuer->takes_bet(f->bet);
+    }
+    return decimal_at_largest_scale(offer->bet) == decimal_at_largest_scale(f->bet);
+}
+
+int issuing_choose_offer(struct issuing *job)
+{
+    if (job->offer == NULL && issuing_fetch_offers(job) != 0) {
+        return -1;
+    }
+    for (unsigned i = 0; i < job->offers.count && job->offer == NULL; i++) {
+        job->offer = fits(job, &job->offers.items[i]) ? &job->offers.items[i] : NULL;
+    }
+    return job->offer != NULL
+               ? 0
+               : problem_set(&job->x->problem, PROBLEM_BAD_AMOUNT,
+                             "bet: %s does not offer %u free rounds at this stake for this game "
+                             "and currency. GET /v1/free-rounds/bets lists what it offers.",
+                             job->endpoint->name, job->rounds.terms.rounds);
+}
+
+/* A timeout or a conflict says nothing about the request's effect. */
+static bool is_refusal(int status)
+{
+    return status / 100 == 4 && status != 408 && status != 409 && status != 499;
+}
+
+/* Makes a call, and one more for each further page. */
+static enum finding ask(struct issuing *job, const struct rounds_call *call)
+{
+    char cursor[ROUNDS_CURSOR_MAX + 1] = "";
+
+    for (unsigned page = 0; page < PAGES_MAX; page++) {
+        struct provider_response response = {0};
+        uint64_t start_us = time_steady_us();
+
+        call_provider(job, call->request, slice_of(cursor), &response);
+        struct rounds_reply reply = call->read(&job->rounds, response.status, response.tree.root);
+
+        if (reply.cursor.len > ROUNDS_CURSOR_MAX) {
+            reply = (struct rounds_reply){0};
+        }
+        if (reply.finding == FOUND_UNKNOWN && is_refusal(response.status)) {
+            reply.finding = FOUND_REFUSED;
+        }
+        if (reply.finding >= FOUND_ISSUED && long_id_valid(reply.provider_id)) {
+            snprintf(job->provider_id, sizeof job->provider_id, "%.*s", (int)reply.provider_id.len,
+                     reply.provider_id.base);
+        }
+        snprintf(cursor, sizeof cursor, "%.*s", (int)reply.cursor.len,
+                 reply.cursor.len > 0 ? reply.cursor.base : "");
+        uplink_count(job->uplink, UPLINK_ROUNDS, reply.finding >= FOUND_ABSENT, start_us);
+        response_release(&response);
+        if (cursor[0] == '\0') {
+            return reply.finding;
+        }
+    }
+    fault_set(&job->fault, "the player's free rounds fill more than %d pages", PAGES_MAX);
+    return FOUND_UNKNOWN;
+}
+
+static bool lacks_provider_id(const struct issuing *job)
+{
+    return job->issuer->finds_by_own_id && job->rounds.provider_id.len == 0;
+}
+
+static bool can_find(const struct issuing *job)
+{
+    return job->issuer->find.request != NULL && !lacks_provider_id(job);
+}
+
+/* ---- Issuing ---- */
+
+static bool is_final(const struct issuing *job)
+{
+    return job->rounds.status >= ROUNDS_ISSUED;
+}
+
+static int failed(struct issuing *job)
+{
+    return problem_set(&job->x->problem, PROBLEM_PROVIDER_ERROR,
+                       "The free rounds are %s: retry with the same id. The call to %s failed: %s.",
+                       free_rounds_status_name(job->rounds.status), job->endpoint->name,
+                       job->fault.text);
+}
+
+/* The milliseconds for which the last attempt may still be on its way. */
+static uint64_t busy_ms(const struct issuing *job)
+{
+    uint64_t timeout_ms = launch_number(&job->endpoint->settings.launch, LAUNCH_TIMEOUT_MS);
+    uint64_t until_ms = job->rounds.changed_at_ms + 2 * timeout_ms + 1000, now_ms = time_now_ms();
+
+    return until_ms > now_ms ? until_ms - now_ms : 0;
+}
+
+static int unconfirmed(struct issuing *job)
+{
+    struct problem *p = &job->x->problem;
+
+    if (job->issuer->repetition == REPEAT_NEVER) {
+        return problem_set(
+            p, PROBLEM_ROUNDS_UNCONFIRMED,
+            "%s does not list these free rounds, but may still issue them, so Florin does not ask "
+            "twice. Retry later. If its back office lacks them too, cancel them with force.",
+            job->endpoint->name);
+    }
+    problem_set(p, PROBLEM_ROUNDS_UNCONFIRMED,
+                "A request to %s may be under way. Retry with the same id.", job->endpoint->name);
+    p->retry_after_s = (unsigned)(busy_ms(job) / 1000 + 1);
+    return -1;
+}
+
+static bool may_attempt(const struct issuing *job)
+{
+    enum repetition repetition = job->issuer->repetition;
+
+    return job->rounds.status == ROUNDS_PENDING || repetition == REPEAT_FREELY ||
+           (repetition == REPEAT_IF_ABSENT && busy_ms(job) == 0);
+}
+
+static int attempt(struct issuing *job)
+{
+    const bool is_alone = job->rounds.status == ROUNDS_PENDING;
+    const uint32_t attempts = job->rounds.attempts;
+    int taken = take_step(job, ROUNDS_UNCONFIRMED, false, attempts, "");
+
+    if (taken < 0 && job->x->problem.verdict == VERDICT_INVALID_STATE) {
+        job->x->problem.advice =
+            "These free rounds have expired, or their bonus has ended. Cancel them.";
+    }
+    if (taken < 0 || is_final(job)) {
+        return taken < 0 ? -1 : 0;
+    }
+    if (taken == 0) {
+        problem_set(&job->x->problem, PROBLEM_ROUNDS_UNCONFIRMED,
+                    "Another request is issuing these free rounds. Retry with the same id.");
+        job->x->problem.retry_after_s = 1;
+        return -1;
+    }
+    enum finding finding = ask(job, &job->issuer->issue);
+
+    /* A refusal says nothing about an earlier request. */
+    if (finding == FOUND_REFUSED && is_alone &&
+        take_step(job, ROUNDS_PENDING, false, attempts + 1, "") < 0) {
+        return -1;
+    }
+    if (record(job, finding) != 0) {
+        return -1;
+    }
+    return is_final(job) ? 0 : failed(job);
+}
+
+/* Pending rounds are looked up too: a restore may have lost their attempt. */
+int issuing_finish(struct issuing *job)
+{
+    if (is_final(job)) {
+        return 0;
+    }
+    if (issuing_connect(job) != 0) {
+        return -1;
+    }
+    const bool is_free = may_attempt(job); /* before the look-up, whose answer must be later */
+    enum finding finding = can_find(job) ? ask(job, &job->issuer->find) : FOUND_ABSENT;
+
+    if (finding >= FOUND_ISSUED) {
+        return record(job, finding);
+    }
+    if (finding != FOUND_ABSENT) {
+        return failed(job);
+    }
+    if (!is_free) {
+        return unconfirmed(job);
+    }
+    return issuing_choose_offer(job) != 0 ? -1 : attempt(job);
+}
+
+/* ---- Cancelling ---- */
+
+/* Sets *finding to the provider's last word, which is recorded. */
+static int ask_to_cancel(struct issuing *job, enum finding *finding)
+{
+    *finding = FOUND_ABSENT;
+    if (lacks_provider_id(job)) {
+        return 0;
+    }
+    if (can_find(job)) {
+        *finding = ask(job, &job->issuer->find);
+        int rc = record(job, *finding);
+
+        if (rc != 0 || *finding != FOUND_ISSUED) {
+            return rc;
+        }
+    }
+    *finding = ask(job, &job->issuer->cancel);
+    return record(job, *finding);
+}
+
+static int cannot_cancel(struct issuing *job, enum finding finding)
+{
+    struct problem *p = &job->x->problem;
+
+    if (finding == FOUND_ENDED) {
+        problem_of_verdict(p, VERDICT_INVALID_STATE);
+        p->advice = "The player has begun these free rounds, or they are over. What they won is "
+                    "still paid.";
+        return -1;
+    }
+    if (finding != FOUND_ABSENT) {
+        return callee_failed(job->x, job->endpoint, &job->fault);
+    }
+    if (job->rounds.status == ROUNDS_ISSUED) {
+        return problem_set(p, PROBLEM_ROUNDS_UNCONFIRMED,
+                           "Florin cannot find these free rounds at %s. Remove them in its back "
+                           "office, and cancel them with force.",
+                           job->endpoint->name);
+    }
+    return problem_set(
+        p, PROBLEM_ROUNDS_UNCONFIRMED,
+        "%s may still issue these free rounds. Retry them and cancel again. Or make sure in its "
+        "back office that the player lacks them, and cancel them with force.",
+        job->endpoint->name);
+}
+
+int issuing_cancel(struct issuing *job, bool forced)
+{
+    const struct free_rounds *f = &job->rounds;
+    enum finding finding = FOUND_UNKNOWN;
+
+    if (f->status == ROUNDS_CANCELLED) {
+        return 0;
+    }
+    if (issuing_connect(job) != 0) {
+        return forced ? record_cancel(job, "staff") : -1;
+    }
+    if (ask_to_cancel(job, &finding) != 0) {
+        return -1;
+    }
+    const bool is_unsent =
+        f->status == ROUNDS_PENDING && (finding == FOUND_ABSENT || finding == FOUND_REFUSED);
+
+    if (f->status != ROUNDS_CANCELLED && finding != FOUND_ENDED && (forced || is_unsent) &&
+        record_cancel(job, forced ? "staff" : "unsent") != 0) {
+        return -1;
+    }
+    return f->status == ROUNDS_CANCELLED ? 0 : cannot_cancel(job, finding);
+}

@@ -1,0 +1,155 @@
+/* Grants, reads and cancels free rounds. */
+#include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/commands/bonus.h"
+#include "cluster-config/ctl/commands/money.h"
+#include "statemachine/types/bonus/free_rounds.h"
+
+static int put_number(const struct ctl *ctl, const char *option, uint64_t most, json_t *object,
+                      const char *member, unsigned unit)
+{
+    uint64_t number = 0;
+
+    if (!ctl_flag(ctl, option)) {
+        return CTL_OK;
+    }
+    if (ctl_required_number(ctl, option, 1, most / unit, &number) != CTL_OK) {
+        return CTL_USAGE;
+    }
+    json_object_set_new(object, member, json_integer((json_int_t)(number * unit)));
+    return CTL_OK;
+}
+
+static int put_terms(const struct ctl *ctl, json_t *body)
+{
+    json_t *bonus = json_object();
+
+    json_object_set_new(body, "bonus", bonus);
+    if (!ctl_flag(ctl, "rounds") || ctl_flag(ctl, "days") == ctl_flag(ctl, "expires-s")) {
+        return ctl_fail(CTL_USAGE, "give --rounds, and either --days or --expires-s");
+    }
+    if (put_number(ctl, "rounds", FREE_ROUNDS_MAX, body, "rounds", 1) != CTL_OK ||
+        put_number(ctl, "days", FREE_ROUNDS_EXPIRES_S_MAX, body, "expires_s", DAY_S) != CTL_OK ||
+        put_number(ctl, "wagering", WAGERING_MAX, bonus, "wagering", 1) != CTL_OK ||
+        put_number(ctl, "bonus-days", BONUS_EXPIRES_S_MAX, bonus, "expires_s", DAY_S) != CTL_OK ||
+        ctl_put_bonus_terms(ctl, bonus) != CTL_OK) {
+        return CTL_USAGE;
+    }
+    if (json_object_size(bonus) == 0) {
+        json_object_del(body, "bonus");
+    }
+    return CTL_OK;
+}
+
+static int grant(struct ctl *ctl, char **args, int n_args)
+{
+    json_t *body = json_pack("{ss ss ss ss ss ss}", "id", args[0], "player", args[1], "provider",
+                             args[2], "game", args[3], "currency", args[4], "bet", args[5]);
+
+    (void)n_args;
+    if (body == NULL) {
+        return ctl_fail(CTL_USAGE, "an argument is not UTF-8");
+    }
+    if (put_terms(ctl, body) != CTL_OK) {
+        json_decref(body);
+        return CTL_USAGE;
+    }
+    return ctl_post_transaction(ctl, "/v1/free-rounds", body);
+}
+
+/* Without a member, the reply is one object. Releases it. */
+static int print(const struct ctl *ctl, int rc, struct ctl_reply *reply, const char *member,
+                 const char *const *columns)
+{
+    if (rc == CTL_OK && ctl->options.json) {
+        rc = ctl_show_json(reply->body);
+    } else if (rc == CTL_OK) {
+        rc = member == NULL ? ctl_show_fields(reply->body)
+                            : ctl_show_rows(json_object_get(reply->body, member), columns);
+    }
+    ctl_reply_release(reply);
+    return rc;
+}
+
+static int request(struct ctl *ctl, const char *method, const char *id, const char *after)
+{
+    struct ctl_reply reply = {0};
+    char path[CTL_PATH_MAX];
+
+    if (!ctl_path_of(path, "/v1/free-rounds/", id, after)) {
+        return CTL_USAGE;
+    }
+    json_t *body = strcmp(method, "POST") == 0 ? json_object() : NULL;
+
+    return print(ctl, ctl_send(ctl, method, path, body, &reply), &reply, NULL, NULL);
+}
+
+static int show(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return request(ctl, "GET", args[0], "");
+}
+
+static int retry(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return request(ctl, "POST", args[0], "/retry");
+}
+
+static int cancel(struct ctl *ctl, char **args, int n_args)
+{
+    (void)n_args;
+    return request(ctl, "DELETE", args[0], ctl_flag(ctl, "force") ? "?force=true" : "");
+}
+
+static int list(struct ctl *ctl, char **args, int n_args)
+{
+    static const char *const columns[] = {"id",  "status",   "provider",   "game", "rounds",
+                                          "bet", "currency", "expires_at", NULL};
+    char path[CTL_PATH_MAX];
+    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "free_rounds"};
+    struct ctl_reply reply = {0};
+
+    (void)n_args;
+    if (!ctl_path_of(path, "/v1/players/", args[0], "/free-rounds")) {
+        return CTL_USAGE;
+    }
+    return print(ctl, ctl_pager_all(ctl, &pager, &reply), &reply, "free_rounds", columns);
+}
+
+static int bets(struct ctl *ctl, char **args, int n_args)
+{
+    static const char *const columns[] = {"bet", "?any", "?rounds", NULL};
+    char path[CTL_PATH_MAX] = "/v1/free-rounds/bets";
+    struct ctl_reply reply = {0};
+
+    (void)n_args;
+    ctl_path_add(path, sizeof path, "provider", args[0]);
+    ctl_path_add(path, sizeof path, "game", args[1]);
+    ctl_path_add(path, sizeof path, "currency", args[2]);
+    return print(ctl, ctl_call(ctl, path, NULL, &reply), &reply, "bets", columns);
+}
+
+const struct ctl_command ctl_free_rounds_commands[] = {
+    {"free-rounds bets", "PROVIDER GAME CURRENCY", 3, 3, CTL_PLATFORM, bets,
+     "Ask the provider for the stakes that free rounds of a game may have."},
+    {"free-rounds grant",
+     "ID PLAYER PROVIDER GAME CURRENCY BET --rounds N [--days N | --expires-s N] [--wagering N] "
+     "[--max-conversion AMOUNT] [--bonus-days N] [--spend cash_first|bonus_first] "
+     "[--counts bonus|all] [--on-withdrawal forfeit|keep] [--max-bet AMOUNT] [--weights ID] "
+     "[--campaign ID] [--deposit GATEWAY/ID] [--reason TEXT]",
+     6, 6, CTL_PLATFORM, grant,
+     "Issue free rounds at the provider, each with the stake BET. One of --days and --expires-s is "
+     "required. With --wagering and --max-conversion their wins go to a bonus, and otherwise to "
+     "cash. "
+     "Repeating it never issues them twice."},
+    {"free-rounds list", "PLAYER", 1, 1, CTL_PLATFORM, list,
+     "List the player's free rounds, newest first."},
+    {"free-rounds show", "ID", 1, 1, CTL_PLATFORM, show, "Show free rounds and their status."},
+    {"free-rounds retry", "ID", 1, 1, CTL_PLATFORM, retry,
+     "Finish issuing free rounds that are pending or unconfirmed."},
+    {"free-rounds cancel", "ID [--force]", 1, 1, CTL_PLATFORM, cancel,
+     "Cancel free rounds at the provider. Use --force only if it does not confirm that, and its "
+     "back "
+     "office shows that the player does not have them."},
+    {0},
+};

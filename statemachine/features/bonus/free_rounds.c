@@ -1,0 +1,217 @@
+/* Free rounds: their grant, and the steps of issuing them (types/bonus/free_rounds.h). */
+#include "statemachine/features/bonus/plan.h"
+#include "statemachine/state/state_dialect.h"
+
+static enum verdict check_player(const struct state *s, struct slice name, struct slice currency)
+{
+    struct player player;
+
+    if (!TRY(state_player, s, name, &player)) {
+        return VERDICT_UNKNOWN_PLAYER;
+    }
+    if (!player_may_hold(&player, currency)) {
+        return VERDICT_CURRENCY_MISMATCH;
+    }
+    if (player.frozen) {
+        return VERDICT_PLAYER_FROZEN;
+    }
+    if (player.closed) {
+        return VERDICT_PLAYER_CLOSED;
+    }
+    return player_status_at(&player, s->clock_ms) == PLAYER_ACTIVE ? VERDICT_APPLIED
+                                                                   : VERDICT_PLAYER_BLOCKED;
+}
+
+/* Sets f->bet. */
+static enum verdict check_names(struct state *s, const struct command *c, struct free_rounds *f)
+{
+    struct principal provider;
+    struct currency *currency;
+
+    if (!TRY(state_currency, s, c->currency, &currency)) {
+        return VERDICT_UNKNOWN_CURRENCY;
+    }
+    f->bet.after_point = currency->scale;
+    if (decimal_to_minor(c->amount, currency->scale, &f->bet.digits) != 0 || f->bet.digits == 0 ||
+        !wide_fits_64((wide_sum)f->bet.digits * f->terms.rounds)) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    if (!TRY(state_principal, s, c->provider, &provider) || provider.role != ROLE_PROVIDER) {
+        return VERDICT_UNKNOWN_PROVIDER;
+    }
+    if (TRY(state_grant, s, c->provider, f->terms.reference, &(struct grant){0})) {
+        return VERDICT_ALREADY_EXISTS;
+    }
+    return check_player(s, c->player, c->currency);
+}
+
+static unsigned differences(const struct command *c, const struct free_rounds *first)
+{
+    const struct free_rounds_terms terms = free_rounds_terms_of(c);
+    bool same_bet = decimal_at_largest_scale(c->amount) == decimal_at_largest_scale(first->bet);
+    bool same_terms = same_bet && slice_equal(c->provider, first->provider) &&
+                      free_rounds_terms_equal(&terms, &first->terms);
+
+    return (slice_equal(c->player, first->player) ? 0 : CONFLICT_PLAYER) |
+           (slice_equal(c->currency, first->currency) ? 0 : CONFLICT_CURRENCY) |
+           (slice_equal(c->game, first->game) ? 0 : CONFLICT_GAME) |
+           (same_terms ? 0 : CONFLICT_TERMS);
+}
+
+/* The bonus has the id of the rounds, and no amount: it holds what they win. */
+static void grant_bonus(struct state *s, const struct command *c, struct free_rounds *f,
+                        struct decision *d)
+{
+    struct bytes *terms = exit_buffer(s);
+    struct command grant;
+
+    bonus_terms_append(terms, &f->terms.bonus);
+    command_init(&grant);
+    grant.type = COMMAND_BONUS_GRANT;
+    grant.origin = c->origin;
+    grant.principal = c->principal;
+    grant.id = c->id;
+    grant.player = c->player;
+    grant.currency = c->currency;
+    grant.key = c->key;
+    grant.reason = c->reason;
+    grant.payload = slice_of_bytes(terms);
+    rules_bonus_grant(s, &grant, d);
+    TRY(state_find_bonus, s, c->player, c->id, &f->bonus_seq);
+}
+
+void rules_free_rounds(struct state *s, const struct command *c, struct decision *d)
+{
+    const struct grant grant = {GRANT_OPEN, c->player, c->currency, .game = c->game};
+    struct free_rounds f;
+
+    if (TRY(state_free_rounds, s, c->id, &f)) {
+        d->conflicts = differences(c, &f);
+        d->verdict = d->conflicts == 0 ? VERDICT_APPLIED : VERDICT_IDEMPOTENCY_CONFLICT;
+        d->repeats = true;
+        return;
+    }
+    f = (struct free_rounds){.id = c->id,
+                             .player = c->player,
+                             .currency = c->currency,
+                             .provider = c->provider,
+                             .game = c->game,
+                             .granted_by = c->principal,
+                             .reason = c->reason,
+                             .status = ROUNDS_PENDING,
+                             .granted_at_ms = s->clock_ms,
+                             .changed_at_ms = s->clock_ms,
+                             .terms = free_rounds_terms_of(c)};
+    d->verdict = check_names(s, c, &f);
+    if (d->verdict == VERDICT_APPLIED && f.terms.has_bonus) {
+        grant_bonus(s, c, &f, d);
+    }
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    d->repeats = false; /* although their bonus may have been granted before */
+    TRY(state_newest_free_rounds, s, c->player, &f.previous);
+    state_add_free_rounds(s, &f);
+    state_put_grant(s, slice_of(FREE_ROUNDS_OWNER), c->id, &grant);
+    if (f.terms.pays_by_grant) {
+        state_put_grant(s, c->provider, f.terms.reference, &grant);
+    }
+}
+
+/* ---- Steps ---- */
+
+/* Time has passed since the grant, if it waited for a retry. */
+static enum verdict check_attempt(const struct state *s, const struct free_rounds *f)
+{
+    struct bonus bonus = {.state = BONUS_ACTIVE};
+
+    if (f->bonus_seq != 0) {
+        TRY(state_bonus, s, f->bonus_seq, &bonus);
+    }
+    if (free_rounds_end_ms(f) <= s->clock_ms || bonus.state != BONUS_ACTIVE) {
+        return VERDICT_INVALID_STATE;
+    }
+    return check_player(s, f->player, f->currency);
+}
+
+static enum verdict check_step(const struct state *s, const struct free_rounds *f,
+                               const struct free_rounds_step *step)
+{
+    if (f->status == ROUNDS_CANCELLED) {
+        return VERDICT_STALE;
+    }
+    if (step->is_proven) {
+        return VERDICT_APPLIED;
+    }
+    if (f->status == ROUNDS_ISSUED || f->attempts != step->attempts) {
+        return VERDICT_STALE;
+    }
+    return step->status == ROUNDS_UNCONFIRMED ? check_attempt(s, f) : VERDICT_APPLIED;
+}
+
+/* Lets wins that have only the provider's id find the bonus. */
+static void name_spins(struct state *s, const struct free_rounds *f)
+{
+    uint64_t taken_by;
+
+    if (f->bonus_seq == 0 || f->provider_id.len == 0) {
+        return;
+    }
+    TRY(state_find_spins, s, f->player, f->provider, f->provider_id, &taken_by);
+    if (taken_by == 0) {
+        state_put_spins(s, f->player, f->provider, f->provider_id, f->bonus_seq);
+    }
+}
+
+/* What the rounds have won stays: to take it is a forfeit, which counts against an allowance. */
+static void withdraw(struct state *s, const struct free_rounds *f)
+{
+    const struct grant cancelled = {GRANT_CANCELLED, f->player, f->currency, .game = f->game};
+    struct grant grant;
+    struct bonus bonus;
+
+    if (TRY(state_grant, s, f->provider, f->terms.reference, &grant) &&
+        grant.status == GRANT_OPEN) {
+        state_put_grant(s, f->provider, f->terms.reference, &cancelled);
+    }
+    if (f->bonus_seq == 0) {
+        return;
+    }
+    TRY(state_bonus, s, f->bonus_seq, &bonus);
+    if (bonus.state == BONUS_ACTIVE && bonus.required_minor == 0 && bonus.value_minor == 0) {
+        bonus_forfeit_in(s, f->player, f->currency, "free rounds cancelled");
+    }
+}
+
+void rules_free_rounds_step(struct state *s, const struct command *c, struct decision *d)
+{
+    const struct free_rounds_step step = free_rounds_step_of(c);
+    struct bytes *copy = exit_buffer(s);
+    struct free_rounds f;
+
+    if (!TRY(state_free_rounds, s, c->id, &f) || !slice_equal(f.player, c->player)) {
+        d->verdict = VERDICT_UNKNOWN_FREE_ROUNDS;
+        return;
+    }
+    if (f.origin == c->origin && c->origin != 0) { /* our own node has sent it again */
+        return;
+    }
+    free_rounds_append(copy, &f);
+    struct cursor in = cursor_of(copy->base, copy->len);
+
+    f = free_rounds_take(&in);
+    d->verdict = check_step(s, &f, &step);
+    if (d->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    f.status = step.status;
+    f.attempts += step.status == ROUNDS_UNCONFIRMED;
+    f.provider_id = f.provider_id.len > 0 ? f.provider_id : step.provider_id;
+    f.changed_at_ms = s->clock_ms;
+    f.origin = c->origin;
+    state_put_free_rounds(s, &f);
+    name_spins(s, &f);
+    if (f.status == ROUNDS_CANCELLED) {
+        withdraw(s, &f);
+    }
+}
