@@ -1,9 +1,11 @@
-/* A provider's response, read by every launcher as a launch, an error, a game list and tables; the
- * body of POST /v1/launches; and another node's game list. Each input is tried as all of them. */
+/* A provider's response, read by every launcher as a launch, an error, a game list, tables and free
+ * rounds; the body of POST /v1/launches; another node's game list; and the encodings of free
+ * rounds. Each input is tried as all of them. */
 #include <assert.h>
 
 #include "api/adapters/registry.h"
 #include "api/codec/body.h"
+#include "api/dialect/issuer.h"
 #include "api/launch/response.h"
 #include "api/v1/launch/request.h"
 
@@ -62,6 +64,44 @@ static void read_success(const struct launcher *launcher, const struct provider_
     bytes_release(&out);
 }
 
+static void read_rounds(const struct issuer *issuer, const struct provider_response *r)
+{
+    const struct free_rounds f = {
+        .game = slice_of("a"), .currency = slice_of("EUR"), .terms.reference = slice_of("r")};
+    const struct rounds_call calls[] = {issuer->find, issuer->issue, issuer->cancel};
+    struct offers offers = {.scale = 2};
+
+    if (issuer->offers != NULL) {
+        issuer->read_offers(&f, r->tree.root, &offers);
+    }
+    for (unsigned i = 0; i < offers.count; i++) {
+        assert(offers.items[i].bet.digits >= 0 && offers.items[i].key[0] != '\0');
+    }
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        if (calls[i].read != NULL) {
+            const struct rounds_reply reply = calls[i].read(&f, r->status, r->tree.root);
+
+            assert(reply.cursor.len == 0 || reply.finding == FOUND_ABSENT);
+        }
+    }
+}
+
+static void read_stored_rounds(struct slice bytes)
+{
+    struct cursor in = cursor_of(bytes.base, bytes.len);
+    const struct free_rounds f = free_rounds_take(&in);
+    struct bytes again = {0};
+
+    for (unsigned type = COMMAND_FREE_ROUNDS; type <= COMMAND_FREE_ROUNDS_CANCEL; type++) {
+        free_rounds_command_valid(&(struct command){type, .payload = bytes});
+    }
+    if (!in.failed && in.left == 0) {
+        free_rounds_append(&again, &f);
+        assert(slice_equal(slice_of_bytes(&again), bytes));
+    }
+    bytes_release(&again);
+}
+
 static void read_response(const struct launcher *launcher, int status, struct slice body)
 {
     struct provider_response r = {.status = status};
@@ -77,6 +117,9 @@ static void read_response(const struct launcher *launcher, int status, struct sl
         for (const char *c = fault.text; *c != '\0'; c++) {
             assert(*c >= ' ' && *c <= '~');
         }
+    }
+    if (launcher->issuer != NULL) {
+        read_rounds(launcher->issuer, &r);
     }
     response_release(&r);
 }
@@ -113,5 +156,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         assert(slice_equal(game_list_export(&imported), body));
     }
     game_list_release(&imported);
+    read_stored_rounds(body);
     return 0;
 }

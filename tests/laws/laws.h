@@ -58,6 +58,7 @@ void reused_round(struct trial *t);
 /* links/: properties of level 4, for law_owed, law_wagering and law_protection. */
 void settle_or_win(struct trial *t);
 void spins_follow_their_reference(struct trial *t);
+void free_rounds_pay_their_bonus(struct trial *t);
 void bonus_ends_with_its_deposit(struct trial *t);
 void stakes_count_together(struct trial *t);
 void paid_out_stays_held(struct trial *t);

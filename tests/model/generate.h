@@ -154,6 +154,10 @@ void generator_link_terms(struct generator *g, struct command *c, struct bonus_t
 /* Gives some wins a reference, and directs some chargebacks at the deposit of a bonus. */
 void generator_link(struct generator *g, struct command *c);
 
+/* level4/free_rounds.c */
+void generator_free_rounds(struct generator *g, struct command *c);
+void generator_rounds_step(struct generator *g, struct command *c); /* or cancellation */
+
 /* bonus/generate.c */
 void generator_bonus(struct generator *g, struct command *c);
 void generator_bonus_terms(struct generator *g, struct command *c); /* sets the payload */

@@ -17,7 +17,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 31 };
+enum { TABLES = 32 };
 
 struct sized {
     struct table *table;
@@ -56,6 +56,7 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->once_free, sizeof(bool)},
         {&m->approvals, sizeof(struct m_approval)},
         {&m->bonuses, sizeof(struct m_bonus)},
+        {&m->free_rounds, sizeof(struct m_rounds)},
         {&m->weights, sizeof(struct m_weights)},
         {&m->texts, TABLE_KEY_MAX},
     };
@@ -334,6 +335,11 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_BONUS_END:
     case COMMAND_WEIGHTS_CREATE:
         model_bonus_command(m, c, o);
+        break;
+    case COMMAND_FREE_ROUNDS:
+    case COMMAND_FREE_ROUNDS_STEP:
+    case COMMAND_FREE_ROUNDS_CANCEL:
+        model_free_rounds(m, c, o);
         break;
     case COMMAND_REVERSAL:
         model_reversal(m, c, false, o);

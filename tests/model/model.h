@@ -101,6 +101,12 @@ struct m_carrier {
     uint64_t number;
 };
 
+struct m_rounds {
+    const struct command *grant; /* NULL: there are none */
+    uint64_t ends_ms, bonus_seq, origin;
+    unsigned status, attempts;
+};
+
 struct m_bonus {
     uint64_t seq; /* of its grant; 0: there is none */
     struct slice player, currency;
@@ -297,8 +303,9 @@ struct model {
     struct table once_free; /* player: whether unrestricted at an update since the restore */
     struct table approvals; /* number */
     struct table bonuses;   /* the seq of the grant */
-    struct table weights;   /* id */
-    struct table texts;     /* each is its own key */
+    struct table free_rounds; /* id */
+    struct table weights;     /* id */
+    struct table texts;       /* each is its own key */
 
     /* The command that is being decided, for its steps to see. */
     struct m_context {

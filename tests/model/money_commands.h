@@ -12,7 +12,7 @@ static inline bool is_money_command(unsigned type)
     return spec != NULL &&
            (type < COMMAND_CURRENCY_CREATE || spec->roles != 0 || spec->flow != FLOW_UNRECORDED ||
             type == COMMAND_CLAIM || type == COMMAND_HANDOVER || type == COMMAND_RESTORE ||
-            type == COMMAND_OPEN || type == COMMAND_MERGE);
+            type == COMMAND_OPEN || type == COMMAND_MERGE || type == COMMAND_FREE_ROUNDS);
 }
 
 /* Whether the product accepts this event with some choice of fields. */

@@ -1,4 +1,5 @@
 /* The lines about bonuses. */
+#include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/bonus/weights.h"
 #include "tests/scenarios/run.h"
 
@@ -66,6 +67,71 @@ bool run_bonus(struct run *r, struct words *w, struct command *c)
     bonus_terms_append(&r->payload, &terms);
     c->payload = slice_of_bytes(&r->payload);
     return run_amount(r, w->word[5], &c->amount);
+}
+
+/* Their reference is "ref-" and the id. */
+bool run_rounds(struct run *r, struct words *w, struct command *c)
+{
+    struct free_rounds_terms t = {.expires_s = 86400, .pays_by_grant = true};
+    char reference[SHORT_ID_MAX + 1];
+
+    if (w->n_command < 8 || w->n_command % 2 != 0) {
+        return run_fail(
+            r,
+            "expected: free-rounds ID PRINCIPAL PLAYER CODE BET PROVIDER COUNT [TERM VALUE ...]");
+    }
+    snprintf(reference, sizeof reference, "ref-%s", w->word[1]);
+    c->type = COMMAND_FREE_ROUNDS;
+    c->id = slice_of(w->word[1]);
+    c->principal = slice_of(w->word[2]);
+    c->player = slice_of(w->word[3]);
+    c->currency = slice_of(w->word[4]);
+    c->provider = slice_of(w->word[6]);
+    c->game = slice_of("slots");
+    t.rounds = (uint32_t)strtoul(w->word[7], NULL, 10);
+    t.reference = slice_of(reference);
+    t.bonus = (struct bonus_terms){7 * 86400, 10, .spins_provider = c->provider,
+                                   .spins_reference = t.reference};
+    for (int at = 8; at < w->n_command; at += 2) {
+        if (strcmp(w->word[at], "key") == 0) {
+            c->key = slice_of(w->word[at + 1]);
+        } else if (!read_term(r, w->word[at], w->word[at + 1], &t.bonus)) {
+            return false;
+        }
+    }
+    t.has_bonus = t.bonus.max_conversion.digits != 0;
+    bytes_clear(&r->payload);
+    free_rounds_terms_append(&r->payload, &t);
+    c->payload = slice_of_bytes(&r->payload);
+    return run_amount(r, w->word[5], &c->amount);
+}
+
+bool run_rounds_step(struct run *r, struct words *w, struct command *c)
+{
+    struct free_rounds_step step = {.status = ROUNDS_PENDING};
+    const struct slice by = slice_of("office");
+
+    if (w->n_command < 5) {
+        return run_fail(
+            r, "expected: free-rounds-step ID PLAYER STATUS ATTEMPTS|proven [PROVIDER_ID]");
+    }
+    while (step.status < ROUNDS_CANCELLED &&
+           strcmp(free_rounds_status_name(step.status), w->word[3]) != 0) {
+        step.status++;
+    }
+    step.is_proven = strcmp(w->word[4], "proven") == 0;
+    step.attempts = (uint32_t)strtoul(w->word[4], NULL, 10);
+    step.provider_id = slice_of(w->n_command > 5 ? w->word[5] : "");
+    c->type =
+        step.status == ROUNDS_CANCELLED ? COMMAND_FREE_ROUNDS_CANCEL : COMMAND_FREE_ROUNDS_STEP;
+    c->id = slice_of(w->word[1]);
+    c->player = slice_of(w->word[2]);
+    c->by[0] = (struct actor){by, by, by, by, .role = ROLE_PLATFORM};
+    c->n_by = step.status == ROUNDS_CANCELLED;
+    bytes_clear(&r->payload);
+    free_rounds_step_append(&r->payload, &step);
+    c->payload = slice_of_bytes(&r->payload);
+    return true;
 }
 
 bool run_forfeit(struct run *r, struct words *w, struct command *c)

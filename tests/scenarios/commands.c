@@ -167,6 +167,8 @@ bool run_command_of(struct run *r, struct words *w, struct command *c, bool *kno
         {"save", 0, run_save_step},
         {"resolve", 0, run_resolve},
         {"bonus", 0, run_bonus},
+        {"free-rounds", 0, run_rounds},
+        {"free-rounds-step", 0, run_rounds_step},
         {"forfeit", 0, run_forfeit},
         {"expire", 0, run_expire},
         {"weights", 0, run_weights},

@@ -70,6 +70,8 @@ bool run_ask_grant(struct run *r, struct fixture *f, struct words *w);
 
 /* bonus.c */
 bool run_bonus(struct run *r, struct words *w, struct command *c);
+bool run_rounds(struct run *r, struct words *w, struct command *c);
+bool run_rounds_step(struct run *r, struct words *w, struct command *c);
 bool run_forfeit(struct run *r, struct words *w, struct command *c);
 bool run_expire(struct run *r, struct words *w, struct command *c);
 bool run_weights(struct run *r, struct words *w, struct command *c);

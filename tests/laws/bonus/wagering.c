@@ -205,5 +205,6 @@ const struct law law_wagering = {
     {PROPERTY(cash_within_bounds), PROPERTY(no_cash_from_bonus_alone), PROPERTY(undo_grant),
      PROPERTY(reused_round), PROPERTY_AT(FEATURE_LEVEL_4, spins_follow_their_reference),
      PROPERTY_AT(FEATURE_LEVEL_4, bonus_ends_with_its_deposit),
-     PROPERTY_AT(FEATURE_LEVEL_4, stakes_count_together)},
+     PROPERTY_AT(FEATURE_LEVEL_4, stakes_count_together),
+     PROPERTY_AT(FEATURE_LEVEL_4, free_rounds_pay_their_bonus)},
 };

@@ -79,6 +79,39 @@ void spins_follow_their_reference(struct trial *t)
     }
 }
 
+/* Whether the win has Florin's reference or the provider's id, and however the rounds end. */
+void free_rounds_pay_their_bonus(struct trial *t)
+{
+    static const char grant[] = "free-rounds f office ann @ 1 game 10 wagering 1 cap 5";
+
+    upgrade(t);
+    end_bonuses(t);
+    if (!submit(t, grant)) {
+        return;
+    }
+    const struct books granted = books_now(t);
+
+    expect(t, submit(t, "free-rounds-step f ann unconfirmed 0"), "the first attempt is taken");
+    expect(t, !submit(t, "free-rounds-step f ann {unconfirmed|cancelled} 0"),
+           "whoever has not seen that attempt loses the race");
+    submit(t, "free-rounds-step f ann issued proven reward");
+    expect(t, submit(t, grant), "the grant can be repeated");
+    expect_books(t, &granted, EVERYTHING);
+    for (unsigned step = 0; step < 4; step++) {
+        const struct books before = books_now(t);
+
+        t->n_events++;
+        if (one_in(t, 4)) {
+            optional(t, "free-rounds-step f ann cancelled proven");
+            expect(t, rise(t, &before, BONUS_FUNDS) == 0, "a cancel takes nothing that was won");
+        } else {
+            submit(t, "win w& game ann @ $ spins {ref-f|reward} {kind freespin|}");
+        }
+        expect(t, cash_since(t, &before) <= 0, "their wins are not cash");
+    }
+    sometimes(t, rise(t, &granted, BONUS_FUNDS) > 0, "free rounds win bonus funds");
+}
+
 void bonus_ends_with_its_deposit(struct trial *t)
 {
     const bool is_event = one_in(t, 2);

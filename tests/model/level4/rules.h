@@ -15,6 +15,9 @@ bool model_is_settled_win(struct model *m, const struct command *credit,
 bool model_awaits_review(struct model *m, const struct command *credit);
 void model_settle_final(struct model *m, const struct command *c, struct outcome *o);
 
+/* free_rounds.c: a grant or a step. It keeps the command. */
+void model_free_rounds(struct model *m, const struct command *c, struct outcome *o);
+
 /* links.c */
 /* The bonus of this provider and player that has the reference, in any currency; or NULL. */
 const struct m_bonus *model_referenced(struct model *m, struct slice provider, struct slice player,

@@ -75,8 +75,9 @@ void generator_allowance(struct generator *g, struct command *c)
                            : c->type == COMMAND_GRANT ||
                                  model_principal(&g->model, c->principal)->role == ROLE_PLATFORM;
 
-    if (has_staff(g) && g->n_staff > 1 && command_spec(c->type)->charge > CHARGE_NOTHING &&
-        by_platform && generator_percent(g, 60)) {
+    /* The model adds up an allowance from records, and free rounds may have none. */
+    if (has_staff(g) && c->type != COMMAND_FREE_ROUNDS && g->n_staff > 1 &&
+        command_spec(c->type)->charge > CHARGE_NOTHING && by_platform && generator_percent(g, 60)) {
         c->key = slice_of(keys[generator_percent(g, 30)]);
     }
 }

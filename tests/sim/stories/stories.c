@@ -149,6 +149,10 @@ static void begin_story(struct world *w, unsigned number)
         (t.kind == &story_merge || t.kind == &story_decision)) {
         t.kind = &story_settle; /* level 4 has no merges */
     }
+    if (upgrade_level(w) >= FEATURE_LEVEL_4 && t.kind == &story_grant &&
+        random_chance(&w->random, 500)) {
+        t.kind = &story_free_rounds;
+    }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && w->stories->n_bonuses < SIM_BONUS_PLAYERS &&
         random_chance(&w->random, 200)) {

@@ -79,7 +79,7 @@ struct story_kind {
 
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
-    story_kept, story_mistake, story_bonus, story_payout;
+    story_kept, story_mistake, story_bonus, story_payout, story_free_rounds;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
