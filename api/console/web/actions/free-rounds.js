@@ -1,6 +1,6 @@
 // Granting, retrying and cancelling free rounds.
 /** @import {FreeRounds, Params} from '../lib/types.js' */
-import { parseAmount } from '../lib/amount.js';
+import { editableAmount, parseAmount } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { roundsFacts } from '../lib/bonus.js';
 import { currencyCodes } from '../lib/catalogue.js';
@@ -46,7 +46,7 @@ function stakeFields(...controls) {
     const { bets } = await get('/free-rounds/bets', { provider: `${provider}`, game: `${game}`, currency: `${currency}` })
       .catch(() => ({ bets: null }));
     if (own !== latest) return;
-    const stakes = [...new Set(bets?.map((each) => each.bet ?? 'any'))];
+    const stakes = [...new Set(bets?.map((each) => (each.bet ? editableAmount(each.bet) : 'any')))];
     fill(offered, stakes.filter((value) => value !== 'any').map((value) => h('option', { value })));
     fill(hint, bets ? `Stakes on offer: ${stakes.join(', ') || 'none'}.` : 'The provider gave no stakes for this game.');
   });

@@ -22,6 +22,8 @@ export class ApiError extends Error {
     /** The same request may succeed later. */
     this.transient = [0, 429, 502, 503, 504].includes(status) &&
       problem.code !== 'reports_disabled';
+    // A provider may refuse for good, and the detail says what Florin has recorded.
+    if (problem.code === 'provider_error') this.uncertain = this.transient = false;
   }
 }
 
