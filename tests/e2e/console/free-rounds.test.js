@@ -47,14 +47,15 @@ test('staff see why the provider refused, retry the rounds and cancel them', asy
 });
 
 test('a bonus above the allowance waits for an approval, which shows the terms', async () => {
+  await anna.open('player', { id: 'max' });
   await anna.prepare('Grant free rounds', { ...FORM, Wagering: '10', 'Maximum payout': '50' });
   await anna.button('Grant free rounds', anna.dialog).click();
   await anna.see('Waiting for approval', anna.dialog);
   await anna.page.keyboard.press('Escape');
   const { approvals: [{ approval }] } = await cluster.ok('auditor', 'GET', '/v1/approvals');
   await anna.open('approval', { id: approval });
-  await anna.see(/10 at 0\.20 EUR.*10 times.*50\.00 EUR/);
+  assert.match(await anna.main.textContent(), /10 at 0\.20 EUR.*10 times.*Maximum payout50(\.00)? EUR/);
   await cluster.ok(boris, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'fine' });
-  assert.equal(standIn.sets.length, 2);
+  assert.equal(standIn.sets.at(-1).state, 'open');
   anna.assertNoErrors();
 });

@@ -30,7 +30,8 @@ export const termFacts = (terms, currency) => [
  * @returns {[string, string | undefined][]}
  */
 export const roundsFacts = ({ rounds, bet, expires_s: seconds, bonus }, currency) => [
-  ['Free rounds', `${rounds} at ${formatMoney(bet, currency)}, within ${duration(seconds)}`],
+  ['Free rounds', `${rounds} at ${formatAmount(bet, bet.includes('.') ? 2 : 0)} ${currency}, ` +
+    `within ${duration(seconds)}`],
   ['Wins are', bonus ? 'A bonus with these terms' : 'Cash, without a maximum'],
   ...(bonus ? termFacts({ ...bonus, free_spins: undefined }, currency) : []),
 ];
