@@ -15,7 +15,7 @@ static int put_number(const struct ctl *ctl, const char *option, uint64_t most, 
     if (ctl_required_number(ctl, option, 1, most / unit, &number) != CTL_OK) {
         return CTL_USAGE;
     }
-    json_object_set_new(object, member, json_integer((json_int_t)(number * unit)));
+    json_object_set_new(object, member, json_integer((json_int_t)number * unit));
     return CTL_OK;
 }
 

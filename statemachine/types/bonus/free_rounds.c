@@ -124,12 +124,15 @@ void free_rounds_append(struct bytes *out, const struct free_rounds *f)
 struct free_rounds free_rounds_take(struct cursor *in)
 {
     struct free_rounds f = {0};
-    struct slice *const texts[] = {&f.id,   &f.player,   &f.currency,    &f.provider,
-                                   &f.game, &f.previous, &f.provider_id, &f.granted_by};
 
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        *texts[i] = text_take_long_id(in);
-    }
+    f.id = text_take_long_id(in);
+    f.player = text_take_long_id(in);
+    f.currency = text_take_long_id(in);
+    f.provider = text_take_long_id(in);
+    f.game = text_take_long_id(in);
+    f.previous = text_take_long_id(in);
+    f.provider_id = text_take_long_id(in);
+    f.granted_by = text_take_long_id(in);
     size_t len = cursor_u16(in);
 
     f.reason.base = (const char *)cursor_take(in, len);

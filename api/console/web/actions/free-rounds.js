@@ -67,6 +67,9 @@ function bonusOf({ wagering, max_conversion: cap, campaign, days }) {
     wagering: Number(wagering),
     max_conversion: parseAmount(cap),
     expires_s: (Number(days) + 7) * DAY_S,
+    spend: 'cash_first',
+    counts: 'bonus',
+    on_withdrawal: 'forfeit',
     ...(campaign && { campaign }),
   };
 }

@@ -31,7 +31,7 @@ export const termFacts = (terms, currency) => [
  */
 export const roundsFacts = ({ rounds, bet, expires_s: seconds, bonus }, currency) => [
   ['Free rounds', `${rounds} at ${formatAmount(bet, bet.includes('.') ? 2 : 0)} ${currency}, ` +
-    `within ${duration(seconds)}`],
+    `within ${formatDuration(seconds)}`],
   ['Wins are', bonus ? 'A bonus with these terms' : 'Cash, without a maximum'],
   ...(bonus ? termFacts({ ...bonus, free_spins: undefined }, currency) : []),
 ];
