@@ -17,6 +17,7 @@ enum { ENTRY_TIMEOUT_S = 30 };
 /* Shared with the child, which may crash. */
 struct trial {
     struct log_position at; /* position 0: between commands */
+    bool chain_differs;     /* from the head that the leader put into that entry */
     struct fault fault;
 };
 
@@ -141,8 +142,11 @@ static int apply_commands(struct machine *m, const struct log_entry *entry, stru
     struct cursor frames;
     struct slice command;
 
-    if (entry_decode(entry->data, entry->len, &header, &frames, &t->fault) != 0 ||
-        (header.has_check && machine_check(m, header.check, &t->fault) != 0)) {
+    if (entry_decode(entry->data, entry->len, &header, &frames, &t->fault) != 0) {
+        return -1;
+    }
+    if (header.has_check && machine_check(m, header.check, &t->fault) != 0) {
+        t->chain_differs = true;
         return -1;
     }
     while (t->at.position++ < header.count && frame_next(&frames, &command)) {
@@ -195,6 +199,15 @@ static int run_trial(const struct skips *skips, struct machine *m, struct log *l
     }
     if (status == 0) {
         return 0;
+    }
+    /* The next ledger record holds a skip's audit event, so its hash is not the leader's. */
+    if (t->chain_differs && skips->n > 0) {
+        return fault_set(
+            fault,
+            "entry %" PRIu64 " shows that the leader got past that command, which may "
+            "have been acknowledged, so it cannot be skipped. Start this node with the "
+            "version that the leader ran, or recover another survivor",
+            t->at.index);
     }
     /* SIGKILL comes from outside, such as from the kernel for lack of memory. */
     if (t->at.position == 0 || has(skips, &t->at) || WTERMSIG(status) == SIGKILL) {

@@ -39,6 +39,25 @@ test('an archive that holds the command restores up to it', async () => {
   assert.deepEqual([point.code, point.seq], [0, 2]);
 });
 
+test('a command that the leader has got past is not skipped', async () => {
+  const node = cluster.nodes[2];
+  await cluster.addPlayer('robert');
+  await cluster.ok('platform', 'PATCH', '/v1/players/robert', { status: 'blocked' }); // makes no ledger entry
+  for (const player of ['bob', 'carol']) await cluster.addPlayer(player, '1');
+  await waitFor('node 3 to have it', async () => {
+    const { status } = await node.request('platform', 'GET', '/v1/players/carol?consistency=stale');
+    return status === 200;
+  });
+  await node.kill();
+  const index = patchLog(node, 'robert', ' ');
+  const skip = ['--cluster-id', 'second', '--yes', '--skip', `${index}:1`];
+  const { code, stderr } = await cluster.ctl('recover', '--config', node.writeConfig(), ...skip);
+  patchLog(node, ' obert', 'r');
+  await node.start().ready();
+  assert.notEqual(code, 0);
+  assert.match(stderr, /the leader got past .* may have been acknowledged/);
+});
+
 test('recover leaves out the commands that stop every node, and no other', async () => {
   await batch('first', 'one-poison', 'third', 'two-poison');
   for (const node of cluster.nodes) {
