@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/types/misstated.h"
 #include "statemachine/types/money.h"
 
 enum { NODE_KEY_MAX = ACCOUNT_TEXT_MAX + ID_MAX + 2, ID_HASH_BYTES = 16 };
@@ -39,6 +40,8 @@ struct ledger_verifier {
     size_t n_totals;
     struct bytes seen;    /* struct seen_id, packed */
     struct bytes scratch; /* canonical bytes of the record in hand */
+    struct misstated misstated;
+    struct fault *warning; /* NULL: a misstated record is an error */
 };
 
 static void *must(void *memory)
@@ -68,6 +71,11 @@ void ledger_verifier_free(struct ledger_verifier *v)
         free(v->totals);
         free(v);
     }
+}
+
+void ledger_verifier_allow_merges(struct ledger_verifier *v, struct fault *warning)
+{
+    v->warning = warning;
 }
 
 uint64_t ledger_verifier_head(const struct ledger_verifier *v, uint8_t hash[HASH_BYTES])
@@ -125,16 +133,25 @@ static void ids_key(struct slice principal, char key[static NODE_KEY_MAX])
     snprintf(key, NODE_KEY_MAX, "ids:%.*s", (int)principal.len, principal.base);
 }
 
-/* NULL: nothing was said of it. */
-static const struct node *find_ids(const struct ledger_verifier *v, struct slice principal)
+/* NULL if there is none. */
+static const struct node *find(const struct ledger_verifier *v, const char *key)
 {
     struct node *wanted = must(calloc(1, sizeof *wanted + NODE_KEY_MAX));
     struct node *const *slot;
 
-    ids_key(principal, wanted->key);
+    snprintf(wanted->key, NODE_KEY_MAX, "%s", key);
     slot = tfind(wanted, &v->nodes, compare_nodes);
     free(wanted);
     return slot == NULL ? NULL : *slot;
+}
+
+/* NULL: nothing was said of it. */
+static const struct node *find_ids(const struct ledger_verifier *v, struct slice principal)
+{
+    char key[NODE_KEY_MAX];
+
+    ids_key(principal, key);
+    return find(v, key);
 }
 
 bool ledger_verifier_knows(const struct ledger_verifier *v, struct slice principal)
@@ -169,15 +186,21 @@ static size_t total_of(struct ledger_verifier *v, const struct record *r)
     return i;
 }
 
+static void account_key(struct account a, struct slice currency, char key[static NODE_KEY_MAX])
+{
+    int len = account_format(a, key);
+
+    snprintf(key + len, NODE_KEY_MAX - (size_t)len, "\t%.*s", (int)currency.len, currency.base);
+}
+
 /* The account's node in the record's currency. */
 static struct node *account_of(struct ledger_verifier *v, struct account a, const struct record *r)
 {
     char key[NODE_KEY_MAX];
     bool made;
-    int len = account_format(a, key);
     struct node *n;
 
-    snprintf(key + len, sizeof key - (size_t)len, "\t%.*s", (int)r->currency.len, r->currency.base);
+    account_key(a, r->currency, key);
     n = node_of(v, key, &made);
     if (made) {
         n->total = total_of(v, r);
@@ -246,6 +269,28 @@ static int move(struct ledger_verifier *v, const struct record *r, struct accoun
     return 0;
 }
 
+static bool states_books_of(const struct record *r, const struct node *player)
+{
+    return player->balance_minor == r->balance_minor && player->debt_minor == r->debt_minor;
+}
+
+/* Zeros are those of a currency that the player has not used on this shard. */
+static bool states_any_books(const struct ledger_verifier *v, const struct record *r)
+{
+    char key[NODE_KEY_MAX];
+
+    for (size_t i = 0; i < v->n_totals; i++) {
+        account_key((struct account){ACCOUNT_PLAYER, r->player}, slice_of(v->totals[i].currency),
+                    key);
+        const struct node *player = find(v, key);
+
+        if (player != NULL && states_books_of(r, player)) {
+            return true;
+        }
+    }
+    return r->balance_minor == 0 && r->debt_minor == 0;
+}
+
 static int check_player(struct ledger_verifier *v, const struct record *r, struct fault *fault)
 {
     struct node *own = account_of(v, (struct account){ACCOUNT_PLAYER, r->player}, r);
@@ -256,11 +301,15 @@ static int check_player(struct ledger_verifier *v, const struct record *r, struc
         own->debt_minor += p->debit.kind == ACCOUNT_DEBT ? p->amount_minor : 0;
         own->debt_minor -= p->credit.kind == ACCOUNT_DEBT ? p->amount_minor : 0;
     }
-    if (own->balance_minor != r->balance_minor) {
-        return broken(r, fault, "states another balance of the player than the replay has");
+    if (states_books_of(r, own)) {
+        return 0;
     }
-    return own->debt_minor == r->debt_minor
-               ? 0
+    if (v->warning != NULL && misstated_is_possible(r) && states_any_books(v, r)) {
+        misstated_add(&v->misstated, r->seq, v->warning);
+        return 0;
+    }
+    return own->balance_minor != r->balance_minor
+               ? broken(r, fault, "states another balance of the player than the replay has")
                : broken(r, fault, "states another debt of the player than the replay has");
 }
 

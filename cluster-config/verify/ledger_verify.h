@@ -21,6 +21,10 @@ struct ledger_verifier;
 struct ledger_verifier *ledger_verifier_new(void);
 void ledger_verifier_free(struct ledger_verifier *v);
 
+/* From now on a record that a shard merge has misstated (misstated.h) passes, and is named in
+ * *warning, which is borrowed. */
+void ledger_verifier_allow_merges(struct ledger_verifier *v, struct fault *warning);
+
 /* Has this principal's scope of ids been said? The ledger does not hold it: whoever feeds records
  * asks for it, and says it before the principal's first record. Unsaid: unique for the principal.
  */

@@ -85,16 +85,12 @@ static bool states_books_of(const struct audit *a, const struct record *r, struc
            r->balance_minor == audit_book(a, TABLE_BALANCE, balance_key(player, currency, key));
 }
 
-/* A merge that adopts the end of a round writes the currency of the owner's round, but the balance
- * and debt in that of the stray's. Such a record moves nothing. A round void is never marked as
- * adopted. Returns 1 if `r` may be such a record, 0 or -1. */
+/* 1 if a merge may have misstated the balance in `r`, 0 or -1. */
 static int is_merged_round_end(const struct audit *a, const struct record *r, struct fault *fault)
 {
-    bool ends_round =
-        r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_ROUND_CLOSE && r->adopted);
     struct player player;
 
-    if (!ends_round || r->n_postings > 0) {
+    if (!misstated_is_possible(r)) {
         return 0;
     }
     int rc = state_player(a->state, r->player, &player, fault);
@@ -141,7 +137,7 @@ static int audit_postings(struct audit *a, const struct record *r, struct fault 
         return -1;
     }
     if (merged == 1) {
-        a->first_misstated = a->n_misstated++ == 0 ? r->seq : a->first_misstated;
+        misstated_add(&a->misstated, r->seq, &a->watch.report->warning);
         return 0;
     }
     if (r->debt_minor != -audit_book(a, TABLE_BALANCE, balance_key(debt, r->currency, buffer))) {
@@ -232,12 +228,6 @@ int audit_ledger(struct audit *a, struct fault *fault)
     }
     if (memcmp(a->chain, a->state->hash, HASH_BYTES) != 0) {
         return fault_set(fault, "audit: the head is not the last record's hash");
-    }
-    if (a->n_misstated > 0) {
-        fault_set(&a->watch.report->warning,
-                  "ledger record %llu ends a round and states the player's balance in another "
-                  "currency, as a shard merge can (%llu such in all); no money is affected",
-                  (unsigned long long)a->first_misstated, (unsigned long long)a->n_misstated);
     }
     return 0;
 }

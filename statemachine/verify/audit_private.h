@@ -4,6 +4,7 @@
 
 #include "statemachine/machine_private.h"
 #include "statemachine/state/index.h"
+#include "statemachine/types/misstated.h"
 
 /* Who watches an audit. Work is counted in rows of a table scan. */
 struct audit_watch {
@@ -54,8 +55,8 @@ struct audit {
     size_t n_sums;
     uint8_t chain[HASH_BYTES];
     uint64_t n_transactions;
-    uint64_t n_misstated, first_misstated; /* records with another currency's balance; a seq */
-    uint64_t n_woven;                      /* records that hold an action */
+    struct misstated misstated;
+    uint64_t n_woven;               /* records that hold an action */
     uint64_t n_withdrawals, n_ends; /* in the ledger: applied withdrawals, and what ended them */
     uint64_t n_holds, n_closed;     /* in the table of holds */
     uint64_t n_open, n_active;      /* open ones there, and active ones in the players' purses */

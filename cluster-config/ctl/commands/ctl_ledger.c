@@ -112,7 +112,7 @@ static int page_verify(struct ctl *ctl, struct ledger_verifier *v, const json_t 
     return rc;
 }
 
-static int show_verified(struct ctl *ctl, const struct ledger_verifier *v)
+static int show_verified(struct ctl *ctl, const struct ledger_verifier *v, const char *warning)
 {
     const struct audit_total *list;
     size_t n = ledger_verifier_totals(v, &list);
@@ -127,6 +127,9 @@ static int show_verified(struct ctl *ctl, const struct ledger_verifier *v)
         json_t *all = json_object();
 
         json_object_set_new(all, "verified", json_true());
+        if (warning[0] != '\0') {
+            json_object_set_new(all, "warning", json_string(warning));
+        }
         json_object_set_new(all, "seq", json_integer((json_int_t)seq));
         json_object_set_new(all, "hash", json_string(hex));
         json_object_set_new(all, "accounts", json_integer((json_int_t)ledger_verifier_accounts(v)));
@@ -140,6 +143,9 @@ static int show_verified(struct ctl *ctl, const struct ledger_verifier *v)
     } else {
         printf("verified: %" PRIu64 " entries, %zu accounts; chain head %s\n", seq,
                ledger_verifier_accounts(v), hex);
+        if (warning[0] != '\0') {
+            printf("warning: %s\n", warning);
+        }
         rc = ctl_show_totals(totals);
     }
     json_decref(totals);
@@ -149,10 +155,11 @@ static int show_verified(struct ctl *ctl, const struct ledger_verifier *v)
 static int verify(struct ctl *ctl)
 {
     struct ledger_verifier *v = ledger_verifier_new();
-    struct fault fault = {""};
+    struct fault fault = {""}, warning = {""};
     char path[PATH_BYTES];
     struct ctl_pager p = entries_from(ctl, 1, PAGE, path);
 
+    ledger_verifier_allow_merges(v, &warning);
     while (ctl_pager_next(ctl, &p) && json_array_size(p.rows) > 0) {
         p.rc = page_verify(ctl, v, p.rows, &fault);
     }
@@ -161,7 +168,7 @@ static int verify(struct ctl *ctl)
         rc = CTL_REFUSED;
     }
     if (rc == CTL_OK) {
-        rc = show_verified(ctl, v);
+        rc = show_verified(ctl, v, warning.text);
     } else if (fault.text[0] != '\0') {
         if (ctl->options.json) {
             json_t *no = json_object();

@@ -42,6 +42,8 @@ test('the ledger verifies and restores, with a warning that names the record', a
   assert.deepEqual([currency, balance], ['EUR', '0.06800']); // USD 68.00 at the scale of EUR
   const warning = new RegExp(`warning.*ledger record ${seq} ends a round .*\\(2 such`);
   assert.match(await home.ctlOk('verify', '--shard', 'home'), warning);
+  assert.match(await home.ctlOk('ledger', '--verify'), warning);
+  assert.match(await home.ctlOk('--json', 'ledger', '--verify', '--shard', 'home'), warning);
   const merged = await backUp(home, 'home', 'merged.backup');
   assert.match(await home.ctlOk('verify', merged), warning);
 

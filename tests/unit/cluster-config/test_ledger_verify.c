@@ -388,6 +388,36 @@ static void forged_balance(void **state)
     found(*state, "b1", "states another balance of the player");
 }
 
+static int verify_merged(struct ledger *l, struct fault *warning)
+{
+    struct ledger_verifier *v = ledger_verifier_new();
+    struct fault fault;
+    int rc = 0;
+
+    reseal(l, 0);
+    ledger_verifier_allow_merges(v, warning);
+    for (size_t i = 0; i < l->n && rc == 0; i++) {
+        rc = ledger_verifier_add(v, &l->records[i], &fault);
+    }
+    ledger_verifier_free(v);
+    return rc;
+}
+
+static void only_an_adopted_close_may_state_another_currency(void **state)
+{
+    struct record *r = find(*state, "rc1");
+    struct fault warning = {""};
+
+    r->balance_minor = r->debt_minor = 0; /* of a currency that alice has not used */
+    assert_int_equal(verify_merged(*state, &warning), -1);
+    r->adopted = true;
+    assert_int_equal(verify_merged(*state, &warning), 0);
+    assert_non_null(strstr(warning.text, "ends a round"));
+    found(*state, "rc1", "states another balance of the player");
+    r->balance_minor = 1;
+    assert_int_equal(verify_merged(*state, &warning), -1);
+}
+
 static void forged_posting(void **state)
 {
     struct record *r = find(*state, "w1");
@@ -569,6 +599,7 @@ int main(void)
         LEDGER_TEST(forged_action),
         LEDGER_TEST(forged_amount),
         LEDGER_TEST(forged_balance),
+        LEDGER_TEST(only_an_adopted_close_may_state_another_currency),
         LEDGER_TEST(forged_posting),
         LEDGER_TEST(forged_house_balance),
         LEDGER_TEST(forged_direction),

@@ -1,0 +1,31 @@
+/* The one flaw of a ledger that its verifiers only warn of.
+ *
+ * A shard merge that adopts the end of a round writes the currency of the owner's round, but the
+ * balance and debt in that of the stray's. Such a record moves nothing. Pure; any thread. */
+#ifndef FLORIN_MISSTATED_H
+#define FLORIN_MISSTATED_H
+
+#include "statemachine/types/record.h"
+
+/* Whether a merge can have written `r` so. A round void is never marked as adopted. */
+static inline bool misstated_is_possible(const struct record *r)
+{
+    return r->n_postings == 0 &&
+           (r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_ROUND_CLOSE && r->adopted));
+}
+
+struct misstated {
+    uint64_t count, first_seq;
+};
+
+/* Counts the record, and rewrites the warning. */
+static inline void misstated_add(struct misstated *m, uint64_t seq, struct fault *warning)
+{
+    m->first_seq = m->count++ == 0 ? seq : m->first_seq;
+    fault_set(warning,
+              "ledger record %llu ends a round and states the player's balance in another "
+              "currency, as a shard merge can (%llu such in all); no money is affected",
+              (unsigned long long)m->first_seq, (unsigned long long)m->count);
+}
+
+#endif
