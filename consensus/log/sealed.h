@@ -19,7 +19,8 @@ enum sealed_kind {
     SEALED_IDENTITY = 1,
     SEALED_SNAPSHOT = 2,
     SEALED_BIRTHS = 3,
-    SEALED_RESTORED = 4
+    SEALED_RESTORED = 4,
+    SEALED_GENERATION = 5,
 };
 
 int sealed_write(struct disk *disk, const char *name, enum sealed_kind kind,

@@ -6,7 +6,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { MAGIC_BYTES = 8, PREFIX_BYTES = MAGIC_BYTES + 2 };
+enum { MAGIC_BYTES = 8, PREFIX_BYTES = MAGIC_BYTES + 2, HAS_GENERATION = 1 };
 
 /* Two magics, so that our own bytes coming back (a port that connected to itself) are not taken
  * for an answer. */
@@ -27,6 +27,8 @@ const char *handshake_result_text(enum handshake_result result)
         [HANDSHAKE_WRONG_PROOF] =
             "authentication failed: the two nodes have different cluster secrets",
         [HANDSHAKE_SURPLUS] = "it sent unexpected data",
+        [HANDSHAKE_OTHER_GENERATION] =
+            "it is of another generation: one of the two was restored or recovered",
     };
 
     return (unsigned)result < HANDSHAKE_RESULTS ? text[result] : "unknown result";
@@ -48,6 +50,15 @@ static uint8_t *put_le(uint8_t *at, uint64_t v, size_t len)
     return at + len;
 }
 
+static void end_first_message(struct handshake *h, uint8_t *at)
+{
+    if (h->self->generation != 0) {
+        h->out[PREFIX_BYTES] = HAS_GENERATION;
+        at = put_le(at, h->self->generation, HANDSHAKE_GENERATION_BYTES);
+    }
+    h->out_len = (size_t)(at - h->out);
+}
+
 static void send_hello(struct handshake *h)
 {
     uint8_t *at = put(h->out, hello_magic, MAGIC_BYTES);
@@ -59,8 +70,8 @@ static void send_hello(struct handshake *h)
     at = put_le(at, h->self->id, 8);
     at = put_le(at, h->peer, 8);
     at = put(at, h->nonce_dialler, sizeof h->nonce_dialler);
-    h->out_len = (size_t)(at - h->out);
-    assert(h->out_len == HANDSHAKE_HELLO_BYTES);
+    assert(at == h->out + HANDSHAKE_HELLO_BYTES);
+    end_first_message(h, at);
 }
 
 static void send_challenge(struct handshake *h)
@@ -71,8 +82,8 @@ static void send_challenge(struct handshake *h)
     at = put_le(at, HANDSHAKE_VERSION, 2);
     at = put_le(at, 0, 2);
     at = put(at, h->nonce_acceptor, sizeof h->nonce_acceptor);
-    h->out_len = (size_t)(at - h->out);
-    assert(h->out_len == HANDSHAKE_CHALLENGE_BYTES);
+    assert(at == h->out + HANDSHAKE_CHALLENGE_BYTES);
+    end_first_message(h, at);
 }
 
 /* The proof of one role: every field has a fixed length, so no two transcripts give the same
@@ -82,8 +93,9 @@ static void proof_of(const struct handshake *h, enum handshake_role role,
 {
     uint64_t dialler = h->role == HANDSHAKE_DIALLER ? h->self->id : h->peer;
     uint64_t acceptor = h->role == HANDSHAKE_DIALLER ? h->peer : h->self->id;
-    uint8_t
-        said[sizeof proof_domain + 1 + HANDSHAKE_CLUSTER_MAX + 8 + 8 + 2 * HANDSHAKE_NONCE_BYTES];
+    uint64_t own = h->self->generation, other = h->peer_generation;
+    uint8_t said[sizeof proof_domain + 1 + HANDSHAKE_CLUSTER_MAX + 8 + 8 +
+                 2 * (HANDSHAKE_NONCE_BYTES + HANDSHAKE_GENERATION_BYTES)];
     uint8_t *at = put(said, proof_domain, sizeof proof_domain);
 
     at = put_le(at, role, 1);
@@ -92,8 +104,11 @@ static void proof_of(const struct handshake *h, enum handshake_role role,
     at = put_le(at, acceptor, 8);
     at = put(at, h->nonce_dialler, HANDSHAKE_NONCE_BYTES);
     at = put(at, h->nonce_acceptor, HANDSHAKE_NONCE_BYTES);
-    assert(at == said + sizeof said);
-    crypto_generichash(proof, HANDSHAKE_PROOF_BYTES, said, sizeof said, h->self->secret,
+    if (own != 0 || other != 0) {
+        at = put_le(at, h->role == HANDSHAKE_DIALLER ? own : other, HANDSHAKE_GENERATION_BYTES);
+        at = put_le(at, h->role == HANDSHAKE_DIALLER ? other : own, HANDSHAKE_GENERATION_BYTES);
+    }
+    crypto_generichash(proof, HANDSHAKE_PROOF_BYTES, said, (size_t)(at - said), h->self->secret,
                        HANDSHAKE_SECRET_BYTES);
 }
 
@@ -142,9 +157,10 @@ static enum handshake_result take_hello(struct handshake *h)
     h->peer = cursor_u64(&c);
     to = cursor_u64(&c);
     nonce = cursor_take(&c, HANDSHAKE_NONCE_BYTES);
+    h->peer_generation = c.left > 0 ? cursor_u64(&c) : 0;
     assert(!c.failed && c.left == 0);
 
-    if (reserved != 0) {
+    if (reserved != (h->peer_generation != 0)) {
         return HANDSHAKE_NOT_A_PEER;
     }
     if (memcmp(cluster, h->self->cluster, HANDSHAKE_CLUSTER_MAX) != 0) {
@@ -166,10 +182,13 @@ static enum handshake_result take_challenge(struct handshake *h)
     struct cursor c = cursor_of(h->in, h->in_len);
 
     cursor_take(&c, PREFIX_BYTES);
-    if (cursor_u16(&c) != 0) {
+    uint16_t reserved = cursor_u16(&c);
+
+    cursor_copy(&c, h->nonce_acceptor, HANDSHAKE_NONCE_BYTES);
+    h->peer_generation = c.left > 0 ? cursor_u64(&c) : 0;
+    if (reserved != (h->peer_generation != 0)) {
         return HANDSHAKE_NOT_A_PEER;
     }
-    cursor_copy(&c, h->nonce_acceptor, HANDSHAKE_NONCE_BYTES);
     send_proof(h);
     return HANDSHAKE_MORE;
 }
@@ -182,7 +201,20 @@ static enum handshake_result take_proof(struct handshake *h)
     if (h->role == HANDSHAKE_ACCEPTOR) {
         send_proof(h);
     }
-    return HANDSHAKE_DONE;
+    return h->peer_generation == h->self->generation ? HANDSHAKE_DONE : HANDSHAKE_OTHER_GENERATION;
+}
+
+/* Of the message that is coming in, as far as its beginning tells. */
+static size_t message_bytes(const struct handshake *h)
+{
+    bool has_generation = h->in_len >= PREFIX_BYTES + 2 && h->in[PREFIX_BYTES] == HAS_GENERATION &&
+                          h->in[PREFIX_BYTES + 1] == 0;
+
+    if (h->step > 0) {
+        return HANDSHAKE_PROOF_BYTES;
+    }
+    return (h->role == HANDSHAKE_ACCEPTOR ? HANDSHAKE_HELLO_BYTES : HANDSHAKE_CHALLENGE_BYTES) +
+           (has_generation ? HANDSHAKE_GENERATION_BYTES : 0U);
 }
 
 void handshake_begin(struct handshake *h, enum handshake_role role,
@@ -200,9 +232,7 @@ void handshake_begin(struct handshake *h, enum handshake_role role,
 enum handshake_result handshake_feed(struct handshake *h, const void *data, size_t len)
 {
     bool acceptor = h->role == HANDSHAKE_ACCEPTOR;
-    size_t first = acceptor ? HANDSHAKE_HELLO_BYTES : HANDSHAKE_CHALLENGE_BYTES;
-    size_t need = h->step == 0 ? first : HANDSHAKE_PROOF_BYTES;
-    size_t take = len < need - h->in_len ? len : need - h->in_len;
+    size_t take = len < sizeof h->in - h->in_len ? len : sizeof h->in - h->in_len;
     enum handshake_result result = HANDSHAKE_MORE;
 
     assert(h->step < 2);
@@ -212,11 +242,11 @@ enum handshake_result handshake_feed(struct handshake *h, const void *data, size
     if (h->step == 0) {
         result = prefix_check(h, acceptor ? hello_magic : challenge_magic);
     }
-    if (result != HANDSHAKE_MORE || h->in_len < need) {
+    if (result != HANDSHAKE_MORE || h->in_len < message_bytes(h)) {
         return result;
     }
     /* Each message answers the one before, so nothing honest comes right behind it. */
-    if (take < len) {
+    if (take < len || h->in_len > message_bytes(h)) {
         return HANDSHAKE_SURPLUS;
     }
     if (h->step == 0) {

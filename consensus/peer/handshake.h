@@ -12,6 +12,10 @@
  *     dialler -> PROOF      BLAKE2b-256 keyed with the secret           32 bytes
  *     acceptor -> WELCOME   the same for the other role                 32 bytes
  *
+ * A node of a generation above 0 (generation.h) sets the u16 behind the version to 1, and ends its
+ * first message with the generation, a u64. The proofs then cover both generations, and if they
+ * differ, both ends get HANDSHAKE_OTHER_GENERATION in place of HANDSHAKE_DONE.
+ *
  * It proves who opened the stream, not each byte after it: without TLS links are for loopback.
  *
  * Pure but for the random nonce: bytes in, bytes out, no I/O, no allocation. One thread at a time.
@@ -30,7 +34,8 @@ enum {
     HANDSHAKE_PROOF_BYTES = 32,
     HANDSHAKE_HELLO_BYTES = 8 + 2 + 2 + HANDSHAKE_CLUSTER_MAX + 8 + 8 + HANDSHAKE_NONCE_BYTES,
     HANDSHAKE_CHALLENGE_BYTES = 8 + 2 + 2 + HANDSHAKE_NONCE_BYTES,
-    HANDSHAKE_MESSAGE_MAX = HANDSHAKE_HELLO_BYTES,
+    HANDSHAKE_GENERATION_BYTES = 8,
+    HANDSHAKE_MESSAGE_MAX = HANDSHAKE_HELLO_BYTES + HANDSHAKE_GENERATION_BYTES,
     HANDSHAKE_VERSION = 1,
 };
 
@@ -47,12 +52,14 @@ enum handshake_result {
     HANDSHAKE_NO_MEMBER,
     HANDSHAKE_WRONG_PROOF,
     HANDSHAKE_SURPLUS, /* bytes that the other end could not yet have had a reason to send */
+    HANDSHAKE_OTHER_GENERATION, /* h->peer_generation is proven; send h->out first */
     HANDSHAKE_RESULTS,
 };
 
 /* Who we are; the same for all handshakes of a node. */
 struct handshake_self {
     uint64_t id;
+    uint64_t generation;
     char cluster[HANDSHAKE_CLUSTER_MAX]; /* padded with zeros */
     uint8_t secret[HANDSHAKE_SECRET_BYTES];
     /* Acceptor: is this id a peer that may connect? */
@@ -64,6 +71,7 @@ struct handshake {
     const struct handshake_self *self;
     enum handshake_role role;
     uint64_t peer; /* acceptor: 0 until the HELLO came; only claimed until HANDSHAKE_DONE */
+    uint64_t peer_generation;
     unsigned step; /* messages of the other end that were read */
     uint8_t nonce_dialler[HANDSHAKE_NONCE_BYTES];
     uint8_t nonce_acceptor[HANDSHAKE_NONCE_BYTES];

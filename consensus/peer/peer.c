@@ -41,6 +41,9 @@ static const char *remedy_for(unsigned reason)
     case HANDSHAKE_OTHER_NODE:
     case HANDSHAKE_NO_MEMBER:
         return "compare node_id and peer_listen on both nodes with the member addresses";
+    case HANDSHAKE_OTHER_GENERATION:
+        return "the earlier one exits: restore it from the same plan, or replace it. A drill needs "
+               "addresses of its own";
     case HANDSHAKE_OTHER_VERSION:
         return "upgrade florind on the older node";
     case HANDSHAKE_NOT_A_PEER:
@@ -89,6 +92,17 @@ bool peer_links_warn(struct peer_links *links, unsigned reason, const char *mess
     report(links->options.reporter, LEVEL_WARN, "consensus", message, "%s%s remedy=\"%s\"", fields,
            skipped, remedy_for(reason));
     return true;
+}
+
+enum handshake_result peer_shake(struct peer_links *links, struct handshake *h, const char *data,
+                                 size_t len)
+{
+    enum handshake_result result = handshake_feed(h, data, len);
+
+    if (result == HANDSHAKE_OTHER_GENERATION && links->options.on_generation != NULL) {
+        links->options.on_generation(links->options.context, h->peer, h->peer_generation);
+    }
+    return result;
 }
 
 /* ---- sockets ---- */
@@ -355,6 +369,7 @@ static struct peer_links *links_new(const struct peer_options *o)
     kept->keepalive_s = o->keepalive_s != 0 ? o->keepalive_s : 5;
     kept->user_timeout_ms = o->user_timeout_ms != 0 ? o->user_timeout_ms : 5000;
     links->self.id = o->node_id;
+    links->self.generation = o->generation;
     memcpy(links->self.cluster, o->cluster_id, strlen(o->cluster_id));
     memcpy(links->self.secret, o->secret, sizeof links->self.secret);
     links->self.is_peer = is_peer;

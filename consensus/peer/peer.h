@@ -28,6 +28,7 @@ struct peer_links;
 struct peer_options {
     uv_loop_t *loop;
     uint64_t node_id;
+    uint64_t generation;         /* links come up only within one */
     const char *cluster_id;      /* 1 to 64 characters */
     const char *listen;          /* "127.0.0.1:7001", "[::1]:7001"; port 0: any free one */
     const uint8_t *secret;       /* HANDSHAKE_SECRET_BYTES */
@@ -50,6 +51,9 @@ struct peer_options {
     /* The peer has a new connection to us, and has sent nothing on it yet: frames that it sent
      * before may be lost without its knowing. May be NULL. Called, and may call, as on_frame. */
     void (*on_anew)(void *context, uint64_t peer);
+    /* The peer has proved that it is of another generation. May be NULL. Must call no function of
+     * this header. */
+    void (*on_generation)(void *context, uint64_t peer, uint64_t generation);
     void *context;
 };
 

@@ -79,8 +79,11 @@ static void inbound_is_proven(struct peer_inbound *in)
 
 static void inbound_shake(struct peer_inbound *in, const char *data, size_t len)
 {
-    enum handshake_result result = handshake_feed(&in->handshake, data, len);
+    enum handshake_result result = peer_shake(in->links, &in->handshake, data, len);
 
+    if (result == HANDSHAKE_OTHER_GENERATION) { /* the dialler is to learn it too */
+        (void)peer_write_now(&in->tcp, in->tls, in->handshake.out, in->handshake.out_len);
+    }
     if (result != HANDSHAKE_MORE && result != HANDSHAKE_DONE) {
         inbound_refuse(in, result, handshake_result_text(result));
         return;

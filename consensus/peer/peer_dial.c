@@ -126,7 +126,7 @@ static void outbound_heard(struct peer_outbound *out, const char *data, size_t l
         peer_link_fail(link, HANDSHAKE_SURPLUS, handshake_result_text(HANDSHAKE_SURPLUS));
         return;
     }
-    result = handshake_feed(&out->handshake, data, len);
+    result = peer_shake(out->links, &out->handshake, data, len);
     if (result == HANDSHAKE_DONE) {
         link_is_up(link);
     } else if (result != HANDSHAKE_MORE) {

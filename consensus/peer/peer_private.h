@@ -125,6 +125,9 @@ void peer_links_unhold(struct peer_links *links);
 /* A warning, at most one a second for each reason (enum peer_reason); false when it was skipped. */
 bool peer_links_warn(struct peer_links *links, unsigned reason, const char *message,
                      const char *fields_format, ...) __attribute__((format(printf, 4, 5)));
+/* handshake_feed, and on_generation if its result asks for that. */
+enum handshake_result peer_shake(struct peer_links *links, struct handshake *h, const char *data,
+                                 size_t len);
 int peer_tune(const struct peer_links *links, uv_tcp_t *tcp); /* socket options; 0 or UV_E* */
 /* Sends all of a handshake's message at once; false when the socket did not take it: it is the
  * first thing on a new connection, so its buffer has room unless the connection is broken. */

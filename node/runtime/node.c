@@ -83,13 +83,14 @@ static int open_log(struct node *n, struct fault *fault)
                              : "");
     }
     if (log_open(&n->log, &n->disk, &identity, &options, n->reporter, fault) != 0 ||
-        phase_keeper_open(&n->keeper, n->config.cluster_id, &n->disk, n->reporter, fault) != 0) {
+        succession_open(n, fault) != 0 ||
+        phase_keeper_open(&n->keeper, n->cluster_name, &n->disk, n->reporter, fault) != 0) {
         return -1;
     }
     writer.log = n->log;
     n->log_server = log_server_new(&(struct log_server_options){
         .log = n->log,
-        .cluster_id = n->config.cluster_id,
+        .cluster_id = n->cluster_name,
         .data_dir = n->config.data_dir,
         .reporter = n->reporter,
         .hold_ms = n->config.archive_hold_ms,
@@ -135,12 +136,14 @@ static int open_links(struct node *n, struct fault *fault)
     struct peer_options options = {
         .loop = &n->loop,
         .node_id = n->config.node_id,
+        .generation = succession_shown(n),
         .cluster_id = n->config.cluster_id,
         .listen = n->config.peer_listen,
         .reporter = n->reporter,
         .on_frame = node_on_frame,
         .on_link = node_on_link,
         .on_anew = node_on_anew,
+        .on_generation = succession_meet,
         .context = n,
     };
     uint8_t secret[CLUSTER_SECRET_BYTES];
@@ -157,6 +160,7 @@ static int open_links(struct node *n, struct fault *fault)
     if (rv != 0) {
         return rv;
     }
+    n->empty = last_index(n) == 0;
     peer_links_transport(n->links, &transport);
     if (births_open(&n->births, &n->disk, transport, last_index(n), n->reporter, fault) != 0) {
         return -1;
@@ -292,7 +296,7 @@ static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fa
         .trusted_proxies = proxies,
         .n_trusted_proxies = n->config.n_http_trusted_proxies,
         .gate = n->gate,
-        .cluster_id = n->config.cluster_id,
+        .cluster_id = n->cluster_name,
         .restoration = n->keeper.restoration,
         .phase = &n->keeper.view,
         .vault = &vault,
@@ -345,7 +349,7 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
     if (n == NULL) {
         return fault_set(fault, "out of memory");
     }
-    vault.cluster_id = n->config.cluster_id;
+    vault.cluster_id = n->cluster_name;
     vault.pressure = &n->pressure;
     vault.log = &n->log;
     n->config = *config;
@@ -367,8 +371,13 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
     if (descriptors_reserve(descriptors + OWN_DESCRIPTORS, &spare_descriptors, fault) != 0 ||
         threads_prepare(&n->loop, &n->pool_start, fault) != 0 ||
         genesis_init(&n->genesis, config->operator_key_file, n->gate, reporter, fault) != 0 ||
-        open_log(n, fault) != 0 || open_machine(n, fault) != 0 || open_links(n, fault) != 0 ||
-        open_replica(n, fault) != 0 ||
+        open_log(n, fault) != 0) {
+        return -1;
+    }
+    if (!succession_may_serve(n)) {
+        return EXIT_REMOVED;
+    }
+    if (open_machine(n, fault) != 0 || open_links(n, fault) != 0 || open_replica(n, fault) != 0 ||
         threads_fit_http(&n->config.http_threads, reporter, fault) != 0 ||
         open_api(n, spare_descriptors, fault) != 0) {
         return -1;
@@ -389,7 +398,7 @@ int node_run(struct node *node)
     crash_watch_begin(&node->binding.crash);
     uv_run(&node->loop, UV_RUN_DEFAULT);
     crash_watch_end(&node->binding.crash);
-    return node->removed ? EXIT_REMOVED : 0;
+    return node->result;
 }
 
 /* The last checkpoint: what was applied needs no replay at the next start. Without room for it

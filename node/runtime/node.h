@@ -20,14 +20,17 @@
 
 struct node;
 
-/* Opens log and state, listens. 0, or -1 with the fault; *node is NULL then. */
+/* Opens log and state, listens. 0; -1 with the fault; or EXIT_REMOVED if a later generation has
+ * replaced the node. *node is NULL unless it is 0, and the process must then end. */
 int node_open(struct node **node, const struct florin_config *config, struct reporter *reporter,
               struct fault *fault);
 
 /* Runs until SIGTERM or SIGINT, then stops in order: refuses new work, hands leadership over,
  * answers what is under way, writes a last checkpoint. A fatal condition ends the process from
  * within. Returns 0 after an orderly stop, EXIT_REMOVED when the cluster has told this node that
- * it is no member any more, or has lost its data (births.h). */
+ * it is no member any more, or has lost its data (births.h), or was replaced (succession.h).
+ * After NODE_START_AGAIN, close the node and open it again. */
+enum { NODE_START_AGAIN = -1 };
 int node_run(struct node *node);
 
 void node_close(struct node *node);

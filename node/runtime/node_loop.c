@@ -27,10 +27,9 @@ static void link_changed(struct node *n, uint64_t peer, bool up)
     n->room.look_at_ms = up ? 0 : n->room.look_at_ms; /* it is to know before it votes for us */
 }
 
-/* Nothing is waited for: nobody answers this node any more. */
-static void end_for_good(struct node *n)
+void node_end_now(struct node *n, int result)
 {
-    n->removed = true;
+    n->result = result;
     gate_close(n->gate);
     n->phase = PHASE_ENDED;
     uv_stop(&n->loop);
@@ -45,6 +44,7 @@ void node_on_frame(void *node, uint64_t peer, enum frame_kind kind, struct slice
         return;
     }
     n->pump_wanted = true;
+    n->empty = false;
     switch (births_take(n->births, peer, kind, frame)) {
     case BIRTHS_PASS:
         break;
@@ -60,7 +60,7 @@ void node_on_frame(void *node, uint64_t peer, enum frame_kind kind, struct slice
         link_changed(n, peer, true);
         return;
     case BIRTHS_LOST:
-        end_for_good(n);
+        node_end_now(n, EXIT_REMOVED);
         return;
     }
     if (inquiries_take(n->inquiries, peer, kind, frame)) {
@@ -332,7 +332,7 @@ static void end_when_removed(struct node *n)
         return;
     }
     say_removed(n, index);
-    end_for_good(n);
+    node_end_now(n, EXIT_REMOVED);
 }
 
 /* True: there is more to do than fits in one turn. */

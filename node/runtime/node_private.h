@@ -10,6 +10,7 @@
 #include "consensus/peer/peer.h"
 #include "consensus/replica/replica.h"
 #include "consensus/log/writer.h"
+#include "node/datadir/lineage.h"
 #include "node/tasks/bonus_timer.h"
 #include "node/tasks/checkpointer.h"
 #include "node/tasks/genesis.h"
@@ -26,6 +27,7 @@
 #include "node/runtime/binding.h"
 #include "node/runtime/node.h"
 #include "node/runtime/room.h"
+#include "node/runtime/succession.h"
 #include "node/runtime/install_source.h"
 #include "node/os/short_timer.h"
 #include "node/os/supervisor.h"
@@ -38,7 +40,11 @@ struct node {
     struct florin_config config;
     struct reporter *reporter;
     enum node_phase phase;
-    bool removed; /* the cluster has said so, or that this node lost its data */
+    int result; /* of node_run */
+
+    struct lineage lineage;
+    char cluster_name[SHORT_ID_MAX + 1]; /* cluster_id with the generation */
+    bool empty;                          /* it was formatted to join, and no peer has spoken yet */
 
     uv_loop_t loop;
     uv_async_t wake;             /* tickets wait, the log or a checkpoint is written */
@@ -114,6 +120,7 @@ struct https_files node_https_files(const struct florin_config *config);
 /* node_loop.c */
 int node_loop_start(struct node *n, struct fault *fault);
 void node_schedule_checkpoint(struct node *n); /* the next one that is due by time */
+void node_end_now(struct node *n, int result); /* waits for nothing that is under way */
 void node_on_frame(void *node, uint64_t peer, enum frame_kind kind, struct slice frame);
 void node_on_link(void *node, uint64_t peer, bool up);
 void node_on_anew(void *node, uint64_t peer);

@@ -236,6 +236,50 @@ static int start_sodium(void **state)
     return sodium_init() < 0 ? -1 : 0;
 }
 
+/* Both ends after all four messages. A bit of the first or second one can be changed on its way. */
+static void meet_generations(const uint64_t generations[2], int changed,
+                             enum handshake_result results[2], uint64_t learned[2])
+{
+    struct handshake_self dialler = self_of(1, "c", 7), acceptor = self_of(2, "c", 7);
+    struct handshake ends[2];
+
+    dialler.generation = generations[0];
+    acceptor.generation = generations[1];
+    handshake_begin(&ends[0], HANDSHAKE_DIALLER, &dialler, 2);
+    handshake_begin(&ends[1], HANDSHAKE_ACCEPTOR, &acceptor, 0);
+    for (int message = 0; message < 4; message++) {
+        struct handshake *from = &ends[message % 2];
+
+        if (message == changed) {
+            from->out[from->out_len - 1] ^= 1;
+        }
+        results[1 - message % 2] = pass(from, &ends[1 - message % 2], 5);
+    }
+    learned[0] = ends[0].peer_generation;
+    learned[1] = ends[1].peer_generation;
+}
+
+static void test_generations(void **state)
+{
+    static const uint64_t pairs[][2] = {{9, 9}, {0, 9}, {9, 0}, {8, 9}};
+    enum handshake_result results[2];
+    uint64_t learned[2];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        meet_generations(pairs[i], -1, results, learned);
+        assert_int_equal(results[0], i == 0 ? HANDSHAKE_DONE : HANDSHAKE_OTHER_GENERATION);
+        assert_int_equal(results[1], results[0]);
+        assert_int_equal(learned[0], pairs[i][1]);
+        assert_int_equal(learned[1], pairs[i][0]);
+    }
+    for (int changed = 0; changed < 2; changed++) {
+        meet_generations(pairs[0], changed, results, learned);
+        assert_int_equal(results[1], HANDSHAKE_WRONG_PROOF);
+        assert_int_equal(results[0], HANDSHAKE_MORE);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -245,6 +289,7 @@ int main(void)
         cmocka_unit_test(test_reflected_and_relayed),
         cmocka_unit_test(test_every_bit_counts),
         cmocka_unit_test(test_garbage),
+        cmocka_unit_test(test_generations),
     };
 
     return cmocka_run_group_tests(tests, start_sodium, NULL);

@@ -1,0 +1,79 @@
+#include "node/runtime/succession.h"
+
+#include <inttypes.h>
+
+#include "node/runtime/node_private.h"
+
+/* A drill copy may have the configuration of production, which it must neither join nor stop. */
+#define SHOWN_BY_DRILL (UINT64_C(1) << 63)
+
+int succession_open(struct node *n, struct fault *fault)
+{
+    if (lineage_read(&n->disk, &n->lineage, fault) != 0) {
+        return -1;
+    }
+    generation_name(n->config.cluster_id, n->lineage.generation, n->cluster_name);
+    return 0;
+}
+
+uint64_t succession_shown(const struct node *n)
+{
+    uint64_t generation = n->lineage.generation;
+
+    return generation != 0 && n->keeper.restoration.drill ? generation | SHOWN_BY_DRILL
+                                                          : generation;
+}
+
+bool succession_may_serve(const struct node *n)
+{
+    if (n->lineage.successor != 0) {
+        report(n->reporter, LEVEL_ERROR, "node",
+               "a restore or recovery has replaced this node's cluster: it exits",
+               "generation=%" PRIu64 " replaced_by=%" PRIu64
+               " remedy=\"restore it from the current plan, or add this machine as a new node "
+               "with an empty data directory; see docs/reference/restores.md\"",
+               n->lineage.generation, n->lineage.successor);
+    }
+    return n->lineage.successor == 0;
+}
+
+static void join(struct node *n, uint64_t peer, uint64_t generation)
+{
+    struct fault fault;
+
+    if (lineage_write(&n->disk, (struct lineage){.generation = generation}, &fault) != 0) {
+        node_fatal(n, &fault);
+    }
+    report(n->reporter, LEVEL_INFO, "node", "joining a restored cluster: starting again",
+           "generation=%" PRIu64 " peer=%" PRIu64, generation, peer);
+    node_end_now(n, NODE_START_AGAIN);
+}
+
+static void yield(struct node *n, uint64_t generation)
+{
+    struct fault fault;
+
+    n->lineage.successor = generation;
+    if (lineage_write(&n->disk, n->lineage, &fault) != 0) {
+        report(n->reporter, LEVEL_ERROR, "node",
+               "cannot record that this node was replaced: it could serve again after a restart",
+               "why=\"%s\" remedy=\"disable its service\"", fault.text);
+    }
+    (void)succession_may_serve(n);
+    node_end_now(n, EXIT_REMOVED);
+}
+
+void succession_meet(void *node, uint64_t peer, uint64_t generation)
+{
+    struct node *n = node;
+
+    if (n->phase == PHASE_ENDED || generation > GENERATION_MAX ||
+        generation <= succession_shown(n)) {
+        return;
+    }
+    if (n->empty) {
+        join(n, peer, generation);
+    } else {
+        yield(n, generation);
+    }
+}
