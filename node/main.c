@@ -12,6 +12,7 @@
 #include "node/runtime/node.h"
 #include "node/datadir/recover.h"
 #include "node/datadir/restore_archive.h"
+#include "node/datadir/restore_planned.h"
 #include "statemachine/base/failpoint.h"
 
 #ifdef FLORIN_FAILPOINTS
@@ -37,6 +38,8 @@ static void usage(void)
           "      Create the data directory of a founding member of a new cluster.\n"
           "  florind --config FILE --format --join\n"
           "      Create the data directory of a node that will join an existing cluster.\n"
+          "  florind --restore SOURCE --plan PLAN --config FILE [--identity FILE] [--drill]\n"
+          "      Restore this node to its point in a plan of `florinctl restore-plan`.\n"
           "  florind --restore BACKUP --config FILE [--config FILE]... [--closed] [--drill]\n"
           "      Create the data directories of a new cluster from a backup. With --closed it\n"
           "      refuses providers, gateways and players until `florinctl cluster open`.\n"
@@ -45,8 +48,9 @@ static void usage(void)
           "          [--to-time TIME | --to-seq N] [--history NAME]\n"
           "      The same from an archive, up to its end or the given point. It starts closed.\n"
           "  florind --recover --config FILE [--other NODE:TERM/INDEX] [--other-config FILE]\n"
-          "      Inspect a surviving node after the loss of a quorum. With --cluster-id NAME\n"
-          "      --yes, make it the first node of a new cluster. It also takes --closed.\n"
+          "      Inspect a surviving node after the loss of a quorum. With --yes, make it the\n"
+          "      first node of a new cluster. It also takes --closed and --cluster-id NAME.\n"
+          "      --archive DIR [--identity FILE] stops it if that archive has more.\n"
           "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
           "  florind --version\n"
           "      Show the version.\n"
@@ -56,7 +60,7 @@ static void usage(void)
           "exit codes:\n"
           "  0  Clean shutdown.\n"
           "  2  Invalid command line or configuration.\n"
-          "  3  The node was removed from the cluster or has lost its data. Do not restart it.\n"
+          "  3  The node was removed, replaced by a restore, or lost its data. Do not restart it.\n"
           "  70  Fatal error. The last log line gives the cause and the remedy.\n",
           stdout);
 }
@@ -66,6 +70,7 @@ struct arguments {
     size_t n_configs;
     bool format, join, check;
     const char *restore; /* the backup */
+    const char *plan;
     struct restore_options restoring;
     struct archive_options archive;
     bool recover;
@@ -142,6 +147,12 @@ static int take_option(struct arguments *a, int option)
     case 's':
         a->restore = optarg;
         return 0;
+    case 'P':
+        a->plan = optarg;
+        return 0;
+    case 'A':
+        a->recovery.archive = optarg;
+        return 0;
     case 'C':
         a->restoring.closed = a->recovery.closed = true;
         return 0;
@@ -168,6 +179,31 @@ static int take_option(struct arguments *a, int option)
     }
 }
 
+/* What is wrong with the options that name a point, or NULL. */
+static const char *source_misfit(const struct arguments *a)
+{
+    struct archive_options point = a->archive;
+
+    if (a->recovery.archive != NULL && !a->recover) {
+        return "--archive goes with --recover";
+    }
+    if (a->plan != NULL && (a->restore == NULL || a->n_configs > 1)) {
+        return "--plan goes with --restore and one --config";
+    }
+    if (a->plan != NULL || a->recovery.archive != NULL) {
+        point.identity = NULL;
+    }
+    if (!archive_options_given(&point) && point.shard == NULL) {
+        return NULL;
+    }
+    if (a->plan != NULL) {
+        return "the plan has the point and the shard: give those options to restore-plan";
+    }
+    return a->restore != NULL && archive_is_directory(a->restore)
+               ? NULL
+               : "--shard, " ARCHIVE_OPTIONS_MISPLACED;
+}
+
 /* What is wrong with options that are each known, or NULL. */
 static const char *misfit(const struct arguments *a, int n_left)
 {
@@ -192,10 +228,6 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (a->restoring.drill && a->restore == NULL) {
         return "--drill goes with --restore";
     }
-    if ((archive_options_given(&a->archive) || a->archive.shard != NULL) &&
-        (a->restore == NULL || !archive_is_directory(a->restore))) {
-        return "--shard, " ARCHIVE_OPTIONS_MISPLACED;
-    }
     if (a->join && !a->format) {
         return "--join goes with --format";
     }
@@ -209,7 +241,7 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
         return "too many other nodes"; /* none is left out: it might be the best one */
     }
-    return NULL;
+    return source_misfit(a);
 }
 
 static int parse_arguments(int argc, char **argv, struct arguments *a)
@@ -220,6 +252,8 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"join", no_argument, NULL, 'j'},
         {"check", no_argument, NULL, 'k'},
         {"restore", required_argument, NULL, 's'},
+        {"plan", required_argument, NULL, 'P'},
+        {"archive", required_argument, NULL, 'A'},
         {"closed", no_argument, NULL, 'C'},
         {"drill", no_argument, NULL, 'D'},
         {"shard", required_argument, NULL, 'S'},
@@ -281,6 +315,7 @@ static int recover(struct arguments *a, const struct florin_config *config)
     size_t i;
 
     o->config = config;
+    o->identity = a->archive.identity;
     for (i = 0; i < a->n_other_configs; i++) {
         if (config_load(a->other_configs[i], &other, &fault) != 0) {
             logfmt_fatal("config", &fault);
@@ -323,12 +358,17 @@ static int run(const struct florin_config *config)
     }
     keep_memory();
     logfmt_init(&reporter, config->log_level);
-    if (node_open(&node, config, &reporter, &fault) != 0) {
-        logfmt_fatal("node", &fault);
-        return EXIT_FATAL;
-    }
-    rv = node_run(node);
-    node_close(node);
+    do {
+        rv = node_open(&node, config, &reporter, &fault);
+        if (rv < 0) {
+            logfmt_fatal("node", &fault);
+            return EXIT_FATAL;
+        }
+        if (rv == 0) {
+            rv = node_run(node);
+            node_close(node);
+        }
+    } while (rv == NODE_START_AGAIN);
     return rv;
 }
 
@@ -345,6 +385,22 @@ static int restore(const struct arguments *a, const struct florin_config *config
     if ((is_archive
              ? node_restore_archive(&target, configs, a->n_configs, &a->restoring, &fault)
              : node_restore(a->restore, configs, a->n_configs, &a->restoring, &fault)) != 0) {
+        fflush(stdout);
+        logfmt_fatal("node", &fault);
+        return EXIT_FATAL;
+    }
+    return 0;
+}
+
+static int restore_by_plan(const struct arguments *a, const struct florin_config *config)
+{
+    const struct planned_restore given = {.source = a->restore,
+                                          .plan = a->plan,
+                                          .identity = a->archive.identity,
+                                          .drill = a->restoring.drill};
+    struct fault fault;
+
+    if (node_restore_planned(&given, config, &fault) != 0) {
         fflush(stdout);
         logfmt_fatal("node", &fault);
         return EXIT_FATAL;
@@ -374,7 +430,7 @@ static int act(struct arguments *a, const struct florin_config *configs)
         return format(&configs[0], a->join);
     }
     if (a->restore != NULL) {
-        return restore(a, configs);
+        return a->plan != NULL ? restore_by_plan(a, configs) : restore(a, configs);
     }
     return a->recover ? recover(a, &configs[0]) : run(&configs[0]);
 }

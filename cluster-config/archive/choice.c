@@ -8,7 +8,7 @@
 
 static bool is_before_target(const struct archive_file *base, const struct archive_target *t)
 {
-    return base->seq <= t->seq && base->clock_ms <= t->time_ms;
+    return base->seq <= t->seq && base->clock_ms <= t->time_ms && base->last <= t->index;
 }
 
 static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
@@ -120,13 +120,62 @@ int choice_check_end(struct replay *r, struct fault *fault)
     return rc != 0 ? -1 : check_older_histories(r, fault);
 }
 
+/* Whether some history of another shard reaches the target's time. */
+static bool sibling_reaches(const struct archive_target *t, const char *directory)
+{
+    struct archive_target other = *t;
+    struct replay reader = {.target = &other};
+    struct archive_bases bases = {0};
+    struct fault ignored;
+    bool reaches = false;
+
+    if (strcmp(archive_path(other.shard_dir, "%s/%s", t->dir, directory), t->shard_dir) != 0) {
+        archive_list_bases(other.shard_dir, NULL, &bases, &ignored);
+    }
+    for (size_t i = bases.n; !reaches && i-- > 0;) {
+        reaches = end_ms(&reader, &bases.files[i]) >= t->time_ms;
+    }
+    free(bases.files);
+    replay_close(&reader);
+    return reaches;
+}
+
+/* An idle shard writes no entries, so only other shards show that the archiver still ran. A later
+ * history of the same cluster shows a gap instead. */
+static bool may_be_idle(const struct replay *r, const struct archive_bases *bases)
+{
+    const char *history = r->base.history;
+    struct archive_listing shards;
+    struct fault ignored;
+    bool found = false;
+
+    if (r->target->time_ms == UINT64_MAX) {
+        return false;
+    }
+    for (const struct archive_file *b = bases->files; b < bases->files + bases->n; b++) {
+        if (strcmp(b->history, history) > 0 &&
+            strcmp(archive_history_cluster(b->history), archive_history_cluster(history)) == 0) {
+            return false;
+        }
+    }
+    archive_list_shards(r->target->dir, &shards, &ignored);
+    for (size_t i = 0; !found && i < shards.n; i++) {
+        found = sibling_reaches(r->target, shards.entries[i]->d_name);
+    }
+    archive_listing_release(&shards);
+    return found;
+}
+
 int choice_replay(struct replay *r, const struct archive_target *target, struct fault *fault)
 {
     struct archive_bases bases;
 
     *r = (struct replay){0};
     int rc = archive_list_bases(target->shard_dir, target->history, &bases, fault);
-    rc = rc != 0 || open_newest(r, target, &bases, fault) != 0 ? -1 : replay_run(r, fault);
+    if (rc == 0 && (rc = open_newest(r, target, &bases, fault)) == 0) {
+        r->idle_until_target = may_be_idle(r, &bases);
+        rc = replay_run(r, fault);
+    }
     if (rc != 0 && bases.n > 0 &&
         strcmp(bases.files[0].history, bases.files[bases.n - 1].history) != 0) {
         struct fault cause = *fault;

@@ -198,6 +198,9 @@ static int apply_entry(struct replay *r, const struct log_page_entry *e, struct 
     if (machine_end_entry(r->machine, e->index, e->term, fault) != 0) {
         return -1;
     }
+    if (e->index == r->target->index) {
+        return REACHED;
+    }
     if (!machine_checkpoint_wanted(r->machine)) {
         return 0;
     }
@@ -276,6 +279,9 @@ static int apply_segment(void *context, const struct archive_file *file, struct 
 
 static int apply_log(struct replay *r, struct fault *fault)
 {
+    if (machine_applied_index(r->machine) >= r->target->index) {
+        return REACHED;
+    }
     if (read_ids(r->machine, fault) != 0) {
         return -1;
     }
@@ -380,8 +386,15 @@ int replay_run(struct replay *r, struct fault *fault)
                          " or --to-seq %" PRIu64,
                          t->seq, r->seal.seq, r->overshot_seq);
     }
-    if (rc == 0 &&
-        (t->seq != UINT64_MAX || (t->time_ms != UINT64_MAX && t->time_ms > r->seal.clock_ms))) {
+    bool is_early = rc == 0 && t->time_ms != UINT64_MAX && t->time_ms > r->seal.clock_ms;
+    char time[ARCHIVE_TIME_BYTES];
+
+    if (is_early && r->idle_until_target) {
+        fault_set(&r->warning,
+                  "its archive ends at %s, and another shard's goes on. If this shard was not idle "
+                  "since then, more is lost",
+                  archive_time(r->seal.clock_ms, time));
+    } else if (is_early || (rc == 0 && t->seq != UINT64_MAX)) {
         rc = fault_set(fault, "history %s ends before that point", r->base.history);
     }
     return rc < 0 ? name_last_point(r, fault) : finish(r, fault);

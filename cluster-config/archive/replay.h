@@ -27,6 +27,7 @@ struct replay {
     uint64_t wrong_clock_until; /* an index; the times of the entries up to it do not count */
     struct fault warning;       /* empty, or what the archive has that could not be used */
     bool unreadable;            /* a segment is missing or unusable; the state before it is sound */
+    bool idle_until_target; /* set by the caller: the history may end before the target's time */
     struct bytes segment;
 };
 

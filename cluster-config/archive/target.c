@@ -70,8 +70,12 @@ static int read_time(const char *text, uint64_t *time_ms, struct fault *fault)
 int archive_target_read(struct archive_target *t, const char *dir, const struct archive_options *o,
                         struct fault *fault)
 {
-    *t = (struct archive_target){
-        .history = o->history, .identity = o->identity, .seq = UINT64_MAX, .time_ms = UINT64_MAX};
+    *t = (struct archive_target){.dir = dir,
+                                 .history = o->history,
+                                 .identity = o->identity,
+                                 .seq = UINT64_MAX,
+                                 .time_ms = UINT64_MAX,
+                                 .index = UINT64_MAX};
     if (o->to_seq != NULL && o->to_time != NULL) {
         return fault_set(fault, "--to-seq and --to-time exclude each other");
     }

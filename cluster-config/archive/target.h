@@ -10,11 +10,13 @@ struct archive_options {
 };
 
 struct archive_target {
+    const char *dir;
     char shard_dir[ARCHIVE_PATH_MAX];
     const char *history;  /* NULL: any */
     const char *identity; /* the path of age's private keys, or NULL */
     /* The state before the first command that would pass either. UINT64_MAX: no limit. */
     uint64_t seq, time_ms;
+    uint64_t index; /* the last entry to apply; likewise */
 };
 
 /* Whether any is given that only an archive takes, and the error if the source is none. */
@@ -25,7 +27,7 @@ bool archive_options_given(const struct archive_options *options);
 bool archive_is_directory(const char *path);
 
 /* Returns 0, or -1 with a usage error. Without a shard, `dir` must have exactly one. The target
- * borrows the options' strings. */
+ * borrows `dir` and the options' strings. */
 int archive_target_read(struct archive_target *target, const char *dir,
                         const struct archive_options *options, struct fault *fault);
 

@@ -11,9 +11,12 @@
 #include <unistd.h>
 
 #include "cluster-config/config/value.h"
+#include "node/os/clocks.h"
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
 #include "node/os/logfmt.h"
+#include "node/datadir/lineage.h"
+#include "node/datadir/recover_archive.h"
 #include "node/datadir/restored.h"
 #include "node/datadir/restore.h"
 #include "node/datadir/seed.h"
@@ -27,7 +30,9 @@ struct survivor {
     struct reporter reporter;
     struct disk disk;
     struct log *log;
-    char state[PATH_BYTES]; /* its LMDB file */
+    struct lineage lineage;
+    char cluster_name[SHORT_ID_MAX + 1]; /* with its generation */
+    char state[PATH_BYTES];              /* its LMDB file */
     uint64_t last_index, last_term;
     uint64_t applied_index, applied_term;
     bool log_lags; /* the state came as a copy, and the log does not lead up to it */
@@ -51,10 +56,12 @@ static int open_survivor_log(struct survivor *s, const struct florin_config *con
         return fault_set(fault, "can't open the folder %s: %s%s", path, strerror(-rv),
                          rv == -EBUSY ? ": this node runs; stop it first" : "");
     }
-    if (log_open(&s->log, &s->disk, &identity, NULL, &s->reporter, fault) != 0) {
+    if (lineage_read(&s->disk, &s->lineage, fault) != 0 ||
+        log_open(&s->log, &s->disk, &identity, NULL, &s->reporter, fault) != 0) {
         s->disk.release(s->disk.impl);
         return -1;
     }
+    generation_name(config->cluster_id, s->lineage.generation, s->cluster_name);
     return 0;
 }
 
@@ -300,8 +307,13 @@ static void say_what_is_there(const struct survivor *s)
 
     machine_head(s->machine, check);
     sodium_bin2hex(hex, sizeof hex, check + MACHINE_CHECK_BYTES - HASH_BYTES, HASH_BYTES);
-    printf("node %" PRIu64 " of cluster %s, in %s\n", s->config->node_id, s->config->cluster_id,
+    printf("node %" PRIu64 " of cluster %s, in %s\n", s->config->node_id, s->cluster_name,
            s->config->data_dir);
+    if (s->lineage.successor != 0) {
+        printf("  replaced  by generation %" PRIu64
+               ", which a recovery here would replace in turn\n",
+               s->lineage.successor);
+    }
     printf("  state     up to entry %" PRIu64 ", seq %" PRIu64 ", chain head %s; it verifies\n",
            s->applied_index, machine_sequence(s->machine), hex);
     printf("  log       term %" PRIu64 ", entries %" PRIu64 " to %" PRIu64 ", snapshot at %" PRIu64
@@ -349,6 +361,32 @@ static void say_choice(const struct survivor *s, const struct recover_options *o
     if (best != NULL) {
         printf("Node %s has what this one lacks: recover that one.\n", best->name);
     }
+}
+
+/* The archive has only committed entries, so a log that differs at its end lacks some. */
+static int compare_archive(struct survivor *s, const struct recover_options *o, struct fault *fault)
+{
+    struct archive_end end;
+
+    if (recover_read_archive(o->archive, o->identity, s->cluster_name, &end, fault) != 0) {
+        return -1;
+    }
+    uint64_t term = end.term;
+
+    if (end.term != 0 && end.index > s->applied_index && end.index <= s->last_index &&
+        term_at(s, end.index, &term, fault) != 0) {
+        return -1;
+    }
+    if (end.index <= s->last_index && term == end.term) {
+        printf("\nThe archive ends at entry %" PRIu64 ", and this node has all of it.\n",
+               end.index);
+        return 0;
+    }
+    return fault_set(fault,
+                     "the archive has entries that this node lacks, up to entry %" PRIu64
+                     "; nothing was done. Recover a survivor that has them, or restore the "
+                     "archive: florinctl restore-plan %s --out PLAN",
+                     end.index, o->archive);
 }
 
 static void say_plan(const struct survivor *s, const struct recover_options *o)
@@ -404,7 +442,7 @@ static int describe(struct survivor *s, const struct recover_options *o, struct 
     *r = (struct restoration){.seq = machine_sequence(s->machine),
                               .closed = o->closed || before.closed || o->skips.n > 0,
                               .drill = before.drill};
-    snprintf(r->source, sizeof r->source, "%s", s->config->cluster_id);
+    snprintf(r->source, sizeof r->source, "%s", s->cluster_name);
     return 0;
 }
 
@@ -430,7 +468,11 @@ static int make_log(struct survivor *s, const struct recover_options *o, struct 
      * than this log. */
     seed.vote_term = (seed.term > log_term(s->log) ? seed.term : log_term(s->log)) + 1;
 
-    snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s", o->cluster_id);
+    snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s",
+             o->cluster_id != NULL ? o->cluster_id : s->config->cluster_id);
+    if (o->cluster_id == NULL) {
+        seed.generation = generation_next(lineage_latest(s->lineage), node_wall_ms(NULL));
+    }
     if (describe(s, o, &seed.restoration, fault) != 0) {
         return -1;
     }
@@ -484,6 +526,10 @@ static int do_it(struct survivor *s, const struct recover_options *o, struct fau
         make_log(s, o, fault) != 0 || exchange_logs(s, fault) != 0) {
         return -1;
     }
+    if (o->cluster_id == NULL) {
+        puts("\ndone. Start florind, then add new nodes: florinctl cluster add.");
+        return 0;
+    }
     printf("\ndone. In this node's config set\n"
            "  cluster_id = %s\n"
            "  member = %" PRIu64 " %s\n"
@@ -492,20 +538,28 @@ static int do_it(struct survivor *s, const struct recover_options *o, struct fau
     return 0;
 }
 
+/* Nodes that may still run an older release would not understand a generation. */
+static bool keeps_id(const struct survivor *s)
+{
+    return machine_feature_level(s->machine) >= FEATURE_LEVEL_4;
+}
+
 static int check_asked(const struct survivor *s, const struct recover_options *o,
                        struct fault *fault)
 {
     const struct recover_other *best = best_of(s, o);
 
-    if (o->cluster_id == NULL) {
-        return fault_set(fault, "--yes needs --cluster-id, the name of the new cluster");
+    if (o->cluster_id == NULL && !keeps_id(s)) {
+        return fault_set(fault, "--yes needs --cluster-id, the name of the new cluster, below "
+                                "feature level 4");
     }
-    if (!id_valid(slice_of(o->cluster_id))) {
+    if (o->cluster_id != NULL && !id_valid(slice_of(o->cluster_id))) {
         return fault_set(fault, "--cluster-id is not an id: 1 to 64 characters of "
                                 "A-Z a-z 0-9 . _ : -");
     }
-    if (strcmp(o->cluster_id, s->config->cluster_id) == 0) {
-        return fault_set(fault, "the new cluster needs another name than %s", o->cluster_id);
+    if (o->cluster_id != NULL && strcmp(o->cluster_id, s->config->cluster_id) == 0) {
+        return fault_set(fault, "the new cluster needs another name than %s%s", o->cluster_id,
+                         keeps_id(s) ? "; to keep it, leave out --cluster-id" : "");
     }
     if (best != NULL) {
         return fault_set(fault,
@@ -545,13 +599,17 @@ int node_recover(const struct recover_options *o, struct fault *fault)
         say_choice(&s, o);
         say_plan(&s, o);
     }
+    if (rv == 0 && o->archive != NULL) {
+        rv = compare_archive(&s, o, fault);
+    }
     if (rv == 0 && o->yes) {
         rv = check_asked(&s, o, fault);
         if (rv == 0) {
             rv = do_it(&s, o, fault);
         }
     } else if (rv == 0) {
-        puts("\nNothing was done. To do it: the same with --cluster-id NEW_NAME --yes.");
+        printf("\nNothing was done. To do it: the same with %s--yes.\n",
+               keeps_id(&s) ? "" : "--cluster-id NEW_NAME ");
     }
     close_survivor(&s);
     return rv;

@@ -26,7 +26,9 @@ struct recover_other {
 
 struct recover_options {
     const struct florin_config *config;
-    const char *cluster_id; /* of the new cluster; NULL: only look */
+    const char *cluster_id; /* of the new cluster; NULL: the same, with a new generation */
+    const char *archive;    /* a directory to compare with, or NULL */
+    const char *identity;   /* the path of its private keys, or NULL */
     bool yes;
     bool closed; /* start closed, until `florinctl cluster open` */
     struct recover_other others[CONFIG_MEMBERS_MAX]; /* what other survivors said */

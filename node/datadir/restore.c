@@ -26,7 +26,8 @@ static int check_cluster_id(const char *cluster_id, const struct backup_seal *se
         return 0;
     }
     return fault_set(fault,
-                     "cluster_id is %s: give the new cluster one that ends with %s, the beginning "
+                     "cluster_id is %s. To keep it, use `florinctl restore-plan` and --plan. "
+                     "Otherwise give the new cluster one that ends with %s, the beginning "
                      "of this backup's digest, for example my-%s, so that a node of another "
                      "backup, of none, or of cluster %s, can never be taken for one of its nodes",
                      cluster_id, ending, ending, seal->cluster_id);
@@ -98,6 +99,7 @@ static int make_log(const struct backup_seal *seal, const struct machine *m,
     uint64_t term = machine_applied_term(m) == 0 ? 1 : machine_applied_term(m);
     struct seed seed = {
         .identity = {.node_id = c->node_id},
+        .generation = options->generation,
         .members = members,
         .n_members = c->n_members,
         .index = seal->applied_index,
@@ -175,7 +177,7 @@ int node_restore_state(const char *path, const struct backup_seal *seal, const s
                        const struct florin_config *configs, size_t n,
                        const struct restore_options *options, struct fault *fault)
 {
-    if (node_restore_check(seal, configs, n, fault) != 0) {
+    if (options->generation == 0 && node_restore_check(seal, configs, n, fault) != 0) {
         return -1;
     }
     for (size_t i = 0; i < n; i++) {

@@ -16,8 +16,10 @@
 #include "statemachine/backup.h"
 
 struct restore_options {
-    bool closed; /* start closed, until `florinctl cluster open` */
-    bool drill;  /* a practice copy, which calls no other cluster */
+    uint64_t
+        generation; /* of a plan, whose nodes keep their cluster_id (restore_planned.h); or 0 */
+    bool closed;    /* start closed, until `florinctl cluster open` */
+    bool drill;     /* a practice copy, which calls no other cluster */
 };
 
 /* `configs` are of the `n` nodes to make: usually one, or all those of this machine. Each function
@@ -30,9 +32,9 @@ int node_restore_audit(struct machine *m, struct fault *fault);
 int node_restore_check(const struct backup_seal *seal, const struct florin_config *configs,
                        size_t n, struct fault *fault);
 
-/* Runs node_restore_check, then makes the data directories from a state that the caller has
- * verified: the first seal->state_bytes of the LMDB file `path`, which `m` has open. Names each
- * directory on stdout. */
+/* Runs node_restore_check unless there is a plan, then makes the data directories from a state that
+ * the caller has verified: the first seal->state_bytes of the LMDB file `path`, which `m` has open.
+ * Names each directory on stdout. */
 int node_restore_state(const char *path, const struct backup_seal *seal, const struct machine *m,
                        const struct florin_config *configs, size_t n,
                        const struct restore_options *options, struct fault *fault);

@@ -5,6 +5,7 @@
 
 #include "consensus/log/manifest.h"
 #include "consensus/replica/entry.h"
+#include "node/datadir/lineage.h"
 #include "node/datadir/restored.h"
 #include "statemachine/types/level.h"
 
@@ -39,13 +40,16 @@ static int append_restore(const struct seed *seed, struct log *log, struct fault
     struct log_entry entry = {
         .index = log_last_index(log) + 1, .term = restore_term(seed), .type = LOG_COMMAND};
     struct bytes payload = {0}, command = {0}, data = {0};
-    struct command c = {COMMAND_RESTORE, .origin = entry.index,
-                        .name = slice_of(seed->identity.cluster_id), .n_by = 1,
-                        .by = {{.principal = slice_of("florind"),
-                                .key = slice_of("florin.conf"),
-                                .address = slice_of("none"),
-                                .request = slice_of("restore"),
-                                .role = ROLE_OPERATOR}}};
+    char name[SHORT_ID_MAX + 1];
+    struct command c = {
+        COMMAND_RESTORE, .origin = entry.index,
+        .name = slice_of(generation_name(seed->identity.cluster_id, seed->generation, name)),
+        .n_by = 1,
+        .by = {{.principal = slice_of("florind"),
+                .key = slice_of("florin.conf"),
+                .address = slice_of("none"),
+                .request = slice_of("restore"),
+                .role = ROLE_OPERATOR}}};
     uint8_t hash[crypto_generichash_BYTES_MIN];
 
     restoration_encode(&seed->restoration, &payload);
@@ -156,6 +160,9 @@ int seed_log(const struct seed *seed, const char *folder, struct fault *fault)
     }
     if (rv == 0) {
         rv = restored_write(&disk, &seed->restoration, fault);
+    }
+    if (rv == 0 && seed->generation != 0) {
+        rv = lineage_write(&disk, (struct lineage){.generation = seed->generation}, fault);
     }
     disk.release(disk.impl);
     bytes_release(&members);

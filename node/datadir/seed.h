@@ -13,6 +13,7 @@
 
 struct seed {
     struct log_identity identity;
+    uint64_t generation; /* 0 under a new cluster_id */
     const struct configuration_member *members;
     size_t n_members;
     uint64_t index; /* of the state; 0: an empty one */

@@ -5,6 +5,7 @@
 
 #include "cluster-config/archive/segment.h"
 #include "cluster-config/ctl/archive/archiver.h"
+#include "statemachine/base/generation.h"
 
 enum { SEGMENTS_PER_BUCKET = 1000, HTTP_GONE = 410 };
 
@@ -141,6 +142,25 @@ static void report_new_history(const struct archiver *a, const char *old, enum p
     }
 }
 
+/* A replaced cluster may still answer, and would become the archive's latest point. */
+static int check_generation(const struct archiver *a, unsigned endpoint, const char *cluster,
+                            struct fault *fault)
+{
+    struct archive_listing histories;
+    int rc = archive_list_histories(a->shard_dir, &histories, fault);
+
+    for (size_t i = 0; rc == 0 && i < histories.n; i++) {
+        const char *archived = archive_history_cluster(histories.entries[i]->d_name);
+
+        if (generation_is_later(slice_of(archived), slice_of(cluster))) {
+            rc = fault_set(fault, "%s is a node of %s, which %s has replaced. Stop it for good",
+                           a->ctl.endpoints[endpoint], cluster, archived);
+        }
+    }
+    archive_listing_release(&histories);
+    return rc;
+}
+
 /* The log starts here, before the base is taken, so a slow backup cannot leave a gap. */
 static int begin_history(struct archiver *a, unsigned endpoint, enum poll_result reason,
                          struct fault *fault)
@@ -148,7 +168,8 @@ static int begin_history(struct archiver *a, unsigned endpoint, enum poll_result
     struct archive_source old = a->source;
     struct log_page page;
 
-    if (read_page(a, endpoint, INT64_MAX, 0, &page, fault) != 200) {
+    if (read_page(a, endpoint, INT64_MAX, 0, &page, fault) != 200 ||
+        check_generation(a, endpoint, page.cluster_id, fault) != 0) {
         return -1;
     }
     if (page.drill) {

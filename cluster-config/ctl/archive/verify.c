@@ -3,9 +3,8 @@
 #include <stdlib.h>
 
 #include "cluster-config/archive/choice.h"
+#include "cluster-config/archive/point.h"
 #include "cluster-config/ctl/archive/ctl_backup.h"
-#include "statemachine/types/query.h"
-#include "statemachine/types/shard/shard.h"
 
 struct check {
     struct archive_target target;
@@ -118,35 +117,21 @@ static void describe_point(struct check *c)
     json_object_set_new(c->found, "time", json_string(archive_time(c->replay.seal.clock_ms, time)));
 }
 
-/* Below feature level 2, or without shards, the answer has no map. */
 static void check_siblings(struct check *c, const char *dir)
 {
-    struct bytes query = {0}, encoded = {0};
     char path[ARCHIVE_PATH_MAX];
-    struct shard_map map;
-    struct answer answer;
+    struct shard_names names;
     struct fault fault;
-    bool broken = false;
 
-    query_encode(&(struct query){.type = QUERY_SHARD}, &query);
-    if (machine_query(c->replay.machine, query.base, query.len, &encoded, &broken, &fault) == 0 &&
-        answer_decode(encoded.base, encoded.len, &answer, &fault) == 0) {
-        struct cursor in = cursor_of(answer.payload.base, answer.payload.len);
-        unsigned count = shard_map_decode(shard_state_take(&in).map, &map) == 0 ? map.count : 0;
-
-        for (unsigned i = 1; i <= count; i++) {
-            struct slice name = map.shards[i].name;
-
-            archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%.*s", dir, (int)name.len, name.base);
-            if (!archive_is_directory(path)) {
-                fault_set(&fault, "shard %.*s belongs to this deployment, but %s is missing",
-                          (int)name.len, name.base, path);
-                add_error(c, &fault);
-            }
+    shard_names_read(c->replay.machine, &names);
+    for (unsigned i = 0; names.n > 1 && i < names.n; i++) {
+        archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%s", dir, names.all[i]);
+        if (!archive_is_directory(path)) {
+            fault_set(&fault, "shard %s belongs to this deployment, but %s is missing",
+                      names.all[i], path);
+            add_error(c, &fault);
         }
     }
-    bytes_release(&query);
-    bytes_release(&encoded);
 }
 
 static int show(struct ctl *ctl, const struct check *c)

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/ctl_backup.h"
+#include "cluster-config/ctl/archive/restore_plan.h"
 #include "cluster-config/ctl/archive/verify.h"
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/replicas.h"
@@ -191,17 +192,26 @@ const struct ctl_command ctl_backup_commands[] = {
      "Verify the backup FILE or the archive DIR locally. Without either, a node verifies its own "
      "state. For DIR it prints what can be restored; --to-time or --to-seq checks only that point, "
      "and N may be `latest`. --replicas instead compares every table between the nodes."},
-    {"restore",
-     "FILE | DIR --config NODE.conf [--config NODE.conf]... [--closed] [--drill] " ARCHIVE_POINT, 0,
-     0, CTL_NOBODY, NULL,
-     "Create the data directories of a new cluster from the backup FILE, or from one shard of the "
-     "archive DIR. Runs offline. From DIR or with "
-     "--closed it refuses providers, gateways and players until `cluster open`. --drill makes a "
-     "practice copy, which calls no other cluster."},
-    {"recover", "--config NODE.conf [--other NODE:TERM/INDEX] [--skip INDEX:POSITION] ...", 0, 0,
+    {"restore-plan", "SOURCE --out PLAN [--abandon ID]... [--force] " ARCHIVE_POINT, 1, 1,
+     CTL_NOBODY, ctl_restore_plan,
+     "Verify SOURCE, and write the point to which `restore --plan` takes each shard, or only the "
+     "one of --shard. SOURCE is an archive, a backup, or a directory with one backup of each "
+     "shard. --abandon drops a shard that was added after the point. Runs offline."},
+    {"restore", "SOURCE --config NODE.conf [--plan PLAN] [--closed] [--drill] " ARCHIVE_POINT, 0, 0,
      CTL_NOBODY, NULL,
-     "Inspect a surviving node after the loss of a quorum. With --cluster-id NAME --yes, make it "
-     "the first node of a new cluster; --closed is as for `restore`. --skip leaves out a command "
-     "that stops every node. Runs offline."},
+     "Restore a stopped node to its shard's point in PLAN, and set its old data aside. It refuses "
+     "providers, gateways and players until `cluster open`. --drill makes a practice copy, which "
+     "calls no other cluster.\n"
+     "Without --plan, create the data directories of a cluster with a new cluster_id, from a "
+     "backup or one shard of an archive. --config can then be repeated, and a backup starts "
+     "closed only with --closed."},
+    {"recover",
+     "--config NODE.conf [--other NODE:TERM/INDEX] [--archive DIR [--identity FILE]] "
+     "[--skip INDEX:POSITION] [--closed] [--cluster-id NAME] [--yes]",
+     0, 0, CTL_NOBODY, NULL,
+     "Inspect a surviving node after the loss of a quorum. With --yes, make it the first node of a "
+     "new cluster, which below feature level 4 needs a new --cluster-id. --archive stops it if the "
+     "archive has more. --closed is as for `restore`. --skip leaves out a command that stops every "
+     "node. Runs offline."},
     {0},
 };

@@ -1,0 +1,39 @@
+/* A restore plan: the point to which each shard goes back, and the generation that begins there.
+ * Every node is restored from the same plan, so all get the same state.
+ *
+ * The file is JSON; see docs/internals/formats.md. Functions that return int give 0, or -1 with the
+ * fault. Any thread. */
+#ifndef FLORIN_ARCHIVE_PLAN_H
+#define FLORIN_ARCHIVE_PLAN_H
+
+#include <jansson.h>
+
+#include "cluster-config/archive/layout.h"
+#include "statemachine/backup.h"
+#include "statemachine/types/shard/shard.h"
+
+enum { PLAN_BYTES_MAX = 64 << 10 };
+
+struct plan_point {
+    char shard[SHORT_ID_MAX + 1];
+    char from[ARCHIVE_NAME_BYTES]; /* the archive's history, or the backup's file name */
+    struct backup_seal seal;       /* only cluster_id, applied_index, seq, clock_ms and digest */
+};
+
+struct plan {
+    uint64_t generation;
+    size_t n;
+    struct plan_point points[SHARDS_MAX];
+};
+
+/* The caller owns the result. */
+json_t *plan_to_json(const struct plan *plan);
+
+/* Leaves clock_ms zero. */
+int plan_parse(struct slice text, struct plan *plan, struct fault *fault);
+int plan_read(const char *path, struct plan *plan, struct fault *fault);
+
+/* The point of the cluster with this configured id, or NULL. */
+const struct plan_point *plan_find(const struct plan *plan, const char *cluster_id);
+
+#endif

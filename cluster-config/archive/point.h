@@ -1,0 +1,34 @@
+/* A state that can be restored, open for queries: a backup, or a point of an archive.
+ *
+ * Functions that return int give 0, or -1 with the fault. They check digests, but do not audit the
+ * ledger. A struct point belongs to one thread, and must not be copied. */
+#ifndef FLORIN_ARCHIVE_POINT_H
+#define FLORIN_ARCHIVE_POINT_H
+
+#include "cluster-config/archive/replay.h"
+#include "statemachine/types/shard/shard.h"
+
+struct point {
+    struct machine *machine;
+    struct backup_seal seal;
+    const char *path;     /* of the LMDB file */
+    struct replay replay; /* all zero for a backup */
+};
+
+/* Both borrow their argument. Call point_close after any result. */
+int point_open_backup(struct point *p, const char *file, struct fault *fault);
+int point_open_archive(struct point *p, const struct archive_target *target, struct fault *fault);
+
+void point_close(struct point *p);
+
+/* The names in a state's shard map. Without one, it is the home shard and the only shard. */
+struct shard_names {
+    char own[SHORT_ID_MAX + 1];
+    char all[SHARDS_MAX][SHORT_ID_MAX + 1];
+    unsigned n;
+};
+
+void shard_names_read(struct machine *m, struct shard_names *names);
+bool shard_names_has(const struct shard_names *names, const char *name);
+
+#endif

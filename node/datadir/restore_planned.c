@@ -1,0 +1,156 @@
+#include "node/datadir/restore_planned.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "cluster-config/archive/plan.h"
+#include "cluster-config/archive/point.h"
+#include "node/datadir/format.h"
+#include "node/datadir/lineage.h"
+#include "node/os/folders.h"
+
+enum { PATH_BYTES = CONFIG_PATH_MAX + 64 };
+
+/* Locks the old log, if there is one, so that the node cannot start meanwhile. */
+static int claim_old_data(const struct florin_config *c, uint64_t generation, struct disk *disk,
+                          struct fault *fault)
+{
+    struct lineage old = {0};
+    char path[PATH_BYTES];
+    struct fault ignored; /* damage may be the reason for the restore */
+
+    node_folder(c, "raft", path, sizeof path);
+    int rv = disk_posix_open(disk, path);
+
+    if (rv != 0) {
+        *disk = (struct disk){0};
+        return rv == -ENOENT
+                   ? 0
+                   : fault_set(fault, "can't open the folder %s: %s%s", path, strerror(-rv),
+                               rv == -EBUSY ? ": this node runs; stop it first" : "");
+    }
+    (void)lineage_read(disk, &old, &ignored);
+    if (old.generation == generation) {
+        return fault_set(fault, "this node was already restored from this plan; nothing was done. "
+                                "Start it. To go back again, make a new plan for all nodes");
+    }
+    if (lineage_latest(old) > generation) {
+        return fault_set(fault,
+                         "this plan is of generation %" PRIu64 ", and this node has seen %" PRIu64
+                         "; nothing was done. Use the latest plan, or make a new one",
+                         generation, lineage_latest(old));
+    }
+    return 0;
+}
+
+/* The log goes first: without it the node does not start. */
+static int set_aside(const struct florin_config *c, struct fault *fault)
+{
+    static const char *const names[] = {"raft", "raft.new", "state", "reports", "before-recovery"};
+    char aside[PATH_BYTES] = "", from[PATH_BYTES], to[PATH_BYTES + 32];
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        node_folder(c, names[i], from, sizeof from);
+        if (access(from, F_OK) != 0) {
+            continue;
+        }
+        if (aside[0] == '\0') {
+            node_folder(c, "before-restore.XXXXXX", aside, sizeof aside);
+            if (mkdtemp(aside) == NULL) {
+                return fault_set(fault, "can't make %s: %s", aside, strerror(errno));
+            }
+            printf("the old data is kept in %s\n", aside);
+        }
+        snprintf(to, sizeof to, "%s/%s", aside, names[i]);
+        if (rename(from, to) != 0) {
+            return fault_set(fault, "can't move %s to %s: %s", from, to, strerror(errno));
+        }
+        if (folder_sync(aside, fault) != 0 || folder_sync(c->data_dir, fault) != 0) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+/* What an open point borrows. */
+struct origin {
+    struct archive_target target;
+    char file[ARCHIVE_PATH_MAX];
+};
+
+static int open_point(const struct planned_restore *given, const struct plan_point *wanted,
+                      struct origin *origin, struct point *point, struct fault *fault)
+{
+    const struct archive_options options = {
+        .shard = wanted->shard, .history = wanted->from, .identity = given->identity};
+
+    if (!archive_is_directory(given->source)) {
+        return point_open_backup(point, given->source, fault);
+    }
+    if (archive_history_cluster(wanted->from) == NULL) {
+        return point_open_backup(
+            point, archive_path(origin->file, "%s/%s", given->source, wanted->from), fault);
+    }
+    if (archive_target_read(&origin->target, given->source, &options, fault) != 0) {
+        return -1;
+    }
+    origin->target.seq = wanted->seal.seq;
+    origin->target.index = wanted->seal.applied_index;
+    return point_open_archive(point, &origin->target, fault);
+}
+
+static int restore_point(const struct planned_restore *given, const struct florin_config *config,
+                         const struct plan_point *wanted, uint64_t generation, struct fault *fault)
+{
+    const struct restore_options options = {
+        .generation = generation, .closed = true, .drill = given->drill};
+    struct origin origin;
+    struct point point = {0};
+    int rv = open_point(given, wanted, &origin, &point, fault);
+
+    if (rv == 0 && memcmp(point.seal.digest, wanted->seal.digest, HASH_BYTES) != 0) {
+        rv = fault_set(fault,
+                       "%s lacks the plan's point of shard %s, seq %" PRIu64 " at entry %" PRIu64
+                       "; nothing was done. Copy all that the plan was made from",
+                       given->source, wanted->shard, wanted->seal.seq, wanted->seal.applied_index);
+    }
+    if (rv == 0 && (rv = node_restore_audit(point.machine, fault)) == 0) {
+        printf("shard %s verifies up to seq %" PRIu64 "\n", wanted->shard, point.seal.seq);
+        rv = set_aside(config, fault) != 0
+                 ? -1
+                 : node_restore_state(point.path, &point.seal, point.machine, config, 1, &options,
+                                      fault);
+    }
+    point_close(&point);
+    return rv;
+}
+
+int node_restore_planned(const struct planned_restore *given, const struct florin_config *config,
+                         struct fault *fault)
+{
+    struct plan plan;
+    struct disk old;
+
+    if (plan_read(given->plan, &plan, fault) != 0 || node_check_member(config, fault) != 0) {
+        return -1;
+    }
+    const struct plan_point *wanted = plan_find(&plan, config->cluster_id);
+
+    if (wanted == NULL) {
+        return fault_set(fault,
+                         "the plan has no point for cluster_id %s; nothing was done. If it "
+                         "abandons this shard, keep the node stopped",
+                         config->cluster_id);
+    }
+    int rv = claim_old_data(config, plan.generation, &old, fault) != 0
+                 ? -1
+                 : restore_point(given, config, wanted, plan.generation, fault);
+
+    if (old.release != NULL) {
+        old.release(old.impl);
+    }
+    return rv;
+}

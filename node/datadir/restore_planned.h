@@ -1,0 +1,22 @@
+/* One node of a new generation, from a plan (archive/plan.h): offline.
+ *
+ * Guarantees: the node gets exactly the plan's point, verified, and starts closed. Its
+ * configuration stays. Old data is moved to a folder before-restore.* in the data directory, and
+ * only when the point has verified. A node that runs, or has seen a later plan, is not touched. */
+#ifndef FLORIN_RESTORE_PLANNED_H
+#define FLORIN_RESTORE_PLANNED_H
+
+#include "node/datadir/restore.h"
+
+struct planned_restore {
+    const char *source;   /* an archive, a directory of backups or one backup */
+    const char *plan;     /* its path */
+    const char *identity; /* the path of age's private keys, or NULL */
+    bool drill;
+};
+
+/* Returns 0, or -1 with the fault. Says on stdout what it does. */
+int node_restore_planned(const struct planned_restore *given, const struct florin_config *config,
+                         struct fault *fault);
+
+#endif
