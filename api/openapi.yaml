@@ -2573,6 +2573,7 @@ paths:
         Activates the highest level that every member supports. Permanent; repeating it is harmless.
         A member of any shard that is disconnected or too old causes 409 `upgrade_required`.
         With `shard=home`, every shard is raised, the home shard last.
+        With shards it stops at level 3 until it has found no duplicate player and no conflict: repeat with `after` while there is a `next`.
       x-florin-roles: [operator]
       parameters:
         - {$ref: "#/components/parameters/Shard"}
@@ -2749,7 +2750,8 @@ paths:
       summary: Readmit restored shards
       description: |
         Does one step. Repeat with `after` until `next` is null. Needs every shard. Fails with
-        `shard_conflict` while a second cluster answers as one of them.
+        `shard_conflict` while a second cluster answers as one of them. From feature level 4 on it also
+        fails, having changed nothing, if a player, payment or grant would be on two shards.
       x-florin-roles: [operator]
       requestBody:
         required: false
@@ -5450,6 +5452,7 @@ components:
         feature_level: {type: integer, format: int64}
         phase: {$ref: "#/components/schemas/Phase"}
         drill: {type: boolean, description: "Present on a node that was restored with `--drill`."}
+        generation: {type: integer, format: int64, description: "Present after a restore or recovery that kept the `cluster_id`."}
         system_clock: {$ref: "#/components/schemas/Time"}
         clock_skew_ms: {type: integer, format: int64, description: "Ledger time minus this node's system clock."}
         clock_step_pending: {type: boolean, description: "Whether a forward step of the system clock awaits confirmation."}
@@ -5702,12 +5705,15 @@ components:
     Upgrade:
       type: object
       additionalProperties: false
-      properties: {}
+      properties:
+        after: {type: string, description: The `next` of the previous response.}
     FeatureLevel:
       type: object
       required: [feature_level]
       properties:
         feature_level: {type: integer, format: int64}
+        blocked: {type: string, description: Why level 4 was not activated.}
+        next: {type: string, description: Present until the shards have been checked for level 4.}
     Phase:
       type: string
       enum: [open, closed, resend]

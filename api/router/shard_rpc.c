@@ -171,7 +171,8 @@ static const char *check_ticket(struct rpc *r, const struct shard_call *call,
     if (!fence_admits(call->shards, t)) {
         return "it " SHARD_REPLACED_TEXT;
     }
-    return claims_admit(call, t) ? NULL : "it " SHARD_RESTORED_TEXT;
+    return !fence_awaits_repair(call, t) && claims_admit(call, t) ? NULL
+                                                                  : "it " SHARD_RESTORED_TEXT;
 }
 
 static void serve_ticket(struct rpc *r, const struct shard_call *call)

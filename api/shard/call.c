@@ -147,6 +147,10 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
     if (!fence_admits(call->shards, t)) {
         return problem_set(call->problem, PROBLEM_UNAVAILABLE, "This shard " SHARD_REPLACED_TEXT);
     }
+    if (local && fence_awaits_repair(call, t)) {
+        return problem_set(call->problem, PROBLEM_UNAVAILABLE, "Shard %s " SHARD_RESTORED_TEXT,
+                           call->topology->self_name);
+    }
     if (local) {
         return submit_locally(call, t);
     }
@@ -181,19 +185,21 @@ static int take_payload(enum verdict verdict, struct slice payload, struct bytes
     return 0;
 }
 
-static int take_answer(const struct ticket *t, struct bytes *payload, struct problem *problem)
+int shard_ask(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
+              const struct query *q, struct ticket **held, struct answer *a)
 {
-    struct answer a;
-
-    return ask_answer(t, &a, problem) != 0 ? -1
-                                           : take_payload(a.verdict, a.payload, payload, problem);
+    *held = ask_question(kind, q, &(struct asker){call->request_id, .exempt = true});
+    return shard_submit(call, shard, *held) != 0 ? -1 : ask_answer(*held, a, call->problem);
 }
 
 int shard_query(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
                 const struct query *q, struct bytes *payload)
 {
-    struct ticket *t = ask_question(kind, q, &(struct asker){call->request_id, .exempt = true});
-    int rc = shard_submit(call, shard, t) != 0 ? -1 : take_answer(t, payload, call->problem);
+    struct ticket *t;
+    struct answer a;
+    int rc = shard_ask(call, shard, kind, q, &t, &a) != 0
+                 ? -1
+                 : take_payload(a.verdict, a.payload, payload, call->problem);
 
     ticket_release(t);
     return rc;

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "api/shard/placement_cache.h"
+#include "statemachine/types/reopening/phase.h"
 
 int directory_learn_shard(struct shard_call *call, unsigned shard)
 {
@@ -137,13 +138,13 @@ int directory_locate(struct shard_call *call, struct placement *players, size_t 
 }
 
 /* Weighted reservoir sampling. SHARD_NONE if no shard qualifies. */
-static unsigned draw_shard(const struct shard_call *call, bool healthy_only)
+static unsigned draw_shard(const struct shard_call *call, uint64_t eligible, bool healthy_only)
 {
     const struct shard_map *map = &call->topology->map;
     unsigned chosen = SHARD_NONE, total = 0;
 
     for (unsigned shard = SHARD_HOME; shard <= map->count; shard++) {
-        unsigned weight = map->shards[shard].weight;
+        unsigned weight = eligible & SHARD_BIT(shard) ? map->shards[shard].weight : 0;
 
         if (weight > 0 && !(healthy_only && rpc_client_suspects(call->shards->client, shard))) {
             total += weight;
@@ -153,15 +154,86 @@ static unsigned draw_shard(const struct shard_call *call, bool healthy_only)
     return chosen;
 }
 
-static int place_page(struct shard_call *call, struct command *c, struct placement *players,
-                      size_t n)
+/* A stale read will do: a node that knows of its admission has applied its restore. Below feature
+ * level 3 a shard has no phase. */
+static int note_if_reopening(struct shard_call *call, unsigned shard, void *set)
+{
+    struct bytes reply = {0};
+    int rc = shard_query(call, shard, TICKET_STALE_QUERY, &(struct query){.type = QUERY_REOPENING},
+                         &reply);
+    struct cursor in = cursor_of(reply.base, reply.len);
+
+    if (rc == 0 && reopening_take(&in).phase != CLUSTER_OPEN) {
+        atomic_fetch_or((atomic_uint_fast64_t *)set, SHARD_BIT(shard));
+    } else if (rc != 0 && shard_call_needs_upgrade(call)) {
+        *call->problem = (struct problem){0};
+        rc = 0;
+    }
+    bytes_release(&reply);
+    return rc;
+}
+
+/* A player who is new to a reopening home shard may be one that it has lost. An open shard would
+ * reject that player's resent transactions for good, if they came out of order. */
+static int find_eligible(const struct shard_call *call, uint64_t *eligible)
+{
+    struct shard_call part = shard_call_part(call, 2);
+    atomic_uint_fast64_t reopening = 0;
+    struct problem ignored = {0};
+
+    *eligible = UINT64_MAX;
+    part.authoritative = true;
+    if (call->repairing) {
+        return 0;
+    }
+    if (note_if_reopening(&part, SHARD_HOME, &reopening) != 0) {
+        return -1;
+    }
+    if (atomic_load(&reopening) != 0) {
+        part.problem = &ignored;
+        shards_fan_out(&part, shards_all(call->topology) & ~SHARD_BIT(SHARD_HOME),
+                       note_if_reopening, &reopening);
+        *eligible = atomic_load(&reopening);
+    }
+    return 0;
+}
+
+/* A named shard that is not eligible is right only for a player who is placed already. */
+static int propose(struct shard_call *call, uint64_t eligible, struct placement *p)
+{
+    struct placement placed = {p->player, SHARD_NONE};
+
+    if (p->shard == SHARD_NONE) {
+        p->shard = draw_shard(call, eligible, true);
+        p->shard = p->shard != SHARD_NONE ? p->shard : draw_shard(call, eligible, false);
+        p->shard = p->shard != SHARD_NONE ? p->shard : SHARD_HOME;
+    }
+    if (eligible & SHARD_BIT(p->shard)) {
+        return 0;
+    }
+    if (directory_locate(call, &placed, 1) != 0) {
+        return -1;
+    }
+    if (placed.shard == SHARD_HOME) {
+        shard_call_reject(call, VERDICT_CLUSTER_CLOSED);
+        snprintf(call->problem->detail, sizeof call->problem->detail,
+                 "Until the home shard has reopened, a new player cannot go to an open shard.");
+        return -1;
+    }
+    return 0;
+}
+
+static int place_page(struct shard_call *call, struct command *c, uint64_t eligible,
+                      struct placement *players, size_t n)
 {
     struct shard_call home = *call;
     struct bytes page = {0}, reply = {0};
 
     for (struct placement *p = players; p < players + n; p++) {
-        p->shard = p->shard != SHARD_NONE ? p->shard : draw_shard(call, true);
-        p->shard = p->shard != SHARD_NONE ? p->shard : draw_shard(call, false);
+        if (propose(call, eligible, p) != 0) {
+            bytes_release(&page);
+            return -1;
+        }
         placement_append(&page, *p);
         p->shard = SHARD_NONE;
     }
@@ -184,14 +256,16 @@ static int place_page(struct shard_call *call, struct command *c, struct placeme
 int directory_place(struct shard_call *call, struct placement *players, size_t n)
 {
     struct command *c = calloc(1, sizeof *c);
-    int rc = 0;
+    uint64_t eligible;
 
     if (c == NULL) {
         return problem_set(call->problem, PROBLEM_OVERLOADED, "%s", "");
     }
+    int rc = find_eligible(call, &eligible);
+
     c->type = COMMAND_PLACE;
     for (size_t i = 0; rc == 0 && i < n; i += DIRECTORY_PAGE_MAX) {
-        rc = place_page(call, c, players + i,
+        rc = place_page(call, c, eligible, players + i,
                         n - i < DIRECTORY_PAGE_MAX ? n - i : DIRECTORY_PAGE_MAX);
     }
     free(c);

@@ -11,7 +11,8 @@
 int directory_locate(struct shard_call *call, struct placement *players, size_t n);
 
 /* Places each player on the given shard, or by weight for SHARD_NONE. A player who was placed
- * before stays there. Each shard is overwritten with the result. */
+ * before stays there. Each shard is overwritten with the result. While the home shard is not open
+ * after a restore, no new player goes to a shard that is, except by a repair. */
 int directory_place(struct shard_call *call, struct placement *players, size_t n);
 
 struct owner {

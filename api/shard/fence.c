@@ -4,6 +4,7 @@
 
 #include "api/codec/time.h"
 #include "api/shard/catalogue.h"
+#include "statemachine/base/generation.h"
 #include "statemachine/types/reopening/phase.h"
 
 /* A repair's epoch is at least the Unix time. A lower one is from release 0.2.0, whose repair also
@@ -42,8 +43,8 @@ bool fence_is_due(const struct shard_map *later, const struct shard_status *stat
 {
     unsigned self = shard_map_find(later, slice_of(status->name));
 
-    return !status->restored && self != SHARD_NONE && supersedes(later, status->epoch) &&
-           !slice_is(later->shards[self].cluster_id, status->cluster_id);
+    return !status->restored && status->name[0] != '\0' && supersedes(later, status->epoch) &&
+           (self == SHARD_NONE || !slice_is(later->shards[self].cluster_id, status->cluster_id));
 }
 
 int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch)
@@ -102,6 +103,24 @@ static int consider(const struct shard_call *call, const struct shard_map *peer)
     return !own.restored && supersedes(peer, own.epoch) ? fence_raise(call, own.epoch) : 0;
 }
 
+/* A home shard that was restored to before its first `shard add` has no map to show. */
+static void consider_unsharded_home(const struct shard_call *call)
+{
+    const struct topology *t = call->topology;
+    struct shard_call plain = *call;
+    struct problem ignored = {0};
+    char name[SHORT_ID_MAX + 1];
+
+    plain.problem = &ignored;
+    plain.cause = NULL;
+    plain.authoritative = false;
+    plain.joining = SHARD_HOME;
+    if (!t->restored && shard_identify(&plain, SHARD_HOME, name) == 0 &&
+        generation_is_later(slice_of(name), t->map.shards[SHARD_HOME].cluster_id)) {
+        (void)fence_raise(&plain, t->map.epoch); /* the next probe repeats it */
+    }
+}
+
 /* A stale read adds nothing to the shard's log. */
 int fence_probe(const struct shard_call *call, unsigned shard)
 {
@@ -113,6 +132,9 @@ int fence_probe(const struct shard_call *call, unsigned shard)
 
     if (rc == 0 && shard_map_decode(shard_state_take(&in).map, &map) == 0) {
         (void)consider(call, &map); /* the next probe repeats it */
+    }
+    if (rc != 0 && shard == SHARD_HOME && strstr(call->problem->detail, RPC_NOT_A_SHARD_TEXT)) {
+        consider_unsharded_home(call);
     }
     bytes_release(&reply);
     return rc;
@@ -135,6 +157,23 @@ bool fence_is_up(const struct shards *shards)
     unsigned epoch = atomic_load(&shards->fenced_epoch);
 
     return epoch != 0 && atomic_load(&shards->own_epoch) <= epoch;
+}
+
+static bool is_level_4(const struct shards *shards)
+{
+    struct gate_view view;
+
+    gate_view(shards->gate, &view);
+    return view.feature_level >= FEATURE_LEVEL_4;
+}
+
+/* The topology cannot tell: it may come from the successor's map, which calls this shard restored. */
+bool fence_is_final(const struct shard_call *call)
+{
+    struct shard_status own;
+
+    return fence_is_up(call->shards) && is_level_4(call->shards) &&
+           shard_status_read(call, SHARD_LOCAL, TICKET_STALE_QUERY, &own) == 0 && !own.restored;
 }
 
 static bool serves_players(const struct ticket *t)
@@ -203,4 +242,16 @@ int fence_prepare(const struct shard_call *call, const struct ticket *t)
 bool fence_admits(const struct shards *shards, const struct ticket *t)
 {
     return !fence_is_up(shards) || !serves_players(t);
+}
+
+bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t)
+{
+    struct shard_call own = *call;
+
+    if (call->topology == NULL || !call->topology->restored || call->repairing ||
+        !is_level_4(call->shards) || !serves_players(t)) {
+        return false;
+    }
+    own.authoritative = false;
+    return shards_refresh(&own, SHARD_LOCAL) != 0 || own.topology->restored; /* it may lag */
 }

@@ -2,13 +2,14 @@
  *
  * The fence is a mark in the cluster's own directory, so it survives restarts and needs only
  * feature level 2. It holds for one epoch of the cluster's own map: a repair that includes the
- * cluster lifts it. Conventions are those of shards.h. */
+ * cluster lifts it, which from level 4 on no repair does. Conventions are those of shards.h. */
 #ifndef FLORIN_SHARD_FENCE_H
 #define FLORIN_SHARD_FENCE_H
 
 #include "api/shard/status.h"
 
-/* True if a later map gives the shard of *status, which was not restored, to another cluster. */
+/* True if a later map gives the shard of *status, which was not restored, to another cluster, or
+ * omits it. */
 bool fence_is_due(const struct shard_map *later, const struct shard_status *status);
 
 /* Fences this node's shard, whose own map has this epoch. */
@@ -25,6 +26,13 @@ int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
 int fence_load(const struct shard_call *call, uint32_t epoch);
 
 bool fence_is_up(const struct shards *shards);
+
+/* True if the fence is up, and only a restore or recovery can lift it. */
+bool fence_is_final(const struct shard_call *call);
+
+/* From feature level 4 on: true if the fence would stop the ticket, and this node's shard was
+ * restored and has not been admitted. */
+bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t);
 
 /* Precedes fence_admits for a ticket of this node's own shard. The first ones after the node's
  * start that the fence would stop wait for up to two seconds, while the node asks the other shards.

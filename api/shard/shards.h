@@ -26,9 +26,9 @@ struct topology {
 struct shards {
     struct gate *gate;
     struct origins *origins;
-    char cluster_id[SHORT_ID_MAX + 1];
-    unsigned workers; /* HTTP threads */
-    bool drill;       /* a copy for a drill: it ignores its shard map and talks to no shard */
+    char cluster_id[SHORT_ID_MAX + 1]; /* with its generation, as in all of api/shard */
+    unsigned workers;                  /* HTTP threads */
+    bool drill; /* a copy for a drill: it ignores its shard map and talks to no shard */
     bool has_key;
     struct keyring keys; /* of the envelopes */
     struct rpc_client *client;
@@ -87,6 +87,10 @@ int shard_query(const struct shard_call *call, unsigned shard, enum ticket_kind 
                 const struct query *q, struct bytes *payload);
 int shard_command(const struct shard_call *call, unsigned shard, struct command *c,
                   struct bytes *payload);
+/* A query whose answer may be a rejection. *a borrows from *held, which the caller releases even
+ * after a failure. */
+int shard_ask(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
+              const struct query *q, struct ticket **held, struct answer *a);
 /* shard_command for a command that has only a payload. */
 int shard_send(const struct shard_call *call, unsigned shard, enum command_type type,
                const struct bytes *payload, struct bytes *reply);

@@ -1,8 +1,11 @@
 /* The node and the cluster: state, health, figures. */
 #include <stdlib.h>
 
+#include "api/request/routing.h"
+#include "api/shard/fence.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
+#include "statemachine/base/generation.h"
 
 static const char *member_role(enum member_role role)
 {
@@ -188,6 +191,9 @@ int handle_cluster(struct exchange *x)
     if (x->api->restoration.drill) {
         writer_put_bool(w, "drill", true);
     }
+    if (x->api->phase != NULL && generation_of(slice_of(x->api->phase->cluster_id)) != 0) {
+        writer_put_u64(w, "generation", generation_of(slice_of(x->api->phase->cluster_id)));
+    }
     render_node(w, "leader", s.leader_id);
     writer_put_u64(w, "term", s.term);
     writer_put_bool(w, "ready", view.ready);
@@ -246,6 +252,11 @@ int handle_ready(struct exchange *x)
         return -1;
     }
     ticket_release(held);
+    const struct shard_call call = routing_call(x);
+
+    if (call.shards != NULL && fence_is_final(&call)) {
+        return problem_set(&x->problem, PROBLEM_UNAVAILABLE, "This shard " SHARD_REPLACED_TEXT);
+    }
     writer_open_map(&x->w);
     writer_put_string(&x->w, "status", "ready");
     writer_close_map(&x->w);

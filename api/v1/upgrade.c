@@ -7,6 +7,7 @@
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
+#include "api/v1/shards/activation.h"
 #include "api/v1/shards/levels.h"
 #include "statemachine/types/level.h"
 
@@ -64,12 +65,9 @@ static int raise_shard(struct exchange *x, unsigned shard, const struct shard_le
     return 0;
 }
 
-static int prepare_other_shards(struct exchange *x, unsigned level)
+static int check_other_shards(struct exchange *x, struct shard_levels *levels, unsigned level)
 {
-    struct shard_levels levels[SHARDS_MAX + 1];
-    unsigned self = x->topology->self, count = routing_shard_count(x);
-
-    for (unsigned shard = SHARD_HOME; shard <= count; shard++) {
+    for (unsigned shard = SHARD_HOME; shard <= routing_shard_count(x); shard++) {
         if (shard_levels_read(x, shard, &levels[shard]) != 0) {
             return -1;
         }
@@ -77,7 +75,14 @@ static int prepare_other_shards(struct exchange *x, unsigned level)
             return reject(x, shard, &levels[shard], level);
         }
     }
-    for (unsigned shard = SHARD_HOME + 1; self == SHARD_HOME && shard <= count; shard++) {
+    return 0;
+}
+
+static int raise_other_shards(struct exchange *x, const struct shard_levels *levels, unsigned level)
+{
+    bool is_home = x->topology->self == SHARD_HOME;
+
+    for (unsigned shard = SHARD_HOME + 1; is_home && shard <= routing_shard_count(x); shard++) {
         if (raise_shard(x, shard, &levels[shard], level) != 0) {
             return -1;
         }
@@ -88,22 +93,36 @@ static int prepare_other_shards(struct exchange *x, unsigned level)
 int handle_upgrade(struct exchange *x)
 {
     unsigned shard = x->shard, level = FEATURE_LEVEL_MAX;
-    struct shard_levels own;
+    static const struct field field = {"after", FIELD_SKIP, 0, false};
+    struct activation check = {0};
+    struct shard_levels own, levels[SHARDS_MAX + 1];
 
-    if ((x->tree.root != NULL && fields_read(x->tree.root, NULL, 0, NULL, &x->problem) != 0) ||
+    if ((x->tree.root != NULL && fields_read(x->tree.root, &field, 1, NULL, &x->problem) != 0) ||
         shard_levels_read(x, SHARD_LOCAL, &own) != 0) {
         return -1;
     }
     if (own.supported > own.active && own.supported < level) {
         level = own.supported;
     }
-    if ((x->topology != NULL && prepare_other_shards(x, level) != 0) ||
+    if (x->topology != NULL && check_other_shards(x, levels, level) != 0) {
+        return -1;
+    }
+    if (x->topology != NULL && own.active < FEATURE_LEVEL_4 && level >= FEATURE_LEVEL_4 &&
+        activation_check(x, value_text(value_get(x->tree.root, "after")), &check) != 0) {
+        return -1;
+    }
+    if (check.blocked != NULL || check.next[0] != '\0') {
+        level = FEATURE_LEVEL_3;
+    }
+    if ((x->topology != NULL && raise_other_shards(x, levels, level) != 0) ||
         raise_shard(x, shard, &own, level) != 0) {
         return -1;
     }
     routing_publish(x); /* the home shard's upgrade begins an epoch */
     writer_open_map(&x->w);
     writer_put_u64(&x->w, "feature_level", level);
+    writer_put_given(&x->w, "blocked", slice_of(check.blocked));
+    writer_put_given(&x->w, "next", slice_of(check.next));
     writer_close_map(&x->w);
     return 0;
 }

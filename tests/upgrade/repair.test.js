@@ -33,9 +33,12 @@ test('a duplicate player and a lost revocation', async (t) => {
   assert.deepEqual((await site.duplicates()).map(({ player }) => player), ['ann', 'unlisted']);
   await site.repair();
   assert.match((await site.merge('ann')).stderr, /upgrade_required/);
-  await home.ctlOk('cluster', 'upgrade', '--shard', 'home', '--yes');
+  assert.match((await home.ctl('cluster', 'upgrade', '--shard', 'home', '--yes')).stdout, /feature_level +3/);
   assert.equal((await site.merge('ann')).code, 0);
   await home.ctlOk('player', 'unfreeze', 'ann');
+  await home.ctlOk('cluster', 'upgrade', '--shard', 'home', '--yes');
+  await site.restore('s2', await site.backUp('s2')).then(site.repair);
+  assert.match((await site.merge('ann')).stderr, /merged already/);
   await home.ctlOk('verify');
   for (const via of [home, s2, s3]) {
     assert.deepEqual([await balance(via, 'ann'), await balance(via, 'unlisted')], [99, 7]);

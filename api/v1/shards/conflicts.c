@@ -74,7 +74,8 @@ static void move_to(struct position *at, const struct sweep *next)
     }
 }
 
-int conflicts_walk(struct shard_call *call, struct position *at, conflict_fn *visit, void *context)
+int conflicts_walk(struct shard_call *call, uint64_t set, struct position *at, conflict_fn *visit,
+                   void *context)
 {
     unsigned reserve_ms = shard_call_left_ms(call) / 2;
     struct bytes reply = {0};
@@ -84,6 +85,10 @@ int conflicts_walk(struct shard_call *call, struct position *at, conflict_fn *vi
         const struct query q = {QUERY_SWEEP, slice_of(at->principal), slice_of(at->after),
                                 .seq = at->number, .limit = SWEEP_ALL_UNALLOCATED};
 
+        if ((set & SHARD_BIT(at->shard)) == 0) {
+            *at = (struct position){.shard = at->shard + 1};
+            continue;
+        }
         bytes_clear(&reply);
         rc = shard_query(call, at->shard, TICKET_QUERY, &q, &reply);
         struct cursor in = cursor_of(reply.base, reply.len);
@@ -154,8 +159,9 @@ int handle_conflict_list(struct exchange *x)
     writer_open_map(&x->w);
     writer_key(&x->w, "conflicts");
     writer_open_list(&x->w);
-    if (call.topology != NULL && (shards_refresh(&call, SHARD_HOME) != 0 ||
-                                  conflicts_walk(&call, &at, write_conflict, &x->w) != 0)) {
+    if (call.topology != NULL &&
+        (shards_refresh(&call, SHARD_HOME) != 0 ||
+         conflicts_walk(&call, shards_all(call.topology), &at, write_conflict, &x->w) != 0)) {
         return -1;
     }
     writer_close_list(&x->w);

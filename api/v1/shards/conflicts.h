@@ -18,8 +18,9 @@ struct conflict {
 /* Returns 0, -1, or 1 to pause after the current page. */
 typedef int conflict_fn(struct shard_call *call, const struct conflict *conflict, void *context);
 
-/* Reads the grants and ledgers from *at on, for up to half of the call's time. A conflict can be
- * visited several times. There are none while a node runs release 0.2.0. */
-int conflicts_walk(struct shard_call *call, struct position *at, conflict_fn *visit, void *context);
+/* Reads the grants and ledgers of a set of shards from *at on, for up to half of the call's time. A
+ * conflict can be visited several times. There are none while a node runs release 0.2.0. */
+int conflicts_walk(struct shard_call *call, uint64_t set, struct position *at, conflict_fn *visit,
+                   void *context);
 
 #endif

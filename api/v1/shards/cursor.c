@@ -69,7 +69,24 @@ struct slice repair_cursor_format(const struct repair_cursor *c,
     bytes_append_u32(&head, c->epoch);
     bytes_append(&head, c->fingerprint, sizeof c->fingerprint);
     bytes_append_u8(&head, c->home_unreachable);
+    if (c->stage > STAGE_DONE) {
+        bytes_append_u8(&head, (uint8_t)c->finding.shard);
+        bytes_append_u8(&head, c->finding.is_player);
+        bytes_append_u64(&head, c->finding.first_seq);
+        text_append(&head, slice_of(c->finding.id));
+    }
     return format(&head, &c->at, text);
+}
+
+static void take_finding(struct cursor *in, struct finding *f)
+{
+    *f = (struct finding){.shard = cursor_u8(in)};
+    f->is_player = cursor_u8(in) != 0;
+    f->first_seq = cursor_u64(in);
+    struct slice id = text_take_long_id(in);
+
+    in->failed |= f->shard > SHARDS_MAX;
+    memcpy(f->id, id.base, in->failed ? 0 : id.len);
 }
 
 bool repair_cursor_parse(struct slice text, struct repair_cursor *c)
@@ -81,16 +98,22 @@ bool repair_cursor_parse(struct slice text, struct repair_cursor *c)
     c->epoch = cursor_u32(&in);
     cursor_copy(&in, c->fingerprint, sizeof c->fingerprint);
     c->home_unreachable = cursor_u8(&in) != 0;
+    if (c->stage > STAGE_DONE) {
+        take_finding(&in, &c->finding);
+    }
     if (!take_position(&in, &c->at)) {
         return false;
     }
     switch (c->stage) {
     case STAGE_PLAYERS:
         return c->at.shard > SHARD_HOME;
+    case STAGE_CHECK_PLAYERS:
+        return c->at.shard >= SHARD_HOME;
+    case STAGE_CHECK_IDS:
     case STAGE_PAYMENTS:
     case STAGE_CONFLICTS:
         return is_walkable(&c->at);
     default:
-        return c->stage < STAGE_DONE;
+        return c->stage < STAGE_DONE || c->stage == STAGE_CHECKED;
     }
 }

@@ -18,9 +18,22 @@ enum stage {
     STAGE_ADMISSION,
     STAGE_CONFLICTS, /* reads every ledger, so the shards do not wait for it */
     STAGE_DONE,
+    /* From level 4 on, these come between two passes of STAGE_CATALOGUE. The first writes nothing.
+     */
+    STAGE_CHECK_PLAYERS,
+    STAGE_CHECK_IDS,
+    STAGE_CHECKED,
 };
 
-enum { FINGERPRINT_BYTES = 16, CURSOR_TEXT_MAX = 2 * (ID_MAX + SHORT_ID_MAX + 64) };
+/* What a check has found so far (overlap.h). */
+struct finding {
+    uint64_t first_seq; /* the record that a restore must lack; 0: not known */
+    unsigned shard;     /* to restore again; SHARD_NONE: nothing */
+    bool is_player;
+    char id[ID_MAX + 1];
+};
+
+enum { FINGERPRINT_BYTES = 16, CURSOR_TEXT_MAX = 2 * (2 * ID_MAX + SHORT_ID_MAX + 80) };
 
 struct repair_cursor {
     enum stage stage;
@@ -28,6 +41,7 @@ struct repair_cursor {
     uint8_t fingerprint[FINGERPRINT_BYTES]; /* of the cluster ids */
     bool home_unreachable;
     struct position at;
+    struct finding finding;
 };
 
 /* A format returns `text`. A parse returns false for a text that its format cannot give. */

@@ -37,6 +37,31 @@ static void walk_past(struct player_walk *walk, struct slice player)
     snprintf(walk->at->after, sizeof walk->at->after, "%.*s", (int)player.len, player.base);
 }
 
+/* Gives each player whom the directory lacks another shard that has a copy, or else the walk's. */
+static int locate_unlisted(const struct shard_call *call, unsigned own, struct placement *players,
+                           size_t n)
+{
+    struct placement there[DIRECTORY_PAGE_MAX];
+    bool any = false;
+    int rc = 0;
+
+    for (size_t i = 0; i < n; i++) {
+        any |= players[i].shard == SHARD_NONE;
+    }
+    for (unsigned shard = SHARD_HOME + 1; any && rc == 0 && shard <= call->topology->map.count;
+         shard++) {
+        memcpy(there, players, n * sizeof *there);
+        rc = read_entries(call, shard, there, shard == own ? 0 : n);
+        for (size_t i = 0; i < n; i++) {
+            players[i].shard = players[i].shard == SHARD_NONE ? there[i].shard : players[i].shard;
+        }
+    }
+    for (size_t i = 0; i < n; i++) {
+        players[i].shard = players[i].shard == SHARD_NONE ? own : players[i].shard;
+    }
+    return rc;
+}
+
 /* Returns 1 if the walk is to pause. */
 static int walk_page(struct shard_call *call, struct player_walk *walk, struct list_step step,
                      unsigned reserve_ms)
@@ -52,6 +77,9 @@ static int walk_page(struct shard_call *call, struct player_walk *walk, struct l
     int rc = walk->enters ? directory_place(call, players, n)
                           : read_entries(call, SHARD_HOME, players, n);
 
+    if (rc == 0 && walk->skips_unlisted) {
+        rc = locate_unlisted(call, walk->at->shard, players, n);
+    }
     rc = rc != 0 ? -1 : read_entries(call, walk->at->shard, local, n);
     for (size_t i = 0; rc == 0 && i < n; i++) {
         if ((players[i].shard != walk->at->shard || local[i].shard == SHARD_NONE) &&
@@ -85,14 +113,6 @@ int players_walk(struct shard_call *call, struct player_walk *walk)
     }
     bytes_release(&page);
     return rc < 0 ? -1 : 0;
-}
-
-/* A linearizable query. *a borrows from *held, which the caller releases even after a failure. */
-static int duplicate_ask(const struct shard_call *call, unsigned shard, const struct query *q,
-                         struct ticket **held, struct answer *a)
-{
-    *held = ask_question(TICKET_QUERY, q, &(struct asker){call->request_id, .exempt = true});
-    return shard_submit(call, shard, *held) != 0 ? -1 : ask_answer(*held, a, call->problem);
 }
 
 static int read_mark(const struct shard_call *call, unsigned shard, struct duplicate *d)
@@ -135,7 +155,7 @@ static int append_last_hash(const struct shard_call *call, unsigned shard, struc
     struct ticket *held;
     struct fault fault;
     struct answer a;
-    int rc = duplicate_ask(call, shard, &q, &held, &a);
+    int rc = shard_ask(call, shard, TICKET_QUERY, &q, &held, &a);
 
     if (rc == 0 && answer_next_record(&a, &last, &fault) < 0) {
         rc = problem_set(call->problem, PROBLEM_INTERNAL, "%s", fault.text);
@@ -186,8 +206,8 @@ static int read_copy(const struct shard_call *call, unsigned shard, struct dupli
     uint64_t bit = SHARD_BIT(shard);
     struct ticket *held;
     struct answer a;
-    int rc =
-        duplicate_ask(call, shard, &(struct query){QUERY_PLAYER, .player = d->player}, &held, &a);
+    int rc = shard_ask(call, shard, TICKET_QUERY,
+                       &(struct query){QUERY_PLAYER, .player = d->player}, &held, &a);
 
     if (rc == 0 && a.verdict == VERDICT_APPLIED) {
         d->copies |= bit;
@@ -308,14 +328,15 @@ static int restrict_by(const struct shard_call *call, struct actor by, const str
     struct query q = {QUERY_PLAYER, .player = d->player};
     struct ticket *held;
     struct answer a;
-    bool done = duplicate_ask(call, stray, &q, &held, &a) == 0 &&
+    bool done = shard_ask(call, stray, TICKET_QUERY, &q, &held, &a) == 0 &&
                 copy_status(call, by, d, &a) == 0 && copy_limits(call, by, d, &a) == 0 &&
                 copy_rule_set(call, by, d, &a) == 0;
 
     if (done && (a.status == PLAYER_CLOSED || a.status == PLAYER_SELF_EXCLUDED)) {
         q.seq = a.status == PLAYER_CLOSED ? PLAYER_AS_IF_OPEN : PLAYER_AS_IF_RETURNED;
         ticket_release(held);
-        done = duplicate_ask(call, stray, &q, &held, &a) == 0 && copy_status(call, by, d, &a) == 0;
+        done = shard_ask(call, stray, TICKET_QUERY, &q, &held, &a) == 0 &&
+               copy_status(call, by, d, &a) == 0;
     }
     ticket_release(held);
     return done ? 0 : -1;
@@ -341,7 +362,7 @@ static int create_at_owner(const struct shard_call *call, struct actor by,
     struct compiled_zone zone;
     struct ticket *held;
     struct answer a;
-    int rc = duplicate_ask(call, (unsigned)__builtin_ctzll(d->copies), &q, &held, &a);
+    int rc = shard_ask(call, (unsigned)__builtin_ctzll(d->copies), TICKET_QUERY, &q, &held, &a);
 
     if (rc == 0) {
         struct cursor currencies = cursor_of(a.profile.currencies.base, a.profile.currencies.len);
@@ -465,8 +486,8 @@ int player_freeze(struct shard_call *call, struct actor by, struct slice player,
     if (directory_locate(call, &p, 1) != 0) {
         return -1;
     }
-    int rc =
-        duplicate_ask(call, p.shard, &(struct query){QUERY_PLAYER, .player = player}, &held, &a);
+    int rc = shard_ask(call, p.shard, TICKET_QUERY, &(struct query){QUERY_PLAYER, .player = player},
+                       &held, &a);
 
     ticket_release(held);
     if (rc != 0 || a.profile.frozen) {

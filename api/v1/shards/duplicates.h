@@ -13,7 +13,8 @@
 /* A walk over the players of every shard but the home shard, whose players are never strays. */
 struct player_walk {
     struct position *at;
-    bool enters; /* it enters in the directory the players that are missing there */
+    bool enters;         /* it enters in the directory the players that are missing there */
+    bool skips_unlisted; /* a player who is missing there counts only if another shard has a copy */
     /* Gets each player whose owner is another shard or SHARD_NONE, or whose copy is marked as a
      * stray. May return 1 to pause. */
     int (*visit)(struct shard_call *call, const struct player_walk *walk, struct placement owner);
@@ -56,6 +57,10 @@ static inline bool duplicate_is_merged(const struct duplicate *d)
 
 /* *d borrows the player. */
 int duplicate_read(const struct shard_call *call, struct slice player, struct duplicate *d);
+
+/* Continues the list of `florinctl shard duplicates` for a page, from the home shard on. Counts its
+ * rows in *n, and writes them unless `w` is NULL. */
+int duplicates_list(struct shard_call *call, struct position *at, struct writer *w, unsigned *n);
 
 /* Contains the strays. Unless it has merged them, the owner gets their restrictions and is frozen
  * and suspended. An owner without a copy gets an empty one. If the directory names a stray, the

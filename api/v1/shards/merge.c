@@ -47,11 +47,13 @@ struct listing {
 static int add_to_list(const struct shard_call *call, struct listing *listing,
                        const struct duplicate *d)
 {
-    writer_open_map(listing->w);
-    write_duplicate(listing->w, &call->topology->map, d);
-    writer_put_given(listing->w, "undecided", slice_of(d->undecided));
-    writer_put_given(listing->w, "blocked_undo", slice_of(d->blocked));
-    writer_close_map(listing->w);
+    if (listing->w != NULL) {
+        writer_open_map(listing->w);
+        write_duplicate(listing->w, &call->topology->map, d);
+        writer_put_given(listing->w, "undecided", slice_of(d->undecided));
+        writer_put_given(listing->w, "blocked_undo", slice_of(d->blocked));
+        writer_close_map(listing->w);
+    }
     return ++listing->n == PAGE_MAX;
 }
 
@@ -95,13 +97,23 @@ static int list_owners(struct shard_call *call, struct listing *listing, struct 
     return rc;
 }
 
+int duplicates_list(struct shard_call *call, struct position *at, struct writer *w, unsigned *n)
+{
+    struct listing listing = {.w = w};
+    struct player_walk walk = {at, .visit = list_duplicate, .context = &listing};
+    int rc = at->shard == SHARD_HOME ? list_owners(call, &listing, at) : 0;
+
+    rc = rc == 0 ? players_walk(call, &walk) : rc;
+    *n = listing.n;
+    return rc < 0 ? -1 : 0;
+}
+
 int handle_duplicate_list(struct exchange *x)
 {
     struct parameter_pair after = {0};
     const struct parameter parameter = {"after", PARAMETER_PAIR, &after};
-    struct listing listing = {.w = &x->w};
     struct position at = {.shard = SHARD_HOME};
-    struct player_walk walk = {&at, .visit = list_duplicate, .context = &listing};
+    unsigned n;
     char next[PARAMETER_PAIR_MAX + 1];
     struct shard_call call;
 
@@ -124,11 +136,7 @@ int handle_duplicate_list(struct exchange *x)
     writer_open_map(&x->w);
     writer_key(&x->w, "duplicates");
     writer_open_list(&x->w);
-    int rc = call.topology == NULL    ? 1
-             : at.shard == SHARD_HOME ? list_owners(&call, &listing, &at)
-                                      : 0;
-
-    if (rc < 0 || (rc == 0 && players_walk(&call, &walk) != 0)) {
+    if (call.topology != NULL && duplicates_list(&call, &at, &x->w, &n) != 0) {
         return -1;
     }
     writer_close_list(&x->w);
@@ -463,6 +471,13 @@ int handle_duplicate_merge(struct exchange *x)
     if (m.call.topology == NULL || (duplicate_strays(&m.d) | m.d.marked | m.d.pass) == 0) {
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,
                            "The player is no duplicate. See: florinctl shard duplicates");
+    }
+    struct gate_view view;
+
+    gate_view(x->api->gate, &view);
+    if (view.feature_level >= FEATURE_LEVEL_4 && duplicate_is_merged(&m.d) &&
+        m.d.blocked[0] == '\0') {
+        return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT, "The player is merged already.");
     }
     if (!duplicate_is_contained(&m.d)) {
         return problem_set(&x->problem, PROBLEM_SHARD_CONFLICT,

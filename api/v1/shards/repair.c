@@ -13,6 +13,8 @@
 #include "api/shard/handovers.h"
 #include "api/v1/shards/conflicts.h"
 #include "api/v1/shards/handlers.h"
+#include "api/v1/shards/levels.h"
+#include "api/v1/shards/overlap.h"
 #include "api/v1/shards/rivals.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/texts.h"
@@ -41,6 +43,7 @@ static int inspect(struct repair *r)
     if (map->epoch < r->cursor.epoch ||
         memcmp(fingerprint, r->cursor.fingerprint, sizeof fingerprint) != 0) {
         r->cursor.stage = STAGE_CATALOGUE;
+        r->cursor.finding = (struct finding){0};
     }
     memcpy(r->cursor.fingerprint, fingerprint, sizeof fingerprint);
     return 0;
@@ -54,10 +57,15 @@ static bool has_time(const struct repair *r)
 static int contain(struct shard_call *call, const struct player_walk *walk, struct placement owner)
 {
     struct repair *r = walk->context;
+    struct shard_levels levels;
     struct duplicate d;
 
-    if (duplicate_read(call, owner.player, &d) != 0) {
+    if (duplicate_read(call, owner.player, &d) != 0 ||
+        shard_levels_read(r->edit.x, SHARD_HOME, &levels) != 0) {
         return -1;
+    }
+    if (levels.active >= FEATURE_LEVEL_4) {
+        return duplicate_is_merged(&d) ? 0 : overlap_reject_player(r, &d);
     }
     r->n_frozen += !duplicate_is_contained(&d);
     return duplicate_contain(call, audit_actor(r->edit.x), &d);
@@ -147,7 +155,7 @@ static int freeze_holders(struct shard_call *call, const struct conflict *c, voi
 static int contain_conflicts(struct repair *r)
 {
     struct shard_call call = r->edit.call;
-    int rc = conflicts_walk(&call, &r->cursor.at, freeze_holders, r);
+    int rc = conflicts_walk(&call, shards_all(call.topology), &r->cursor.at, freeze_holders, r);
 
     conclude_walk(r);
     return rc;
@@ -180,7 +188,11 @@ static int advance(struct repair *r)
     }
     switch (r->cursor.stage) {
     case STAGE_CATALOGUE:
+    case STAGE_CHECKED:
         return repair_catalogue(r);
+    case STAGE_CHECK_PLAYERS:
+    case STAGE_CHECK_IDS:
+        return overlap_check(r);
     case STAGE_PLAYERS:
         return recover_players(r);
     case STAGE_PAYMENTS:

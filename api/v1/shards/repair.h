@@ -21,7 +21,8 @@ struct repair {
 };
 
 /* Changes nothing while a rival answers. Leaves the stage to be repeated after it has learned of
- * further shards, or has raised a level, which may have changed the map. */
+ * further shards, or has raised a level, which may have changed the map. At level 4 it first
+ * leads to the check of overlap.h, and does its work in STAGE_CHECKED. */
 int repair_catalogue(struct repair *r);
 
 /* Stores the draft, and gives the catalogue to every shard. */

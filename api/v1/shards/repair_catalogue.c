@@ -3,9 +3,11 @@
 
 #include "api/codec/time.h"
 #include "api/shard/catalogue.h"
+#include "api/shard/fence.h"
 #include "api/v1/shards/levels.h"
 #include "api/v1/shards/repair.h"
 #include "api/v1/shards/rivals.h"
+#include "statemachine/base/generation.h"
 #include "statemachine/types/level.h"
 
 /* Above the epochs of all shards and, by the clock, those that only a backup remembers. */
@@ -90,22 +92,28 @@ static int check_endpoints(struct shard_call *call, unsigned shard, void *contex
     return 0;
 }
 
-/* A backup from before an upgrade would ignore claims and handovers. Returns 1 if it raised one. */
-static int raise_levels(struct repair *r)
+/* The highest active level of any shard, or -1. */
+static int read_levels(struct repair *r, struct shard_levels levels[static SHARDS_MAX + 1])
 {
-    unsigned count = r->edit.draft.map.count, level = FEATURE_LEVEL_2;
-    struct shard_levels levels[SHARDS_MAX + 1];
-    struct command upgrade;
-    int raised = 0;
+    unsigned level = FEATURE_LEVEL_2;
 
-    for (unsigned shard = SHARD_HOME; shard <= count; shard++) {
+    for (unsigned shard = SHARD_HOME; shard <= r->edit.draft.map.count; shard++) {
         if (shard_levels_read(r->edit.x, shard, &levels[shard]) != 0) {
             return -1;
         }
         level = MAX(level, levels[shard].active);
     }
+    return (int)level;
+}
+
+/* A backup from before an upgrade would ignore claims and handovers. Returns 1 if it raised one. */
+static int raise_levels(struct repair *r, const struct shard_levels *levels, unsigned level)
+{
+    struct command upgrade;
+    int raised = 0;
+
     command_upgrade(&upgrade, level);
-    for (unsigned shard = count; shard >= SHARD_HOME; shard--) {
+    for (unsigned shard = r->edit.draft.map.count; shard >= SHARD_HOME; shard--) {
         raised |= levels[shard].active < level;
         if (levels[shard].active < level &&
             shard_command(&r->edit.call, shard, &upgrade, NULL) != 0) {
@@ -113,6 +121,26 @@ static int raise_levels(struct repair *r)
         }
     }
     return raised;
+}
+
+/* A replaced cluster that returned would drop all that its successor has booked. */
+static int begin_check(struct repair *r)
+{
+    for (unsigned shard = SHARD_HOME; shard <= r->edit.draft.map.count; shard++) {
+        const struct shard_status *s = &r->status[shard];
+
+        if (fence_is_due(&r->newest, s) ||
+            (!s->restored && fence_read(&r->edit.call, shard, s->epoch) == 1) ||
+            generation_is_later(r->newest.shards[shard].cluster_id, slice_of(s->cluster_id))) {
+            return problem_set(r->edit.call.problem, PROBLEM_SHARD_CONFLICT,
+                               "Cluster %s was replaced as shard %s. Stop it for good, and start "
+                               "its successor or restore the shard from a new plan.",
+                               s->cluster_id, s->name);
+        }
+    }
+    r->cursor.stage = STAGE_CHECK_PLAYERS;
+    r->cursor.at = (struct position){.shard = SHARD_HOME + 1};
+    return 0;
 }
 
 static int deliver(struct shard_call *call, unsigned shard, void *context)
@@ -145,9 +173,17 @@ int repair_catalogue(struct repair *r)
         return -1;
     }
     if (shards_all(&r->edit.draft) != known) {
+        r->cursor.stage = STAGE_CATALOGUE;
         return map_edit_commit(&r->edit, slice_of(SHARD_HOME_NAME), "repair");
     }
-    if ((rc = raise_levels(r)) != 0) {
+    struct shard_levels levels[SHARDS_MAX + 1];
+    int level = read_levels(r, levels);
+
+    if (level >= FEATURE_LEVEL_4 && r->cursor.stage != STAGE_CHECKED) {
+        return begin_check(r);
+    }
+    if ((rc = level < 0 ? -1 : raise_levels(r, levels, (unsigned)level)) != 0) {
+        r->cursor.stage = STAGE_CATALOGUE;
         return rc < 0 ? -1 : 0;
     }
     for (unsigned n = SHARD_HOME; n <= map->count; n++) {

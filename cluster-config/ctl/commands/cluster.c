@@ -2,6 +2,8 @@
 #include "cluster-config/ctl/cli/command.h"
 
 #include <time.h>
+
+#include "cluster-config/ctl/client/pager.h"
 #include "statemachine/base/feature_level.h"
 
 /* An older node answers an upgrade with success and its own highest level. */
@@ -17,22 +19,29 @@ static void warn_of_lower_level(const json_t *body)
     }
 }
 
-/* Takes over `body`. */
+/* Follows `next`, and shows the last response. Takes over `body`. */
 static int post_and_show(struct ctl *ctl, const char *path, json_t *body)
 {
-    struct ctl_reply reply = {0};
-    int rc;
+    struct ctl_pager pager = {.path = path, .cursor = "after", .post = true, .fields = body};
 
     ctl->expected = "not_found";
-    rc = ctl_call(ctl, path, body, &reply);
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
-        warn_of_lower_level(reply.body);
-    } else if (ctl_is_problem(&reply, "not_found")) {
-        ctl_fail(rc, "the node that answered runs version 0.1.0: upgrade every node first");
+    while (ctl_pager_next(ctl, &pager)) {
     }
-    ctl_reply_release(&reply);
-    return rc;
+    const json_t *reply = pager.reply.body;
+
+    if (pager.rc == CTL_OK) {
+        pager.rc = ctl->options.json ? ctl_show_json(reply) : ctl_show_fields(reply);
+        if (json_object_get(reply, "blocked") != NULL) {
+            pager.rc = ctl_fail(CTL_REFUSED, "feature level %d is not active. %s",
+                                FEATURE_LEVEL_MAX, ctl_text(reply, "blocked"));
+        } else {
+            warn_of_lower_level(reply);
+        }
+    } else if (ctl_is_problem(&pager.reply, "not_found")) {
+        ctl_fail(pager.rc, "the node that answered runs version 0.1.0: upgrade every node first");
+    }
+    json_decref(body);
+    return ctl_pager_end(&pager);
 }
 
 static int upgrade(struct ctl *ctl, char **args, int n_args)
@@ -82,7 +91,8 @@ static int reset_clock(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_upgrade_commands[] = {
     {"cluster upgrade", "--yes", 0, 0, CTL_OPERATOR, upgrade,
-     "Raise the feature level once every member runs the new version. This cannot be undone."},
+     "Raise the feature level once every member runs the new version. This cannot be undone. "
+     "It stops at level 3 while shards have duplicate players or conflicts."},
     {"cluster confirm-clock", "[--time TIME] --yes", 0, 0, CTL_OPERATOR, confirm_clock,
      "Let ledger time follow a forward step of the nodes' clocks. TIME is the current time in RFC "
      "3339; the default is this machine's clock."},

@@ -185,8 +185,9 @@ const struct ctl_command ctl_shard_commands[] = {
      "Set the addresses at which the other shards reach a shard. Addresses of its own nodes follow "
      "its membership from then on."},
     {"shard repair", "", 0, 0, CTL_OPERATOR, shard_repair,
-     "Readmit restored shards. Merges the catalogues, rebuilds the directory and freezes players "
-     "who exist on several shards. Fails while a replaced cluster still answers."},
+     "Admit restored shards: combine the catalogues and rebuild the directory. Fails while a "
+     "replaced cluster still answers, or if a player, payment or grant would be on two shards. "
+     "Below feature level 4 it freezes such players instead."},
     {"shard duplicates", "", 0, 0, CTL_OPERATOR, ctl_shard_duplicates,
      "List the players who exist on several shards and are not merged yet."},
     {"shard merge", "PLAYER --reason TEXT [--decide ENTRY=DECISION]...", 1, 1, CTL_PLATFORM,

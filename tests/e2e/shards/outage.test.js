@@ -103,9 +103,9 @@ test('a restored shard regains the catalogue, and its lost players can be create
   await site.addPlayer('lost', 's2');
   const key = await home.addKey('demo', 'provider');
   await restore(s2);
-  await waitFor('the newer key', () => s2.ok(key, 'POST', '/v1/bets', bet('of-s2')));
+  await waitFor('the newer key', () => s2.ok(key, 'GET', '/v1/whoami'));
   await waitFor('the status', async () => (await statuses(home)) === 'up,restored,up');
-  assert.match((await once(s2, key, 'POST', '/v1/bets', bet('of-s3'))).text, /shard repair/);
+  for (const player of ['of-s2', 'of-s3']) assert.match((await once(s2, key, 'POST', '/v1/bets', bet(player))).text, /shard repair/);
   await home.ctlOk('shard', 'repair');
   await s2.ok(key, 'POST', '/v1/bets', bet('of-s3'));
   assert.equal((await s3.ok('platform', 'POST', '/v1/players', { id: 'lost' })).shard, 's2');

@@ -135,7 +135,7 @@ class History {
       const stakes = await this.everywhere((via) => once(via, 'provider', 'POST', '/v1/bets', bet(player)));
       assert.ok(strays.length === 0 || stakes.every(({ status }) => status >= 400), `${player} bets before the merge`);
       this.note('  merge', player);
-      if (this.level < 3) await this.site.home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s');
+      if (this.level < 3) assert.match((await this.site.home.ctl('cluster', 'upgrade', '--yes', '--shard', 'home', '--timeout', '90s')).stdout, /feature_level +3/);
       const { code, stderr } = await this.site.merge(player);
       assert.equal(code, 0, stderr);
       await this.site.home.ctlOk('player', 'unfreeze', player, '--timeout', '90s');

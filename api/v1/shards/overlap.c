@@ -1,0 +1,165 @@
+#include "api/v1/shards/overlap.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "api/v1/shards/conflicts.h"
+
+enum { UNKNOWN_SEQ = 0 };
+
+/* Keeps the earliest finding of the first shard that has any. `first_seq` is the record that a
+ * restore must stop before. */
+static void note(struct finding *f, unsigned shard, uint64_t first_seq, bool is_player,
+                 struct slice id)
+{
+    if (f->shard == SHARD_NONE || (f->shard == shard && first_seq < f->first_seq)) {
+        *f = (struct finding){.shard = shard, .first_seq = first_seq, .is_player = is_player};
+        snprintf(f->id, sizeof f->id, "%.*s", (int)id.len, id.base);
+    }
+}
+
+/* The last record before the player's creation. A restore keeps all that precedes its first
+ * missing record, so that one must be missing. */
+static int find_creation(const struct shard_call *call, unsigned shard, struct slice player,
+                         uint64_t *seq)
+{
+    struct ticket *held;
+    struct answer a;
+    int rc = shard_ask(call, shard, TICKET_QUERY, &(struct query){QUERY_PLAYER, .player = player},
+                       &held, &a);
+
+    ticket_release(held);
+    if (rc != 0) {
+        return -1;
+    }
+    rc = shard_ask(call, shard, TICKET_STALE_QUERY,
+                   &(struct query){QUERY_HEAD, .seq = a.created_at_ms}, &held, &a);
+    *seq = rc == 0 ? a.seq : UNKNOWN_SEQ;
+    ticket_release(held);
+    return rc;
+}
+
+/* The copy to give up is on a restored shard, and if possible not the directory's. */
+static int note_player(struct repair *r, const struct duplicate *d)
+{
+    uint64_t strays = duplicate_strays(d) & r->restored, copies = d->copies & r->restored;
+    uint64_t set = strays != 0 ? strays : copies, seq = UNKNOWN_SEQ;
+    /* Without such a copy, the directory has gone back. */
+    unsigned shard = set != 0 ? (unsigned)(63 - __builtin_clzll(set)) : SHARD_HOME;
+
+    if (set != 0 && find_creation(&r->edit.call, shard, d->player, &seq) != 0) {
+        return -1;
+    }
+    note(&r->cursor.finding, shard, seq, true, d->player);
+    return 0;
+}
+
+static int visit_player(struct shard_call *call, const struct player_walk *walk,
+                        struct placement owner)
+{
+    struct duplicate d;
+
+    if (duplicate_read(call, owner.player, &d) != 0) {
+        return -1;
+    }
+    return duplicate_is_merged(&d) ? 0 : note_player(walk->context, &d);
+}
+
+/* The walk is at the start of the page that has the holding's record. */
+static int find_record(const struct shard_call *call, const struct position *at,
+                       const struct holding *holding, uint64_t *seq)
+{
+    struct query q = {QUERY_LEDGER, .seq = at->number > 0 ? at->number : 1,
+                      .limit = QUERY_RECORDS_MAX};
+    int rc = 0;
+
+    *seq = UNKNOWN_SEQ;
+    while (rc == 0 && *seq == UNKNOWN_SEQ && q.seq != 0 && holding->record.len > 0) {
+        struct record record;
+        struct ticket *held;
+        struct fault fault;
+        struct answer a;
+
+        rc = shard_ask(call, at->shard, TICKET_QUERY, &q, &held, &a);
+        while (rc == 0 && *seq == UNKNOWN_SEQ && answer_next_record(&a, &record, &fault) == 1) {
+            if (slice_equal(record.id, holding->record) &&
+                slice_equal(record.player, holding->player)) {
+                *seq = record.seq;
+            }
+        }
+        q.seq = rc == 0 ? a.next : 0;
+        ticket_release(held);
+    }
+    return rc;
+}
+
+static int visit_conflict(struct shard_call *call, const struct conflict *c, void *context)
+{
+    struct repair *r = context;
+    const struct position *at = &r->cursor.at;
+    uint64_t seq = UNKNOWN_SEQ;
+
+    if ((c->shards & SHARD_BIT(at->shard)) == 0) {
+        return 0;
+    }
+    if (c->id.kind != CLAIM_GRANT && find_record(call, at, &c->of[at->shard], &seq) != 0) {
+        return -1;
+    }
+    note(&r->cursor.finding, at->shard, seq, false, c->id.id);
+    return 1;
+}
+
+static int reject(struct repair *r)
+{
+    const struct finding *f = &r->cursor.finding;
+    char point[sizeof "--to-seq  or less" + 20] = "a point before it had that one";
+
+    if (f->first_seq != UNKNOWN_SEQ) {
+        snprintf(point, sizeof point, "--to-seq %" PRIu64 " or less", f->first_seq - 1);
+    }
+    return problem_set(r->edit.call.problem, PROBLEM_SHARD_CONFLICT,
+                       "%s %.64s would be on two shards, so none was admitted. Restore shard %s "
+                       "from the history that the others have, or to %s.",
+                       f->is_player ? "Player" : "Payment or grant", f->id,
+                       r->status[f->shard].name, point);
+}
+
+int overlap_reject_player(struct repair *r, const struct duplicate *d)
+{
+    return note_player(r, d) != 0 ? -1 : reject(r);
+}
+
+static int check_players(struct repair *r)
+{
+    struct player_walk walk = {&r->cursor.at, .skips_unlisted = true, .visit = visit_player,
+                               .context = r};
+
+    if (players_walk(&r->edit.call, &walk) != 0) {
+        return -1;
+    }
+    if (r->cursor.at.shard > r->edit.draft.map.count) {
+        r->cursor.stage = STAGE_CHECK_IDS;
+        r->cursor.at = (struct position){.shard = SHARD_HOME};
+    }
+    return 0;
+}
+
+/* A conflict between two shards that kept running is staff's to retract. */
+static int check_ids(struct repair *r)
+{
+    struct shard_call call = r->edit.call;
+
+    if (conflicts_walk(&call, r->restored, &r->cursor.at, visit_conflict, r) != 0) {
+        return -1;
+    }
+    if (r->cursor.at.shard <= r->edit.draft.map.count) {
+        return 0;
+    }
+    r->cursor.stage = STAGE_CHECKED;
+    return r->cursor.finding.shard == SHARD_NONE ? 0 : reject(r);
+}
+
+int overlap_check(struct repair *r)
+{
+    return r->cursor.stage == STAGE_CHECK_PLAYERS ? check_players(r) : check_ids(r);
+}
