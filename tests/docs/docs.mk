@@ -17,6 +17,8 @@ docs-test: $(BINARIES) $(NPM_TOOLS) ## run the manual's commands; check its link
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) install secret-box tls haproxy" \
-	    "$(RUNBOOKS) $(BUILD) install archive" \
+	    "$(RUNBOOKS) $(BUILD) install archive reopening second-shard site-loss restoring-shards" \
+	    "$(RUNBOOKS) $(BUILD) install archive standby" \
+	    "$(RUNBOOKS) $(BUILD) install stop-all restores" \
 	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(MAINTENANCE)"

@@ -15,8 +15,15 @@ get() { # PATH JQ_CONDITION
         "${FLORIN_ENDPOINTS%%,*}$1" | jq -en "input | $2"
 }
 
+resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts once
+    local id
+    while read -r id; do florinctl bet "$id" "$1" EUR 1 --round "$id" --game roulette; done <"$1.sent"
+    get "/v1/players/$1/balances" ".balances[0].balance == \"$((10000 - $(wc -l <"$1.sent"))).00000\""
+}
+
+case $1 in site-loss | stop-all) exit ;; esac # nothing answers
 eventually get /v1/players/alice/balances '.balances[0].balance == "97.50000"'
-florinctl ledger --verify | grep '^verified: 2 entries'
+[ -e eu ] || florinctl ledger --verify | grep '^verified: 2 entries'
 
 case $1 in
 tls)
@@ -33,7 +40,17 @@ upgrading)
     eventually get /v1/rounds/r-1 '.bet == "2.50000"'
     ;;
 membership) eventually get /v1/cluster '[.members[] | select(.role == "voter").id] == [1, 2, 4]' ;;
-backup-restore) florinctl backup restored.bak | grep '^cluster *florin-restored-' ;;
+backup-restore) florinctl backup restored.bak | grep '^cluster *my-florin.gen-' ;;
+restores) eventually get /v1/cluster '[.members[].id] == [1] and .generation == null' ;;
+restoring-shards)
+    get /v1/shards '[.shards[] | .status, .phase] == ["up", "resend", "up", "resend"]'
+    sha256sum --check etc.sums
+    resend ann
+    resend bob
+    florinctl cluster open
+    florinctl verify
+    ;;
+standby) eventually get /v1/cluster '.phase == "closed" and .generation > 0 and (.members | length) == 3' ;;
 archive)
     eventually get /v1/cluster '.phase == "closed"'
     eventually grep 'the cluster was restored' ../host4/florin-archive.log

@@ -4,8 +4,10 @@
 #   tests/docs/run.sh NEW FIRST PAGE...
 #
 # FIRST is the directory of the binaries that are installed at the start; `apt-get install` switches
-# a machine to those in NEW. Host N is a directory with its own /etc and /var/lib, and both 10.0.0.N
-# and its 127.0.0.1 become one loopback address. SHOW=1 prints the commands' output.
+# a machine to those in NEW. A host is a directory with its own /etc and /var/lib, and both its
+# address and its 127.0.0.1 become one loopback address. Host N is 10.0.0.N, host 1N is 10.0.1.N (a
+# second shard), and host 2N is 10.1.0.N (a standby). A PAGE is found in docs/operating, in
+# docs/reference/older-levels, or among the preparations in tests/docs/scenes. SHOW=1 prints the commands' output.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 tests=$PWD/tests/docs
@@ -23,7 +25,7 @@ export RCLONE_CONFIG_OFFSITE_TYPE=alias RCLONE_CONFIG_OFFSITE_REMOTE=$work/offsi
 
 finish() {
     local rc=$? pids pid
-    mapfile -t pids < <(cat "$work"/host?/*.pid 2>/dev/null)
+    mapfile -t pids < <(cat "$work"/host*/*.pid 2>/dev/null)
     kill -KILL "${pids[@]}" 2>/dev/null || true
     for pid in "${pids[@]}"; do
         while [ -e "/proc/$pid/exe" ]; do sleep 0.05; done
@@ -32,12 +34,13 @@ finish() {
 }
 trap finish EXIT
 
-localize() { # N <TEXT; host 0 is the workstation
+localize() { # HOST <TEXT; host 0 is the workstation
+    local addresses="s|10\.0\.0\.|$net.|g; s|10\.0\.1\.|$net.1|g; s|10\.1\.0\.|$net.2|g"
     if [ "$1" = 0 ]; then
-        sed "s|10\.0\.0\.|$net.|g"
+        sed "$addresses"
     else
         sed -e "s|/etc/|$work/host$1/etc/|g; s|/var/lib/|$work/host$1/var/lib/|g" \
-            -e "s|127\.0\.0\.1|$net.$1|g; s|10\.0\.0\.|$net.|g"
+            -e "s|127\.0\.0\.1|$net.$1|g; $addresses"
     fi
 }
 
@@ -45,7 +48,7 @@ mkdir "$work/bin"
 for name in florind florinctl apt-get systemctl ssh scp runuser chown; do
     ln -s "$tests/stand_in.sh" "$work/bin/$name"
 done
-for n in 0 1 2 3 4; do
+for n in 0 1 2 3 4 11 12 13 21 22 23; do
     mkdir -p "$work/host$n"/{etc/florin,etc/haproxy,var/lib/florin}
     ln -s "$first" "$work/host$n/package"
     localize $n <cluster-config/deploy/haproxy.cfg >"$work/host$n/etc/florin/haproxy.cfg.example"
@@ -54,11 +57,14 @@ ln -sfn "$new" "$work/host4/package"
 
 # Prints a page as a script for the workstation. Blocks for hosts become scripts of their own.
 translate() { # PAGE
-    local block hosts n
+    local block hosts n page
+    for page in {docs/operating,docs/reference/older-levels,tests/docs/scenes}/"$1".md; do
+        [ ! -e "$page" ] || break
+    done
     awk -v out="$work/$1" '
         /^```sh run/ { file = sprintf("%s.%03d.sh", out, NR); print "#", $3 > file; next }
         /^```/ { file = "" }
-        file { print > file }' "docs/operating/$1.md"
+        file { print > file }' "$page"
     for block in "$work/$1".*.sh; do
         echo "echo '--- ${block##*/}'"
         # Release 0.1.0 has no policy profiles, so its first bet needs no session either.
@@ -66,11 +72,16 @@ translate() { # PAGE
             sed -i 's/ --profile strict//; /^florinctl session open/d' "$block"
         fi
         read -r _ hosts <"$block"
-        hosts=${hosts/each/1 2 3}
+        case $hosts in
+        each) hosts="1 2 3" ;;
+        shard) hosts="11 12 13" ;;
+        all) hosts="1 2 3 11 12 13" ;;
+        standby) hosts="21 22 23" ;;
+        esac
         [ -n "$hosts" ] || localize 0 <"$block"
         for n in ${hosts#host=}; do
             localize "$n" <"$block" >"$block.$n"
-            echo "N=$n bash -euo pipefail '$block.$n'"
+            echo "HOST=$n N=$((n % 10)) bash -euo pipefail '$block.$n'"
         done
     done
     echo "'$tests/outcome.sh' $1"
@@ -86,7 +97,7 @@ done
 
 cd "$work/host0"
 unset "${!FLORIN_@}"
-if ! N=0 no_proxy='*' PATH="$work/bin:$PATH" bash -euo pipefail "$work/all.sh" >"$work/out" 2>&1; then
+if ! HOST=0 no_proxy='*' PATH="$work/bin:$PATH" bash -euo pipefail "$work/all.sh" >"$work/out" 2>&1; then
     tail -n 30 "$work/out" >&2
     echo "FAILED at PAGE.LINE $(grep '^--- ' "$work/out" | tail -n 1)" >&2
     exit 1

@@ -1,7 +1,7 @@
 #!/bin/bash
-# Acts as the command that it is linked as, on the simulated host $N of run.sh.
+# Acts as the command that it is linked as, on the simulated host $HOST of run.sh.
 set -euo pipefail
-host=${work:?}/host${N:?}
+host=${work:?}/host${HOST:?}
 last=${!#}
 
 stop() { # UNIT
@@ -41,7 +41,7 @@ florind* | florinctl*) exec "$host/package/${0##*/}" "$@" ;;
     start "$last"
     ;;
 "systemctl reload") kill -HUP "$(cat "$host/$last.pid")" ;;
-ssh*) N=${1##*.} exec "${@:2}" ;;
+ssh*) HOST=${1##*.} exec "${@:2}" ;;
 scp*)
     address=${last%%:*}
     cp "${@:1:$#-1}" "$work/host${address##*.}${last#*:}"
