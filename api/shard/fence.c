@@ -167,7 +167,8 @@ static bool is_level_4(const struct shards *shards)
     return view.feature_level >= FEATURE_LEVEL_4;
 }
 
-/* The topology cannot tell: it may come from the successor's map, which calls this shard restored. */
+/* The topology cannot tell: it may come from the successor's map, which calls this shard restored.
+ */
 bool fence_is_final(const struct shard_call *call)
 {
     struct shard_status own;
