@@ -115,7 +115,8 @@ MODEL           := $(BUILD)/tests/model/model
         sim-guards sim-mutants install deb deb-test alerts-test haproxy-test asan tsan \
         cluster-test security-test failpoints \
         fuzz fuzz-programs fuzz-regress bench bench-state bench-size bench-peers count count-renew chroot-test \
-        jepsen jepsen-short check-timed check-untimed asan-programs asan-untimed
+        jepsen jepsen-short check-timed check-untimed check-slow check-slow-timed check-slow-untimed \
+        asan-programs asan-untimed
 .SECONDARY:
 
 all: $(BINARIES) ## build florind and florinctl
@@ -318,29 +319,42 @@ export GIT_HISTORY
 NO_HISTORY  := $(filter no,$(GIT_HISTORY))
 say_skipped  = echo "$@: skipped: $(1) needs the git history (a full clone, or git fetch --unshallow)"
 
-# The two halves run at once, joined by a pipe that carries nothing, so that an interrupt or a
-# failure of either counts. What both use is built first.
-check: ## run the test suites, except tsan, sim-mutants, laws-mutants, fuzz, publish-test, deb-test, chroot-test and container-test
+# Runs $(1)-untimed beside $(1)-timed. A pipe that carries nothing joins them, so that an interrupt
+# or a failure of either counts. What both use is built first.
+define both_halves
 	@$(MAKE) --no-print-directory test-deps
 	@$(MAKE) --no-print-directory -j$(JOBS) tidy all tests
 	@$(MAKE) --no-print-directory asan-programs
-	@exec 9>&1; nice -n 19 $(MAKE) --no-print-directory check-untimed >&9 9>&- | \
-	    $(MAKE) --no-print-directory check-timed 9>&-
-	@echo "check: all suites passed$(if $(NO_HISTORY), (skipped without the git history: lint and the upgrade tests))"
+	@exec 9>&1; nice -n 19 $(MAKE) --no-print-directory $(1)-untimed >&9 9>&- | \
+	    $(MAKE) --no-print-directory $(1)-timed 9>&-
+	@echo "$(1): all suites passed$(if $(NO_HISTORY), (some skipped without the git history))"
+endef
+
+check: ## run the main test suites; see docs/internals/testing.md
+	+$(call both_halves,check)
+
+check-slow: ## run the rest of what CI runs: lint, faults, upgrades, and shards under sanitizers
+	+$(call both_halves,check-slow)
 
 # Suites without a timer or a time limit. They take the CPU that the others leave idle.
 check-untimed:
-	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) \
-	    scenarios model sim-guards sim count $(CHECK_UNTIMED) asan-untimed lint
+	@$(MAKE) --no-print-directory -j$(JOBS) -O scenarios model sim-guards count $(CHECK_UNTIMED)
 
-# jepsen-short mostly waits, so it runs beside two light suites.
+check-slow-untimed:
+	@$(MAKE) --no-print-directory -j$(JOBS) -O SEEDS=$(CHECK_SEEDS) sim asan-untimed lint
+
 check-timed:
 	@$(MAKE) --no-print-directory $(ASAN) unit
+	@$(MAKE) --no-print-directory security-test
+	@$(MAKE) --no-print-directory docs-test
+	@$(MAKE) --no-print-directory $(CHECK_SUITES)
+
+# jepsen-short mostly waits, so it runs beside a light suite.
+check-slow-timed:
 	@$(MAKE) --no-print-directory cluster-test
 	@$(MAKE) --no-print-directory failpoints
-	@$(MAKE) --no-print-directory security-test
-	@$(MAKE) --no-print-directory -j2 -O jepsen-short docs-test upgrade-test
-	@$(MAKE) --no-print-directory $(CHECK_SUITES)
+	@$(MAKE) --no-print-directory -j2 -O jepsen-short upgrade-test
+	@$(MAKE) --no-print-directory e2e-asan
 
 tests: $(CLUSTER_TESTS) $(SECURITY_TESTS) $(BENCHES) $(MODEL) $(if $(wildcard tests/scenarios/runner.c),$(SCENARIOS)) \
        $(if $(wildcard tests/sim/main.c tests/sim/sim_main.c),$(SIM))
@@ -410,11 +424,11 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 	@$(MAKE) --no-print-directory -j$(JOBS) $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
 	@BUILD=$(BUILD) TIME=$(or $(TIME),600) jepsen/run.sh
 
-# A short one for `make check`; where it can't run, it says so.
+# A short one for `make check-slow`; where it can't run, it says so.
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
-tsan: ## unit tests and the shard, report, dialect, launch and archive end-to-end tests under TSan
+tsan: ## unit tests and the end-to-end tests of e2e-asan under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
 	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
 	@# The slow tests have no concurrent threads.

@@ -4,7 +4,7 @@ CHECK_SUITES += e2e-check
 e2e_matching = $(foreach t,$(2),$(if $(findstring $(1),$(t)),$(t)))
 E2E_TESTS   := $(call e2e_matching,$(or $(ONLY),/),$(call below,tests/e2e,*.test.js))
 # Unit tests hardly reach the code behind these, so they run on nodes with sanitizers.
-E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/%),$(E2E_TESTS))
+E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% launch/% archive/% restore/%),$(E2E_TESTS))
 E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
 
 e2e: $(BINARIES) $(NAMES) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
@@ -12,7 +12,7 @@ e2e: $(BINARIES) $(NAMES) $(NPM_TOOLS) ## end-to-end tests against real nodes: O
 
 e2e: $(if $(filter tests/e2e/client/%,$(E2E_TESTS)),$(CLIENT))
 
-e2e-asan: ## the shard, report, dialect, launch and archive end-to-end tests under ASan and UBSan: ONLY=
+e2e-asan: ## the shard, report, dialect, launch, archive and restore end-to-end tests under ASan and UBSan: ONLY=
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(BUILD)/asan/florind
 	@$(MAKE) --no-print-directory e2e-sanitized NODE_BUILD=asan
 
@@ -21,7 +21,6 @@ e2e-asan: ## the shard, report, dialect, launch and archive end-to-end tests und
 e2e-sanitized: $(BINARIES) $(NPM_TOOLS)
 	@TEST_JOBS=4 FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
 
-# Runs each test once.
+# `make check-slow` runs the others.
 e2e-check:
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_SANITIZED),$(E2E_TESTS))"
-	@$(MAKE) --no-print-directory e2e-asan
