@@ -44,6 +44,7 @@ struct call {
         enum verdict verdicts[CALL_CHOICES_MAX];
         bool rejected[CALL_CHOICES_MAX];
         unsigned n;
+        char known_amount[AMOUNT_TEXT_MAX]; /* of an id that was assumed unknown; or empty */
     } choices;
     unsigned part, n_parts;       /* see call_part */
     struct slice assumed_unknown; /* a transaction id, or empty */

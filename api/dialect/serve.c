@@ -238,7 +238,7 @@ static int submit_query(struct exchange *x, struct request *r)
 }
 
 /* A rejection of no amount does not count: release 0.2.0 recorded one before a late prize. */
-static bool is_known(struct answer *answer)
+static bool is_known(struct answer *answer, char amount[static AMOUNT_TEXT_MAX])
 {
     struct record record;
     struct fault fault;
@@ -246,8 +246,11 @@ static bool is_known(struct answer *answer)
     if (answer->verdict != VERDICT_APPLIED) {
         return answer->principal.len > 0; /* the rollback that left a tombstone */
     }
-    return answer_next_record(answer, &record, &fault) != 1 || record.verdict == VERDICT_APPLIED ||
-           record.requested_minor > 0;
+    if (answer_next_record(answer, &record, &fault) != 1) {
+        return true;
+    }
+    money_format(record.requested_minor, record.scale, amount);
+    return record.verdict == VERDICT_APPLIED || record.requested_minor > 0;
 }
 
 /* Fails with already_exists if call_assume_unknown was wrong. An id that appears after this read is
@@ -266,7 +269,7 @@ static int check_assumption(struct exchange *x, struct request *r)
     if (routing_query(x, TICKET_QUERY, &query, false, &held, &answer) != 0) {
         return -1;
     }
-    bool known = is_known(&answer);
+    bool known = is_known(&answer, r->call.choices.known_amount);
 
     ticket_release(held);
     if (known) {

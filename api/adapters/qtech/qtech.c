@@ -6,6 +6,7 @@
 #include "api/dialect/dialect.h"
 
 enum { FIAT_SCALE = 2, VIRTUAL_SCALE = 8 };
+enum { OPTION_RETRY_ANY_AMOUNT };
 
 /* The manual shows the key of a reward after "Bearer ". */
 static bool authenticate(struct call *call, const struct dialect_key *key)
@@ -108,6 +109,11 @@ static void parse_debit(struct call *call, const struct value *body)
 {
     struct play_step bet = read_transaction(call, body, COMMAND_BET, REQUIRED);
 
+    /* QTech's certification script repeats a debit with another amount, and expects a success. */
+    if (call_option(call, OPTION_RETRY_ANY_AMOUNT) && !call_assume_unknown(call, bet.id) &&
+        call->choices.known_amount[0] != '\0') {
+        bet.amount = slice_of(call->choices.known_amount);
+    }
     if (is_bonus_round(call, body)) {
         call_free_bet(call, &bet, true); /* its amount is zero already */
         annotate(call, body, PLAY_FREE_STAKE, "bonusBetAmount");
@@ -150,6 +156,8 @@ static void parse_reward(struct call *call, const struct value *body)
 {
     struct play_step win = read_transaction(call, body, COMMAND_WIN, OPTIONAL);
 
+    call_field(call, body, "rewardType", VALUE_TEXT, REQUIRED);
+    call_field(call, body, "rewardTitle", VALUE_TEXT, REQUIRED);
     win.kind = WIN_PROMO;
     call_step(call, win);
 }
@@ -233,6 +241,11 @@ static int reject(struct call *call, const struct problem *problem, struct write
     return put_error(call, w, code, strcmp(code, "ACCOUNT_BLOCKED") == 0 ? 403 : 400);
 }
 
+static const struct dialect_option options[] = {
+    [OPTION_RETRY_ANY_AMOUNT] = {"retry_any_amount", false, FEATURE_LEVEL_2},
+    {0},
+};
+
 static const struct dialect_route routes[] = {
     {"transactions", parse_transaction, render_transaction, is_credit, .status = 201},
     {"transactions/", parse_transaction, render_transaction, is_credit, .status = 201},
@@ -249,6 +262,7 @@ const struct dialect qtech_dialect = {
     .role = ROLE_PROVIDER,
     .url_path = "/",
     .algorithm = KEY_PLAIN,
+    .options = options,
     .deadline_ms = 4000,
     .body_max = 65536,
     .settlement = SETTLEMENT_CHECKED,

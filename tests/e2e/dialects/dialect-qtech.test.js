@@ -8,6 +8,7 @@ import { runChecklist } from '../support/providers/checklist.js';
 import { QTech } from '../support/providers/qtech.js';
 import { staffOf } from '../support/providers/staff.js';
 import { startShards } from '../support/shards.js';
+import { waitFor } from '../support/util.js';
 
 const site = await startShards(2, { nodes: 1 });
 after(() => site.stop());
@@ -114,6 +115,19 @@ test('a retry gets the first response, byte for byte, also after the session', a
   await fails(qtech.debit(w, 'a1', '11'), 400, 'REQUEST_DECLINED');
 });
 
+test('with retry_any_amount, a debit that differs only in its amount gets the first response', async () => {
+  const client = await new QTech(home).create();
+  await client.update({ dialect: { retry_any_amount: true } });
+  const w = await client.newWallet();
+  const first = await books(client.debit(w, 'f1', '0.1'), 201, 99.9);
+  await books(client.debit(w, 'f2', '1'), 201, 98.9);
+  await waitFor('the setting', async () => (await client.debit(w, 'f1', '10.0')).text === first.text);
+  await fails(client.debit(w, 'f1', '10', { roundId: 'other' }), 400, 'REQUEST_DECLINED');
+  await client.rollback(w, 'f3', 'f4', '1');
+  await fails(client.debit(w, 'f4', '1'), 400, 'REQUEST_DECLINED');
+  assert.equal(await staff.net(w), 98.9);
+});
+
 test('a debit gets each code of the manual, and credits and rollbacks still succeed', async () => {
   const w = await newWallet();
   await books(qtech.debit(w, 'b1', '10'), 201, 90);
@@ -163,6 +177,9 @@ test('the win of a free round reaches the bonus that has its promotion code', as
 
 test('a reward needs no session, and a status is acknowledged without a body', async () => {
   const w = await newWallet();
+  for (const given of [{ rewardType: 'TOURNAMENT_REWARD' }, { rewardTitle: 'Spring cup' }]) {
+    await fails(qtech.call('bonus/rewards', w, { txnId: 'prize', amount: 100, ...given }), 400, 'REQUEST_DECLINED');
+  }
   await books(qtech.reward(w, 'prize', '12.5'), 201, 112.5);
   const { kind, metadata } = await entry(w, 'prize');
   assert.deepEqual([kind, metadata.rewardTitle], ['promo', 'Spring cup']);
