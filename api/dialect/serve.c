@@ -296,6 +296,17 @@ static int parse_and_submit(struct exchange *x, struct request *r)
     return r->call.kind == CALL_COMMAND ? submit_command(x, r) : submit_query(x, r);
 }
 
+/* A play's outcome does not say if it left a record. With these verdicts, a bet always does. */
+static bool is_recorded_bet(const struct call *call)
+{
+    enum verdict v = call->x->problem.verdict;
+
+    return call->command.type == COMMAND_PLAY &&
+           (v == VERDICT_INSUFFICIENT_FUNDS || v == VERDICT_BONUS_RESTRICTED ||
+            v == VERDICT_LIMIT_REACHED || v == VERDICT_PLAYER_BLOCKED ||
+            v == VERDICT_PLAYER_FROZEN || v == VERDICT_PLAYER_CLOSED);
+}
+
 static void note_refusal(struct exchange *x, struct request *r)
 {
     struct call *call = &r->call;
@@ -312,7 +323,9 @@ static void note_refusal(struct exchange *x, struct request *r)
                             ? refusal_class_of(&x->problem, owed, call->kind == CALL_QUERY)
                             : REFUSAL_ROUTINE;
     }
-    refusal_note(x, &refused);
+    if (refused.class != REFUSAL_BET || !is_recorded_bet(call)) {
+        refusal_note(x, &refused);
+    }
 }
 
 static int handle(struct exchange *x)

@@ -92,12 +92,22 @@ static void keep_text(struct bytes *out, enum refusal_field_kind kind, const cha
     }
 }
 
-/* Releases `fields`. The problem's subject is left out, because it may quote a session. */
+/* Without the subject, and without a quoted value: either may be a session or a misplaced token. */
+static struct slice detail_of(const struct problem *p)
+{
+    const char *quote = strstr(p->detail, "; got \"");
+
+    if (quote != NULL) {
+        return (struct slice){p->detail, (size_t)(quote - p->detail)};
+    }
+    return slice_of(p->detail[0] != '\0' ? p->detail : p->advice);
+}
+
+/* Releases `fields`. */
 static void add(const struct exchange *x, const struct refused_request *request,
                 const struct problem *p, int status, struct bytes *fields)
 {
     bool ignored = p->status == 0;
-    const char *detail = p->detail[0] != '\0' ? p->detail : p->advice;
     const struct refusal refusal = {
         .at_ms = time_now_ms(),
         .request_id = slice_of(x->request_id),
@@ -108,7 +118,8 @@ static void add(const struct exchange *x, const struct refused_request *request,
         .call = slice_of(request->call),
         .status = (unsigned)status,
         .code = slice_of(ignored ? "ignored" : p->code),
-        .detail = slice_of(ignored ? "The event was acknowledged, and moves no money." : detail),
+        .detail =
+            ignored ? slice_of("The event was acknowledged, and moves no money.") : detail_of(p),
         .fields = slice_of_bytes(fields),
     };
 

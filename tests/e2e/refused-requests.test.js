@@ -77,6 +77,14 @@ test('what the ledger records is left out, and what it does not is kept', async 
   assert.equal(more, true);
 });
 
+test('a token that is sent as a session is not quoted', async () => {
+  const { body } = await home.request('provider', 'POST', '/v1/wins', win('quoted', { session: 'Bearer private' }));
+  assert.match(body.detail, /got "Bearer private"/);
+  const [{ detail }] = await list('q=quoted');
+  assert.match(detail, /^session is not a valid id/);
+  assert.doesNotMatch(detail, /private/);
+});
+
 test('a disabled provider’s win is kept, and a long id is found whole', async () => {
   await home.ok('operator', 'POST', '/v1/providers', { id: 'off' });
   const key = await home.addKey('off', 'provider');
@@ -97,7 +105,10 @@ test('only staff read the list, of a provider or gateway that exists', async () 
 for (const [name, game] of Object.entries(ALL_GAMES)) {
   test(`${name}: a refused win has its ids and the dialect’s code, and no token or secret`, async () => {
     const client = await new game.Client(home).create({ deadline_ms: 30_000 });
-    const wallet = { ...await client.newWallet(), player: 'nobody' };
+    const real = await client.newWallet();
+    await client.firstResponse((c) => game.bet(c, real, 'big', 500_000));
+    assert.deepEqual(await list('q=big', `providers/${client.id}`), [], 'the ledger records it');
+    const wallet = { ...real, player: 'nobody' };
     await client.firstResponse((c) => game.win(c, wallet, 'lost', 2000));
     const requests = await list('q=lost', `providers/${client.id}`);
     assert.equal(requests.length, 1);
