@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/shard/fence.h"
 #include "api/shard/placement_cache.h"
 #include "statemachine/types/reopening/phase.h"
 
@@ -16,15 +17,16 @@ int directory_learn_shard(struct shard_call *call, unsigned shard)
     return call->topology == NULL || shard > call->topology->map.count;
 }
 
-/* Takes one byte of a reply from shard `source`. */
-static void resolve(struct shard_call *call, struct placement *p, unsigned source, unsigned reply)
+/* Takes one byte of a reply from shard `source`. False if it names no known shard. */
+static bool resolve(struct shard_call *call, struct placement *p, unsigned source, unsigned reply)
 {
     unsigned shard = reply == SHARD_HERE ? source : reply;
 
-    if (shard != SHARD_NONE && directory_learn_shard(call, shard) == 0) {
-        p->shard = shard;
-        placement_cache_put(call->shards->placements, call->topology->map.epoch, *p);
+    if (shard == SHARD_NONE || directory_learn_shard(call, shard) != 0) {
+        return false;
     }
+    p->shard = shard;
+    return true;
 }
 
 /* The shards whose latest call failed. They are asked last, as they may use up the time. */
@@ -87,8 +89,8 @@ static bool ask_shards(struct shard_call *call, struct lookup *l, uint64_t set, 
 
             if (asked < reply->len && reply->base[asked] == SHARD_NONE && authoritative) {
                 p->shard = SHARD_HOME;
-            } else if (asked < reply->len) {
-                resolve(call, p, shard, reply->base[asked]);
+            } else if (asked < reply->len && resolve(call, p, shard, reply->base[asked])) {
+                placement_cache_put(call->shards->placements, call->topology->map.epoch, *p);
             }
         }
         asked++;
@@ -242,8 +244,7 @@ static int place_page(struct shard_call *call, struct command *c, uint64_t eligi
     int rc = shard_command(&home, SHARD_HOME, c, &reply);
 
     for (size_t i = 0; rc == 0 && i < n; i++) {
-        resolve(call, &players[i], SHARD_HOME, i < reply.len ? reply.base[i] : SHARD_NONE);
-        if (players[i].shard == SHARD_NONE) {
+        if (!resolve(call, &players[i], SHARD_HOME, i < reply.len ? reply.base[i] : SHARD_NONE)) {
             problem_of_verdict(call->problem, VERDICT_WRONG_SHARD);
             rc = -1;
         }
@@ -256,7 +257,7 @@ static int place_page(struct shard_call *call, struct command *c, uint64_t eligi
 int directory_place(struct shard_call *call, struct placement *players, size_t n)
 {
     struct command *c = calloc(1, sizeof *c);
-    uint64_t eligible;
+    uint64_t eligible, others = 0;
 
     if (c == NULL) {
         return problem_set(call->problem, PROBLEM_OVERLOADED, "%s", "");
@@ -269,6 +270,13 @@ int directory_place(struct shard_call *call, struct placement *players, size_t n
                         n - i < DIRECTORY_PAGE_MAX ? n - i : DIRECTORY_PAGE_MAX);
     }
     free(c);
+    for (size_t i = 0; rc == 0 && i < n; i++) {
+        others |= players[i].shard != SHARD_HOME ? SHARD_BIT(players[i].shard) : 0;
+    }
+    rc = others == 0 || call->repairing ? rc : fence_check_directory(call, others);
+    for (size_t i = 0; rc == 0 && i < n; i++) {
+        placement_cache_put(call->shards->placements, call->topology->map.epoch, players[i]);
+    }
     return rc;
 }
 

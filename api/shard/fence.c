@@ -13,9 +13,9 @@ enum { REPAIR_EPOCH_MIN = 1000000000 };
 
 enum { FIRST_PROBE_US = 2000000 };
 
-static bool supersedes(const struct shard_map *map, uint32_t epoch)
+static bool supersedes(uint32_t later, uint32_t epoch)
 {
-    return map->epoch > epoch && map->epoch >= REPAIR_EPOCH_MIN;
+    return later > epoch && later >= REPAIR_EPOCH_MIN;
 }
 
 /* The map's secret keeps a player from having the mark's name. */
@@ -43,7 +43,8 @@ bool fence_is_due(const struct shard_map *later, const struct shard_status *stat
 {
     unsigned self = shard_map_find(later, slice_of(status->name));
 
-    return !status->restored && status->name[0] != '\0' && supersedes(later, status->epoch) &&
+    return !status->restored && status->name[0] != '\0' &&
+           supersedes(later->epoch, status->epoch) &&
            (self == SHARD_NONE || !slice_is(later->shards[self].cluster_id, status->cluster_id));
 }
 
@@ -82,7 +83,7 @@ static int consider(const struct shard_call *call, const struct shard_map *peer)
     struct shard_call plain = *call;
     struct shard_status own;
 
-    if (!supersedes(peer, atomic_load(&call->shards->own_epoch))) {
+    if (!supersedes(peer->epoch, atomic_load(&call->shards->own_epoch))) {
         return 0;
     }
     plain.authoritative = false;
@@ -100,7 +101,7 @@ static int consider(const struct shard_call *call, const struct shard_map *peer)
     if (shard_status_read(&plain, SHARD_LOCAL, TICKET_QUERY, &own) != 0) {
         return -1;
     }
-    return !own.restored && supersedes(peer, own.epoch) ? fence_raise(call, own.epoch) : 0;
+    return !own.restored && supersedes(peer->epoch, own.epoch) ? fence_raise(call, own.epoch) : 0;
 }
 
 /* A home shard that was restored to before its first `shard add` has no map to show. */
@@ -122,7 +123,7 @@ static void consider_unsharded_home(const struct shard_call *call)
 }
 
 /* A stale read adds nothing to the shard's log. */
-int fence_probe(const struct shard_call *call, unsigned shard)
+static int probe(const struct shard_call *call, unsigned shard, uint32_t *epoch)
 {
     const struct query q = {.type = QUERY_SHARD};
     struct bytes reply = {0};
@@ -131,6 +132,7 @@ int fence_probe(const struct shard_call *call, unsigned shard)
     struct cursor in = cursor_of(reply.base, reply.len);
 
     if (rc == 0 && shard_map_decode(shard_state_take(&in).map, &map) == 0) {
+        *epoch = map.epoch;
         (void)consider(call, &map); /* the next probe repeats it */
     }
     if (rc != 0 && shard == SHARD_HOME && strstr(call->problem->detail, RPC_NOT_A_SHARD_TEXT)) {
@@ -138,6 +140,38 @@ int fence_probe(const struct shard_call *call, unsigned shard)
     }
     bytes_release(&reply);
     return rc;
+}
+
+int fence_probe(const struct shard_call *call, unsigned shard)
+{
+    return probe(call, shard, &(uint32_t){0});
+}
+
+static int read_epoch(struct shard_call *call, unsigned shard, void *epochs)
+{
+    return probe(call, shard, (uint32_t *)epochs + shard);
+}
+
+/* A shard that does not answer gets no new player either. */
+int fence_check_directory(const struct shard_call *call, uint64_t shards)
+{
+    struct shard_call part = shard_call_part(call, 2);
+    uint32_t epochs[SHARDS_MAX + 1] = {0};
+    struct problem cause = {0};
+
+    part.problem = &cause;
+    if (shards_fan_out(&part, shards | SHARD_BIT(SHARD_HOME), read_epoch, epochs) &
+        SHARD_BIT(SHARD_HOME)) {
+        *call->problem = cause;
+        return -1;
+    }
+    for (unsigned shard = SHARD_HOME + 1; shard <= SHARDS_MAX; shard++) {
+        if (supersedes(epochs[shard], epochs[SHARD_HOME])) {
+            return problem_set(call->problem, PROBLEM_UNAVAILABLE,
+                               "The home shard " SHARD_REPLACED_TEXT);
+        }
+    }
+    return 0;
 }
 
 int fence_load(const struct shard_call *call, uint32_t epoch)
@@ -197,6 +231,13 @@ static bool serves_players(const struct ticket *t)
     return false;
 }
 
+/* Other nodes would cache what a replaced directory says. Marks are read by stale queries. */
+static bool is_fenced(const struct shards *shards, const struct ticket *t)
+{
+    return serves_players(t) || (t->kind == TICKET_QUERY && t->in.len > 0 &&
+                                 t->in.base[0] == QUERY_DIRECTORY && is_level_4(shards));
+}
+
 /* Only the catalogue shows a replacement that was restored from the same backup as this cluster. */
 static int probe_shard(struct shard_call *call, unsigned shard, void *context)
 {
@@ -226,7 +267,7 @@ static void probe_once(const struct shard_call *call)
 int fence_prepare(const struct shard_call *call, const struct ticket *t)
 {
     if (call->topology == NULL || atomic_load(&call->shards->probed) ||
-        (t != NULL && !serves_players(t))) {
+        (t != NULL && !is_fenced(call->shards, t))) {
         return 0;
     }
     struct shard_call own = *call;
@@ -242,7 +283,7 @@ int fence_prepare(const struct shard_call *call, const struct ticket *t)
 
 bool fence_admits(const struct shards *shards, const struct ticket *t)
 {
-    return !fence_is_up(shards) || !serves_players(t);
+    return !fence_is_up(shards) || !is_fenced(shards, t);
 }
 
 bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t)

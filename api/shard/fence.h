@@ -25,6 +25,10 @@ int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
 /* Notes the epoch of this node's own map, or 0 if it is unchanged, and reads the mark. */
 int fence_load(const struct shard_call *call, uint32_t epoch);
 
+/* Fails if one of these shards has been through a later repair than the home shard that answers.
+ * That one's directory may then name the shard for a player who lives on another. */
+int fence_check_directory(const struct shard_call *call, uint64_t shards);
+
 bool fence_is_up(const struct shards *shards);
 
 /* True if the fence is up, and only a restore or recovery can lift it. */

@@ -154,3 +154,25 @@ test('a time is restored although a shard was idle, and the replaced shard canno
   await site.reopen();
   assert.equal(await balance(home, 'bob'), 9, 'a recovery is the way to keep its data');
 });
+
+test('a replaced home shard that returns places no player on a live shard', async (t) => {
+  const site = await started(t, 3);
+  const { home, s2 } = site.shards;
+  const [node] = home.nodes;
+  const backup = await site.backUp('home');
+  await node.stop();
+  const original = keepData(node);
+  await restoreAll([home], await plan(home, backup));
+  await site.reopen();
+  await site.addPlayer('twin', 's3', '10');
+
+  await original();
+  node.start();
+  await waitFor('a leader', async () => (await once(home, 'operator', 'GET', '/v1/cluster')).body.ready);
+  for (const via of [home, s2]) {
+    const { status, text } = await once(via, 'platform', 'POST', '/v1/players', { id: 'twin', shard: 's2' });
+    assert.deepEqual([status, /replaced by another cluster/.test(text)], [503, true], text);
+  }
+  const win = await s2.request('provider', 'POST', '/v1/wins', bet('twin'));
+  assert.deepEqual([win.status, win.headers['florin-shard']], [200, 's3'], win.text);
+});
