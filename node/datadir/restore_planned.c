@@ -10,6 +10,7 @@
 #include "cluster-config/archive/point.h"
 #include "node/datadir/format.h"
 #include "node/datadir/lineage.h"
+#include "node/datadir/restored.h"
 #include "node/os/folders.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 64 };
@@ -19,6 +20,7 @@ static int claim_old_data(const struct florin_config *c, uint64_t generation, st
                           struct fault *fault)
 {
     struct lineage old = {0};
+    struct restoration made = {0};
     char path[PATH_BYTES];
     struct fault ignored; /* damage may be the reason for the restore */
 
@@ -33,7 +35,8 @@ static int claim_old_data(const struct florin_config *c, uint64_t generation, st
                                rv == -EBUSY ? ": this node runs; stop it first" : "");
     }
     (void)lineage_read(disk, &old, &ignored);
-    if (old.generation == generation) {
+    (void)restored_read(disk, &made, &ignored);
+    if (old.generation == generation && !made.drill) {
         return fault_set(fault, "this node was already restored from this plan; nothing was done. "
                                 "Start it. To go back again, make a new plan for all nodes");
     }

@@ -79,7 +79,6 @@ test('a survivor that lacks what the archive has is not recovered, and a plan re
   await waitFor('the drill to meet production', () => /another generation/.test(second.log() + third.log()));
   await bet(cluster, 'ann', '100');
   await first.stop();
-  rmSync(first.dataDir, { recursive: true });
 
   assert.equal((await restoreNode(first, thePlan)).code, 0);
   first.start();
