@@ -142,18 +142,20 @@ static int get_page(struct publisher *p, const char *parameter, const char *star
 static int read_page(struct publisher *p, const json_t *position, struct ctl_reply *reply)
 {
     const char *parameter = json_object_get(position, "after") != NULL ? "after" : "since";
+    const char *rewind = ctl_option(p->ctl, "rewind");
     int rc = get_page(p, parameter, ctl_text(position, parameter), reply);
 
     if (!ctl_is_problem(reply, "history_changed")) {
         return rc;
     }
-    if (ctl_flag(p->ctl, "rewind")) {
-        return get_page(p, "since", ctl_option(p->ctl, "rewind"), reply);
+    /* A second rewind could follow a replaced cluster that has returned. */
+    if (rewind != NULL && strcmp(rewind, ctl_text(position, "rewound")) != 0) {
+        return get_page(p, "since", rewind, reply);
     }
     return ctl_fail(CTL_REFUSED,
                     "shard %s does not have the history that was published: it was restored to an "
-                    "earlier point, or is of another cluster. After a restore, run once with "
-                    "--rewind TIME, the time that it was restored to; see "
+                    "earlier point, or a replaced cluster answers. After a restore, run with "
+                    "--rewind TIME, the time that it was restored to. Each TIME works once; see "
                     "docs/operating/publishing.md#after-a-restore",
                     p->feed.current->shard);
 }
@@ -176,6 +178,9 @@ static int publish_page(struct publisher *p, bool *was_idle)
     *was_idle = rc != CTL_OK || (n == 0 && !p->feed.has_backlog);
     if (rc == CTL_OK) {
         json_object_del(position, "since");
+        if (ctl_flag(p->ctl, "rewind")) {
+            json_object_set_new(position, "rewound", json_string(ctl_option(p->ctl, "rewind")));
+        }
         json_object_set_new(position, "after", json_string(p->page->next));
         if (n > 0 || !p->feed.has_backlog) {
             set_delivered(position,

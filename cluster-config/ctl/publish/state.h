@@ -9,7 +9,8 @@ struct publish_state {
     char directory[CTL_PATH_MAX];
     int lock;
     /* By shard, an object with the parameter `after` or `since`, or neither, and `delivered_s`: the
-     * Unix time before which every event has been delivered. Empty in a new directory. */
+     * Unix time before which every event has been delivered. `rewound` is the last --rewind that
+     * the shard was read with. Empty in a new directory. */
     json_t *shards;
 };
 
