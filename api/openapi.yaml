@@ -4919,7 +4919,7 @@ components:
         debit_free_bets: {type: boolean, description: "For hub88 and slotegrator."}
         exact_refunds: {type: boolean, description: "For slotegrator."}
         http_errors: {type: boolean, description: "For slotegrator."}
-        retry_any_amount: {type: boolean, description: "For qtech: a debit that repeats an id with another amount gets the first response. Only for its certification script."}
+        retry_any_amount: {type: boolean, description: "For qtech: a debit that repeats an id with another amount gets the first response. Its certification expects this."}
         test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
         game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
         livemode: {type: boolean, description: "For stripe and adyen. If false, test-mode events count too."}
@@ -4948,7 +4948,7 @@ components:
         debit_free_bets: {type: boolean, description: "For hub88 and slotegrator."}
         exact_refunds: {type: boolean, description: "For slotegrator."}
         http_errors: {type: boolean, description: "For slotegrator."}
-        retry_any_amount: {type: boolean, description: "For qtech: a debit that repeats an id with another amount gets the first response. Only for its certification script."}
+        retry_any_amount: {type: boolean, description: "For qtech: a debit that repeats an id with another amount gets the first response. Its certification expects this."}
         test_sid_route: {type: boolean, description: "For evolution. Never enable it in production."}
         game_wise_settlement: {type: boolean, description: "For evolution: one credit settles a round. Needs feature level 3."}
         livemode: {type: boolean, description: "For stripe and adyen. If false, test-mode events count too."}
