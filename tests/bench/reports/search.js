@@ -36,7 +36,7 @@ async function measureSearches(cluster) {
   const search = (q) => cluster.ok('auditor', 'GET', `/v1/search?q=${encodeURIComponent(q)}`);
   await waitFor('the model', async () => !(await search('x')).players_incomplete);
   assert.equal((await search('ann.last@example.com')).players[0].id, 'player-x1025');
-  for (const q of ['ann.last@example.com', 'PLAYER-X1025', '1025', 'müller', 'e', 'zq']) {
+  for (const q of ['ann.last@example.com', 'PLAYER-X1025', '1025', 'müller', 'e', 'zq', '@example.org']) {
     if ((await measure(node, `search for ${q}`, () => search(q))) >= SEARCH_MS_MAX) process.exitCode = 1;
   }
 }

@@ -30,11 +30,11 @@ await site.addPlayer('player-1025', 's2', '500');
 await site.addPlayer('player-77', 'home', '500');
 
 test('a player is found by part of the id or of a metadata value, in any case', async () => {
-  for (const q of ['1025', 'PLAYER-1025', 'player-1025', ' zoe.weiss@example.COM ', 'ZOË WEISS', 'zoe weiß', '１０２５']) {
+  for (const q of ['1025', 'PLAYER-1025', 'player-1025', ' zoe.weiss@example.COM ', 'ZOË WEISS', 'zoe weiß', 'Z', '１０２５']) {
     assert.deepEqual(await find(q), ['player-1025'], q);
   }
   for (const q of ['ilkay isik', 'IŞIK', 'ΑΘΗΝΑΣ', 'мОСКВ']) assert.deepEqual(await find(q), ['player-77'], q);
-  for (const q of ['email', '%', '.comzoe', '\u0301']) assert.deepEqual(await find(q), [], q);
+  for (const q of ['email', '%', '.comzoe', '\u0301', '\xff\xff']) assert.deepEqual(await find(q), [], q);
   const { players } = await s2.ok('auditor', 'GET', '/v1/search?q=%40example');
   assert.deepEqual(players.map(({ id, shard }) => [id, shard]), [['player-77', 'home'], ['player-1025', 's2']]);
   assert.match(await home.ctlOk('search', 'weiss@'), /player-1025/);
@@ -67,7 +67,7 @@ test('replaced and erased metadata leaves the search and the files of the model'
   await waitFor('a commit that no reader overlaps', async () => {
     await update('the-one', { metadata: {} });
     await find('the-one');
-    return !stored('-secret') && !stored('\0ann@mail.test');
+    return !stored('-secret') && !stored(Buffer.from('\xffann@mail.test', 'latin1'));
   });
 });
 
