@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
+import { addStaff } from '../staff/support.js';
 import { fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
 import { launchBrowser, testTab } from './support.js';
@@ -187,4 +188,23 @@ test('the overview leaves out test players, and remembers another choice', async
   await tab.open('overview');
   assert.equal(await stakes(), 4007);
   assert.match(await tab.stat('Player liability').innerText(), /55,061\.00/);
+});
+
+test('lifetime totals count cash only, and agree with the loss', async (t) => {
+  const { id } = await play('wins', 'kiri', '100', { round: 'today' });
+  await play('bets', 'kiri', '127', { round: 'all-in' });
+  await post('provider', 'rollbacks', { id: 'undo', player: 'kiri', currency: 'EUR', original: id }); // only 10 are left
+  const tab = await signIn(t, 'platform');
+  await tab.open('player', { id: 'kiri' });
+  assert.deepEqual(await cellsOf(tab.card('Lifetime totals')), [['EUR', '180.00', '20.00', '164.00', '99.00', '−65.00']]);
+  const { rows } = await cluster.ok('auditor', 'GET', '/v1/reports/thresholds?measure=loss&amount=1&currency=EUR&player=kiri');
+  assert.equal(Number(rows[0].latest_sum), 65);
+});
+
+test('a missing win that waits for approval names its round on the player’s other rounds', async (t) => {
+  const anna = await addStaff(cluster, 'anna', { scopes: ['read', 'disputes'], allowance: [] });
+  await cluster.request(anna, 'POST', '/v1/rounds/all-in/settle', money('kiri', '400', { provider: 'demo', reason: 'Ticket 9' }));
+  const tab = await signIn(t, 'platform');
+  await tab.open('round', { id: 'today', provider: 'demo', player: 'kiri' });
+  await tab.see('Waiting for approval: Missing win, 400.00 EUR, round all-in, requested by anna.');
 });

@@ -42,7 +42,8 @@ export function pendingApprovals(player, except) {
   const show = ({ approvals }) => fill(slot, approvals.map((each) => each.approval !== except &&
     notice('info',
       `${except ? 'Also waiting for this player' : 'Waiting for approval'}: ` +
-      `${operationName(each.operation.type)}, ${amountText(each)}, requested by ${each.requested_by}.`,
+      `${operationName(each.operation.type)}, ${amountText(each)}, ` +
+      `${each.operation.round ? `round ${each.operation.round}, ` : ''}requested by ${each.requested_by}.`,
       approvalLink(each, 'Open request'))));
   if (player) get('/approvals', { player, limit: 10 }).then(show, () => {});
   return slot;

@@ -75,14 +75,16 @@ export function openRoundsCard(player) {
 /** @param {string} player */
 export const totalsCard = (player) =>
   card('Lifetime totals', fromReport('players', { player, limit: 100 }, (rows) => {
-    const won = (/** @type {Row} */ row) => sum([row.wins, row.promo_wins, row.adjustments]);
+    const staked = (/** @type {Row} */ row) => sum([row.bets, negate(row.bonus_bets)]);
+    const won = (/** @type {Row} */ row) => sum([row.wins, row.promo_wins, negate(row.bonus_wins),
+      row.converted, row.adjustments, row.shortfalls]);
     return table(rows, [
       { title: 'Currency', cell: (row) => row.currency },
       { title: 'Deposited', amount: (row) => row.deposits },
       { title: 'Withdrawn', amount: (row) => row.withdrawals },
-      { title: 'Cash staked', amount: (row) => row.bets },
+      { title: 'Cash staked', amount: staked },
       { title: 'Cash won', amount: won },
-      { title: 'Net from play', amount: (row) => sum([won(row), negate(row.bets)]) },
+      { title: 'Net from play', amount: (row) => sum([won(row), negate(staked(row))]) },
     ], h('p', 'note', 'No money has moved yet.'));
   }));
 
