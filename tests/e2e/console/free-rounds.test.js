@@ -29,6 +29,7 @@ test('staff see why the provider refused, retry the rounds and cancel them', asy
   await anna.button('Back', anna.dialog).click();
   await anna.see('Stakes on offer: 0.10, 0.20.', anna.dialog);
   await anna.look('free-rounds-form');
+  await anna.lookNarrow('free-rounds-form');
   await anna.page.keyboard.press('Escape');
   anna.errors.length = 0; // the browser logs the 502
 
@@ -38,6 +39,7 @@ test('staff see why the provider refused, retry the rounds and cancel them', asy
   await anna.button('Retry free rounds', anna.dialog).click();
   await anna.see(/slot-a.*Issued/, card);
   await anna.look('free-rounds-player');
+  await anna.lookNarrow('free-rounds-player');
   await anna.button('Cancel', card).click();
   await anna.button('Review', anna.dialog).click();
   await anna.button('Cancel free rounds', anna.dialog).click();

@@ -25,7 +25,7 @@ const toast = (text) => agent.see(text, agent.page.locator('.toasts'));
 const JARGON = /(GET|POST|PATCH) \/|\b(player|provider|gateway|house|debt|bonus):\w|\w=\w|\b(?!(pi|du|dp|re|ch)_)[a-z]+_[a-z]+\b|[Kk]ept event/;
 
 async function inspect(tab, name, params = {}) {
-  const title = [name, params.queue ?? params.name ?? params.section].filter(Boolean).join('-');
+  const title = [name, params.queue ?? params.name ?? params.section ?? params.list].filter(Boolean).join('-');
   await tab.open(name, params);
   const text = await tab.main.innerText();
   assert.doesNotMatch(text, /Could not|[Nn]ot found|undefined|NaN/, title);
@@ -144,10 +144,16 @@ test('an agent’s pages are accessible, fit a phone and use plain words', async
   const [win] = (await read('/held-wins')).wins;
   const scope = { provider: win.provider, player: win.player };
   await post('platform', '/withdrawals', { id: 'lia-out', player: 'lia', currency: 'EUR', amount: '5', gateway: 'bank' });
+  await cluster.nodes[0].request('provider', 'POST', '/v1/wins', { id: 'malformed', player: 'lia', currency: 'EUR', amount: '-1' });
   const queues = ['held-wins', 'stuck-rounds', 'unallocated', 'kept-events', 'withdrawals', 'closed-accounts'];
   const pages = [
     ['overview'], ['players'], ['approvals'], ['reconciliation'],
     ['search', { q: 'player-' }],
+    ['search', { q: 'malformed' }],
+    ['due-diligence', { amount: 1 }],
+    ['due-diligence', { list: 'dormant' }],
+    ['month-end', { month: new Date().toISOString().slice(0, 7) }],
+    ['statement', { id: 'ben' }],
     ['player', { id: 'player-1051' }],
     ['transaction', { id: win.id, ...scope }],
     ['round', { id: win.round, ...scope }],
