@@ -8,7 +8,7 @@ import { launchBrowser } from './support.js';
 
 const idp = await startIdentityProvider({
   groups: { support: { role: 'platform', scopes: ['read'] } },
-  people: { anna: ['support'] },
+  people: { anna: ['support'], stranger: ['canteen'] },
 });
 const cluster = await startCluster({ nodes: 1, config: { sso_file: idp.file, http_threads: 48 } });
 const browser = await launchBrowser();
