@@ -281,9 +281,11 @@ int fence_prepare(const struct shard_call *call, const struct ticket *t)
     return 0;
 }
 
-bool fence_admits(const struct shards *shards, const struct ticket *t)
+bool fence_admits(const struct shards *shards, const struct ticket *t, uint64_t generation)
 {
-    return !fence_is_up(shards) || !is_fenced(shards, t);
+    bool is_outdated = generation != 0 && generation > generation_of(slice_of(shards->cluster_id));
+
+    return !(is_outdated || fence_is_up(shards)) || !is_fenced(shards, t);
 }
 
 bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t)

@@ -176,3 +176,26 @@ test('a replaced home shard that returns places no player on a live shard', asyn
   const win = await s2.request('provider', 'POST', '/v1/wins', bet('twin'));
   assert.deepEqual([win.status, win.headers['florin-shard']], [200, 's3'], win.text);
 });
+
+test('a replaced home shard that reaches no other shard does not answer their look-ups', async (t) => {
+  const site = await started(t, 2);
+  const { home, s2 } = site.shards;
+  const [node] = s2.nodes;
+  mkdirSync(home.path('night'));
+  for (const shard of ['home', 's2']) await site.backUp(shard, `night/${shard}.bak`);
+  await site.addPlayer('ann', 's2');
+  await home.nodes[0].stop();
+  const original = keepData(home.nodes[0]);
+
+  node.port = s2.basePort + 20;
+  node.url = `http://127.0.0.1:${node.port}`;
+  await restoreAll([home, s2], await plan(home, home.path('night')));
+  await home.ctlOk('shard', 'endpoints', 's2', node.url, ...PATIENT);
+  await site.reopen();
+  await site.addPlayer('ann', 'home', '10');
+
+  await original();
+  await home.nodes[0].start().ready();
+  const { status, text } = await once(s2, 'provider', 'POST', '/v1/wins', bet('ann'));
+  assert.deepEqual([status, /replaced by another cluster/.test(text)], [503, true], text);
+});
