@@ -30,6 +30,8 @@ test('staff see why the provider refused, retry the rounds and cancel them', asy
   await anna.see('Stakes on offer: 0.10, 0.20.', anna.dialog);
   await anna.look('free-rounds-form');
   await anna.lookNarrow('free-rounds-form');
+  await anna.button('Review', anna.dialog).click(); // would take a new id
+  await anna.see('Retry or cancel those first.', anna.dialog);
   await anna.page.keyboard.press('Escape');
   anna.errors.length = 0; // the browser logs the 502
 

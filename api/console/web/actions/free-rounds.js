@@ -53,7 +53,7 @@ function stakeFields(...controls) {
   return [group, offered, div('fields',
     field('Stake per round', bet),
     field('Rounds', count('rounds', 10_000, 10)),
-    field('Days', count('days', 28, 7), 'To play them.')), hint];
+    field('Days', count('days', 28, 7), 'To play them. At QTech, cancel unclaimed rounds afterwards.')), hint];
 }
 
 /**
@@ -107,11 +107,13 @@ export const grantFreeRounds = async (player, usedCurrencies, providers) => perf
     const body = { id: newId('rounds'), provider, game, player, currency, ...terms, reason };
     /** @type {{free_rounds: FreeRounds[]}} */
     const { free_rounds: earlier } = await get(path`/players/${player}/free-rounds`);
+    const open = earlier.find(isUnfinished);
+    if (open) { // a new id would make a second set if those are issued after all
+      throw new Error(`${open.rounds} earlier rounds of ${open.game} are ${open.status}. Retry or cancel those first.`);
+    }
     return {
       call: { method: 'POST', path: '/free-rounds', body },
       facts: [['Player', player], ['Game', `${game} at ${provider}`], ...roundsFacts(terms, currency), ['Reason', reason]],
-      warnings: earlier.filter(isUnfinished).map((each) =>
-        `${each.rounds} earlier rounds of ${each.game} are ${each.status}. If these replace them, retry or cancel those first.`),
     };
   },
 });
