@@ -5889,6 +5889,7 @@ components:
         - exceeds_deposit
         - forbidden
         - free_rounds_unconfirmed
+        - awaits_free_rounds
         - games_not_ready
         - grant_cancelled
         - history_changed

@@ -79,6 +79,12 @@ static inline bool mode_is_late(const struct state *s)
     return state_is_resending(s);
 }
 
+/* Whether what it refers to may still be on its way. */
+static inline bool mode_may_overtake(const struct state *s)
+{
+    return state_is_resending(s) && !(s->mode != NULL && s->mode->has_waiver);
+}
+
 /* Sets *verdict if the player takes no money commands for now. */
 static inline void mode_check_player(const struct state *s, const struct player *p,
                                      enum verdict *verdict)

@@ -54,6 +54,8 @@ static enum verdict named_by_type(struct money *m)
     switch (c->type) {
     case COMMAND_BET:
         return c->session.len > 0 && !mode_is_exempt(m->state) ? named_session(m) : VERDICT_APPLIED;
+    case COMMAND_WIN:
+        return c->spins.len > 0 ? bonus_name_spins(m) : VERDICT_APPLIED;
     case COMMAND_OPENING_BALANCE:
         return m->purse.migrated ? VERDICT_ALREADY_EXISTS : VERDICT_APPLIED;
     case COMMAND_BONUS_GRANT:

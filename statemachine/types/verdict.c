@@ -128,6 +128,9 @@ static const struct verdict_entry verdicts[] = {
      "No set of weights has this id. Check it, or create the set with POST /v1/game-weights."},
     {VERDICT_UNKNOWN_FREE_ROUNDS, 404, "unknown_free_rounds", "There are no such free rounds.",
      "No free rounds have this id. GET /v1/players/{player}/free-rounds lists a player's."},
+    {VERDICT_ROUNDS_UNNAMED, 503, "awaits_free_rounds", "The win may be from unconfirmed rounds.",
+     "Nothing was applied. Retry with the same id. The win is booked once the player's unconfirmed "
+     "free rounds have been retried or cancelled."},
     {VERDICT_UNKNOWN_GRANT, 404, "unknown_grant", "There is no such grant of free spins.",
      "The provider has no grant with this id. Create it with POST /v1/grants before the payout."},
     {VERDICT_GRANT_CANCELLED, 409, "grant_cancelled", "The grant of free spins was cancelled.",

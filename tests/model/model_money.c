@@ -1,6 +1,7 @@
 /* A money command from beginning to end: the same id again, names that nobody knows, the verdict,
  * and writing it down. */
 #include "tests/model/bonus/rules.h"
+#include "tests/model/level4/rules.h"
 #include "tests/model/reopening/rules.h"
 
 /* --- the same id again --- */
@@ -171,6 +172,9 @@ enum verdict model_named(struct model *m, struct deed *d)
                       : !is_resending(m)) {
             return VERDICT_UNKNOWN_SESSION;
         }
+    }
+    if (c->type == COMMAND_WIN && d->asked > 0 && model_overtakes_spins(m, c)) {
+        return VERDICT_UNKNOWN_BONUS;
     }
     if (takes_back_deposit(c->type) && model_payment(m, c, c->original, true) == NULL) {
         return VERDICT_UNKNOWN_TRANSACTION;

@@ -95,6 +95,8 @@ bool run_rounds(struct run *r, struct words *w, struct command *c)
     for (int at = 8; at < w->n_command; at += 2) {
         if (strcmp(w->word[at], "key") == 0) {
             c->key = slice_of(w->word[at + 1]);
+        } else if (strcmp(w->word[at], "wins") == 0) {
+            t.wins_lack_reference = strcmp(w->word[at + 1], "unnamed") == 0;
         } else if (!read_term(r, w->word[at], w->word[at + 1], &t.bonus)) {
             return false;
         }

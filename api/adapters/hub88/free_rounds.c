@@ -155,6 +155,7 @@ static bool takes_bet(struct decimal bet)
 
 const struct issuer hub88_issuer = {
     .repetition = REPEAT_NEVER,
+    .wins_lack_reference = true,
     .takes_bet = takes_bet,
     .offers = request_offers,
     .read_offers = read_offers,

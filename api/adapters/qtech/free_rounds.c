@@ -100,6 +100,7 @@ const struct issuer qtech_issuer = {
     .repetition = REPEAT_FREELY,
     .finds_by_own_id = true,
     .expires_s_min = DAY_S,
+    .overrun_s = VALIDITY_DAYS_MAX * DAY_S,
     .find = {request_find, read_find},
     .issue = {request_issue, read_issue},
     .cancel = {request_cancel, read_cancel},

@@ -115,15 +115,22 @@ static int read_request(struct exchange *x, struct command *c, struct free_round
 /* Refuses what the provider would, before anything is recorded. */
 static int check_new(struct issuing *job)
 {
+    struct free_rounds_terms *t = &job->rounds.terms;
     struct exchange *x = job->x;
 
     x->problem = (struct problem){0};
     if (issuing_connect(job) != 0) {
         return -1;
     }
-    if (job->rounds.terms.expires_s < job->issuer->expires_s_min) {
+    if (t->expires_s < job->issuer->expires_s_min) {
         return problem_set(&x->problem, PROBLEM_MALFORMED, "expires_s: %s needs at least %u",
                            job->endpoint->name, job->issuer->expires_s_min);
+    }
+    if (t->has_bonus && t->bonus.expires_s < t->expires_s + job->issuer->overrun_s) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "bonus: expires_s must be at least %u, since %s counts the rounds' time "
+                           "from when the player claims them",
+                           t->expires_s + job->issuer->overrun_s, job->endpoint->name);
     }
     const unsigned chars_max = job->endpoint->dialect->launcher->player_chars_max;
 
@@ -132,7 +139,8 @@ static int check_new(struct issuing *job)
                            "player: %s takes ids of at most %u characters", job->endpoint->name,
                            chars_max);
     }
-    job->rounds.terms.pays_by_grant = job->issuer->pays_by_grant;
+    t->pays_by_grant = job->issuer->pays_by_grant;
+    t->wins_lack_reference = job->issuer->wins_lack_reference;
     return issuing_choose_offer(job);
 }
 
@@ -155,6 +163,7 @@ static int grant(struct issuing *job, struct command *c, struct free_rounds_term
         }
     }
     terms.pays_by_grant = job->rounds.terms.pays_by_grant;
+    terms.wins_lack_reference = job->rounds.terms.wins_lack_reference;
     free_rounds_terms_append(&payload, &terms);
     c->payload = slice_of_bytes(&payload);
     int rc = commands_run(x, c, &held, &outcome);

@@ -80,6 +80,18 @@ static void grant_bonus(struct state *s, const struct command *c, struct free_ro
     TRY(state_find_bonus, s, c->player, c->id, &f->bonus_seq);
 }
 
+/* Sends the wins that have this name to the rounds' bonus, or to cash. */
+static void name_spins(struct state *s, const struct free_rounds *f, struct slice name)
+{
+    uint64_t taken_by;
+
+    TRY(state_find_spins, s, f->player, f->provider, name, &taken_by);
+    if (name.len > 0 && taken_by == 0) {
+        state_put_spins(s, f->player, f->provider, name,
+                        f->bonus_seq != 0 ? f->bonus_seq : SPINS_CASH);
+    }
+}
+
 void rules_free_rounds(struct state *s, const struct command *c, struct decision *d)
 {
     const struct grant grant = {GRANT_OPEN, c->player, c->currency, .game = c->game};
@@ -112,6 +124,7 @@ void rules_free_rounds(struct state *s, const struct command *c, struct decision
     d->repeats = false; /* although their bonus may have been granted before */
     TRY(state_newest_free_rounds, s, c->player, &f.previous);
     state_add_free_rounds(s, &f);
+    name_spins(s, &f, f.terms.reference);
     state_put_grant(s, slice_of(FREE_ROUNDS_OWNER), c->id, &grant);
     if (f.terms.pays_by_grant) {
         state_put_grant(s, c->provider, f.terms.reference, &grant);
@@ -149,17 +162,16 @@ static enum verdict check_step(const struct state *s, const struct free_rounds *
     return step->status == ROUNDS_UNCONFIRMED ? check_attempt(s, f) : VERDICT_APPLIED;
 }
 
-/* Lets wins that have only the provider's id find the bonus. */
-static void name_spins(struct state *s, const struct free_rounds *f)
+/* Counts the rounds whose wins Florin could not recognize, before they change to `status`. */
+static void count_unnamed(struct state *s, const struct free_rounds *f,
+                          enum free_rounds_status status)
 {
-    uint64_t taken_by;
+    const int change = (status == ROUNDS_UNCONFIRMED) - (f->status == ROUNDS_UNCONFIRMED);
+    uint64_t n;
 
-    if (f->bonus_seq == 0 || f->provider_id.len == 0) {
-        return;
-    }
-    TRY(state_find_spins, s, f->player, f->provider, f->provider_id, &taken_by);
-    if (taken_by == 0) {
-        state_put_spins(s, f->player, f->provider, f->provider_id, f->bonus_seq);
+    if (f->terms.wins_lack_reference && change != 0) {
+        TRY(state_unnamed_rounds, s, f->player, f->provider, &n);
+        state_put_unnamed_rounds(s, f->player, f->provider, change > 0 ? n + 1 : n - 1);
     }
 }
 
@@ -174,7 +186,7 @@ static void withdraw(struct state *s, const struct free_rounds *f)
         grant.status == GRANT_OPEN) {
         state_put_grant(s, f->provider, f->terms.reference, &cancelled);
     }
-    if (f->bonus_seq == 0) {
+    if (f->bonus_seq == 0 || state_is_reopening(s)) { /* its wins may yet be resent */
         return;
     }
     TRY(state_bonus, s, f->bonus_seq, &bonus);
@@ -204,13 +216,14 @@ void rules_free_rounds_step(struct state *s, const struct command *c, struct dec
     if (d->verdict != VERDICT_APPLIED) {
         return;
     }
+    count_unnamed(s, &f, step.status);
     f.status = step.status;
     f.attempts += step.status == ROUNDS_UNCONFIRMED;
     f.provider_id = f.provider_id.len > 0 ? f.provider_id : step.provider_id;
     f.changed_at_ms = s->clock_ms;
     f.origin = c->origin;
     state_put_free_rounds(s, &f);
-    name_spins(s, &f);
+    name_spins(s, &f, f.provider_id);
     if (f.status == ROUNDS_CANCELLED) {
         withdraw(s, &f);
     }

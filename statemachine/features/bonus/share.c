@@ -79,6 +79,16 @@ static void split_by_leg(struct money *m, struct bonus_leg leg, bool names_stake
     m->bonus.leg = leg;
 }
 
+/* What the win's reference names: the seq of a bonus, SPINS_CASH, or 0. */
+static uint64_t named_spins(const struct money *m)
+{
+    const struct record *r = &m->record;
+    uint64_t seq;
+
+    TRY(state_find_spins, m->state, r->player, r->principal, r->spins, &seq);
+    return seq;
+}
+
 /* Whether the win is one of the player's free spins, going by its kind, provider and game. */
 static bool matches_spins(struct money *m)
 {
@@ -86,7 +96,7 @@ static bool matches_spins(struct money *m)
     const struct bonus_terms *terms = &m->bonus.bonus.terms;
 
     if (m->record.win_kind != WIN_FREESPIN || p->spins_seq == 0 ||
-        state_is_past(m->state, p->spins_until_ms)) {
+        state_is_past(m->state, p->spins_until_ms) || named_spins(m) == SPINS_CASH) {
         return false;
     }
     bonus_load(m, p->spins_seq);
@@ -97,14 +107,29 @@ static bool matches_spins(struct money *m)
 /* The seq of the bonus whose reference the win has, or 0. Loads it into *b. */
 static uint64_t find_spins(const struct money *m, struct bonus *b)
 {
-    const struct record *r = &m->record;
-    uint64_t seq;
+    const uint64_t seq = named_spins(m);
 
-    TRY(state_find_spins, m->state, r->player, r->principal, r->spins, &seq);
-    if (seq != 0) {
-        TRY(state_bonus, m->state, seq, b);
+    if (seq == 0 || seq == SPINS_CASH) {
+        return 0;
     }
+    TRY(state_bonus, m->state, seq, b);
     return seq;
+}
+
+enum verdict bonus_name_spins(const struct money *m)
+{
+    const struct record *r = &m->record;
+    uint64_t unnamed;
+
+    if (r->requested_minor == 0 || mode_is_exempt(m->state) || named_spins(m) != 0) {
+        return VERDICT_APPLIED;
+    }
+    /* A lost bonus cannot be granted again until the one before it has ended. */
+    if (mode_may_overtake(m->state) && m->purse.has_had_bonus) {
+        return VERDICT_UNKNOWN_BONUS;
+    }
+    TRY(state_unnamed_rounds, m->state, r->player, r->principal, &unnamed);
+    return unnamed > 0 ? VERDICT_ROUNDS_UNNAMED : VERDICT_APPLIED;
 }
 
 bool bonus_doubts_win(const struct money *m)
@@ -127,7 +152,7 @@ static uint64_t missed_spins(struct money *m)
     const struct record *r = &m->record;
 
     if (is_legacy(m->state, LEGACY_UNLISTED_SPINS) ||
-        (r->win_kind != WIN_FREESPIN && r->spins.len == 0)) {
+        (r->win_kind != WIN_FREESPIN && r->spins.len == 0) || named_spins(m) == SPINS_CASH) {
         return 0;
     }
     if (p->spins_seq != 0 || r->spins.len > 0 || !purse_has_live_bonus(m->state, &m->purse)) {

@@ -232,6 +232,29 @@ void state_put_spins(struct state *s, struct slice player, struct slice provider
     put_number(s, spins_key(player, provider, reference, key), seq);
 }
 
+static struct slice unnamed_key(struct slice player, struct slice provider,
+                                char out[static STORE_KEY_MAX])
+{
+    out[0] = 'u';
+    return (struct slice){out, put_key_text(out, put_key_text(out, 1, player), provider)};
+}
+
+int state_unnamed_rounds(const struct state *s, struct slice player, struct slice provider,
+                         uint64_t *n, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+
+    return get_number(s, unnamed_key(player, provider, key), n, fault);
+}
+
+void state_put_unnamed_rounds(struct state *s, struct slice player, struct slice provider,
+                              uint64_t n)
+{
+    char key[STORE_KEY_MAX];
+
+    put_number(s, unnamed_key(player, provider, key), n);
+}
+
 int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
                         struct fault *fault)
 {

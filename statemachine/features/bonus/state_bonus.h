@@ -4,7 +4,8 @@
  *   'b' seq of the grant   bonus_append
  *   'n' text player, id    u64 seq of the grant
  *   'p' player             u64 seq of the player's newest grant
- *   'r' text player, provider, reference    u64 seq of the grant of those free spins
+ *   'r' text player, provider, reference    u64 seq of the grant of those free spins, or SPINS_CASH
+ *   'u' text player, provider    u64 how many free rounds still await the provider's id
  *   'd' seq of the grant   u64 seq of the deposit that it names
  *   'f' text id            free_rounds_append
  *   'g' text player        the id of the player's newest free rounds
@@ -41,11 +42,17 @@ int state_find_bonus(const struct state *s, struct slice player, struct slice id
 int state_newest_bonus(const struct state *s, struct slice player, uint64_t *seq,
                        struct fault *fault);
 
+#define SPINS_CASH UINT64_MAX /* free rounds that Florin has issued without a bonus */
+
 /* Likewise. */
 int state_find_spins(const struct state *s, struct slice player, struct slice provider,
                      struct slice reference, uint64_t *seq, struct fault *fault);
 void state_put_spins(struct state *s, struct slice player, struct slice provider,
                      struct slice reference, uint64_t seq);
+int state_unnamed_rounds(const struct state *s, struct slice player, struct slice provider,
+                         uint64_t *n, struct fault *fault);
+void state_put_unnamed_rounds(struct state *s, struct slice player, struct slice provider,
+                              uint64_t n);
 int state_bonus_deposit(const struct state *s, uint64_t bonus_seq, uint64_t *seq,
                         struct fault *fault);
 void state_put_bonus_deposit(struct state *s, uint64_t bonus_seq, uint64_t seq);

@@ -2,13 +2,14 @@
 
 #include "statemachine/types/texts.h"
 
-enum { PAYS_BY_GRANT = 1, HAS_BONUS = 2 };
+enum { PAYS_BY_GRANT = 1, HAS_BONUS = 2, WINS_LACK_REFERENCE = 4 };
 
 void free_rounds_terms_append(struct bytes *out, const struct free_rounds_terms *t)
 {
     bytes_append_u32(out, t->rounds);
     bytes_append_u32(out, t->expires_s);
-    bytes_append_u8(out, (t->pays_by_grant ? PAYS_BY_GRANT : 0) | (t->has_bonus ? HAS_BONUS : 0));
+    bytes_append_u8(out, (t->pays_by_grant ? PAYS_BY_GRANT : 0) | (t->has_bonus ? HAS_BONUS : 0) |
+                             (t->wins_lack_reference ? WINS_LACK_REFERENCE : 0));
     text_append(out, t->reference);
     if (t->has_bonus) {
         bonus_terms_append(out, &t->bonus);
@@ -24,8 +25,9 @@ static struct free_rounds_terms take_terms(struct cursor *in)
 
     t.pays_by_grant = (flags & PAYS_BY_GRANT) != 0;
     t.has_bonus = (flags & HAS_BONUS) != 0;
+    t.wins_lack_reference = (flags & WINS_LACK_REFERENCE) != 0;
     t.reference = text_take_id(in);
-    in->failed |= flags > (PAYS_BY_GRANT | HAS_BONUS) || t.reference.len == 0;
+    in->failed |= flags > (PAYS_BY_GRANT | HAS_BONUS | WINS_LACK_REFERENCE) || t.reference.len == 0;
     in->failed |= t.rounds == 0 || t.rounds > FREE_ROUNDS_MAX;
     in->failed |= t.expires_s == 0 || t.expires_s > FREE_ROUNDS_EXPIRES_S_MAX;
     if (t.has_bonus) {

@@ -41,6 +41,7 @@ struct free_rounds_terms {
     struct slice reference; /* Florin's id for them at the provider */
     bool has_bonus;
     struct bonus_terms bonus;
+    bool wins_lack_reference; /* they may have only the provider's own id */
 };
 
 struct free_rounds {

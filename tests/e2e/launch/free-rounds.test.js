@@ -197,6 +197,29 @@ test('a win of Hub88 finds its bonus by the reference while the reward is unconf
   assert.equal(Number((await bonusOf(body)).funds), 2);
 });
 
+test('a win of Hub88 with only the id of an unconfirmed reward waits for the retry', async () => {
+  const standIn = await start('hub88');
+  const body = await order(standIn);
+  onNext(standIn, 'afterIssue', ({ socket }) => socket.destroy());
+  assertProblem(await post(body), 502, 'provider_error');
+  const wallet = await standIn.client.launch(body);
+  const more = { round: 'r', is_free: true, reward_uuid: standIn.sets[0].uuid };
+  await standIn.client.bet(wallet, body.id, 0, more);
+  const win = async () => (await standIn.client.attempt('transaction/win', {
+    ...more, user: body.player, token: wallet.token, request_uuid: randomUUID(), currency: 'EUR', amount: 200_000,
+    transaction_uuid: `W${body.id}`, reference_transaction_uuid: body.id,
+  })).status;
+  assert.equal(await win(), 503);
+  await grant(body);
+  assert.equal(await win(), 200);
+  assert.deepEqual([Number((await bonusOf(body)).funds), await cashOf(body)], [2, 100]);
+});
+
+test('a bonus at QTech outlasts rounds that are claimed on their last day', async () => {
+  const body = await order(await start('qtech'), { bonus: { ...BONUS, expires_s: 3 * DAY_S } });
+  assertProblem(await post(body), 400, 'malformed', /at least 777600/);
+});
+
 test('an id has one outcome, on all shards and at all providers', async () => {
   const [standIn, other] = [await start('beexar'), await start('hub88')];
   const body = await order(standIn);

@@ -29,6 +29,22 @@ bool model_spins_mismatch(struct model *m, const struct command *win)
     return b != NULL && !slice_equal(b->currency, win->currency);
 }
 
+bool model_overtakes_spins(struct model *m, const struct command *win)
+{
+    if (win->spins.len == 0 || m->phase != CLUSTER_RESEND || m->call.has_waiver ||
+        model_referenced(m, win->principal, win->player, win->spins) != NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < m->bonuses.n; i++) {
+        const struct m_bonus *b = m->bonuses.list[i]->object;
+
+        if (slice_equal(b->player, win->player) && slice_equal(b->currency, win->currency)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint64_t model_suspected_spins(struct model *m, const struct command *win)
 {
     if (!m->level_4 || (win->win_kind != WIN_FREESPIN && win->spins.len == 0)) {

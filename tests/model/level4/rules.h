@@ -26,6 +26,8 @@ const struct m_bonus *model_referenced(struct model *m, struct slice provider, s
 uint64_t model_spins_of(struct model *m, const struct command *win);
 /* Whether the win's reference is that of a bonus in another currency. */
 bool model_spins_mismatch(struct model *m, const struct command *win);
+/* Whether a resent win must wait for a bonus with its reference. */
+bool model_overtakes_spins(struct model *m, const struct command *win);
 /* The bonus whose exception a win without a stake becomes, or 0. */
 uint64_t model_suspected_spins(struct model *m, const struct command *win);
 /* The player's payment that the terms name, or NULL. */
