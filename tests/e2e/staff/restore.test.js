@@ -29,6 +29,10 @@ test('a narrowing wins over a change that did not know it, and a later widening 
   );
   await patch(home, 'both', { scopes: ['read', 'players'], allowance: euros('5'), expires_at: SOON });
   await patch(home, 'open', { scopes: ['read'], allowance: [] });
+  const [replaced] = home.nodes;
+  await replaced.stop();
+  await home.ctlOk('recover', '--config', replaced.writeConfig(), '--yes');
+  await replaced.start().ready();
   await site.repair();
 
   for (const via of [home, s2, s3]) {
