@@ -111,8 +111,9 @@ static struct roster_node *add_entry(struct roster *roster, const struct cluster
 }
 
 static int update_entry(const struct shard_call *call, const struct self_report *self,
-                        struct roster *roster)
+                        const struct roster *stored)
 {
+    struct roster roster = *stored;
     char urls[ROSTER_TEXT_MAX + 1];
     struct cluster_status status;
 
@@ -129,10 +130,10 @@ static int update_entry(const struct shard_call *call, const struct self_report 
         append_url(urls, "https", self->https, address);
         append_url(urls, "http", self->http, address);
     }
-    struct roster_node *entry = roster_find(roster, status.node_id);
+    struct roster_node *entry = roster_find(&roster, status.node_id);
 
     if (entry == NULL) {
-        entry = add_entry(roster, &status);
+        entry = add_entry(&roster, &status);
     }
     if (!slice_is(entry->urls, urls)) {
         entry->former_urls = entry->urls;
@@ -141,7 +142,7 @@ static int update_entry(const struct shard_call *call, const struct self_report 
         return 0;
     }
     entry->keys = slice_of(self->keys);
-    return roster_write(call, roster);
+    return roster_write(call, &roster);
 }
 
 int roster_report(const struct shard_call *call, const struct self_report *self)

@@ -95,7 +95,7 @@ int handle_upgrade(struct exchange *x)
     unsigned shard = x->shard, level = FEATURE_LEVEL_MAX;
     static const struct field field = {"after", FIELD_SKIP, 0, false};
     struct activation check = {0};
-    struct shard_levels own, levels[SHARDS_MAX + 1];
+    struct shard_levels own, levels[SHARDS_MAX + 1] = {0};
 
     if ((x->tree.root != NULL && fields_read(x->tree.root, &field, 1, NULL, &x->problem) != 0) ||
         shard_levels_read(x, SHARD_LOCAL, &own) != 0) {

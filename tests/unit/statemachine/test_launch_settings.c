@@ -69,7 +69,7 @@ static void a_change_replaces_only_what_it_names(void **state)
 
     (void)state;
     settings.launch.texts[LAUNCH_PROXY] = settings.launch.texts[LAUNCH_SECRET] = slice_of("old");
-    dialect_settings_apply(&settings, &change, 0);
+    dialect_settings_apply(&settings, &change, 0, false);
     assert_true(slice_is(settings.launch.texts[LAUNCH_URL], "url"));
     assert_true(slice_is(settings.launch.texts[LAUNCH_PROXY], ""));
     assert_true(slice_is(settings.launch.texts[LAUNCH_SECRET], "old"));
