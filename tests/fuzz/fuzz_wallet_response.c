@@ -24,7 +24,7 @@ static void decode(const struct protocol *protocol, const struct attempt *a)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const struct protocol *const protocols[] = {DIALECTS(PROTOCOL_ADDRESS)};
+    static const struct protocol *const protocols[] = {DIALECTS(PROTOCOL_ADDRESS) NULL};
     static const long statuses[] = {200, 201, 400};
     const struct provider_call bet = {
         .action = PROVIDER_BET, .player = "p", .currency = "EUR", .id = "b"};
@@ -35,7 +35,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     a.json = json_loads((const char *)a.response.base, 0, NULL);
     for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
         a.status = statuses[i];
-        for (size_t p = 0; p < sizeof protocols / sizeof *protocols; p++) {
+        for (size_t p = 0; protocols[p] != NULL; p++) {
             decode(protocols[p], &a);
         }
     }

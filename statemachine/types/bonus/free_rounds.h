@@ -37,11 +37,11 @@ enum free_rounds_status {
 
 struct free_rounds_terms {
     uint32_t rounds, expires_s;
-    bool pays_by_grant;     /* the provider's payout names no player, so it needs a grant */
-    struct slice reference; /* Florin's id for them at the provider */
-    bool has_bonus;
-    struct bonus_terms bonus;
+    bool pays_by_grant;       /* the provider's payout names no player, so it needs a grant */
     bool wins_lack_reference; /* they may have only the provider's own id */
+    bool has_bonus;
+    struct slice reference; /* Florin's id for them at the provider */
+    struct bonus_terms bonus;
 };
 
 struct free_rounds {

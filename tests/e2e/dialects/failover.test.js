@@ -15,12 +15,13 @@ const PLAYERS = 3;
 const random = seededRandom(process.env.SEED ?? 1);
 
 // A bet is rolled back after `betAttempts`; other calls get `attempts`. Evolution publishes no
-// figures, and Stripe no time-out. The pauses between attempts are shortened.
+// figures, QTech no schedule, and Stripe no time-out. The pauses between attempts are shortened.
 const RULES = {
   hub88: { timeoutMs: 1000, betAttempts: 4, attempts: 500 },
   evolution: { timeoutMs: 2000, betAttempts: 2, attempts: 100 },
   slotegrator: { timeoutMs: 3000, betAttempts: 1, attempts: 34 },
   beexar: { timeoutMs: 15_000, betAttempts: 4, attempts: 500 },
+  qtech: { timeoutMs: 5000, betAttempts: 2, attempts: 100 },
   stripe: { timeoutMs: 10_000, attempts: 100 },
 };
 
@@ -35,11 +36,11 @@ class GaveUp extends Error {}
 
 /** The client with a provider's patience. A request that timed out may still be applied. */
 function withRetries(client, timeoutMs, attempts) {
-  async function post(route, fields) {
+  async function post(route, fields, headers) {
     for (let n = 0; n < attempts; n++) {
       await sleep(Math.min(20 * n * n, 4000));
       ended.signal.throwIfAborted();
-      const sent = client.attempt(route, fields).catch(() => null);
+      const sent = client.attempt(route, fields, headers).catch(() => null);
       const response = await Promise.race([sent, sleep(timeoutMs, null, { ref: false })]);
       const lost = random.int(20) === 0;
       if (response && !lost && response.status < 500 && !client.isRetryable(response)) return response;

@@ -6,6 +6,7 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
+import { PATIENT, plan, restoreAll } from '../restore/support.js';
 import { once, restoreInto } from '../shards/restoring.js';
 import { addStaff } from '../staff/support.js';
 import { createCluster } from '../support/cluster.js';
@@ -233,14 +234,18 @@ test('a drill copy calls nobody, and a restored cluster opens sessions only once
   for (const response of [list, await launchAtCopy(), await launchAtCopy({ demo: true })]) {
     assertProblem(response, 422, 'launch_unavailable', /drill/);
   }
-  await restoreInto(copy, backup, ['--closed']);
-  assertProblem(await launchAtCopy(), 503, 'cluster_closed');
-  await copy.ctlOk('cluster', 'open', '--resend', '--shard', 'home');
-  assertProblem(await launchAtCopy(), 503, 'cluster_closed');
+
+  const launchAtHome = (more) => once(home, 'platform', 'POST', '/v1/launches', launchOf(standIn, 'dora', more));
+  await restoreAll([home], await plan(home, backup));
+  assertProblem(await launchAtHome(), 503, 'unavailable', /shard repair/);
+  await home.ctlOk('shard', 'repair', ...PATIENT);
+  assertProblem(await launchAtHome(), 503, 'cluster_closed');
+  await home.ctlOk('cluster', 'open', '--resend', '--shard', 'home');
+  assertProblem(await launchAtHome(), 503, 'cluster_closed');
   assert.deepEqual(standIn.requests, []);
-  assert.equal((await launchAtCopy({ demo: true })).status, 201);
-  await copy.ctlOk('cluster', 'open', '--shard', 'home');
-  assert.equal((await launchAtCopy()).body.url, standIn.launches[1].url);
+  assert.equal((await launchAtHome({ demo: true })).status, 201);
+  await home.ctlOk('cluster', 'open', '--shard', 'home');
+  assert.equal((await launchAtHome()).body.url, standIn.launches[1].url);
 });
 
 /** Reads a stream from node s2 until its text matches. */

@@ -10,7 +10,8 @@ import { Stripe, payment } from '../support/providers/stripe.js';
 import { addHmacKey, newBoxKey, restartWithKeys, signedPost } from '../support/secrets.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
-import { bet, metric, restore } from './support.js';
+import { restoreInto } from './restoring.js';
+import { bet, metric } from './support.js';
 
 const site = await startShards(1, { nodes: 1 });
 after(() => site.stop());
@@ -109,8 +110,7 @@ test('an older backup says that it lacks its key, and opens with the retained on
   copy.keys = home.keys;
   copy.write('box.key', newKey);
   copyFileSync(home.path('old.backup'), copy.path('backup'));
-  await node.format();
-  await restore(copy);
+  await restoreInto(copy, copy.path('backup'), ['--drill']);
   await waitFor('the metric', async () => (await metric(node, 'florin_secrets_undecryptable')) === 3);
   assert.match(node.log(), /level=error.*cannot decrypt stored secrets.*count=3 first="key first".*secret_box_accept_file/);
   assert.match((await signedPost(node, signers[0], '/v1/bets', bet('of-home'))).text, /503.*cannot decrypt/);
