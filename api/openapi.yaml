@@ -298,6 +298,8 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/SearchResults"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/providers/{id}/requests:
+    parameters:
+      - {name: id, in: path, required: true, description: The provider id., schema: {$ref: "#/components/schemas/Id"}}
     get:
       operationId: listProviderRequests
       tags: [Support]
@@ -305,7 +307,6 @@ paths:
       description: Each node keeps them in memory. This call gathers them from all nodes of all shards.
       x-florin-roles: [platform, operator, auditor]
       parameters:
-        - {name: id, in: path, required: true, description: The provider id., schema: {$ref: "#/components/schemas/Id"}}
         - {name: q, in: query, description: "The id of a transaction, a round or the request.", schema: {type: string}}
         - $ref: "#/components/parameters/Player"
         - $ref: "#/components/parameters/Limit"
@@ -316,6 +317,8 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/RefusedRequests"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/gateways/{id}/requests:
+    parameters:
+      - {name: id, in: path, required: true, description: The gateway id., schema: {$ref: "#/components/schemas/Id"}}
     get:
       operationId: listGatewayRequests
       tags: [Support]
@@ -323,7 +326,6 @@ paths:
       description: Each node keeps them in memory. This call gathers them from all nodes of all shards.
       x-florin-roles: [platform, operator, auditor]
       parameters:
-        - {name: id, in: path, required: true, description: The gateway id., schema: {$ref: "#/components/schemas/Id"}}
         - {name: q, in: query, description: "The id of a transaction, a round or the request.", schema: {type: string}}
         - $ref: "#/components/parameters/Player"
         - $ref: "#/components/parameters/Limit"
@@ -1923,6 +1925,10 @@ paths:
       description: The same as repeating their grant, for a caller who does not have its body.
       x-florin-roles: [platform]
       x-florin-scopes: [bonuses]
+      requestBody:
+        required: false
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Nothing"}}
       responses:
         "200":
           description: The free rounds. They are `issued`, unless someone has cancelled them.
