@@ -135,16 +135,19 @@ test('a shard is raised only when every node of every shard is upgraded', () =>
     }
     assert.match((await s2.ctl(...upgrade('s2'))).stderr, /Node 3 of shard home runs version 0\.2/);
     await restartAs(last, NEW);
+    await waitFor('the check', async () => /shard conflicts/.test((await home.ctl(...upgrade('s2'))).stderr));
+    for (const node of s2.nodes) await until(node, 'at level 3', (s) => s.feature_level === 3);
+  }));
+
+test('a conflict of 0.2.0 is found once no node runs it, and level 4 follows its retraction', () =>
+  underLoad(async () => {
+    assert.deepEqual(await conflicts(home.nodes[0]), ['of-home', 'of-s2']);
+    await home.ctlOk('shard', 'retract', cashier.gateway, 'contested', 'of-home', '--reason', 'duplicate');
+    assert.deepEqual(await conflicts(home.nodes[0]), []);
     await waitFor('the activation', () => home.ctlOk(...upgrade('s2')));
     for (const node of s2.nodes) await until(node, 'at level 4', (s) => s.feature_level === 4);
     assert.equal((await statusOf(await home.leader())).feature_level, 2);
   }));
-
-test('a conflict of 0.2.0 is found once no node runs it', async () => {
-  assert.deepEqual(await conflicts(home.nodes[0]), ['of-home', 'of-s2']);
-  await home.ctlOk('shard', 'retract', cashier.gateway, 'contested', 'of-home', '--reason', 'duplicate');
-  assert.deepEqual(await conflicts(home.nodes[0]), []);
-});
 
 test('shards at different levels take bets and payments', async () => {
   await sendRandomTraffic();
