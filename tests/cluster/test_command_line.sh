@@ -31,7 +31,7 @@ for ask in "help cluster add" "cluster add --help" "--help cluster add"; do
     # shellcheck disable=SC2086
     [ "$("$florinctl" $ask | grep -c '^  [a-z]')" = 1 ] || fail "florinctl $ask shows others, too"
 done
-says 0 "Create the data directories" "$florinctl" restore --help
+says 0 "Restore a stopped node" "$florinctl" restore --help
 says 2 "unknown command nonsense" "$florinctl" help nonsense
 
 # --- mistakes -------------------------------------------------------------------------------------

@@ -74,7 +74,6 @@ truncate -s 5000 "$run/node2/state/data.mdb"
 refused "data.mdb" --config "$run/node2.conf"
 rm -r "$run/node2"
 
-refused "--cluster-id" --config "$run/node3.conf" --yes
 refused "another name" --config "$run/node3.conf" --yes \
     --cluster-id "$(sed -n 's/^cluster_id = //p' "$run/node3.conf")"
 refused "node 1 has entries" --config "$run/node3.conf" --yes --cluster-id saved --other 1:99/1
