@@ -86,7 +86,9 @@ static void take_finding(struct cursor *in, struct finding *f)
     struct slice id = text_take_long_id(in);
 
     in->failed |= f->shard > SHARDS_MAX;
-    memcpy(f->id, id.base, in->failed ? 0 : id.len);
+    if (!in->failed) {
+        memcpy(f->id, id.base, id.len);
+    }
 }
 
 bool repair_cursor_parse(struct slice text, struct repair_cursor *c)
