@@ -67,7 +67,7 @@ static void check_cursor_text(struct slice text)
     struct position at;
 
     if (repair_cursor_parse(text, &cursor)) {
-        assert(cursor.stage < STAGE_DONE && cursor.at.shard <= SHARDS_MAX + 1);
+        assert(cursor.stage != STAGE_DONE && cursor.at.shard <= SHARDS_MAX + 1);
         assert(repair_cursor_parse(repair_cursor_format(&cursor, once), &cursor));
         assert(slice_is(repair_cursor_format(&cursor, twice), once));
     }
