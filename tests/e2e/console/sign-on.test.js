@@ -104,7 +104,7 @@ test('the next person at a browser gets neither the key nor the unresolved reque
     return route.fulfill({ status: 500, body: '' });
   });
   await click(page, 'Post correction');
-  await page.getByLabel('Amount', { exact: true }).fill('1');
+  await page.getByRole('dialog').getByLabel('Amount', { exact: true }).fill('1');
   await page.getByLabel('Reason', { exact: true }).fill('Goodwill');
   await click(page, 'Review');
   await page.locator('dialog > footer .primary').click();
