@@ -2,13 +2,15 @@
  * a table and writes tests/bench/results/http.json, with a chart if all loads ran.
  *
  * "cpu" is the CPU time of all nodes per bet, or per request for reads and the mix. It includes the
- * report indexing that the load left pending. "memory" is the largest node's anonymous memory
- * before and after the load.
+ * report indexing that the load left pending. "indexed" is the rate until every node has finished
+ * that. "client" is the load generator's own CPU time. "memory" is the largest node's anonymous
+ * memory before and after the load.
  *
- * usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five]]]]
+ * usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five] [back]]]]
  *   FILTER  run only loads whose name contains one of these words, such as "256|overload"
  *   tls     use TLS between the nodes
  *   five    run five nodes instead of three, and write http-five.json
+ *   back    run the loads in reverse order, which skips the open loops
  * With BENCH_PAUSE set, it stops itself after set-up, so that a profiler can attach and send
  * SIGCONT.
  */
@@ -18,6 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "tests/bench/load/load.h"
@@ -61,13 +64,19 @@ static const struct step steps[] = {
     {"stale balance reads", {.connections = 64, .work = LOAD_STALE_READS}, 0},
 };
 
-static void print_result(const struct step *step, const struct load_result *r, double rate,
-                         double cpu_us, const struct pauses *pauses, const long anon_kib[2])
+struct figures {
+    double per_s, indexed_per_s;
+    double cpu_us, client_us; /* for each bet or request */
+};
+
+static void print_result(const struct step *step, const struct load_result *r, struct figures f,
+                         const struct pauses *pauses, const long anon_kib[2])
 {
-    printf("%-38s %9.0f /s  %7.2f %7.2f %7.2f %7.2f  %7.1f us  %5ld %5ld MiB", step->name, rate,
-           (double)latencies_at(&r->ok, 0.5) / 1000, (double)latencies_at(&r->ok, 0.99) / 1000,
-           (double)latencies_at(&r->ok, 0.999) / 1000, (double)r->ok.max_us / 1000, cpu_us,
-           anon_kib[0] / 1024, anon_kib[1] / 1024);
+    printf("%-38s %9.0f /s %9.0f /s  %7.2f %7.2f %7.2f %7.2f  %7.1f %7.1f us  %5ld %5ld MiB",
+           step->name, f.per_s, f.indexed_per_s, (double)latencies_at(&r->ok, 0.5) / 1000,
+           (double)latencies_at(&r->ok, 0.99) / 1000, (double)latencies_at(&r->ok, 0.999) / 1000,
+           (double)r->ok.max_us / 1000, f.cpu_us, f.client_us, anon_kib[0] / 1024,
+           anon_kib[1] / 1024);
     if (pauses->n > 0) {
         printf("  the machine stood still %u times, %.0f ms at most", pauses->n,
                pauses->longest_ms);
@@ -102,10 +111,19 @@ static void measure_idle(struct cluster *c)
     printf("idle: %.2f %% of a core for each node\n", 100 * part);
 }
 
-/* What the nodes had taken when a load's clock started. */
+static double own_cpu_s(void)
+{
+    struct timespec t;
+
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+    return (double)t.tv_sec + (double)t.tv_nsec / 1e9;
+}
+
+/* What the nodes and the load generator had taken when a load's clock started. */
 struct start {
     const struct cluster *cluster;
     struct usage usage;
+    double client_s;
 };
 
 static void note_start(void *context)
@@ -113,6 +131,7 @@ static void note_start(void *context)
     struct start *start = context;
 
     start->usage = usage_of(start->cluster);
+    start->client_s = own_cpu_s();
 }
 
 /* Runs one load; returns its rate. What it leaves to be written is in its processor time. */
@@ -120,12 +139,11 @@ static double run_step(struct cluster *c, const struct step *step, struct load l
                        json_t *results)
 {
     static struct load_result r;
-    struct start before = {c, usage_of(c)};
+    struct start before = {c, usage_of(c), own_cpu_s()};
     uint16_t ports[LOAD_PORTS_MAX];
     struct usage after;
     struct pause_watch *watch = pauses_begin();
     struct pauses pauses;
-    double rate, cpu_us;
     int i;
 
     for (i = 0; i < c->n; i++) {
@@ -143,25 +161,31 @@ static double run_step(struct cluster *c, const struct step *step, struct load l
     if (load_run(&load, &r) != 0) {
         cluster_die(c, "can't connect: %s", strerror(errno));
     }
+    double client_s = own_cpu_s() - before.client_s;
+
     pauses = pauses_end(watch);
     after = usage_of(c);
-    settle(c);
-    rate = (double)r.done / r.seconds;
-    cpu_us = r.done == 0 ? 0 : (usage_of(c).cpu_s - before.usage.cpu_s) * 1e6 / (double)r.done;
-    print_result(step, &r, rate, cpu_us, &pauses, (long[]){before.usage.anon_kib, after.anon_kib});
+    double indexing_s = settle(c), us_each = r.done == 0 ? 0 : 1e6 / (double)r.done;
+    const struct figures f = {(double)r.done / r.seconds, (double)r.done / (r.seconds + indexing_s),
+                              (usage_of(c).cpu_s - before.usage.cpu_s) * us_each,
+                              client_s * us_each};
+
+    print_result(step, &r, f, &pauses, (long[]){before.usage.anon_kib, after.anon_kib});
     json_array_append_new(
         results,
-        json_pack(
-            "{s:s, s:b, s:i, s:i, s:f, s:f, s:I, s:I, s:I, s:I, s:f, s:I, s:I, s:I, s:I, s:I}",
-            "load", step->name, "bets", load.work == LOAD_BETS && !load.https, "connections",
-            load.connections, "batch", load.batch, "offered_per_s", load.rate_per_s, "per_second",
-            rate, "p50_us", (json_int_t)latencies_at(&r.ok, 0.5), "p99_us",
-            (json_int_t)latencies_at(&r.ok, 0.99), "p999_us",
-            (json_int_t)latencies_at(&r.ok, 0.999), "max_us", (json_int_t)r.ok.max_us, "cpu_us",
-            cpu_us, "anon_kib", (json_int_t)after.anon_kib, "overloaded", (json_int_t)r.overloaded,
-            "overloaded_p99_us", (json_int_t)latencies_at(&r.refused, 0.99), "unsent",
-            (json_int_t)r.unsent, "failed", (json_int_t)r.failed));
-    return rate;
+        json_pack("{s:s, s:b, s:i, s:i, s:f, s:f, s:I, s:I, s:I, s:I, s:f, s:I, s:I, s:I, s:I, "
+                  "s:I, s:f, s:f}",
+                  "load", step->name, "bets", load.work == LOAD_BETS && !load.https, "connections",
+                  load.connections, "batch", load.batch, "offered_per_s", load.rate_per_s,
+                  "per_second", f.per_s, "p50_us", (json_int_t)latencies_at(&r.ok, 0.5), "p99_us",
+                  (json_int_t)latencies_at(&r.ok, 0.99), "p999_us",
+                  (json_int_t)latencies_at(&r.ok, 0.999), "max_us", (json_int_t)r.ok.max_us,
+                  "cpu_us", f.cpu_us, "anon_kib", (json_int_t)after.anon_kib, "overloaded",
+                  (json_int_t)r.overloaded, "overloaded_p99_us",
+                  (json_int_t)latencies_at(&r.refused, 0.99), "unsent", (json_int_t)r.unsent,
+                  "failed", (json_int_t)r.failed, "indexed_per_second", f.indexed_per_s,
+                  "client_us", f.client_us));
+    return f.per_s;
 }
 
 /* Whether the name holds one of the filter's words. */
@@ -197,7 +221,12 @@ static bool matches_any(const char *filter)
 
 static bool has_option(int argc, char **argv, const char *option)
 {
-    return (argc > 5 && strcmp(argv[5], option) == 0) || (argc > 6 && strcmp(argv[6], option) == 0);
+    for (int i = 5; i < argc; i++) {
+        if (strcmp(argv[i], option) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void start_cluster(struct cluster *c, const char *florind, int nodes, bool peer_tls)
@@ -223,12 +252,15 @@ int main(int argc, char **argv)
     int players = argc > 3 ? atoi(argv[3]) : 1000;
     const char *filter = argc > 4 ? argv[4] : "";
     bool tls = has_option(argc, argv, "tls"), five = has_option(argc, argv, "five");
+    bool back = has_option(argc, argv, "back");
     json_t *results = json_array();
+    const size_t n_steps = sizeof steps / sizeof steps[0];
     double best = 0;
-    size_t i;
 
-    if (argc < 2 || seconds < 1 || players < 1 || argc > 5 + tls + five || !matches_any(filter)) {
-        fprintf(stderr, "usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five]]]]\n");
+    if (argc < 2 || seconds < 1 || players < 1 || argc > 5 + tls + five + back ||
+        !matches_any(filter)) {
+        fprintf(stderr,
+                "usage: bench_http FLORIND [SECONDS [PLAYERS [FILTER [tls] [five] [back]]]]\n");
         return 2;
     }
     start_cluster(&cluster, argv[1], five ? 5 : 3, tls);
@@ -239,16 +271,17 @@ int main(int argc, char **argv)
     settle(&cluster);
     printf("%d nodes and the load on this machine, %d s each, %d players\n", cluster.n, seconds,
            players);
-    printf("%-38s %12s  %7s %7s %7s %7s ms  %7s  %15s\n", "", "", "p50", "p99", "p99.9", "max",
-           "cpu", "memory");
+    printf("%-38s %12s %12s  %7s %7s %7s %7s ms  %4s %7s  %18s\n", "", "", "indexed", "p50", "p99",
+           "p99.9", "max", "cpu", "client", "memory");
     if (getenv("BENCH_PAUSE") != NULL) {
         raise(SIGSTOP);
     }
-    for (i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t n = 0; n < n_steps; n++) {
+        size_t i = back ? n_steps - 1 - n : n;
         struct load load = steps[i].load;
         double rate;
 
-        if (!is_wanted(steps[i].name, filter) || (steps[i].of_best > 0 && best == 0)) {
+        if (!is_wanted(steps[i].name, filter) || (steps[i].of_best > 0 && (best == 0 || back))) {
             continue;
         }
         load.seconds = (unsigned)seconds;

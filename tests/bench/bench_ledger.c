@@ -1,12 +1,13 @@
 /* Grows a ledger on three nodes with the load of a casino (LOAD_ROUNDS), as fast as they accept it.
- * Measures the rate, the CPU time by thread, the latency at saturation, `florinctl verify`, and the
- * latency of bets during a backup. Prints the figures and writes tests/bench/results/ledger.json,
- * where null stands for infinity.
+ * Measures the rate, the CPU time by thread, the latency at saturation, `florinctl verify`, the
+ * latency of bets during a backup, and the speed of that backup, its restore and a snapshot
+ * transfer. The three speeds are in bytes of the backup. Prints the figures and writes
+ * tests/bench/results/ledger.json, where null stands for infinity.
  *
  * usage: bench_ledger BUILD [PLAYERS [ENTRIES [load]]]
  *   BUILD  the folder with florind and florinctl
- *   load   skip verification and the backup
- * With KEEP set, the cluster's folder is kept. */
+ *   load   measure only the load
+ * With KEEP set, the cluster's folder is kept, and the restore is skipped. */
 #include <errno.h>
 #include <math.h>
 #include <stdio.h>
@@ -18,6 +19,7 @@
 #include "tests/bench/calm.h"
 #include "tests/bench/load/load.h"
 #include "tests/bench/pauses.h"
+#include "tests/bench/restored.h"
 #include "tests/bench/settle.h"
 #include "tests/bench/steady.h"
 #include "tests/bench/table_sizes.h"
@@ -36,9 +38,10 @@ struct bench {
     unsigned players;
     uint64_t batches; /* of each part */
     json_t *figures;
+    char backup[300];
     /* Sums over the parts so far. CPU times are in seconds; the last is that of all threads. */
     uint64_t entries, refused;
-    double seconds, cpu[THREADS + 1];
+    double seconds, indexing_s, cpu[THREADS + 1];
     struct latencies latencies;
 };
 
@@ -102,10 +105,10 @@ static void grow(struct bench *b, int from_part, int to_part)
     for (int part = from_part; part < to_part; part++) {
         send_part(b, part);
     }
-    uint64_t ended_us = test_now_us();
+    double indexing_s = settle(&b->cluster);
 
-    settle(&b->cluster);
-    printf("%-44s %.1f s\n", "pending work took", (double)(test_now_us() - ended_us) / 1e6);
+    printf("%-44s %.1f s\n", "the reports caught up after", indexing_s);
+    b->indexing_s += indexing_s;
     count_cpu(b, 1);
 }
 
@@ -114,6 +117,7 @@ static void note_load(struct bench *b)
     char name[64];
 
     note(b, "entries/s", (double)b->entries / b->seconds);
+    note(b, "entries/s until reports caught up", (double)b->entries / (b->seconds + b->indexing_s));
     for (int i = 0; i <= THREADS; i++) {
         snprintf(name, sizeof name, "CPU us/entry: %s", i < THREADS ? threads[i] : "all threads");
         note(b, name, b->cpu[i] * 1e6 / (double)b->entries);
@@ -123,24 +127,36 @@ static void note_load(struct bench *b)
     note(b, "saturated: batches refused or timed out", (double)b->refused);
 }
 
-static void time_command(struct bench *b, const char *name, const char *const *words)
+static double time_command(struct cluster *c, const char *const *words)
 {
-    struct cluster *c = &b->cluster;
     uint64_t began_us = test_now_us();
 
     if (cluster_ctl_wait(c, cluster_ctl_start(c, c->operator_key, words)) != 0) {
         cluster_die(c, "florinctl %s failed", words[0]);
     }
-    note(b, name, (double)(test_now_us() - began_us) / 1e6);
+    return (double)(test_now_us() - began_us) / 1e6;
+}
+
+static void note_copy(struct bench *b, const char *what, double seconds)
+{
+    struct stat file;
+    char name[64];
+
+    if (stat(b->backup, &file) != 0) {
+        cluster_die(&b->cluster, "%s: %s", b->backup, strerror(errno));
+    }
+    snprintf(name, sizeof name, "%s s", what);
+    note(b, name, seconds);
+    snprintf(name, sizeof name, "%s MB/s", what);
+    note(b, name, (double)file.st_size / 1e6 / seconds);
 }
 
 static void measure_backup(struct bench *b)
 {
     struct cluster *c = &b->cluster;
     struct steady *bets;
-    char file[sizeof c->folder + 16];
 
-    snprintf(file, sizeof file, "%s/ledger.bak", c->folder);
+    snprintf(b->backup, sizeof b->backup, "%s/ledger.bak", c->folder);
     if (calm_wait(c->folder) != 0) {
         cluster_die(c, "cannot write to the disk: %s", strerror(errno));
     }
@@ -148,7 +164,8 @@ static void measure_backup(struct bench *b)
     sleep(QUIET_S);
     note(b, "quiet: p99 ms", steady_end(bets, "bets alone").p99_ms);
     bets = steady_start(c, NODES, STEADY_PER_S, b->players);
-    time_command(b, "backup s", (const char *const[]){"backup", file, NULL});
+    note_copy(b, "backup",
+              time_command(c, (const char *const[]){"--json", "backup", b->backup, NULL}));
     note(b, "backup: p99 ms", steady_end(bets, "bets during a backup").p99_ms);
 }
 
@@ -182,14 +199,18 @@ int main(int argc, char **argv)
 
     grow(&b, 0, 1);
     if (all) {
-        time_command(&b, "verify a tenth: s", verify);
+        note(&b, "verify a tenth: s", time_command(&b.cluster, verify));
     }
     grow(&b, 1, PARTS);
     note_load(&b);
     if (all) {
-        time_command(&b, "verify: s", verify);
+        note(&b, "verify: s", time_command(&b.cluster, verify));
         measure_backup(&b);
         table_sizes_print(&b.cluster, b.entries);
+    }
+    if (all && getenv("KEEP") == NULL) {
+        note_copy(&b, "restore", restored_make(&b.cluster, b.backup));
+        note_copy(&b, "snapshot transfer", restored_join(&b.cluster));
     }
     mkdir("tests/bench/results", 0755);
     json_dump_file(b.figures, "tests/bench/results/ledger.json", JSON_INDENT(1));

@@ -5,7 +5,7 @@
 #include "tests/cluster/cluster.h"
 
 /* Returns when every node has indexed its reports and is idle, or ends the benchmark after ten
- * minutes. All nodes must be running. */
-void settle(struct cluster *c);
+ * minutes. All nodes must be running. Returns the seconds until the last node had its reports. */
+double settle(struct cluster *c);
 
 #endif

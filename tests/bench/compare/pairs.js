@@ -3,12 +3,11 @@
 //
 //   node tests/bench/compare/pairs.js BASE_BUILD PAIRS SECONDS PLAYERS LEDGER_PAIRS ENTRIES
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { BUILD } from '../../e2e/support/cluster.js';
-import { run } from '../../e2e/support/util.js';
 import { median } from '../reports/support.js';
+import { results, rounded } from './results.js';
 
 const LOADS = 'bets, 1 connection|bets, 64|bets, 256|batches of 1,024, JSON';
 const MEASURES = { per_second: 'bets/s', cpu_us: 'CPU µs/bet', p50_us: 'median µs' };
@@ -16,15 +15,6 @@ const LEDGER_PLAYERS = '100000';
 
 const [base, httpPairs, seconds, players, ledgerPairs, entries] = process.argv.slice(2);
 const builds = { base, current: BUILD };
-
-async function results(build, program, args, file) {
-  const bench = await run(join(BUILD, 'tests/bench', program), args);
-  assert.equal(bench.code, 0, bench.stdout + bench.stderr);
-  if (bench.stderr) {
-    console.error(`${program} on ${build}:\n${bench.stderr}`);
-  }
-  return JSON.parse(readFileSync(join('tests/bench/results', file), 'utf8'), (_, value) => value ?? Infinity);
-}
 
 async function emptyLedger(build) {
   const loads = await results(build, 'bench_http', [join(build, 'florind'), seconds, players, LOADS], 'http.json');
@@ -34,8 +24,6 @@ async function emptyLedger(build) {
 }
 
 const growingLedger = (build) => results(build, 'bench_ledger', [build, LEDGER_PLAYERS, entries], 'ledger.json');
-
-const rounded = (figure) => (figure < 1000 ? +figure.toPrecision(3) : Math.round(figure));
 
 async function compare(measure, count) {
   const pairs = [];

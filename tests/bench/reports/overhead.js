@@ -5,7 +5,7 @@
 import { getReport } from '../../e2e/reports/support.js';
 import { startCluster } from '../../e2e/support/cluster.js';
 import { sendBets } from './bets.js';
-import { cpuSeconds, diskShare, importPlayers, show, spread } from './support.js';
+import { addedCost, cpuSeconds, diskShare, importPlayers, show, spread } from './support.js';
 
 const [BETS, PLAYERS] = process.argv.slice(2).map(Number);
 const CONNECTIONS = 64;
@@ -40,7 +40,7 @@ try {
   show('CPU per bet, reports off', figure('without', 'us'));
   show('CPU per bet, reports on', figure('total', 'us'));
   show('  of which in the indexing threads', figure('thread', 'us'));
-  show('added CPU (target: at most 15%)', figure('added', '%'));
+  show('added CPU (target: at most 15%)', addedCost(runs.map((run) => run.added)));
   await on.nodes[0].stop();
   show('added disk (target: at most 25%)', await diskShare(on.nodes[0]));
 } finally {

@@ -10,7 +10,7 @@ import { allRows, getReport } from '../../e2e/reports/support.js';
 import { BUILD, startCluster } from '../../e2e/support/cluster.js';
 import { run, waitFor } from '../../e2e/support/util.js';
 import { sendBets } from './bets.js';
-import { cpuSeconds, importPlayers, median, show, spread, timed } from './support.js';
+import { addedCost, cpuSeconds, importPlayers, median, show, spread, timed } from './support.js';
 
 const [PLAYERS, BETS] = process.argv.slice(2).map(Number);
 const BASE = process.argv[4];
@@ -63,7 +63,7 @@ async function measureBets(cluster, base) {
   }
   show('CPU per bet', spread(totals, 'us'));
   show('  of which in the indexing thread', spread(threads, 'us'));
-  if (base) show(`added CPU (target: at most ${ADDED_PERCENT_MAX}%)`, spread(added, '%'));
+  if (base) show(`added CPU (target: at most ${ADDED_PERCENT_MAX}%)`, addedCost(added));
   if (base && median(added) > ADDED_PERCENT_MAX) process.exitCode = 1;
   await measure(cluster.nodes[0], `a player's open rounds, of ${RUNS * BETS}`, () =>
     allRows(cluster.nodes[0], 'exceptions', { player: 'p1', kind: 'stuck_round', stuck_after_s: 0 }));

@@ -9,6 +9,16 @@ export const spread = (values, unit) =>
   `${median(values).toFixed(1)} ${unit} ` +
   `(${Math.min(...values).toFixed(1)} to ${Math.max(...values).toFixed(1)})`;
 
+/**
+ * A cost in percent, from pairs of runs. If any pair shows none, only its upper bound is known.
+ * @param {number[]} percents
+ */
+export function addedCost(percents) {
+  const most = Math.max(...percents);
+  if (Math.min(...percents) > 0) return spread(percents, '%');
+  return most > 0 ? `below the noise; at most ${most.toFixed(1)} % in any pair` : 'below the noise; none in any pair';
+}
+
 /** Resolves to the duration in milliseconds and the result. */
 export async function timed(work) {
   const began = performance.now();
