@@ -170,6 +170,7 @@ static int look_up(struct credentials *c, enum ticket_kind kind, struct slice id
     found = a.verdict == VERDICT_APPLIED && !a.disabled && a.principal.len <= ID_MAX;
     if (found) {
         take_key(c, id, &a, key);
+        credential_hash(slice_of_bytes(&held->out), key->who.grant);
     }
     ticket_release(held);
     return found;

@@ -34,6 +34,8 @@ struct caller {
     enum role role;
     enum ids_scope ids_scope;
     struct rights rights;
+    /* The credential_hash of the answer to QUERY_KEY that admitted it. Zeros if it was relayed. */
+    uint8_t grant[SECRET_HASH_BYTES];
 };
 
 struct principal_name {

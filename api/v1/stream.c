@@ -107,14 +107,13 @@ static int read_page(struct exchange *x, uint64_t from)
 
 /* Sends the next events, which stay in x->out. Returns the number of entries read, or -1 when the
  * stream is to end. */
-static int send_page(struct exchange *x, const struct sink *sink, const struct bytes *grant,
-                     uint64_t from)
+static int send_page(struct exchange *x, const struct sink *sink, uint64_t from)
 {
     struct gate_view view;
     int n;
 
     gate_view(x->api->gate, &view);
-    if (!stream_grant_holds(x, grant)) {
+    if (!stream_grant_holds(x)) {
         return -1;
     }
     if (view.applied_seq < from) {
@@ -146,12 +145,10 @@ static void run(struct exchange *x, const struct sink *sink)
 {
     struct feed *feed = x->context;
     uint64_t due_us = 0; /* a sign of life at once: the client sees that it is heard */
-    struct bytes grant = {0};
     int n = 0;
 
-    stream_grant_begin(x, &grant);
     while (n >= 0 && !streams_stopping(x->api->streams)) {
-        n = send_page(x, sink, &grant, feed->next);
+        n = send_page(x, sink, feed->next);
         feed->next += n > 0 ? (uint64_t)n : 0;
         bool silent = n == 0 || (n > 0 && x->out->len == 0);
 
@@ -162,7 +159,6 @@ static void run(struct exchange *x, const struct sink *sink)
             wait_a_moment();
         }
     }
-    bytes_release(&grant);
     streams_leave(x->api->streams);
 }
 

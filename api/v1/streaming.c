@@ -1,5 +1,7 @@
 #include "api/v1/streaming.h"
 
+#include <sodium.h>
+
 #include "api/codec/time.h"
 #include "api/request/submit.h"
 
@@ -25,6 +27,30 @@ int stream_check_player(struct exchange *x, const char *player)
                              "The player is on another shard. Omit the parameter shard.");
 }
 
+/* False if the key is unknown, disabled or unreadable. A relayed caller comes without a grant, and
+ * gets the first one that is read. */
+static bool has_same_grant(struct exchange *x, enum ticket_kind kind)
+{
+    const struct query q = {.type = QUERY_KEY, .name = slice_of(x->who.key)};
+    const struct asker asker = {.name = x->request_id, .timeout_ms = x->api->deadline_ms};
+    uint8_t grant[sizeof x->who.grant];
+    struct problem unused;
+    struct ticket *held;
+    struct answer a;
+
+    if (ask_query(x->api->gate, kind, &q, &asker, &held, &a, &unused) != 0) {
+        return false;
+    }
+    bool usable = a.verdict == VERDICT_APPLIED && !a.disabled && !a.principal_disabled;
+
+    credential_hash(slice_of_bytes(&held->out), grant);
+    ticket_release(held);
+    if (usable && sodium_is_zero(x->who.grant, sizeof grant)) {
+        memcpy(x->who.grant, grant, sizeof grant);
+    }
+    return memcmp(x->who.grant, grant, sizeof grant) == 0;
+}
+
 int stream_begin(struct exchange *x, void (*run)(struct exchange *x, const struct sink *sink))
 {
     x->content_type = "text/event-stream";
@@ -37,59 +63,24 @@ int stream_begin(struct exchange *x, void (*run)(struct exchange *x, const struc
             &x->problem, PROBLEM_OVERLOADED,
             "This node has reached its limit of ledger streams. Close one, or use another node.");
     }
+    if (x->relayed) {
+        (void)has_same_grant(x, TICKET_STALE_QUERY);
+    }
     x->stream = run;
     return 0;
 }
 
-/* Replaces *grant with this node's encoded key and policy of the caller; empty if unreadable. */
-static void read_grant(struct exchange *x, struct bytes *grant)
-{
-    const struct query q = {.type = QUERY_KEY, .name = slice_of(x->who.key)};
-    const struct asker asker = {.name = x->request_id, .timeout_ms = x->api->deadline_ms};
-    struct ticket *held;
-    struct answer a;
-
-    bytes_clear(grant);
-    if (ask_query(x->api->gate, TICKET_STALE_QUERY, &q, &asker, &held, &a, &x->problem) == 0) {
-        if (a.verdict == VERDICT_APPLIED) {
-            bytes_append(grant, held->out.base, held->out.len);
-        }
-        ticket_release(held);
-    }
-}
-
-/* Every sign-on changes the directory, so only a change of the caller's own grant ends a stream. */
-static bool is_still_granted(struct exchange *x, const struct bytes *grant, uint64_t version)
-{
-    struct bytes current = {0};
-
-    if (version == x->directory_version) {
-        return true;
-    }
-    read_grant(x, &current);
-    bool same = grant->len > 0 && slice_equal(slice_of_bytes(grant), slice_of_bytes(&current));
-
-    bytes_release(&current);
-    x->directory_version = version;
-    return same;
-}
-
-void stream_grant_begin(struct exchange *x, struct bytes *grant)
-{
-    struct gate_view view;
-
-    read_grant(x, grant);
-    gate_view(x->api->gate, &view);
-    if (view.directory_version != x->directory_version) {
-        bytes_clear(grant); /* it may be newer than what the caller was admitted with */
-    }
-}
-
-bool stream_grant_holds(struct exchange *x, const struct bytes *grant)
+/* Every sign-on changes the directory, so only a change of the caller's own grant ends a stream.
+ * The leader has the last word: it may have admitted a key that this node has not applied yet. */
+bool stream_grant_holds(struct exchange *x)
 {
     struct gate_view view;
 
     gate_view(x->api->gate, &view);
-    return is_still_granted(x, grant, view.directory_version) &&
-           !rights_expired(&x->who.rights, time_now_ms());
+    if (view.directory_version != x->directory_version && !has_same_grant(x, TICKET_STALE_QUERY) &&
+        !has_same_grant(x, TICKET_QUERY)) {
+        return false;
+    }
+    x->directory_version = view.directory_version;
+    return !rights_expired(&x->who.rights, time_now_ms());
 }

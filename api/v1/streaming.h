@@ -11,9 +11,7 @@ int stream_check_player(struct exchange *x, const char *player);
 /* Makes `run` the response. It must end with streams_leave. */
 int stream_begin(struct exchange *x, void (*run)(struct exchange *x, const struct sink *sink));
 
-/* A stream ends when the key or the policy that admitted its caller changes or expires. The first
- * fills the empty *grant, which the caller releases. */
-void stream_grant_begin(struct exchange *x, struct bytes *grant);
-bool stream_grant_holds(struct exchange *x, const struct bytes *grant);
+/* A stream ends when the key or the policy that admitted its caller changes or expires. */
+bool stream_grant_holds(struct exchange *x);
 
 #endif

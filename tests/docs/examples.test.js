@@ -48,7 +48,7 @@ for (const page of new Set(['README.md', 'docs/integrating/launch-flow.md', ...p
   if (steps.length === 0) continue;
   test(page, async () => {
     const script = `. run/demo.env\n${steps.map(({ text }) => text).join("printf '\\f'\n")}`;
-    const outputs = (await succeed('bash', '-euo', 'pipefail', '-c', script)).split('\f');
+    const outputs = (await succeed('bash', '--norc', '-euo', 'pipefail', '-c', script)).split('\f');
     steps.forEach(({ next }, i) => {
       if (next?.info === 'text output') assert.match(outputs[i], pattern(next.text));
     });
@@ -56,4 +56,4 @@ for (const page of new Set(['README.md', 'docs/integrating/launch-flow.md', ...p
 }
 
 test('the books balance after all examples', () =>
-  succeed('bash', '-c', '. run/demo.env && florinctl ledger --verify'));
+  succeed('bash', '--norc', '-c', '. run/demo.env && florinctl ledger --verify'));

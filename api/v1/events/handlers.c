@@ -227,11 +227,9 @@ int handle_events(struct exchange *x)
 static void run_stream(struct exchange *x, const struct sink *sink)
 {
     struct reader *r = x->context;
-    struct bytes grant = {0};
     uint64_t due_us = 0;
 
-    stream_grant_begin(x, &grant);
-    while (!streams_stopping(x->api->streams) && stream_grant_holds(x, &grant)) {
+    while (!streams_stopping(x->api->streams) && stream_grant_holds(x)) {
         bool is_due = time_steady_us() >= due_us;
 
         bytes_clear(x->out);
@@ -252,7 +250,6 @@ static void run_stream(struct exchange *x, const struct sink *sink)
             nanosleep(&(struct timespec){0, POLL_MS * 1000000L}, NULL);
         }
     }
-    bytes_release(&grant);
     streams_leave(x->api->streams);
 }
 

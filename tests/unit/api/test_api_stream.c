@@ -14,6 +14,7 @@ struct listener {
     uint64_t disable_at; /* on this id, the key that listens is disabled */
     bool in_order;
     atomic_bool heard; /* anything at all */
+    atomic_bool ended;
     CURLcode result;
 };
 
@@ -188,6 +189,7 @@ static void *run(void *context)
     struct listener *l = context;
 
     l->result = curl_easy_perform(l->curl);
+    atomic_store(&l->ended, true);
     return NULL;
 }
 
@@ -198,6 +200,91 @@ static void wait_until_heard(struct listener *l)
     while (!atomic_load(&l->heard)) {
         nanosleep(&moment, NULL);
     }
+}
+
+static void use_key(struct listener *l, const char *key)
+{
+    char header[100];
+
+    snprintf(header, sizeof header, "Authorization: Bearer %s.0123456789abcdef", key);
+    curl_slist_free_all(l->headers);
+    l->headers = curl_slist_append(NULL, header);
+    curl_easy_setopt(l->curl, CURLOPT_HTTPHEADER, l->headers);
+}
+
+/* The leader admits the key. The follower applies another key first, and then this one. */
+static void a_stream_outlasts_the_arrival_of_its_key(void **state)
+{
+    struct rig *r = rig_of(state);
+    struct backend follower;
+    struct listener l;
+    pthread_t thread;
+
+    backend_open(&follower);
+    backend_lag(&r->backend, follower.ledger.machine, 0);
+    backend_key(&r->backend, "earlier", "eyes", ROLE_AUDITOR);
+    backend_key(&r->backend, "new", "eyes", ROLE_AUDITOR);
+    listener_open(&l, r, "", NULL);
+    use_key(&l, "new");
+    l.until = 1;
+    pthread_create(&thread, NULL, run, &l);
+    wait_until_heard(&l);
+
+    pthread_mutex_lock(&r->backend.lock);
+    unsigned queries = r->backend.queries;
+
+    backend_key(&follower, "earlier", "eyes", ROLE_AUDITOR);
+    backend_publish(&r->backend);
+    while (r->backend.queries == queries && !atomic_load(&l.ended)) {
+        pthread_mutex_unlock(&r->backend.lock);
+        nanosleep(&(struct timespec){0, 1000000}, NULL);
+        pthread_mutex_lock(&r->backend.lock);
+    }
+    pthread_mutex_unlock(&r->backend.lock);
+
+    backend_lag(&r->backend, NULL, 0);
+    rig_deposit(r, "one", "1");
+    pthread_join(thread, NULL);
+    backend_close(&follower);
+    listener_close(&l);
+    assert_int_equal(l.last, 1);
+}
+
+/* Returns the last id that comes if the node catches up while it looks for the stream's player. */
+static uint64_t listen_while_catching_up(struct rig *r)
+{
+    struct backend follower;
+    struct listener l;
+
+    backend_open(&follower);
+    backend_lag(&r->backend, follower.ledger.machine, 1);
+    listener_open(&l, r, "?player=alice", NULL);
+    l.until = 1;
+    curl_easy_perform(l.curl);
+    listener_close(&l);
+    backend_lag(&r->backend, NULL, 0);
+    backend_close(&follower);
+    return l.last;
+}
+
+static void another_key_may_change_while_a_stream_opens(void **state)
+{
+    struct rig *r = rig_of(state);
+
+    backend_key(&r->backend, "new", "eyes", ROLE_AUDITOR);
+    rig_deposit(r, "one", "1");
+    assert_int_equal(listen_while_catching_up(r), 1);
+}
+
+static void a_stream_ends_if_its_key_changes_while_it_opens(void **state)
+{
+    struct rig *r = rig_of(state);
+
+    rig_deposit(r, "one", "1");
+    r->key = "operator";
+    rig_send_text(r, "PATCH", "/v1/keys/auditor", "{\"disabled\":true}");
+    assert_status(r, 200);
+    assert_int_equal(listen_while_catching_up(r), 0);
 }
 
 /* A quarter of the rig's 16 threads; the others go on serving. And stopping ends them all. */
@@ -239,6 +326,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(every_entry_comes_once_and_then_live),
         TEST(a_stream_ends_when_keys_change),
+        TEST(a_stream_outlasts_the_arrival_of_its_key),
+        TEST(another_key_may_change_while_a_stream_opens),
+        TEST(a_stream_ends_if_its_key_changes_while_it_opens),
         TEST(what_is_asked_wrongly_is_refused),
         TEST(streams_are_bounded_and_end_with_the_server),
     };

@@ -39,7 +39,14 @@ struct backend {
     struct member_answer unchanged; /* why no change is made; reason 0: they are */
     unsigned queries, stale_queries, n_held, n_exempt;
     struct ticket *held;
+    struct machine *lagging; /* if set, this node's own state, which is behind the leader's */
+    unsigned lag_queries;    /* if above 0, it catches up after that many linearizable reads */
 };
+
+static inline struct machine *backend_own_state(const struct backend *b)
+{
+    return b->lagging != NULL ? b->lagging : b->ledger.machine;
+}
 
 static inline void backend_wake(void *context)
 {
@@ -65,8 +72,8 @@ static inline void backend_publish(struct backend *b)
     struct gate_view view = {
         .node_id = 2,
         .leader_id = b->mode == LEAVE_QUEUED ? 0 : b->leader,
-        .applied_seq = machine_sequence(b->ledger.machine),
-        .directory_version = machine_directory_version(b->ledger.machine),
+        .applied_seq = machine_sequence(backend_own_state(b)),
+        .directory_version = machine_directory_version(backend_own_state(b)),
         .feature_level = machine_feature_level(b->ledger.machine),
         .ready = true,
     };
@@ -120,8 +127,11 @@ static inline enum ticket_result backend_serve(struct backend *b, struct ticket 
     case TICKET_STALE_QUERY:
         b->queries += t->kind == TICKET_QUERY;
         b->stale_queries += t->kind == TICKET_STALE_QUERY;
-        if (machine_query(b->ledger.machine, t->in.base, t->in.len, &t->out, &broken,
-                          &b->ledger.fault) != 0) {
+        if (t->kind == TICKET_QUERY && b->lag_queries > 0 && --b->lag_queries == 0) {
+            b->lagging = NULL;
+        }
+        if (machine_query(t->kind == TICKET_QUERY ? b->ledger.machine : backend_own_state(b),
+                          t->in.base, t->in.len, &t->out, &broken, &b->ledger.fault) != 0) {
             return RESULT_MALFORMED;
         }
         return RESULT_OK;
@@ -282,6 +292,15 @@ static inline void backend_set_mode(struct backend *b, enum backend_mode mode)
 {
     pthread_mutex_lock(&b->lock);
     b->mode = mode;
+    backend_publish(b);
+    pthread_mutex_unlock(&b->lock);
+}
+
+static inline void backend_lag(struct backend *b, struct machine *lagging, unsigned queries)
+{
+    pthread_mutex_lock(&b->lock);
+    b->lagging = lagging;
+    b->lag_queries = queries;
     backend_publish(b);
     pthread_mutex_unlock(&b->lock);
 }
