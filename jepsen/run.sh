@@ -4,7 +4,7 @@
 #   BUILD=build TIME=600 [NEMESIS=kill,partition] [WORKLOAD=bank] [NODES=5] [CLIENTS=] [RATE=] [SEED=]
 #   [SHARDS=2] [OUT=folder] [KEEP=yes] [SHORT=yes] jepsen/run.sh
 #
-# SHORT: for `make check`: what is missing to run at all is no failure, but said.
+# SHORT: for `make check-slow`: what is missing to run at all is no failure, but said.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
