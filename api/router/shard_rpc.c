@@ -168,7 +168,7 @@ static const char *check_ticket(struct rpc *r, const struct shard_call *call,
     if (fence_prepare(call, t) != 0) {
         return "it has no leader";
     }
-    if (!fence_admits(call->shards, t, r->header.generation)) {
+    if (!fence_admits(call->shards, t, r->header.cluster)) {
         return "it " SHARD_REPLACED_TEXT;
     }
     return !fence_awaits_repair(call, t) && claims_admit(call, t) ? NULL

@@ -73,8 +73,8 @@ int shard_rpc(const struct shard_call *call, unsigned shard, struct rpc_call *rp
     rpc->deadline_us = call->deadline_us;
     rpc->cancel = call->cancel;
     rpc->header.flags |= call->authoritative && !call->repairing ? RPC_AUTHORITATIVE : 0U;
-    rpc->header.generation = generation_of(map->shards[shard].cluster_id);
-    rpc->header.flags |= rpc->header.generation != 0 ? RPC_HAS_GENERATION : 0U;
+    rpc->header.cluster = map->shards[shard].cluster_id;
+    rpc->header.flags |= generation_of(rpc->header.cluster) != 0 ? RPC_HAS_GENERATION : 0U;
     rpc->header.shard = name;
     rpc->header.joining = shard == call->joining;
     rpc->header.request_id = slice_of(call->request_id);
@@ -147,7 +147,7 @@ int shard_submit(const struct shard_call *call, unsigned shard, struct ticket *t
     if (local && fence_prepare(call, t) != 0) {
         return -1;
     }
-    if (!fence_admits(call->shards, t, 0)) {
+    if (!fence_admits(call->shards, t, slice_of(""))) {
         return problem_set(call->problem, PROBLEM_UNAVAILABLE, "This shard " SHARD_REPLACED_TEXT);
     }
     if (local && fence_awaits_repair(call, t)) {

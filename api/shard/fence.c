@@ -281,9 +281,9 @@ int fence_prepare(const struct shard_call *call, const struct ticket *t)
     return 0;
 }
 
-bool fence_admits(const struct shards *shards, const struct ticket *t, uint64_t generation)
+bool fence_admits(const struct shards *shards, const struct ticket *t, struct slice addressee)
 {
-    bool is_outdated = generation != 0 && generation > generation_of(slice_of(shards->cluster_id));
+    bool is_outdated = generation_is_later(addressee, slice_of(shards->cluster_id));
 
     return !(is_outdated || fence_is_up(shards)) || !is_fenced(shards, t);
 }

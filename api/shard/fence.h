@@ -43,8 +43,8 @@ bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t);
  * The monitor calls it without a ticket, so that later requests do not wait. */
 int fence_prepare(const struct shard_call *call, const struct ticket *t);
 
-/* False if the ticket moves money, changes a player or serves a game, and the fence is up or the
- * ticket is meant for a later generation. `generation` is 0 for this node's own tickets. */
-bool fence_admits(const struct shards *shards, const struct ticket *t, uint64_t generation);
+/* False if the ticket moves money, changes a player or serves a game, and the fence is up or
+ * `addressee` is a later generation of this cluster. It is empty for this node's own tickets. */
+bool fence_admits(const struct shards *shards, const struct ticket *t, struct slice addressee);
 
 #endif

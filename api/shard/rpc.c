@@ -47,7 +47,7 @@ void rpc_header_encode(const struct rpc_header *header, struct bytes *out)
     bytes_append_u8(out, (uint8_t)header->kind);
     bytes_append_u32(out, header->n_commands + count_offset(header));
     if (header->flags & RPC_HAS_GENERATION) {
-        bytes_append_u64(out, header->generation);
+        text_append(out, header->cluster);
     }
 }
 
@@ -65,7 +65,7 @@ int rpc_header_decode(struct slice encoded, struct rpc_header *header)
     header->request_id = text_take_id(&in);
     header->kind = cursor_u8(&in);
     header->n_commands = cursor_u32(&in) - count_offset(header);
-    header->generation = header->flags & RPC_HAS_GENERATION ? cursor_u64(&in) : 0;
+    header->cluster = header->flags & RPC_HAS_GENERATION ? text_take_id(&in) : slice_of("");
     return in.failed || in.left > 0 || header->method < RPC_TICKET || header->method > RPC_GAMES ||
                    header->kind > TICKET_STALE_QUERY
                ? -1

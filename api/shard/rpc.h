@@ -36,7 +36,7 @@ enum rpc_flag {
      * stop when applying it. n_commands is therefore encoded one too high, which that release
      * rejects as RESULT_MALFORMED. Later ones decode the commands before they submit them. */
     RPC_ABOVE_LEVEL_2 = 1 << 3,
-    RPC_HAS_GENERATION = 1 << 4, /* the header ends with it; only level 4 has generations */
+    RPC_HAS_GENERATION = 1 << 4, /* the header ends with `cluster`; only level 4 has generations */
 };
 
 enum rpc_status {
@@ -67,7 +67,6 @@ struct rpc_header {
     enum rpc_method method;
     unsigned flags;
     uint64_t sent_at_ms; /* Unix time; limits replays */
-    uint64_t generation; /* of the addressee, by the sender's shard map */
     uint32_t timeout_ms;
     uint8_t secret[SHARD_SECRET_BYTES]; /* of the sender's shard map */
     struct slice shard;                 /* the addressee's name */
@@ -75,6 +74,7 @@ struct rpc_header {
     struct slice request_id;
     enum ticket_kind kind; /* commands or a query */
     uint32_t n_commands;
+    struct slice cluster; /* the addressee's, with its generation, by the sender's shard map */
 };
 
 void rpc_header_encode(const struct rpc_header *header, struct bytes *out);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { once } from '../shards/restoring.js';
+import { once, restoreInto } from '../shards/restoring.js';
 import { balance, bet, statuses } from '../shards/support.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
@@ -198,4 +198,20 @@ test('a replaced home shard that reaches no other shard does not answer their lo
   await home.nodes[0].start().ready();
   const { status, text } = await once(s2, 'provider', 'POST', '/v1/wins', bet('ann'));
   assert.deepEqual([status, /replaced by another cluster/.test(text)], [503, true], text);
+});
+
+test('a shard with a generation can be restored under a new cluster_id', async (t) => {
+  const site = await started(t, 2);
+  const { home, s2 } = site.shards;
+  await site.addPlayer('bob', 's2', '10');
+  await restoreAll([s2], await plan(home, await site.backUp('s2', 'first.bak')));
+  await site.reopen();
+  const namesGeneration = await site.backUp('home');
+
+  s2.write('operator.key', home.keys.operator);
+  await restoreInto(s2, await site.backUp('s2'), ['--closed']);
+  await site.reopen();
+  await restoreAll([home], await plan(home, namesGeneration));
+  await site.reopen();
+  assert.equal((await home.ok('provider', 'POST', '/v1/bets', bet('bob'))).balance, '9.00000');
 });
