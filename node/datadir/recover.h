@@ -19,7 +19,7 @@
 
 struct recover_other {
     char name[64];
-    uint64_t term, index; /* of the last entry in its log; term 0: not known (recover.c) */
+    uint64_t term, index; /* of the last entry in its log; term 0: not known */
     bool log_only;        /* its state can't be opened: */
     struct fault why;
 };

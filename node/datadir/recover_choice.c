@@ -1,0 +1,184 @@
+#include "node/datadir/recover_choice.h"
+
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "cluster-config/config/value.h"
+#include "node/datadir/recover_archive.h"
+
+enum { PLACE_BYTES = 48 };
+
+/* Only a state that came as a copy, ahead of its log, may not know its last entry's term: one that
+ * was written before states kept it. */
+static bool term_unknown(uint64_t term, uint64_t index)
+{
+    return term == 0 && index > 0;
+}
+
+/* "TERM/INDEX" */
+static const char *place_text(uint64_t term, uint64_t index, char text[PLACE_BYTES])
+{
+    if (term_unknown(term, index)) {
+        snprintf(text, PLACE_BYTES, "?/%" PRIu64, index);
+    } else {
+        snprintf(text, PLACE_BYTES, "%" PRIu64 "/%" PRIu64, term, index);
+    }
+    return text;
+}
+
+static int parse_term(struct slice text, uint64_t *term)
+{
+    if (slice_equal(text, slice_of("?"))) {
+        *term = 0;
+        return 0;
+    }
+    return slice_number(text, term);
+}
+
+int recover_parse_other(const char *text, struct recover_other *other, struct fault *fault)
+{
+    const char *colon = strchr(text, ':');
+    const char *slash = colon == NULL ? NULL : strchr(colon, '/');
+
+    if (slash == NULL || colon == text || (size_t)(colon - text) >= sizeof other->name ||
+        parse_term((struct slice){colon + 1, (size_t)(slash - colon - 1)}, &other->term) != 0 ||
+        slice_number(slice_of(slash + 1), &other->index) != 0) {
+        return fault_set(fault,
+                         "--other is \"%.100s\"; expected NODE:TERM/INDEX of its last entry, "
+                         "as `recover` prints it there",
+                         text);
+    }
+    memcpy(other->name, text, (size_t)(colon - text));
+    other->name[colon - text] = '\0';
+    return 0;
+}
+
+/* The last entry of the states whose term is not known. A state holds only what a majority had. */
+static uint64_t decided_index(const struct survivor *s, const struct recover_options *o)
+{
+    uint64_t decided = term_unknown(s->last_term, s->last_index) ? s->last_index : 0;
+    size_t i;
+
+    for (i = 0; i < o->n_others; i++) {
+        const struct recover_other *other = &o->others[i];
+        if (term_unknown(other->term, other->index) && other->index > decided) {
+            decided = other->index;
+        }
+    }
+    return decided;
+}
+
+/* No term is guessed: a log that ends before an
+ * entry that was decided lacks it, whatever its term; of all others a known term goes before one
+ * that is not. */
+const struct recover_other *choice_best(const struct survivor *s, const struct recover_options *o)
+{
+    const struct recover_other *best = NULL;
+    uint64_t decided = decided_index(s, o);
+    uint64_t term = s->last_index < decided ? 0 : s->last_term;
+    uint64_t index = s->last_index;
+    size_t i;
+
+    for (i = 0; i < o->n_others; i++) {
+        const struct recover_other *other = &o->others[i];
+        if (other->index >= decided &&
+            (other->term > term || (other->term == term && other->index > index))) {
+            best = other;
+            term = other->term;
+            index = other->index;
+        }
+    }
+    return best;
+}
+
+void choice_print_survivor(const struct survivor *s)
+{
+    uint8_t check[MACHINE_CHECK_BYTES];
+    char hex[2 * HASH_BYTES + 1];
+    char place[PLACE_BYTES];
+
+    machine_head(s->machine, check);
+    sodium_bin2hex(hex, sizeof hex, check + MACHINE_CHECK_BYTES - HASH_BYTES, HASH_BYTES);
+    printf("node %" PRIu64 " of cluster %s, in %s\n", s->config->node_id, s->cluster_name,
+           s->config->data_dir);
+    if (s->lineage.successor != 0) {
+        printf("  replaced  by generation %" PRIu64
+               ", which a recovery here would replace in turn\n",
+               s->lineage.successor);
+    }
+    printf("  state     up to entry %" PRIu64 ", seq %" PRIu64 ", chain head %s; it verifies\n",
+           s->applied_index, machine_sequence(s->machine), hex);
+    printf("  log       term %" PRIu64 ", entries %" PRIu64 " to %" PRIu64 ", snapshot at %" PRIu64
+           "\n",
+           log_term(s->log), log_first_index(s->log), log_last_index(s->log),
+           log_snapshot(s->log)->index);
+    printf("  to apply  %" PRIu64 " entries behind the state\n", s->last_index - s->applied_index);
+    printf("  for `recover` on another survivor: --other %" PRIu64 ":%s\n", s->config->node_id,
+           place_text(s->last_term, s->last_index, place));
+}
+
+void choice_print(const struct survivor *s, const struct recover_options *o)
+{
+    const struct recover_other *best = choice_best(s, o);
+    char place[PLACE_BYTES];
+    size_t i;
+
+    if (o->n_others == 0) {
+        puts("\nNothing is known of other survivors. Whatever was acknowledged and is not in this "
+             "log\nis lost: run `recover` at each survivor first, and compare with --other.");
+        return;
+    }
+    printf("\nsurvivors, by where their logs end (term/entry):\n");
+    printf("  node %-10" PRIu64 "%s%s\n", s->config->node_id,
+           place_text(s->last_term, s->last_index, place),
+           best == NULL ? "   the best choice" : "");
+    for (i = 0; i < o->n_others; i++) {
+        printf("  node %-10s%s%s\n", o->others[i].name,
+               place_text(o->others[i].term, o->others[i].index, place),
+               best == &o->others[i] ? "   the best choice" : "");
+    }
+    for (i = 0; i < o->n_others; i++) {
+        if (o->others[i].log_only) {
+            printf("Of node %s only the log was looked at, for its state can't be opened:\n%s\n",
+                   o->others[i].name, o->others[i].why.text);
+        }
+    }
+    if (decided_index(s, o) > 0) {
+        puts("Where the term is \"?\" it is not known: that state was copied from another node by "
+             "a\n"
+             "florind that did not keep it yet. A majority had all of it, so whoever ends before "
+             "it\n"
+             "lacks something; among the others the known terms decide.");
+    }
+    if (best != NULL) {
+        printf("Node %s has what this one lacks: recover that one.\n", best->name);
+    }
+}
+
+/* The archive has only committed entries, so a log that differs at its end lacks some. */
+int choice_compare_archive(struct survivor *s, const struct recover_options *o, struct fault *fault)
+{
+    struct archive_end end;
+
+    if (recover_read_archive(o->archive, o->identity, s->cluster_name, &end, fault) != 0) {
+        return -1;
+    }
+    uint64_t term = end.term;
+
+    if (end.term != 0 && end.index > s->applied_index && end.index <= s->last_index &&
+        survivor_term_at(s, end.index, &term, fault) != 0) {
+        return -1;
+    }
+    if (end.index <= s->last_index && term == end.term) {
+        printf("\nThe archive ends at entry %" PRIu64 ", and this node has all of it.\n",
+               end.index);
+        return 0;
+    }
+    return fault_set(fault,
+                     "the archive has entries that this node lacks, up to entry %" PRIu64
+                     "; nothing was done. Recover a survivor that has them, or restore the "
+                     "archive: florinctl restore-plan %s --out PLAN",
+                     end.index, o->archive);
+}

@@ -1,0 +1,19 @@
+/* Which survivor to recover: compares one with the others and with the archive, and prints the
+ * result to stdout. One thread at a time. */
+#ifndef FLORIN_RECOVER_CHOICE_H
+#define FLORIN_RECOVER_CHOICE_H
+
+#include "node/datadir/recover.h"
+#include "node/datadir/survivor.h"
+
+/* The one of o->others whose log ends last, or NULL if that of `s` does. */
+const struct recover_other *choice_best(const struct survivor *s, const struct recover_options *o);
+
+void choice_print_survivor(const struct survivor *s);
+void choice_print(const struct survivor *s, const struct recover_options *o);
+
+/* 0 if `s` has all of o->archive, or -1 with the fault. */
+int choice_compare_archive(struct survivor *s, const struct recover_options *o,
+                           struct fault *fault);
+
+#endif

@@ -1,0 +1,199 @@
+#include "node/datadir/survivor.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "node/datadir/format.h"
+#include "node/datadir/recover.h"
+#include "node/datadir/restore.h"
+#include "node/datadir/seed.h"
+#include "node/os/logfmt.h"
+#include "statemachine/backup.h"
+
+static int open_survivor_log(struct survivor *s, const struct florin_config *config,
+                             struct fault *fault)
+{
+    struct log_identity identity = {.node_id = config->node_id};
+    char path[SURVIVOR_PATH_BYTES];
+    int rv;
+
+    *s = (struct survivor){.config = config};
+    logfmt_init(&s->reporter, LEVEL_WARN);
+    snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", config->cluster_id);
+    node_folder(config, "raft", path, sizeof path);
+    rv = disk_posix_open(&s->disk, path);
+    if (rv != 0) {
+        return fault_set(fault, "can't open the folder %s: %s%s", path, strerror(-rv),
+                         rv == -EBUSY ? ": this node runs; stop it first" : "");
+    }
+    if (lineage_read(&s->disk, &s->lineage, fault) != 0 ||
+        log_open(&s->log, &s->disk, &identity, NULL, &s->reporter, fault) != 0) {
+        s->disk.release(s->disk.impl);
+        return -1;
+    }
+    generation_name(config->cluster_id, s->lineage.generation, s->cluster_name);
+    return 0;
+}
+
+void survivor_close(struct survivor *s)
+{
+    machine_close(s->machine);
+    log_close(s->log);
+    s->disk.release(s->disk.impl);
+}
+
+int survivor_term_at(struct survivor *s, uint64_t index, uint64_t *term, struct fault *fault)
+{
+    const struct log_snapshot *snapshot = log_snapshot(s->log);
+    struct log_entry entry;
+    struct bytes data;
+    int rv;
+
+    if (index == snapshot->index) {
+        *term = snapshot->term;
+        return 0;
+    }
+    bytes_init(&data);
+    rv = log_read(s->log, index, &entry, &data, fault);
+    *term = entry.term;
+    bytes_release(&data);
+    return rv;
+}
+
+static int find_last(struct survivor *s, struct fault *fault)
+{
+    s->last_index = log_last_index(s->log);
+    s->last_term = 0;
+    return s->last_index == 0 ? 0 : survivor_term_at(s, s->last_index, &s->last_term, fault);
+}
+
+static void note_address(void *context, const struct log_entry *e)
+{
+    struct survivor *s = context;
+
+    if (e->type == LOG_CHANGE) {
+        configuration_address((struct slice){(const char *)e->data, e->len}, s->config->node_id,
+                              s->address);
+    }
+}
+
+/* What the config says counts, for the machine may have moved. That of a node which joined says
+ * nothing, and what it listens on may be every address of the machine: its cluster knew better. */
+static int find_address(struct survivor *s, struct fault *fault)
+{
+    const struct florin_config *c = s->config;
+    const struct bytes *members = &log_snapshot(s->log)->configuration;
+    uint32_t i;
+
+    snprintf(s->address, sizeof s->address, "%s", c->peer_listen);
+    configuration_address((struct slice){(const char *)members->base, members->len}, c->node_id,
+                          s->address);
+    if (log_walk(s->log, note_address, s, fault) != 0) {
+        return -1;
+    }
+    for (i = 0; i < c->n_members; i++) {
+        if (c->members[i].id == c->node_id) {
+            snprintf(s->address, sizeof s->address, "%s", c->members[i].address);
+        }
+    }
+    return 0;
+}
+
+/* The term of the state's last entry. A copy of another node's state may be there before the log
+ * has caught up: then the log ends before it, or still has entries that were never decided in the
+ * place of those that the state holds. So the state says the term itself. */
+static int find_applied_term(struct survivor *s, struct fault *fault)
+{
+    uint64_t own_term = machine_applied_term(s->machine);
+
+    if (s->applied_index == 0) {
+        return 0;
+    }
+    if (s->applied_index <= s->last_index) {
+        if (survivor_term_at(s, s->applied_index, &s->applied_term, fault) != 0) {
+            return -1;
+        }
+        if (own_term == 0 || own_term == s->applied_term ||
+            s->applied_index == log_snapshot(s->log)->index) {
+            return 0;
+        }
+    }
+    s->log_lags = true;
+    s->applied_term = own_term;
+    s->last_index = s->applied_index;
+    s->last_term = s->applied_term;
+    return 0;
+}
+
+static int open_state(struct survivor *s, struct fault *fault)
+{
+    const struct log_snapshot *snapshot = log_snapshot(s->log);
+    char folder[SURVIVOR_PATH_BYTES - 16];
+    uint8_t hash_key[16];
+
+    node_folder(s->config, "state", folder, sizeof folder);
+    snprintf(s->state, sizeof s->state, "%s/data.mdb", folder);
+    randombytes_buf(hash_key, sizeof hash_key);
+    if (backup_open_state(s->state, hash_key, &s->machine, fault) != 0) {
+        return -1;
+    }
+    s->applied_index = machine_applied_index(s->machine);
+    if (s->applied_index < snapshot->index || s->applied_index + 1 < log_first_index(s->log)) {
+        return fault_set(fault,
+                         "%s is damaged or was put back from another time: it ends at entry "
+                         "%" PRIu64 ", and the log begins at %" PRIu64 ", behind a snapshot of "
+                         "entry %" PRIu64,
+                         s->state, s->applied_index, log_first_index(s->log), snapshot->index);
+    }
+    return 0;
+}
+
+static int audit_state(struct survivor *s, struct fault *fault)
+{
+    struct fault why;
+
+    if (node_restore_audit(s->machine, &why) != 0) {
+        return fault_set(fault,
+                         "%s does not verify: %.300s; recover another survivor, or restore "
+                         "a backup",
+                         s->state, why.text);
+    }
+    return 0;
+}
+
+int survivor_open(struct survivor *s, const struct florin_config *config, struct fault *fault)
+{
+    if (open_survivor_log(s, config, fault) != 0) {
+        return -1;
+    }
+    if (find_last(s, fault) != 0 || open_state(s, fault) != 0 || find_applied_term(s, fault) != 0 ||
+        audit_state(s, fault) != 0 || find_address(s, fault) != 0) {
+        survivor_close(s);
+        return -1;
+    }
+    return 0;
+}
+
+int recover_read_other(const struct florin_config *config, struct recover_other *other,
+                       struct fault *fault)
+{
+    struct survivor s;
+    int rv;
+
+    if (open_survivor_log(&s, config, fault) != 0) {
+        return -1;
+    }
+    rv = find_last(&s, fault);
+    other->log_only = rv == 0 && open_state(&s, &other->why) != 0;
+    if (rv == 0 && !other->log_only) {
+        rv = find_applied_term(&s, fault);
+    }
+    snprintf(other->name, sizeof other->name, "%" PRIu64, config->node_id);
+    other->term = s.last_term;
+    other->index = s.last_index;
+    survivor_close(&s);
+    return rv;
+}

@@ -1,0 +1,36 @@
+/* The data directory of a stopped node, opened and locked for a recovery. One thread at a time.
+ * Functions return 0, or -1 with the fault. */
+#ifndef FLORIN_SURVIVOR_H
+#define FLORIN_SURVIVOR_H
+
+#include "cluster-config/config/config.h"
+#include "consensus/log/log.h"
+#include "consensus/member.h"
+#include "node/datadir/lineage.h"
+#include "statemachine/machine.h"
+
+enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
+
+struct survivor {
+    const struct florin_config *config; /* borrowed */
+    struct reporter reporter;
+    struct disk disk;
+    struct log *log;
+    struct lineage lineage;
+    char cluster_name[SHORT_ID_MAX + 1]; /* with its generation */
+    char state[SURVIVOR_PATH_BYTES];     /* its LMDB file */
+    uint64_t last_index, last_term;
+    uint64_t applied_index, applied_term;
+    bool log_lags; /* the state came as a copy, and the log does not lead up to it */
+    struct machine *machine;
+    char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
+};
+
+/* Also verifies the state. After a failure there is nothing to close. */
+int survivor_open(struct survivor *s, const struct florin_config *config, struct fault *fault);
+void survivor_close(struct survivor *s);
+
+/* The term of an entry in the log, or of the last snapshot's. */
+int survivor_term_at(struct survivor *s, uint64_t index, uint64_t *term, struct fault *fault);
+
+#endif
