@@ -99,17 +99,17 @@ static int take_step(struct issuing *job, enum free_rounds_status status, bool i
     return issuing_read(job, f->id, f->player) != 0 ? -1 : taken;
 }
 
-/* `proof` is for the audit event: "provider", "staff", or "unsent" for rounds that never left. */
+/* `proof` is for the audit event: "provider", "staff", or "unsent" for rounds that never left.
+ * Only the provider's proof holds against an attempt that began after the rounds were read. */
 static int record_cancel(struct issuing *job, const char *proof)
 {
     const struct free_rounds *f = &job->rounds;
+    const bool is_proven = strcmp(proof, "provider") == 0 || f->status == ROUNDS_ISSUED;
     struct slice id = note_valid(f->id) ? f->id : f->terms.reference;
     char note[NOTE_MAX + 1];
 
     snprintf(note, sizeof note, "id=%.*s proof=%s", (int)id.len, id.base, proof);
-    return take_step(job, ROUNDS_CANCELLED, strcmp(proof, "unsent") != 0, f->attempts, note) < 0
-               ? -1
-               : 0;
+    return take_step(job, ROUNDS_CANCELLED, is_proven, f->attempts, note) < 0 ? -1 : 0;
 }
 
 /* Records what the provider has proved, if anything. */
@@ -299,21 +299,24 @@ static uint64_t busy_ms(const struct issuing *job)
     return until_ms > now_ms ? until_ms - now_ms : 0;
 }
 
+static int under_way(struct issuing *job)
+{
+    problem_set(&job->x->problem, PROBLEM_ROUNDS_UNCONFIRMED,
+                "A request to %s may be under way. Retry with the same id.", job->endpoint->name);
+    job->x->problem.retry_after_s = (unsigned)(busy_ms(job) / 1000 + 1);
+    return -1;
+}
+
 static int unconfirmed(struct issuing *job)
 {
-    struct problem *p = &job->x->problem;
-
-    if (job->issuer->repetition == REPEAT_NEVER) {
-        return problem_set(
-            p, PROBLEM_ROUNDS_UNCONFIRMED,
-            "%s does not list these free rounds, but may still issue them, so Florin does not ask "
-            "twice. Retry later. If its back office lacks them too, cancel them with force.",
-            job->endpoint->name);
+    if (job->issuer->repetition != REPEAT_NEVER) {
+        return under_way(job);
     }
-    problem_set(p, PROBLEM_ROUNDS_UNCONFIRMED,
-                "A request to %s may be under way. Retry with the same id.", job->endpoint->name);
-    p->retry_after_s = (unsigned)(busy_ms(job) / 1000 + 1);
-    return -1;
+    return problem_set(
+        &job->x->problem, PROBLEM_ROUNDS_UNCONFIRMED,
+        "%s does not list these free rounds, but may still issue them, so Florin does not ask "
+        "twice. Retry later. If its back office lacks them too, cancel them with force.",
+        job->endpoint->name);
 }
 
 static bool may_attempt(const struct issuing *job)
@@ -436,7 +439,11 @@ int issuing_cancel(struct issuing *job, bool forced)
         return 0;
     }
     if (issuing_connect(job) != 0) {
-        return forced ? record_cancel(job, "staff") : -1;
+        return forced && job->issuer == NULL ? record_cancel(job, "staff") : -1;
+    }
+    /* The back office cannot show rounds that are still on their way. */
+    if (forced && f->status == ROUNDS_UNCONFIRMED && busy_ms(job) > 0) {
+        return under_way(job);
     }
     if (ask_to_cancel(job, &finding) != 0) {
         return -1;

@@ -105,6 +105,7 @@ for (const dialect of DIALECTS) {
       const held = hold(standIn, 'beforeIssue');
       const first = post(body);
       const release = await held;
+      assertProblem(await cancel(body, '?force=true', s2), 409, 'free_rounds_unconfirmed', /under way/);
       const cancelled = await cancel(body, '', s2);
       if (dialect !== 'beexar') assertProblem(cancelled, 409, 'free_rounds_unconfirmed');
       const retries = await Promise.all([home, s2, home, s2].map((cluster) => post(body, cluster)));
@@ -181,9 +182,11 @@ test('a request that may not have arrived: Slotegrator is asked again later, and
     await standIn.client.update({ dialect: { launch_timeout_ms: 300 } });
   }
   await waitFor('the first request to be over', () => grant(bodies[0]));
-  for (const { client } of [slotegrator, hub88]) await client.update({ dialect: { launch_timeout_ms: 10_000 } });
+  await hub88.client.update({ dialect: { launch_timeout_ms: 10_000 } });
   assertProblem(await post(bodies[1]), 409, 'free_rounds_unconfirmed', /does not ask twice/);
-  assert.equal((await cancel(bodies[1], '?force=true')).body.status, 'cancelled');
+  await hub88.client.update({ dialect: { launch_timeout_ms: 300 } });
+  await waitFor('the forced cancel', async () => (await cancel(bodies[1], '?force=true')).body.status === 'cancelled');
+  for (const { client } of [slotegrator, hub88]) await client.update({ dialect: { launch_timeout_ms: 10_000 } });
   assert.deepEqual([slotegrator.sets.length, hub88.sets.length], [1, 0]);
   assert.match(await s2.ctlOk('audit', '--shard', 's2'), new RegExp(`id=${bodies[1].id} proof=staff`));
 });

@@ -149,7 +149,7 @@ export const cancelFreeRounds = (rounds) => perform({
   danger: true,
   errors: {
     free_rounds_unconfirmed: 'The provider has not confirmed that these rounds are gone. Check its ' +
-      'back office and remove them there. Then go back and tick the box.',
+      'back office and remove them there. Then go back and tick the box. If you have, wait a minute.',
   },
   fields: checkbox('The provider’s back office shows that the player does not have them', 'force'),
   prepare: ({ force }) => ({

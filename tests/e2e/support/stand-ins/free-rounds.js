@@ -18,6 +18,8 @@ const withRounds = (Base) => class extends Base {
   /** If set, these are awaited before a set is made, and before that is answered. */
   beforeIssue = null;
   afterIssue = null;
+  /** If set, this is awaited before any call about free rounds is handled. */
+  beforeAnswer = null;
 
   setsOf(player) {
     return this.sets.filter((set) => set.player === player);
@@ -29,6 +31,7 @@ const withRounds = (Base) => class extends Base {
     await super.answer(request).catch((error) => {
       if (!(error instanceof Refusal) || [401, 403].includes(error.status)) throw error;
     });
+    await this.beforeAnswer?.(request);
     return this.answerRounds(request);
   }
 
