@@ -97,7 +97,7 @@ function betField({ transactions, next, currency }) {
 export const settleRound = (round) => perform({
   title: 'Pay missing win',
   effect: 'Pays a win that the provider has not sent. If it arrives later, the player ' +
-    'gets only what exceeds this payment.',
+    'gets only what exceeds this payment. A free spin is paid in cash, even if it has a bonus.',
   success: 'Win paid.',
   movesMoney: true,
   fields: [
