@@ -1903,7 +1903,7 @@ paths:
       tags: [Bonuses]
       summary: Cancel free rounds at the provider
       description: |
-        Also ends their bonus, unless it has had a win. 409 `invalid_state` means that it is too late, and
+        Their bonus stays, for wins that are on their way. 409 `invalid_state` means that it is too late, and
         409 `free_rounds_unconfirmed` that the provider may still have or issue them.
       x-florin-roles: [platform]
       x-florin-scopes: [bonuses]

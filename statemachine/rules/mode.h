@@ -79,12 +79,6 @@ static inline bool mode_is_late(const struct state *s)
     return state_is_resending(s);
 }
 
-/* Whether what it refers to may still be on its way. */
-static inline bool mode_may_overtake(const struct state *s)
-{
-    return state_is_resending(s) && !(s->mode != NULL && s->mode->has_waiver);
-}
-
 /* Sets *verdict if the player takes no money commands for now. */
 static inline void mode_check_player(const struct state *s, const struct player *p,
                                      enum verdict *verdict)
@@ -97,6 +91,8 @@ static inline void mode_check_player(const struct state *s, const struct player 
 /* These take a check that has failed. They return it, or applied if they note it for staff. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed);
 enum verdict mode_waive_bet(struct money *m, enum verdict failed);
+/* For a name that may be unknown, unless a restore has lost what it names. */
+enum verdict mode_waive_unknown(struct money *m, enum verdict failed);
 
 /* Whether an exempt command is known to have been applied, or to have been held for review. */
 bool mode_was_applied(const struct state *s);

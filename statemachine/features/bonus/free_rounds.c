@@ -175,23 +175,15 @@ static void count_unnamed(struct state *s, const struct free_rounds *f,
     }
 }
 
-/* What the rounds have won stays: to take it is a forfeit, which counts against an allowance. */
+/* Their bonus stays, because a win may be held or on its way. */
 static void withdraw(struct state *s, const struct free_rounds *f)
 {
     const struct grant cancelled = {GRANT_CANCELLED, f->player, f->currency, .game = f->game};
     struct grant grant;
-    struct bonus bonus;
 
     if (TRY(state_grant, s, f->provider, f->terms.reference, &grant) &&
         grant.status == GRANT_OPEN) {
         state_put_grant(s, f->provider, f->terms.reference, &cancelled);
-    }
-    if (f->bonus_seq == 0 || state_is_reopening(s)) { /* its wins may yet be resent */
-        return;
-    }
-    TRY(state_bonus, s, f->bonus_seq, &bonus);
-    if (bonus.state == BONUS_ACTIVE && bonus.required_minor == 0 && bonus.value_minor == 0) {
-        bonus_forfeit_in(s, f->player, f->currency, "free rounds cancelled");
     }
 }
 

@@ -123,8 +123,9 @@ void bonus_take_back(struct money *m, enum verdict *verdict)
     }
 }
 
-void bonus_forfeit_in(struct state *s, struct slice player, struct slice currency,
-                      const char *reason)
+/* Ends the purse's active bonus as expired if it is due, and otherwise if there is a reason. */
+static void forfeit_in(struct state *s, struct slice player, struct slice currency,
+                       const char *reason)
 {
     struct purse purse;
 
@@ -145,7 +146,7 @@ void bonus_forfeit_all(struct state *s, struct slice player, const char *reason)
 
     /* Each end replaces the player's row. */
     for (unsigned i = 0; TRY(state_player, s, player, &p) && i < p.n_held; i++) {
-        bonus_forfeit_in(s, player, p.held[i], reason);
+        forfeit_in(s, player, p.held[i], reason);
     }
 }
 
@@ -306,7 +307,7 @@ static void grant(struct state *s, const struct command *c, struct decision *d)
 
     TRY(state_find_bonus, s, c->player, c->id, &known);
     if (known == 0) {
-        bonus_forfeit_in(s, c->player, c->currency, NULL);
+        forfeit_in(s, c->player, c->currency, NULL);
     }
     (c->dry_run ? rules_dry_run : rules_money)(s, c, d);
 }

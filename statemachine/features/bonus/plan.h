@@ -27,8 +27,4 @@ void bonus_plan(struct money *m, const struct bonus_change *change, enum verdict
 /* What m->bonus.restake adds to the leg's wins. Writes them if `writes`. */
 wide_sum bonus_split_again(struct money *m, bool writes);
 
-/* Ends the purse's active bonus as expired if it is due, and otherwise if there is a reason. */
-void bonus_forfeit_in(struct state *s, struct slice player, struct slice currency,
-                      const char *reason);
-
 #endif

@@ -116,7 +116,7 @@ static uint64_t find_spins(const struct money *m, struct bonus *b)
     return seq;
 }
 
-enum verdict bonus_name_spins(const struct money *m)
+enum verdict bonus_name_spins(struct money *m)
 {
     const struct record *r = &m->record;
     uint64_t unnamed;
@@ -124,8 +124,7 @@ enum verdict bonus_name_spins(const struct money *m)
     if (r->requested_minor == 0 || mode_is_exempt(m->state) || named_spins(m) != 0) {
         return VERDICT_APPLIED;
     }
-    /* A lost bonus cannot be granted again until the one before it has ended. */
-    if (mode_may_overtake(m->state) && m->purse.has_had_bonus) {
+    if (mode_waive_unknown(m, VERDICT_UNKNOWN_BONUS) != VERDICT_APPLIED) {
         return VERDICT_UNKNOWN_BONUS;
     }
     TRY(state_unnamed_rounds, m->state, r->player, r->principal, &unnamed);
@@ -155,7 +154,7 @@ static uint64_t missed_spins(struct money *m)
         (r->win_kind != WIN_FREESPIN && r->spins.len == 0) || named_spins(m) == SPINS_CASH) {
         return 0;
     }
-    if (p->spins_seq != 0 || r->spins.len > 0 || !purse_has_live_bonus(m->state, &m->purse)) {
+    if (p->spins_seq != 0 || !purse_has_live_bonus(m->state, &m->purse)) {
         return p->spins_seq;
     }
     bonus_load(m, p->seq);

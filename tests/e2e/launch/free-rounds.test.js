@@ -119,7 +119,7 @@ for (const dialect of DIALECTS) {
       assert.deepEqual([(await read(racing)).status, standIn.setsOf(racing.player).length], ['issued', 1]);
     });
 
-    test('a cancel removes the rounds and their bonus, and a refusal leaves them pending', async () => {
+    test('a cancel removes the rounds but keeps their bonus for a late win, and a refusal leaves them pending', async () => {
       const standIn = await start(dialect);
       const [body, unsent] = [await order(standIn), await order(standIn)];
       for (const each of [body, unsent]) {
@@ -129,9 +129,12 @@ for (const dialect of DIALECTS) {
       assert.equal((await s2.ok('platform', 'POST', `/v1/free-rounds/${body.id}/retry`)).status, 'issued');
       for (const each of [body, unsent, body]) {
         assert.equal((await cancel(each)).body.status, 'cancelled');
-        assert.deepEqual([(await grant(each)).status, (await bonusOf(each)).state], ['cancelled', 'forfeited']);
+        assert.deepEqual([(await grant(each)).status, (await bonusOf(each)).state], ['cancelled', 'active']);
       }
       assert.deepEqual(standIn.sets.map(({ state }) => state), ['cancelled']);
+      if (dialect === 'beexar' || dialect === 'qtech') return; // these pay nothing after a cancel
+      await play(standIn, body, 300);
+      assert.deepEqual([Number((await bonusOf(body)).funds), await cashOf(body)], [3, 100]);
     });
   });
 }
@@ -200,22 +203,42 @@ test('a win of Hub88 finds its bonus by the reference while the reward is unconf
   assert.equal(Number((await bonusOf(body)).funds), 2);
 });
 
-test('a win of Hub88 with only the id of an unconfirmed reward waits for the retry', async () => {
+for (const end of [grant, cancel]) {
+  test(`a win of Hub88 with only the id of an unconfirmed reward waits for a ${end.name}`, async () => {
+    const standIn = await start('hub88');
+    const body = await order(standIn);
+    onNext(standIn, 'afterIssue', ({ socket }) => socket.destroy());
+    assertProblem(await post(body), 502, 'provider_error');
+    const wallet = await standIn.client.launch(body);
+    const more = { round: 'r', is_free: true, reward_uuid: standIn.sets[0].uuid };
+    await standIn.client.bet(wallet, body.id, 0, more);
+    const win = async () => (await standIn.client.attempt('transaction/win', {
+      ...more, user: body.player, token: wallet.token, request_uuid: randomUUID(), currency: 'EUR', amount: 200_000,
+      transaction_uuid: `W${body.id}`, reference_transaction_uuid: body.id,
+    })).status;
+    assert.equal(await win(), 503);
+    await end(body);
+    assert.equal(await win(), 200);
+    assert.deepEqual([Number((await bonusOf(body)).funds), await cashOf(body)], [2, 100]);
+  });
+}
+
+test('a forced cancel loses to a retry that begins during its look-up', async () => {
   const standIn = await start('hub88');
   const body = await order(standIn);
-  onNext(standIn, 'afterIssue', ({ socket }) => socket.destroy());
-  assertProblem(await post(body), 502, 'provider_error');
-  const wallet = await standIn.client.launch(body);
-  const more = { round: 'r', is_free: true, reward_uuid: standIn.sets[0].uuid };
-  await standIn.client.bet(wallet, body.id, 0, more);
-  const win = async () => (await standIn.client.attempt('transaction/win', {
-    ...more, user: body.player, token: wallet.token, request_uuid: randomUUID(), currency: 'EUR', amount: 200_000,
-    transaction_uuid: `W${body.id}`, reference_transaction_uuid: body.id,
-  })).status;
-  assert.equal(await win(), 503);
-  await grant(body);
-  assert.equal(await win(), 200);
-  assert.deepEqual([Number((await bonusOf(body)).funds), await cashOf(body)], [2, 100]);
+  onNext(standIn, 'beforeIssue', () => Promise.reject(new Refusal(429, {})));
+  assertProblem(await post(body), 502, 'provider_error', /pending/);
+  const lookUp = hold(standIn, 'beforeAnswer');
+  const cancelled = cancel(body, '?force=true');
+  const answer = await lookUp;
+  const held = hold(standIn, 'beforeIssue');
+  const retried = grant(body, s2);
+  const release = await held;
+  answer();
+  const response = await cancelled;
+  release();
+  assertProblem(response, 409, 'free_rounds_unconfirmed');
+  assert.equal((await retried).status, 'issued');
 });
 
 test('a bonus at QTech outlasts rounds that are claimed on their last day', async () => {

@@ -23,8 +23,6 @@ struct bonus_balance model_bonus_balance(struct model *m, struct slice player,
 unsigned model_weight(struct model *m, const struct bonus_terms *terms, const struct command *bet);
 void model_bonus_command(struct model *m, const struct command *c, struct outcome *o);
 void model_expire_bonuses(struct model *m);
-/* For cancelled free rounds: ends their bonus if it is active and has had no win. */
-void model_end_unused_bonus(struct model *m, uint64_t seq);
 /* For a self-exclusion or closing. */
 void model_forfeit_all(struct model *m, const struct command *c);
 

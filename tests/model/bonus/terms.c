@@ -200,21 +200,6 @@ void model_forfeit_all(struct model *m, const struct command *c)
     }
 }
 
-void model_end_unused_bonus(struct model *m, uint64_t seq)
-{
-    const struct m_bonus *b = model_bonus(m, seq);
-    const struct command cause = {.principal = m->records[seq - 1].principal,
-                                  .reason = slice_of("free rounds cancelled")};
-
-    if (b->state != BONUS_ACTIVE || b->required != 0 || b->value != 0) {
-        return;
-    }
-    expire_own(m, b->player, b->currency);
-    if (b->state == BONUS_ACTIVE) {
-        end(m, &cause, seq, BONUS_FORFEITED, &(struct outcome){0});
-    }
-}
-
 static const struct m_bonus *named(struct model *m, struct slice player, struct slice id)
 {
     for (size_t i = 0; i < m->bonuses.n; i++) {

@@ -106,9 +106,6 @@ static void cancel(struct model *m, const struct m_rounds *r)
     if (t.pays_by_grant && grant->status == GRANT_OPEN) {
         grant->status = GRANT_CANCELLED;
     }
-    if (r->bonus_seq != 0 && m->phase == CLUSTER_OPEN) {
-        model_end_unused_bonus(m, r->bonus_seq);
-    }
 }
 
 static enum verdict step(struct model *m, const struct command *c)

@@ -31,18 +31,8 @@ bool model_spins_mismatch(struct model *m, const struct command *win)
 
 bool model_overtakes_spins(struct model *m, const struct command *win)
 {
-    if (win->spins.len == 0 || m->phase != CLUSTER_RESEND || m->call.has_waiver ||
-        model_referenced(m, win->principal, win->player, win->spins) != NULL) {
-        return false;
-    }
-    for (size_t i = 0; i < m->bonuses.n; i++) {
-        const struct m_bonus *b = m->bonuses.list[i]->object;
-
-        if (slice_equal(b->player, win->player) && slice_equal(b->currency, win->currency)) {
-            return true;
-        }
-    }
-    return false;
+    return win->spins.len > 0 && m->phase == CLUSTER_RESEND && !m->call.has_waiver &&
+           model_referenced(m, win->principal, win->player, win->spins) == NULL;
 }
 
 uint64_t model_suspected_spins(struct model *m, const struct command *win)
@@ -53,7 +43,7 @@ uint64_t model_suspected_spins(struct model *m, const struct command *win)
     uint64_t last = model_last_spins_bonus(m, win->player, win->currency);
     uint64_t live = model_live_bonus(m, win->player, win->currency);
 
-    if (last != 0 || live == 0 || win->spins.len > 0) {
+    if (last != 0 || live == 0) {
         return last;
     }
     return slice_equal(model_bonus(m, live)->terms.spins_provider, win->principal) ? live : 0;

@@ -144,7 +144,8 @@ export const retryFreeRounds = (rounds) => perform({
 /** @param {FreeRounds} rounds */
 export const cancelFreeRounds = (rounds) => perform({
   title: 'Cancel free rounds',
-  effect: 'The player loses the rounds that are left, and wins that the provider has not paid yet.',
+  effect: 'The player loses the rounds that are left, and at Beexar what they have won. ' +
+    'Their bonus stays until it expires or you forfeit it.',
   success: 'Free rounds cancelled.',
   danger: true,
   errors: {
