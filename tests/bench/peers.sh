@@ -147,7 +147,7 @@ run_florin() {
     for n in "${connections[@]}"; do
         # shellcheck disable=SC2046
         note florin "$n" $(awk -v what="bets, $n connection" 'index($0, what) == 1 {
-            for (i = 1; i <= NF; i++) if ($i == "/s") printf "%s %d %d", $(i - 1), $(i + 1) * 1000, $(i + 2) * 1000
+            for (i = 1; i <= NF; i++) if ($i == "/s" && $(i + 2) == "/s") printf "%s %d %d", $(i - 1), $(i + 3) * 1000, $(i + 4) * 1000
         }' "$folder/florin.log")
     done
 }
