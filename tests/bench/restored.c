@@ -1,37 +1,47 @@
 #include "tests/bench/restored.h"
 
+#include <fcntl.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "tests/bench/calm.h"
 #include "tests/cluster/look.h"
 
-enum { EMPTY_NODE = 2, LIMIT_S = 3600, LOOK_US = 20000 };
+enum { EMPTY_NODE = 2, LIMIT_S = 3600, LOOK_US = 20000, PATH_BYTES = 300 };
 
 static double seconds_since(uint64_t began_us)
 {
     return (double)(test_now_us() - began_us) / 1e6;
 }
 
-__attribute__((format(printf, 2, 3))) static void shell(struct cluster *c, const char *format, ...)
+/* Runs a program to its end, without its standard output. The last word is NULL. */
+static void run(struct cluster *c, const char *const *words)
 {
-    char command[2048];
-    va_list args;
+    int status = -1;
+    pid_t pid = fork();
 
-    va_start(args, format);
-    vsnprintf(command, sizeof command, format, args);
-    va_end(args);
-    if (system(command) != 0) {
-        cluster_die(c, "%s failed", command);
+    if (pid == 0) {
+        dup2(open("/dev/null", O_WRONLY), STDOUT_FILENO);
+        execvp(words[0], (char *const *)words);
+        _exit(127);
     }
+    if (pid < 0 || waitpid(pid, &status, 0) < 0 || status != 0) {
+        cluster_die(c, "%s %s failed", words[0], words[1]);
+    }
+}
+
+static const char *node_path(const struct cluster *c, int i, const char *suffix,
+                             char path[static PATH_BYTES])
+{
+    snprintf(path, PATH_BYTES, "%s/node%d%s", c->folder, i + 1, suffix);
+    return path;
 }
 
 static void delete_and_rename(struct cluster *c)
 {
-    char path[sizeof c->folder + 16];
+    char path[PATH_BYTES], edit[80];
 
     snprintf(path, sizeof path, "%s/ctl.out", c->folder);
     json_t *backup = json_load_file(path, JSON_DISABLE_EOF_CHECK, NULL);
@@ -44,19 +54,22 @@ static void delete_and_rename(struct cluster *c)
         cluster_signal(c, i, SIGKILL);
         cluster_reap(c, i);
     }
-    shell(c,
-          "cd '%s' && rm -r node1 node2 node3 && "
-          "sed -i 's/^cluster_id = .*/cluster_id = restored-%.8s\\nreports = no/' node?.conf",
-          c->folder, digest);
+    snprintf(edit, sizeof edit, "s/^cluster_id = .*/cluster_id = restored-%.8s\\nreports = no/",
+             digest);
+    for (int i = 0; i < c->n; i++) {
+        run(c, (const char *[]){"rm", "-r", node_path(c, i, "", path), NULL});
+        run(c, (const char *[]){"sed", "-i", edit, node_path(c, i, ".conf", path), NULL});
+    }
     json_decref(backup);
 }
 
 static double restore(struct cluster *c, int i, const char *backup)
 {
+    char path[PATH_BYTES];
     uint64_t began_us = test_now_us();
 
-    shell(c, "'%s' --restore '%s' --config '%s/node%d.conf' >/dev/null", c->florind, backup,
-          c->folder, i + 1);
+    run(c, (const char *[]){c->florind, "--restore", backup, "--config",
+                            node_path(c, i, ".conf", path), NULL});
     return seconds_since(began_us);
 }
 
@@ -78,12 +91,13 @@ double restored_make(struct cluster *c, const char *backup)
 double restored_join(struct cluster *c)
 {
     long seq = look_number(c, look_leader(c), "applied_seq");
+    char path[PATH_BYTES];
 
     if (seq <= 0) {
         cluster_die(c, "the restored cluster has no ledger");
     }
-    shell(c, "'%s' --format --join --config '%s/node%d.conf' >/dev/null", c->florind, c->folder,
-          EMPTY_NODE + 1);
+    run(c, (const char *[]){c->florind, "--format", "--join", "--config",
+                            node_path(c, EMPTY_NODE, ".conf", path), NULL});
     uint64_t began_us = test_now_us();
 
     cluster_start(c, EMPTY_NODE);
