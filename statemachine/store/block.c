@@ -1,0 +1,340 @@
+#include "statemachine/store/block.h"
+
+#include <assert.h>
+#include <sys/param.h>
+
+/* An operation is one byte: its kind in the top three bits, and a count less one. Stored: never
+ * renumber. */
+enum operation {
+    OP_LITERAL = 0,   /* so many bytes follow */
+    OP_ZEROS = 1,     /* so many zeros */
+    OP_HEX = 2,       /* so many bytes follow, each for two of 0-9 a-f */
+    OP_UUID_TAIL = 3, /* 12 bytes follow, for -xxxx-xxxx-xxxx-xxxxxxxxxxxx */
+    OP_COPY = 4,      /* a u16 distance follows; repeats so many bytes from that far back */
+    OP_AGAIN = 5,     /* the same with the last distance; at first, the previous row's length */
+    OP_END = 6,       /* of the row */
+};
+
+enum {
+    COUNT_BITS = 5,
+    COUNT_MAX = 1 << COUNT_BITS,
+    KEY_LEN_BYTES = 2, /* a row expands to a u16 key length, the key and the value */
+    TAIL_CHARS = 28,
+    TAIL_BYTES = 12,
+    TAIL_DASHES = 4,
+    GROUP_CHARS = 5, /* a dash and four digits */
+    /* Shorter runs save nothing. */
+    REPEAT_MIN = 3,
+    HEX_MIN = 4,
+    COPY_MIN = 5,
+};
+
+/* ---- packing ---- */
+
+/* A digit's value plus 16; 0 for any other byte. */
+static const uint8_t DIGITS[256] = {
+    ['0'] = 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, ['a'] = 26, 27, 28, 29, 30, 31,
+};
+
+static bool is_hex_4(const uint8_t *at)
+{
+    return (DIGITS[at[0]] & DIGITS[at[1]] & DIGITS[at[2]] & DIGITS[at[3]] & 16) != 0;
+}
+
+static size_t count_hex(const uint8_t *at, size_t most)
+{
+    size_t n = 0;
+
+    while (n < most && DIGITS[at[n]] != 0) {
+        n++;
+    }
+    return n;
+}
+
+static bool is_uuid_tail(const uint8_t *at)
+{
+    for (int i = 0; i < TAIL_DASHES; i++, at += GROUP_CHARS) {
+        if (at[0] != '-' || !is_hex_4(at + 1)) {
+            return false;
+        }
+    }
+    return is_hex_4(at) && is_hex_4(at + 4);
+}
+
+static uint8_t *pack_hex(uint8_t *out, const uint8_t *at, size_t bytes)
+{
+    for (size_t i = 0; i < bytes; i++) {
+        out[i] = (uint8_t)(DIGITS[at[2 * i]] << 4 | (DIGITS[at[2 * i + 1]] & 15));
+    }
+    return out + bytes;
+}
+
+static uint8_t *pack_uuid_tail(uint8_t *out, const uint8_t *at)
+{
+    for (int i = 0; i < TAIL_DASHES; i++, at += GROUP_CHARS) {
+        out = pack_hex(out, at + 1, 2);
+    }
+    return pack_hex(out, at, 4);
+}
+
+/* May read seven bytes beyond `most`. */
+static size_t count_equal(const uint8_t *a, const uint8_t *b, size_t most)
+{
+    for (size_t n = 0; n < most; n += 8) {
+        uint64_t difference = load_le64(a + n) ^ load_le64(b + n);
+
+        if (difference != 0) {
+            return MIN(n + (size_t)__builtin_ctzll(difference) / 8, most);
+        }
+    }
+    return most;
+}
+
+/* What to write for the next `len` bytes of a row. */
+struct choice {
+    enum operation op;
+    size_t len, distance;
+};
+
+/* Remembers this place, and returns the last one whose next bytes had the same hash. That may be
+ * left from another block. */
+static size_t swap_place(struct block_writer *w, size_t at)
+{
+    uint64_t hash = (load_le64(w->text + at) << 8 * (8 - COPY_MIN)) * 0x9e3779b97f4a7c15U;
+    uint16_t *place = &w->places[hash >> (64 - BLOCK_PLACES_BITS)];
+    size_t last = *place;
+
+    *place = (uint16_t)at;
+    return last;
+}
+
+static size_t count_repeat(const uint8_t *at, size_t distance, size_t left)
+{
+    return count_equal(at, at - distance, MIN(MIN(left, distance), COUNT_MAX));
+}
+
+/* False if the byte at `text` is a literal. Most are, so this decides with a single branch. */
+static bool may_shorten(const uint8_t *text, size_t distance, const uint8_t *found)
+{
+    const uint32_t three = 0xffffff, bytes = load_le32(text);
+
+    return ((bytes & three) == 0) | (((bytes ^ load_le32(text - distance)) & three) == 0) |
+           (found != NULL && bytes == load_le32(found)) | (text[0] == '-') | is_hex_4(text);
+}
+
+/* `found`: an earlier place that may have the same bytes, or NULL. */
+static struct choice choose(const uint8_t *text, size_t left, size_t distance, const uint8_t *found)
+{
+    static const uint8_t zeros[COUNT_MAX];
+    struct choice c = {OP_AGAIN, count_repeat(text, distance, left), distance};
+
+    if (text[0] == 0) {
+        size_t len = count_equal(text, zeros, MIN(left, COUNT_MAX));
+
+        c = len > c.len ? (struct choice){OP_ZEROS, len, distance} : c;
+    }
+    if (found != NULL && found < text) {
+        size_t back = (size_t)(text - found), len = count_repeat(text, back, left);
+
+        c = len >= COPY_MIN && len > c.len + 2 ? (struct choice){OP_COPY, len, back} : c;
+    }
+    if (text[0] == '-' && left >= TAIL_CHARS && c.len < TAIL_CHARS - TAIL_BYTES &&
+        is_uuid_tail(text)) {
+        return (struct choice){OP_UUID_TAIL, TAIL_CHARS, distance};
+    }
+    if (c.len >= REPEAT_MIN) {
+        return c;
+    }
+    if (is_hex_4(text) && left >= HEX_MIN) {
+        return (struct choice){OP_HEX, count_hex(text, MIN(left, 2 * COUNT_MAX)) & ~1U, distance};
+    }
+    return (struct choice){OP_LITERAL, 1, distance};
+}
+
+static uint8_t *put_operation(uint8_t *out, enum operation op, size_t count)
+{
+    *out = (uint8_t)((size_t)op << COUNT_BITS | (count - 1));
+    return out + 1;
+}
+
+static uint8_t *put_literal(uint8_t *out, const uint8_t *from, size_t len)
+{
+    for (size_t part; len > 0; len -= part, from += part) {
+        part = MIN(len, COUNT_MAX);
+        memcpy(put_operation(out, OP_LITERAL, part), from, COUNT_MAX);
+        out += 1 + part;
+    }
+    return out;
+}
+
+static uint8_t *put_choice(uint8_t *out, struct choice c, const uint8_t *text)
+{
+    switch (c.op) {
+    case OP_HEX:
+        return pack_hex(put_operation(out, c.op, c.len / 2), text, c.len / 2);
+    case OP_UUID_TAIL:
+        return pack_uuid_tail(put_operation(out, c.op, TAIL_CHARS), text);
+    case OP_COPY:
+        store_le16(put_operation(out, c.op, c.len), (uint16_t)c.distance);
+        return out + 3;
+    default:
+        return put_operation(out, c.op, c.len);
+    }
+}
+
+/* Packs the row that was copied behind the block's text. Returns the block's length with it. */
+static inline size_t pack_row(struct block_writer *w, size_t end, bool searches)
+{
+    size_t at = w->text_len, literal = at, distance = at - w->row_at;
+    uint8_t *out = w->packed + w->len;
+
+    while (at < end) {
+        const uint8_t *text = w->text + at, *found = searches ? w->text + swap_place(w, at) : NULL;
+        struct choice c;
+
+        if (!may_shorten(text, distance, found) ||
+            (c = choose(text, end - at, distance, found)).op == OP_LITERAL) {
+            at++;
+            continue;
+        }
+        out = put_choice(put_literal(out, w->text + literal, at - literal), c, text);
+        literal = at += c.len;
+        distance = c.distance;
+    }
+    out = put_operation(put_literal(out, w->text + literal, at - literal), OP_END, 1);
+    return (size_t)(out - w->packed);
+}
+
+void block_begin(struct block_writer *w, size_t room, bool searches)
+{
+    assert(room <= BLOCK_ROOM_MAX);
+    w->room = room;
+    w->searches = searches;
+    w->key.len = w->len = w->text_len = w->row_at = 0;
+}
+
+bool block_add(struct block_writer *w, struct slice key, struct slice value)
+{
+    const size_t end = w->text_len + KEY_LEN_BYTES + key.len + value.len;
+    uint8_t *row = w->text + w->text_len;
+
+    assert(key.len > 0 && key.len <= STORE_KEY_MAX && key.len + value.len <= BLOCK_ROW_MAX);
+    if (end > BLOCK_TEXT_MAX || w->len > w->room) {
+        return false;
+    }
+    store_le16(row, (uint16_t)key.len);
+    memcpy(row + KEY_LEN_BYTES, key.base, key.len);
+    if (value.len > 0) {
+        memcpy(row + KEY_LEN_BYTES + key.len, value.base, value.len);
+    }
+    size_t len = w->searches ? pack_row(w, end, true) : pack_row(w, end, false);
+
+    if (w->len > 0 && len + key.len > w->room) {
+        return false;
+    }
+    w->key = (struct slice){(const char *)row + KEY_LEN_BYTES, key.len};
+    w->len = len;
+    w->row_at = w->text_len;
+    w->text_len = end;
+    return true;
+}
+
+/* ---- expanding ---- */
+
+static uint8_t *expand_hex(uint8_t *out, const uint8_t *from, size_t bytes)
+{
+    for (size_t i = 0; i < bytes; i++) {
+        *out++ = (uint8_t) "0123456789abcdef"[from[i] >> 4];
+        *out++ = (uint8_t) "0123456789abcdef"[from[i] & 15];
+    }
+    return out;
+}
+
+static uint8_t *expand_uuid_tail(uint8_t *out, const uint8_t *from)
+{
+    for (int i = 0; i < TAIL_DASHES; i++, from += 2) {
+        *out = '-';
+        out = expand_hex(out + 1, from, 2);
+    }
+    return expand_hex(out, from, 4);
+}
+
+/* Writes up to BLOCK_SLACK bytes at `out`, and returns the end of those that count, or NULL. */
+static uint8_t *expand(struct cursor *in, uint8_t code, const uint8_t *text, uint8_t *out,
+                       size_t *distance)
+{
+    const size_t count = (code & (COUNT_MAX - 1U)) + 1;
+    const uint8_t *from;
+
+    switch (code >> COUNT_BITS) {
+    case OP_LITERAL:
+        if ((from = cursor_take(in, count)) == NULL) {
+            return NULL;
+        }
+        if (in->left >= COUNT_MAX) {
+            memcpy(out, from, COUNT_MAX);
+        } else {
+            memcpy(out, from, count);
+        }
+        return out + count;
+    case OP_ZEROS:
+        memset(out, 0, COUNT_MAX);
+        return out + count;
+    case OP_HEX:
+        return (from = cursor_take(in, count)) == NULL ? NULL : expand_hex(out, from, count);
+    case OP_UUID_TAIL:
+        return (from = cursor_take(in, TAIL_BYTES)) == NULL ? NULL : expand_uuid_tail(out, from);
+    case OP_COPY:
+        *distance = cursor_u16(in);
+        break;
+    case OP_AGAIN:
+        break;
+    default:
+        return NULL;
+    }
+    if (count > *distance || *distance > (size_t)(out - text)) {
+        return NULL;
+    }
+    uint8_t repeated[COUNT_MAX]; /* it may overlap `out` beyond `count` */
+
+    memcpy(repeated, out - *distance, COUNT_MAX);
+    memcpy(out, repeated, COUNT_MAX);
+    return out + count;
+}
+
+void block_open(struct block_reader *r, struct slice packed)
+{
+    r->in = cursor_of(packed.base, packed.len);
+    r->key.len = r->text_len = r->row_at = 0;
+}
+
+int block_next(struct block_reader *r)
+{
+    uint8_t *const row = r->text + r->text_len;
+    size_t distance = r->text_len - r->row_at;
+    struct cursor in = r->in;
+    uint8_t *out = row, code;
+
+    if (in.left == 0) {
+        return 0;
+    }
+    while ((code = cursor_u8(&in)) != OP_END << COUNT_BITS) {
+        out = expand(&in, code, r->text, out, &distance);
+        if (out == NULL || in.failed || out > r->text + BLOCK_TEXT_MAX) {
+            return -1;
+        }
+    }
+    struct cursor parts = cursor_of(row, (size_t)(out - row));
+    const size_t key_len = cursor_u16(&parts);
+    const uint8_t *key = cursor_take(&parts, key_len);
+
+    if (parts.failed || key_len == 0 || key_len > STORE_KEY_MAX) {
+        return -1;
+    }
+    r->key = (struct slice){(const char *)key, key_len};
+    r->value = (struct slice){(const char *)parts.at, parts.left};
+    r->in = in;
+    r->row_at = r->text_len;
+    r->text_len = (size_t)(out - r->text);
+    return 1;
+}

@@ -1,0 +1,60 @@
+/* A block: consecutive rows of one table, packed into one value of the store. The format is in
+ * docs/internals/formats.md.
+ *
+ * The packing knows nothing about a row's meaning. It shortens what the rows repeat, zeros, and
+ * hexadecimal text such as UUIDs, and every row expands to exactly the bytes that were added.
+ *
+ * A writer or reader belongs to one thread, owns no other memory, and is too large for a stack. */
+#ifndef FLORIN_BLOCK_H
+#define FLORIN_BLOCK_H
+
+#include "statemachine/store/store.h"
+
+/* In bytes. */
+enum {
+    BLOCK_ROW_MAX = 4096,   /* of a key and its value; a longer row is not packed */
+    BLOCK_TEXT_MAX = 16384, /* of all rows of a block, expanded */
+    BLOCK_ROOM_MAX = 2048,
+    BLOCK_SLACK = 64, /* behind a buffer, so that a short copy can have a fixed length */
+};
+
+enum { BLOCK_PLACES_BITS = 12 };
+
+struct block_writer {
+    size_t room;
+    bool searches;
+    struct slice key;                        /* of the last row; empty: the block has none */
+    size_t len, text_len, row_at;            /* row_at: where the last row begins in `text` */
+    uint16_t places[1 << BLOCK_PLACES_BITS]; /* where bytes with this hash were last seen */
+    uint8_t packed[BLOCK_ROOM_MAX + 2 * BLOCK_ROW_MAX + BLOCK_SLACK];
+    uint8_t text[BLOCK_TEXT_MAX + BLOCK_SLACK];
+};
+
+/* Begins an empty block. `room`, at most BLOCK_ROOM_MAX, bounds its packed bytes and its last key
+ * together. `searches` finds repeats anywhere in the block, which costs more time; otherwise only
+ * those at the same place in the previous row are found. */
+void block_begin(struct block_writer *w, size_t room, bool searches);
+
+/* Copies a row of at most BLOCK_ROW_MAX bytes, whose key is not empty. False: it does not fit, and
+ * the block is unchanged. The first row always fits, even beyond `room`. */
+bool block_add(struct block_writer *w, struct slice key, struct slice value);
+
+static inline struct slice block_packed(const struct block_writer *w)
+{
+    return (struct slice){(const char *)w->packed, w->len};
+}
+
+struct block_reader {
+    struct slice key, value; /* the current row; valid until block_open */
+    struct cursor in;
+    size_t text_len, row_at;
+    uint8_t text[BLOCK_TEXT_MAX + BLOCK_SLACK];
+};
+
+/* Borrows `packed`, which may be any bytes. */
+void block_open(struct block_reader *r, struct slice packed);
+
+/* Expands the next row: 1, 0 at the end, or -1 if the block is malformed. */
+int block_next(struct block_reader *r);
+
+#endif
