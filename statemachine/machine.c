@@ -74,6 +74,7 @@ int machine_open(struct machine **machine, struct store store,
     }
 #endif
     m->durable_index = m->applied.index;
+    m->written_level = m->state.level;
     *machine = m;
     return 0;
 }
@@ -214,6 +215,7 @@ int machine_apply(struct machine *m, uint64_t index, uint64_t time_ms, const voi
     if (check_index(m, index, fault) != 0) {
         return -1;
     }
+    layers_release(&m->state.layers);
     m->state.entry_ms = time_ms;
     if (time_ms > m->state.clock_ms || MUTANT(&m->options, MUTANT_CLOCK_BACK)) {
         m->state.clock_ms = time_ms;
@@ -243,6 +245,7 @@ int machine_end_entry(struct machine *m, uint64_t index, uint64_t term, struct f
     assert(m->state.deferred_from == 0);
     m->applied = (struct applied){index, term};
     m->in_entry = false;
+    layers_release(&m->state.layers);
     layers_carry(&m->state.layers);
     return 0;
 }
@@ -256,6 +259,7 @@ void machine_fetch(const struct machine *view, const void *command, size_t len, 
     if (command_decode(command, len, &c, &fault) != 0) {
         return;
     }
+    layers_release(&view->state.layers);
     state_fetch(&view->state, &c, ids);
     for (i = 0; i < c.n_items; i++) {
         command_of_item(&c, i, &item);

@@ -24,6 +24,7 @@ struct machine {
     struct applied applied;
     uint64_t frozen_index;  /* the index that the running checkpoint stands for */
     uint64_t durable_index; /* ... and the last one that ended */
+    unsigned written_level; /* of the state that the last checkpoint to begin has */
     bool in_entry;          /* some commands of entry applied.index + 1 are applied */
     bool broken;            /* a fault was met: nothing is applied any more */
     struct ahead *ahead;    /* a ring of AHEAD_MOST */

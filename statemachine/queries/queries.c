@@ -405,6 +405,7 @@ static int answer(struct machine *m, const void *query, size_t len, struct bytes
         return -1;
     }
     bytes_clear(&m->records);
+    layers_release(&m->state.layers);
     if (ask(m, &q, &a, &r, fault) != 0 ||
         (a.verdict != VERDICT_APPLIED &&
          rules_check_placement(&m->state, q.player, &a.verdict, fault) != 0)) {

@@ -18,7 +18,8 @@ int layers_open(struct layers *l, struct store store,
         l->drafts[i] = changes_new();
     }
     l->memos = calloc((size_t)2 * TABLE_COUNT, sizeof *l->memos);
-    if (l->memos == NULL) {
+    l->copies = calloc(1, sizeof *l->copies);
+    if (l->memos == NULL || l->copies == NULL) {
         abort(); /* as everywhere: no state can be vouched for without memory */
     }
     seen_init(&l->seen, &store, filter_bytes);
@@ -37,6 +38,8 @@ void layers_close(struct layers *l)
         changes_free(l->drafts[i]);
     }
     free(l->memos);
+    layers_release(l);
+    free(l->copies);
     seen_release(&l->seen);
     seen_list_close(&l->seen_list);
     resident_free(l->resident);
@@ -92,6 +95,17 @@ static const struct change *drafted(const struct layers *l, enum store_table tab
     return c;
 }
 
+static int get_stored(const struct layers *l, enum store_table table, struct slice key,
+                      struct slice *value, struct fault *fault)
+{
+    int rc = l->store.get(l->store.impl, table, key, value, fault);
+
+    if (rc == 1 && store_table_is(table, STORE_PACKED)) {
+        *value = copies_add(l->copies, *value);
+    }
+    return rc;
+}
+
 /* The ledger's records are found by their place. */
 static int get_record(const struct layers *l, struct slice key, struct slice *value,
                       struct fault *fault)
@@ -108,7 +122,7 @@ static int get_record(const struct layers *l, struct slice key, struct slice *va
         *value = change_value(c);
         return 1;
     }
-    return l->store.get(l->store.impl, TABLE_LEDGER, key, value, fault);
+    return get_stored(l, TABLE_LEDGER, key, value, fault);
 }
 
 static bool stays(const struct layers *l, enum store_table table)
@@ -149,7 +163,7 @@ int layers_get_at(const struct layers *l, struct layers_key *key, struct slice *
         return 1;
     }
     if (!stays(l, table)) {
-        return l->store.get(l->store.impl, table, text_of(key), value, fault);
+        return get_stored(l, table, text_of(key), value, fault);
     }
     if (resident_get(l->resident, table, text_of(key), key->hash, value)) {
         return 1;
@@ -178,9 +192,10 @@ int layers_get(const struct layers *l, enum store_table table, struct slice key,
         return 1;
     }
     rc = layers_get_at(l, &memo->key, value, fault);
-    /* What is in the active set changes in its place; a draft's is not for long; and what stays may
-     * go at any time. */
-    memo->known = rc == 1 && memo->key.active == NULL && !l->drafting && !stays(l, table);
+    /* What is in the active set changes in its place; a draft's is not for long; and what stays, or
+     * was expanded, may go at any time. */
+    memo->known = rc == 1 && memo->key.active == NULL && !l->drafting && !stays(l, table) &&
+                  !store_table_is(table, STORE_PACKED);
     if (memo->known) {
         memo->value = *value;
         memo->added = added;
@@ -378,8 +393,12 @@ static size_t without_marks(struct store_write *writes, size_t n)
 int layers_write(struct layers *l, struct fault *fault)
 {
     size_t n;
+    int rc = l->packs && l->store.pack != NULL ? l->store.pack(l->store.impl, fault) : 0;
+
+    if (rc != 0) {
+        return rc;
+    }
     struct store_write *writes = changes_sorted(l->other, &n);
-    int rc;
 
 #ifdef FLORIN_MUTANTS
     n = l->mutant == MUTANT_UNSAVED_MARK ? without_marks(writes, n) : n;

@@ -15,6 +15,7 @@
 
 #include "statemachine/store/changes.h"
 #include "statemachine/base/mutant.h"
+#include "statemachine/store/copies.h"
 #include "statemachine/store/resident.h"
 #include "statemachine/store/seen.h"
 #include "statemachine/store/seen_list.h"
@@ -49,6 +50,8 @@ struct layers {
     unsigned drafting;                  /* how many drafts are open */
     struct changes *drafts[DRAFTS_MAX]; /* above all, the innermost last */
     struct layers_memo *memos;
+    struct copies *copies;     /* of rows that the store has expanded */
+    bool packs;                /* the next layers_write has the store pack its tables */
     struct seen seen;          /* what need not be looked for in any layer */
     struct resident *resident; /* NULL: none */
     struct {
@@ -73,9 +76,16 @@ int layers_open(struct layers *l, struct store store,
 void layers_close(struct layers *l);
 
 /* 1 found, 0 not, -1 the store failed. The value borrows until the next put of the same key or
- * layers_thaw. */
+ * layers_thaw; that of a STORE_PACKED table at most until layers_release. */
 int layers_get(const struct layers *l, enum store_table table, struct slice key,
                struct slice *value, struct fault *fault);
+
+/* Ends all rows that were read from STORE_PACKED tables. Memory grows with each one until then, so
+ * call it between commands and queries, and in every loop over the whole ledger. */
+static inline void layers_release(const struct layers *l)
+{
+    copies_clear(l->copies);
+}
 
 /* Copies both. */
 void layers_put(struct layers *l, enum store_table table, struct slice key, struct slice value);

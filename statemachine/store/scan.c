@@ -166,6 +166,15 @@ void scan_open_part(struct scan *scan, const struct layers *l, enum store_table 
     }
 }
 
+void scan_release(struct scan *scan)
+{
+    if (scan->store_key.len > 0) { /* it waits, and is read again */
+        scan->last_len = scan->store_key.len;
+        scan->store_key.len = 0;
+    }
+    layers_release(scan->layers);
+}
+
 void scan_close(struct scan *scan)
 {
     free(scan->lists[0]);
@@ -190,6 +199,10 @@ static int fill_from_store(struct scan *scan, struct fault *fault)
         scan->in_store = false;
         scan->store_key = (struct slice){NULL, 0};
         return 0;
+    }
+    if (store_table_is(scan->table, STORE_PACKED)) {
+        scan->store_key = copies_add(scan->layers->copies, scan->store_key);
+        scan->store_value = copies_add(scan->layers->copies, scan->store_value);
     }
     /* The next search begins right behind this key: the key and one zero byte. */
     assert(scan->store_key.len <= STORE_KEY_MAX);

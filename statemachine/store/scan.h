@@ -44,6 +44,8 @@ void scan_seek(struct scan *scan, struct slice prefix);
 
 /* 1 and the next pair (borrowed), 0 at the end, -1 the store failed. */
 int scan_next(struct scan *scan, struct slice *key, struct slice *value, struct fault *fault);
+/* layers_release, for a scan that goes on. No other may be open. */
+void scan_release(struct scan *scan);
 void scan_close(struct scan *scan);
 
 #endif

@@ -37,7 +37,8 @@ struct store {
     void *impl;
 
     /* Loop thread. 1 found (value borrows until the next renew), 0 not found (and *value is
-     * left alone), -1 fault. */
+     * left alone), -1 fault. A row of a STORE_PACKED table borrows only until the next get, seek or
+     * fetch of that table. */
     int (*get)(void *impl, enum store_table table, struct slice key, struct slice *value,
                struct fault *fault);
 
@@ -58,6 +59,10 @@ struct store {
      * TABLE_SEEN but for the first one. Durable on 0. On -1 nothing
      * is changed. STORE_NO_ROOM with the fault: nothing either, and it may be tried again. */
     int (*commit)(void *impl, const struct store_write *writes, size_t n, struct fault *fault);
+
+    /* Checkpointer thread. From now on, also after reopening, STORE_PACKED tables are written in
+     * blocks, which versions before feature level 4 cannot open. Returns as commit. May be NULL. */
+    int (*pack)(void *impl, struct fault *fault);
 
     /* Checkpointer thread, after a commit, which may leave work that changes nothing that is read:
      * does a part of it, about `most` (> 0) pages, durable on return. 1: perhaps there is more, 0:

@@ -21,6 +21,10 @@ enum store_property {
     STORE_FILTERED = 1 << 4, /* most lookups miss: keys go into the Bloom filter (seen.h) */
     STORE_CACHED = 1 << 5,   /* read by most bets: records stay in the cache (resident.h) */
     STORE_LOCAL = 1 << 6,    /* depends on checkpoint timing: excluded from the state digest */
+    STORE_PACKED = 1 << 7,   /* with STORE_MERGED or STORE_APPENDED: in blocks (block.h) */
+    /* Combinations. */
+    STORE_IDS = STORE_MERGED | STORE_FILTERED | STORE_PACKED,
+    STORE_RECORDS = STORE_TREE | STORE_APPENDED | STORE_PACKED,
 };
 
 enum { STORE_TABLE_NAME_MAX = 20 };
@@ -34,11 +38,11 @@ enum { STORE_TABLE_NAME_MAX = 20 };
     X(TABLE_KEY,         "key",         STORE_TREE)                    /* API key id */ \
     X(TABLE_PLAYER,      "player",      STORE_FOLDED | STORE_CACHED)   /* player */ \
     X(TABLE_BALANCE,     "balance",     STORE_FOLDED | STORE_CACHED)   /* account, currency */ \
-    X(TABLE_TRANSACTION, "transaction", STORE_MERGED | STORE_FILTERED) /* id scope, id */ \
-    X(TABLE_LEDGER,      "ledger",      STORE_TREE | STORE_APPENDED)   /* seq, big-endian */ \
+    X(TABLE_TRANSACTION, "transaction", STORE_IDS)                     /* id scope, id */ \
+    X(TABLE_LEDGER,      "ledger",      STORE_RECORDS)                 /* seq, big-endian */ \
     X(TABLE_SESSION,     "session",     STORE_FOLDED | STORE_CACHED)   /* session id */ \
     X(TABLE_TOKEN,       "token",       STORE_FOLDED | STORE_CACHED)   /* token hash */ \
-    X(TABLE_ROUND,       "round",       STORE_MERGED | STORE_FILTERED) /* provider,player,round */ \
+    X(TABLE_ROUND,       "round",       STORE_IDS)                     /* provider,player,round */ \
     X(TABLE_HOLD,        "hold",        STORE_TREE)                    /* the withdrawal's key */ \
     X(TABLE_LIMIT,       "limit",       STORE_TREE | STORE_CACHED)     /* player */ \
     X(TABLE_PASSWORD,    "password",    STORE_TREE)                    /* player */ \
@@ -46,10 +50,10 @@ enum { STORE_TABLE_NAME_MAX = 20 };
     X(TABLE_ORIGIN,      "origin",      STORE_TREE)                    /* origin of a command */ \
     X(TABLE_SEEN,        "seen",        STORE_TREE | STORE_LOCAL)      /* see seen_list.h */ \
     /* Feature level 2. */ \
-    X(TABLE_INDEX,       "index",       STORE_MERGED)                  /* secondary index key */ \
+    X(TABLE_INDEX,       "index",       STORE_MERGED | STORE_PACKED)   /* secondary index key */ \
     X(TABLE_PROFILE,     "profile",     STORE_FOLDED | STORE_CACHED)   /* see profile.h */ \
     X(TABLE_DIALECT,     "dialect",     STORE_TREE)                    /* principal */ \
-    X(TABLE_REFERENCE,   "reference",   STORE_MERGED | STORE_FILTERED) /* principal, reference */ \
+    X(TABLE_REFERENCE,   "reference",   STORE_IDS)                     /* principal, reference */ \
     X(TABLE_SHARD,       "shard",       STORE_TREE)                    /* see state_shard.h */ \
     X(TABLE_DIRECTORY,   "directory",   STORE_FOLDED)                  /* player */ \
     /* Feature level 3. */ \

@@ -92,6 +92,7 @@ int audit_actions(struct audit *a, struct fault *fault)
     int rc;
 
     for (number = 1; number <= s->actions.number; number++) {
+        layers_release(&s->layers);
         if (audit_action(a, number, &head, &found, fault) != 0 || audit_go_on(watch, fault) != 0) {
             return -1;
         }

@@ -183,7 +183,6 @@ static int audit_record(struct audit *a, uint64_t seq, struct fault *fault)
         return audit_wrong(fault, seq, "it can't be read");
     }
     /* The replay mostly waits for memory, so the chain is hashed while that loads. */
-    audit_prefetch_next(sealed.base, sealed.len);
     prefetch_books(a, &r, books);
     const audit_sum bet = audit_bet_hash(a, &r);
 
@@ -222,6 +221,7 @@ int audit_ledger(struct audit *a, struct fault *fault)
     uint64_t seq;
 
     for (seq = 1; seq <= a->state->seq; seq++) {
+        layers_release(&a->state->layers);
         if (audit_record(a, seq, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
             return -1;
         }

@@ -84,16 +84,6 @@ audit_sum audit_hash(const struct audit *a, struct slice item);
 audit_sum audit_hash_names(const struct audit *a, const struct slice names[static 4],
                            uint64_t number);
 
-/* LMDB fills a page from its end, so the next row of a scan usually lies right below this one. */
-static inline void audit_prefetch_next(const void *row, size_t len)
-{
-    enum { CACHE_LINE = 64 };
-
-    for (size_t back = CACHE_LINE; back <= len + 2 * CACHE_LINE; back += CACHE_LINE) {
-        __builtin_prefetch((const void *)((uintptr_t)row - back));
-    }
-}
-
 /* The fault of this record; -1. */
 int audit_wrong(struct fault *fault, uint64_t seq, const char *what);
 

@@ -20,25 +20,23 @@ int audit_each(struct audit *a, enum store_table table,
         uint64_t hash;
     } rows[ROWS_AHEAD], *row;
     struct scan scan;
-    uint64_t n_read = 0;
     int rc = 1;
 
     scan_open(&scan, l, table);
-    for (*n = 0; rc == 1 || (rc == 0 && *n < n_read);) {
-        if (rc == 1 && n_read - *n < ROWS_AHEAD) {
-            row = &rows[n_read % ROWS_AHEAD];
-            if ((rc = scan_next(&scan, &row->key, &row->value, fault)) == 1) {
-                row->hash = seen_has_filter(table) ? changes_hash(l->hash_key, table, row->key) : 0;
-                seen_prefetch(&l->seen, table, row->hash);
-                audit_prefetch_next(row->key.base, row->key.len + row->value.len);
-                n_read++;
-            }
-            continue;
+    for (*n = 0; rc == 1; scan_release(&scan)) {
+        size_t n_read = 0;
+
+        for (row = rows;
+             n_read < ROWS_AHEAD && (rc = scan_next(&scan, &row->key, &row->value, fault)) == 1;
+             row++, n_read++) {
+            row->hash = seen_has_filter(table) ? changes_hash(l->hash_key, table, row->key) : 0;
+            seen_prefetch(&l->seen, table, row->hash);
         }
-        row = &rows[(*n)++ % ROWS_AHEAD];
-        a->unseen = seen_never(&l->seen, table, row->hash);
-        if (each(a, row->key, row->value, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
-            rc = -1;
+        for (row = rows; row < rows + n_read && rc >= 0; row++, ++*n) {
+            a->unseen = seen_never(&l->seen, table, row->hash);
+            if (each(a, row->key, row->value, fault) != 0 || audit_go_on(&a->watch, fault) != 0) {
+                rc = -1;
+            }
         }
     }
     scan_close(&scan);

@@ -74,6 +74,7 @@ int machine_digest(struct machine *m, uint8_t digest[HASH_BYTES], struct fault *
             }
             digest_part(&hash, key.base, key.len);
             digest_part(&hash, value.base, value.len);
+            scan_release(&scan);
         }
         scan_close(&scan);
         if (rc != 0) {
@@ -98,6 +99,7 @@ static int digest_table(const struct machine *m, enum store_table table, struct 
     while ((rc = scan_next(&scan, &key, &value, fault)) == 1) {
         digest_part(&hash, key.base, key.len);
         digest_part(&hash, value.base, value.len);
+        scan_release(&scan);
         if (++out->rows % ROWS_PER_WATCH == 0 && watch.proceed != NULL &&
             !watch.proceed(watch.context)) {
             rc = fault_set(fault, "the digest was stopped");

@@ -26,7 +26,7 @@
 #include "statemachine/store/lmdb/store_hints.h"
 #include "statemachine/store/lmdb/store_lmdb_early.h"
 
-enum { MERGED_TO_A_PAGE = 16 }; /* records */
+enum { MERGED_TO_A_PAGE = 16 }; /* rows */
 
 static int lmdb_get(void *impl, enum store_table table, struct slice key, struct slice *value,
                     struct fault *fault)
@@ -249,9 +249,7 @@ static void lmdb_close(void *impl)
     int t;
 
     for (t = 0; t < TABLE_COUNT; t++) {
-        if (s->trees[t].cursor != NULL) {
-            mdb_cursor_close(s->trees[t].cursor);
-        }
+        store_tree_release(&s->trees[t]);
     }
     store_runs_release(s);
     mdb_txn_abort(s->read);
@@ -275,13 +273,14 @@ void store_lmdb_bind_reads(struct store_lmdb *s, struct store *store)
     };
 }
 
-/* Whether the key is there: whoever gets the record checks it. */
-static bool fetch_place(struct store_lmdb *s, struct store_tree *t, struct slice key)
+/* Whether the key is there. A fault is left to whoever gets the record. */
+static bool fetch_place(struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                        struct slice key)
 {
-    MDB_val k = store_lmdb_val(key), v;
+    struct fault ignored;
+    struct slice value;
 
-    return store_tree_bind(s, t) == 0 && mdb_cursor_get(t->cursor, &k, &v, MDB_SET_RANGE) == 0 &&
-           slice_equal(store_lmdb_slice(k), key);
+    return store_tree_get(s, table, t, key, &value, &ignored) == 1;
 }
 
 static void lmdb_fetch(void *impl, enum store_table table, struct slice key)
@@ -295,7 +294,7 @@ static void lmdb_fetch(void *impl, enum store_table table, struct slice key)
         return;
     }
     if (store_lmdb_runs_of(table) < 0) {
-        fetch_place(s, &s->trees[table], key);
+        fetch_place(s, table, &s->trees[table], key);
         return;
     }
     r = s->runs[store_lmdb_runs_of(table)];
@@ -303,7 +302,7 @@ static void lmdb_fetch(void *impl, enum store_table table, struct slice key)
     for (i = 0; i < r->manifest.n_runs; i++) {
         unsigned slot = r->manifest.runs[i].slot;
 
-        if ((without >> slot & 1) == 0 && fetch_place(s, &r->gets[slot], key)) {
+        if ((without >> slot & 1) == 0 && fetch_place(s, table, &r->gets[slot], key)) {
             return;
         }
     }
@@ -351,6 +350,7 @@ void store_lmdb_bind(struct store_lmdb *s, struct store *store)
         .seek = lmdb_seek,
         .each = store_lmdb_each,
         .commit = lmdb_commit,
+        .pack = store_lmdb_pack,
         .fold = lmdb_fold,
         .copy = store_lmdb_copy,
         .bytes = lmdb_bytes,

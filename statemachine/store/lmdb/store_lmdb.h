@@ -1,5 +1,6 @@
 /* The inside of the LMDB store: store_lmdb.c (commits), store_lmdb_tree.c (reading and writing one
  * tree), store_lmdb_record.c (what stands in the file for one record, and its faults),
+ * store_lmdb_rows.c (blocks of rows),
  * store_lmdb_runs.c and store_lmdb_walk.c (reading tables in sorted runs), store_lmdb_manifest.c
  * (which runs a table has), store_lmdb_merge.c, store_lmdb_fold.c, store_lmdb_work.c and
  * store_lmdb_pour.c (writing and merging them), store_lmdb_early.c (long commits in parts),
@@ -15,6 +16,7 @@
 #include <stdio.h>
 
 #include "statemachine/store/lmdb/read_ahead.h"
+#include "statemachine/store/lmdb/store_lmdb_rows.h"
 #include "statemachine/store/store.h"
 
 enum {
@@ -27,6 +29,8 @@ enum {
     FORMAT_WITH_FOLDS = 3,   /* ... a commit may leave work to be done after it, and one run wait */
     FORMAT_WITH_WAITING = 4, /* ... and several may */
     FORMAT_WITH_PARTS = 5,   /* ... a commit that never came may have left some */
+    FORMAT_WITH_BLOCKS = 6,  /* ... a record may be a block; only after store_lmdb_pack */
+    STORE_IS_BLOCK = 1,      /* a result of store_lmdb_take */
 };
 
 /* One of LMDB's trees, as one reader sees it. */
@@ -39,6 +43,7 @@ struct store_tree {
     uint64_t run;       /* the number of the run in it; 0: none, or one of before there were runs */
     uint64_t counted;   /* its records are numbered, and so many; 0: they are not */
     uint64_t nth;       /* the number of the last one that was found, if they are */
+    struct store_rows rows; /* of the record that was found last */
 };
 
 /* Numbers the tables of each layout: MERGED_INDEX_t is the count of merged tables before t. The
@@ -151,6 +156,7 @@ struct store_lmdb {
     size_t map_bytes;
     uint64_t run_least; /* RUN_LEAST_KEYS */
     size_t part_bytes;  /* of what a long commit puts before itself */
+    bool packs;         /* the file has FORMAT_WITH_BLOCKS */
     bool ledger_cut;    /* this reader sees no more of the ledger than up to this key: */
     size_t ledger_last_len;
     char ledger_last[STORE_LEDGER_KEY];
@@ -223,14 +229,17 @@ int store_lmdb_damaged_table(const struct store_lmdb *s, enum store_table table,
                              struct fault *fault);
 
 /* Checks what stands in the file under this key, in this run (0: none), and gives the value without
- * its checksum. */
+ * its checksum: 0, STORE_IS_BLOCK or -1. */
 int store_lmdb_take(const struct store_lmdb *s, enum store_table table, uint64_t run, MDB_val key,
                     MDB_val stored, struct slice *value, struct fault *fault);
 /* Puts one with its checksum. LMDB's error. */
 int store_lmdb_put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct slice key,
                    struct slice value, unsigned flags);
+/* Appends a block, whose last row has this key. */
+int store_lmdb_put_block(MDB_cursor *cursor, enum store_table table, uint64_t run, struct slice key,
+                         struct slice packed);
 
-/* The same, for a tree whose records are counted, from 0: so that of two neighbours is known that
+/* Puts one into a tree whose records are counted, from 0: so that of two neighbours is known that
  * nothing was between them. */
 int store_lmdb_put_nth(MDB_cursor *cursor, enum store_table table, uint64_t run, uint64_t nth,
                        struct slice key, struct slice value, unsigned flags);
@@ -240,9 +249,10 @@ int store_lmdb_take_nth(const struct store_lmdb *s, enum store_table table, stru
 
 /* A tree's cursor, ready for its reader. LMDB's error. */
 int store_tree_bind(struct store_lmdb *s, struct store_tree *t);
-/* Checks a record of it, and gives the value alone; its number, if it has one, is in t->nth. */
+void store_tree_release(struct store_tree *t);
+/* Checks a record of it, and opens t->rows; its number, if it has one, is in t->nth. */
 int store_tree_take(struct store_lmdb *s, enum store_table table, struct store_tree *t, MDB_val key,
-                    MDB_val stored, struct slice *value, struct fault *fault);
+                    MDB_val stored, struct fault *fault);
 /* As struct store's seek, in one tree. */
 int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_tree *t,
                     struct slice key, struct slice *found, struct slice *value,
@@ -285,6 +295,8 @@ int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fa
 /* Checkpointer thread: creates the tables up to `last` that the file lacks, in a transaction of
  * its own. Returns 0, -1 or STORE_NO_ROOM. */
 int store_lmdb_create_tables(struct store_lmdb *s, enum store_table last, struct fault *fault);
+/* As struct store's pack. */
+int store_lmdb_pack(void *impl, struct fault *fault);
 /* Tells a reader how many tables its snapshot has. */
 void store_lmdb_set_visible(struct store_lmdb *reader, int n_tables);
 
@@ -305,7 +317,7 @@ unsigned store_manifest_level(const struct store_lmdb *s, uint64_t written);
  * STORE_NO_ROOM; then the transaction is to be aborted. */
 int store_merge_commit(struct store_lmdb *s, MDB_txn *txn, const struct store_write *writes,
                        size_t n, struct fault *fault);
-/* Goes on from *plan with at most so many records, and has it say where that ends: 1, 0 when
+/* Goes on from *plan with at most so many rows, and has it say where that ends: 1, 0 when
  * nothing was owed, -1, or STORE_NO_ROOM. */
 int store_merge_fold(struct store_lmdb *s, MDB_txn *txn, enum store_table table, uint64_t most,
                      struct store_plan *plan, struct fault *fault);

@@ -217,7 +217,7 @@ static int fold(struct store_work *w, struct store_progress *at, uint64_t most)
     int rc = store_pour_open(&p, w->s, w->txn, w->table, store_work_dbi(w, 0), 0, w->fault);
 
     rc = rc == 0 ? add_runs(&p, w, at) : rc;
-    rc = rc == 0 ? store_pour(&p, most) : rc;
+    rc = rc == 0 ? store_pour(&p, most, UINT64_MAX) : rc;
     if (rc >= 0) {
         keep_place(&p, w, at);
     }

@@ -124,9 +124,10 @@ static int add_inputs(struct store_pour *p, const struct store_work *w, const st
     return rc;
 }
 
-/* Takes about `most` of `all` records; and ends the merge if there are no more: then 1, else 0; or
- * as store_merge_commit. */
-static int advance(struct store_work *w, unsigned at, uint64_t most, uint64_t all)
+/* Takes about *left of `all` records, in at most `most_rows` rows, and counts *left down. Ends the
+ * merge if there are no more: then 1, else 0; or as store_merge_commit. */
+static int advance(struct store_work *w, unsigned at, uint64_t *left, uint64_t most_rows,
+                   uint64_t all)
 {
     struct store_merge *g = &w->m.merges[at];
     struct store_pour p;
@@ -137,10 +138,11 @@ static int advance(struct store_work *w, unsigned at, uint64_t most, uint64_t al
         rc = add_inputs(&p, w, g);
     }
     if (rc == 0) {
-        rc = store_pour(&p, most);
+        rc = store_pour(&p, *left, most_rows);
     }
     store_pour_close(&p);
     g->taken += p.taken;
+    *left -= p.taken < *left ? p.taken : *left;
     if (rc < 0) {
         return rc;
     }
@@ -230,12 +232,12 @@ static int begin_merges(struct store_work *w)
 static int make_room(struct store_work *w)
 {
     while (slots_used(&w->m) > RUN_SLOTS - SLOTS_A_COMMIT) {
-        uint64_t all = 0;
+        uint64_t all = 0, left = UINT64_MAX;
         int rc = w->m.n_merges > 0 ? count_inputs(w, &w->m.merges[0], &all)
                                    : store_work_damage(w, "it has too many runs");
 
         if (rc == 0) {
-            rc = advance(w, 0, UINT64_MAX, all);
+            rc = advance(w, 0, &left, UINT64_MAX, all);
         }
         if (rc < 0) {
             return rc;
@@ -283,7 +285,7 @@ static int pour_writes(struct store_work *w, const struct store_write *writes, s
                                 (struct slice){"", 0});
     }
     if (rc == 0) {
-        rc = store_pour(&p, UINT64_MAX);
+        rc = store_pour(&p, UINT64_MAX, UINT64_MAX);
     }
     store_pour_close(&p);
     return rc;
@@ -373,16 +375,15 @@ static int follow_plan(struct store_work *w, struct store_plan *plan, uint64_t m
     unsigned i, at;
 
     for (i = 0; i < plan->n; i++) {
-        uint64_t *left = &plan->merges[i].left, all, part = *left < most ? *left : most;
+        uint64_t *left = &plan->merges[i].left, all;
         int rc;
 
         at = find_merge(&w->m, plan->merges[i].number);
-        if (part == 0 || at == w->m.n_merges) {
+        if (*left == 0 || at == w->m.n_merges) {
             continue;
         }
         rc = count_inputs(w, &w->m.merges[at], &all);
-        rc = rc == 0 ? advance(w, at, part, all) : rc;
-        *left -= part;
+        rc = rc == 0 ? advance(w, at, left, most, all) : rc;
         return rc < 0 ? rc : 1;
     }
     return 0;

@@ -165,7 +165,7 @@ int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fa
     if (rc != 0 || v.mv_size != FORMAT_BYTES || format[0] == 0) {
         return store_lmdb_fault(s, "its format", rc == 0 ? MDB_CORRUPTED : rc, fault);
     }
-    if (format[0] > FILE_FORMAT || format[1] > TABLE_COUNT) {
+    if (format[0] > FORMAT_WITH_BLOCKS || format[1] > TABLE_COUNT) {
         return fault_set(fault,
                          "store %s: it has a newer format than this program knows; upgrade florind",
                          s->folder);
@@ -198,7 +198,8 @@ static int open_table(struct store_lmdb *s, MDB_txn *txn, enum store_table table
 static int write_format(struct store_lmdb *s, MDB_txn *txn, int old_format, int n_tables,
                         struct fault *fault)
 {
-    const uint8_t now[FORMAT_BYTES] = {FILE_FORMAT, (uint8_t)n_tables};
+    const uint8_t now[FORMAT_BYTES] = {s->packs ? FORMAT_WITH_BLOCKS : FILE_FORMAT,
+                                       (uint8_t)n_tables};
     MDB_val k = format_key(), v = {sizeof now, (void *)(uintptr_t)now};
     int rc = mdb_put(txn, s->unnamed, &k, &v, 0);
 
@@ -221,6 +222,7 @@ static int open_tables(struct store_lmdb *s, int wanted, struct fault *fault)
     if (s->n_tables == 0 && (format = store_lmdb_format(s, txn, &in_file, fault)) < 0) {
         rc = -1;
     }
+    s->packs |= format == FORMAT_WITH_BLOCKS;
     wanted = in_file > wanted ? in_file : wanted;
     for (t = s->n_tables; t < wanted && rc == 0; t++) {
         rc = open_table(s, txn, t, t < in_file ? format : 0, fault);
@@ -250,6 +252,29 @@ int store_lmdb_create_tables(struct store_lmdb *s, enum store_table last, struct
     pthread_mutex_lock(&s->tables_lock);
     rc = open_tables(s, (int)last + 1, fault);
     pthread_mutex_unlock(&s->tables_lock);
+    return rc;
+}
+
+int store_lmdb_pack(void *impl, struct fault *fault)
+{
+    struct store_lmdb *s = impl;
+    MDB_txn *txn;
+    int rc;
+
+    if (s->packs) {
+        return 0;
+    }
+    if ((rc = mdb_txn_begin(s->env, NULL, 0, &txn)) != 0) {
+        return store_lmdb_fault(s, "its format", rc, fault);
+    }
+    s->packs = true;
+    rc = write_format(s, txn, FILE_FORMAT, s->n_tables, fault);
+    if (rc != 0) {
+        mdb_txn_abort(txn);
+    } else if ((rc = mdb_txn_commit(txn)) != 0 || (rc = store_lmdb_fit(s, false)) != 0) {
+        rc = store_lmdb_fault(s, "its format", rc, fault);
+    }
+    s->packs = rc == 0;
     return rc;
 }
 

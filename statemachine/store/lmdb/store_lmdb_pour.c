@@ -14,8 +14,8 @@ int store_pour_open(struct store_pour *p, struct store_lmdb *s, MDB_txn *txn,
 {
     int rc;
 
-    *p = (struct store_pour){.s = s, .txn = txn, .table = table, .fault = fault, .run = run};
-    rc = mdb_cursor_open(txn, out, &p->out);
+    *p = (struct store_pour){.s = s, .txn = txn, .table = table, .fault = fault};
+    rc = store_out_open(&p->out, s, txn, out, table, run);
     return rc == 0 ? 0 : lmdb_fault(p, rc);
 }
 
@@ -27,17 +27,16 @@ void store_pour_close(struct store_pour *p)
         if (p->sources[i].cursor != NULL) {
             mdb_cursor_close(p->sources[i].cursor);
         }
+        store_rows_release(&p->sources[i].rows);
     }
-    if (p->out != NULL) {
-        mdb_cursor_close(p->out);
-    }
+    store_out_close(&p->out);
 }
 
 static int check_number(struct store_pour *p, struct store_source *from)
 {
     uint64_t nth;
 
-    if (store_lmdb_take_nth(p->s, p->table, &from->value, &nth, p->fault) != 0) {
+    if (store_lmdb_take_nth(p->s, p->table, &from->rows.value, &nth, p->fault) != 0) {
         return -1;
     }
     return nth == from->done
@@ -55,8 +54,7 @@ static int load(struct store_pour *p, struct store_source *from, MDB_cursor_op o
         return rc == MDB_NOTFOUND ? 0 : lmdb_fault(p, rc);
     }
     read_ahead(&from->ahead, k.mv_data);
-    from->key = store_lmdb_slice(k);
-    if (store_lmdb_take(p->s, p->table, from->run, k, v, &from->value, p->fault) != 0) {
+    if (store_rows_open(p->s, p->table, from->run, k, v, &from->rows, p->fault) != 0) {
         return -1;
     }
     return from->counted ? check_number(p, from) : 0;
@@ -66,6 +64,9 @@ static int next(struct store_pour *p, struct store_source *from)
 {
     const struct store_write *write = from->writes;
 
+    if (from->rows.more) {
+        return store_rows_next(p->s, p->table, &from->rows, p->fault);
+    }
     if (from->cursor != NULL) {
         from->done++;
         return load(p, from, MDB_NEXT, (MDB_val){0, NULL});
@@ -75,8 +76,8 @@ static int next(struct store_pour *p, struct store_source *from)
         return 0;
     }
     store_lmdb_prefetch(write, from->n_writes);
-    from->key = write->key;
-    from->value = write->value;
+    from->rows.key = write->key;
+    from->rows.value = write->value;
     from->writes++;
     from->n_writes--;
     return 0;
@@ -103,7 +104,11 @@ static int begin_after(struct store_pour *p, struct store_source *from, struct s
         return rc == MDB_NOTFOUND ? 0 : lmdb_fault(p, rc);
     }
     there = slice_equal(store_lmdb_slice(k), after);
-    return load(p, from, there ? MDB_NEXT : MDB_GET_CURRENT, k);
+    rc = load(p, from, there ? MDB_NEXT : MDB_GET_CURRENT, k);
+    while (rc == 0 && from->rows.more && key_compare(from->rows.key, after) <= 0) {
+        rc = next(p, from);
+    }
+    return rc;
 }
 
 static int add_run(struct store_pour *p, MDB_dbi dbi, struct store_source source,
@@ -136,14 +141,14 @@ int store_pour_last(struct store_pour *p, struct slice *last)
 {
     struct slice value;
     MDB_val k, v;
-    int rc = mdb_cursor_get(p->out, &k, &v, MDB_LAST);
+    int rc = mdb_cursor_get(p->out.cursor, &k, &v, MDB_LAST);
 
     *last = (struct slice){"", 0};
     if (rc != 0) {
         return rc == MDB_NOTFOUND ? 0 : lmdb_fault(p, rc);
     }
     *last = store_lmdb_slice(k);
-    return store_lmdb_take(p->s, p->table, p->run, k, v, &value, p->fault);
+    return store_lmdb_take(p->s, p->table, p->out.run, k, v, &value, p->fault) < 0 ? -1 : 0;
 }
 
 /* The source with the lowest key, the youngest of those; NULL at the end. */
@@ -155,48 +160,52 @@ static struct store_source *lowest(struct store_pour *p)
     for (i = 0; i < p->n; i++) {
         struct store_source *from = &p->sources[i];
 
-        if (from->more && (first == NULL || key_compare(from->key, first->key) < 0)) {
+        if (from->more && (first == NULL || key_compare(from->rows.key, first->rows.key) < 0)) {
             first = from;
         }
     }
     return first;
 }
 
-/* Steps over this key in all sources. */
-static int step_over(struct store_pour *p, struct slice key)
+/* Steps over the key of `first` in all sources. Its own step comes last, because that ends the key.
+ */
+static int step_over(struct store_pour *p, const struct store_source *first)
 {
-    unsigned i;
     int rc = 0;
 
-    for (i = 0; i < p->n && rc == 0; i++) {
-        struct store_source *from = &p->sources[i];
-
-        if (from->more && slice_equal(from->key, key)) {
-            p->taken++;
+    for (struct store_source *from = p->sources + p->n; from > first && rc == 0;) {
+        from--;
+        if (from == first || (from->more && slice_equal(from->rows.key, first->rows.key))) {
+            p->taken += !from->rows.more;
             rc = next(p, from);
         }
     }
     return rc;
 }
 
-int store_pour(struct store_pour *p, uint64_t most)
+static int put_fault(const struct store_pour *p, int rc)
 {
-    unsigned append = p->run != 0 ? MDB_APPEND : 0; /* LMDB refuses what is not above all there */
+    return rc == MDB_KEYEXIST
+               ? store_lmdb_damaged_table(p->s, p->table, "its keys are not in order", p->fault)
+               : lmdb_fault(p, rc);
+}
+
+int store_pour(struct store_pour *p, uint64_t most, uint64_t most_rows)
+{
+    /* LMDB refuses what is not above all there. */
+    unsigned append = p->out.run != 0 ? MDB_APPEND : 0;
     struct store_source *from;
-    int rc = 0;
+    int rc;
 
-    while (rc == 0 && (from = lowest(p)) != NULL) {
-        struct slice key = from->key;
-
-        if (p->taken >= most) {
-            return 1;
+    while ((from = lowest(p)) != NULL && p->taken < most && most_rows-- > 0) {
+        if ((rc = store_out_put(&p->out, from->rows.key, from->rows.value, append)) != 0) {
+            return put_fault(p, rc);
         }
-        rc = store_lmdb_put(p->out, p->table, p->run, key, from->value, append);
-        if (rc == MDB_KEYEXIST) {
-            return store_lmdb_damaged_table(p->s, p->table, "its keys are not in order", p->fault);
+        p->last = from->rows.key;
+        if ((rc = step_over(p, from)) != 0) {
+            return rc;
         }
-        p->last = key;
-        rc = rc == 0 ? step_over(p, key) : lmdb_fault(p, rc);
     }
-    return rc;
+    rc = store_out_flush(&p->out);
+    return rc != 0 ? put_fault(p, rc) : from != NULL;
 }

@@ -14,8 +14,8 @@ struct store_source {
     uint64_t done; /* so many of them are done with */
     const struct store_write *writes;
     size_t n_writes;
-    bool more; /* key and value are the next record */
-    struct slice key, value;
+    bool more; /* rows.key and rows.value are the next row */
+    struct store_rows rows;
 };
 
 struct store_pour {
@@ -23,12 +23,11 @@ struct store_pour {
     MDB_txn *txn;
     enum store_table table;
     struct fault *fault;
-    MDB_cursor *out;
-    uint64_t run;
+    struct store_out out;
     unsigned n;
     struct store_source sources[RUN_SLOTS + 1]; /* from the youngest to the oldest */
     uint64_t taken;                             /* records of the sources that are done with */
-    struct slice last;                          /* the last key that was poured; empty: none */
+    struct slice last;                          /* of a folded table: the last key poured */
 };
 
 /* All return 0, -1 or STORE_NO_ROOM; store_pour_close is needed in any case.
@@ -51,7 +50,8 @@ int store_pour_add_counted(struct store_pour *p, MDB_dbi dbi, uint64_t run, uint
 /* The last key of the run that is poured into (borrowed; empty: none). */
 int store_pour_last(struct store_pour *p, struct slice *last);
 
-/* Pours until `most` records of the sources are taken, or a few more; or all. 1: there are more. */
-int store_pour(struct store_pour *p, uint64_t most);
+/* Pours until `most` records of the sources are taken, or a few more, or until `most_rows` rows are
+ * written; or all. 1: there are more. */
+int store_pour(struct store_pour *p, uint64_t most, uint64_t most_rows);
 
 #endif

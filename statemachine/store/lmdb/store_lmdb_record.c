@@ -3,7 +3,7 @@
  * LMDB has no checksums: a flipped bit would be served as if it were true, or send a look-up past
  * the key that it searches. So each value ends with a CRC32C over its table, the number of the run
  * it is in (if any: a page of another run, or of one that is gone, is noticed too), its key and
- * itself. */
+ * itself. A block has that checksum inverted. */
 #include "statemachine/store/lmdb/store_lmdb.h"
 
 #include <errno.h>
@@ -124,16 +124,20 @@ int store_lmdb_take(const struct store_lmdb *s, enum store_table table, uint64_t
         return store_lmdb_damaged_table(s, table, "a record of a wrong size", fault);
     }
     len = stored.mv_size - STORE_CHECK_BYTES;
-    if (load_le32(base + len) != checksum(table, run, key.mv_data, key.mv_size, base, len)) {
+    uint32_t stated = load_le32(base + len);
+    uint32_t sum = checksum(table, run, key.mv_data, key.mv_size, base, len);
+    bool is_block = stated == ~sum && store_table_is(table, STORE_PACKED);
+
+    if (stated != sum && !is_block) {
         return store_lmdb_damaged_table(s, table, "a record has a wrong checksum", fault);
     }
     *value = (struct slice){stored.mv_data, len};
-    return 0;
+    return is_block ? STORE_IS_BLOCK : 0;
 }
 
-/* With `tail` behind the value. */
+/* With `tail` behind the value, and the bits `inverted` of the checksum. */
 static int put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct slice key,
-               struct slice value, struct slice tail, unsigned flags)
+               struct slice value, struct slice tail, uint32_t inverted, unsigned flags)
 {
     size_t len = value.len + tail.len;
     MDB_val k = store_lmdb_val(key);
@@ -144,7 +148,7 @@ static int put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct 
     if (rc == 0) {
         memcpy(at, value.base, value.len);
         memcpy(at + value.len, tail.base, tail.len);
-        store_le32(at + len, checksum(table, run, key.base, key.len, at, len));
+        store_le32(at + len, checksum(table, run, key.base, key.len, at, len) ^ inverted);
     }
     return rc;
 }
@@ -152,7 +156,13 @@ static int put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct 
 int store_lmdb_put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct slice key,
                    struct slice value, unsigned flags)
 {
-    return put(cursor, table, run, key, value, (struct slice){"", 0}, flags);
+    return put(cursor, table, run, key, value, (struct slice){"", 0}, 0, flags);
+}
+
+int store_lmdb_put_block(MDB_cursor *cursor, enum store_table table, uint64_t run, struct slice key,
+                         struct slice packed)
+{
+    return put(cursor, table, run, key, packed, (struct slice){"", 0}, UINT32_MAX, MDB_APPEND);
 }
 
 int store_lmdb_put_nth(MDB_cursor *cursor, enum store_table table, uint64_t run, uint64_t nth,
@@ -161,7 +171,7 @@ int store_lmdb_put_nth(MDB_cursor *cursor, enum store_table table, uint64_t run,
     uint8_t tail[STORE_NTH_BYTES];
 
     store_le32(tail, (uint32_t)nth);
-    return put(cursor, table, run, key, value, (struct slice){(const char *)tail, sizeof tail},
+    return put(cursor, table, run, key, value, (struct slice){(const char *)tail, sizeof tail}, 0,
                flags);
 }
 

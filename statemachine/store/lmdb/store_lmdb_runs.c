@@ -78,9 +78,7 @@ static void close_cursors(struct store_tree *trees)
     int slot;
 
     for (slot = 0; slot < RUN_SLOTS; slot++) {
-        if (trees[slot].cursor != NULL) {
-            mdb_cursor_close(trees[slot].cursor);
-        }
+        store_tree_release(&trees[slot]);
     }
 }
 

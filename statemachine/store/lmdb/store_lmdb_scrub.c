@@ -28,7 +28,22 @@ struct scrub {
     bool (*take)(void *context, struct slice key, struct slice value);
     void *context;
     bool enough;
+    struct store_rows rows;
 };
+
+static bool take_rows(struct scrub *c, struct slice key, struct slice stored)
+{
+    int rc = store_rows_open(c->s, c->table, c->run, store_lmdb_val(key), store_lmdb_val(stored),
+                             &c->rows, c->fault);
+
+    for (; rc == 0; rc = store_rows_next(c->s, c->table, &c->rows, c->fault)) {
+        c->enough = !c->take(c->context, c->rows.key, c->rows.value);
+        if (c->enough || !c->rows.more) {
+            return !c->enough;
+        }
+    }
+    return false;
+}
 
 static bool check_record(void *context, struct slice key, struct slice value)
 {
@@ -38,8 +53,11 @@ static bool check_record(void *context, struct slice key, struct slice value)
     if (c->left) {
         return true;
     }
+    if (c->take != NULL && store_table_is(c->table, STORE_PACKED)) {
+        return take_rows(c, key, value);
+    }
     if (store_lmdb_take(c->s, c->table, c->run, store_lmdb_val(key), store_lmdb_val(value), &value,
-                        c->fault) != 0) {
+                        c->fault) < 0) {
         return false;
     }
     if (c->counted) {
@@ -238,6 +256,7 @@ int store_lmdb_each(void *impl, enum store_table table,
     c.pages.ahead = true;
     rc = runs < 0 ? scrub_tree(&c, store_lmdb_names[table])
                   : scrub_standing(&c, &s->runs[runs]->manifest);
+    store_rows_release(&c.rows);
     lmdb_pages_end(&c.pages);
     return rc;
 }

@@ -14,18 +14,33 @@ int store_tree_bind(struct store_lmdb *s, struct store_tree *t)
         rc = mdb_cursor_open(s->read, t->dbi, &t->cursor);
     } else if (t->stale) {
         rc = mdb_cursor_renew(s->read, t->cursor);
+        t->rows.more = false;
     }
     t->stale = false;
     return rc;
 }
 
-int store_tree_take(struct store_lmdb *s, enum store_table table, struct store_tree *t, MDB_val key,
-                    MDB_val stored, struct slice *value, struct fault *fault)
+void store_tree_release(struct store_tree *t)
 {
-    if (store_lmdb_take(s, table, t->run, key, stored, value, fault) != 0) {
+    if (t->cursor != NULL) {
+        mdb_cursor_close(t->cursor);
+    }
+    store_rows_release(&t->rows);
+}
+
+static int take_nth(struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                    struct slice *value, struct fault *fault)
+{
+    return t->counted == 0 ? 0 : store_lmdb_take_nth(s, table, value, &t->nth, fault);
+}
+
+int store_tree_take(struct store_lmdb *s, enum store_table table, struct store_tree *t, MDB_val key,
+                    MDB_val stored, struct fault *fault)
+{
+    if (store_rows_open(s, table, t->run, key, stored, &t->rows, fault) != 0) {
         return -1;
     }
-    return t->counted == 0 ? 0 : store_lmdb_take_nth(s, table, value, &t->nth, fault);
+    return take_nth(s, table, t, &t->rows.value, fault);
 }
 
 /* What stands before the place where `key` belongs must be whole and lower; and of numbered ones
@@ -43,7 +58,8 @@ static int check_before(struct store_lmdb *s, enum store_table table, struct sto
     if (rc != 0) {
         return store_lmdb_fault(s, "search", rc, fault);
     }
-    if (store_tree_take(s, table, t, k, v, &value, fault) != 0) {
+    if (store_lmdb_take(s, table, t->run, k, v, &value, fault) < 0 ||
+        take_nth(s, table, t, &value, fault) != 0) {
         return -1;
     }
     if (key_compare(store_lmdb_slice(k), key) >= 0) {
@@ -54,9 +70,8 @@ static int check_before(struct store_lmdb *s, enum store_table table, struct sto
                : store_lmdb_damaged_table(s, table, "a record is missing", fault);
 }
 
-/* The ledger is mostly read in order. True if the cursor's next record has `key`, so that no search
- * is needed. */
-static bool step_to(struct store_tree *t, struct slice key, MDB_val *found, MDB_val *value)
+/* The ledger is mostly read in order. True if `key` follows the one that was last asked for. */
+static bool follows(struct store_tree *t, struct slice key)
 {
     uint64_t previous = t->last_seq, seq;
 
@@ -65,21 +80,29 @@ static bool step_to(struct store_tree *t, struct slice key, MDB_val *found, MDB_
     }
     memcpy(&seq, key.base, sizeof seq);
     t->last_seq = be64toh(seq);
-    if (t->last_seq != previous + 1 || mdb_cursor_get(t->cursor, found, value, MDB_NEXT) != 0) {
+    return t->last_seq == previous + 1;
+}
+
+/* True if the cursor's next record has `key`, so that no search is needed. */
+static bool step_to(struct store_tree *t, struct slice key, MDB_val *found, MDB_val *value)
+{
+    if (mdb_cursor_get(t->cursor, found, value, MDB_NEXT) != 0) {
         return false;
     }
     read_ahead(&t->ahead, found->mv_data);
     return slice_equal(store_lmdb_slice(*found), key);
 }
 
-int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_tree *t,
-                    struct slice key, struct slice *found, struct slice *value, struct fault *fault)
+/* Opens the record that can hold `key`: 1, 0 if all are lower, or -1. */
+static int find_record(struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                       struct slice key, bool in_order, struct fault *fault)
 {
     MDB_val k, v;
     uint64_t nth;
-    int rc = store_tree_bind(s, t);
+    int rc = 0;
 
-    if (rc == 0 && !(table == TABLE_LEDGER && step_to(t, key, &k, &v))) {
+    t->rows.more = false;
+    if (!in_order || !step_to(t, key, &k, &v)) {
         k = store_lmdb_val(key);
         /* LMDB knows no empty key: the first of all is asked for by another name. */
         rc = mdb_cursor_get(t->cursor, &k, &v, key.len == 0 ? MDB_FIRST : MDB_SET_RANGE);
@@ -90,22 +113,45 @@ int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_t
     if (rc != 0) {
         return store_lmdb_fault(s, "search", rc, fault);
     }
-    if (store_tree_take(s, table, t, k, v, value, fault) != 0) {
+    if (store_tree_take(s, table, t, k, v, fault) != 0) {
         return -1;
     }
-    *found = store_lmdb_slice(k);
-    rc = key_compare(*found, key);
-    if (rc < 0) {
-        return store_lmdb_damaged_table(s, table, "its keys are not in order", fault);
-    }
-    if (rc == 0) {
-        return 1;
+    if (key_compare(t->rows.key, key) <= 0) {
+        return key_compare(t->rows.last, key) >= 0
+                   ? 1
+                   : store_lmdb_damaged_table(s, table, "its keys are not in order", fault);
     }
     nth = t->nth;
     if (check_before(s, table, t, key, MDB_PREV, nth, fault) != 0) {
         return -1;
     }
     t->nth = nth;
+    return 1;
+}
+
+/* True if `key` lies in the rest of the open block. */
+static bool is_ahead(const struct store_rows *rows, struct slice key)
+{
+    return rows->more && key_compare(rows->key, key) <= 0 && key_compare(key, rows->last) <= 0;
+}
+
+int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                    struct slice key, struct slice *found, struct slice *value, struct fault *fault)
+{
+    const bool in_order = table == TABLE_LEDGER && follows(t, key);
+    int rc = store_tree_bind(s, t);
+
+    if (rc != 0) {
+        return store_lmdb_fault(s, "search", rc, fault);
+    }
+    if (!is_ahead(&t->rows, key) && (rc = find_record(s, table, t, key, in_order, fault)) != 1) {
+        return rc;
+    }
+    if (store_rows_seek(s, table, &t->rows, key, fault) != 0) {
+        return -1;
+    }
+    *found = t->rows.key;
+    *value = t->rows.value;
     return 1;
 }
 
@@ -139,18 +185,16 @@ int store_tree_put(struct store_lmdb *s, MDB_txn *txn, const struct store_write 
                    struct fault *fault)
 {
     enum store_table table = writes[0].table;
-    MDB_cursor *cursor;
+    struct store_out out;
     size_t i;
-    int rc = mdb_cursor_open(txn, s->trees[table].dbi, &cursor);
+    int rc = store_out_open(&out, s, txn, s->trees[table].dbi, table, 0);
 
-    if (rc != 0) {
-        return store_lmdb_fault(s, store_lmdb_names[table], rc, fault);
-    }
     for (i = 0; rc == 0 && i < n; i++) {
         store_lmdb_prefetch(writes + i, n - i);
-        rc = store_lmdb_put(cursor, table, 0, writes[i].key, writes[i].value,
-                            is_appended(table, i) ? MDB_APPEND : 0);
+        rc = store_out_put(&out, writes[i].key, writes[i].value,
+                           is_appended(table, i) ? MDB_APPEND : 0);
     }
-    mdb_cursor_close(cursor);
+    rc = rc == 0 ? store_out_flush(&out) : rc;
+    store_out_close(&out);
     return rc == 0 ? 0 : store_lmdb_fault(s, store_lmdb_names[table], rc, fault);
 }

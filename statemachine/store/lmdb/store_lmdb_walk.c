@@ -15,7 +15,7 @@ enum { STEP_TOO_SHORT = 2 };
 static int step(struct store_lmdb *s, enum store_table table, struct store_tree *t,
                 struct store_place *place, struct slice key, struct fault *fault)
 {
-    struct slice last = place->key;
+    struct slice last = t->rows.last;
     uint64_t nth = t->nth + 1;
     MDB_val k, v;
     int rc = mdb_cursor_get(t->cursor, &k, &v, MDB_NEXT);
@@ -29,10 +29,11 @@ static int step(struct store_lmdb *s, enum store_table table, struct store_tree 
         return store_lmdb_fault(s, "search", rc, fault);
     }
     read_ahead(&t->ahead, k.mv_data);
-    if (store_tree_take(s, table, t, k, v, &place->value, fault) != 0) {
+    if (store_tree_take(s, table, t, k, v, fault) != 0) {
         return -1;
     }
-    place->key = store_lmdb_slice(k);
+    place->key = t->rows.key;
+    place->value = t->rows.value;
     if (key_compare(place->key, last) <= 0) {
         return store_lmdb_damaged_table(s, table, "its keys are not in order", fault);
     }
@@ -52,7 +53,7 @@ static int search(struct store_lmdb *s, enum store_table table, struct store_tre
     if (rc != 1 || slice_equal(place->key, key)) {
         return rc;
     }
-    k = store_lmdb_val(place->key);
+    k = store_lmdb_val(t->rows.last);
     rc = mdb_cursor_get(t->cursor, &k, &v, MDB_SET);
     if (rc == MDB_NOTFOUND) {
         return store_lmdb_damaged_table(s, table, "its keys are not in order", fault);
@@ -60,12 +61,28 @@ static int search(struct store_lmdb *s, enum store_table table, struct store_tre
     return rc == 0 ? 1 : store_lmdb_fault(s, "search", rc, fault);
 }
 
+/* The step inside a block, whose last row is not below `key`. */
+static int step_in_block(struct store_lmdb *s, enum store_table table, struct store_tree *t,
+                         struct store_place *place, struct slice key, struct fault *fault)
+{
+    int rc = store_rows_seek(s, table, &t->rows, key, fault);
+
+    place->key = t->rows.key;
+    place->value = t->rows.value;
+    return rc == 0 ? 1 : -1;
+}
+
 /* Has the place in one run answer for `key`. */
 static int move(struct store_lmdb *s, enum store_table table, struct store_tree *t,
                 struct store_place *place, struct slice key, struct fault *fault)
 {
-    int rc = place->is == PLACE_AT ? step(s, table, t, place, key, fault) : STEP_TOO_SHORT;
+    int rc = STEP_TOO_SHORT;
 
+    if (place->is == PLACE_AT) {
+        rc = t->rows.more && key_compare(key, t->rows.last) <= 0
+                 ? step_in_block(s, table, t, place, key, fault)
+                 : step(s, table, t, place, key, fault);
+    }
     if (rc == STEP_TOO_SHORT) {
         rc = search(s, table, t, place, key, fault);
     }
@@ -88,6 +105,7 @@ int store_runs_seek(struct store_lmdb *s, enum store_table table, struct slice k
     }
     memmove(r->asked, key.len == 0 ? "" : key.base, key.len);
     r->asked_len = key.len;
+    key.base = (const char *)r->asked; /* the caller's may lie in a block that is left now */
     for (i = 0; i < r->manifest.n_runs; i++) {
         struct store_place *place = &r->places[i];
 

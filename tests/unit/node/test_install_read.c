@@ -92,7 +92,7 @@ static void test_nobody_else_is_blamed_for_this_disk(void **state)
 
 static void test_what_cannot_be_read_is_not_damaged(void **state)
 {
-    const uint8_t later[] = {FILE_FORMAT + 1, TABLE_COUNT};
+    const uint8_t later[] = {FORMAT_WITH_BLOCKS + 1, TABLE_COUNT};
     struct world *w = *state;
     struct copy_total total;
 

@@ -15,6 +15,7 @@ struct trial {
     struct store store;
     enum store_table table;
     struct slice lost;
+    struct copies picked;
     unsigned n_id_lookups;
 };
 
@@ -138,6 +139,7 @@ static int trial_end(struct trial *t, struct fault *fault)
     audit_report_release(&by_lookup);
     t->layers->store = t->store;
     machine_close(t->view);
+    copies_clear(&t->picked);
     return rc;
 }
 
@@ -159,6 +161,8 @@ static void pick(struct trial *t, uint64_t *random, struct slice *key, struct sl
     }
     scan_close(&scan);
     assert_true(n > 0);
+    *key = copies_add(&t->picked, *key);
+    *value = copies_add(&t->picked, *value);
 }
 
 static bool is_a_records_row(struct trial *t, struct slice key, struct slice value)

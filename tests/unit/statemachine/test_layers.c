@@ -152,19 +152,19 @@ static void test_view_ends(void **state)
     struct fault fault;
     unsigned i;
 
-    put(l, 2, "old");
+    layers_put(l, TABLE_PASSWORD, key, slice_of("old"));
     for (i = 0; i < 2; i++) {
         apply(f, money(COMMAND_BET, "demo", i == 0 ? "b1" : "b2", "alice", "EUR", 1));
         assert_int_equal(fixture_checkpoint(f), 0);
     }
-    put(l, 4, "its neighbour");
+    layers_put(l, TABLE_PASSWORD, slice_of("a004"), slice_of("its neighbour"));
     apply(f, money(COMMAND_BET, "demo", "b3", "alice", "EUR", 1));
     assert_true(machine_checkpoint_begin(f->machine));
-    assert_int_equal(layers_get(l, TABLE_ROUND, key, &before, &fault), 1);
+    assert_int_equal(layers_get(l, TABLE_PASSWORD, key, &before, &fault), 1);
     assert_int_equal(machine_checkpoint_write(f->machine, &fault), 0);
     assert_int_equal(layers_thaw(l, &fault), 0);
-    assert_int_equal(layers_get(l, TABLE_ROUND, key, &found, &fault), 1);
-    assert_int_equal(l->store.get(l->store.impl, TABLE_ROUND, key, &value, &fault), 1);
+    assert_int_equal(layers_get(l, TABLE_PASSWORD, key, &found, &fault), 1);
+    assert_int_equal(l->store.get(l->store.impl, TABLE_PASSWORD, key, &value, &fault), 1);
     assert_ptr_not_equal(value.base, before.base);
     assert_ptr_equal(found.base, value.base);
 }

@@ -72,7 +72,7 @@ static int commit_round(struct store *store, unsigned round, struct fault *fault
     return store->commit(store->impl, writes, n, fault);
 }
 
-static int setup(void **state)
+static int make_store(void **state, bool in_blocks)
 {
     struct world *w = calloc(1, sizeof *w);
     const struct store_runs *runs;
@@ -85,6 +85,7 @@ static int setup(void **state)
     snprintf(w->path, sizeof w->path, "%s/data.mdb", w->folder);
     assert_int_equal(store_lmdb_open(&store, w->folder, MAP_BYTES, &w->fault), 0);
     store_lmdb_set_run_least(&store, RUN_LEAST);
+    assert_int_equal(in_blocks ? store.pack(store.impl, &w->fault) : 0, 0);
     for (round = 0; round < ROUNDS; round++) { /* so that there are old pages, too */
         assert_int_equal(commit_round(&store, round, &w->fault), 0);
     }
@@ -100,6 +101,16 @@ static int setup(void **state)
     fclose(f);
     *state = w;
     return 0;
+}
+
+static int setup(void **state)
+{
+    return make_store(state, false);
+}
+
+static int setup_blocks(void **state)
+{
+    return make_store(state, true);
 }
 
 static int teardown(void **state)
@@ -267,6 +278,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_flipped_bits, setup, teardown),
         cmocka_unit_test_setup_teardown(test_each_byte_of_a_page, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_flipped_bits, setup_blocks, teardown),
+        cmocka_unit_test_setup_teardown(test_each_byte_of_a_page, setup_blocks, teardown),
         cmocka_unit_test_setup_teardown(test_cut_off, setup, teardown),
     };
 

@@ -88,7 +88,7 @@ static void test_format_1_large(void **state)
 
 static void test_newer(void **state)
 {
-    static const uint8_t formats[][2] = {{FILE_FORMAT + 1, TABLE_LEVEL_1_COUNT},
+    static const uint8_t formats[][2] = {{FORMAT_WITH_BLOCKS + 1, TABLE_LEVEL_1_COUNT},
                                          {FILE_FORMAT, TABLE_COUNT + 1}};
     struct world *w = *state;
     size_t i;

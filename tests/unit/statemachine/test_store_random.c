@@ -1,7 +1,7 @@
 /* Folded and merged tables and the ledger against a model that remembers everything, at random:
- * commits of any size, in parts and whole, parts of folds, views, reopening, copies, and disks that
- * are full at any write, also between the parts of a commit. What is read is the commit that the
- * reader has seen last. SEED=n ROUNDS=n STEPS=n: others. */
+ * commits of any size, in parts and whole, parts of folds, views, reopening, copies, the start of
+ * blocks, and disks that are full at any write, also between the parts of a commit. What is read is
+ * the commit that the reader has seen last. SEED=n ROUNDS=n STEPS=n: others. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -395,6 +395,9 @@ static void run(unsigned seed, unsigned steps)
     fixture_folder(w->folder);
     open_store(w);
     for (i = 0; i < steps; i++) {
+        if (i == steps / 4 * (seed % 3)) { /* so that merges and the ledger have both kinds */
+            assert_int_equal(w->store.pack(w->store.impl, &w->fault), 0);
+        }
         step(w);
         look(w, &w->store, &w->seen, i % 50 == 0);
     }

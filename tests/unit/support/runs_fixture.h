@@ -15,6 +15,7 @@ enum {
     RUNS_MAP_BYTES = 64 << 20,
     RUNS_VALUE_MAX = 5000,
     RUNS_KEY_MAX = 20,
+    RUNS_PLAIN_COMMITS = 150, /* later ones are written in blocks */
 };
 
 /* By table in runs and key: the commit that wrote it last; 0: none. */
@@ -74,7 +75,9 @@ static inline int runs_commit(struct store *store, unsigned commit, struct fault
             }
         }
     }
-    return store->commit(store->impl, writes, n, fault);
+    int rc = commit > RUNS_PLAIN_COMMITS ? store->pack(store->impl, fault) : 0;
+
+    return rc != 0 ? rc : store->commit(store->impl, writes, n, fault);
 }
 
 /* Folds what commits left, in parts of several sizes: all of it, a little, or nothing. 0, or -1. */

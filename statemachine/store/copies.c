@@ -1,0 +1,43 @@
+#include "statemachine/store/copies.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* The first is small enough for malloc's fastest path, and holds what most commands read. */
+enum { FIRST_CHUNK_BYTES = 1000, CHUNK_BYTES = 32 << 10 };
+
+struct copies_chunk {
+    struct copies_chunk *older;
+    char bytes[];
+};
+
+struct slice copies_add(struct copies *c, struct slice bytes)
+{
+    if (bytes.len == 0) {
+        return slice_of("");
+    }
+    if (bytes.len > c->room - c->used) {
+        size_t room = MAX(bytes.len, c->newest == NULL ? FIRST_CHUNK_BYTES : CHUNK_BYTES);
+        struct copies_chunk *chunk = malloc(sizeof *chunk + room);
+
+        if (chunk == NULL) {
+            abort();
+        }
+        chunk->older = c->newest;
+        *c = (struct copies){chunk, 0, room};
+    }
+    const char *copy = memcpy(c->newest->bytes + c->used, bytes.base, bytes.len);
+
+    c->used += bytes.len;
+    return (struct slice){copy, bytes.len};
+}
+
+void copies_clear(struct copies *c)
+{
+    while (c->newest != NULL) {
+        struct copies_chunk *chunk = c->newest;
+
+        *c = (struct copies){.newest = chunk->older};
+        free(chunk);
+    }
+}
