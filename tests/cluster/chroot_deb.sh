@@ -172,6 +172,6 @@ inside 'dpkg -i florin_*.deb >/dev/null'
 ! grep -E 'stop|start' "$root/root/systemctl.log" || { say "an upgrade touches the node"; exit 1; }
 asked daemon-reload
 inside 'apt-get -qq remove -y florin >/dev/null && ! command -v florind && ls -d /var/lib/florin/node1'
-asked 'stop.*florind'
+asked 'stop.*florind.*florin-archive.*florin-publish@[*]'
 inside 'apt-get -qq purge -y florin 2>&1 | grep florin; ls -d /var/lib/florin/node1/state && ! ls /etc/florin/florin.conf.example 2>/dev/null'
 say "$suite passed"
