@@ -451,15 +451,16 @@ failpoints: $(BUILD)/florinctl ## kill a node at each step of checkpoints and sn
 	    $(if $(POINT),"$$run","$$run 0 2" "$$run 1 2")
 
 FUZZ_JOBS ?= $(JOBS)
+FUZZED    := $(or $(ONLY:%=$(BUILD)/tests/fuzz/fuzz_%),$(FUZZ_TARGETS))
 
-fuzz: ## fuzz every target for TIME= seconds each, FUZZ_JOBS= at once (clang)
+fuzz: ## fuzz every target, or ONLY='body sso', for TIME= seconds each, FUZZ_JOBS= at once (clang)
 	@cluster-config/tools/deps.sh run test fuzz
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/fuzz CC=clang WERROR= \
 	    SANITIZE=address,undefined,fuzzer-no-link fuzz-programs
-	@printf '%s\n' $(patsubst $(BUILD)/tests/fuzz/%,%,$(FUZZ_TARGETS)) | \
+	@printf '%s\n' $(notdir $(FUZZED)) | \
 	    TIME=$(or $(TIME),60) FUZZ=$(BUILD)/fuzz xargs -P $(FUZZ_JOBS) -n 1 tests/fuzz/run.sh
 
-fuzz-programs: $(FUZZ_TARGETS:=.fuzz)
+fuzz-programs: $(FUZZED:=.fuzz)
 
 fuzz-regress: $(FUZZ_TARGETS:=.replay) ## replay the saved fuzz corpora
 	@set -e; for t in $(patsubst $(BUILD)/tests/fuzz/%,%,$(FUZZ_TARGETS)); do \
