@@ -223,11 +223,15 @@ int machine_feed(const struct machine *m, const struct feed_scan *scan, struct f
 {
     struct feed_window window;
     int rc = feed_window_load(&window, &m->state, scan, fault);
+    /* An entry can read hundreds of earlier records, so only the window's rows outlast it. */
+    struct copies of_window = *m->state.layers.copies;
 
+    *m->state.layers.copies = (struct copies){0};
     for (uint64_t seq = scan->seq;
          rc == 0 && seq > 0 && seq <= m->state.seq && seq - scan->seq < scan->limit; seq++) {
         struct feed_entry entry;
 
+        layers_release(&m->state.layers);
         feed_window_prefetch(&window, seq + PREFETCH_AHEAD);
         rc = read_entry(&window, seq, &entry, fault);
         if (rc == 0 && (!scan->visit(scan->context, &entry) || !feed_scan_proceeds(scan))) {
@@ -235,6 +239,7 @@ int machine_feed(const struct machine *m, const struct feed_scan *scan, struct f
         }
     }
     feed_window_release(&window);
+    copies_clear(&of_window);
     return rc;
 }
 

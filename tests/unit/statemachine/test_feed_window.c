@@ -1,5 +1,7 @@
 /* An entry of the feed is the same whether it is read alone or in any window. */
 #define _GNU_SOURCE /* memmem */
+#include <malloc.h>
+
 #include "statemachine/types/feed.h"
 #include "tests/unit/support/machine_fixture.h"
 
@@ -101,11 +103,55 @@ static void test_an_ended_scan_visits_one_entry(void **state)
     assert_int_equal(n, 1);
 }
 
+static bool note_heap(void *most_bytes, const struct feed_entry *entry)
+{
+    size_t *most = most_bytes, bytes = mallinfo2().uordblks;
+
+    assert_int_equal(entry->record.type, COMMAND_ROLLBACK);
+    *most = bytes > *most ? bytes : *most;
+    return true;
+}
+
+/* Each rollback looks back over its player's last records, which lie before the window. */
+static void test_a_scan_keeps_only_its_window(void **state)
+{
+    enum { BETS = 60, HEAP_BYTES_PER_ENTRY = 2000 };
+    struct fixture *f = *state;
+    char id[16], original[16];
+    struct machine *view;
+
+    assert_int_equal(fixture_upgrade(f, FEATURE_LEVEL_2), 0);
+    assert_int_equal(fixture_upgrade(f, FEATURE_LEVEL_3), 0);
+    apply(f, money(COMMAND_WIN, "demo", "funds", "alice", "EUR", BETS));
+    for (unsigned n = 0; n < 2 * BETS; n++) {
+        snprintf(id, sizeof id, "t%u", n);
+        snprintf(original, sizeof original, "t%u", n % BETS);
+        struct command c = money(COMMAND_BET, "demo", id, "alice", "EUR", 1);
+
+        if (n >= BETS) {
+            c.type = COMMAND_ROLLBACK;
+            c.original = slice_of(original);
+            c.amount = whole(0);
+        }
+        assert_int_equal(fixture_apply(f, &c), 0);
+    }
+    assert_int_equal(fixture_checkpoint(f), 0);
+    assert_int_equal(machine_view(f->machine, &view, &f->fault), 0);
+    size_t before = mallinfo2().uordblks, most = before;
+    const struct feed_scan scan = {machine_sequence(view) - BETS + 1, BETS, note_heap,
+                                   .context = &most};
+
+    assert_int_equal(machine_feed(view, &scan, &f->fault), 0);
+    assert_in_range(most - before, 0, BETS * HEAP_BYTES_PER_ENTRY);
+    machine_close(view);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_any_window_gives_the_same_entries, setup, teardown),
         cmocka_unit_test_setup_teardown(test_an_ended_scan_visits_one_entry, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_a_scan_keeps_only_its_window, setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
