@@ -5738,7 +5738,7 @@ components:
           description: |
             With `resend`: the next attempts of the transactions that are listed now may overdraw the
             balance, and skip the other checks that depend on their order.
-        force: {type: boolean, description: Open although transactions are unresolved.}
+        force: {type: boolean, description: Open although transactions are unresolved. A win that is listed as `unknown_bonus` is then paid as cash.}
     RejectedPage:
       type: object
       required: [unresolved, overflowed, transactions, next]

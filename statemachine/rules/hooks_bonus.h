@@ -94,7 +94,7 @@ void bonus_bet(struct money *m, enum verdict *verdict);
 
 /* For a new win with `spins`, and any purse: applied, or why it must wait. A win that is booked
  * before its reference is known would be cash for good. */
-enum verdict bonus_name_spins(struct money *m);
+enum verdict bonus_name_spins(const struct money *m);
 
 /* Whether a win has the reference of a bonus in another currency. For any purse. */
 bool bonus_doubts_win(const struct money *m);

@@ -16,15 +16,6 @@ enum verdict mode_waive_bet(struct money *m, enum verdict failed)
     return VERDICT_APPLIED;
 }
 
-enum verdict mode_waive_unknown(struct money *m, enum verdict failed)
-{
-    if (mode_lends(m->state)) {
-        m->waived = failed;
-        return VERDICT_APPLIED;
-    }
-    return state_is_resending(m->state) ? failed : VERDICT_APPLIED;
-}
-
 bool mode_was_applied(const struct state *s)
 {
     return mode_adoption(s) != NULL ? mode_adoption(s)->verdict == VERDICT_APPLIED

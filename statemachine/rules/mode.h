@@ -91,8 +91,6 @@ static inline void mode_check_player(const struct state *s, const struct player 
 /* These take a check that has failed. They return it, or applied if they note it for staff. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed);
 enum verdict mode_waive_bet(struct money *m, enum verdict failed);
-/* For a name that may be unknown, unless a restore has lost what it names. */
-enum verdict mode_waive_unknown(struct money *m, enum verdict failed);
 
 /* Whether an exempt command is known to have been applied, or to have been held for review. */
 bool mode_was_applied(const struct state *s);

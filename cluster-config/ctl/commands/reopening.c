@@ -127,7 +127,8 @@ const struct ctl_command ctl_reopening_commands[] = {
     {"cluster open", "[--resend [--waive] | --force]", 0, 0, CTL_OPERATOR, open_cluster,
      "Open a cluster that was restored closed. --resend enters the phase before that, which takes "
      "lost transactions in any order. --waive lets those that are listed as rejected overdraw a "
-     "balance on their next attempt. --force opens although some of them are unresolved."},
+     "balance on their next attempt. --force opens although some of them are unresolved; "
+     "a win that is listed as unknown_bonus is then paid as cash."},
     {"cluster rejected", "", 0, 0, CTL_OPERATOR, list_rejected,
      "List the transactions that a restored cluster has not been able to book, each with its "
      "cause."},

@@ -116,7 +116,7 @@ static uint64_t find_spins(const struct money *m, struct bonus *b)
     return seq;
 }
 
-enum verdict bonus_name_spins(struct money *m)
+enum verdict bonus_name_spins(const struct money *m)
 {
     const struct record *r = &m->record;
     uint64_t unnamed;
@@ -124,7 +124,7 @@ enum verdict bonus_name_spins(struct money *m)
     if (r->requested_minor == 0 || mode_is_exempt(m->state) || named_spins(m) != 0) {
         return VERDICT_APPLIED;
     }
-    if (mode_waive_unknown(m, VERDICT_UNKNOWN_BONUS) != VERDICT_APPLIED) {
+    if (mode_is_late(m->state)) { /* even with a waiver: its lost grant may be waiting for one */
         return VERDICT_UNKNOWN_BONUS;
     }
     TRY(state_unnamed_rounds, m->state, r->player, r->principal, &unnamed);

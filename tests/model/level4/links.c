@@ -31,7 +31,7 @@ bool model_spins_mismatch(struct model *m, const struct command *win)
 
 bool model_overtakes_spins(struct model *m, const struct command *win)
 {
-    return win->spins.len > 0 && m->phase == CLUSTER_RESEND && !m->call.has_waiver &&
+    return win->spins.len > 0 && m->phase == CLUSTER_RESEND &&
            model_referenced(m, win->principal, win->player, win->spins) == NULL;
 }
 
