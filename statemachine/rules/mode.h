@@ -79,6 +79,12 @@ static inline bool mode_is_late(const struct state *s)
     return state_is_resending(s);
 }
 
+/* Whether it may have been made before record `seq`. */
+static inline bool mode_may_precede(const struct state *s, uint64_t seq)
+{
+    return state_is_reopening(s) && seq > s->reopening.opened_seq;
+}
+
 /* Sets *verdict if the player takes no money commands for now. */
 static inline void mode_check_player(const struct state *s, const struct player *p,
                                      enum verdict *verdict)

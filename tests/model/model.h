@@ -260,7 +260,7 @@ struct model {
     bool has_decided_phase;
     unsigned n_listed;
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
-    uint64_t opened_seq;
+    uint64_t opened_seq, closed_seq;
     unsigned level;
     bool level_2, level_3, level_4;                 /* or higher */
     uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */

@@ -96,9 +96,15 @@ void bonus_withdraw(struct money *m, enum verdict *verdict)
     }
     bonus_begin(m);
     bonus_load(m, m->purse.bonus.seq);
-    if (!m->bonus.bonus.terms.keeps_on_withdrawal) {
-        plan_end(m, BONUS_FORFEITED, verdict);
+    if (m->bonus.bonus.terms.keeps_on_withdrawal) {
+        return;
     }
+    if (!is_legacy(m->state, LEGACY_FORFEITS_REPEATED) &&
+        mode_may_precede(m->state, m->purse.bonus.seq)) {
+        m->waived = VERDICT_BONUS_ACTIVE; /* an end is final, so staff decide */
+        return;
+    }
+    plan_end(m, BONUS_FORFEITED, verdict);
 }
 
 void bonus_take_back(struct money *m, enum verdict *verdict)

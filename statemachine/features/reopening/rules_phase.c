@@ -13,6 +13,7 @@ static void enter(struct state *s, const struct command *c, enum cluster_phase p
 
     if (r->phase == CLUSTER_OPEN && phase != CLUSTER_OPEN) {
         *r = (struct reopening){.closings = r->closings + 1};
+        r->opened_seq = is_legacy(s, LEGACY_FORFEITS_REPEATED) ? 0 : s->seq;
     }
     if (r->phase != CLUSTER_OPEN && phase == CLUSTER_OPEN) {
         r->opened_seq = s->seq;

@@ -31,7 +31,7 @@ struct reopening {
     enum cluster_phase phase;
     char cluster[SHORT_ID_MAX + 1]; /* the cluster that last decided the phase */
     uint32_t closings;              /* how often it has left the open phase */
-    uint64_t opened_seq;            /* the ledger's last record when it returned to that phase */
+    uint64_t opened_seq;            /* the last record when it returned to that phase, or left it */
 
     /* The rejections since then (rejection.h). They stop changing when the cluster opens. */
     uint64_t listed;

@@ -119,8 +119,9 @@ void model_split_bet(struct model *m, struct deed *d)
 void model_split_withdrawal(struct model *m, struct deed *d)
 {
     uint64_t seq = model_live_bonus(m, d->c->player, d->currency);
+    bool is_repeated = m->level_4 && m->phase != CLUSTER_OPEN && seq > m->closed_seq;
 
-    if (seq != 0 && !model_bonus(m, seq)->terms.keeps_on_withdrawal) {
+    if (seq != 0 && !is_repeated && !model_bonus(m, seq)->terms.keeps_on_withdrawal) {
         d->bonus =
             (struct m_shift){seq, BONUS_FORFEITED,
                              .part = model_bonus_balance(m, d->c->player, d->currency).funds_minor};

@@ -36,6 +36,7 @@ enum verdict model_change_phase(struct model *m, const struct command *c)
         forget_all(&m->listed, sizeof(uint64_t));
         forget_all(&m->once_free, sizeof(bool));
         m->n_listed = 0;
+        m->closed_seq = m->level_4 ? m->seq : 0;
     }
     m->n_waived = next == CLUSTER_RESEND ? m->n_waived : 0;
     m->opened_seq = m->phase != CLUSTER_OPEN ? m->seq : m->opened_seq;
