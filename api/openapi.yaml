@@ -4217,7 +4217,7 @@ components:
       type: object
       additionalProperties: false
       required: [wagering, max_conversion]
-      description: The bonus that takes the wins of free rounds. Without one they are cash. `BonusTerms` describes the terms.
+      description: The bonus that takes the wins of free rounds. Without one they are cash. Rounds at QTech cannot have one. `BonusTerms` describes the terms.
       properties:
         wagering: {type: integer, minimum: 1, maximum: 200, description: "A multiple of the wins."}
         max_conversion: {$ref: "#/components/schemas/Amount"}

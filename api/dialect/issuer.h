@@ -69,8 +69,8 @@ struct issuer {
     enum repetition repetition;
     bool pays_by_grant, wins_lack_reference; /* as in struct free_rounds_terms */
     bool finds_by_own_id;                    /* `find` and `cancel` need the provider's id */
+    bool never_expires;                      /* until claimed, so they could outlast any bonus */
     uint32_t expires_s_min;
-    uint32_t overrun_s; /* for how long rounds that were begun in time may go on */
     bool (*takes_bet)(struct decimal bet); /* optional: limits an offer of any stake */
 
     /* NULL: the provider lists none. read_offers returns false if the response is no such list. */

@@ -126,11 +126,11 @@ static int check_new(struct issuing *job)
         return problem_set(&x->problem, PROBLEM_MALFORMED, "expires_s: %s needs at least %u",
                            job->endpoint->name, job->issuer->expires_s_min);
     }
-    if (t->has_bonus && t->bonus.expires_s < t->expires_s + job->issuer->overrun_s) {
+    if (t->has_bonus && job->issuer->never_expires) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "bonus: expires_s must be at least %u, since %s counts the rounds' time "
-                           "from when the player claims them",
-                           t->expires_s + job->issuer->overrun_s, job->endpoint->name);
+                           "bonus: unclaimed free rounds never expire at %s, so they could outlast "
+                           "a bonus. Grant them without one, and their wins are cash.",
+                           job->endpoint->name);
     }
     const unsigned chars_max = job->endpoint->dialect->launcher->player_chars_max;
 

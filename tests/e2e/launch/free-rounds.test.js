@@ -33,13 +33,15 @@ async function start(dialect, cluster = home) {
   return Object.assign(started.get(key), { sets: [], echoes: false });
 }
 
+const takesBonus = (standIn) => !(standIn instanceof ROUNDS_STAND_INS.qtech);
+
 /** The body of a grant to a new player. */
 async function order(standIn, more, shard = 's2') {
   const player = short('player');
   await (standIn.client.cluster === solo ? solo.addPlayer(player, '100') : site.addPlayer(player, shard, '100'));
   return {
     id: short('rounds'), provider: standIn.client.id, game: 'slot-a', player, currency: 'EUR',
-    rounds: 10, bet: '0.20', expires_s: 2 * DAY_S, bonus: BONUS, ...more,
+    rounds: 10, bet: '0.20', expires_s: 2 * DAY_S, bonus: takesBonus(standIn) ? BONUS : undefined, ...more,
   };
 }
 
@@ -73,15 +75,17 @@ for (const dialect of DIALECTS) {
       for (const shard of ['home', 's2']) {
         const body = await order(standIn, {}, shard);
         const issued = await grant(body, s2);
-        assert.deepEqual([issued.status, issued.bonus.expires_s], ['issued', 9 * DAY_S]);
+        assert.deepEqual([issued.status, issued.bonus?.expires_s], ['issued', body.bonus && 9 * DAY_S]);
         assert.deepEqual([await grant({ ...body, bet: '0.2' }), await read(body)], [issued, issued]);
         const [set, second] = standIn.setsOf(body.player);
         assert.deepEqual([set.reference, set.rounds, set.cents, second], [issued.reference, 10, 20, undefined]);
         if (set.endsMs) assert.ok(Math.abs(set.endsMs - Date.parse(issued.expires_at)) < 1000);
         await play(standIn, body, 300);
-        const { funds, required } = await bonusOf(body);
-        assert.deepEqual([Number(funds), Number(required), await cashOf(body)], [3, 30, 100]);
         assertProblem(await cancel(body, '?force=true'), 409, 'invalid_state', /still paid/);
+        assert.equal(await cashOf(body), body.bonus ? 100 : 103);
+        if (!body.bonus) continue;
+        const { funds, required } = await bonusOf(body);
+        assert.deepEqual([Number(funds), Number(required)], [3, 30]);
 
         await grant({ ...body, id: short('cash'), bonus: undefined });
         await play(standIn, body, 500);
@@ -129,7 +133,8 @@ for (const dialect of DIALECTS) {
       assert.equal((await s2.ok('platform', 'POST', `/v1/free-rounds/${body.id}/retry`)).status, 'issued');
       for (const each of [body, unsent, body]) {
         assert.equal((await cancel(each)).body.status, 'cancelled');
-        assert.deepEqual([(await grant(each)).status, (await bonusOf(each)).state], ['cancelled', 'active']);
+        assert.equal((await grant(each)).status, 'cancelled');
+        if (each.bonus) assert.equal((await bonusOf(each)).state, 'active');
       }
       assert.deepEqual(standIn.sets.map(({ state }) => state), ['cancelled']);
       if (dialect === 'beexar' || dialect === 'qtech') return; // these pay nothing after a cancel
@@ -170,6 +175,7 @@ test('a node that dies during the calls, and then a restore, make one set', asyn
   await expectOneSet();
   for (const [i, body] of bodies.entries()) {
     await play(standIns[i], body, 100);
+    if (!body.bonus) continue;
     assert.equal(Number((await solo.ok('platform', 'GET', `/v1/players/${body.player}/bonuses/${body.id}`)).funds), 1);
   }
   await solo.ctlOk('verify');
@@ -241,9 +247,11 @@ test('a forced cancel loses to a retry that begins during its look-up', async ()
   assert.equal((await retried).status, 'issued');
 });
 
-test('a bonus at QTech outlasts rounds that are claimed on their last day', async () => {
-  const body = await order(await start('qtech'), { bonus: { ...BONUS, expires_s: 3 * DAY_S } });
-  assertProblem(await post(body), 400, 'malformed', /at least 777600/);
+test('rounds at QTech, which may be claimed at any time, cannot have a bonus', async () => {
+  const standIn = await start('qtech');
+  const body = await order(standIn, { bonus: BONUS });
+  assertProblem(await post(body), 400, 'malformed', /never expire.*without one/);
+  assert.deepEqual([(await grant({ ...body, bonus: undefined })).status, standIn.sets.length], ['issued', 1]);
 });
 
 test('an id has one outcome, on all shards and at all providers', async () => {

@@ -53,7 +53,7 @@ function stakeFields(...controls) {
   return [group, offered, div('fields',
     field('Stake per round', bet),
     field('Rounds', count('rounds', 10_000, 10)),
-    field('Days', count('days', 28, 7), 'To play them. At QTech, cancel unclaimed rounds afterwards.')), hint];
+    field('Days', count('days', 28, 7), 'To play them.')), hint];
 }
 
 /**
