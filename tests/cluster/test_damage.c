@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "statemachine/store/lmdb/store_lmdb.h"
 #include "tests/cluster/bets.h"
 #include "tests/cluster/look.h"
 
@@ -333,15 +334,42 @@ static void damage_state(struct test *t)
     refuses(t, "an old log put back", "the Raft log ends at", "Replace this node");
 }
 
+/* The id under which the block with bet-1234 is stored. Other ids are packed beyond recognition. */
+static void find_block(struct test *t, char id[static 32])
+{
+    static const char scope[] = "\4demo";
+    const struct slice key = slice_of("\4demobet-1234");
+    struct slice value;
+    struct store store;
+    struct fault fault;
+    char path[400];
+
+    path_of(t, "state/data.mdb", path);
+    if (store_lmdb_open_file(&store, path, &fault) != 0 ||
+        store.get(store.impl, TABLE_TRANSACTION, key, &value, &fault) != 1) {
+        cluster_die(&t->cluster, "no bet-1234 in the state");
+    }
+    const struct store_lmdb *s = store.impl;
+    const struct store_tree *run = s->runs[store_lmdb_runs_of(TABLE_TRANSACTION)]->gets;
+
+    while (!slice_equal(run->rows.key, key)) {
+        run++;
+    }
+    snprintf(id, 32, "%.*s", (int)(run->rows.last.len - strlen(scope)),
+             run->rows.last.base + strlen(scope));
+    store.close(store.impl);
+}
+
 /* A damaged key of an old bet: were it not found, the bet would be taken twice when it comes again.
  * The node only looks at it then, and stops; the others answer. */
 static void damage_id(struct test *t)
 {
-    char url[URL_MAX];
+    char url[URL_MAX], id[32];
     json_t *json = NULL;
 
-    if (flip_all(t, "state/data.mdb", "bet-1234") == 0) {
-        cluster_die(&t->cluster, "no bet-1234 in the state");
+    find_block(t, id);
+    if (flip_all(t, "state/data.mdb", id) == 0) {
+        cluster_die(&t->cluster, "no %s in the state", id);
     }
     cluster_start(&t->cluster, BAD);
     cluster_wait_ready(&t->cluster);
@@ -354,7 +382,8 @@ static void damage_id(struct test *t)
     }
     json_decref(json);
     must_stop(t, "a flipped bit in the id of an old bet", "state/data.mdb", rebuild);
-    flip_all(t, "state/data.mdb", "fet-1234"); /* 'b' with the bit that flip flips */
+    id[0] = 'f'; /* 'b' with the bit that flip flips */
+    flip_all(t, "state/data.mdb", id);
 }
 
 /* The file becomes short under a running node: reading what is gone is SIGBUS. */

@@ -17,8 +17,8 @@
 enum { NODES = 3, BETS = 1000 };
 
 /* Only the ledger's own record holds a bet's game: checkpoints go past it. */
-static const char game[] = "a-game-that-is-played-once";
-static const char damaged[] = "e-game-that-is-played-once"; /* with the bit that flip flips */
+static const char game[] = "only-once";    /* short, so that a block does not split it */
+static const char damaged[] = "knly-once"; /* with the bit that flip flips */
 
 static void place_marked(struct cluster *c, struct http *http)
 {
