@@ -295,7 +295,7 @@ int main(int argc, char **argv)
     cluster_make(&t->cluster, argv[1], NODES);
     cluster_start_all(&t->cluster);
     cluster_wait_ready(&t->cluster);
-    cluster_seed(&t->cluster, 1, "1000000");
+    cluster_seed(&t->cluster, 1, "100000000"); /* enough for every try */
     place(t, 0);
     leader = look_leader(&t->cluster);
     while (leader == AWAY) {
