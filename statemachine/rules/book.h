@@ -56,7 +56,6 @@ struct money {
 
     /* What will be written if the verdict is applied. */
     struct record record;
-    char derived_id[RECORD_ID_MAX];
     struct planned planned[PLANNED_MAX];
     int n_planned;
     bool holds_changed;     /* in the purse */
@@ -65,6 +64,7 @@ struct money {
     bool is_netted;         /* against an earlier payment, so the loss limit counts lost_minor */
     int64_t lost_minor;     /* negative for a gain */
     int64_t borrowed_minor; /* new debt */
+    char derived_id[RECORD_ID_MAX];
     struct outside outside; /* what mode_redirect has left to other books */
     struct hook_plan hooks;
     struct bonus_plan bonus;

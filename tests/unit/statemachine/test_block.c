@@ -28,7 +28,10 @@ static size_t pick(struct scene *s, size_t n)
 
 static char uuid_char(struct scene *s, size_t at)
 {
-    return at == 8 || at == 13 || at == 18 || at == 23 ? '-' : "0123456789abcdef"[pick(s, 16)];
+    if (at == 8 || at == 13 || at == 18 || at == 23) {
+        return '-';
+    }
+    return "0123456789abcdef"[pick(s, 16)];
 }
 
 /* Pieces of what the packing shortens, cut anywhere, and sometimes with one wrong byte. */
@@ -43,11 +46,15 @@ static struct slice make(struct scene *s, size_t len)
         for (size_t i = 0; i < n && s->len < end; i++, s->len++) {
             char *at = &s->text[s->len];
 
-            *at = kind == 0                    ? uuid_char(s, i)
-                  : kind == 1                  ? uuid_char(s, 0)
-                  : kind == 2                  ? 0
-                  : kind < 5 && back <= s->len ? at[-(ptrdiff_t)back]
-                                               : (char)pick(s, 256);
+            if (kind < 2) {
+                *at = uuid_char(s, kind == 0 ? i : 0);
+            } else if (kind == 2) {
+                *at = 0;
+            } else if (kind < 5 && back <= s->len) {
+                *at = at[-(ptrdiff_t)back];
+            } else {
+                *at = (char)pick(s, 256);
+            }
             if (pick(s, 100) == 0) {
                 *at = "-/:`gAF\0\xb0\xe1"[pick(s, 10)];
             }
