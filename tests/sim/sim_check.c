@@ -422,6 +422,21 @@ bool check_settled(const struct world *w)
     return leader && clients_quiet(w);
 }
 
+uint64_t check_backlog(const struct world *w)
+{
+    uint64_t applied = w->check->n_indexes;
+    unsigned i;
+
+    for (i = 0; i < w->n_nodes; i++) {
+        const struct node *n = &w->nodes[i];
+        if (check_is_member(w->check, n->id) && n->up && n->replica != NULL &&
+            replica_applied_index(n->replica) < applied) {
+            applied = replica_applied_index(n->replica);
+        }
+    }
+    return w->check->n_indexes - applied;
+}
+
 void check_say(struct world *w)
 {
     struct cluster_status s;

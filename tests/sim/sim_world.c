@@ -207,9 +207,17 @@ static void begin(struct world *w)
     upgrade_start(w);
 }
 
+/* A follower gets `inflight` entries a round trip, and nothing slows the leader for a standby. */
+static uint64_t catch_up_us(const struct world *w)
+{
+    const struct profile *p = &w->profile;
+
+    return check_backlog(w) * (2 * p->net_max_us + p->disk_max_us) / p->inflight;
+}
+
 static void settle(struct world *w)
 {
-    uint64_t end_us = w->now_us + SETTLE_MAX_US;
+    uint64_t end_us = w->now_us + SETTLE_MAX_US + catch_up_us(w);
 
     while (!w->failed && !check_settled(w) && w->now_us < end_us) {
         run_until(w, w->now_us + 100000);
