@@ -246,7 +246,12 @@ void copy_send_start(struct copy *c, uint64_t peer, uint64_t number, enum copy_s
     copy_frame_begin(c, COPY_BEGIN, number);
     bytes_append_u64(&c->frame, s->total);
     bytes_append_u8(&c->frame, (uint8_t)sum);
-    copy_post(c, peer);
+    if (!copy_post(c, peer)) {
+        close(s->write_fd);
+        s->thread_done = true; /* it never starts */
+        give_up(s, "the peer's queue is full, or its link is down");
+        return;
+    }
     report(c->options.reporter, LEVEL_INFO, "consensus", "sending the state", "peer=%llu",
            (unsigned long long)peer);
     uv_queue_work(c->options.loop, &s->work, write_state, on_written);

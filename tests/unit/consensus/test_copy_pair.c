@@ -41,6 +41,8 @@ struct pair {
     size_t len;
     struct host hosts[2];
     bool fetched, ok;
+    int refused; /* the kind of frame that finds the queue full */
+    unsigned pieces;
     struct pressure pressure;
 };
 
@@ -48,8 +50,13 @@ static bool deliver(void *impl, uint64_t peer, enum frame_kind kind, struct slic
 {
     struct host *from = impl;
     struct host *to = &from->pair->hosts[!from->i];
-    struct mail *m = malloc(sizeof *m + frame.len);
+    struct mail *m;
 
+    if (frame.base[1] == from->pair->refused) {
+        return false;
+    }
+    from->pair->pieces += frame.base[1] == PIECE;
+    m = malloc(sizeof *m + frame.len);
     assert_non_null(m);
     assert_int_equal(kind, FRAME_STATE);
     assert_int_equal(peer, to->i + 1);
@@ -417,6 +424,30 @@ static void a_wrong_sum_is_refused(void **state)
     }
 }
 
+/* Without it the receiver checks no space, and computes another kind of sum. */
+static void no_piece_follows_a_dropped_beginning(void **state)
+{
+    struct pair p;
+
+    (void)state;
+    open_pair(&p, 1 << 20);
+    open_host(&p, RECEIVER, 0);
+    open_host(&p, SENDER, 0);
+    p.refused = BEGIN;
+    copy_fetch(p.hosts[RECEIVER].copy, SENDER + 1);
+    run_until_fetched(&p);
+    assert_false(p.ok);
+    assert_int_equal(p.pieces, 0);
+
+    p.refused = 0;
+    p.fetched = false;
+    copy_fetch(p.hosts[RECEIVER].copy, SENDER + 1);
+    run_until_fetched(&p);
+    assert_true(p.ok);
+    assert_same_file(&p);
+    close_pair(&p);
+}
+
 static void a_sender_that_waits_for_nothing_is_refused(void **state)
 {
     uint8_t sum[32] = {1};
@@ -465,6 +496,7 @@ int main(void)
         cmocka_unit_test(a_receiver_of_now_gets_a_crc),
         cmocka_unit_test(a_sender_of_before_is_understood),
         cmocka_unit_test(a_wrong_sum_is_refused),
+        cmocka_unit_test(no_piece_follows_a_dropped_beginning),
         cmocka_unit_test(a_sender_that_waits_for_nothing_is_refused),
         cmocka_unit_test(nonsense_is_skipped),
     };
