@@ -157,7 +157,8 @@ int machine_scrub(const struct machine *m, struct store_watch watch, struct faul
  * its old pages again: not for long. */
 int machine_view(const struct machine *m, struct machine **view, struct fault *fault);
 
-/* Visits entries of the ledger feed (types/feed.h), on the machine's thread. Returns 0 or -1. */
+/* Visits entries of the ledger feed (types/feed.h), on the machine's thread. Slices from earlier
+ * reads of `m` end with it. Returns 0 or -1. */
 struct feed_scan;
 int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault);
 

@@ -12,7 +12,7 @@ enum {
     BYTES_LEAST = 2 << 20,
     GROWTH = 4,              /* every step reads all keys again */
     LINES_MOST = 1 << 22,    /* 256 MiB: beyond, more unknown keys are looked up */
-    STORE_BYTES_A_KEY = 256, /* at least, with record, balance and the trees' own needs */
+    STORE_BYTES_A_KEY = 256, /* roughly, with record, balance and the trees' own needs */
     HASHES_AHEAD = 16,       /* as many as a processor waits for at once */
     HASHES_A_LOOK = 4096,    /* between two looks whether to stop */
 };
