@@ -374,7 +374,7 @@ quick: ## the inner loop, unoptimized: build, tidy, scenarios, and the unit test
 
 # DIR=api: only the tests of that top folder.
 CHOSEN_TESTS := $(filter $(BUILD)/tests/unit/$(firstword $(subst /, ,$(DIR:tests/unit/%=%)))%,$(UNIT_TESTS))
-SLOW_TESTS   := %/test_store_scrub %/test_log_crash # started first
+SLOW_TESTS   := %/test_store_scrub %/test_store_damage %/test_log_crash # started first
 
 # Four at once: most of their time they wait.
 unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of DIR=
