@@ -207,23 +207,30 @@ static void begin(struct world *w)
     upgrade_start(w);
 }
 
-/* A follower gets `inflight` entries a round trip, and nothing slows the leader for a standby. */
-static uint64_t catch_up_us(const struct world *w)
+/* Returns false if the time is not enough. */
+static bool await_settled(struct world *w, uint64_t limit_us)
 {
-    const struct profile *p = &w->profile;
-
-    return check_backlog(w) * (2 * p->net_max_us + p->disk_max_us) / p->inflight;
-}
-
-static void settle(struct world *w)
-{
-    uint64_t end_us = w->now_us + SETTLE_MAX_US + catch_up_us(w);
+    uint64_t end_us = w->now_us + limit_us;
 
     while (!w->failed && !check_settled(w) && w->now_us < end_us) {
         run_until(w, w->now_us + 100000);
     }
-    if (!w->failed && !check_settled(w)) {
-        world_fail(w, "the trouble is over, and the cluster does not settle");
+    return w->failed || check_settled(w);
+}
+
+/* Nothing slows the leader for a standby, which can therefore be minutes behind. After the limit,
+ * its backlog must shrink in every second. */
+static void settle(struct world *w)
+{
+    uint64_t backlog = UINT64_MAX, limit_us = SETTLE_MAX_US;
+
+    while (!await_settled(w, limit_us)) {
+        if (check_backlog(w) >= backlog) {
+            world_fail(w, "the trouble is over, and the cluster does not settle");
+            return;
+        }
+        backlog = check_backlog(w);
+        limit_us = 1000000;
     }
 }
 
