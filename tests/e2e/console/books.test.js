@@ -1,5 +1,6 @@
 // Due diligence, a player's statement, month end, and the filters of the pages with figures.
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -207,4 +208,18 @@ test('a missing win that waits for approval names its round on the player’s ot
   const tab = await signIn(t, 'platform');
   await tab.open('round', { id: 'today', provider: 'demo', player: 'kiri' });
   await tab.see('Waiting for approval: Missing win, 400.00 EUR, round all-in, requested by anna.');
+});
+
+test('on a laptop, a payout with long ids shows its whole amount beside its buttons', async (t) => {
+  const player = randomUUID();
+  await cluster.addPlayer(player, '12500');
+  await pay('withdrawals', player, '12500', { id: randomUUID() });
+  const tab = await signIn(t, 'platform');
+  await tab.open('attention', { queue: 'withdrawals' });
+  const row = tab.main.getByRole('row', { name: '12,500.00' });
+  for (const width of [1280, 1366, 1440]) {
+    await tab.page.setViewportSize({ width, height: 900 });
+    const [amount, buttons] = await Promise.all(['.money', '.actions'].map((part) => row.locator(part).boundingBox()));
+    assert.ok(amount.x + amount.width <= buttons.x && buttons.x + buttons.width <= width, `${width} px`);
+  }
 });
