@@ -223,3 +223,16 @@ test('on a laptop, a payout with long ids shows its whole amount beside its butt
     assert.ok(amount.x + amount.width <= buttons.x && buttons.x + buttons.width <= width, `${width} px`);
   }
 });
+
+test('the queue of payouts shows a lock or a freeze before anyone pays', async (t) => {
+  await cluster.addPlayer('checked', '30');
+  await pay('withdrawals', 'checked', '30');
+  const tab = await signIn(t, 'platform');
+  const shown = [];
+  for (const [locked, frozen] of [[true, false], [false, true], [false, false]]) {
+    await cluster.ok('platform', 'PATCH', '/v1/players/checked', { withdrawals_locked: locked, frozen, reason: 'Ticket 10' });
+    await tab.open('attention', { queue: 'withdrawals' });
+    shown.push(await tab.main.getByRole('row', { name: 'checked' }).locator('[data-title=Confirmation]').innerText());
+  }
+  assert.deepEqual(shown, ['Locked: do not pay', 'Frozen: do not pay', '–']);
+});

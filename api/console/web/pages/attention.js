@@ -19,6 +19,7 @@ import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { card, empty, pageHeader, tabs, time } from '../ui/widgets.js';
 import { isUnsettled } from './player.js';
+import { readAccount } from './players.js';
 import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
@@ -130,10 +131,19 @@ const keptColumns = () => [
     staffButton('payments', 'Dismiss', () => dismissEvent(kept), 'small danger') },
 ];
 
-/** @param {Entry} hold */
+/**
+ * Staff pay before they confirm, so a refused confirmation would tell them of a lock too late.
+ * @param {Entry[]} holds
+ */
+const withAccounts = (holds) => Promise.all(holds.map(async (hold) =>
+  ({ ...hold, account: await readAccount(hold.player) })));
+
+/** @param {Entry & {account?: Player}} hold */
 function confirmationState(hold) {
   const id = hold.confirmation_approval;
   if (id) return h('a', { href: href('approval', { id }) }, 'Awaits approval');
+  if (hold.account?.frozen) return h('strong', 'alarming', 'Frozen: do not pay');
+  if (hold.account?.withdrawals_locked) return h('strong', 'alarming', 'Locked: do not pay');
   return exceedsAllowance(hold) && 'Will need approval';
 }
 
@@ -191,6 +201,7 @@ export const QUEUES = [
     title: 'Pending withdrawals',
     summary: 'Waiting for the payout',
     read: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
+    rows: withAccounts,
     columns: withdrawalColumns,
   },
   {

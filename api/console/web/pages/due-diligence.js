@@ -4,7 +4,7 @@
 /** @import {Column} from '../ui/table.js' */
 import { toggleWithdrawalLock } from '../actions/player.js';
 import { parseAmount } from '../lib/amount.js';
-import { get, path } from '../lib/api.js';
+import { get } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
@@ -19,7 +19,7 @@ import { periodFields } from '../ui/period.js';
 import { rememberedSegmentFields, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
 import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
-import { statusBadges } from './players.js';
+import { readAccount, statusBadges } from './players.js';
 import { downloadButtons } from './report-views.js';
 
 const PAGE_ROWS = 25;
@@ -106,11 +106,8 @@ const LISTS = {
 async function readPage(name, query, after) {
   /** @type {Report} */
   const page = await get(`/reports/${name}`, { ...query, after, limit: PAGE_ROWS });
-  const rows = await Promise.all(page.rows.map(async (row) => ({
-    ...row,
-    // A browser cannot ask for the players "." and "..".
-    account: /^\.\.?$/.test(row.player) ? undefined : await get(path`/players/${row.player}`),
-  })));
+  const rows = await Promise.all(page.rows.map(async (row) =>
+    ({ ...row, account: await readAccount(row.player) })));
   return { ...page, rows };
 }
 

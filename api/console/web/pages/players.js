@@ -1,7 +1,7 @@
 // The list of players.
 /** @import {Params, Player} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
-import { get } from '../lib/api.js';
+import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { staffButton } from '../ui/access.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
@@ -17,6 +17,9 @@ export const statusBadges = ({ status, frozen, restriction, withdrawals_locked: 
   frozen && badge('frozen'), ' ',
   locked && badge('withdrawals_locked'),
 ];
+
+/** Undefined for the players "." and "..", for whom a browser cannot ask. */
+export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(path`/players/${id}`));
 
 /**
  * @param {Player[]} players
