@@ -2640,7 +2640,8 @@ paths:
       summary: List the transactions that were booked after a restore although they failed a check
       description: |
         `cause` names the check, such as a limit or an exclusion. The list covers the time until the
-        cluster last opened. Needs feature level 3.
+        cluster last opened. Needs feature level 3. From level 4, `bonus_active` marks the other
+        transactions that met a bonus: their new order may have changed the player's cash.
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - {$ref: "#/components/parameters/Shard"}

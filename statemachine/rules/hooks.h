@@ -89,7 +89,7 @@ void hook_keep_waiting_holds(struct state *s);
 
 /* ---- features/reopening ---- */
 
-/* Lists the record for staff, with the check m->waived that it has failed. */
-void hook_list_waived(const struct money *m);
+/* Lists the record for staff, with the check that it has failed or that they must make. */
+void hook_list_waived(const struct money *m, enum verdict check);
 
 #endif

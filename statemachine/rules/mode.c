@@ -2,6 +2,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
+#include "statemachine/rules/legacy/legacy.h"
 
 enum verdict mode_waive_bet(struct money *m, enum verdict failed)
 {
@@ -51,6 +52,13 @@ void mode_mark(struct money *m)
                         (mode_is_exempt(m->state) && m->record.verdict == VERDICT_TOMBSTONE);
 }
 
+/* The order of a player's transactions decides which bets draw on a bonus, and so their wins. */
+static bool depends_on_lost_order(const struct money *m)
+{
+    return state_is_reopening(m->state) && !is_legacy(m->state, LEGACY_UNLISTED_ORDER) &&
+           (m->record.bonus.id.len > 0 || purse_has_live_bonus(m->state, &m->purse));
+}
+
 void mode_note(struct money *m)
 {
     struct adoption *adoption = mode_adoption(m->state);
@@ -59,6 +67,8 @@ void mode_note(struct money *m)
         adoption->taken.counterparty_minor += m->outside.counterparty_minor;
         adoption->taken.shortfall_minor += m->outside.shortfall_minor;
     } else if (!mode_is_exempt(m->state) && m->waived != VERDICT_APPLIED) {
-        hook_list_waived(m);
+        hook_list_waived(m, m->waived);
+    } else if (depends_on_lost_order(m)) {
+        hook_list_waived(m, VERDICT_BONUS_ACTIVE);
     }
 }

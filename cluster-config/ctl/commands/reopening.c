@@ -134,6 +134,7 @@ const struct ctl_command ctl_reopening_commands[] = {
      "cause."},
     {"cluster waived", "", 0, 0, CTL_OPERATOR, list_waived,
      "List the transactions that a restored cluster has booked although a limit, an exclusion or "
-     "another check would have stopped them."},
+     "another check would have stopped them. Those with bonus_active met a bonus, so their new "
+     "order may have changed the player's cash: check it before opening."},
     {0},
 };

@@ -101,8 +101,7 @@ void bonus_withdraw(struct money *m, enum verdict *verdict)
     }
     if (!is_legacy(m->state, LEGACY_FORFEITS_REPEATED) &&
         mode_may_precede(m->state, m->purse.bonus.seq)) {
-        m->waived = VERDICT_BONUS_ACTIVE; /* an end is final, so staff decide */
-        return;
+        return; /* an end is final, so staff decide */
     }
     plan_end(m, BONUS_FORFEITED, verdict);
 }

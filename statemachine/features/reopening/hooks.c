@@ -14,9 +14,9 @@ enum verdict mode_waive_status(struct money *m, enum verdict failed)
     return VERDICT_APPLIED;
 }
 
-void hook_list_waived(const struct money *m)
+void hook_list_waived(const struct money *m, enum verdict check)
 {
-    state_put_waived(m->state, (struct waived){m->record.seq, m->waived});
+    state_put_waived(m->state, (struct waived){m->record.seq, check});
 }
 
 /* Whether the record may have been booked in place of its first sender's. */

@@ -47,6 +47,7 @@ enum legacy {
     LEGACY_SPLITS_BY_NAMED_BET = FEATURE_LEVEL_4, /* even the one win of a whole round */
     LEGACY_FORGETS_ENDED_KEYS = FEATURE_LEVEL_4,  /* when a dialect's previous key ended */
     LEGACY_FORFEITS_REPEATED = FEATURE_LEVEL_4,   /* a resent withdrawal ends a repeated bonus */
+    LEGACY_UNLISTED_ORDER = FEATURE_LEVEL_4,      /* of what is resent during a bonus */
     LEGACY_UNLISTED_SPINS =
         FEATURE_LEVEL_4, /* a free-spin win that matches no bonus is no exception */
 };
