@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "statemachine/base/crc64.h"
+
 #define MARK ".gen-"
 
 enum {
@@ -11,16 +13,31 @@ enum {
     DIGITS = 13,
     SUFFIX_BYTES = MARK_BYTES + DIGITS,
     STEM_MAX = SHORT_ID_MAX - SUFFIX_BYTES,
+    SUM_BYTES = 1 + 16, /* a hyphen and a CRC-64 in hex */
 };
+
+/* The ids of two shards often differ only at their ends, so a long one is not simply cut. */
+static char *stem_of_id(struct slice id, char out[static STEM_MAX + 1])
+{
+    if (id.len <= STEM_MAX) {
+        snprintf(out, STEM_MAX + 1, "%.*s", (int)id.len, id.len > 0 ? id.base : "");
+    } else {
+        snprintf(out, STEM_MAX + 1, "%.*s-%016" PRIx64, STEM_MAX - SUM_BYTES, id.base,
+                 crc64(0, id.base, id.len));
+    }
+    return out;
+}
 
 char *generation_name(const char *cluster_id, uint64_t generation,
                       char out[static SHORT_ID_MAX + 1])
 {
+    char stem[STEM_MAX + 1];
+
     if (generation == 0) {
         snprintf(out, SHORT_ID_MAX + 1, "%s", cluster_id);
     } else {
-        snprintf(out, SHORT_ID_MAX + 1, "%.*s" MARK "%013" PRIu64, STEM_MAX, cluster_id,
-                 generation % (GENERATION_MAX + 1));
+        snprintf(out, SHORT_ID_MAX + 1, "%s" MARK "%013" PRIu64,
+                 stem_of_id(slice_of(cluster_id), stem), generation % (GENERATION_MAX + 1));
     }
     return out;
 }
@@ -40,16 +57,17 @@ uint64_t generation_of(struct slice name)
                : 0;
 }
 
-static struct slice stem(struct slice name)
+static char *stem_of_name(struct slice name, char out[static STEM_MAX + 1])
 {
     name.len -= generation_of(name) != 0 ? SUFFIX_BYTES : 0;
-    name.len = MIN(name.len, STEM_MAX);
-    return name;
+    return stem_of_id(name, out);
 }
 
 bool generation_same_cluster(struct slice a, struct slice b)
 {
-    return slice_equal(stem(a), stem(b));
+    char stem_a[STEM_MAX + 1], stem_b[STEM_MAX + 1];
+
+    return strcmp(stem_of_name(a, stem_a), stem_of_name(b, stem_b)) == 0;
 }
 
 bool generation_is_later(struct slice name, struct slice than)

@@ -10,7 +10,7 @@
 
 #define GENERATION_MAX UINT64_C(9999999999999)
 
-/* The name of a cluster's generation. A long `cluster_id` loses its end. Returns `out`. */
+/* The name of a cluster's generation. A long `cluster_id` ends in a checksum. Returns `out`. */
 char *generation_name(const char *cluster_id, uint64_t generation,
                       char out[static SHORT_ID_MAX + 1]);
 
