@@ -10,6 +10,7 @@
 #include "api/v1/shards/levels.h"
 #include "api/v1/shards/map_edit.h"
 #include "api/v1/shards/rivals.h"
+#include "statemachine/base/generation.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/level.h"
 
@@ -193,7 +194,7 @@ static int check_candidate(struct change *c, unsigned number)
     }
     map->shards[number].cluster_id = slice_of(c->cluster_id);
     for (unsigned other = SHARD_HOME; other < number; other++) {
-        if (slice_is(map->shards[other].cluster_id, c->cluster_id)) {
+        if (generation_same_cluster(map->shards[other].cluster_id, slice_of(c->cluster_id))) {
             return problem_set(c->edit.call.problem, PROBLEM_SHARD_CONFLICT,
                                "cluster_id %s is in use. Each shard needs its own.", c->cluster_id);
         }

@@ -215,3 +215,12 @@ test('a shard with a generation can be restored under a new cluster_id', async (
   await site.reopen();
   assert.equal((await home.ok('provider', 'POST', '/v1/bets', bet('bob'))).balance, '9.00000');
 });
+
+test('a new shard cannot take the cluster_id of a restored one', async (t) => {
+  const site = await started(t, 1);
+  const { home } = site;
+  await restoreAll([home], await plan(home, await site.backUp('home')));
+  await site.reopen();
+  const twin = await site.startCandidate({ prepare: (cluster) => (cluster.id = home.id) });
+  await assertFails(home.ctl('shard', 'add', 's2', twin.nodes[0].url, ...PATIENT), /is in use/);
+});
