@@ -56,7 +56,8 @@ void mode_mark(struct money *m)
 static bool depends_on_lost_order(const struct money *m)
 {
     return state_is_reopening(m->state) && !is_legacy(m->state, LEGACY_UNLISTED_ORDER) &&
-           (m->record.bonus.id.len > 0 || purse_has_live_bonus(m->state, &m->purse));
+           (m->record.bonus.id.len > 0 || purse_has_live_bonus(m->state, &m->purse) ||
+            (m->has_round && m->round.bonus_leg != 0));
 }
 
 void mode_note(struct money *m)
