@@ -189,6 +189,19 @@ static int check_takeover(const struct ctl_view *v, const json_t *old, const str
     return CTL_OK;
 }
 
+/* Like any request, it waits up to --timeout for nodes that are starting. */
+static void await_view(struct ctl *ctl, struct ctl_view *v)
+{
+    uint64_t deadline = ctl_now_ms() + ctl->options.timeout_ms;
+
+    ctl_view_take(ctl, v);
+    while (v->best == NULL && !v->denied && ctl_now_ms() < deadline) {
+        ctl_view_release(v);
+        ctl_pause_ms(LOOK_EVERY_MS);
+        ctl_view_take(ctl, v);
+    }
+}
+
 /* Where the cluster is: how much of the dance is done. */
 static int look(struct ctl *ctl, struct replacement *r)
 {
@@ -197,7 +210,7 @@ static int look(struct ctl *ctl, struct replacement *r)
     const char *address;
     int rc = CTL_OK;
 
-    ctl_view_take(ctl, &v);
+    await_view(ctl, &v);
     old = ctl_view_member(&v, r->old);
     new = ctl_view_member(&v, r->new);
     address = json_string_value(json_object_get(new, "address"));
