@@ -379,7 +379,7 @@ SLOW_TESTS   := %/test_store_scrub %/test_store_damage %/test_log_crash # starte
 # Four at once: most of their time they wait.
 unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of DIR=
 	$(if $^,,$(error DIR=$(DIR) has no unit tests; name a top folder, such as api))
-	@TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
+	@TEST_LIMIT=420 TEST_JOBS=4 tests/run.sh "unit$(if $(SANITIZE), ($(SANITIZE)))" \
 	    $(filter $(SLOW_TESTS),$^) $(filter-out $(SLOW_TESTS),$^)
 
 scenarios: $(SCENARIOS) ## run the money rules in tests/scenarios/*.txt
