@@ -58,7 +58,7 @@ static inline bool is_legacy(const struct state *s, enum legacy difference)
     return s->level < (unsigned)difference;
 }
 
-/* Whether record `seq` had it. Not for those that level 2 ended. */
+/* Whether record `seq` had it. Only for those that level 3 or 4 ended. */
 static inline bool was_legacy(const struct state *s, uint64_t seq, enum legacy difference)
 {
     uint64_t first_seq = (unsigned)difference == FEATURE_LEVEL_3 ? s->level_3_seq : s->level_4_seq;
