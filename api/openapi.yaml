@@ -3725,7 +3725,7 @@ components:
       type: array
       nullable: true
       description: "What a platform key may do; other calls get 403. Absent or null: everything. Feature level 3."
-      items: {type: string, enum: [read, players, sessions, payments, disputes, corrections, bonuses, imports, approve]}
+      items: {type: string, enum: [read, players, sessions, payments, disputes, corrections, bonuses, imports, approve, compliance]}
     Allowance:
       type: array
       nullable: true

@@ -3,6 +3,7 @@
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
+#include "api/v1/shards/levels.h"
 #include "api/v1/staff/key_rights.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -142,7 +143,7 @@ static int read_update(struct exchange *x, struct command *c, struct bytes *enco
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "expected at least one of disabled, scopes, allowance, expires_at");
     }
-    return 0;
+    return shard_levels_require(x, rights_level(&rights));
 }
 
 int handle_key_update(struct exchange *x)

@@ -1,3 +1,5 @@
+#include <sys/param.h>
+
 #include "statemachine/types/command_fields.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
@@ -67,34 +69,37 @@ static bool has_level_3_entry(const struct command *c)
     return false;
 }
 
-static bool has_service_key_entry(const struct command *c)
+static unsigned level_of_key_entries(const struct command *c)
 {
+    unsigned level = FEATURE_LEVEL_1;
+
     for (struct cursor in = cursor_of(c->payload.base, c->payload.len);
          in.left > 0 && !in.failed;) {
         struct catalogue_entry entry = catalogue_entry_take(&in);
 
-        if (entry.kind == CATALOGUE_KEY && key_row_is_service(entry.row)) {
-            return true;
+        if (entry.kind == CATALOGUE_KEY) {
+            level = MAX(level, key_row_level(entry.row));
         }
     }
-    return false;
+    return level;
 }
 
-static bool has_level_4_value(const struct command *c)
+/* The level of the values that level 4 or a later one added; FEATURE_LEVEL_1 if there is none. */
+static unsigned level_of_later_values(const struct command *c)
 {
     struct bonus_terms terms;
     struct rights rights;
 
     if (c->rights.len > 0) {
-        return rights_decode(c->rights, &rights) == 0 && rights.service;
+        return rights_decode(c->rights, &rights) == 0 ? rights_level(&rights) : FEATURE_LEVEL_1;
     }
     if (c->type == COMMAND_CATALOGUE) {
-        return has_service_key_entry(c);
+        return level_of_key_entries(c);
     }
-    if (c->type == COMMAND_BONUS_GRANT) {
-        return bonus_terms_decode(c->payload, &terms) == 0 && bonus_terms_have_links(&terms);
+    if (c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0) {
+        return bonus_terms_have_links(&terms) ? FEATURE_LEVEL_4 : FEATURE_LEVEL_1;
     }
-    return (c->sets & SET_WITHDRAWALS_LOCKED) != 0;
+    return c->sets & SET_WITHDRAWALS_LOCKED ? FEATURE_LEVEL_4 : FEATURE_LEVEL_1;
 }
 
 /* The level that the values in the fields need, the payload included. */
@@ -106,8 +111,10 @@ static unsigned value_level(const struct command *c)
     if (c->type == COMMAND_PAYMENT) {
         return payment_command_level(c);
     }
-    if (has_level_4_value(c)) {
-        return FEATURE_LEVEL_4;
+    const unsigned later = level_of_later_values(c);
+
+    if (later > FEATURE_LEVEL_1) {
+        return later;
     }
     if ((c->type == COMMAND_PLAYER_UPDATE && has_level_3_control(c)) ||
         (c->sets != 0 && policy_level(&(struct policy){0}, c->sets) >= FEATURE_LEVEL_3) ||

@@ -17,7 +17,7 @@ static int read_scopes(const struct value *list, struct rights *r, struct proble
     return valid ? 0
                  : problem_set(problem, PROBLEM_MALFORMED,
                                "scopes: expected a list of read, players, sessions, payments, "
-                               "disputes, corrections, bonuses, imports and approve");
+                               "disputes, corrections, bonuses, imports, approve and compliance");
 }
 
 static int read_allowance(const struct value *list, struct rights *r, struct problem *problem)

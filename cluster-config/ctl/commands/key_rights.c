@@ -83,8 +83,8 @@ int ctl_put_rights(const struct ctl *ctl, json_t *body)
     } parts[] = {
         {"preset", "scopes", parse_preset, "a name from `florinctl key presets`"},
         {"scopes", "scopes", parse_scopes,
-         "a list of read, players, sessions, payments, disputes, corrections, bonuses, imports and "
-         "approve; or any"},
+         "a list of read, players, sessions, payments, disputes, corrections, bonuses, imports, "
+         "approve and compliance; or any"},
         {"allowance", "allowance", parse_allowance, "a list such as EUR:500,USD:600, none or any"},
         {"expires", "expires_at", parse_expiry,
          "a date, a time such as 2027-01-31T18:00:00Z, or never"},

@@ -27,11 +27,11 @@ static bool split(struct slice row, struct parts *p)
     return !in.failed;
 }
 
-bool key_row_is_service(struct slice row)
+unsigned key_row_level(struct slice row)
 {
     struct parts p;
 
-    return split(row, &p) && p.rights.service;
+    return split(row, &p) ? rights_level(&p.rights) : FEATURE_LEVEL_1;
 }
 
 void key_row_narrow(struct bytes *row, struct slice other)

@@ -7,6 +7,7 @@
 /* Leaves *row only the rights that `other`, a row of the same key, has too. */
 void key_row_narrow(struct bytes *row, struct slice other);
 
-bool key_row_is_service(struct slice row);
+/* See rights_level. */
+unsigned key_row_level(struct slice row);
 
 #endif

@@ -8,7 +8,7 @@ enum { FLAG_SCOPED = 1, FLAG_LIMITED = 2, FLAG_SERVICE = 4 };
 
 static const char *const scope_names[] = {
     "read",        "players", "sessions", "payments", "disputes",
-    "corrections", "bonuses", "imports",  "approve",
+    "corrections", "bonuses", "imports",  "approve",  "compliance",
 };
 
 const char *scope_name(enum staff_scope scope)
@@ -27,17 +27,27 @@ int scope_parse(struct slice text, enum staff_scope *scope)
     return -1;
 }
 
-/* No preset imports, and only a supervisor can act as a player. */
+/* No preset imports, and only a supervisor can act as a player. A supervisor lacks
+ * `compliance`, so that nobody in support lifts its locks. */
 static const struct scope_preset presets[] = {
     {"support", SCOPE_READ | SCOPE_PLAYERS | SCOPE_DISPUTES | SCOPE_BONUSES},
     {"payments", SCOPE_READ | SCOPE_PAYMENTS},
     {"finance", SCOPE_READ | SCOPE_CORRECTIONS},
-    {"supervisor", SCOPES_ALL & ~SCOPE_IMPORTS},
+    {"supervisor", SCOPES_ALL & ~(SCOPE_IMPORTS | SCOPE_COMPLIANCE)},
+    {"compliance", SCOPE_READ | SCOPE_PLAYERS | SCOPE_COMPLIANCE},
 };
 
 const struct scope_preset *scope_preset(unsigned i)
 {
     return i < sizeof presets / sizeof *presets ? &presets[i] : NULL;
+}
+
+unsigned rights_level(const struct rights *r)
+{
+    if (r->scopes & SCOPE_COMPLIANCE) {
+        return FEATURE_LEVEL_5;
+    }
+    return r->service ? FEATURE_LEVEL_4 : FEATURE_LEVEL_1;
 }
 
 static const struct allowance *find(const struct rights *r, struct slice currency)

@@ -17,7 +17,8 @@ enum staff_scope {
     SCOPE_BONUSES = 1 << 6,
     SCOPE_IMPORTS = 1 << 7,
     SCOPE_APPROVE = 1 << 8,
-    SCOPES_ALL = (1 << 9) - 1,
+    SCOPE_COMPLIANCE = 1 << 9, /* level 5 */
+    SCOPES_ALL = (1 << 10) - 1,
 };
 
 enum {
@@ -73,6 +74,9 @@ static inline bool rights_expired(const struct rights *r, uint64_t now_ms)
 {
     return r->expires_at_ms != 0 && now_ms >= r->expires_at_ms;
 }
+
+/* The lowest feature level whose nodes can read them. */
+unsigned rights_level(const struct rights *r);
 
 /* The listed amount, or zero. It applies only if r->limited. */
 struct decimal rights_allowance(const struct rights *r, struct slice currency);

@@ -94,6 +94,7 @@ test('a key with an allowance ends sessions, but only one without acts for a pla
 test('no preset imports, and only a supervisor approves or acts as a player', async () => {
   const { presets } = await home.ok('operator', 'GET', '/v1/staff-presets');
   const having = (scope) => presets.filter(({ scopes }) => scopes.includes(scope)).map(({ name }) => name);
-  assert.deepEqual(having('read'), ['support', 'payments', 'finance', 'supervisor']);
+  assert.deepEqual(having('read'), ['support', 'payments', 'finance', 'supervisor', 'compliance']);
+  assert.deepEqual(having('compliance'), ['compliance']);
   assert.deepEqual([having('imports'), having('approve'), having('sessions')], [[], ['supervisor'], ['supervisor']]);
 });
