@@ -9,7 +9,7 @@ $(CLIENT_DIR)/node_modules/.package-lock.json: $(CLIENT_DIR)/package-lock.json
 	@command -v npm >/dev/null || cluster-config/tools/deps.sh npm
 	@cd $(CLIENT_DIR) && npm ci --silent --ignore-scripts --no-audit --no-fund
 
-$(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json api/openapi.yaml \
+$(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json $(CLIENT_DIR)/package.json api/openapi.yaml \
            $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts))
 	$(call say,TSC)cd $(CLIENT_DIR) && npm run --silent build
 

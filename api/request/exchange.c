@@ -178,15 +178,27 @@ static int check_scope(struct exchange *x)
                        others != 0 ? scope_name(others) : "");
 }
 
+static int wrong_role(struct exchange *x, unsigned roles)
+{
+    char names[96] = "";
+
+    for (enum role role = ROLE_PROVIDER; role <= ROLE_AUDITOR; role++) {
+        const size_t len = strlen(names);
+        const char *joint = roles >> (role + 1) != 0 ? ", " : " or ";
+
+        if (roles & (1U << role)) {
+            snprintf(names + len, sizeof names - len, "%s%s", len > 0 ? joint : "",
+                     role_name(role));
+        }
+    }
+    return problem_set(&x->problem, PROBLEM_FORBIDDEN,
+                       "This call needs the role %s. This key's role is %s.", names,
+                       role_name(x->who.role));
+}
+
 int exchange_authorize(struct exchange *x, unsigned roles)
 {
-    if (!(roles & (1U << x->who.role))) {
-        return problem_set(
-            &x->problem, PROBLEM_FORBIDDEN,
-            "This key's role is %s. Use a role that /openapi.yaml lists for this operation.",
-            role_name(x->who.role));
-    }
-    return check_scope(x);
+    return roles & (1U << x->who.role) ? check_scope(x) : wrong_role(x, roles);
 }
 
 int exchange_require_role(struct exchange *x, enum role role)

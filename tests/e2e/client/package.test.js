@@ -1,13 +1,15 @@
 // The packed client, installed outside the checkout, against real nodes.
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
-import { copyFileSync } from 'node:fs';
+import { getEventListeners, once } from 'node:events';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import https from 'node:https';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 
+import { makeCertificate } from '../events/publisher.js';
 import { ROOT, startCluster } from '../support/cluster.js';
 import { run, waitFor } from '../support/util.js';
 
@@ -53,9 +55,15 @@ const problem = (status, code, headers) => (_, response) =>
 /** Answers with each handler once, and then keeps to the last. */
 const inTurn = (...handlers) => (...args) => (handlers.length > 1 ? handlers.shift() : handlers[0])(...args);
 
-test('the types accept right calls and reject wrong ones', async () => {
+test('the types accept right calls and reject wrong ones, and CommonJS loads the client', async () => {
   copyFileSync(join(ROOT, 'tests/e2e/client/usage.ts'), cluster.path('usage.ts'));
-  await must(join(PACKAGE, 'node_modules/.bin/tsc'), ['--strict', '--noEmit', '--skipLibCheck', '--module', 'nodenext', 'usage.ts']);
+  cluster.write('report.cts', `import { Florin } from 'florin-client';
+    new Florin({ endpoints: '${urls}', key: '${cluster.keys.auditor}', deadlineMs: 120_000 })
+      .get('/v1/reports/ggr', { query: { group_by: 'provider' } }).then(({ rows }) => console.log(rows));`);
+  await must(join(PACKAGE, 'node_modules/.bin/tsc'), ['--strict', '--skipLibCheck', '--module', 'node16', 'usage.ts', 'report.cts']);
+  // Jest and older versions of Node cannot require an ES module.
+  const flags = process.features.require_module ? ['--no-experimental-require-module'] : [];
+  assert.equal(await must(process.execPath, [...flags, 'report.cjs']), '[]');
 });
 
 test('a bet is booked once although the leader dies before its response arrives', async (t) => {
@@ -159,6 +167,31 @@ test('a call that gets no final response says whether it may have been applied',
   assert.deepEqual(await entriesOf('b4'), []);
 });
 
+test('a failed TLS handshake has sent nothing, and ends a call once no node is trusted', async (t) => {
+  const { cert, key } = await makeCertificate(cluster);
+  const server = https.createServer({ cert: readFileSync(cert), key: readFileSync(key) }, () => assert.fail('a request arrived'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const untrusted = `https://localhost:${server.address().port}`;
+  const expected = { name: 'UnavailableError', message: /self.signed certificate/ };
+  const provider = client('provider', { endpoints: [untrusted, untrusted], deadlineMs: Infinity });
+  await assert.rejects(provider.post('/v1/bets', bet('b6', 'ann')), expected);
+  await assert.rejects(provider.events().next(), expected);
+  await client('provider', { endpoints: [untrusted, ...urls] }).get('/v1/whoami');
+
+  const plain = (await serve(t, () => {})).replace('http', 'https');
+  const endpoints = [plain, await serve(t, problem(404, 'unknown_player'))];
+  await assert.rejects(client('provider', { endpoints }).post('/v1/bets', bet('b6', 'ann')), ProblemError);
+});
+
+test('many calls under one signal cause no warning, and leave no listener', async (t) => {
+  const warn = t.mock.method(process, 'emitWarning');
+  const { signal } = new AbortController();
+  const provider = client('provider', { signal });
+  await Promise.all(Array.from({ length: 12 }, () => provider.get('/v1/whoami')));
+  assert.deepEqual([warn.mock.callCount(), getEventListeners(signal, 'abort')], [0, []]);
+});
+
 test('a recorded rejection is final after an unknown outcome', async (t) => {
   const endpoints = [await serve(t, problem(504, 'outcome_unknown')), ...urls];
   await assert.rejects(client('provider', { endpoints }).post('/v1/bets', bet('b5', 'bob')), { code: 'insufficient_funds' });
@@ -206,7 +239,7 @@ test('the event stream goes on when its node dies, and resumes from a saved curs
     assert.deepEqual(delivery.event, seen[1].event);
     break;
   }
-  await assert.rejects(collect(client('provider').events()), { code: 'forbidden' });
+  await assert.rejects(collect(client('provider').events()), { code: 'forbidden', message: /needs the role platform, operator or auditor\. This key's role is provider/ });
 });
 
 test('a stream that falls silent or stops inside a message is replaced', async (t) => {

@@ -13,6 +13,11 @@ for await (const { entries } of florin.pages('/v1/ledger')) entries.map(({ seq }
 for await (const { event } of florin.events({ query: { type: 'player.*' } })) {
   if (event.type === 'player.status_changed') event.data.status satisfies string | undefined;
 }
+const march = { from: '2026-03-01', to: '2026-03-31', tz: 'Europe/Malta', group_by: 'provider' };
+(await florin.get('/v1/reports/ggr', { query: march })) satisfies Schemas['Report'];
+await florin.get('/v1/reports/{name}', { path: { name: 'ggr' }, query: march });
+await florin.download('/v1/reports/trial-balance', { query: { format: 'xlsx' } });
+florin.pages('/v1/reports/players');
 verifyWebhook('whsec_', '{}', {}).id satisfies string;
 export const isNew = (error: ProblemError) => error.code === 'a_later_code';
 
@@ -26,5 +31,7 @@ await florin.get('/v1/players/{player}');
 await florin.get('/v1/players', { query: { colour: 'red' } });
 // @ts-expect-error: bets cannot be listed
 await florin.get('/v1/bets');
+// @ts-expect-error: there is no such report
+await florin.get('/v1/reports/luck');
 // @ts-expect-error: this is no list
 florin.pages('/v1/whoami');

@@ -1,14 +1,13 @@
 import { ApprovalPendingError } from './errors.js';
 import { type Delivery, readEvents } from './events.js';
-import type { paths } from './schema.js';
 import { sleep, Transport } from './transport.js';
-import type { EventQuery, Input, Method, Options, PagedPath, Path, Result, Settings } from './types.js';
+import type { EventQuery, Input, Method, Options, PagedPath, Path, Result, Routes, Settings } from './types.js';
 
 type Values = Record<string, string | number | boolean | undefined>;
 type Request = Settings & { path?: Values; query?: Values; body?: unknown };
 
 /** The second argument of a call. It is optional if the operation requires nothing. */
-type Arguments<P extends keyof paths, M extends Method> =
+type Arguments<P extends keyof Routes, M extends Method> =
   object extends Input<P, M> ? [request?: Input<P, M> & Settings] : [request: Input<P, M> & Settings];
 
 function targetOf(route: string, { path = {}, query = {} }: Request): string {
@@ -66,7 +65,7 @@ export class Florin {
   }
 
   /** Reads a response that is not JSON, such as a report with `format: 'csv'`, into memory. */
-  download<P extends keyof paths>(route: P, ...[request]: Arguments<P, 'get'>): Promise<Uint8Array> {
+  download<P extends keyof Routes>(route: P, ...[request]: Arguments<P, 'get'>): Promise<Uint8Array> {
     return this.#send('GET', route, request, async (r) => new Uint8Array(await r.arrayBuffer()));
   }
 
@@ -88,7 +87,8 @@ export class Florin {
 
   /**
    * Follows one shard's events until the loop ends or the signal aborts, reconnecting for as long
-   * as it takes. Throws only a final problem, such as `history_changed`.
+   * as it takes. Throws only a final problem, such as `history_changed`, or an UnavailableError if
+   * no node has a trusted certificate.
    */
   async *events(request: Settings & { query?: EventQuery } = {}): AsyncGenerator<Delivery> {
     const { signal, attemptMs = 10_000 } = { ...this.#settings, ...request };

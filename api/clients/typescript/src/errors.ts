@@ -31,11 +31,11 @@ export class OutcomeUnknownError extends Error {
   }
 }
 
-/** No node served the call in time, and it changed nothing. Send it again later. */
+/** No node served the call, and it changed nothing. Send it again later. */
 export class UnavailableError extends Error {
   override name = 'UnavailableError';
 
   constructor(call: string, cause: Error) {
-    super(`No node served ${call} in time. The last attempt: ${cause.message}`, { cause });
+    super(`No node served ${call}. The last attempt: ${cause.message}`, { cause });
   }
 }

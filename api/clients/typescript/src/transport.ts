@@ -1,6 +1,8 @@
 // Sends one call: signs each attempt, and tries the nodes in turn until a response is final.
 import { createHash, createHmac } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isUint8Array } from 'node:util/types';
 
 import { OutcomeUnknownError, ProblemError, UnavailableError } from './errors.js';
 import type { Attempt, Options, Problem, Settings } from './types.js';
@@ -21,19 +23,36 @@ interface Failure {
   /** The node may have applied the request. */
   unknown: boolean;
   final?: boolean;
+  /** Its certificate was rejected, which waiting does not cure. */
+  untrusted?: boolean;
   retryAfterMs?: number;
 }
 
-const NEVER_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT)$/;
+const NEVER_CONNECTED = /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|ERR_SSL_WRONG_VERSION_NUMBER)$/;
+/** Node's codes for a certificate that fails verification. Alerts from the peer start with ERR_SSL. */
+const UNTRUSTED = /^(?!ERR_SSL).*CERT|^(UNABLE_TO_VERIFY_LEAF_SIGNATURE|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_EXCEEDED)$/;
 const DECIDED = ['idempotency_conflict', 'already_exists', 'approval_rejected', 'approval_expired'];
 
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   await delay(ms, undefined, { signal }).catch(() => signal?.throwIfAborted());
 }
 
+/** Any number of calls may wait on one signal. Each removes its listener when it ends. */
+function allowListeners(signal: AbortSignal): void {
+  try {
+    setMaxListeners(Infinity, signal);
+  } catch {
+    // A signal that is not Node's own has no limit.
+  }
+}
+
 function lostConnection(error: Error): Failure {
-  const cause = error.cause as NodeJS.ErrnoException | undefined;
-  return { error: cause?.message ? cause : error, unknown: !NEVER_CONNECTED.test(cause?.code ?? '') };
+  const cause = error.cause as (NodeJS.ErrnoException & Partial<AggregateError>) | undefined;
+  // A name with several addresses fails with an error for each.
+  const first = (cause?.errors?.[0] ?? cause) as NodeJS.ErrnoException | undefined;
+  const untrusted = UNTRUSTED.test(first?.code ?? '');
+  const unsent = untrusted || first?.syscall === 'connect' || NEVER_CONNECTED.test(first?.code ?? '');
+  return { error: first?.message ? first : error, unknown: !unsent, untrusted };
 }
 
 /** A proxy's error has no problem in it, and says nothing about what the node did. */
@@ -84,22 +103,25 @@ export class Transport {
 
   async send<T>(call: Call<T>): Promise<T> {
     const { method, target, body, deadlineMs = 30_000, attemptMs = 10_000 } = call;
-    const isCsv = typeof body === 'string' || body instanceof Uint8Array;
+    const isCsv = typeof body === 'string' || isUint8Array(body);
     // Encoded once, so that a caller who reuses the object cannot change a retry.
     const bytes = body === undefined ? undefined : Buffer.from(isCsv ? body : JSON.stringify(body));
     const type = isCsv ? 'text/csv' : 'application/json';
     const endMs = performance.now() + deadlineMs;
     const nodes = this.#endpoints.length;
     let mayBeApplied = false;
+    let untrustedInARow = 0;
+    if (call.signal) allowListeners(call.signal);
 
     for (let tries = 1, node = this.#current; ; tries++) {
       const limitMs = Math.max(1, Math.min(attemptMs, endMs - performance.now()));
       const outcome = await this.#attempt(call, this.#endpoints[node]!, limitMs, type, bytes);
       if ('result' in outcome) return outcome.result;
 
-      const { error, unknown, final, retryAfterMs = 0 } = outcome;
+      const { error, unknown, final, untrusted, retryAfterMs = 0 } = outcome;
       const status = error instanceof ProblemError ? error.status : 0;
       mayBeApplied ||= unknown && method !== 'GET';
+      untrustedInARow = untrusted ? untrustedInARow + 1 : 0;
       if (final && (!mayBeApplied || decidesId(error))) throw error;
 
       // A throttle is about the caller, so it is waited out on the same node.
@@ -109,7 +131,8 @@ export class Transport {
       }
       const backoffMs = Math.min(1000, 50 * 2 ** (tries / nodes)) * (0.5 + Math.random() / 2);
       const waitMs = status === 429 || tries % nodes === 0 ? Math.max(backoffMs, retryAfterMs) : 0;
-      if (final || (mayBeApplied && call.once) || performance.now() + waitMs >= endMs) {
+      const isFutile = final || untrustedInARow === nodes || (mayBeApplied && call.once);
+      if (isFutile || performance.now() + waitMs >= endMs) {
         throw new (mayBeApplied ? OutcomeUnknownError : UnavailableError)(`${method} ${target}`, error);
       }
       await sleep(waitMs, call.signal);

@@ -1,5 +1,15 @@
 // The types of requests and responses, derived from the generated schema.ts.
-import type { components, paths } from './schema.js';
+import type { components, paths as Described } from './schema.js';
+
+type GetReport = Described['/v1/reports/{name}']['get'];
+type ReportRoute = `/v1/reports/${GetReport['parameters']['path']['name']}`;
+
+/** The described routes, and each report under its own path, such as `/v1/reports/ggr`. */
+export type Routes = Described & {
+  [P in Exclude<ReportRoute, keyof Described>]: Omit<Described['/v1/reports/{name}'], 'get'> & {
+    get: Omit<GetReport, 'parameters'> & { parameters: Omit<GetReport['parameters'], 'path'> };
+  };
+};
 
 /** Every named type of the API, such as `Schemas['Bet']`. */
 export type Schemas = components['schemas'];
@@ -14,7 +24,7 @@ export type Method = 'get' | 'post' | 'patch' | 'delete';
 type Json<T> = T extends { content: { 'application/json': infer Body } } ? Body : never;
 
 /** The body of a success. It leaves out 202, which the client throws. */
-export type Result<P extends keyof paths, M extends Method> = paths[P][M] extends {
+export type Result<P extends keyof Routes, M extends Method> = Routes[P][M] extends {
   responses: infer R;
 }
   ? Json<R[keyof R & (200 | 201)]>
@@ -22,13 +32,13 @@ export type Result<P extends keyof paths, M extends Method> = paths[P][M] extend
 
 /** The paths that answer the method with JSON. */
 export type Path<M extends Method> = {
-  [P in keyof paths]: [Result<P, M>] extends [never] ? never : P;
-}[keyof paths];
+  [P in keyof Routes]: [Result<P, M>] extends [never] ? never : P;
+}[keyof Routes];
 
 type Body<T> = T extends { content: { 'text/csv': unknown } } ? string | Uint8Array : Json<T>;
 
 /** The `path`, `query` and `body` that an operation takes. */
-export type Input<P extends keyof paths, M extends Method> = paths[P][M] extends infer Operation
+export type Input<P extends keyof Routes, M extends Method> = Routes[P][M] extends infer Operation
   ? (Operation extends { parameters: infer In } ? Omit<In, 'header' | 'cookie'> : never) & {
       [K in keyof Operation as K extends 'requestBody' ? 'body' : never]: Body<Operation[K]>;
     }
