@@ -1274,7 +1274,8 @@ paths:
         - {name: group_by, in: query, schema: {type: string}, description: "Comma-separated keys, such as `day,provider`."}
         - {name: format, in: query, schema: {type: string, enum: [json, csv, xlsx]}, description: "Default: json."}
         - {$ref: "#/components/parameters/Bom"}
-        - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions. Required for thresholds."}
+        - {name: currency, in: query, schema: {type: string}, description: "A filter for every report but exceptions. Required for thresholds without `in`."}
+        - {name: in, in: query, schema: {type: string}, description: "For ggr, payments, liability and thresholds: converts every currency into this one, and adds them up. Needs feature level 5. A missing rate is 422 `missing_rate`."}
         - {name: provider, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
@@ -1298,6 +1299,45 @@ paths:
             text/csv: {schema: {type: string}}
             application/vnd.openxmlformats-officedocument.spreadsheetml.sheet:
               schema: {type: string, format: binary}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/rates:
+    post:
+      operationId: setRates
+      tags: [Reports]
+      summary: Add or correct exchange rates
+      description: |
+        Only reports use rates. Each new or changed one is in an audit event, and repeating a request
+        is safe. If one rate is invalid, none is stored. Needs feature level 5.
+      x-florin-roles: [platform, operator]
+      x-florin-scopes: [corrections]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/RatesRequest"}}
+      responses:
+        "200":
+          description: How many rates were new, different and the same.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RatesStored"}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: listRates
+      tags: [Reports]
+      summary: List exchange rates, oldest first
+      description: Needs feature level 5.
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - {name: from, in: query, schema: {type: string, format: date}, description: "The first day."}
+        - {name: to, in: query, schema: {type: string, format: date}, description: "The last day."}
+        - {name: currency, in: query, schema: {$ref: "#/components/schemas/Id"}, description: "Only rates that have it as `base` or `currency`."}
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/PageAfter"
+      responses:
+        "200":
+          description: A page.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/RateList"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/ledger/position:
     get:
@@ -5838,6 +5878,51 @@ components:
       type: object
       properties:
         status: {type: string}
+    RateValue:
+      type: string
+      pattern: '^(0|[1-9][0-9]{0,8})(\.[0-9]{1,9})?$'
+      description: What one unit of `base` costs in `currency`, such as `0.85432`. It is above zero.
+    RatesRequest:
+      type: object
+      required: [base, rates]
+      additionalProperties: false
+      properties:
+        base: {$ref: "#/components/schemas/Id"}
+        rates:
+          type: array
+          minItems: 1
+          maxItems: 1000
+          items:
+            type: object
+            required: [date, currency, rate]
+            additionalProperties: false
+            properties:
+              date: {type: string, format: date, description: At most 31 days ahead.}
+              currency: {$ref: "#/components/schemas/Id"}
+              rate: {$ref: "#/components/schemas/RateValue"}
+    RatesStored:
+      type: object
+      required: [added, changed, unchanged]
+      properties:
+        added: {type: integer, format: int64}
+        changed: {type: integer, format: int64}
+        unchanged: {type: integer, format: int64}
+        shards: {$ref: "#/components/schemas/ShardsApplied"}
+    RateList:
+      type: object
+      required: [rates, next]
+      properties:
+        rates:
+          type: array
+          items:
+            type: object
+            required: [date, base, currency, rate]
+            properties:
+              date: {type: string, format: date}
+              base: {$ref: "#/components/schemas/Id"}
+              currency: {$ref: "#/components/schemas/Id"}
+              rate: {$ref: "#/components/schemas/RateValue"}
+        next: {type: string, nullable: true}
     Report:
       type: object
       required: [report, to, tz, as_of_seq, columns, rows, next]
@@ -5846,6 +5931,7 @@ components:
         from: {type: string, format: date}
         to: {type: string, format: date}
         tz: {type: string}
+        in: {type: string, description: The currency into which all amounts were converted.}
         as_of_seq: {type: integer, format: int64, description: The last ledger entry that the report reflects.}
         columns:
           type: array
@@ -5864,6 +5950,15 @@ components:
             properties: {currency: {type: string}}
             additionalProperties: true
         note: {type: string, description: Present when the period has no rows.}
+        warnings:
+          type: array
+          description: The parameters that did not take effect. Every format also has them in the header `Florin-Warning`.
+          items:
+            type: object
+            required: [parameter, detail]
+            properties:
+              parameter: {type: string}
+              detail: {type: string}
         next: {type: string, nullable: true}
         shards: {$ref: "#/components/schemas/ShardPositions"}
     ErrorCode:
@@ -5919,6 +6014,7 @@ components:
         - malformed
         - membership_busy
         - method_not_allowed
+        - missing_rate
         - needs_review
         - no_quorum
         - no_successor

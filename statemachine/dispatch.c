@@ -4,6 +4,7 @@
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
 #include "statemachine/features/protection/protection.h"
+#include "statemachine/features/rates/rates.h"
 #include "statemachine/features/reopening/reopening.h"
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/features/merge/merge.h"
@@ -77,6 +78,7 @@ static const struct {
     [COMMAND_ROSTER] = {.rule = rules_roster},
     [COMMAND_REENCRYPT] = {.rule = rules_reencrypt},
     [COMMAND_RULE_SET_CREATE] = {.rule = rules_rule_set_create},
+    [COMMAND_RATES_SET] = {.rule = rules_rates_set},
     [COMMAND_SSO_LINK] = {.rule = rules_sso_link},
     [COMMAND_SIGN_ON] = {.rule = rules_sign_on},
     [COMMAND_SIGN_OUT] = {.rule = rules_sign_out},

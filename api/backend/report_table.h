@@ -87,6 +87,12 @@ enum measure {
     MEASURES,
 };
 
+/* The measures that are no amounts. */
+#define COUNT_MEASURES                                                                             \
+    (MEASURE_BIT(SUM_BET_COUNT) | MEASURE_BIT(SUM_WIN_COUNT) | MEASURE_BIT(SUM_ROLLBACK_COUNT) |   \
+     MEASURE_BIT(SUM_DEPOSIT_COUNT) | MEASURE_BIT(SUM_WITHDRAWAL_COUNT) |                          \
+     MEASURE_BIT(SUM_OLD_ROUND_BETS) | MEASURE_BIT(SUM_ROWS_OF_0_2))
+
 struct sums {
     wide_sum of[MEASURES];
 };

@@ -4,6 +4,7 @@
 #ifndef FLORIN_REPORTS_H
 #define FLORIN_REPORTS_H
 
+#include "api/backend/conversion.h"
 #include "api/backend/player_finder.h"
 #include "api/backend/report_table.h"
 #include "api/metrics/metrics_reports.h"
@@ -66,8 +67,9 @@ struct report_query {
     struct slice excluded_segments;    /* lists are comma-separated */
     int64_t now_ms; /* decides which holds have expired and which rounds are stuck */
     int64_t stuck_after_ms;
-    struct threshold threshold; /* of REPORT_THRESHOLDS */
-    uint64_t dormant_days;      /* of REPORT_DORMANT */
+    struct threshold threshold;    /* of REPORT_THRESHOLDS */
+    uint64_t dormant_days;         /* of REPORT_DORMANT */
+    struct conversion *conversion; /* borrowed; NULL: each currency has rows of its own */
 };
 
 /* `segment` is empty for a player without one, and for an entry without a player. */

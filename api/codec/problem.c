@@ -102,6 +102,8 @@ static const struct kind kinds[] = {
     [PROBLEM_REPORTS_DISABLED] = {503, 1, "reports_disabled",
                                   "Reports are turned off on this node.",
                                   "The node has `reports = no`. Send the request to another node."},
+    [PROBLEM_MISSING_RATE] = {422, 0, "missing_rate", "The report cannot convert an amount.",
+                              "Add the rate that `detail` names, with POST /v1/rates."},
     [PROBLEM_SHARD_REQUIRED] = {400, 0, "shard_required", "This request must name a shard.",
                                 "Add the parameter `shard`. GET /v1/shards lists the ids."},
     [PROBLEM_UNKNOWN_SHARD] = {404, 0, "unknown_shard", "There is no such shard.",

@@ -9,6 +9,7 @@
 #include "api/v1/office/refusals.h"
 #include "api/v1/dialects/handlers.h"
 #include "api/v1/launch/handlers.h"
+#include "api/v1/rates/rates.h"
 #include "api/v1/reopening/handlers.h"
 #include "api/v1/secret_box/handlers.h"
 #include "api/v1/shards/handlers.h"
@@ -194,6 +195,9 @@ static const struct route routes[] = {
     {"GET", "/v1/reports/activity", OPERATOR | AUDITOR, BODY_NONE, ON_ALL,
      .handle = handle_activity},
     {"GET", "/v1/reports/{name}", READERS, BODY_NONE, ON_ALL, .handle = handle_report},
+    {"POST", "/v1/rates", PLATFORM | OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_rates_set,
+     .needs = SCOPE_CORRECTIONS},
+    {"GET", "/v1/rates", READERS, BODY_NONE, ON_HOME, .handle = handle_rates_list},
 
     {"POST", "/v1/currencies", OPERATOR, BODY_REQUIRED, ON_HOME, .handle = handle_currency_create},
     {"GET", "/v1/currencies/{code}", READERS, BODY_NONE, ON_HOME, .handle = handle_currency},

@@ -120,7 +120,12 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     if (rc == 0 && query.type == REPORT_STATEMENT) {
         rc = rows_of_statement(snapshot->db, source, &query, table, fault);
     }
-    return rc != 0 ? -1 : database_check(snapshot->db, fault);
+    if (rc != 0 || database_check(snapshot->db, fault) != 0) {
+        return -1;
+    }
+    return query.conversion != NULL && query.conversion->failed
+               ? fault_set(fault, "%s", query.conversion->fault.text)
+               : 0;
 }
 
 /* Returns the time that is left. */

@@ -52,7 +52,7 @@ int rows_of_players(const struct player_scan *scan)
             continue;
         }
         series_rewind(scan->db, &series, last_bucket + 1);
-        int rc = query->type == REPORT_THRESHOLDS ? threshold_find(scan, series, &finding)
+        int rc = query->type == REPORT_THRESHOLDS ? threshold_find(scan, &series, &finding)
                                                   : dormancy_find(scan, series, &finding);
 
         if (rc < 0) {

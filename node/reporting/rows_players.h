@@ -37,8 +37,9 @@ static inline int64_t player_scan_end_ms(const struct player_scan *scan)
 int rows_of_players(const struct player_scan *scan);
 
 /* The conditions. `series` has the totals at the end of the period. Each returns 1 with a finding,
- * 0 if the player is not listed, or -1. */
-int threshold_find(const struct player_scan *scan, struct series series,
+ * 0 if the player is not listed, or -1. A converted threshold leaves the row's currency and balance
+ * in the series. */
+int threshold_find(const struct player_scan *scan, struct series *at_end,
                    struct player_finding *finding);
 int dormancy_find(const struct player_scan *scan, struct series series,
                   struct player_finding *finding);

@@ -11,8 +11,13 @@ enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
 
 #define LAST_RENDERED_MS INT64_C(253402300799999) /* the end of the year 9999 */
 
+/* The measures that a row states at its period's end. */
+#define CLOSING_MEASURES                                                                           \
+    (MEASURE_BIT(SUM_BALANCE) | MEASURE_BIT(SUM_HELD) | MEASURE_BIT(SUM_DEBT) |                    \
+     MEASURE_BIT(SUM_OPEN_STAKES) | MEASURE_BIT(SUM_PENDING_WITHDRAWALS))
+
 struct period {
-    int64_t first_day, start_ms, end_ms;
+    int64_t first_day, last_day, start_ms, end_ms;
     char date[TIME_TEXT_MAX]; /* starts with its first day */
 };
 
@@ -53,6 +58,7 @@ static void split_into_periods(const struct report_query *query,
             bytes_append(periods, &next, sizeof next);
             current = (struct period *)(periods->base + periods->len) - 1;
         }
+        current->last_day = day;
         current->end_ms = zone_day_start_ms(query->zone, day + 1);
     }
 }
@@ -148,10 +154,11 @@ static wide_sum expired_before(struct scan *scan, int64_t end_ms)
 static void add_row(struct scan *scan, const struct series_key *series, const struct period *period,
                     const struct sums *sums)
 {
+    const struct conversion *conversion = scan->query->conversion;
     struct slice keys[REPORT_KEYS] = {
         [BY_MONTH] = {period->date, MONTH_LENGTH},
         [BY_DAY] = {period->date, DATE_LENGTH},
-        [BY_CURRENCY] = series->currency,
+        [BY_CURRENCY] = conversion != NULL ? conversion->currency : series->currency,
         [BY_SEGMENT] = series->segment,
     };
 
@@ -162,7 +169,8 @@ static void add_row(struct scan *scan, const struct series_key *series, const st
             keys[k].len = 0;
         }
     }
-    scan->n_rows += report_table_add(scan->table, keys, series->scale, sums);
+    scan->n_rows += report_table_add(scan->table, keys,
+                                     conversion != NULL ? conversion->scale : series->scale, sums);
 }
 
 /* The last day of the day, month or whole report that the period stands for. Other shards may have
@@ -246,12 +254,54 @@ static bool has_row(const struct scan *scan, const struct series *series,
                       (closing[SUM_BALANCE] != 0 || closing[SUM_DEBT_CHANGE] != 0));
 }
 
+static wide_sum convert(const struct scan *scan, const struct series_key *series, wide_sum minor,
+                        int64_t day)
+{
+    return conversion_apply(scan->query->conversion,
+                            (struct currency_amount){series->currency, series->scale, minor}, day);
+}
+
+/* Converts the movements of a row day by day, and the balances of a liability at each end of its
+ * period. `series` has the totals at the end. */
+static void convert_row(const struct scan *scan, struct series series, const struct period *period,
+                        struct sums *row)
+{
+    const struct zone *zone = scan->query->zone;
+    const struct sums own = *row;
+    bool has_balances = scan->query->type == REPORT_LIABILITY;
+
+    for (int m = 0; m < MEASURES; m++) {
+        if (has_balances && (MEASURE_BIT(m) & CLOSING_MEASURES)) {
+            row->of[m] = convert(scan, &series.key, own.of[m], period->last_day);
+        } else if (!(MEASURE_BIT(m) & COUNT_MEASURES)) {
+            row->of[m] = 0;
+        }
+    }
+    if (has_balances) {
+        row->of[SUM_OPENING] =
+            convert(scan, &series.key, own.of[SUM_OPENING], period->first_day - 1);
+    }
+    while (series.bucket >= MAX(period->start_ms / BUCKET_MS, 0)) {
+        const struct sums later = series.totals;
+        int64_t day = zone_day(zone, series.bucket * BUCKET_MS);
+
+        series_rewind(scan->db, &series,
+                      MIN(zone_day_start_ms(zone, day) / BUCKET_MS, series.bucket));
+        for (int m = 0; m < MEASURES; m++) {
+            if (!(MEASURE_BIT(m) & (CLOSING_MEASURES | COUNT_MEASURES))) {
+                row->of[m] += convert(scan, &series.key, later.of[m] - series.totals.of[m], day);
+            }
+        }
+    }
+}
+
 static void add_period(struct scan *scan, struct series *series, const struct period *period)
 {
     series_rewind(scan->db, series, period->end_ms / BUCKET_MS);
     if (!has_row(scan, series, period)) {
         return;
     }
+    const struct series at_end = *series;
     const struct sums closing = series->totals;
     wide_sum expired_minor = expired_before(scan, period->end_ms);
     struct sums row;
@@ -266,11 +316,14 @@ static void add_period(struct scan *scan, struct series *series, const struct pe
     row.of[SUM_HELD] = closing.of[SUM_HELD] - expired_minor;
     row.of[SUM_OPEN_STAKES] = closing.of[SUM_OPEN_STAKES];
     row.of[SUM_BONUS_BALANCE] = closing.of[SUM_BONUS_CHANGE];
-    if (scan->kind == SERIES_CAMPAIGN && scan->query->type == REPORT_GGR) {
-        row.of[SUM_BONUS_BETS] = row.of[SUM_BONUS_WINS] = 0; /* the providers' series have them */
-    }
     if (scan->kind == SERIES_ALL_PLAYERS) {
         row.of[SUM_PENDING_WITHDRAWALS] = closing.of[SUM_PENDING_WITHDRAWALS] - expired_minor;
+    }
+    if (scan->query->conversion != NULL) {
+        convert_row(scan, at_end, period, &row);
+    }
+    if (scan->kind == SERIES_CAMPAIGN && scan->query->type == REPORT_GGR) {
+        row.of[SUM_BONUS_BETS] = row.of[SUM_BONUS_WINS] = 0; /* the providers' series have them */
     }
     if (scan->query->type == REPORT_STATEMENT) {
         add_statement_row(scan, &series->key, false, &series->totals);

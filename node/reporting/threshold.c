@@ -2,12 +2,14 @@
  *
  * The sum is taken at the end of each bucket. Its window is that bucket and the whole days before
  * it, so any two entries that are at most those days apart share a window. */
+#include <stdlib.h>
+
 #include "node/reporting/rows_players.h"
 
 enum { DAY_BUCKETS = ZONE_DAY_MS / BUCKET_MS };
 
 struct change {
-    wide_sum minor;
+    wide_sum minor; /* fine units in a converted report, as are the sums below */
     int64_t bucket;
 };
 
@@ -44,6 +46,14 @@ static wide_sum minor_units(struct decimal amount, uint8_t scale)
     return (decimal_at_largest_scale(amount) + unit - 1) / unit;
 }
 
+static wide_sum convert(const struct player_scan *scan, const struct series_key *series,
+                        wide_sum minor, int64_t at_ms)
+{
+    return conversion_apply(scan->query->conversion,
+                            (struct currency_amount){series->currency, series->scale, minor},
+                            zone_day(scan->query->zone, at_ms));
+}
+
 /* Appends the changes from `first_bucket` on, newest first. */
 static void read_changes(const struct player_scan *scan, struct series *series,
                          int64_t first_bucket, struct bytes *changes)
@@ -55,6 +65,9 @@ static void read_changes(const struct player_scan *scan, struct series *series,
 
         series_rewind(scan->db, series, series->bucket);
         change.minor -= measured(measure, &series->totals);
+        if (scan->query->conversion != NULL) {
+            change.minor = convert(scan, &series->key, change.minor, change.bucket * BUCKET_MS);
+        }
         if (change.minor != 0) {
             bytes_append(changes, &change, sizeof change);
         }
@@ -92,17 +105,110 @@ static bool slide(const struct bytes *newest_first, struct range range, wide_sum
     return reached;
 }
 
-int threshold_find(const struct player_scan *scan, struct series series,
-                   struct player_finding *finding)
+static struct range range_of(const struct player_scan *scan)
 {
     const struct report_query *query = scan->query;
-    const struct threshold *threshold = &query->threshold;
-    const struct range range = {
+    uint64_t window_days = query->threshold.window_days;
+
+    return (struct range){
         .first = zone_day_start_ms(query->zone, query->from_day) / BUCKET_MS,
         .last = (player_scan_end_ms(scan) - 1) / BUCKET_MS,
-        .span = threshold->window_days == 0 ? INT32_MAX
-                                            : (int64_t)threshold->window_days * DAY_BUCKETS + 1,
+        .span = window_days == 0 ? INT32_MAX : (int64_t)window_days * DAY_BUCKETS + 1,
     };
+}
+
+/* The next series of series_scan_named that the filter keeps, at the end of the period. */
+static bool next_currency(const struct player_scan *scan, struct series *series)
+{
+    struct slice only = scan->query->filters[BY_CURRENCY];
+
+    while (series_next_named(scan->db, series)) {
+        if (only.len == 0 || slice_equal(only, series->key.currency)) {
+            series_rewind(scan->db, series, range_of(scan).last + 1);
+            return true;
+        }
+    }
+    return false;
+}
+
+static int compare_newest_first(const void *a, const void *b)
+{
+    int64_t left = ((const struct change *)a)->bucket, right = ((const struct change *)b)->bucket;
+
+    return (left < right) - (left > right);
+}
+
+/* Leaves one change for each bucket, newest first. */
+static void merge_changes(struct bytes *list)
+{
+    struct change *changes = (struct change *)list->base;
+    size_t n = list->len / sizeof *changes, kept = 0;
+
+    if (n > 0) {
+        qsort(changes, n, sizeof *changes, compare_newest_first);
+    }
+    for (size_t i = 0; i < n; i++) {
+        if (kept > 0 && changes[kept - 1].bucket == changes[i].bucket) {
+            changes[kept - 1].minor += changes[i].minor;
+        } else {
+            changes[kept++] = changes[i];
+        }
+    }
+    list->len = kept * sizeof *changes;
+}
+
+static wide_sum converted_balance(const struct player_scan *scan, struct slice player)
+{
+    struct series own;
+    wide_sum fine = 0;
+
+    for (series_scan_named(scan->db, SERIES_PLAYER, player); next_currency(scan, &own);) {
+        fine += convert(scan, &own.key, own.totals.of[SUM_BALANCE], player_scan_end_ms(scan) - 1);
+    }
+    return fine;
+}
+
+/* The player's first series stands for all of them. A sum counts as it is shown: rounded. */
+static int find_converted(const struct player_scan *scan, struct series *first,
+                          struct player_finding *finding)
+{
+    const struct conversion *conversion = scan->query->conversion;
+    const struct range range = range_of(scan);
+    wide_sum amount_minor = minor_units(scan->query->threshold.amount, conversion->scale);
+    struct bytes changes = {0};
+    struct series own;
+
+    series_scan_named(scan->db, SERIES_PLAYER, first->key.name);
+    if (!next_currency(scan, &own) || own.id != first->id) {
+        return 0;
+    }
+    finding->mark = "no";
+    do {
+        finding->mark = own.totals.of[SUM_MIGRATIONS] != 0 ? "yes" : finding->mark;
+        read_changes(scan, &own, range.first - range.span, &changes);
+    } while (next_currency(scan, &own));
+    merge_changes(&changes);
+    bool reached =
+        slide(&changes, range, amount_minor * FINE_PER_MINOR - FINE_PER_MINOR / 2, finding);
+
+    bytes_release(&changes);
+    if (reached) {
+        first->totals.of[SUM_BALANCE] = converted_balance(scan, first->key.name);
+        first->key.currency = conversion->currency;
+        first->key.scale = conversion->scale;
+    }
+    return conversion->failed ? fault_set(scan->fault, "%s", conversion->fault.text) : reached;
+}
+
+int threshold_find(const struct player_scan *scan, struct series *at_end,
+                   struct player_finding *finding)
+{
+    if (scan->query->conversion != NULL) {
+        return find_converted(scan, at_end, finding);
+    }
+    const struct threshold *threshold = &scan->query->threshold;
+    const struct range range = range_of(scan);
+    struct series series = *at_end;
     wide_sum amount_minor = minor_units(threshold->amount, series.key.scale);
     bool only_rises =
         threshold->measure == THRESHOLD_DEPOSITS || threshold->measure == THRESHOLD_WITHDRAWALS;

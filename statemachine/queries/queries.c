@@ -5,6 +5,7 @@
 #include "statemachine/queries/queries_dialect.h"
 #include "statemachine/features/approval/approval.h"
 #include "statemachine/features/reconciliation/reconciliation.h"
+#include "statemachine/features/rates/rates.h"
 #include "statemachine/features/reopening/reopening.h"
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/state/profile.h"
@@ -332,6 +333,8 @@ static int ask_for_payload(struct machine *m, const struct query *q, struct answ
         return query_approvals(&m->state, q, forfeits_ended_bonus, &m->records, a, fault);
     case QUERY_RECONCILIATIONS:
         return query_reconciliations(&m->state, q, &m->records, a, fault);
+    case QUERY_RATES:
+        return query_rates(&m->state, q, &m->records, a, fault);
     case QUERY_BONUSES:
     case QUERY_WEIGHTS:
     case QUERY_FREE_ROUNDS:

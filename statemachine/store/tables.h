@@ -63,6 +63,8 @@ enum { STORE_TABLE_NAME_MAX = 20 };
     X(TABLE_RULE_SET,    "rule_set",    STORE_TREE)                    /* rule set id */ \
     X(TABLE_BONUS,       "bonus",       STORE_FOLDED | STORE_CACHED)   /* state_bonus.h */ \
     X(TABLE_WEIGHTS,     "weights",     STORE_TREE | STORE_CACHED)     /* id of a set */ \
+    /* Feature level 5. */ \
+    X(TABLE_RATE,        "rate",        STORE_TREE)                    /* see types/rate.h */ \
     /* New rows go above this line. */
 
 enum store_table {

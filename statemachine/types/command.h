@@ -113,6 +113,7 @@ enum command_type {
     COMMAND_RULE_SET_CREATE = 80, /* level 3: see protection/rule_set.h */
     COMMAND_KEPT_RETRIED = 90,    /* level 3, these two: see dialect/kept.h */
     COMMAND_KEPT_DISMISS = 91,
+    COMMAND_RATES_SET = 92,      /* level 5: see rate.h */
     COMMAND_WEIGHTS_CREATE = 78, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_EXPIRE = 79,
     COMMAND_FREE_ROUNDS = 82, /* level 4, these three: see bonus/free_rounds.h */

@@ -7,6 +7,7 @@
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/reopening/phase.h"
+#include "statemachine/types/rate.h"
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
 #include "statemachine/types/shard/merge.h"
@@ -346,6 +347,13 @@ static const struct command_spec specs[] = {
                                            BIT(KEY_REASON),
                                .since[3] = BIT(KEY_RULE_SET) | BIT(KEY_PAYLOAD),
                                .since[4] = BIT(KEY_WITHDRAWALS_LOCKED)},
+    [COMMAND_RATES_SET] = {.name = "rates_set",
+                           .level = 5,
+                           .catalogue = true,
+                           .charge = CHARGE_NOTHING,
+                           .needs = NAMED | BIT(KEY_PAYLOAD),
+                           .may_have = BIT(KEY_BY),
+                           .valid = rates_command_valid},
     [COMMAND_RULE_SET_CREATE] = {.name = "rule_set_create",
                                  .level = 3,
                                  .catalogue = true,

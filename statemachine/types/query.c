@@ -63,6 +63,7 @@ static const struct query_spec specs[] = {
     [QUERY_ROSTER] = {.level = 3},
     [QUERY_APPROVALS] = {.level = 3, .paging = PAGED_OR_ZERO},
     [QUERY_RECONCILIATIONS] = {.level = 3, .paging = PAGED_OR_ZERO},
+    [QUERY_RATES] = {.level = 5, .paging = PAGED},
     [QUERY_RULE_SET] = {.level = 3, .needs = NAME},
     [QUERY_KEPT] = {.level = 3, .paging = PAGED},
     [QUERY_DISPUTE] = {.level = 3, .needs = PRINCIPAL | ID},

@@ -72,6 +72,7 @@ enum query_type {
     QUERY_RULE_SET = 52, /* level 3; name: see types/protection/rule_set.h */
     QUERY_KEPT = 60,     /* level 3, these two: see dialect/kept.h */
     QUERY_DISPUTE = 61,
+    QUERY_RATES = 64,   /* level 5: see types/rate.h */
     QUERY_BONUSES = 54, /* level 3, these two: see types/bonus */
     QUERY_WEIGHTS = 55,
     QUERY_FREE_ROUNDS = 56, /* level 4: see types/bonus/free_rounds.h */

@@ -111,6 +111,7 @@ const ACCESS = {
     GET /v1/providers/{id}
     POST /v1/reconciliations
     POST /v1/reconciliations/preview
+    GET /v1/rates
     GET /v1/reports/{name}
     GET /v1/request-counts
     GET /v1/providers/{id}/requests
@@ -127,6 +128,8 @@ const ACCESS = {
     GET /v1/sessions
     GET /v1/sessions/{session}
     GET /v1/withdrawals`,
+  'platform operator': `
+    POST /v1/rates`,
   'operator auditor': `
     GET /v1/audit
     GET /v1/reports/activity

@@ -84,6 +84,20 @@ static bool derive_bonus_balance(const wide_sum *sums, wide_sum *value)
     return *value != 0 || sums[SUM_BONUS_CHANGE] != 0;
 }
 
+/* What the movements leave unexplained of a converted closing balance. */
+static bool derive_exchange_difference(const wide_sum *sums, wide_sum *value)
+{
+    wide_sum paid_in =
+        sums[SUM_DEPOSITS] - sums[SUM_WITHDRAWALS] - sums[SUM_REFUNDS] - sums[SUM_CHARGEBACKS];
+    wide_sum won = sums[SUM_WINS] + sums[SUM_PROMO_WINS] - sums[SUM_BETS] + sums[SUM_BONUS_BETS] -
+                   sums[SUM_BONUS_WINS] + sums[SUM_CONVERTED];
+    wide_sum other = sums[SUM_ADJUSTMENTS] + sums[SUM_CORRECTIONS] + sums[SUM_MIGRATIONS] +
+                     sums[SUM_SHORTFALLS] + sums[SUM_DEBT_CHANGE];
+
+    *value = sums[SUM_BALANCE] - sums[SUM_OPENING] - paid_in - won - other;
+    return true;
+}
+
 static const struct report_column ggr_figures[] = {
     {"bets", REPORT_COLUMN_AMOUNT, .index = SUM_BETS},
     {"wins", REPORT_COLUMN_AMOUNT, .index = SUM_WINS},
@@ -146,6 +160,11 @@ static const struct report_column liability_figures[] = {
 static const struct report_column open_figures[] = {
     {"open_stakes", REPORT_COLUMN_AMOUNT, .derive = derive_open_stakes},
     {"pending_withdrawals", REPORT_COLUMN_AMOUNT, .derive = derive_pending_withdrawals},
+    {0},
+};
+
+static const struct report_column exchange_figures[] = {
+    {"exchange_difference", REPORT_COLUMN_AMOUNT, .derive = derive_exchange_difference},
     {0},
 };
 
@@ -270,13 +289,13 @@ static const char *const key_names[REPORT_KEYS] = {
 static const struct report_definition definitions[] = {
     {"ggr", REPORT_GGR, .groups = CALENDAR | BY(PROVIDER) | BY(GAME) | BY(SEGMENT),
      .filters = BY(CURRENCY) | BY(PROVIDER) | BY(GAME) | BY(SEGMENT), .default_limit = 10000,
-     .figures = {ggr_figures}},
+     .figures = {ggr_figures}, .converts = true},
     {"payments", REPORT_PAYMENTS, .groups = CALENDAR | BY(GATEWAY) | BY(SEGMENT),
      .default_groups = BY(DAY) | BY(GATEWAY), .filters = BY(CURRENCY) | BY(GATEWAY) | BY(SEGMENT),
-     .default_limit = 10000, .figures = {payment_figures}},
+     .default_limit = 10000, .figures = {payment_figures}, .converts = true},
     {"liability", REPORT_LIABILITY, .groups = CALENDAR | BY(SEGMENT), .default_groups = BY(DAY),
      .filters = BY(CURRENCY) | BY(SEGMENT), .default_limit = 10000,
-     .figures = {liability_figures, open_figures, bonus_play_figures}},
+     .figures = {liability_figures, open_figures, bonus_play_figures}, .converts = true},
     {"players", REPORT_PLAYERS, .keys = BY(PLAYER), .groups = CALENDAR | BY(PLAYER) | BY(SEGMENT),
      .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT), .default_limit = 1000,
      .figures = {liability_figures, bonus_play_figures}},
@@ -300,7 +319,7 @@ static const struct report_definition definitions[] = {
      .figures = {exception_figures}},
     {"thresholds", REPORT_THRESHOLDS, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
      .required_filters = BY(CURRENCY), .default_limit = 1000, .fixed_keys = threshold_keys,
-     .figures = {threshold_figures}},
+     .figures = {threshold_figures}, .converts = true},
     {"dormant", REPORT_DORMANT, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
      .default_limit = 1000, .fixed_keys = dormant_keys, .figures = {dormant_figures}},
 };
@@ -363,6 +382,9 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
     }
     add_columns(layout, report_query_has_ngr(query) ? ngr_figures : NULL);
     add_columns(layout, definition->type == REPORT_GGR ? write_off_figures : NULL);
+    if (definition->type == REPORT_LIABILITY && query->conversion != NULL) {
+        add_columns(layout, exchange_figures);
+    }
     add_keys(layout, keys & (fixed ? BY(SEGMENT) : DETAILS));
 }
 

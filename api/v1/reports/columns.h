@@ -39,6 +39,7 @@ struct report_definition {
      * new ones come last. */
     const struct report_column *figures[REPORT_FIGURE_LISTS];
     unsigned required_filters;
+    bool converts; /* it takes the parameter `in` */
     /* If set, the first columns, whatever the grouping. Programs can then read them by position. */
     const struct report_column *fixed_keys;
 };

@@ -43,6 +43,7 @@ static void free_job(void *context)
         fclose(job->body);
     }
     report_close_parts(&job->run);
+    rate_list_release(&job->run.rates);
     report_request_release(&job->request);
     free(job);
 }
@@ -170,6 +171,37 @@ static int not_ready(struct exchange *x, const struct report_run *run, enum repo
     return -1;
 }
 
+static void send_conversion_fault(struct exchange *x, const struct sink *sink)
+{
+    const char *text = ((const struct job *)x->context)->request.conversion.fault.text;
+
+    sink->write(sink->context, text, strlen(text));
+}
+
+static int reject_conversion(struct exchange *x, const struct conversion *conversion)
+{
+    if (!x->relayed) {
+        return problem_set(&x->problem, PROBLEM_MISSING_RATE, "%s", conversion->fault.text);
+    }
+    x->status = PART_MISSING_RATE;
+    x->stream = send_conversion_fault;
+    return 0;
+}
+
+/* A download has no other place for them. */
+static void add_warning_header(struct exchange *x, const struct report_request *request)
+{
+    char text[REPORT_WARNINGS_MAX * 128] = "";
+
+    for (size_t i = 0, len = 0; i < request->n_warnings; i++, len = strlen(text)) {
+        snprintf(text + len, sizeof text - len, "%s%s: %s", i > 0 ? " " : "",
+                 request->warnings[i].parameter, request->warnings[i].detail);
+    }
+    if (request->n_warnings > 0) {
+        exchange_add_header(x, "Florin-Warning", text);
+    }
+}
+
 static int respond(struct exchange *x, struct job *job)
 {
     struct report_run *run = &job->run;
@@ -182,7 +214,8 @@ static int respond(struct exchange *x, struct job *job)
             &x->problem, PROBLEM_REPORTS_DISABLED,
             "This node has `reports = no` in its configuration. Ask a node that serves reports.");
     }
-    if (report_fetch_parts(run) != 0 ||
+    if ((!x->relayed && routing_cover_all(x, request->consistency) != 0) ||
+        report_find_currencies(run, &job->request) != 0 || report_fetch_parts(run) != 0 ||
         reads_ask(x, request->consistency, &(struct query){.type = QUERY_HEAD}, &held, &head) !=
             0) {
         return -1;
@@ -196,7 +229,12 @@ static int respond(struct exchange *x, struct job *job)
         return not_ready(x, run, result);
     }
     report_total_positions(run);
-    return render(x, job) == 0 ? 0 : not_ready(x, run, REPORTS_FAILED);
+    if (render(x, job) != 0) {
+        return request->conversion.failed ? reject_conversion(x, &request->conversion)
+                                          : not_ready(x, run, REPORTS_FAILED);
+    }
+    add_warning_header(x, request);
+    return 0;
 }
 
 int handle_report(struct exchange *x)

@@ -40,11 +40,24 @@ static void write_row(struct writer *w, const struct report_layout *layout,
 static const char *empty_note(const struct report_request *request)
 {
     for (int k = 0; k < REPORT_KEYS; k++) {
-        if (k != BY_KIND && request->filters[k][0] != '\0') {
+        if (k != BY_KIND && k != BY_CURRENCY && request->filters[k][0] != '\0') {
             return REPORT_EMPTY_NOTE " Check the filters, which are case-sensitive.";
         }
     }
     return REPORT_EMPTY_NOTE;
+}
+
+static void write_warnings(struct writer *w, const struct report_request *request)
+{
+    writer_key(w, "warnings");
+    writer_open_list(w);
+    for (size_t i = 0; i < request->n_warnings; i++) {
+        writer_open_map(w);
+        writer_put_string(w, "parameter", request->warnings[i].parameter);
+        writer_put_string(w, "detail", request->warnings[i].detail);
+        writer_close_map(w);
+    }
+    writer_close_list(w);
 }
 
 static void write_table(struct writer *w, const struct report_run *run,
@@ -57,6 +70,7 @@ static void write_table(struct writer *w, const struct report_run *run,
     writer_put_given(w, "from", slice_of(request->from));
     writer_put_string(w, "to", request->to);
     writer_put_string(w, "tz", zone_name(request->zone));
+    writer_put_given(w, "in", slice_of(request->in));
     writer_put_u64(w, "as_of_seq", run->as_of_seq);
     routing_put_positions(run->x, w, run->shard_seqs);
     write_columns(w, &request->layout);
@@ -68,6 +82,9 @@ static void write_table(struct writer *w, const struct report_run *run,
     writer_close_list(w);
     if (table->n_rows == 0 && table->after.len == 0) {
         writer_put_string(w, "note", empty_note(request));
+    }
+    if (request->n_warnings > 0) {
+        write_warnings(w, request);
     }
     writer_key(w, "next");
     if (table->more) {
@@ -86,6 +103,9 @@ int report_write_page(struct report_run *run, struct writer *w)
     struct report_table table;
     int rc = report_read_page(run, run->request->after, run->request->limit, &table);
 
+    for (size_t i = 0; rc == 0 && i < table.n_rows; i++) {
+        report_round_row(run, table.rows[i]);
+    }
     if (rc == 0) {
         write_table(w, run, &table);
     }

@@ -2,7 +2,10 @@
 #ifndef FLORIN_REPORT_OUTPUT_H
 #define FLORIN_REPORT_OUTPUT_H
 
+#include <sodium.h>
+
 #include "api/request/routing.h"
+#include "api/v1/rates/rates.h"
 #include "api/v1/reports/part_file.h"
 #include "api/v1/reports/request.h"
 
@@ -11,7 +14,8 @@
 /* Until the response starts. The timeouts of florinctl and of the sample proxy must exceed it. */
 enum { REPORT_PREPARE_MAX_S = 600 };
 
-/* A request and the rows that answer it. Pointers are borrowed, except the parts' files. */
+/* A request and the rows that answer it. Pointers are borrowed, except the parts' files and
+ * the rates. */
 struct report_run {
     const struct report_request *request;
     const struct reports *backend;
@@ -21,11 +25,25 @@ struct report_run {
     /* By shard: the rows of the others. SHARD_NONE: this node's, for a download. */
     struct part_file parts[SHARDS_MAX + 1];
     uint64_t shard_seqs[SHARDS_MAX + 1];
+    struct rate_list rates; /* with `in`, these two */
+    char rates_digest[crypto_generichash_BYTES];
     /* Why the work must stop, or NULL. Called often, also by the threads that fetch parts. */
     const char *(*interruption)(const struct report_run *run);
     uint64_t deadline_us; /* time_steady_us */
     struct fault fault;   /* set by each function that returns -1 */
 };
+
+/* A relayed request has this status if a rate is missing. Its body is then the problem's detail. */
+enum { PART_MISSING_RATE = 422 };
+
+/* currency.c: corrects the letter case of the request's currencies, and reads its rates. Sets the
+ * request's problem on -1. */
+int report_find_currencies(struct report_run *run, struct report_request *request);
+/* currency.c: appends the query string for other shards, with a NUL. It has the corrected filter,
+ * because a shard of 0.4.0 corrects none. */
+void report_relayed_query(const struct report_run *run, struct bytes *out);
+/* currency.c: rounds the converted amounts of a row that is complete. */
+void report_round_row(const struct report_run *run, struct report_row *row);
 
 /* rows.c: reads one page of all shards. The caller releases the table, also after -1. */
 int report_read_page(struct report_run *run, struct slice after, size_t limit,

@@ -50,11 +50,15 @@ static bool receive_part(void *context, struct slice data)
     struct part_download *d = context;
     struct cursor head = cursor_of(data.base, data.len);
 
+    if (d->status == PART_MISSING_RATE) {
+        return fault_set(&d->fault, "%.*s", (int)data.len, data.base) == 0;
+    }
     if (d->status != 0) {
         return scratch_write(d->part->file, &d->part->size, data, &d->fault) == 0;
     }
     d->status = cursor_u16(&head);
-    return d->status == 200 || fault_set(&d->fault, "it answered %u", d->status) == 0;
+    return d->status == 200 || d->status == PART_MISSING_RATE ||
+           fault_set(&d->fault, "it answered %u", d->status) == 0;
 }
 
 static int fetch_part(struct shard_call *call, unsigned shard, void *context)
@@ -67,6 +71,9 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
     if (d.part->file != NULL && relay_send(run->x, call, shard, receive_part, &d) == 0 &&
         part_rewind(d.part, &run->shard_seqs[shard], &d.fault) == 0) {
         return 0;
+    }
+    if (d.status == PART_MISSING_RATE) {
+        return problem_set(call->problem, PROBLEM_MISSING_RATE, "%s", d.fault.text);
     }
     return d.fault.text[0] == '\0' ? -1
                                    : problem_set(call->problem, PROBLEM_UNAVAILABLE,
@@ -85,21 +92,27 @@ int report_fetch_parts(struct report_run *run)
 {
     struct exchange *x = run->x;
 
-    if (!x->relayed && routing_cover_all(x, run->request->consistency) != 0) {
-        return -1;
-    }
     if (x->relayed || x->topology == NULL) {
         return 0;
     }
     struct shard_call call = routing_call(x);
     uint64_t others = shards_all(x->topology) & ~SHARD_BIT(x->topology->self);
-    const char *accept = x->headers.accept;
+    const char *accept = x->headers.accept, *query = x->query;
+    const struct slice body = x->body;
+    struct bytes relayed_query = {0};
 
+    report_relayed_query(run, &relayed_query);
+    x->query = (const char *)relayed_query.base;
+    x->body = (struct slice){run->rates_digest,
+                             run->request->query.conversion != NULL ? sizeof run->rates_digest : 0};
     call.cancel = (struct rpc_cancel){is_interrupted, run};
     x->headers.accept = PART_MEDIA_TYPE;
     uint64_t failed = shards_fan_out(&call, others, fetch_part, run);
 
     x->headers.accept = accept;
+    x->query = query;
+    x->body = body;
+    bytes_release(&relayed_query);
     return failed == 0 ? 0 : -1;
 }
 

@@ -1,5 +1,6 @@
 #include "api/v1/reports/request.h"
 
+#include <assert.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <strings.h>
@@ -45,6 +46,12 @@ const char *report_criterion_name(enum report_criterion criterion)
     return criteria[criterion].name;
 }
 
+void report_warn(struct report_request *request, const char *parameter, const char *detail)
+{
+    assert(request->n_warnings < REPORT_WARNINGS_MAX);
+    request->warnings[request->n_warnings++] = (struct report_warning){parameter, detail};
+}
+
 static int reject_missing(struct exchange *x, const struct report_request *request,
                           const char *name)
 {
@@ -72,6 +79,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"consistency", PARAMETER_CONSISTENCY, &request->consistency},
         {"stuck_after_s", PARAMETER_TEXT, texts->stuck_after_s},
         {"currency", PARAMETER_LONG_ID, request->filters[BY_CURRENCY]},
+        {"in", PARAMETER_ID, request->in},
         {"provider", PARAMETER_LONG_ID, request->filters[BY_PROVIDER]},
         {"game", PARAMETER_LONG_ID, request->filters[BY_GAME]},
         {"gateway", PARAMETER_LONG_ID, request->filters[BY_GATEWAY]},
@@ -121,14 +129,24 @@ static int read_period(struct exchange *x, struct report_request *request,
     }
     query->zone = request->zone = interval.zone;
     query->now_ms = (int64_t)time_now_ms();
+    const int64_t today = zone_day(query->zone, query->now_ms);
+
     query->from_day = texts->from[0] == '\0' ? 0 : zone_day(query->zone, interval.from_ms);
-    query->to_day = texts->to[0] == '\0' ? zone_day(query->zone, query->now_ms)
-                                         : zone_day(query->zone, interval.end_ms - 1);
+    query->to_day = texts->to[0] == '\0' ? today : zone_day(query->zone, interval.end_ms - 1);
     query->to_day = MAX(query->from_day, query->to_day);
-    if (query->type == REPORT_TRIAL_BALANCE || query->type == REPORT_DORMANT) {
+    if (texts->from[0] != '\0' &&
+        (query->type == REPORT_TRIAL_BALANCE || query->type == REPORT_DORMANT)) {
+        report_warn(request, "from",
+                    "It is ignored: this report shows the state at the end of `to`.");
         query->from_day = 0;
+        query->to_day = texts->to[0] == '\0' ? today : query->to_day;
     } else if (texts->from[0] != '\0') {
         format_date(query->from_day, request->from);
+    }
+    if (query->to_day > MAX(today, query->from_day) &&
+        (query->type == REPORT_THRESHOLDS || query->type == REPORT_DORMANT)) {
+        report_warn(request, "to", "It is in the future. The report ends now.");
+        query->to_day = MAX(today, query->from_day);
     }
     format_date(query->to_day, request->to);
     return 0;
@@ -204,13 +222,15 @@ static int read_filters(struct exchange *x, struct report_request *request,
 {
     const char *kind = request->filters[BY_KIND];
     uint64_t stuck_after_s = STUCK_AFTER_S_DEFAULT;
+    /* With `in`, a report covers every currency. */
+    unsigned required = request->definition->required_filters &
+                        ~(request->in[0] != '\0' ? REPORT_BIT(BY_CURRENCY) : 0);
 
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         if (request->filters[key][0] != '\0' && !(request->definition->filters & REPORT_BIT(key))) {
             return reject_key(x, "the filter", report_key_name(key), request->definition->filters);
         }
-        if (request->filters[key][0] == '\0' &&
-            (request->definition->required_filters & REPORT_BIT(key))) {
+        if (request->filters[key][0] == '\0' && (required & REPORT_BIT(key))) {
             return reject_missing(x, request, report_key_name(key));
         }
         request->query.filters[key] = slice_of(request->filters[key]);
@@ -230,6 +250,11 @@ static int read_filters(struct exchange *x, struct report_request *request,
     if (read_number(x, "stuck_after_s", texts->stuck_after_s, 0, STUCK_AFTER_S_MAX,
                     &stuck_after_s) != 0) {
         return -1;
+    }
+    if (texts->stuck_after_s[0] != '\0' &&
+        (request->query.type != REPORT_EXCEPTIONS ||
+         (kind[0] != '\0' && exception_kind_parse(slice_of(kind)) != EXCEPTION_STUCK_ROUND))) {
+        report_warn(request, "stuck_after_s", "It is ignored: this report lists no stuck rounds.");
     }
     request->query.stuck_after_ms = (int64_t)stuck_after_s * 1000;
     return 0;
@@ -325,6 +350,9 @@ static int read_output(struct exchange *x, struct report_request *request,
             &x->problem, PROBLEM_MALFORMED,
             "A download holds every row. Remove limit and after, or use format=json.");
     }
+    if (request->bom && request->format != REPORT_CSV) {
+        report_warn(request, "bom", "It is ignored: only CSV has a byte order mark.");
+    }
     if (texts->after[0] != '\0' && !decode_cursor(request, texts->after)) {
         return reject(x, "after", texts->after, "the `next` of the previous page");
     }
@@ -346,6 +374,13 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
                            "There is no report '%.64s'; expected " REPORT_NAMES ".", name);
     }
     request->query.type = request->definition->type;
+    if (request->in[0] != '\0' && !request->definition->converts) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "The %s report has no parameter `in`. Only ggr, payments, liability and "
+                           "thresholds convert.",
+                           request->definition->name);
+    }
+    request->query.conversion = request->in[0] != '\0' ? &request->conversion : NULL;
     if (read_period(x, request, &texts) != 0 || read_groups(x, request, texts.group_by) != 0 ||
         read_filters(x, request, &texts) != 0 || read_criteria(x, request) != 0) {
         return -1;

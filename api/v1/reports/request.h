@@ -20,6 +20,13 @@ enum report_criterion {
 /* The name of its parameter. */
 const char *report_criterion_name(enum report_criterion criterion);
 
+/* A parameter that had no effect, or another than it seems to ask for. Both texts are static. */
+struct report_warning {
+    const char *parameter, *detail;
+};
+
+enum { REPORT_WARNINGS_MAX = 8 };
+
 /* Holds pointers into itself: do not copy. */
 struct report_request {
     const struct report_definition *definition;
@@ -38,11 +45,17 @@ struct report_request {
     char excluded_segments[ID_MAX + 1];
     char criteria[REPORT_CRITERIA][PARAMETER_TEXT_MAX + 1]; /* as they were sent */
     char cursor[PARAMETER_TEXT_MAX];
+    char in[ID_MAX + 1];
+    struct conversion conversion; /* with `in`; report_find_currencies completes it */
+    struct report_warning warnings[REPORT_WARNINGS_MAX];
+    size_t n_warnings;
 };
 
 /* Returns 0, or -1 with x->problem. Release the request in both cases. */
 int report_request_read(struct exchange *x, const char *name, struct report_request *request);
 void report_request_release(struct report_request *request);
+
+void report_warn(struct report_request *request, const char *parameter, const char *detail);
 
 /* The value of `after` that continues behind `row`. */
 void report_cursor_encode(const struct report_row *row, char text[static PARAMETER_TEXT_MAX + 1]);

@@ -135,6 +135,7 @@ static int merge_next(struct merge *m, struct report_row **row, struct fault *fa
 int report_each_row(struct report_run *run,
                     int (*visit)(void *context, const struct report_row *row), void *context)
 {
+    bool is_final = run->request->format != REPORT_JSON && !run->x->relayed;
     struct merge m = {0};
     uint64_t n_rows = 0;
     int rc = 0;
@@ -151,6 +152,9 @@ int report_each_row(struct report_run *run,
         rc = merge_next(&m, &row, &run->fault);
         more = row != NULL;
         if (rc == 0 && more) {
+            if (is_final) {
+                report_round_row(run, row);
+            }
             rc = check_progress(run, &n_rows) != 0 ? -1 : visit(context, row);
         }
         free(row);

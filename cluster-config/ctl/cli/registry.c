@@ -29,6 +29,7 @@
     X(ctl_ledger_commands)                                                                         \
     X(ctl_audit_commands)                                                                          \
     X(ctl_report_commands)                                                                         \
+    X(ctl_rate_commands)                                                                           \
     X(ctl_reconcile_commands)                                                                      \
     X(ctl_reconciliation_commands)                                                                 \
     X(ctl_export_commands)                                                                         \

@@ -55,7 +55,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
 {
     static const char *const passed_on[] = {"tz",       "currency", "provider", "game",  "gateway",
                                             "player",   "kind",     "limit",    "after", "segment",
-                                            "campaign", "measure",  "amount",   "days"};
+                                            "campaign", "measure",  "amount",   "days",  "in"};
     struct ctl_period period;
     const char *group;
     char groups[256] = "";
@@ -133,6 +133,9 @@ static int fetch_into(struct ctl *ctl, const char *path, enum format format, FIL
     }
     int rc = ctl_report_fetch(ctl, path, fileno(body));
 
+    if (rc == CTL_OK && ctl_http_header(ctl, "Florin-Warning")[0] != '\0') {
+        ctl_fail(CTL_OK, "warning: %s", ctl_http_header(ctl, "Florin-Warning"));
+    }
     if (rc == CTL_OK) {
         rc = format >= FORMAT_CSV ? present_download(body, format, print)
                                   : present_page(ctl, body, format, print);
@@ -187,7 +190,7 @@ const struct ctl_command ctl_report_commands[] = {
      "dormant "
      "[--month YYYY-MM] [--from DATE] [--to DATE] [--tz ZONE] [--group-by LIST] "
      "[--format table|json|csv|xlsx] [--bom] [--output FILE] [--force] [--currency CODE] "
-     "[--provider ID] "
+     "[--in CODE] [--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
      "[--exclude-segment LIST] [--stuck-after SECONDS] "
      "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] "
@@ -196,7 +199,9 @@ const struct ctl_command ctl_report_commands[] = {
      "Show or save a report. Dates are YYYY-MM-DD in the IANA time zone --tz (default UTC), both "
      "inclusive; without them the report covers the whole ledger. --group-by takes keys such as "
      "day,provider. A statement needs --player. thresholds needs --measure (deposits, "
-     "net_deposits, withdrawals or loss), --amount and --currency, and dormant needs --days. "
+     "net_deposits, withdrawals or loss), --amount and --currency or --in, and dormant needs "
+     "--days. "
+     "--in adds all currencies up in one, for ggr, payments, liability and thresholds. "
      "--output takes the format from the file's "
      "extension. A table or JSON holds up "
      "to 10,000 rows; csv and xlsx hold all. --bom starts a CSV with the byte order mark that "

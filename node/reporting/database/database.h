@@ -98,6 +98,9 @@ void series_add(struct database *db, const struct series_key *key, int64_t bucke
 /* Iterates in key order, with the latest totals. A key is valid until the next step. */
 void series_scan(struct database *db, enum series_kind kind, struct slice first_name);
 bool series_next(struct database *db, struct series *series);
+/* The same for one name, which is borrowed. It does not disturb the scan above. */
+void series_scan_named(struct database *db, enum series_kind kind, struct slice name);
+bool series_next_named(struct database *db, struct series *series);
 
 /* Steps back to the totals at the start of `bucket`. */
 void series_rewind(struct database *db, struct series *series, int64_t bucket);

@@ -12,6 +12,10 @@ static const char scan_sql[] =
     "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment FROM series "
     "WHERE kind = ? AND name >= ? ORDER BY name, detail, currency, segment";
 
+static const char named_sql[] =
+    "SELECT id, bucket, totals, kind, name, detail, currency, scale, segment FROM series "
+    "WHERE kind = ? AND name = ? ORDER BY detail, currency, segment";
+
 static uint8_t *put_varint(uint8_t *at, wide_bits value)
 {
     for (; value >= 0x80; value >>= 7) {
@@ -105,10 +109,13 @@ void series_scan(struct database *db, enum series_kind kind, struct slice first_
     sql_bind(db, scan_sql, "ib", (int64_t)kind, first_name);
 }
 
-bool series_next(struct database *db, struct series *series)
+void series_scan_named(struct database *db, enum series_kind kind, struct slice name)
 {
-    sqlite3_stmt *row = sql_statement(db, scan_sql);
+    sql_bind(db, named_sql, "ib", (int64_t)kind, name);
+}
 
+static bool read_next(struct database *db, sqlite3_stmt *row, struct series *series)
+{
     if (!sql_step(db, row)) {
         return false;
     }
@@ -128,6 +135,16 @@ bool series_next(struct database *db, struct series *series)
         return false;
     }
     return true;
+}
+
+bool series_next(struct database *db, struct series *series)
+{
+    return read_next(db, sql_statement(db, scan_sql), series);
+}
+
+bool series_next_named(struct database *db, struct series *series)
+{
+    return read_next(db, sql_statement(db, named_sql), series);
 }
 
 void series_rewind(struct database *db, struct series *series, int64_t bucket)

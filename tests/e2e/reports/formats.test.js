@@ -32,7 +32,7 @@ test('an empty ledger says so in every format', async () => {
     assert.match(body.note, /Nothing to report/);
   }
   assert.match((await report('ggr --month 2024-02')).stdout, /02-01 to 2024-02-29[^]*Nothing to/);
-  assert.match((await report('ggr --currency eur')).stdout, /case-sensitive/);
+  assert.match((await report('ggr --provider Demo')).stdout, /case-sensitive/);
   const csv = await report('ggr --format csv');
   assert.match(csv.stdout, /^currency,bets,.*\r\n$/);
   assert.match(csv.stderr, /nothing to report/);

@@ -31,6 +31,7 @@ const ACTIONS = new Map(Object.entries({
   principal_update: 'Change provider or gateway',
   reconciliation_resolve: 'Resolve differences',
   reconciliation_save: 'Save reconciliation',
+  rates_set: 'Set exchange rates',
   rule_set_create: 'Create rule set',
   secret_reencrypt: 'Re-encrypt secret',
   session_close: 'End session',

@@ -1,0 +1,40 @@
+/* Converts a report's amounts into one currency, in integers.
+ *
+ * Converted amounts are in fine units, of which a minor unit has 10^9. A figure is rounded to minor
+ * units once, after the rows of all shards have been added. One thread at a time. */
+#ifndef FLORIN_CONVERSION_H
+#define FLORIN_CONVERSION_H
+
+#include "statemachine/base/report.h"
+#include "statemachine/types/rate.h"
+
+enum { FINE_PER_MINOR = 1000000000, RATE_AGE_DAYS_MAX = 7 };
+
+struct conversion {
+    struct slice currency; /* the target; borrowed */
+    uint8_t scale;
+    const struct rate *rates; /* borrowed, in the order of their days */
+    size_t n_rates;
+    bool failed; /* sticky; results are then zero */
+    struct fault fault;
+};
+
+struct currency_amount {
+    struct slice currency;
+    uint8_t scale;
+    wide_sum minor;
+};
+
+/* The amount in fine units of the target, at the rate of `day`. Zero needs no rate.
+ *
+ * The rate between two currencies is the latest one that is at most RATE_AGE_DAYS_MAX old, with
+ * either as its base. Without one, the amount goes through a third currency. */
+wide_sum conversion_apply(struct conversion *c, struct currency_amount amount, int64_t day);
+
+/* Minor units. Half a unit rounds away from zero. */
+static inline wide_sum conversion_round(wide_sum fine)
+{
+    return (fine + (fine < 0 ? -FINE_PER_MINOR : FINE_PER_MINOR) / 2) / FINE_PER_MINOR;
+}
+
+#endif

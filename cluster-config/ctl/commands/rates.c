@@ -1,0 +1,186 @@
+/* Imports and lists exchange rates. */
+#include <time.h>
+
+#include "cluster-config/ctl/cli/period.h"
+#include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/files/input.h"
+#include "cluster-config/ctl/files/rates_file.h"
+#include "statemachine/types/rate.h"
+
+static const char *const columns[] = {"date", "base", "currency", "rate", NULL};
+static const char *const counts[] = {"added", "changed", "unchanged"};
+
+static int read_file(struct ctl *ctl, const char *path, const json_t *currencies,
+                     struct file_rates rates)
+{
+    struct rates_options options = {
+        .csv = {ctl_option(ctl, "encoding"), ctl_option(ctl, "separator"),
+                ctl_option(ctl, "decimal"), ctl_option(ctl, "date-order"),
+                ctl_option(ctl, "header-line"), .now_ms = (int64_t)time(NULL) * 1000},
+        .base = ctl_option(ctl, "base"),
+        .currencies = currencies};
+    const char *from = ctl_option(ctl, "from");
+    struct csv_date first = {0};
+    struct fault fault;
+    struct input in;
+
+    if (from != NULL && csv_date_parse_unambiguous(from, &first) != 0) {
+        return ctl_fail(CTL_USAGE, "--from is '%s'; expected YYYY-MM-DD", from);
+    }
+    int rc = input_open(ctl, path, &in);
+
+    if (rc != CTL_OK) {
+        return rc;
+    }
+    options.from_day = first.ms / ZONE_DAY_MS;
+    options.csv.spreadsheet = in.spreadsheet;
+    rc = rates_file_read(in.file, options, rates, &fault);
+    input_close(&in);
+    return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+}
+
+/* Adds the responses' counts to `result`. */
+static int send_rates(struct ctl *ctl, const char *base, const json_t *rates, json_t *result)
+{
+    int rc = CTL_OK;
+
+    for (size_t i = 0; rc == CTL_OK && i < json_array_size(rates);) {
+        json_t *batch = json_array();
+        struct ctl_reply reply = {0};
+
+        while (i < json_array_size(rates) && json_array_size(batch) < RATES_PER_REQUEST) {
+            json_array_append(batch, json_array_get(rates, i++));
+        }
+        rc = ctl_call(ctl, "/v1/rates", json_pack("{ss so}", "base", base, "rates", batch), &reply);
+        for (size_t c = 0; c < sizeof counts / sizeof *counts; c++) {
+            json_t *total = json_object_get(result, counts[c]);
+
+            json_integer_set(total, json_integer_value(total) +
+                                        json_integer_value(json_object_get(reply.body, counts[c])));
+        }
+        ctl_reply_release(&reply);
+    }
+    return rc;
+}
+
+static int send_all(struct ctl *ctl, json_t *by_base, json_t *result)
+{
+    const char *base;
+    json_t *rates;
+
+    json_object_foreach(by_base, base, rates)
+    {
+        const json_t *first = json_array_get(rates, 0);
+        int rc = send_rates(ctl, base, rates, result);
+
+        if (rc != CTL_OK) {
+            return rc;
+        }
+        ctl_say(ctl, "The first rate of %s: on %s, 1 %s costs %s %s.", base,
+                ctl_text(first, "date"), base, ctl_text(first, "rate"),
+                ctl_text(first, "currency"));
+    }
+    return ctl->options.json ? ctl_show_json(result) : ctl_show_fields(result);
+}
+
+/* Shows each base's rates as the API would list them. */
+static int show_rates(const struct ctl *ctl, json_t *by_base)
+{
+    json_t *all = json_pack("{s[]}", "rates"), *list = json_object_get(all, "rates"), *rates;
+    const char *base;
+
+    json_object_foreach(by_base, base, rates)
+    {
+        for (size_t i = 0; i < json_array_size(rates); i++) {
+            json_object_set_new(json_array_get(rates, i), "base", json_string(base));
+        }
+        json_array_extend(list, rates);
+    }
+    int rc = ctl->options.json ? ctl_show_json(all) : ctl_show_rows(list, columns);
+
+    json_decref(all);
+    return rc;
+}
+
+static void name_skipped(json_t *skipped)
+{
+    char codes[256] = "";
+
+    for (void *at = json_object_iter(skipped); at != NULL;
+         at = json_object_iter_next(skipped, at)) {
+        snprintf(codes + strlen(codes), sizeof codes - strlen(codes), " %s",
+                 json_object_iter_key(at));
+    }
+    if (codes[0] != '\0') {
+        ctl_fail(CTL_OK, "left out, because the ledger has no such currency:%s", codes);
+    }
+}
+
+static int import(struct ctl *ctl, char **args, int n_args)
+{
+    struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
+    struct file_rates rates = {json_object(), json_object()};
+    json_t *result = json_pack("{si si si}", counts[0], 0, counts[1], 0, counts[2], 0);
+    struct ctl_reply known = {0};
+    int rc = ctl_pager_all(ctl, &pager, &known);
+
+    (void)n_args;
+    if (rc == CTL_OK) {
+        rc = read_file(ctl, args[0], json_object_get(known.body, "currencies"), rates);
+        name_skipped(rates.skipped);
+    }
+    if (rc == CTL_OK) {
+        rc = ctl_flag(ctl, "dry-run") ? show_rates(ctl, rates.by_base)
+                                      : send_all(ctl, rates.by_base, result);
+    }
+    ctl_reply_release(&known);
+    json_decref(rates.by_base);
+    json_decref(rates.skipped);
+    json_decref(result);
+    return rc;
+}
+
+static int list(struct ctl *ctl, char **args, int n_args)
+{
+    char path[CTL_PATH_MAX] = "/v1/rates?limit=1000";
+    struct ctl_pager pager = {path, "after", .member = "rates"};
+    struct ctl_reply all = {0};
+    struct ctl_period period;
+
+    (void)args;
+    (void)n_args;
+    if (ctl_period_read(ctl, &period) != CTL_OK) {
+        return CTL_USAGE;
+    }
+    if (period.from != NULL) {
+        ctl_path_add(path, sizeof path, "from", period.from);
+    }
+    if (period.to != NULL) {
+        ctl_path_add(path, sizeof path, "to", period.to);
+    }
+    ctl_path_add_option(ctl, path, "currency");
+    int rc = ctl_pager_all(ctl, &pager, &all);
+
+    if (rc == CTL_OK) {
+        rc = ctl->options.json ? ctl_show_json(all.body)
+                               : ctl_show_rows(json_object_get(all.body, "rates"), columns);
+    }
+    ctl_reply_release(&all);
+    return rc;
+}
+
+const struct ctl_command ctl_rate_commands[] = {
+    {"rates import",
+     "FILE [--base CODE] [--from DATE] [--dry-run] [--decimal point|comma] "
+     "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] "
+     "[--sheet NAME]",
+     1, 1, CTL_OPERATOR, import,
+     "Add or correct the exchange rates that reports use. FILE is CSV or xlsx. It has a column "
+     "date and one for each currency, as the European Central Bank's has, or the columns date, "
+     "currency, rate and perhaps base. A rate is the price of one unit of the base, which is EUR "
+     "by default. Currencies that the ledger lacks are left out, as are rates before --from. "
+     "--dry-run shows the rates and stores none. Importing a file again is safe."},
+    {"rates list", "[--month YYYY-MM] [--from DATE] [--to DATE] [--currency CODE]", 0, 0,
+     CTL_PLATFORM, list, "List exchange rates, oldest first."},
+    {0},
+};

@@ -1,0 +1,29 @@
+/* Reads the file of `florinctl rates import`. It has either a column for each currency, as the
+ * European Central Bank's does, or a row for each rate. Any thread. */
+#ifndef FLORIN_CTL_RATES_FILE_H
+#define FLORIN_CTL_RATES_FILE_H
+
+#include <jansson.h>
+
+#include "statemachine/files/csv/table.h"
+
+enum { RATES_FILE_MAX = 100000 }; /* rates that are kept */
+
+struct rates_options {
+    struct csv_options csv;
+    const char *base;         /* of the rates that name none; NULL: EUR */
+    const json_t *currencies; /* the ledger's: objects with a `code` */
+    int64_t from_day;         /* earlier rates are left out */
+};
+
+/* The caller creates both objects. */
+struct file_rates {
+    json_t *by_base; /* for each base, an array of rates as POST /v1/rates takes them */
+    json_t *skipped; /* its keys are the codes that the ledger lacks */
+};
+
+/* Borrows a seekable CSV file. Returns 0, or -1 with the fault set. */
+int rates_file_read(FILE *file, struct rates_options options, struct file_rates out,
+                    struct fault *fault);
+
+#endif

@@ -1,0 +1,109 @@
+#include "statemachine/features/rates/rates.h"
+
+#include <assert.h>
+
+#include "statemachine/state/state_private.h"
+#include "statemachine/state/state_shard.h"
+#include "statemachine/types/rate.h"
+
+/* Returns 1, 0 if there is no such rate, or -1. */
+static int state_rate(const struct state *s, struct slice key, struct decimal *value,
+                      struct fault *fault)
+{
+    struct slice row;
+    int rc = layers_get(&s->layers, TABLE_RATE, key, &row, fault);
+
+    if (rc != 1) {
+        return rc;
+    }
+    struct cursor in = cursor_over(row);
+
+    *value = rate_take(&in).value;
+    return in.failed || in.left > 0 ? state_damaged(fault, "rate", key) : 1;
+}
+
+static bool currencies_exist(struct state *s, const struct command *c)
+{
+    struct currency *currency;
+
+    for (struct cursor in = cursor_over(c->payload); in.left > 0;) {
+        if (!TRY(state_currency, s, rate_take(&in).currency, &currency)) {
+            return false;
+        }
+    }
+    return TRY(state_currency, s, c->name, &currency);
+}
+
+static void append_value(struct bytes *out, const char *before, struct decimal value)
+{
+    char text[AMOUNT_TEXT_MAX];
+    int len = money_format(value.digits, value.after_point, text);
+
+    bytes_append(out, before, strlen(before));
+    bytes_append(out, text, (size_t)len);
+}
+
+/* 2026-03-31/GBP=0.86,was:0.85 */
+static void describe(struct bytes *out, const struct rate *rate, const struct decimal *former)
+{
+    char date[RATE_DATE_LEN + 1];
+
+    bytes_append(out, " ", out->len > 0);
+    bytes_append(out, date, rate_date(rate->day, date).len);
+    bytes_append_u8(out, '/');
+    bytes_append(out, rate->currency.base, rate->currency.len);
+    append_value(out, "=", rate->value);
+    if (former != NULL) {
+        append_value(out, ",was:", *former);
+    }
+}
+
+void rules_rates_set(struct state *s, const struct command *c, struct decision *d)
+{
+    struct bytes *detail = exit_buffer(s);
+
+    assert(rates_command_valid(c));
+    if (!currencies_exist(s, c)) {
+        d->verdict = VERDICT_UNKNOWN_CURRENCY;
+        return;
+    }
+    for (struct cursor in = cursor_over(c->payload); in.left > 0;) {
+        char buffer[RATE_KEY_BYTES];
+        const struct rate rate = rate_take(&in);
+        const struct slice key = rate_key(&rate, buffer);
+        struct decimal former;
+        const bool existed = TRY(state_rate, s, key, &former);
+
+        if (existed && rate_values_equal(former, rate.value)) {
+            continue;
+        }
+        describe(detail, &rate, existed ? &former : NULL);
+        bytes_clear(&s->value);
+        rate_append(&s->value, &rate);
+        state_put(s, TABLE_RATE, key);
+        TRY(state_publish, s, CATALOGUE_RATE, key);
+    }
+    assert(detail->len <= ACTION_DETAIL_MAX);
+    d->detail = slice_of_bytes(detail);
+}
+
+int query_rates(const struct state *s, const struct query *q, struct bytes *out, struct answer *a,
+                struct fault *fault)
+{
+    struct slice key, row;
+    struct scan scan;
+    int rc = 0;
+
+    bytes_clear(out);
+    scan_open_part(&scan, &s->layers, TABLE_RATE, slice_of(""), q->id, q->limit);
+    for (uint32_t n = 0; n < q->limit && (rc = scan_next(&scan, &key, &row, fault)) == 1; n++) {
+        if (q->name.len == RATE_DATE_LEN && key.len > RATE_DATE_LEN &&
+            memcmp(key.base, q->name.base, RATE_DATE_LEN) > 0) {
+            break;
+        }
+        bytes_append(out, row.base, row.len);
+    }
+    scan_close(&scan);
+    a->payload = slice_of_bytes(out);
+    return rc < 0 ? -1 : 0;
+}

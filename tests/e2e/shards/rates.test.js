@@ -1,0 +1,27 @@
+// Exchange rates across restores of shards. tests/e2e/reports/converted.test.js has their use.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startSite } from './restoring.js';
+
+const site = await startSite({});
+after(() => site.stop());
+const { home, s2, s3 } = site;
+
+const set = (via, date, rate) => via.ok('operator', 'POST', '/v1/rates', { base: 'EUR', rates: [{ date, currency: 'GBP', rate }] });
+const ownCopy = async (shard) => (await shard.ok('auditor', 'GET', '/v1/rates?consistency=stale')).rates.map(({ rate }) => rate);
+
+test('restored shards get back the rates and corrections that any other has', async () => {
+  await home.ctlOk('currency', 'add', 'GBP', 2);
+  await set(s2, '2024-03-01', '0.81');
+  const backups = { home: await site.backUp('home'), s3: await site.backUp('s3') };
+  await set(s3, '2024-03-01', '0.85');
+  await set(home, '2024-03-02', '0.86');
+
+  for (const [shard, file] of Object.entries(backups)) await site.restore(shard, file);
+  assert.deepEqual(await ownCopy(home), ['0.81']);
+  await site.repair();
+  await set(s3, '2024-03-03', '0.87');
+  for (const shard of [home, s2, s3]) assert.deepEqual(await ownCopy(shard), ['0.85', '0.86', '0.87']);
+  await s3.ok('auditor', 'GET', '/v1/reports/ggr?in=GBP');
+});
