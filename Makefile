@@ -109,6 +109,7 @@ JEPSEN          := $(BUILD)/jepsen/jepsen
 JEPSEN_OBJECTS  := $(BUILD)/jepsen/main.o $(call objects,jepsen/runner)
 POWER           := $(BUILD)/jepsen/power.so
 NAMES           := $(BUILD)/jepsen/names.so
+COPY_BALANCE    := $(BUILD)/tests/e2e/support/copy_balance
 MODEL           := $(BUILD)/tests/model/model
 
 .PHONY: all help deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
@@ -173,6 +174,9 @@ $(BUILD)/tests/unit/api/test_api_openapi: LIBS += -lyaml
 $(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield
 
 $(SCENARIOS): $(call objects,tests/scenarios) $(TEST_ARCHIVES)
+	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
+
+$(COPY_BALANCE): %: %.o $(ROOMS_ARCHIVE)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@
 
 $(MODEL): $(call objects,tests/model) $(ROOMS_ARCHIVE)

@@ -52,6 +52,7 @@ static void usage(void)
           "      first node of a new cluster. It also takes --closed and --cluster-id NAME.\n"
           "      --archive DIR [--identity FILE] stops it if that archive has more.\n"
           "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
+          "      --overrule-leader continues from a node that differs from its faulty leader.\n"
           "  florind --version\n"
           "      Show the version.\n"
           "\n"
@@ -172,6 +173,9 @@ static int take_option(struct arguments *a, int option)
         return add_other(&a->recovery, optarg);
     case 'K':
         return add_skip(&a->recovery.skips, optarg);
+    case 'L':
+        a->recovery.overrule_leader = true;
+        return 0;
     case 'O':
         return add(a->other_configs, &a->n_other_configs, optarg);
     default:
@@ -235,8 +239,8 @@ static const char *misfit(const struct arguments *a, int n_left)
         (r->cluster_id != NULL || r->yes || r->n_others > 0 || a->n_other_configs > 0)) {
         return "--cluster-id, --yes, --other and --other-config go with --recover";
     }
-    if (!a->recover && r->skips.n > 0) {
-        return "--skip goes with --recover";
+    if (!a->recover && (r->skips.n > 0 || r->overrule_leader)) {
+        return "--skip and --overrule-leader go with --recover";
     }
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
         return "too many other nodes"; /* none is left out: it might be the best one */
@@ -266,6 +270,7 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"yes", no_argument, NULL, 'y'},
         {"other", required_argument, NULL, 'o'},
         {"skip", required_argument, NULL, 'K'},
+        {"overrule-leader", no_argument, NULL, 'L'},
         {"other-config", required_argument, NULL, 'O'},
         {"help", no_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'v'},

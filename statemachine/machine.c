@@ -12,11 +12,6 @@
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/backfill.h"
 
-/* The stopped nodes may be the majority, and the leader may be the node that is wrong. */
-#define DIVERGENCE_ADVICE                                                                          \
-    "Keep every data directory. Compare versions and chain heads on all nodes first: see "         \
-    "\"Replicas diverge\" in docs/operating/upgrading.md"
-
 /* A store of up to this size has its ids read when it is opened: some milliseconds. */
 enum { SMALL_STORE_BYTES = 32 << 20 };
 
@@ -323,41 +318,6 @@ void machine_head(const struct machine *m, uint8_t check[MACHINE_CHECK_BYTES])
         check[i] = (uint8_t)(m->state.seq >> (8 * i));
     }
     memcpy(check + 8, m->state.hash, HASH_BYTES);
-}
-
-int machine_check(struct machine *m, const uint8_t check[MACHINE_CHECK_BYTES], struct fault *fault)
-{
-    static const uint8_t start[HASH_BYTES] = {0};
-    struct cursor in = cursor_of(check, MACHINE_CHECK_BYTES);
-    uint64_t seq = cursor_u64(&in);
-    const uint8_t *theirs = cursor_take(&in, HASH_BYTES);
-    const uint8_t *ours = start;
-    struct record r;
-
-    if (seq > m->state.seq) {
-        return fault_set(
-            fault,
-            "this replica differs from its leader: the leader's ledger had %llu records "
-            "at this point, ours has %llu. " DIVERGENCE_ADVICE,
-            (unsigned long long)seq, (unsigned long long)m->state.seq);
-    }
-    if (seq > 0) {
-        if (state_record(&m->state, seq, &r, fault) != 0) {
-            return -1;
-        }
-        ours = r.hash;
-    }
-    if (memcmp(ours, theirs, HASH_BYTES) != 0) {
-        char here[2 * HASH_BYTES + 1], leader[2 * HASH_BYTES + 1];
-
-        return fault_set(fault,
-                         "this replica differs from its leader: ledger record %llu has another "
-                         "hash (%.16s here, %.16s on the leader). " DIVERGENCE_ADVICE,
-                         (unsigned long long)seq,
-                         sodium_bin2hex(here, sizeof here, ours, HASH_BYTES),
-                         sodium_bin2hex(leader, sizeof leader, theirs, HASH_BYTES));
-    }
-    return 0;
 }
 
 uint64_t machine_sequence(const struct machine *m)

@@ -146,6 +146,22 @@ static int checkpoint(struct machine *m, struct fault *fault)
     return machine_checkpoint_write(m, fault) != 0 ? -1 : machine_checkpoint_end(m, &index, fault);
 }
 
+static int check_chain(struct replay *r, const uint8_t *head, struct fault *fault)
+{
+    const struct divergence *d = &r->divergence;
+    int rc = divergence_check(r->machine, head, &r->divergence, fault);
+
+    if (rc != 1) {
+        return rc;
+    }
+    r->unreadable = true;
+    return fault_set(fault,
+                     "the replay differs from the leader before entry %" PRIu64 ", at its own seq "
+                     "%" PRIu64 " with hash %s. Use the version of Florin that the cluster ran, or "
+                     "see " DIVERGENCE_RUNBOOK,
+                     d->index, d->seq, d->hash);
+}
+
 /* Returns REACHED if it stopped within the entry, which is then complete for the machine. */
 static int apply_commands(struct replay *r, const struct log_page_entry *e, struct fault *fault)
 {
@@ -160,11 +176,8 @@ static int apply_commands(struct replay *r, const struct log_page_entry *e, stru
         r->stop_ms = header.time_ms;
         return REACHED;
     }
-    if (header.has_check && machine_check(r->machine, header.check, fault) != 0) {
-        return fault_set(fault,
-                         "the hash chain at entry %" PRIu64 " differs from the one that the "
-                         "cluster had; use the version of Florin that it ran",
-                         e->index);
+    if (header.has_check && check_chain(r, header.check, fault) != 0) {
+        return -1;
     }
     for (uint32_t i = 0; i < header.count && frame_next(&frames, &command); i++) {
         if (e->index == r->stop_index && i == r->stop_command) {
@@ -339,12 +352,27 @@ static int finish(struct replay *r, struct fault *fault)
     return 0;
 }
 
+int replay_doubt_base(const struct replay *r, struct fault *fault)
+{
+    char name[ARCHIVE_NAME_BYTES];
+    struct fault cause = *fault;
+
+    return fault_set(fault, "%.300s. To try an earlier base backup, move %s out of this copy",
+                     cause.text, archive_file_name(&r->base, name));
+}
+
 /* Adds the last point to the fault. Returns -1. */
 static int name_last_point(const struct replay *r, struct fault *fault)
 {
     char time[ARCHIVE_TIME_BYTES];
     struct fault cause = *fault;
 
+    if (r->divergence.index != 0) {
+        return r->divergence.agreed_seq == 0
+                   ? replay_doubt_base(r, fault)
+                   : fault_set(fault, "%.400s. The last good point is --to-seq %" PRIu64,
+                               cause.text, r->divergence.agreed_seq);
+    }
     return fault_set(fault,
                      "%.400s. The last point that can be restored is --to-seq %" PRIu64 ", at %s",
                      cause.text, r->seal.seq, archive_time(r->seal.clock_ms, time));

@@ -9,6 +9,7 @@
 
 #include "cluster-config/archive/target.h"
 #include "statemachine/backup.h"
+#include "statemachine/divergence.h"
 
 struct replay {
     const struct archive_target *target;
@@ -28,6 +29,7 @@ struct replay {
     struct fault warning;       /* empty, or what the archive has that could not be used */
     bool unreadable;            /* a segment is missing or unusable; the state before it is sound */
     bool idle_until_target; /* set by the caller: the history may end before the target's time */
+    struct divergence divergence; /* from the chain heads in the log; it also sets `unreadable` */
     struct bytes segment;
 };
 
@@ -38,6 +40,9 @@ int replay_open(struct replay *r, const struct archive_target *target,
 /* Applies the log up to the target and writes the state out. It is an error if the history ends
  * before the target; the fault then names the last point that can be restored. */
 int replay_run(struct replay *r, struct fault *fault);
+
+/* Adds to the fault what to do if the base came from a faulty node. Returns -1. */
+int replay_doubt_base(const struct replay *r, struct fault *fault);
 
 /* Return 0 to continue. */
 typedef int replay_time_fn(void *context, uint64_t index, uint64_t time_ms);

@@ -21,7 +21,7 @@ jepsen         history checks html power names runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.
 wallet='statemachine/base/ statemachine/types/ statemachine/machine.h statemachine/backup.h'
-wallet+=' statemachine/log_page.h'
+wallet+=' statemachine/log_page.h statemachine/divergence.h'
 imports="
 statemachine/
 statemachine/store/ statemachine/base/

@@ -67,7 +67,7 @@ static int describe(struct survivor *s, const struct recover_options *o, struct 
         return -1;
     }
     *r = (struct restoration){.seq = machine_sequence(s->machine),
-                              .closed = o->closed || before.closed || o->skips.n > 0,
+                              .closed = o->closed || before.closed || skips_any(&o->skips),
                               .drill = before.drill};
     snprintf(r->source, sizeof r->source, "%s", s->cluster_name);
     return 0;
@@ -168,7 +168,8 @@ static int do_it(struct survivor *s, const struct recover_options *o, struct fau
 /* Nodes that may still run an older release would not understand a generation. */
 static bool keeps_id(const struct survivor *s)
 {
-    return machine_feature_level(s->machine) >= FEATURE_LEVEL_4;
+    return machine_feature_level(s->machine) >= FEATURE_LEVEL_4 ||
+           s->tried.feature_level >= FEATURE_LEVEL_4;
 }
 
 static int check_asked(const struct survivor *s, const struct recover_options *o,
@@ -188,6 +189,9 @@ static int check_asked(const struct survivor *s, const struct recover_options *o
         return fault_set(fault, "the new cluster needs another name than %s%s", o->cluster_id,
                          keeps_id(s) ? "; to keep it, leave out --cluster-id" : "");
     }
+    if (choice_check_chain(s, o, fault) != 0) {
+        return -1;
+    }
     if (best != NULL) {
         return fault_set(fault,
                          "node %s has entries that this one lacks; nothing was done. If it can't "
@@ -197,15 +201,18 @@ static int check_asked(const struct survivor *s, const struct recover_options *o
     return 0;
 }
 
-int node_recover(const struct recover_options *o, struct fault *fault)
+int node_recover(const struct recover_options *asked, struct fault *fault)
 {
+    struct recover_options options = *asked;
+    const struct recover_options *o = &options;
     struct survivor s;
 
     if (survivor_open(&s, o->config, fault) != 0) {
         return -1;
     }
     choice_print_survivor(&s);
-    int rv = skips_try(&o->skips, s.machine, s.log, s.last_index, fault);
+    options.skips.overruled = s.tried.divergence; /* check_asked demands the operator's consent */
+    int rv = trial_prove_skips(&o->skips, s.machine, s.log, s.last_index, fault);
 
     if (rv == 0) {
         choice_print(&s, o);
@@ -220,8 +227,9 @@ int node_recover(const struct recover_options *o, struct fault *fault)
             rv = do_it(&s, o, fault);
         }
     } else if (rv == 0) {
-        printf("\nNothing was done. To do it: the same with %s--yes.\n",
-               keeps_id(&s) ? "" : "--cluster-id NEW_NAME ");
+        printf("\nNothing was done. To do it: the same with %s%s--yes.\n",
+               keeps_id(&s) ? "" : "--cluster-id NEW_NAME ",
+               s.tried.divergence.index != 0 ? "--overrule-leader " : "");
     }
     survivor_close(&s);
     return rv;

@@ -19,8 +19,9 @@
 
 struct recover_other {
     char name[64];
-    uint64_t term, index; /* of the last entry in its log; term 0: not known */
-    bool log_only;        /* its state can't be opened: */
+    uint64_t term, index;         /* of the last entry in its log; term 0: not known */
+    struct divergence divergence; /* its index and hash */
+    bool log_only;                /* its state can't be opened: */
     struct fault why;
 };
 
@@ -33,11 +34,12 @@ struct recover_options {
     bool closed; /* start closed, until `florinctl cluster open` */
     struct recover_other others[CONFIG_MEMBERS_MAX]; /* what other survivors said */
     size_t n_others;
-    struct skips skips; /* with any, it starts closed */
+    struct skips skips;   /* of commands; with any, it starts closed */
+    bool overrule_leader; /* keep a chain that differs from the leader's; it starts closed */
 };
 
 /* "NODE:TERM/INDEX", as the first part of a recovery prints it, with "?" for a term that is not
- * known. 0, or -1 with the fault. */
+ * known, and then "/INDEX-HASH" if the node differs from its leader. 0, or -1 with the fault. */
 int recover_parse_other(const char *text, struct recover_other *other, struct fault *fault);
 
 /* The same from another survivor's data folder, when it is on this machine. Its log is enough where

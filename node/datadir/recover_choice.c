@@ -10,6 +10,32 @@
 
 enum { PLACE_BYTES = 48 };
 
+/* Of another node, compared with this one's. */
+enum chain { CHAIN_SAME, CHAIN_OTHER, CHAIN_UNKNOWN };
+
+static enum chain chain_of(const struct survivor *s, const struct recover_other *other)
+{
+    const struct divergence *ours = &s->tried.divergence, *theirs = &other->divergence;
+
+    if ((theirs->index == 0 && other->index < ours->index) ||
+        (ours->index == 0 && s->last_index < theirs->index)) {
+        return CHAIN_UNKNOWN; /* one log ends before the entry that tells them apart */
+    }
+    return ours->index == theirs->index && strcmp(ours->hash, theirs->hash) == 0 ? CHAIN_SAME
+                                                                                 : CHAIN_OTHER;
+}
+
+static size_t count_chains(const struct survivor *s, const struct recover_options *o,
+                           enum chain chain)
+{
+    size_t n = 0;
+
+    for (size_t i = 0; i < o->n_others; i++) {
+        n += chain_of(s, &o->others[i]) == chain;
+    }
+    return n;
+}
+
 /* Only a state that came as a copy, ahead of its log, may not know its last entry's term: one that
  * was written before states kept it. */
 static bool term_unknown(uint64_t term, uint64_t index)
@@ -37,6 +63,27 @@ static int parse_term(struct slice text, uint64_t *term)
     return slice_number(text, term);
 }
 
+/* "INDEX", or "INDEX/INDEX-HASH" */
+static int parse_end(const char *text, struct recover_other *other)
+{
+    struct divergence *d = &other->divergence;
+    const char *slash = strchr(text, '/');
+
+    if (slash == NULL) {
+        return slice_number(slice_of(text), &other->index);
+    }
+    const char *dash = strchr(slash, '-');
+
+    if (dash == NULL || strlen(dash + 1) != DIVERGENCE_HASH_DIGITS ||
+        strspn(dash + 1, "0123456789abcdef") != DIVERGENCE_HASH_DIGITS ||
+        slice_number((struct slice){text, (size_t)(slash - text)}, &other->index) != 0 ||
+        slice_number((struct slice){slash + 1, (size_t)(dash - slash - 1)}, &d->index) != 0) {
+        return -1;
+    }
+    memcpy(d->hash, dash + 1, sizeof d->hash);
+    return d->index > 0 && d->index <= other->index ? 0 : -1;
+}
+
 int recover_parse_other(const char *text, struct recover_other *other, struct fault *fault)
 {
     const char *colon = strchr(text, ':');
@@ -44,7 +91,7 @@ int recover_parse_other(const char *text, struct recover_other *other, struct fa
 
     if (slash == NULL || colon == text || (size_t)(colon - text) >= sizeof other->name ||
         parse_term((struct slice){colon + 1, (size_t)(slash - colon - 1)}, &other->term) != 0 ||
-        slice_number(slice_of(slash + 1), &other->index) != 0) {
+        parse_end(slash + 1, other) != 0) {
         return fault_set(fault,
                          "--other is \"%.100s\"; expected NODE:TERM/INDEX of its last entry, "
                          "as `recover` prints it there",
@@ -63,7 +110,8 @@ static uint64_t decided_index(const struct survivor *s, const struct recover_opt
 
     for (i = 0; i < o->n_others; i++) {
         const struct recover_other *other = &o->others[i];
-        if (term_unknown(other->term, other->index) && other->index > decided) {
+        if (term_unknown(other->term, other->index) && other->index > decided &&
+            chain_of(s, other) != CHAIN_OTHER) {
             decided = other->index;
         }
     }
@@ -83,7 +131,7 @@ const struct recover_other *choice_best(const struct survivor *s, const struct r
 
     for (i = 0; i < o->n_others; i++) {
         const struct recover_other *other = &o->others[i];
-        if (other->index >= decided &&
+        if (other->index >= decided && chain_of(s, other) != CHAIN_OTHER &&
             (other->term > term || (other->term == term && other->index > index))) {
             best = other;
             term = other->term;
@@ -95,6 +143,7 @@ const struct recover_other *choice_best(const struct survivor *s, const struct r
 
 void choice_print_survivor(const struct survivor *s)
 {
+    const struct divergence *d = &s->tried.divergence;
     uint8_t check[MACHINE_CHECK_BYTES];
     char hex[2 * HASH_BYTES + 1];
     char place[PLACE_BYTES];
@@ -115,8 +164,60 @@ void choice_print_survivor(const struct survivor *s)
            log_term(s->log), log_first_index(s->log), log_last_index(s->log),
            log_snapshot(s->log)->index);
     printf("  to apply  %" PRIu64 " entries behind the state\n", s->last_index - s->applied_index);
-    printf("  for `recover` on another survivor: --other %" PRIu64 ":%s\n", s->config->node_id,
+    if (d->index != 0) {
+        printf("  differs   from its leader before entry %" PRIu64 ", at its own seq %" PRIu64
+               " with hash %s\n  agrees    with its leader at least up to seq %" PRIu64 "\n",
+               d->index, d->seq, d->hash, d->agreed_seq);
+    }
+    printf("  for `recover` on another survivor: --other %" PRIu64 ":%s", s->config->node_id,
            place_text(s->last_term, s->last_index, place));
+    if (d->index != 0) {
+        printf("/%" PRIu64 "-%s", d->index, d->hash);
+    }
+    putchar('\n');
+}
+
+static void print_chains(const struct survivor *s, const struct recover_options *o)
+{
+    static const char *const texts[] = {
+        [CHAIN_SAME] = "agrees with this node",
+        [CHAIN_OTHER] = "has another chain",
+        [CHAIN_UNKNOWN] = "cannot be compared: one of the two logs is too short",
+    };
+
+    if (s->tried.divergence.index == 0 && count_chains(s, o, CHAIN_SAME) == o->n_others) {
+        return;
+    }
+    puts("\nthe replicas differ; see " DIVERGENCE_RUNBOOK ":");
+    for (size_t i = 0; i < o->n_others; i++) {
+        printf("  node %-10s%s\n", o->others[i].name, texts[chain_of(s, &o->others[i])]);
+    }
+    if (count_chains(s, o, CHAIN_SAME) == 0) {
+        puts("  No other node is known to agree with this one, which may be the faulty one.");
+    }
+}
+
+int choice_check_chain(const struct survivor *s, const struct recover_options *o,
+                       struct fault *fault)
+{
+    if (count_chains(s, o, CHAIN_OTHER) > 1 + count_chains(s, o, CHAIN_SAME)) {
+        return fault_set(fault, "more nodes contradict this one than agree with it; nothing was "
+                                "done. Recover one of them, or leave those that are known to be "
+                                "faulty out of --other");
+    }
+    if (s->tried.divergence.index != 0 && !o->overrule_leader) {
+        return fault_set(fault,
+                         "this node differs from its leader, and would stop at entry %" PRIu64
+                         " again; nothing was done. If the leader is the faulty one, add "
+                         "--overrule-leader; see " DIVERGENCE_RUNBOOK,
+                         s->tried.divergence.index);
+    }
+    if (s->tried.divergence.index == 0 && o->overrule_leader) {
+        return fault_set(fault, "this node has its leader's chain as far as it can apply its log, "
+                                "so there is nothing to overrule; nothing was done. Recover a "
+                                "node that stopped with 'differs from its leader'");
+    }
+    return 0;
 }
 
 void choice_print(const struct survivor *s, const struct recover_options *o)
@@ -125,6 +226,7 @@ void choice_print(const struct survivor *s, const struct recover_options *o)
     char place[PLACE_BYTES];
     size_t i;
 
+    print_chains(s, o);
     if (o->n_others == 0) {
         puts("\nNothing is known of other survivors. Whatever was acknowledged and is not in this "
              "log\nis lost: run `recover` at each survivor first, and compare with --other.");

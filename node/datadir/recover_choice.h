@@ -6,11 +6,16 @@
 #include "node/datadir/recover.h"
 #include "node/datadir/survivor.h"
 
-/* The one of o->others whose log ends last, or NULL if that of `s` does. */
+/* The one of o->others whose log ends last, or NULL if that of `s` does. Those with another chain
+ * do not count. */
 const struct recover_other *choice_best(const struct survivor *s, const struct recover_options *o);
 
 void choice_print_survivor(const struct survivor *s);
 void choice_print(const struct survivor *s, const struct recover_options *o);
+
+/* 0 if the chain of `s` may continue, or -1 with the fault. */
+int choice_check_chain(const struct survivor *s, const struct recover_options *o,
+                       struct fault *fault);
 
 /* 0 if `s` has all of o->archive, or -1 with the fault. */
 int choice_compare_archive(struct survivor *s, const struct recover_options *o,

@@ -170,7 +170,8 @@ int survivor_open(struct survivor *s, const struct florin_config *config, struct
         return -1;
     }
     if (find_last(s, fault) != 0 || open_state(s, fault) != 0 || find_applied_term(s, fault) != 0 ||
-        audit_state(s, fault) != 0 || find_address(s, fault) != 0) {
+        audit_state(s, fault) != 0 || find_address(s, fault) != 0 ||
+        trial_examine(s->machine, s->log, s->last_index, &s->tried, fault) != 0) {
         survivor_close(s);
         return -1;
     }
@@ -190,6 +191,10 @@ int recover_read_other(const struct florin_config *config, struct recover_other 
     other->log_only = rv == 0 && open_state(&s, &other->why) != 0;
     if (rv == 0 && !other->log_only) {
         rv = find_applied_term(&s, fault);
+    }
+    if (rv == 0 && !other->log_only) {
+        rv = trial_examine(s.machine, s.log, s.last_index, &s.tried, fault);
+        other->divergence = s.tried.divergence;
     }
     snprintf(other->name, sizeof other->name, "%" PRIu64, config->node_id);
     other->term = s.last_term;

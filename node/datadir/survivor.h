@@ -7,7 +7,7 @@
 #include "consensus/log/log.h"
 #include "consensus/member.h"
 #include "node/datadir/lineage.h"
-#include "statemachine/machine.h"
+#include "node/datadir/trial.h"
 
 enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
 
@@ -23,10 +23,12 @@ struct survivor {
     uint64_t applied_index, applied_term;
     bool log_lags; /* the state came as a copy, and the log does not lead up to it */
     struct machine *machine;
+    struct trial_findings tried;
     char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
 };
 
-/* Also verifies the state. After a failure there is nothing to close. */
+/* Also verifies the state, and tries the log. After a failure there is nothing to close.
+ */
 int survivor_open(struct survivor *s, const struct florin_config *config, struct fault *fault);
 void survivor_close(struct survivor *s);
 

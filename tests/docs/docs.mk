@@ -12,7 +12,7 @@ MAINTENANCE := $(BUILD)/release-0.1.0/build install upgrading membership
 docs-test: $(BUILD)/release-0.1.0/.built
 endif
 
-docs-test: $(BINARIES) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages
+docs-test: $(BINARIES) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's commands; check its links and reference pages
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
 	@BUILD=$(BUILD) TEST_LIMIT=420 TEST_JOBS=2 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
@@ -21,4 +21,5 @@ docs-test: $(BINARIES) $(NPM_TOOLS) ## run the manual's commands; check its link
 	    "$(RUNBOOKS) $(BUILD) install archive standby" \
 	    "$(RUNBOOKS) $(BUILD) install stop-all restores" \
 	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening disaster-recovery reopening" \
+	    "$(RUNBOOKS) $(BUILD) install wrong-leader differing-replicas" \
 	    "$(RUNBOOKS) $(MAINTENANCE)"

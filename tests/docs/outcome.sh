@@ -21,9 +21,10 @@ resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts 
     get "/v1/players/$1/balances" ".balances[0].balance == \"$((10000 - $(wc -l <"$1.sent"))).00000\""
 }
 
-case $1 in site-loss | stop-all) exit ;; esac # nothing answers
+case $1 in site-loss | stop-all | wrong-leader) exit ;; esac # nothing answers
+[ "$1" != differing-replicas ] || FLORIN_ENDPOINTS=${FLORIN_ENDPOINTS#*,} # node 1 is gone
 eventually get /v1/players/alice/balances '.balances[0].balance == "97.50000"'
-[ -e eu ] || florinctl ledger --verify | grep '^verified: 2 entries'
+[ -e eu ] || [ -e told.jsonl ] || florinctl ledger --verify | grep '^verified: 2 entries'
 
 case $1 in
 tls)
@@ -55,6 +56,7 @@ archive)
     eventually get /v1/cluster '.phase == "closed"'
     eventually grep 'the cluster was restored' ../host4/florin-archive.log
     ;;
+differing-replicas) florinctl ledger compare told.jsonl | grep -i '^correct .* too-much ' ;;
 reopening) eventually get /v1/cluster '.phase == "open"' ;;
 disaster-recovery) eventually get /v1/cluster '[.members[].id] == [1]' ;;
 esac

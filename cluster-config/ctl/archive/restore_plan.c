@@ -79,7 +79,7 @@ static int add_point(struct planner *p, const struct point *point, const char *s
 
     json_decref(found);
     if (rc != 0) {
-        return -1;
+        return point->replay.machine != NULL ? replay_doubt_base(&point->replay, &p->fault) : -1;
     }
     added->seal = point->seal;
     snprintf(added->shard, sizeof added->shard, "%s", shard);

@@ -27,6 +27,7 @@
     X(ctl_game_commands)                                                                           \
     X(ctl_checklist_commands)                                                                      \
     X(ctl_ledger_commands)                                                                         \
+    X(ctl_ledger_tail_commands)                                                                    \
     X(ctl_audit_commands)                                                                          \
     X(ctl_report_commands)                                                                         \
     X(ctl_rate_commands)                                                                           \

@@ -5,6 +5,7 @@
 
 #include "cluster-config/config/config.h"
 #include "cluster-config/ctl/client/ctl_view.h"
+#include "statemachine/divergence.h"
 
 enum { DIGEST_MS_MAX = 24 * 3600 * 1000, ATTEMPTS = 3 };
 
@@ -165,7 +166,7 @@ static int show_comparison(const struct ctl *ctl, const struct comparison *c)
     return equal ? rc
                  : ctl_fail(CTL_REFUSED,
                             "the replicas differ at log index %lld; keep every data directory, and "
-                            "see \"Replicas diverge\" in docs/operating/upgrading.md",
+                            "see " DIVERGENCE_RUNBOOK,
                             c->index);
 }
 

@@ -392,12 +392,12 @@ static void test_head_and_check(void **state)
     assert_int_equal(machine_check(f->machine, now, &f->fault), 0);
     now[39] ^= 1;
     assert_int_equal(machine_check(f->machine, now, &f->fault), -1);
-    assert_non_null(strstr(f->fault.text, "Keep every data directory. Compare versions"));
+    assert_non_null(strstr(f->fault.text, "Keep every data directory"));
     now[39] ^= 1;
     now[0]++; /* a record that we do not have */
     assert_int_equal(machine_check(f->machine, now, &f->fault), -1);
-    assert_non_null(strstr(f->fault.text, "ours has 5"));
-    assert_non_null(strstr(f->fault.text, "Keep every data directory. Compare versions"));
+    assert_non_null(strstr(f->fault.text, "its chain ends at seq 5 "));
+    assert_non_null(strstr(f->fault.text, "Keep every data directory"));
     start[8] = 1;
     assert_int_equal(machine_check(f->machine, start, &f->fault), -1);
 }

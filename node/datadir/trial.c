@@ -1,0 +1,214 @@
+#include "node/datadir/trial.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "consensus/replica/entry.h"
+
+/* An entry that takes longer meets the watchdog of florind.service. */
+enum { ENTRY_TIMEOUT_S = 30 };
+
+/* Shared with the child, which may crash. */
+struct trial {
+    struct log_position at; /* position 0: between commands */
+    struct trial_findings found;
+    struct fault fault;
+    int status; /* of waitpid; 0 if the whole log applies */
+};
+
+static int apply_commands(struct machine *m, const struct log_entry *entry, struct trial *t)
+{
+    struct entry_header header;
+    struct cursor frames;
+    struct slice command;
+
+    if (entry_decode(entry->data, entry->len, &header, &frames, &t->fault) != 0) {
+        return -1;
+    }
+    if (header.has_check &&
+        divergence_check(m, header.check, &t->found.divergence, &t->fault) != 0) {
+        return -1;
+    }
+    while (t->at.position++ < header.count && frame_next(&frames, &command)) {
+        if (machine_apply(m, entry->index, header.time_ms, command.base, command.len, NULL,
+                          &t->fault) != 0) {
+            return -1;
+        }
+    }
+    t->at.position = 0;
+    return 0;
+}
+
+static _Noreturn void run_child(const struct skips *skips, struct machine *m, struct log *log,
+                                uint64_t last_index, struct trial *t)
+{
+    struct log_entry entry;
+    struct bytes data = {0};
+
+    setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+    for (t->at.index = machine_applied_index(m) + 1; t->at.index <= last_index; t->at.index++) {
+        alarm(ENTRY_TIMEOUT_S);
+        if (log_read(log, t->at.index, &entry, &data, &t->fault) != 0 ||
+            skips_replace(skips, &entry, &data, &t->fault) != 0 ||
+            (entry.type == LOG_COMMAND && apply_commands(m, &entry, t) != 0) ||
+            machine_end_entry(m, entry.index, entry.term, &t->fault) != 0) {
+            _exit(1);
+        }
+        t->found.feature_level = machine_feature_level(m);
+    }
+    _exit(0);
+}
+
+static int run(const struct skips *skips, struct machine *m, struct log *log, uint64_t last_index,
+               struct trial *t, struct fault *fault)
+{
+    struct trial *shared =
+        mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    int status = 0, rc = 0;
+
+    *t = (struct trial){0};
+    if (shared == MAP_FAILED) {
+        return fault_set(fault, "cannot try the log: %s", strerror(errno));
+    }
+    fflush(stdout);
+    pid_t child = fork();
+
+    if (child == 0) {
+        run_child(skips, m, log, last_index, shared);
+    }
+    if (child < 0 || waitpid(child, &status, 0) < 0) {
+        rc = fault_set(fault, "cannot start a process to try the log: %s", strerror(errno));
+    }
+    *t = *shared;
+    t->status = status;
+    munmap(shared, sizeof *shared);
+    if (WIFSIGNALED(status)) {
+        fault_set(&t->fault, "%s", strsignal(WTERMSIG(status)));
+    }
+    return rc;
+}
+
+/* The checkpoint may be past the last head that both chains have. */
+static int find_agreement(struct machine *m, struct log *log, struct divergence *d,
+                          struct fault *fault)
+{
+    struct divergence earlier = {0};
+    struct entry_header header;
+    struct log_entry entry;
+    struct cursor frames;
+    struct bytes data = {0};
+    bool failed = false;
+
+    for (uint64_t i = machine_applied_index(m);
+         !failed && earlier.agreed_seq == 0 && i > 0 && i >= log_first_index(log); i--) {
+        failed = log_read(log, i, &entry, &data, fault) != 0;
+        if (!failed && entry.type == LOG_COMMAND) {
+            failed = entry_decode(entry.data, entry.len, &header, &frames, fault) != 0 ||
+                     (header.has_check && divergence_check(m, header.check, &earlier, fault) < 0);
+        }
+    }
+    bytes_release(&data);
+    d->agreed_seq = earlier.agreed_seq;
+    return failed ? -1 : 0;
+}
+
+int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
+                  struct trial_findings *found, struct fault *fault)
+{
+    struct divergence *d = &found->divergence;
+    struct trial t;
+
+    if (run(NULL, machine, log, last_index, &t, fault) != 0) {
+        return -1;
+    }
+    *found = t.found;
+    return d->index != 0 && d->agreed_seq == 0 ? find_agreement(machine, log, d, fault) : 0;
+}
+
+/* 0 if the whole log applies, 1 if the command t->at stops it, or -1. */
+static int find_stop(const struct skips *skips, struct machine *m, struct log *log,
+                     uint64_t last_index, struct trial *t, struct fault *fault)
+{
+    if (run(skips, m, log, last_index, t, fault) != 0) {
+        return -1;
+    }
+    if (t->status == 0) {
+        return 0;
+    }
+    /* The next ledger record holds a skip's audit event, so its hash is not the leader's. */
+    if (t->found.divergence.index != 0) {
+        return fault_set(
+            fault,
+            "entry %" PRIu64 " shows that the leader got past that command, which may "
+            "have been acknowledged, so it cannot be skipped. Start this node with the "
+            "version that the leader ran, or recover another survivor",
+            t->at.index);
+    }
+    /* SIGKILL comes from outside, such as from the kernel for lack of memory. */
+    if (t->at.position == 0 || skips_has(skips, &t->at) || WTERMSIG(t->status) == SIGKILL) {
+        return fault_set(fault,
+                         "entry %" PRIu64 " fails, and skipping a command cannot help: %.400s",
+                         t->at.index, t->fault.text);
+    }
+    return 1;
+}
+
+static int print_skipped(struct log *log, const struct trial *t, struct fault *fault)
+{
+    struct log_position at = t->at;
+    struct entry_header header;
+    struct log_entry entry;
+    struct cursor frames;
+    struct bytes data = {0};
+    char note[NOTE_MAX + 1];
+    bool failed = log_read(log, at.index, &entry, &data, fault) != 0 ||
+                  entry_decode(entry.data, entry.len, &header, &frames, fault) != 0;
+
+    if (!failed) {
+        for (uint32_t i = 0; i < at.position; i++) {
+            frame_next(&frames, &at.command);
+        }
+        skip_describe(&at, note);
+        printf("  to skip   %" PRIu64 ":%" PRIu32 " %s\n            it fails with: %s\n", at.index,
+               at.position, note, t->fault.text);
+    }
+    bytes_release(&data);
+    return failed ? -1 : 0;
+}
+
+/* Each trial skips the commands that stopped the earlier ones. */
+int trial_prove_skips(const struct skips *skips, struct machine *machine, struct log *log,
+                      uint64_t last_index, struct fault *fault)
+{
+    struct skips proven = {.overruled = skips->overruled};
+    struct trial t;
+    int rc = 0;
+
+    while (skips->n > 0 && (rc = find_stop(&proven, machine, log, last_index, &t, fault)) == 1) {
+        if (!skips_has(skips, &t.at)) {
+            return fault_set(fault,
+                             "a command that is not skipped stops this node; to leave it out, add "
+                             "--skip %" PRIu64 ":%" PRIu32 ". It fails with: %.340s",
+                             t.at.index, t.at.position, t.fault.text);
+        }
+        proven.at[proven.n++] = t.at;
+        if (print_skipped(log, &t, fault) != 0) {
+            return -1;
+        }
+    }
+    for (size_t i = 0; rc == 0 && i < skips->n; i++) {
+        if (!skips_has(&proven, &skips->at[i])) {
+            return fault_set(fault,
+                             "no command at %" PRIu64 ":%" PRIu32 " stops this node with this "
+                             "version of Florin, so it cannot be skipped. Compare it with the "
+                             "node's last log line, or start the nodes with this version",
+                             skips->at[i].index, skips->at[i].position);
+        }
+    }
+    return rc;
+}

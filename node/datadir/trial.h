@@ -1,0 +1,24 @@
+/* Applies the entries of a log that follow a machine's, up to `last_index`, in a child process.
+ *
+ * Changes nothing. One thread; the process must have no other, because it forks. Both functions
+ * return 0, or -1 with the fault. */
+#ifndef FLORIN_TRIAL_H
+#define FLORIN_TRIAL_H
+
+#include "node/datadir/skip.h"
+
+/* As far as the log can be applied. */
+struct trial_findings {
+    struct divergence divergence; /* from the leader's chain */
+    unsigned feature_level;       /* 0 if no entry was applied */
+};
+
+int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
+                  struct trial_findings *found, struct fault *fault);
+
+/* Prints each command that is skipped. It fails unless exactly these commands stop a node: any
+ * other may have been acknowledged. Does nothing without skipped commands. */
+int trial_prove_skips(const struct skips *skips, struct machine *machine, struct log *log,
+                      uint64_t last_index, struct fault *fault);
+
+#endif
