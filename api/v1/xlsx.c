@@ -5,6 +5,7 @@
 #include <sys/param.h>
 #include <xlsxwriter.h>
 
+#include "statemachine/base/utf8.h"
 #include "statemachine/types/money.h"
 
 enum { EXACT_DIGITS_MAX = 15, COLUMN_WIDTH_MAX = 60, COLUMN_PADDING = 4 };
@@ -17,6 +18,7 @@ struct xlsx_output {
     unsigned n_sheets;
     lxw_row_t n_rows; /* on the current sheet, with its header */
     size_t widths[XLSX_COLUMNS_MAX];
+    struct bytes escaped; /* the text of the current cell */
     lxw_format *bold, *text, *long_number, *number[SCALE_MAX + 1];
 };
 
@@ -50,6 +52,48 @@ static void add_formats(struct xlsx_output *out)
     }
 }
 
+/* The character at the start of UTF-8 text if XML cannot hold it, else 0. */
+static unsigned forbidden_in_xml(const char *text)
+{
+    const unsigned char *at = (const unsigned char *)text;
+
+    if (at[0] == 0xef && at[1] == 0xbf && at[2] >= 0xbe) {
+        return at[2] == 0xbe ? 0xfffe : 0xffff;
+    }
+    return at[0] < ' ' && at[0] != '\t' && at[0] != '\n' ? at[0] : 0;
+}
+
+/* Whether a spreadsheet would read the start of the text, once written, as an escape. */
+static bool looks_escaped(const char *text)
+{
+    return text[0] == '_' && text[1] == 'x' && strspn(text + 2, "0123456789abcdefABCDEF") == 4 &&
+           (text[6] == '_' || forbidden_in_xml(text + 6) != 0);
+}
+
+/* A workbook writes a character as _xHHHH_ (ECMA-376, ST_Xstring). The library does so only for
+ * control characters. */
+static lxw_error write_text(struct xlsx_output *out, lxw_row_t row, lxw_col_t column,
+                            const char *text, lxw_format *format)
+{
+    bool valid = utf8_valid(slice_of(text));
+
+    bytes_clear(&out->escaped);
+    for (const char *at = text; *at != '\0'; at++) {
+        unsigned code = looks_escaped(at) ? '_' : forbidden_in_xml(at);
+        char escape[16];
+
+        if (code == 0) {
+            bytes_append_u8(&out->escaped, valid || (*at & 0x80) == 0 ? (uint8_t)*at : '?');
+            continue;
+        }
+        bytes_append(&out->escaped, escape,
+                     (size_t)snprintf(escape, sizeof escape, "_x%04X_", code));
+        at += code > 0xff ? 2 : 0;
+    }
+    bytes_append_u8(&out->escaped, 0);
+    return worksheet_write_string(out->sheet, row, column, (const char *)out->escaped.base, format);
+}
+
 static int add_sheet(struct xlsx_output *out, const char *name)
 {
     out->sheet = workbook_add_worksheet(out->book, name);
@@ -69,7 +113,7 @@ static int begin_sheet(struct xlsx_output *out)
     for (size_t i = 0; i < out->table->n_columns; i++) {
         const char *title = out->table->columns[i].name;
 
-        worksheet_write_string(out->sheet, 0, (lxw_col_t)i, title, out->bold);
+        write_text(out, 0, (lxw_col_t)i, title, out->bold);
         out->widths[i] = strlen(title);
     }
     worksheet_freeze_panes(out->sheet, 1, 0);
@@ -89,7 +133,7 @@ static int end_sheet(struct xlsx_output *out)
         worksheet_set_column(out->sheet, i, i, (double)width, NULL);
     }
     if (out->n_rows == 1) {
-        worksheet_write_string(out->sheet, 1, 0, out->table->empty_note, NULL);
+        write_text(out, 1, 0, out->table->empty_note, NULL);
     } else {
         worksheet_autofilter(out->sheet, 0, 0, out->n_rows - 1, n_columns - 1);
     }
@@ -118,10 +162,10 @@ static size_t significant_digits(const char *decimal)
 static lxw_error write_cell(struct xlsx_output *out, lxw_col_t column, const char *text)
 {
     if (out->table->columns[column].is_text) {
-        return worksheet_write_string(out->sheet, out->n_rows, column, text, out->text);
+        return write_text(out, out->n_rows, column, text, out->text);
     }
     if (significant_digits(text) > EXACT_DIGITS_MAX) {
-        return worksheet_write_string(out->sheet, out->n_rows, column, text, out->long_number);
+        return write_text(out, out->n_rows, column, text, out->long_number);
     }
     const char *point = strchr(text, '.');
 
@@ -153,8 +197,8 @@ int xlsx_write_row(struct xlsx_output *out, const char *const *cells)
 static void write_fact(struct xlsx_output *out, const char *name, const char *value)
 {
     if (value[0] != '\0') {
-        worksheet_write_string(out->sheet, out->n_rows, 0, name, out->bold);
-        worksheet_write_string(out->sheet, out->n_rows++, 1, value, out->text);
+        write_text(out, out->n_rows, 0, name, out->bold);
+        write_text(out, out->n_rows++, 1, value, out->text);
     }
 }
 
@@ -186,8 +230,11 @@ int xlsx_write(const struct xlsx_table *table, FILE *file)
         return check(&out, LXW_ERROR_MEMORY_MALLOC_FAILED);
     }
     add_formats(&out);
-    if (begin_sheet(&out) == 0 && table->write_rows(table->context, &out) == 0 &&
-        end_sheet(&out) == 0 && write_parameters(&out) == 0) {
+    bool written = begin_sheet(&out) == 0 && table->write_rows(table->context, &out) == 0 &&
+                   end_sheet(&out) == 0 && write_parameters(&out) == 0;
+
+    bytes_release(&out.escaped);
+    if (written) {
         return check(&out, workbook_close(out.book));
     }
     /* Freeing an unfinished workbook leaves its temporary files open. */

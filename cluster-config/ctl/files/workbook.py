@@ -26,8 +26,8 @@ from typing import IO, Any, Iterator, Optional, Sequence
 from xml.etree import ElementTree
 
 try:
+    from openpyxl.cell.text import Text
     from openpyxl.reader.excel import ExcelReader
-    from openpyxl.reader.strings import read_string_table
     from openpyxl.styles.numbers import BUILTIN_FORMATS
     from openpyxl.utils.cell import range_boundaries
     from openpyxl.utils.datetime import from_excel
@@ -43,6 +43,8 @@ UNCALCULATED = "#UNCALCULATED!"
 MERGED = "#MERGED!"  # precedes a value that a merged cell repeats from a row above
 TEXT = "#TEXT!"  # precedes text such as 25.000, whose point may group thousands
 GROUPED = re.compile(r"\D*\d{1,3}[.\uff0e]\d{3}\D*")
+# How a workbook writes an underscore, and the characters that XML cannot hold.
+ESCAPE = re.compile(r"_x((?i:005F|00(?!00)[01][0-9A-F]|FFF[EF]))_")
 
 # Built-in formats that depend on the locale, and are dates or times in all.
 LOCAL_DATE_FORMATS = [*range(27, 37), *range(50, 59)]
@@ -120,8 +122,17 @@ def cell_text(
         value = from_excel(value, epoch)
     if isinstance(value, datetime.datetime):
         return value.isoformat(" ", "milliseconds"), None
-    text = "" if value is None else re.sub(r"([\r\n]|_x000D_)+", " ", str(value)).strip()
+    text = "" if value is None else ESCAPE.sub(lambda match: chr(int(match[1], 16)), str(value))
+    text = re.sub(r"[\r\n]+", " ", text).strip()
     return TEXT + text if GROUPED.fullmatch(text) else text, None
+
+
+def shared_strings(part: IO[bytes]) -> Iterator[str]:
+    """As stored. openpyxl's own reader drops "x005F_", which turns text into an escape."""
+    for _, element in ElementTree.iterparse(part):
+        if element.tag.endswith("}si"):
+            yield Text.from_tree(element).content
+            element.clear()
 
 
 def open_book(file: IO[bytes], values: bool) -> Any:
@@ -133,7 +144,7 @@ def open_book(file: IO[bytes], values: bool) -> Any:
     wanted = declared.PartName[1:] if declared is not None else "xl/sharedStrings.xml"
     for name in reader.archive.namelist():
         if name.lower() == wanted.lower():
-            reader.shared_strings = read_string_table(reader.archive.open(name))
+            reader.shared_strings = list(shared_strings(reader.archive.open(name)))
     reader.read_workbook()
     reader.read_chartsheet = lambda *_: None
     reader.read_worksheets()

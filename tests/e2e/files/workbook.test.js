@@ -128,6 +128,14 @@ sheet['C2'] = datetime.datetime(2031, 6, 30, 14, 30)`;
   assert.deepEqual([await balance('py'), await balance('TRUE')], ['1.50000', '2.00000']);
 });
 
+test('escaped text is read as a spreadsheet shows it', async () => {
+  await imported([['in_x005F_x000D_line', '1'], ['e_xFFFF_', '5']]);
+  await saveWithOpenpyxl(path, [HEADER, ['sh_x005F_x000D_ared', 2], ['ax005F_b', 7]]);
+  assert.equal((await importFile()).code, 0);
+  const ids = ['in_x000D_line', 'e%EF%BF%BF', 'sh_x000D_ared', 'ax005F_b'];
+  assert.deepEqual(await Promise.all(ids.map(balance)), ['1.00000', '5.00000', '2.00000', '7.00000']);
+});
+
 test('a merged cell applies to each of its rows, but an amount is never repeated', async () => {
   const rows = [['m1', '1', { date: 48029 }], ['m2', '2'], [], ['Total', '3'], ['m3', '4']];
   await imported(rows, { merged: ['C2:C5'] });
