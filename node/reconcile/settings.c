@@ -86,7 +86,7 @@ static bool has_column(const struct csv_table *table, const char *names)
     struct fault ignored;
     int column;
 
-    return names != NULL && csv_table_find(table, names, &column, &ignored) == 0 &&
+    return names != NULL && csv_table_find_first(table, names, &column, &ignored) == 0 &&
            column != CSV_NO_COLUMN;
 }
 
@@ -205,28 +205,35 @@ static bool is_column(const void *context, struct slice name)
 
 /* "-" matches no header, so it turns a column off. */
 static void set_column(struct settings *s, enum column c, const char *field, const char *names,
-                       const char *given)
+                       const char *given, const char *usual)
 {
     s->columns[c].field = field;
     s->columns[c].names = names;
+    s->columns[c].guessed = names == usual;
     s->columns[c].requested = given != NULL && strcmp(given, "-") != 0;
 }
 
 static void set_columns(struct settings *s, const struct reconcile_options *o,
                         const struct reconcile_options *given)
 {
-    set_column(s, COLUMN_ID, "id", o->id_column, given->id_column);
-    set_column(s, COLUMN_TYPE, "type", o->type_column, given->type_column);
-    set_column(s, COLUMN_PLAYER, "player", o->player_column, given->player_column);
-    set_column(s, COLUMN_CURRENCY, "currency", o->currency_column, given->currency_column);
-    set_column(s, COLUMN_AMOUNT, "amount", o->amount_column, given->amount_column);
-    set_column(s, COLUMN_DEBIT, "debit", o->debit_column, given->debit_column);
-    set_column(s, COLUMN_CREDIT, "credit", o->credit_column, given->credit_column);
-    set_column(s, COLUMN_TIME, "time", o->time_column, given->time_column);
-    set_column(s, COLUMN_ZONE, "zone", o->zone_column, given->zone_column);
-    set_column(s, COLUMN_ROUND, "round", o->round_column, given->round_column);
-    set_column(s, COLUMN_BET, "bet", o->bet_column, given->bet_column);
-    set_column(s, COLUMN_WIN, "win", o->win_column, given->win_column);
+    set_column(s, COLUMN_ID, "id", o->id_column, given->id_column, defaults.id_column);
+    set_column(s, COLUMN_TYPE, "type", o->type_column, given->type_column, defaults.type_column);
+    set_column(s, COLUMN_PLAYER, "player", o->player_column, given->player_column,
+               defaults.player_column);
+    set_column(s, COLUMN_CURRENCY, "currency", o->currency_column, given->currency_column,
+               defaults.currency_column);
+    set_column(s, COLUMN_AMOUNT, "amount", o->amount_column, given->amount_column,
+               defaults.amount_column);
+    set_column(s, COLUMN_DEBIT, "debit", o->debit_column, given->debit_column,
+               defaults.debit_column);
+    set_column(s, COLUMN_CREDIT, "credit", o->credit_column, given->credit_column,
+               defaults.credit_column);
+    set_column(s, COLUMN_TIME, "time", o->time_column, given->time_column, defaults.time_column);
+    set_column(s, COLUMN_ZONE, "zone", o->zone_column, given->zone_column, defaults.zone_column);
+    set_column(s, COLUMN_ROUND, "round", o->round_column, given->round_column,
+               defaults.round_column);
+    set_column(s, COLUMN_BET, "bet", o->bet_column, given->bet_column, defaults.bet_column);
+    set_column(s, COLUMN_WIN, "win", o->win_column, given->win_column, defaults.win_column);
 }
 
 int settings_read(struct settings *s, const struct reconcile_request *request, struct fault *fault)
@@ -273,6 +280,7 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
     if (read_period(s, &o, fault) != 0) {
         return -1;
     }
+    s->csv.period_zone = o.from != NULL ? s->file_zone : NULL;
     s->csv.now_ms = (int64_t)time_now_ms();
     s->csv.to_ms = o.to != NULL ? s->to_ms : s->csv.now_ms;
     s->csv.from_ms = o.from != NULL ? s->from_ms : s->csv.to_ms;

@@ -28,6 +28,7 @@ struct settings {
     struct {
         const char *field; /* "id" */
         const char *names; /* header names to look for, separated by '|' */
+        bool guessed;      /* neither the user nor a profile gave the names */
         bool requested;    /* named by the user, so it must exist */
     } columns[COLUMNS];
     struct {

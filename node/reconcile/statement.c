@@ -103,20 +103,52 @@ static int select_columns(struct statement *s, struct fault *fault)
     return 0;
 }
 
-int statement_map(struct statement *s, struct fault *fault)
+/* A column that serves another field is no rival, nor is the date beside a time. */
+static int check_rivals(struct statement *s, struct fault *fault)
 {
-    int rc = csv_table_find(&s->table, "date|date utc", &s->date_column, fault);
+    struct csv_table *t = &s->table;
+    char option[64];
 
     for (enum column c = 0; c < COLUMNS; c++) {
-        rc |= csv_table_find(&s->table, s->settings.columns[c].names, &s->columns[c], fault);
+        if (has(s, c)) {
+            t->ignored[s->columns[c]] = true;
+        }
     }
+    if (s->date_column != CSV_NO_COLUMN) {
+        t->ignored[s->date_column] = true;
+    }
+    for (enum column c = 0; c < COLUMNS; c++) {
+        const char *field = s->settings.columns[c].field, *names = s->settings.columns[c].names;
+
+        snprintf(option, sizeof option, "%s_column (--map %s=COLUMN)", field, field);
+        if (s->settings.columns[c].guessed &&
+            csv_table_check_rivals(t, s->columns[c], names, option, fault) != 0) {
+            s->columns[c] = CSV_NO_COLUMN; /* so that a preview offers the choice */
+            return -1;
+        }
+    }
+    return 0;
+}
+
+int statement_map(struct statement *s, struct fault *fault)
+{
+    int rc = 0;
+
+    for (enum column c = 0; c < COLUMNS; c++) {
+        rc |= csv_table_find_first(&s->table, s->settings.columns[c].names, &s->columns[c], fault);
+    }
+    bool utc = has(s, COLUMN_TIME) &&
+               csv_name_in(s->table.header.cells[s->columns[COLUMN_TIME]], "time utc");
+
+    rc |= csv_table_find_first(&s->table, utc ? "date utc|date" : "date|date utc", &s->date_column,
+                               fault);
     bool totals = has(s, COLUMN_BET) && has(s, COLUMN_WIN);
     bool amounts = has(s, COLUMN_AMOUNT) || (has_sides(s) && (!totals || !has(s, COLUMN_ROUND)));
     bool transactions = has(s, COLUMN_ID) && amounts;
     s->by_round = s->settings.by_given ? s->settings.by_round : totals && !transactions;
     s->has_round_totals = s->by_round && (totals || !amounts);
     if (s->has_round_totals) {
-        rc |= csv_table_find(&s->table, "status", &s->status_column, fault);
+        rc |= csv_table_find_first(&s->table, "status", &s->status_column, fault);
     }
     if (has(s, COLUMN_TIME)) {
         s->table.dates.columns[s->columns[COLUMN_TIME]] = true;
@@ -127,7 +159,7 @@ int statement_map(struct statement *s, struct fault *fault)
     if (s->by_round && s->settings.counterparty == ACCOUNT_GATEWAY) {
         return fault_set(fault, "a gateway has no rounds; reconcile it by transaction");
     }
-    return rc != 0 ? -1 : select_columns(s, fault);
+    return rc != 0 || select_columns(s, fault) != 0 ? -1 : check_rivals(s, fault);
 }
 
 static struct slice text(const struct statement *s, enum column c)

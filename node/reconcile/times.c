@@ -66,7 +66,10 @@ static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, s
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault)
 {
     struct slice value = csv_text(&s->table, s->columns[COLUMN_TIME]);
-    bool split = s->date_column != CSV_NO_COLUMN && csv_date_is_time(value.base);
+    /* A workbook stores 6:00 as 0.25, which must not pass for 0:25. */
+    bool day_fraction = s->table.options.spreadsheet && strncmp(value.base, "0.", 2) == 0;
+    bool split = s->date_column != CSV_NO_COLUMN && s->date_column != s->columns[COLUMN_TIME] &&
+                 !day_fraction && csv_date_is_time(value.base);
     struct csv_date date;
 
     if (value.len == 0) {

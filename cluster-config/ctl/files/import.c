@@ -4,7 +4,7 @@
 #include <time.h>
 
 #include "cluster-config/ctl/client/pager.h"
-#include "cluster-config/ctl/files/last_row.h"
+#include "cluster-config/ctl/files/totals.h"
 #include "cluster-config/ctl/files/workbook.h"
 #include "statemachine/files/sorter.h"
 
@@ -34,7 +34,6 @@ struct import {
     struct ctl_progress progress;
     struct fault fault;
     uint64_t errors, rows, players, self_excluded, blocked, ended, limits, sent, created;
-    struct last_rows last_rows;
     struct batch batch;
 };
 
@@ -102,7 +101,6 @@ static int check_rows(struct import *im, struct sorter *keys)
             report_error(im);
             continue;
         }
-        last_rows_add(&im->last_rows, &im->file, &row);
         if (row.is_total) {
             check_total_row(im, &row);
         } else {
@@ -200,9 +198,11 @@ static int validate(struct import *im, const struct input *input)
 {
     struct sorter *keys = sorter_open(&im->fault);
 
-    if (keys == NULL || last_rows_mark(&im->file, &im->fault) != 0 || check_rows(im, keys) < 0 ||
-        check_duplicates(im, keys) < 0 ||
-        last_rows_check(&im->last_rows, &im->file, &im->fault) != 0) {
+    if (keys != NULL && totals_find(&im->file, &im->fault) != 0) {
+        report_error(im);
+    }
+    if (keys == NULL || csv_table_rewind(&im->file.table, &im->fault) != 0 ||
+        check_rows(im, keys) < 0 || check_duplicates(im, keys) < 0) {
         report_error(im);
     }
     sorter_close(keys);
@@ -454,8 +454,8 @@ const struct ctl_command ctl_import_commands[] = {
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
      "The fields are player, currency, balance, status, until, self_excluded_until, rule_set and "
      "limits such as deposit_limit_day, stake_limit_week or loss_limit_month. The field segment is "
-     "read only with --map segment=COLUMN. --last-row says what a last row is that equals the sum "
-     "of those above, and --dash what a dash means as a limit. See "
+     "read only with --map segment=COLUMN. --last-row says what a row is that could be a total, "
+     "and --dash what a dash means as a limit. See "
      "docs/integrating/migration.md."},
     {0},
 };

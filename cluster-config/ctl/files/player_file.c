@@ -87,9 +87,6 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
     static const char *const sensitive[] = {"limit",  "exclu", "block",  "frozen",
                                             "status", "until", "balance"};
 
-    if (is_ignored(f, name)) {
-        return 0;
-    }
     for (size_t i = 0; i < sizeof sensitive / sizeof sensitive[0]; i++) {
         if (strcasestr(name.base, sensitive[i]) != NULL) {
             return fault_set(
@@ -105,11 +102,26 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
                         : "");
 }
 
+/* In a table of wallets, `id` numbers the wallets, and another column names their owners. */
+static int check_owner(struct player_file *f, struct fault *fault)
+{
+    int column = f->columns[IMPORT_PLAYER];
+
+    return f->mapped[IMPORT_PLAYER] == NULL && csv_name_in(f->table.header.cells[column], "id")
+               ? csv_table_check_rivals(&f->table, column,
+                                        "user|customer_id|member_id|client_id|account_id|owner_id",
+                                        "--map player=COLUMN", fault)
+               : 0;
+}
+
 static int find_columns(struct player_file *f, struct fault *fault)
 {
     struct csv_table *t = &f->table;
     bool used[CSV_COLUMNS_MAX] = {false};
 
+    for (int i = 0; i < t->header.n_cells; i++) {
+        t->ignored[i] = is_ignored(f, t->header.cells[i]);
+    }
     for (int field = 0; field < IMPORT_FIELDS; field++) {
         const char *names = names_of(f, field);
 
@@ -132,11 +144,14 @@ static int find_columns(struct player_file *f, struct fault *fault)
                              t->header.line, (int)strcspn(names, "|"), names);
         }
     }
+    if (check_owner(f, fault) != 0) {
+        return -1;
+    }
     if (csv_table_check_header(t, fault) != 0) {
         ctl_fail(CTL_OK, "%s", fault->text);
     }
     for (int i = 0; i < t->header.n_cells; i++) {
-        if (!used[i] && t->header.cells[i].len > 0 &&
+        if (!used[i] && !t->ignored[i] && t->header.cells[i].len > 0 &&
             check_unused_column(f, t->header.cells[i], fault) != 0) {
             return -1;
         }
@@ -403,7 +418,9 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         read_currency(f, row, fault) != 0) {
         return -1;
     }
-    row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
+    row->is_total |= f->skips_totals && row->currency != NULL &&
+                     (row->currency->total_line == t->row.line ||
+                      (row->player.len > 0 && slice_is(row->player, f->total_id)));
     if (row->is_total) {
         bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
                        !slice_is(text(f, IMPORT_BALANCE), CSV_UNCALCULATED);

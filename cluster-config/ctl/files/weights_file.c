@@ -96,26 +96,6 @@ static int find_columns(struct weights_file *f, struct fault *fault)
     return 0;
 }
 
-/* Beside game_id, the column game may hold titles, whose rules would match no bet. */
-static int check_rivals(const struct weights_file *f, struct fault *fault)
-{
-    const struct csv_table *t = &f->table;
-
-    for (int c = 0; c < COLUMNS; c++) {
-        for (int i = 0; f->mapped[c] == NULL && i < t->header.n_cells; i++) {
-            if (csv_name_in(t->header.cells[i], column_names[c]) && csv_text(t, i).len > 0 &&
-                !slice_equal(csv_text(t, i), csv_text(t, f->columns[c]))) {
-                struct slice other = t->header.cells[f->columns[c]];
-
-                return csv_cell_error(t, i, fault,
-                                      "differs from column %.*s; choose one with --map %s=COLUMN",
-                                      csv_excerpt(other, 40), other.base, fields[c]);
-            }
-        }
-    }
-    return 0;
-}
-
 /* A new integer for 0.1 or 0,1; NULL unless that is a whole percentage. */
 static json_t *parse_fraction(const char *text)
 {
@@ -159,7 +139,7 @@ static int read_rule(struct weights_file *f, json_t *rules, struct fault *fault)
     if (json_array_size(rules) >= WEIGHT_RULES_MAX) {
         return fault_set(fault, "a set has at most %d rules", WEIGHT_RULES_MAX);
     }
-    if (check_rivals(f, fault) != 0 || csv_id(t, f->columns[PROVIDER], &provider, fault) != 0 ||
+    if (csv_id(t, f->columns[PROVIDER], &provider, fault) != 0 ||
         csv_id(t, f->columns[GAME], &game, fault) != 0) {
         return -1;
     }

@@ -185,17 +185,19 @@ static enum half_day read_half_day(const char **at)
 /* Milliseconds since midnight, or -1. */
 static int64_t read_time(const char **at)
 {
+    (void)(skip(at, "klo ") || skip(at, "kl. ")); /* "at" in the Nordic languages */
     enum half_day half = read_half_day(at);
 
     *at += half != HOURS_24 && **at == ' ';
     struct part hours = read_number(at, 2);
-    bool marked = !skip(at, ":") && skip_word(at, WORDS("시", "時", "时", "点", "點"));
+    bool dotted = skip(at, ".");
+    bool marked = !dotted && !skip(at, ":") && skip_word(at, WORDS("시", "時", "时", "点", "點"));
     struct part minute = read_number(at, 2);
 
     if (marked && (minute.digits == 0 || skip_word(at, WORDS("분", "分")))) {
         minute.digits = 2;
     }
-    skip(at, ":");
+    skip(at, dotted ? "." : ":");
     struct part second = read_number(at, 2);
     int64_t ms = second.digits > 0 ? read_fraction(at, 1000) : 0, hour = hours.value;
 
@@ -285,9 +287,11 @@ int csv_date_parse(const char *text, enum csv_date_order order, struct csv_date 
 bool csv_date_is_time(const char *text)
 {
     bool numeric = text[strspn(text, "0123456789 +-.,")] == '\0';
+    /* 14.30 or 14.30.15, but not the date 14.10.2026 */
+    bool dotted = strcspn(text, ".") <= 2 && strlen(text) <= strlen("14.30.15");
 
     return strcspn(text, ":") <= 2 ||
-           (!numeric && csv_date_set_time(&(struct csv_date){0}, text) == 0);
+           ((!numeric || dotted) && csv_date_set_time(&(struct csv_date){0}, text) == 0);
 }
 
 int csv_date_set_time(struct csv_date *date, const char *text)

@@ -21,7 +21,7 @@ int csv_date_parse(const char *text, enum csv_date_order order, struct csv_date 
 /* Whether a cell is meant as a time of day without a date. */
 bool csv_date_is_time(const char *text);
 
-/* Replaces the time of day with one such as 14:30 or 2:30:00 PM +02:00. Returns 0 or -1. */
+/* Replaces the time of day with one such as 14:30, 14.30 or 2:30:00 PM +02:00. Returns 0 or -1. */
 int csv_date_set_time(struct csv_date *date, const char *text);
 
 /* Makes a local time absolute by an offset such as +02:00, GMT+2 or CEST. Returns 0 or -1. */

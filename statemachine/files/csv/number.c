@@ -47,14 +47,57 @@ static bool skip_any(const char **at, const char *const *words)
     return false;
 }
 
+/* clang-format off */
+/* A sign precedes those that it starts with. The backslash is the won or yen of cp949 and cp932. */
+static const struct {
+    const char *sign, *codes;
+} currency_signs[] = {
+    {"$", "USD CAD AUD NZD HKD SGD TWD MXN ARS CLP COP UYU DOP BRL CUP CVE NIO MOP BBD BMD BND BSD "
+          "BZD FJD GYD JMD KYD LRD NAD SBD SRD TTD XCD BUSD TUSD DAI"},
+    {"€", "EUR"}, {"£", "GBP GIP FKP SHP EGP"}, {"¥", "JPY CNY CNH RMB"}, {"￥", "JPY CNY CNH RMB"},
+    {"円", "JPY"}, {"元", "CNY CNH RMB TWD HKD MOP"}, {"₩", "KRW"}, {"￦", "KRW"}, {"원", "KRW"},
+    {"\\", "KRW JPY"}, {"US$", "USD"}, {"CA$", "CAD"}, {"C$", "CAD NIO"}, {"AU$", "AUD"},
+    {"A$", "AUD"}, {"NZ$", "NZD"}, {"HK$", "HKD"}, {"S$", "SGD"}, {"NT$", "TWD"}, {"MX$", "MXN"},
+    {"R$", "BRL"}, {"Rp.", "IDR"}, {"Rp", "IDR"}, {"RM", "MYR"}, {"Rs.", "INR PKR LKR NPR"},
+    {"Rs", "INR PKR LKR NPR"}, {"R", "ZAR"}, {"₹", "INR"}, {"₫", "VND"}, {"đ", "VND"}, {"฿", "THB BTC"},
+    {"₱", "PHP"}, {"₺", "TRY"}, {"TL", "TRY"}, {"₽", "RUB"}, {"руб.", "RUB BYN"}, {"₴", "UAH"},
+    {"грн.", "UAH"}, {"грн", "UAH"}, {"лв.", "BGN"}, {"лв", "BGN"}, {"zł", "PLN"}, {"Kč", "CZK"},
+    {"Ft", "HUF"}, {"lei", "RON MDL"}, {"kr.", "SEK NOK DKK ISK"}, {"kr", "SEK NOK DKK ISK"},
+    {"Fr.", "CHF"}, {"S/.", "PEN"}, {"S/", "PEN"}, {"₦", "NGN"}, {"KSh", "KES"}, {"₪", "ILS"},
+    {"₸", "KZT"}, {"₾", "GEL"},
+};
+/* clang-format on */
+
+/* A code stands for those that start with it, as USD does for USDT. */
+static bool is_listed(struct slice currency, const char *codes)
+{
+    for (size_t len; (len = strcspn(codes, " ")) > 0; codes += len + (codes[len] == ' ')) {
+        if (currency.len >= len && strncasecmp(currency.base, codes, len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool skip_sign(const char **at, struct slice currency)
+{
+    for (size_t i = 0; i < sizeof currency_signs / sizeof *currency_signs; i++) {
+        const char *sign = currency_signs[i].sign;
+
+        if ((**at | 0x20) == (*sign | 0x20) && strncasecmp(*at, sign, strlen(sign)) == 0 &&
+            (currency.len == 0 || is_listed(currency, currency_signs[i].codes))) {
+            *at += strlen(sign);
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Skips the signs, spaces and currency marks on one side of the digits. */
 static void read_affixes(const char **at, char parenthesis, struct slice currency, struct number *n)
 {
     static const char *const minus[] = {"-", "\u2212", "\u2013", NULL};
     static const char *const spaces[] = {" ", "\u00a0", "\u202f", NULL};
-    static const char *const symbols[] = {"$",   "R$",  "€",  "£",  "¥",  "₩",  "₹",
-                                          "￥",  "￦",  "원", "円", "元", "₫",  "₺",
-                                          "₽", "Rp.", "Rp", "฿",  "₱",  "zł", NULL};
 
     while (**at != '\0' && !is_digit(*at)) {
         if (skip_any(at, minus)) {
@@ -68,10 +111,7 @@ static void read_affixes(const char **at, char parenthesis, struct slice currenc
         } else if (currency.len > 0 && strncasecmp(*at, currency.base, currency.len) == 0) {
             *at += currency.len;
             n->has_currency = true;
-        } else if (**at == '\\' && parenthesis == '(') { /* the won or yen of cp949 and cp932 */
-            ++*at;
-            n->has_currency = true;
-        } else if (skip_any(at, symbols)) {
+        } else if ((**at != '\\' || parenthesis == '(') && skip_sign(at, currency)) {
             n->has_currency = true;
         } else if (!skip_any(at, spaces)) {
             return;

@@ -13,7 +13,7 @@ enum { NANOS_SCALE = 9, NANOS_TEXT_MAX = 48 };
 struct csv_number_style {
     char decimal_mark; /* '.' or ','; the other one, a space or an apostrophe may group digits */
     bool binary;       /* the text renders a binary float: round it to 15 significant digits */
-    struct slice currency; /* a code that may stand beside the number, as may a symbol */
+    struct slice currency; /* its code or sign may stand beside the number; if empty, any sign */
 };
 
 /* Accepts exponents, full-width characters, negatives written as -1, 1- or (1), and zero written as

@@ -51,7 +51,8 @@ bool csv_name_in(struct slice name, const char *names)
     return false;
 }
 
-int csv_table_find(const struct csv_table *t, const char *names, int *column, struct fault *fault)
+int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
+                         struct fault *fault)
 {
     *column = CSV_NO_COLUMN;
     while (*names != '\0' && *column == CSV_NO_COLUMN) {
@@ -70,6 +71,53 @@ int csv_table_find(const struct csv_table *t, const char *names, int *column, st
         }
     }
     return 0;
+}
+
+/* Compares the current row. A rival's empty cell, or its label of a total, contradicts nothing. */
+static int check_rival(const struct csv_table *t, int column, int rival, const char *option,
+                       struct fault *fault)
+{
+    struct slice name = t->header.cells[column], value = csv_text(t, column);
+    struct slice other = csv_text(t, rival);
+
+    if (other.len == 0 || slice_equal(other, value) ||
+        (value.len == 0 && csv_total_label(t) == rival)) {
+        return 0;
+    }
+    return csv_cell_error(t, rival, fault,
+                          "differs from '%.*s' in column %.*s, and either could be meant; choose "
+                          "one with %s, or remove the other",
+                          csv_excerpt(value, 32), value.base, csv_excerpt(name, 32), name.base,
+                          option);
+}
+
+int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
+                           struct fault *fault)
+{
+    int rivals[CSV_COLUMNS_MAX], n = 0, rc = 0;
+    struct fault unreadable; /* left to the main pass */
+
+    for (int i = 0; column != CSV_NO_COLUMN && i < t->header.n_cells; i++) {
+        if (i != column && !t->ignored[i] && csv_name_in(t->header.cells[i], names)) {
+            rivals[n++] = i;
+        }
+    }
+    while (n > 0 && rc == 0 && csv_table_next(t, &unreadable) == 1) {
+        for (int i = 0; i < n && rc == 0; i++) {
+            rc = check_rival(t, column, rivals[i], option, fault);
+        }
+    }
+    return n > 0 && csv_table_rewind(t, fault) != 0 ? -1 : rc;
+}
+
+int csv_table_find(struct csv_table *t, const char *names, int *column, struct fault *fault)
+{
+    char option[64];
+
+    snprintf(option, sizeof option, "--map %.*s=COLUMN", (int)strcspn(names, "|"), names);
+    return csv_table_find_first(t, names, column, fault) != 0
+               ? -1
+               : csv_table_check_rivals(t, *column, names, option, fault);
 }
 
 int csv_table_check_header(const struct csv_table *t, struct fault *fault)

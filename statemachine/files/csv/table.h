@@ -36,23 +36,28 @@ struct csv_options {
     /* Recognizes the column names that the caller expects, to locate the header. */
     bool (*is_column)(const void *context, struct slice name);
     const void *context;
+
+    /* The zone of the file's times, if from_ms and to_ms are a period that the user gave. */
+    const struct zone *period_zone;
 };
 
 /* Which of two readings a file uses: decimal point or comma, day or month first. */
 struct csv_convention {
-    bool columns[CSV_COLUMNS_MAX]; /* the caller marks the columns that follow it */
-    unsigned readings;             /* bit 0: the first is in use; bit 1: the second */
-    unsigned thousandths;          /* of amounts: the readings in use with three decimal places */
-    bool whole[CSV_COLUMNS_MAX];   /* of amounts: the column has a number such as 50 */
-    bool east_asian;               /* of amounts: some have a sign for won, yen or yuan */
-    bool year_last;                /* of dates: some date cannot start with its year */
+    bool columns[CSV_COLUMNS_MAX];  /* the caller marks the columns that follow it */
+    unsigned readings;              /* bit 0: the first is in use; bit 1: the second */
+    unsigned thousandths;           /* of amounts: the readings in use with three decimal places */
+    bool whole[CSV_COLUMNS_MAX];    /* of amounts: the column has a number such as 50 */
+    bool east_asian;                /* of amounts: some have a sign for won, yen or yuan */
+    bool year_last;                 /* of dates: some date cannot start with its year */
+    uint64_t n_dates, in_period[2]; /* of dates: all, and those in the period by each reading */
     bool forced, scanned;
 };
 
 struct csv_table {
     struct csv_row header, row;
-    bool merged[CSV_COLUMNS_MAX]; /* the row shares this cell with a row above */
-    bool typed[CSV_COLUMNS_MAX];  /* the cell had the mark CSV_TEXT */
+    bool merged[CSV_COLUMNS_MAX];  /* the row shares this cell with a row above */
+    bool typed[CSV_COLUMNS_MAX];   /* the cell had the mark CSV_TEXT */
+    bool ignored[CSV_COLUMNS_MAX]; /* the caller marks the columns that are no rivals */
     char separator;
     struct csv_convention amounts, dates;
     bool year_first;              /* by the option */
@@ -78,8 +83,18 @@ int csv_table_next(struct csv_table *t, struct fault *fault);
  * are ignored. */
 bool csv_name_in(struct slice name, const char *names);
 
+/* Finds the column of a field that goes by any of `names`, its own first; or CSV_NO_COLUMN. Call it
+ * before reading rows. It is csv_table_find_first, then csv_table_check_rivals. */
+int csv_table_find(struct csv_table *t, const char *names, int *column, struct fault *fault);
+
 /* Finds the first of `names` that the header has, or CSV_NO_COLUMN. Fails if it has it twice. */
-int csv_table_find(const struct csv_table *t, const char *names, int *column, struct fault *fault);
+int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
+                         struct fault *fault);
+
+/* Fails, advising `option`, if another column with one of `names` has a value that differs from the
+ * one in `column`. If there is such a column, this reads the table and rewinds it. */
+int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
+                           struct fault *fault);
 
 /* Fails if the header is in an encoding that has to be named, which explains a missing column. */
 int csv_table_check_header(const struct csv_table *t, struct fault *fault);

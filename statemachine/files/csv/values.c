@@ -47,6 +47,12 @@ static void scan_date(const struct csv_table *t, struct csv_convention *c, const
     unsigned valid = date_readings(t, text, dates);
 
     c->readings |= valid == BOTH ? 0 : valid;
+    c->n_dates += valid == BOTH;
+    for (int i = 0; i < 2 && valid == BOTH && t->options.period_zone != NULL; i++) {
+        int64_t ms = csv_date_start_ms(dates[i], t->options.period_zone);
+
+        c->in_period[i] += ms >= t->options.from_ms && ms < t->options.to_ms;
+    }
     if (valid != 0 && !c->year_last && !may_start_with_year(t, text, &year_first)) {
         /* 1999-12-31 says nothing about the order of two-digit years. */
         c->year_last = valid != BOTH || year_first.ms != dates[0].ms;
@@ -122,12 +128,13 @@ static bool is_whole_currency(struct slice currency, int scale)
 }
 
 /* The reading of 1.234 or 1,234 in a scanned file that has no other evidence. */
-static unsigned usual_mark(const struct csv_table *t, int column, const char *text, int scale)
+static unsigned usual_mark(const struct csv_table *t, int column, const char *text,
+                           struct slice currency, int scale)
 {
     const char *point = strchr(text, '.');
 
     if (point == NULL) {
-        return t->amounts.east_asian ? FIRST : BOTH;
+        return t->amounts.east_asian || csv_name_in(currency, "JPY|KRW") ? FIRST : BOTH;
     }
     bool bare = text[strspn(text, "0123456789.+-()$£ ")] == '\0';
     /* A program that writes 50 for 50.000 would write 1.25 for 1.250. */
@@ -149,7 +156,8 @@ static unsigned choose_amount(struct csv_table *t, int column, struct slice curr
     }
     scan(t, c);
     const char *text = csv_narrow(csv_text(t, column).base, narrow);
-    unsigned reading = c->readings != 0 ? c->readings : usual_mark(t, column, text, scale);
+    unsigned reading =
+        c->readings != 0 ? c->readings : usual_mark(t, column, text, currency, scale);
     unsigned as_fraction = (values[0] < values[1]) == (values[0] > 0) ? FIRST : SECOND;
 
     /* 12.50 euros in another row do not make 50.000 rupiah fifty; 1250.000 or 0.500 do. */
@@ -182,6 +190,13 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
     }
     if (reading == 0 && csv_check_formula(t, column, fault) != 0) {
         return -1;
+    }
+    if (valid == 0 && amount_readings(t, text.base, slice_of(""), values) != 0 &&
+        strlen(text.base) == text.len) {
+        return csv_cell_error(t, column, fault,
+                              "has a sign that is not that of %.*s; correct the currency, or "
+                              "remove the sign",
+                              (int)currency.len, currency.base);
     }
     if (reading == 0) {
         return csv_cell_error(t, column, fault, "%s",
@@ -239,6 +254,18 @@ static bool has_rival_year(struct csv_table *t, const char *text, struct csv_dat
     return !t->dates.year_last;
 }
 
+/* The order of day and month that puts more of a scanned file's dates into its period, and at least
+ * half of them; or BOTH. */
+static unsigned order_by_period(const struct csv_convention *c)
+{
+    int best = c->in_period[1] > c->in_period[0];
+
+    if (c->in_period[0] == c->in_period[1] || 2 * c->in_period[best] < c->n_dates) {
+        return BOTH;
+    }
+    return best == 0 ? FIRST : SECOND;
+}
+
 /* From 2000 to 2055, as Thailand counts. */
 static bool is_buddhist_year(struct csv_date date)
 {
@@ -275,6 +302,9 @@ int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault
     unsigned reading =
         choose(t, &t->dates, valid, values[0].ms == values[1].ms, dotted ? FIRST : BOTH);
 
+    if (reading == BOTH && t->dates.readings == 0) {
+        reading = order_by_period(&t->dates);
+    }
     if (reading == 0) {
         return invalid_date(t, column, valid, fault);
     }

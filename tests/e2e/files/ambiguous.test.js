@@ -8,7 +8,7 @@ import { readWorkbook, writeWorkbook } from './workbook.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
-for (const [code, scale] of [['KRW', 0], ['IDR', 0], ['VND', 5], ['USD', 2]]) {
+for (const [code, scale] of [['KRW', 0], ['IDR', 0], ['VND', 5], ['USD', 2], ['JPY', 0], ['SEK', 2]]) {
   await cluster.ctlOk('currency', 'add', code, scale);
 }
 
@@ -99,11 +99,82 @@ test('a footer or subtotals do not hide a total row', async () => {
   const krw = ['--currency', 'KRW'];
   await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 4: .*--last-row/, ...krw);
   await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 5 .*remove any footer/, ...krw, '--last-row', 'total');
-  await refused('player,balance\nc,3\nSüd,3\na,5\nb,7\nNord,12\nEndsumme,15', /line 7 looks like a total below/, ...krw);
+  await refused('player,balance\nc,3\nSüd,3\na,5\nb,7\nNord,12\nEndsumme,15', /lines? .*7: .*--last-row/, ...krw);
   const groups = 'player,balance\na,5\nb,7\nNord,12\nc,3\nSüd,3\nEndsumme,15';
-  await refused(groups, /line 7 looks like a total below subtotals/, ...krw);
-  await refused(groups, /line 7 /, ...krw, '--last-row', 'total');
+  await refused(groups, /lines 4, .*7: .*remove such rows/, ...krw);
+  await refused(groups, /line 4 is not the sum/, ...krw, '--last-row', 'total');
+  await refused(groups.toLowerCase().replace('ü', 'u'), /line 7: /, ...krw);
   assert.deepEqual(await totals(groups, ...krw, '--last-row', 'player'), ['45']);
+});
+
+const eur = (...rows) => [`player,balance,email\n${rows.join('\n')}`, '--currency', 'EUR'];
+
+test('a total is refused wherever it stands, if it is a little off, and with its count', async () => {
+  const cases = [
+    ['line 2', 'All players,120.5', 'ann,50', 'ben,70.5'],
+    ['line 2', 'Alle,120.5', 'Ann,50', 'Ben,70.5'],
+    ['line 4', 'Ann,50', 'Ben,70.5', 'Razem,120.51'],
+    ['line 4', 'Ann,50', 'Ben,70.5', 'Razem,120.49'],
+    ['lines 4, 5', 'Ann,5', 'Ben,7', 'Razem,12', 'Liczba,2'],
+    ['line 5', 'Ann,50', 'Ben,70.5', 'Total,120.5', 'Count,2'],
+    ['line 5', '1001,50', '1002,70', 'Total,120', 'Average,60'],
+    ['line 4', '1001,50', '1002,70', 'Players,2'],
+    ['line 4', '1001,50', '1002,70', 'All players,500'],
+    ['line 3', '1001,50', 'razem,50'],
+    ['line 6', 'p1,3', 'South,3', 'p2,5', 'p3,7', 'North,12'],
+    ['line 3', 'ann,50,ann@example.com', 'razem,50,'],
+    ['line 5', 'North,12', 'p1,5', 'p2,7', 'South,30', 'p3,10', 'p4,20'],
+  ];
+  for (const [lines, ...rows] of cases) {
+    const [file, ...flags] = eur(...rows);
+    await refused(file, new RegExp(`${lines}: .*remove such rows.*--last-row`), ...flags);
+    if (/^(lines|line 2)|\.(51|49)/.test(`${lines} ${rows}`)) await refused(file, /is not the sum/, ...flags, '--last-row', 'total');
+  }
+});
+
+test('players whose balances happen to add up are imported', async () => {
+  const cases = [[40, 0, 0, 20, 20], [80, 20, 20, 20, 20], [140, 10, 10, 20, 100], [10, 0, 1, 2, 3, 4], [60, 10, 10, 20, 20]];
+  for (const [sum, ...balances] of cases) {
+    assert.deepEqual(await totals(...eur(...balances.map((amount, i) => `p${i},${amount}`))), [`${sum}.00000`]);
+  }
+  assert.deepEqual(await totals(...eur('p1,20', 'Ann Lee,20', 'p2,35')), ['75.00000']);
+  assert.deepEqual(await totals('player,currency,balance,status\na,USD,5,active\nb,USD,7,active\nC 1,USD,12,active'), ['24.00']);
+});
+
+test('--last-row total skips the totals and no player', async () => {
+  const euros = 'ann,EUR,50\nben,EUR,70\nRazem,EUR,120';
+  const file = (...parts) => `player,currency,balance\n${parts.join('\n')}`;
+  const skip = ['--last-row', 'total'];
+  const dollars = 'cat,USD,20\ndan,USD,20';
+  await refused(file(euros, dollars), /line 4: /);
+  assert.deepEqual(await totals(file(euros, dollars), ...skip), ['120.00000', '40.00']);
+  assert.deepEqual(await totals(file(dollars, euros), ...skip), ['40.00', '120.00000']);
+  assert.deepEqual(await totals(file(euros.replace('Razem', 'Total'), dollars)), ['120.00000', '40.00']);
+  assert.deepEqual(await totals(file('cat,USD,5\nrazem,USD,5', euros.replace('Razem', 'razem')), ...skip), ['5.00', '120.00000']);
+  await refused(file(euros, dollars, 'eve,USD,40'), /lines 4, 7: .*might skip a player/, ...skip);
+});
+
+test('two columns that could fill one field need --map if they differ', async () => {
+  const wallets = 'id,user_id,currency,balance,excluded_until\n901,902,USD,5,permanent\n902,901,USD,7,';
+  await refused(wallets, /line 2, column user_id: '902' differs from '901' in column id.*--map player=COLUMN/);
+  await refused(wallets, /--map player=COLUMN/, '--ignore', 'id');
+  await refused(wallets.replace('user_id', 'Customer ID'), /--map player=COLUMN/);
+  await imported(wallets, '--map', 'player=user_id');
+  assert.deepEqual([await balance('902'), (await get('902')).status, await balance('901')], ['5.00', 'self_excluded', '7.00']);
+  await refused('Player,Player ID\nx,x\nAnn Lee,77', /line 3, column Player ID.*--map player=COLUMN/);
+  await refused('player,currency,balance,amount\nx,USD,,5', /--map balance=COLUMN/);
+  assert.deepEqual(await totals('player,currency,balance,opening_balance\nx,USD,5,9', '--ignore', 'opening_balance'), ['5.00']);
+  assert.deepEqual(await totals('id,player,currency,balance\nx,x,USD,5\nTotal,,USD,5'), ['5.00']);
+
+  const demo = { provider: 'demo', currency: 'EUR' };
+  for (const [field, columns, cells] of [['id', 'transaction_id', 'c'], ['player', 'user,user_id', 'Al,al'],
+    ['time', 'timestamp,created_at', '2026-03-01,2026-03-02']]) {
+    const statement = `id,amount,${columns}\nb,1,${cells}`;
+    assert.match((await upload(cluster, demo, statement)).body.detail, new RegExp(`line 2.*${field}_column \\(--map ${field}=COLUMN`));
+    const preview = (await upload(cluster, demo, statement, '/v1/reconciliations/preview')).body;
+    assert.deepEqual([preview.mapping[field], preview.rows.length], [undefined, 1]);
+    assert.equal((await reconcile(cluster, { ...demo, [`${field}_column`]: columns.split(',')[0] }, statement)).rows, 1);
+  }
 });
 
 test('an id in a legacy encoding is refused, and the message shows how to read it', async () => {
@@ -158,13 +229,16 @@ test('50.000 is not fifty in a currency without thousandths', async () => {
   assert.match(statement.body.detail, /ambiguous.*--decimal/);
 });
 
-test('won and yen are read with their signs', async () => {
-  const file = (amount) => `player,currency,balance\nw,KRW,"${amount}"`;
-  for (const amount of ['1,250,000원', '￥1,250,000', '１，２５０，０００円']) {
-    assert.deepEqual(await totals(file(amount)), ['1250000']);
+test("an amount is read with its currency's sign, and refused with another's", async () => {
+  const file = (amount, currency = 'KRW') => `player,currency,balance\nw,${currency},"${amount}"`;
+  for (const [amount, currency, total] of [['1,250,000원', 'KRW', '1250000'], ['￥1,250,000', 'JPY', '1250000'],
+    ['５０，０００円', 'JPY', '50000'], ['10,000', 'JPY', '10000'], ['3,000', 'KRW', '3000'], ['1 000,00 kr', 'SEK', '1000.00']]) {
+    assert.deepEqual(await totals(file(amount, currency)), [total]);
   }
-  for (const amount of ['50,000원', '５０，０００円']) assert.deepEqual(await totals(file(amount)), ['50000']);
-  assert.deepEqual(await totals(`${file('3,000')}\nx,KRW,"₩12,500"`), ['15500']);
+  await refused(`${file('10,000', 'JPY')}\nx,EUR,"12,50"`, /line 2.*ambiguous/);
+  await refused('player,balance\nw,"₩50,000"', /line 2, column balance.*sign that is not that of EUR/, '--currency', 'EUR');
+  await refused('player,deposit_limit_day\nw,$50', /sign that is not that of EUR/, '--currency', 'EUR');
+  assert.match((await upload(cluster, { provider: 'demo' }, 'id,currency,amount\nb,USD,5 €')).body.detail, /not that of USD/);
   for (const encoding of ['cp949', 'cp932']) {
     assert.deepEqual(await totals(file('\\1,250,000'), '--encoding', encoding), ['1250000']);
   }
@@ -229,6 +303,42 @@ test("a statement's period, or else today's date, settles its two-digit years", 
   for (const [options, date] of [[march, '26.03.24'], [demo, '26.03.15']]) {
     assert.match((await upload(cluster, options, file(date).replaceAll(',', ';'))).body.detail, /ambiguous.*ymd/);
   }
+});
+
+test("a statement's period settles the order of day and month", async () => {
+  const october = { provider: 'demo', currency: 'EUR', from: '2026-10-01', to: '2026-10-31' };
+  const file = (...dates) => `id,amount,time\n${dates.map((date, i) => `b${i},1,${date}`).join('\n')}`;
+  for (const dates of [['02/10/2026'], ['10/02/2026 14:30'], ['02/10/26'], ['09/10/2026', '10/10/2026'], ['01/10/2026']]) {
+    for (const tz of ['Asia/Seoul', 'America/New_York']) {
+      assert.equal((await reconcile(cluster, { ...october, tz }, file(...dates))).outside_period, 0, dates[0]);
+    }
+  }
+  for (const [options, ...dates] of [[{ ...october, from: '2026-01-01' }, '02/10/2026'], [october, '02/03/2026'],
+    [october, '08/09/2026', '09/09/2026', '10/09/2026'], [october, '02/10/2026', '13/10/2026', '10/13/2026']]) {
+    assert.match((await upload(cluster, options, file(...dates))).body.detail, /ambiguous.*--date-order/);
+  }
+  const month = await cluster.ctl('reconcile', cluster.write('s.csv', file('02/10/2026')), '--provider', 'demo',
+    '--currency', 'EUR', '--month', '2026-10', '--json');
+  assert.equal(JSON.parse(month.stdout).outside_period, 0);
+});
+
+test('a time may be written 14.30', async () => {
+  const minute = { provider: 'demo', currency: 'EUR', from: '2026-10-02T14:30:00Z', to: '2026-10-02T14:31:00Z', cutoff_s: 0 };
+  for (const [columns, cells] of [['time', '2.10.2026 14.30'], ['date,time', '2.10.2026,14.30'], ['date,time', '2.10.2026,14.30.15']]) {
+    const result = await reconcile(cluster, minute, `id,amount,${columns}\nb,1,${cells}`);
+    assert.deepEqual([result.rows, result.outside_period], [1, 0]);
+  }
+  const dated = await reconcile(cluster, { provider: 'demo', currency: 'EUR' }, 'id,amount,date\nb,1,14.03.26');
+  assert.equal(dated.period_start, '2026-03-14T00:00:00.000Z');
+});
+
+test('a workbook keeps text that XML cannot hold, or that looks like an escape', async () => {
+  const ids = ['a\uffffb', 'a_x000D_b', 'b_x005F_x0041_', 'c_x0041\ufffe', '<r>&</r>'];
+  const file = cluster.write('s.csv', `id,type,currency,amount\n${ids.map((id) => `${id},bet,EUR,1`).join('\n')}`);
+  await cluster.ctl('reconcile', file, '--provider', 'demo', '--output', 'text.xlsx');
+  const [header, ...rows] = await readWorkbook(cluster.path('text.xlsx'));
+  const unescaped = (text) => text.replace(/_x([0-9A-F]{4})_/gi, (_, hex) => String.fromCharCode(parseInt(hex, 16)));
+  assert.deepEqual(rows.map((row) => unescaped(row[header.indexOf('id')])).sort(), ids.toSorted());
 });
 
 test('differences come as a workbook, and every CSV can start with a byte order mark', async () => {

@@ -8,8 +8,6 @@ import { encode } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
-await cluster.ctlOk('currency', 'add', 'USD', 2);
-await cluster.ctlOk('currency', 'add', 'KRW', 0);
 
 const SEED = Number(process.env.SEED ?? 1);
 const FORMS = Number(process.env.FORMS ?? 6);
@@ -23,8 +21,8 @@ const LOCALES = [
   ['fr-FR', 'cp1252', 'dmy', 'Somme', '#\u00a0€', 'Hélène François'],
   ['pt-BR', 'cp1252', 'dmy', 'Soma', 'R$ #', 'João Conceição'],
   ['pl-PL', 'cp1250', 'dmy', 'Razem', '# zł', 'Łukasz Wałęsa'],
-  ['cs-CZ', 'cp1250', 'dmy', 'Celkem', '#', 'Kučera Němec'],
-  ['hu-HU', 'cp1250', 'ymd', 'Összesen', '#', 'Kovács Zoltán'],
+  ['cs-CZ', 'cp1250', 'dmy', 'Celkem', '# Kč', 'Kučera Němec'],
+  ['hu-HU', 'cp1250', 'ymd', 'Összesen', '# Ft', 'Kovács Zoltán'],
   ['tr-TR', 'cp1254', 'dmy', 'Toplam', '#', 'Yılmaz Işık'],
   ['ru-RU', 'cp1251', 'dmy', 'Всего', '#', 'Иван Ян'],
   ['id-ID', 'cp1252', 'dmy', 'Jumlah', 'Rp #', 'Budi Sari'],
@@ -33,6 +31,12 @@ const LOCALES = [
   ['zh-CN', 'gbk', 'ymd', '总额', '#元', '王 李 张伟'],
   ['zh-TW', 'big5', 'ymd', '總額', '#元', '林 陳 黃小明'],
 ];
+const CURRENCIES = { US: 'USD', GB: 'GBP', DE: 'EUR', FR: 'EUR', BR: 'BRL', PL: 'PLN', CZ: 'CZK', HU: 'HUF', TR: 'TRY',
+  RU: 'RUB', ID: 'IDR', KR: 'KRW', JP: 'JPY', CN: 'CNY', TW: 'TWD' };
+const currencyOf = (locale) => CURRENCIES[locale.slice(3)];
+for (const code of Object.values(CURRENCIES).filter((code) => code !== 'EUR')) {
+  await cluster.ctlOk('currency', 'add', code, ['KRW', 'JPY'].includes(code) ? 0 : 2);
+}
 const DATE_STYLES = [
   { dateStyle: 'short' },
   { year: '2-digit', month: '2-digit', day: '2-digit' },
@@ -57,7 +61,7 @@ function write(random, [locale, codePage, order, label, money], table, currency)
   const styles = /^(en|ko|ja|zh)/.test(locale) ? [...DATE_STYLES, { dateStyle: 'long' }] : DATE_STYLES;
   const dates = new Intl.DateTimeFormat(locale, { ...random.pick(styles), timeZone: 'UTC' });
   const numbers = new Intl.NumberFormat(locale, { minimumFractionDigits: random.pick([0, 0, 2]) });
-  const pattern = random.pick(['#', money]);
+  const pattern = random.pick(['#', currency === currencyOf(locale) ? money : '#']);
   const amount = (value) => pattern.replace('#', numbers.format(value).replaceAll('\u202f', '\u00a0'));
   const rows = table.map((row) => [row.id, currency, amount(row.amount), dates.format(row.until)]);
   const hasTotal = random.int(3) === 0;
@@ -91,7 +95,7 @@ LOCALES.forEach((locale, index) => test(`${locale[0]} is read right or refused, 
   const random = seededRandom(SEED * 100 + index);
   for (let form = 0; form < FORMS; form++) {
     const table = makeTable(random, `${index}f${form}`, locale[5]);
-    const { text, file, options } = write(random, locale, table, random.pick(['USD', 'KRW']));
+    const { text, file, options } = write(random, locale, table, random.pick([currencyOf(locale[0]), currencyOf(locale[0]), 'KRW']));
     const run = (...flags) => cluster.ctl('import', 'players', cluster.write('p.csv', file), '--json', ...flags);
     const context = `SEED=${SEED} ${options.join(' ')}\n${text}\n`;
     const plain = await run();

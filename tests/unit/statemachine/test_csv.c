@@ -30,11 +30,6 @@ static void amounts_have_their_readings(void **state)
         {"1\u00a0234,5 eur", "", "1234.5"},
         {"-€5", "-5", "-5"},
         {"(.5)", "-0.5", ""},
-        {"1,250,000원", "1250000", ""},
-        {"￥１，２５０，０００", "1250000", ""},
-        {"\\1,250,000", "1250000", ""},
-        {"Rp.500", "500", "500"},
-        {"₩ -", "0", "0"},
         {"-  €", "0", "0"},
         {"5-", "-5", "-5"},
         {"12,-", "", "12"},
@@ -43,9 +38,9 @@ static void amounts_have_their_readings(void **state)
         {"12345678.123456789", "12345678.123456789", ""},
         {"9223372036854775807", "9223372036854775807", "9223372036854775807"},
     };
-    static const char *const invalid[] = {"",    ".",     "NaN",     "--1",  "(1",          "1)",
-                                          "1 2", "1,2,3", "5 USD",   "1e19", "1e999",       "-",
-                                          "€",   "1\\",   "125만원", "1e",   "0.0000000001"};
+    static const char *const invalid[] = {
+        "",      ".", "NaN", "--1", "(1",      "1)", "1 2",  "1,2,3", "5 USD",       "1e19",
+        "1e999", "-", "€",   "1\\", "₩50,000", "$5", "5 kr", "1e",    "0.0000000001"};
     char out[NANOS_TEXT_MAX];
 
     (void)state;
@@ -59,12 +54,55 @@ static void amounts_have_their_readings(void **state)
     }
 }
 
+static void a_sign_must_be_that_of_the_currency(void **state)
+{
+    /* The text, its currency, and its value with a decimal point or, failing that, a comma. */
+    static const char *const cases[][3] = {
+        {"1,250,000원", "KRW", "1250000"},
+        {"￥１，２５０，０００", "JPY", "1250000"},
+        {"\\1,250,000", "KRW", "1250000"},
+        {"Rp.500", "IDR", "500"},
+        {"₩ -", "KRW", "0"},
+        {"1 000,00 kr", "SEK", "1000"},
+        {"kr. 1.000,50", "dkk", "1000.5"},
+        {"20,00 Kč", "CZK", "20"},
+        {"10,00 lei", "RON", "10"},
+        {"1 500 Ft", "HUF", "1500"},
+        {"R$ 5,50", "BRL", "5.5"},
+        {"R 5.50", "ZAR", "5.5"},
+        {"-$5", "USDT", "-5"},
+        {"US$5", "USD", "5"},
+        {"5,20 лв.", "BGN", "5.2"},
+    };
+    char out[NANOS_TEXT_MAX];
+    nanos value;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct csv_number_style point = {'.', false, slice_of(cases[i][1])},
+                                comma = {',', false, point.currency};
+
+        assert_true(csv_number_parse(cases[i][0], point, &value) == 0 ||
+                    csv_number_parse(cases[i][0], comma, &value) == 0);
+        assert_string_equal(nanos_format(value, 0, out), cases[i][2]);
+        assert_string_equal(reading(cases[i][0], '.', out), "");
+        assert_string_equal(reading(cases[i][0], ',', out), "");
+    }
+    const struct csv_number_style won = {'.', false, slice_of("KRW")};
+
+    assert_int_equal(csv_number_parse("125만원", won, &value), -1);
+    assert_int_equal(csv_number_parse("1\\", won, &value), -1);
+}
+
 static void spellings_of_one_time_agree(void **state)
 {
     static const char *const same[] = {"2024-02-29T18:00:00Z",
                                        "2024-02-29 20:30:00.000000+02:30",
                                        "2024/2/29 18:00",
                                        "29.02.24 18:00:00",
+                                       "29.2.2024 18.00",
+                                       "29.2.2024 klo 18.00.00",
+                                       "2024-02-29 6.00 pm",
                                        "29-Feb-2024 6:00 PM",
                                        "February 29, 2024, 12:00 pm -0600",
                                        "Thu, 29 Feb 2024 18:00:00 GMT",
@@ -99,6 +137,8 @@ static void spellings_of_one_time_agree(void **state)
                                           "1969-12-31",
                                           "2024-02-29 24:00",
                                           "2024-02-29 18",
+                                          "2024-02-29 18.5",
+                                          "2024-02-29 18.75",
                                           "2024-02-29 18:00 CST"};
     struct csv_date date;
 
@@ -173,6 +213,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(amounts_have_their_readings),
+        cmocka_unit_test(a_sign_must_be_that_of_the_currency),
         cmocka_unit_test(spellings_of_one_time_agree),
         cmocka_unit_test(only_western_words_pass_for_windows_1252),
         cmocka_unit_test(rows_and_lines_survive_block_boundaries),
