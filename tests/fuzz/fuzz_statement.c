@@ -74,15 +74,20 @@ static void check(int (*work)(const struct reconcile_request *), FILE *file, enu
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    /* A run opens two databases and reads the file many times, so its length picks one of these. */
+    static const struct {
+        enum account_kind kind;
+        struct reconcile_options options;
+    } runs[] = {{ACCOUNT_PROVIDER, {.from = "2026-10-01"}},
+                {ACCOUNT_PROVIDER, {0}},
+                {ACCOUNT_GATEWAY, {.spreadsheet = "true"}},
+                {ACCOUNT_PROVIDER, {.encoding = "cp949", .date_order = "ymd"}}};
+    const size_t n_runs = sizeof runs / sizeof *runs, choice = size % (n_runs + 1);
     FILE *file = fmemopen((void *)data, size, "r");
 
     if (file != NULL) {
-        check(reconcile_preview, file, ACCOUNT_PROVIDER, (struct reconcile_options){0});
-        check(reconcile_run, file, ACCOUNT_PROVIDER, (struct reconcile_options){0});
-        check(reconcile_run, file, ACCOUNT_GATEWAY,
-              (struct reconcile_options){.spreadsheet = "true"});
-        check(reconcile_run, file, ACCOUNT_PROVIDER,
-              (struct reconcile_options){.encoding = "cp949", .date_order = "ymd"});
+        check(choice == n_runs ? reconcile_preview : reconcile_run, file,
+              runs[choice % n_runs].kind, runs[choice % n_runs].options);
         fclose(file);
     }
     return 0;

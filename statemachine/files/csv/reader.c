@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <iconv.h>
 #include <inttypes.h>
+#include <stddef.h>
 #include <stdlib.h>
 
 #include "statemachine/base/utf8.h"
@@ -18,7 +19,6 @@ struct csv_reader {
     bool used_fallback;
     struct csv_evidence evidence;
 
-    char block[UTF8_GROWTH_MAX * BLOCK_BYTES];
     size_t at, len;
     uint64_t line;
     char previous;   /* the last byte taken */
@@ -28,8 +28,11 @@ struct csv_reader {
     struct csv_row *row;
     int n_fields;
     bool row_done, too_wide;
-    char text[UTF8_GROWTH_MAX * CSV_ROW_BYTES_MAX + CSV_COLUMNS_MAX]; /* the row's cells */
     size_t text_len;
+
+    /* Not zeroed, because finding a table's header opens several readers. */
+    char block[UTF8_GROWTH_MAX * BLOCK_BYTES];
+    char text[UTF8_GROWTH_MAX * CSV_ROW_BYTES_MAX + CSV_COLUMNS_MAX]; /* the row's cells */
 };
 
 static bool is_open(iconv_t converter)
@@ -81,12 +84,13 @@ struct csv_reader *csv_reader_open(FILE *file, const char *encoding, char separa
     if (detect_encoding(file, &encoding, fault) != 0) {
         return NULL;
     }
-    struct csv_reader *r = calloc(1, sizeof *r);
+    struct csv_reader *r = malloc(sizeof *r);
     if (r == NULL) {
         fault_set(fault, "out of memory");
         return NULL;
     }
     const char *source = encoding != NULL ? encoding : "WINDOWS-1252";
+    memset(r, 0, offsetof(struct csv_reader, block));
     r->file = file;
     r->encoding = encoding;
     r->line = 1;
