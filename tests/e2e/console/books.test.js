@@ -236,3 +236,50 @@ test('the queue of payouts shows a lock or a freeze before anyone pays', async (
   }
   assert.deepEqual(shown, ['Locked: do not pay', 'Frozen: do not pay', '–']);
 });
+
+test('month end counts unallocated payments and approvals, and names an unknown segment', async (t) => {
+  const tab = await signIn(t, 'auditor');
+  await tab.open('month-end', { month: clock.now().slice(0, 7) });
+  await tab.see(/Unallocated payments0Pending approvals1/, tab.card('Still open'));
+  await tab.open('month-end', { month: '2024-03', segment: 'tset' });
+  await tab.see('Pending approvals0', tab.card('Still open'));
+  await tab.see('No player with transactions is in the segment “tset”. The segments are: test.');
+  await tab.fill({ 'Only segments': 'uk,' });
+  await tab.main.locator('#segment-choices option[value="uk,test"]').waitFor({ state: 'attached' });
+});
+
+test('with rates, the overview, month end and due diligence add up all currencies', async (t) => {
+  const [day, month] = [clock.now().slice(0, 10), clock.now().slice(0, 7)];
+  await cluster.ctlOk('currency', 'add', 'GBP', 2);
+  await pay('deposits', 'kiri', '1600', { currency: 'GBP' });
+  await play('bets', 'kiri', '80', { currency: 'GBP', round: 'pounds' });
+  const tab = await signIn(t, 'platform');
+  await tab.open('overview');
+  await tab.see('No exchange rates', tab.card('All currencies, last 30 days'));
+
+  await tab.open('setup', { section: 'rates', month });
+  await tab.perform('Set rate', { Date: day, 'One unit of': 'EUR', Costs: '0,8', 'In currency': 'GBP' });
+  assert.deepEqual(await cellsOf(tab.main), [[day, '0.8']]);
+  await look(tab, 'rates');
+
+  await tab.open('overview');
+  assert.match(await tab.stat('Total GGR').innerText(), /234\.00 EUR/); // 134 EUR and 80 GBP
+  if (process.env.SCREENSHOTS) await look(tab, 'overview-total');
+  await tab.open('due-diligence', { measure: 'deposits', amount: '2100', currency: 'EUR', count: 'all' });
+  await tab.see(/kiri.*2,180\.00/, tab.card('Players'));
+  if (process.env.SCREENSHOTS) await look(tab, 'due-diligence-converted');
+
+  await tab.open('month-end', { month });
+  await tab.see(`GBP per EUR–0.8 ${day}`, tab.card('All currencies'));
+  await look(tab, 'month-end-total');
+  const file = readFileSync((await tab.download('Tie-outs as CSV')).path, 'utf8');
+  for (const line of ['"Parameter","exclude_segment",,"test",,', '"Still open","Pending approvals",,1,,',
+    '"Tie-out","Net payments, and the fall of the gateways’ accounts","GBP",1600.00,1600.00,"Agrees"',
+    '"All currencies","Total GGR","EUR",234.00000,,', `"Rate","1 EUR on ${day}","GBP",0.8,,`]) {
+    assert.ok(file.includes(`\r\n${line}\r\n`), `${line} is not in ${file}`);
+  }
+
+  await tab.fill({ 'Total in': 'GBP' });
+  await tab.see(/no rate from EUR to GBP for \d{4}-/, tab.card('All currencies'));
+  tab.assertNoErrors(/status of 422/);
+});

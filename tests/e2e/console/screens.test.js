@@ -171,7 +171,7 @@ test('an operator’s pages are accessible, fit a phone and use plain words', as
     ['provider', { id: 'hub88' }],
     ['gateway', { id: 'stripe' }],
     ['person', { id: (await cluster.ok('platform', 'GET', '/v1/whoami')).principal }],
-    ...['currencies', 'rule-sets', 'game-weights'].map((section) => ['setup', { section }]),
+    ...['currencies', 'rule-sets', 'game-weights', 'rates'].map((section) => ['setup', { section }]),
   ];
   for (const [name, params] of pages) await inspect(operator, name, params);
   await operator.open('audit', { subject: 'lia' });

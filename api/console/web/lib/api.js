@@ -117,7 +117,15 @@ export async function download(call, filename) {
   const cut = () => {
     throw new ApiError(0, { title: 'The download was interrupted, so no file was saved.' });
   };
-  const url = URL.createObjectURL(await (await send(call)).blob().catch(cut));
+  saveFile(await (await send(call)).blob().catch(cut), filename);
+}
+
+/**
+ * @param {Blob} content
+ * @param {string} filename
+ */
+export function saveFile(content, filename) {
+  const url = URL.createObjectURL(content);
   h('a', { href: url, download: filename }).click();
   setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }

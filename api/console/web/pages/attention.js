@@ -39,7 +39,7 @@ export const reader = (target, member, filter) => async (limit, query) => {
  * Below feature level 3 the API lists only the open payments.
  * @type {ReturnType<typeof reader>}
  */
-const readUnallocated = (limit, query) =>
+export const readUnallocated = (limit, query) =>
   reader('/unallocated', 'payments', { status: 'unresolved' })(limit, query).catch((error) => {
     if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
     return reader('/unallocated', 'payments')(limit, query);

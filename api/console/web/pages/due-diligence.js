@@ -16,7 +16,7 @@ import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { playerLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
-import { rememberedSegmentFields, segmentQuery } from '../ui/segments.js';
+import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
 import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
 import { readAccount, statusBadges } from './players.js';
@@ -60,20 +60,22 @@ const LISTS = {
         input('amount', { value: params.amount ?? '2000', size: 8, inputmode: 'decimal' })),
       field('Currency',
         select('currency', currencies, params.currency ?? currencies.find((code) => code === 'EUR'))),
+      field('Count', select('count', [['', 'Only this currency'], ['all', 'All currencies, converted']], params.count)),
       field('Within days',
         daysInput('window_days', params.measure ? params.window_days : '180', 'Ever')),
       ...periodFields(params, { allTime: true }),
     ],
-    query(values) {
+    query({ count, currency, ...values }) {
       if (!values.amount) throw new Error('Enter the amount that players must have reached.');
-      return { ...values, amount: parseAmount(values.amount) };
+      return { ...values, [count ? 'in' : 'currency']: currency, amount: parseAmount(values.amount) };
     },
     columns: ({ tz }) => [
       { title: 'Reached', cell: (row) => h('time', {}, formatTime(row.reached_at, tz).slice(0, 16)) },
       { title: 'Sum then', amount: (row) => row.sum },
       { title: 'Latest sum', amount: (row) => row.latest_sum },
     ],
-    note: ({ measure }) => `${MEASURES[measure]} Times are rounded down to a quarter of an hour. ` +
+    note: (query) => `${MEASURES[query.measure]} Times are rounded down to a quarter of an hour. ` +
+      (query.in ? 'Each amount counts at the rate of its day. ' : '') +
       'The sums of an imported player lack what happened before the import.',
     ifEmpty: 'No player has reached this amount',
   },
@@ -150,10 +152,10 @@ export function dueDiligencePage(params) {
     typed = values;
     try {
       const query = currentQuery();
-      return card('Players', [
+      return [segmentNotice(query), card('Players', [
         paged((after) => readPage(name, query, after), ({ rows }) => playerTable(list, query, rows)),
         h('p', 'note', list.note(query)),
-      ]);
+      ])];
     } catch (error) {
       return div('card', empty('Check the filters', messageOf(error), 'alert'));
     }

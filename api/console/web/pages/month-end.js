@@ -1,22 +1,27 @@
 // Closing a month: what is still open, the tie-outs between the reports, and their downloads.
 /** @import {Params, Reconciliation, Report, Row} from '../lib/types.js' */
 import { isZero, negate, sum } from '../lib/amount.js';
-import { get } from '../lib/api.js';
+import { get, saveFile } from '../lib/api.js';
+import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
-import { formatCount } from '../lib/text.js';
+import { formatCount, label } from '../lib/text.js';
 import { addDays, endOfDay, startOfDay, today, zone, zones } from '../lib/time.js';
 import { field, filtered, select } from '../ui/form.js';
+import { icon } from '../ui/icons.js';
 import { idLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
-import { rememberedSegmentFields, segmentQuery } from '../ui/segments.js';
+import { MONTH_PATTERN, lastDay, recentMonths } from '../ui/period.js';
+import { readTotal, reportingCurrency, totalCard } from '../ui/rates.js';
+import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
-import { badge, card, clipped, empty, muted, notice, pageHeader } from '../ui/widgets.js';
+import { badge, button, card, clipped, empty, muted, notice, pageHeader } from '../ui/widgets.js';
+import { readUnallocated, reader } from './attention.js';
 import { downloadButtons } from './report-views.js';
 
-const MONTHS = 36;
 const ROWS_MAX = 10_000;
 const COUNT_UP_TO = 100;
+const QUEUE_ROWS = 1000;
 
 const OPEN_ITEMS = [['stuck_round', 'Stuck rounds'], ['held_win', 'Held wins'],
   ['unmatched_settle', 'Missing wins paid by staff']];
@@ -28,17 +33,6 @@ const DOWNLOADS = [
   ['Players', 'players'], ['Bonuses', 'bonuses'], ['Journal', 'journal'],
   ['Trial balance', 'trial-balance'], ['Exceptions', 'exceptions'],
 ];
-
-/** @param {string} month YYYY-MM */
-const lastDay = (month) => addDays(`${addDays(`${month}-28`, 4).slice(0, 7)}-01`, -1);
-
-/** This month first. */
-function recentMonths() {
-  const months = [today().slice(0, 7)];
-  while (months.length < MONTHS) months.push(addDays(`${months.at(-1)}-01`, -1).slice(0, 7));
-  return months.map((month) => [month, new Date(month).toLocaleDateString('en-US',
-    { timeZone: 'UTC', month: 'long', year: 'numeric' })]);
-}
 
 /**
  * @param {string} name
@@ -101,15 +95,26 @@ function tieOuts(books, currency) {
 }
 
 /** @param {Record<string, Report>} books */
-function tieOutCards(books) {
-  const rows = Object.values(books).flatMap((book) => book.rows);
-  const currencies = [...new Set(rows.map((row) => row.currency))].sort();
+const currenciesOf = (books) =>
+  [...new Set(Object.values(books).flatMap((book) => book.rows).map((row) => row.currency))].sort();
+
+/** @param {ReturnType<typeof tieOuts>[number]} check */
+const resultOf = ({ left, right }) =>
+  (right === undefined ? 'not_checked' : isZero(sum([left, negate(right)])) ? 'agrees' : 'differs');
+
+/**
+ * @param {Record<string, Report>} books
+ * @param {Params} query
+ */
+function tieOutCards(books, query) {
+  const currencies = currenciesOf(books);
   if (currencies.length === 0) {
-    return div('card', empty('Nothing to tie out', 'The books were empty in this month.', 'report'));
+    const why = query.segment ? `The chosen segments (${query.segment}) had no money in this month.`
+      : 'The books were empty in this month.';
+    return div('card', empty('Nothing to tie out', why, 'report'));
   }
   /** @param {ReturnType<typeof tieOuts>[number]} check */
-  const result = ({ left, right }) => (right === undefined ? muted('Not checked')
-    : badge(isZero(sum([left, negate(right)])) ? 'agrees' : 'differs'));
+  const result = (check) => (check.right === undefined ? muted('Not checked') : badge(resultOf(check)));
   return currencies.map((currency) => card(`Tie-outs in ${currency}`, [
     table(tieOuts(books, currency), [
       { title: 'These must be equal', cell: (check) => check.text, class: 'wrap' },
@@ -123,18 +128,64 @@ function tieOutCards(books) {
 }
 
 /**
- * Includes what is left over from earlier months.
+ * Includes what is left over from earlier months. Payments and approvals are of all segments.
  * @param {Params} query
+ * @returns {Promise<{title: string, address: string, count: string}[]>}
  */
-function openItems(query) {
-  const until = { ...query, from: '2000-01-01' };
-  const read = () => Promise.all(OPEN_ITEMS.map(([kind]) =>
-    get('/reports/exceptions', { ...query, from: '', kind, limit: COUNT_UP_TO })));
-  return load(read, (pages) => OPEN_ITEMS.map(([kind, title], i) =>
-    h('a', { class: 'attention', href: href('reports', { ...until, name: 'exceptions', kind }) },
-      div({}, h('strong', {}, title)),
-      h('span', `badge ${pages[i].rows.length > 0 ? 'warn' : 'plain'}`,
-        `${pages[i].rows.length}${pages[i].next ? '+' : ''}`))));
+function readOpenItems(query) {
+  const end = endOfDay(query.to, query.tz);
+  /** @type {(title: string, address: string, read: ReturnType<typeof reader>, time: string) => Promise<any>} */
+  const queue = (title, address, read, time) => read(QUEUE_ROWS).then(({ items, next }) =>
+    ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }),
+  (error) => (error.problem?.code === 'upgrade_required' ? { title, address, count: '0' } : Promise.reject(error)));
+  return Promise.all([
+    ...OPEN_ITEMS.map(async ([kind, title]) => {
+      const { rows, next } = await report('exceptions', { ...query, from: '', kind, limit: `${COUNT_UP_TO}` });
+      const address = href('reports', { ...query, from: '2000-01-01', name: 'exceptions', kind });
+      return { title, address, count: `${rows.length}${next ? '+' : ''}` };
+    }),
+    queue('Unallocated payments', href('attention', { queue: 'unallocated' }), readUnallocated, 'at'),
+    queue('Pending approvals', href('approvals'), reader('/approvals', 'approvals'), 'requested_at'),
+  ]);
+}
+
+/** @param {Params} query */
+const openItems = (query) =>
+  load(() => readOpenItems(query), (items) => items.map(({ title, address, count }) =>
+    h('a', { class: 'attention', href: address },
+      div({}, h('strong', {}, title)), h('span', `badge ${count === '0' ? 'plain' : 'warn'}`, count))));
+
+/**
+ * A spreadsheet must not take text for a formula.
+ * @param {string} [text]
+ */
+const csvCell = (text = '') => (/^-?[\d.]*$/.test(text) ? text
+  : `"${text.replace(/^[-=+@\t\r]/, '\'$&').replaceAll('"', '""')}"`);
+
+/**
+ * Everything that the page shows of a month's figures, in one file.
+ * @param {Params} query
+ * @param {string[]} currencies
+ */
+async function downloadTieOuts(query, currencies) {
+  const books = await readBooks(query);
+  const code = await reportingCurrency(currencies);
+  const total = code && await readTotal({ ...query, in: code }).catch((error) =>
+    (error.problem?.code === 'missing_rate' ? `${error.problem.detail}` : Promise.reject(error)));
+  const rows = [
+    ['Section', 'Item', 'Currency', 'First', 'Second', 'Result'],
+    ...Object.entries({ ...query, as_of_seq: `${books.liability.as_of_seq}` })
+      .map(([name, value]) => ['Parameter', name, '', value]),
+    ...(await readOpenItems(query)).map(({ title, count }) => ['Still open', title, '', count]),
+    ...currenciesOf(books).flatMap((currency) => tieOuts(books, currency).map((check) =>
+      ['Tie-out', check.text, currency, check.left, check.right, label(resultOf(check))])),
+    ...(typeof total === 'object' ? [
+      ...total.figures.map(([name, amount]) => ['All currencies', name, code, amount]),
+      ...total.rates.map(({ date, base, currency, rate }) => ['Rate', `1 ${base} on ${date}`, currency, rate]),
+    ] : total ? [['All currencies', total, code]] : []),
+  ];
+  const lines = rows.map((row) => `${rows[0].map((_, i) => csvCell(row[i]))}\r\n`);
+  saveFile(new Blob(['\ufeff', ...lines], { type: 'text/csv' }), `tie-outs_${query.from}_${query.to}.csv`);
 }
 
 /**
@@ -188,38 +239,43 @@ const downloads = (query) =>
     },
   ]);
 
-/** @param {Params} values */
-function monthView({ month, tz, ...segments }) {
-  if (!/^[2-9]\d{3}-(0[1-9]|1[0-2])$/.test(month) || !zones().includes(tz)) {
+/**
+ * @param {Params} values
+ * @param {string[]} currencies
+ */
+function monthView({ month, tz, ...segments }, currencies) {
+  if (!MONTH_PATTERN.test(month) || !zones().includes(tz)) {
     return div('card', empty('Choose a month and a time zone', 'This link has others.', 'alert'));
   }
   const query = { from: `${month}-01`, to: lastDay(month), tz, ...segmentQuery(segments) };
   return [
+    segmentNotice(query),
     query.to >= today(tz) && notice('warn', `This month has not ended in ${tz}. Its figures still ` +
       'change, so a tie-out can differ while players are active.'),
     div('columns halves',
       card('Still open', openItems(query)),
       card('Reconciliations', reconciliations(query),
         h('a', { href: href('reconciliation') }, 'Reconcile a statement'))),
-    load(() => readBooks(query), tieOutCards),
+    totalCard('All currencies', currencies, query),
+    load(() => readBooks(query), (books) => tieOutCards(books, query)),
     card('Downloads', [
       downloads(query),
       h('p', 'note', 'An auditor completes the file with the result of ',
         h('code', {}, 'florinctl --json verify'), ', which checks the whole ledger.'),
-    ]),
+    ], button([icon('download'), 'Tie-outs as CSV'], () => downloadTieOuts(query, currencies), 'small')),
   ];
 }
 
 /** @param {Params} params */
 export function monthEndPage(params) {
   const months = recentMonths();
-  return [
+  return load(currencyCodes, (currencies) => [
     pageHeader('Month end',
       { below: 'Entries cannot be backdated, so a month needs no lock once it has ended.' }),
     filtered([
       field('Month', select('month', months, params.month ?? months[1][0])),
       field('Time zone', select('tz', zones(), params.tz ?? zone())),
       rememberedSegmentFields(params),
-    ], monthView),
-  ];
+    ], (values) => monthView(values, currencies)),
+  ]);
 }

@@ -12,7 +12,8 @@ import { barChart } from '../ui/chart.js';
 import { entryTable } from '../ui/entries.js';
 import { filtered, shardOptions, switcher } from '../ui/form.js';
 import { load } from '../ui/load.js';
-import { rememberedSegmentFields, rememberedSegments, segmentQuery } from '../ui/segments.js';
+import { totalCard } from '../ui/rates.js';
+import { rememberedSegmentFields, rememberedSegments, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widgets.js';
 import { QUEUES, reader } from './attention.js';
 
@@ -20,15 +21,17 @@ const DAYS = 30;
 const LIVE_ENTRIES = 10;
 const COUNT_UP_TO = 25;
 
+/** @param {number} days Up to and including today. */
+const recentPeriod = (days) => ({ from: addDays(today(), 1 - days), to: today(), tz: zone() });
+
 /**
  * @param {string} name
- * @param {number} days Up to and including today.
+ * @param {number} days
  * @param {Params} query
  */
 async function recentRows(name, days, query) {
-  const period = { from: addDays(today(), 1 - days), to: today(), tz: zone() };
   /** @type {Report} */
-  const { rows } = await get(`/reports/${name}`, { ...period, limit: 1000, ...query });
+  const { rows } = await get(`/reports/${name}`, { ...recentPeriod(days), limit: 1000, ...query });
   return rows;
 }
 
@@ -159,11 +162,14 @@ export function overviewPage(params) {
       const filter = { currency, ...segmentQuery(segments) };
       const daily = () => recentRows('ggr', DAYS, { ...filter, group_by: 'day' });
       return [
+        segmentNotice(filter),
         todaysFigures(filter),
         div('columns overview',
           card(`Last ${DAYS} days`, load(daily, (rows) => dailyChart(rows, currency), 30_000),
             h('a', { href: href('reports', filter) }, 'Open report')),
           card('Needs attention', attention(everyShard))),
+        totalCard(`All currencies, last ${DAYS} days`, currencies,
+          { ...recentPeriod(DAYS), ...segmentQuery(segments) }),
       ];
     }
 

@@ -1,5 +1,5 @@
 // A page of any report as totals, a chart, a table and downloads.
-// Currencies are never added together.
+// Only the server adds currencies together.
 /** @import {Params, Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
 import { accountName } from '../lib/accounts.js';

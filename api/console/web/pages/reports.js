@@ -8,7 +8,7 @@ import { label } from '../lib/text.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
-import { segmentFields, segmentQuery } from '../ui/segments.js';
+import { segmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
 import { downloadButtons, reportChart, reportTable, reportTotals } from './report-views.js';
 
@@ -71,6 +71,8 @@ function filterFields({ name, groups }, params, currencies) {
     name === 'exceptions'
       ? field('Kind', select('kind', [all, ...labelled(EXCEPTIONS)], params.kind))
       : field('Currency', select('currency', [all, ...currencies], params.currency)),
+    ['ggr', 'payments', 'liability'].includes(name) && currencies.length > 1 &&
+      field('Convert to', select('in', [['', 'None'], ...currencies], params.in)),
     name === 'players' && typed('Player', 'player', 'All', 12),
     name === 'bonuses' && typed('Campaign', 'campaign', 'All', 8),
     name === 'statement' ? typed('Player', 'player', 'ID', 24) : segmentFields(params),
@@ -117,7 +119,7 @@ export function reportsPage(params) {
     }))));
     query = { ...values, ...segmentQuery(values) };
     if (report.name === 'trial-balance') query.from = '';
-    return results(report, query);
+    return [segmentNotice(query), results(report, query)];
   }
 
   function downloadQuery() {

@@ -1,4 +1,4 @@
-// Currencies, rule sets and game weights. Everyone can read them, and operators add to them.
+// Currencies, rule sets, game weights and rates. Everyone can read them, and operators add to them.
 /** @import {Child} from '../lib/dom.js' */
 /** @import {GameWeights, Params, RuleSet} from '../lib/types.js' */
 import { createCurrency, createRuleSet, createWeights } from '../actions/setup.js';
@@ -12,6 +12,7 @@ import { inform } from '../ui/dialog.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { button, card, clipped, empty, facts, pageHeader, tabs } from '../ui/widgets.js';
+import { ratesSection, setRateButton } from './rates.js';
 
 /** @param {() => unknown} create */
 const copyButton = (create) => can('operate') && button('Copy', create, 'small');
@@ -57,13 +58,19 @@ const SECTIONS = [
 export function setupPage(params) {
   const section = SECTIONS.find(({ name }) => name === params.section) ?? SECTIONS[0];
   const member = section.name.replace('-', '_');
+  const current = params.section === 'rates' ? 'rates' : section.name;
+  const sections = tabs([...SECTIONS.map(({ name }) => name), 'rates'].map((name) =>
+    ({ text: label(name), href: href('setup', { section: name }), current: name === current })));
+  if (current === 'rates') {
+    const below = 'Reports use these rates to add up currencies. The ledger never converts.';
+    return [pageHeader('Setup', { below, actions: setRateButton() }), sections, ratesSection(params)];
+  }
   return [
     pageHeader('Setup', {
-      below: 'Only an operator can add to these lists. Nothing in them can be changed or removed.',
+      below: 'Only an operator can add to this list. Nothing in it can be changed or removed.',
       actions: can('operate') && button(section.action, section.create, 'primary'),
     }),
-    tabs(SECTIONS.map(({ name }) =>
-      ({ text: label(name), href: href('setup', { section: name }), current: name === section.name }))),
+    sections,
     paged((after) => getSome(`/${section.name}`, member, { after, limit: 50 }),
       (page) => section.render(page[member])),
   ];
