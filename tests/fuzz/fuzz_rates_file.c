@@ -22,12 +22,12 @@ static void check(FILE *file, struct rates_options options)
 {
     json_t *currencies = json_pack("[{ss}{ss}{ss}{ss}]", "code", "EUR", "code", "GBP", "code",
                                    "SEK", "code", "mBTC");
-    struct file_rates out = {json_object(), json_object()};
+    struct file_rates out = {json_object(), json_object(), 0};
     struct fault fault;
 
     options.currencies = currencies;
     options.csv.now_ms = INT64_C(1798761600000); /* 2027-01-01 */
-    if (rates_file_read(file, options, out, &fault) == 0) {
+    if (rates_file_read(file, options, &out, &fault) == 0) {
         const char *base;
         json_t *rates;
 

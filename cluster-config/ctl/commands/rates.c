@@ -11,7 +11,7 @@ static const char *const columns[] = {"date", "base", "currency", "rate", NULL};
 static const char *const counts[] = {"added", "changed", "unchanged"};
 
 static int read_file(struct ctl *ctl, const char *path, const json_t *currencies,
-                     struct file_rates rates)
+                     struct file_rates *rates)
 {
     struct rates_options options = {
         .csv = {ctl_option(ctl, "encoding"), ctl_option(ctl, "separator"),
@@ -119,15 +119,18 @@ static void name_skipped(json_t *skipped)
 static int import(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
-    struct file_rates rates = {json_object(), json_object()};
+    struct file_rates rates = {json_object(), json_object(), 0};
     json_t *result = json_pack("{si si si}", counts[0], 0, counts[1], 0, counts[2], 0);
     struct ctl_reply known = {0};
     int rc = ctl_pager_all(ctl, &pager, &known);
 
     (void)n_args;
     if (rc == CTL_OK) {
-        rc = read_file(ctl, args[0], json_object_get(known.body, "currencies"), rates);
+        rc = read_file(ctl, args[0], json_object_get(known.body, "currencies"), &rates);
         name_skipped(rates.skipped);
+    }
+    if (rc == CTL_OK && rates.n_blank_rows > 0) {
+        ctl_fail(CTL_OK, "rows without a rate: %zu", rates.n_blank_rows);
     }
     if (rc == CTL_OK) {
         rc = ctl_flag(ctl, "dry-run") ? show_rates(ctl, rates.by_base)

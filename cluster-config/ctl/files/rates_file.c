@@ -4,19 +4,20 @@
 
 #include "statemachine/types/rate.h"
 
-enum { DATE, CURRENCY, RATE, BASE, COLUMNS };
+enum { DATE, CURRENCY, RATE, BASE, UNITS, COLUMNS };
 
 static const char *const column_names[COLUMNS] = {
     "date|day|time period",
     "currency|currency code|quote|quote currency",
     "rate|exchange rate|obs value",
     "base|base currency|currency denom",
+    "units|unit|amount|quantity|nominal",
 };
 
 struct rates_file {
     struct csv_table table;
     struct rates_options options;
-    struct file_rates out;
+    struct file_rates *out;
     int columns[COLUMNS];
     json_t *seen; /* each rate's text, by its rate_key */
 };
@@ -142,11 +143,11 @@ static int keep(struct rates_file *f, int column, const struct rate *rate, const
                          RATES_FILE_MAX);
     }
     json_object_set_new(f->seen, key, json_string(value));
-    if (json_object_get(f->out.by_base, rate->base.base) == NULL) {
-        json_object_set_new(f->out.by_base, rate->base.base, json_array());
+    if (json_object_get(f->out->by_base, rate->base.base) == NULL) {
+        json_object_set_new(f->out->by_base, rate->base.base, json_array());
     }
     return json_array_append_new(
-        json_object_get(f->out.by_base, rate->base.base),
+        json_object_get(f->out->by_base, rate->base.base),
         json_pack("{ss ss ss}", "date", date, "currency", rate->currency.base, "rate", value));
 }
 
@@ -158,14 +159,18 @@ static int read_rate(struct rates_file *f, int column, struct fault *fault)
         has_rate_rows(f) ? csv_text(t, f->columns[CURRENCY]).base : t->header.cells[column].base;
     char text[NANOS_TEXT_MAX];
     struct rate rate = {0};
+    uint64_t units;
     nanos value;
 
     if (has_rate_rows(f) && !id_valid(slice_of(code))) {
         return csv_cell_error(t, f->columns[CURRENCY], fault, "is not a currency's code");
     }
     if (ledger_code(f, code) == NULL) {
-        json_object_set_new(f->out.skipped, code[0] != '\0' ? code : "(unnamed)", json_true());
+        json_object_set_new(f->out->skipped, code[0] != '\0' ? code : "(unnamed)", json_true());
         return 0;
+    }
+    if (slice_number(csv_text(t, f->columns[UNITS]), &units) == 0 && units != 1) {
+        return csv_cell_error(t, f->columns[UNITS], fault, "is not 1; give rates for one unit");
     }
     rate.currency = slice_of(ledger_code(f, code));
     if (read_day(f, &rate.day, fault) != 0 || read_base(f, &rate.base, fault) != 0 ||
@@ -188,18 +193,22 @@ static int read_rate(struct rates_file *f, int column, struct fault *fault)
 static int read_row(struct rates_file *f, struct fault *fault)
 {
     const struct csv_table *t = &f->table;
+    bool has_rate = false;
 
     if (csv_total_label(t) != CSV_NO_COLUMN) {
         return 0;
     }
     for (int i = 0; i < t->row.n_cells; i++) {
         const char *text = csv_text(t, i).base;
-        bool is_quoted = text[0] != '\0' && strcasecmp(text, "N/A") != 0;
 
-        if (holds_rates(f, i) && is_quoted && read_rate(f, i, fault) != 0) {
-            return -1;
+        if (holds_rates(f, i) && text[0] != '\0' && strcasecmp(text, "N/A") != 0) {
+            if (read_rate(f, i, fault) != 0) {
+                return -1;
+            }
+            has_rate = true;
         }
     }
+    f->out->n_blank_rows += !has_rate;
     return 0;
 }
 
@@ -218,7 +227,7 @@ static int read_rows(struct rates_file *f, struct fault *fault)
                : rc;
 }
 
-int rates_file_read(FILE *file, struct rates_options options, struct file_rates out,
+int rates_file_read(FILE *file, struct rates_options options, struct file_rates *out,
                     struct fault *fault)
 {
     struct rates_file f = {.options = options, .out = out, .seen = json_object()};

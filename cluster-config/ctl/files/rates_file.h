@@ -18,12 +18,13 @@ struct rates_options {
 
 /* The caller creates both objects. */
 struct file_rates {
-    json_t *by_base; /* for each base, an array of rates as POST /v1/rates takes them */
-    json_t *skipped; /* its keys are the codes that the ledger lacks */
+    json_t *by_base;     /* for each base, an array of rates as POST /v1/rates takes them */
+    json_t *skipped;     /* its keys are the codes that the ledger lacks */
+    size_t n_blank_rows; /* without any rate */
 };
 
 /* Borrows a seekable CSV file. Returns 0, or -1 with the fault set. */
-int rates_file_read(FILE *file, struct rates_options options, struct file_rates out,
+int rates_file_read(FILE *file, struct rates_options options, struct file_rates *out,
                     struct fault *fault);
 
 #endif

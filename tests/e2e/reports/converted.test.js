@@ -180,6 +180,15 @@ test('a parameter takes effect, or the response says that it did not', async () 
   assert.equal((await ask('ggr', { in: 'USD' })).body.code, 'unknown_currency');
 });
 
+test('a dry run shows the rates of either layout, and counts the rows without one', async () => {
+  const dryRun = (text) => home.ctl('--json', 'rates', 'import', home.write('dry.csv', text), '--dry-run', '--from', '2024-03-02');
+  const daily = await dryRun('Date, USD, GBP, \n2 March 2024, 1.0813, 0.85588, \n');
+  const rows = await dryRun('Date;Currency;Rate\r\n01.03.2024;GBP;0,86\r\n02.03.2024;gbp;0,85588\r\n02.03.2024;SEK;\r\n');
+  const expected = { rates: [{ date: '2024-03-02', currency: 'GBP', rate: '0.85588', base: 'EUR' }] };
+  assert.deepEqual([JSON.parse(daily.stdout), JSON.parse(rows.stdout)], [expected, expected]);
+  assert.match(rows.stderr, /rows without a rate: 1/);
+});
+
 test('a bad request or file stores no rate', async () => {
   const good = { date: '2024-03-02', currency: 'GBP', rate: '0.9' };
   for (const [fields, detail] of [
@@ -197,6 +206,7 @@ test('a bad request or file stores no rate', async () => {
     ['Date,GBP,EUR\n2024-03-02,0.79,0.92\n', /cannot be the price of 1 EUR; name the base with --base/],
     ['Date,GBP,SEK\n2024-03-02,0,85,11,2\n', /line 2 has 5 cells/],
     ['date,currency,rate\n02/03/2024,GBP,0.9\n', /--date-order/],
+    ['date,amount,currency,rate\n2024-03-02,100,JPY,0.61\n', /column amount: '100' is not 1/],
     ['Date,USD\n2024-03-02,1.08\n', /no rate for a currency of the ledger/],
   ]) {
     const { code, stderr } = await home.ctl('rates', 'import', home.write('bad.csv', text));

@@ -42,6 +42,12 @@ test('a rule set is created once, and read through any shard', async () => {
   assert.equal((await home.request('auditor', 'GET', '/v1/rule-sets/fr')).body.code, 'unknown_rule_set');
 });
 
+test('exchange rates need a later feature level', async () => {
+  const listed = await s2.request('operator', 'GET', '/v1/rates');
+  const used = await s2.request('auditor', 'GET', '/v1/reports/ggr?in=EUR');
+  assert.deepEqual([listed.body.code, used.body.code], ['upgrade_required', 'upgrade_required']);
+});
+
 test('a bad rule set is rejected with its reason', async () => {
   const limit = { ...MONTHLY, amount: '1' };
   for (const [fields, status, detail] of [
