@@ -5498,6 +5498,15 @@ components:
             limit_bytes: {type: integer, format: int64, description: "The effective `store_map_bytes` setting."}
             nearly_full: {type: boolean, description: "Whether the store is full or at 75% of the limit."}
             full: {type: boolean, description: "Whether the next checkpoint exceeds the limit."}
+        scrub:
+          type: object
+          description: The background check of this node's store. Absent from nodes before 0.5.0.
+          required: [running, late, damaged]
+          properties:
+            ended_at: {allOf: [{$ref: "#/components/schemas/Time"}], description: "When a scrub last ended without finding damage. Absent if none has."}
+            running: {type: boolean}
+            late: {type: boolean, description: "Whether the running scrub began over twice `scrub_interval` ago."}
+            damaged: {type: boolean, description: "Whether the scrub has found damage. The node must be replaced."}
         feature_level: {type: integer, format: int64}
         phase: {$ref: "#/components/schemas/Phase"}
         drill: {type: boolean, description: "Present on a node that was restored with `--drill`."}

@@ -43,6 +43,12 @@ struct status_formats {
     uint32_t message;  /* what is in the frames */
 };
 
+/* The background scrub of this node's store. */
+struct status_scrub {
+    uint64_t ended_ms; /* Unix time of the last complete one; 0: none yet */
+    bool running, late, damaged;
+};
+
 /* What this node knows of itself and the cluster; plain data, copied whole. */
 struct cluster_status {
     uint64_t node_id, leader_id, term;
@@ -99,6 +105,7 @@ struct cluster_status {
     uint64_t store_bytes, store_limit_bytes;
     bool store_nearly_full;
     bool store_full; /* a checkpoint does not fit into store_limit_bytes */
+    struct status_scrub scrub;
 
     int64_t peer_certificate_end_s; /* Unix time; 0: the links have no TLS */
 };

@@ -8,6 +8,7 @@
 
 #include "node/runtime/check.h"
 #include "node/datadir/format.h"
+#include "node/os/crash.h"
 #include "node/os/logfmt.h"
 #include "node/runtime/node.h"
 #include "node/datadir/recover.h"
@@ -462,6 +463,7 @@ int main(int argc, char **argv)
         fputs("florind: libsodium can't start\n", stderr);
         return EXIT_FATAL;
     }
+    crash_install();
     configs = calloc(arguments.n_configs, sizeof *configs);
     if (configs == NULL) {
         fputs("florind: out of memory\n", stderr);

@@ -99,6 +99,21 @@ int machine_scrub(const struct machine *m, struct store_watch watch, struct faul
     return rc;
 }
 
+int machine_scrub_part(const struct machine *m, struct store_scrub_position *at, uint64_t bytes,
+                       struct store_watch watch, struct fault *fault)
+{
+    const struct store *store = &m->state.layers.store;
+    struct store view;
+
+    if (store->view(store->impl, &view, fault) != 0) {
+        return -1;
+    }
+    int rc = view.scrub_part(view.impl, at, bytes, watch, fault);
+
+    view.close(view.impl);
+    return rc;
+}
+
 int machine_view(const struct machine *m, struct machine **view, struct fault *fault)
 {
     const struct store *store = &m->state.layers.store;

@@ -151,6 +151,10 @@ uint64_t machine_copy_bytes(const struct machine *m);
  * machine stays open: 1, 0 when `watch` ended it, -1 with what is damaged. */
 int machine_scrub(const struct machine *m, struct store_watch watch, struct fault *fault);
 
+/* The same for about `bytes` from `at` on, which it moves: 1 that was the last part, 0, or -1. */
+int machine_scrub_part(const struct machine *m, struct store_scrub_position *at, uint64_t bytes,
+                       struct store_watch watch, struct fault *fault);
+
 /* The durable state (the last checkpoint, whole) as a machine of its own that is only asked: it
  * goes on showing that state beside later checkpoints. Any thread may make one, and it then belongs
  * to that thread; machine_close ends it, before `m` is closed. While it is open the store can't use

@@ -89,6 +89,19 @@ static void write_store(struct writer *w, const struct cluster_status *s)
     writer_close_map(w);
 }
 
+static void write_scrub(struct writer *w, const struct status_scrub *s)
+{
+    writer_key(w, "scrub");
+    writer_open_map(w);
+    if (s->ended_ms != 0) {
+        render_put_time(w, "ended_at", s->ended_ms);
+    }
+    writer_put_bool(w, "running", s->running);
+    writer_put_bool(w, "late", s->late);
+    writer_put_bool(w, "damaged", s->damaged);
+    writer_close_map(w);
+}
+
 static void write_disk(struct writer *w, const struct cluster_status *s)
 {
     writer_key(w, "disk");
@@ -217,6 +230,7 @@ int handle_cluster(struct exchange *x)
     write_members(w, &s);
     write_disk(w, &s);
     write_store(w, &s);
+    write_scrub(w, &s.scrub);
     write_archive(w, &s);
     writer_put_u64(w, "members_index", s.members_index);
     writer_put_u64(w, "highest_member_id", s.highest_member_id);

@@ -63,6 +63,7 @@ static const struct config_key keys[] = {
     {"checkpoint_bytes_hard", KIND_SIZE, AT(checkpoint_bytes_hard), 128 * KIB, 64 * GIB, "512MiB"},
     {"checkpoint_interval", KIND_DURATION, AT(checkpoint_interval_ms), 100, 3600000, "30s"},
     {"copy_rate", KIND_SIZE, AT(copy_rate), MIB, 64 * GIB, "144MiB"},
+    {"scrub_interval", KIND_DURATION, AT(scrub_interval_ms), 1000, 2592000000, "7d"},
     {"store_map_bytes", KIND_SIZE_OR_AUTO, AT(store_map_bytes), 16 * MIB, 65536 * GIB, "auto"},
     {"players_bytes", KIND_SIZE, AT(players_bytes), MIB, 16 * GIB, "256MiB"},
     {"cache_bytes", KIND_SIZE, AT(cache_bytes), MIB, 1024 * GIB, "256MiB"},

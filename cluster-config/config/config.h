@@ -90,6 +90,7 @@ struct florin_config {
     uint64_t checkpoint_bytes; /* soft: a checkpoint is wanted */
     uint64_t checkpoint_bytes_hard;
     uint32_t checkpoint_interval_ms;
+    uint32_t scrub_interval_ms;
     uint64_t copy_rate;          /* bytes a second of a state on its way to another node */
     uint64_t store_map_bytes;    /* 0: auto */
     uint64_t players_bytes;      /* of players and balances in memory */

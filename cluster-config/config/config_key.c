@@ -51,7 +51,7 @@ void config_expectation(const struct config_key *k, char out[static 160])
                  value_size_text(k->max, high));
         break;
     case KIND_DURATION:
-        snprintf(out, 160, "a time from %s to %s such as 500ms (ms, s, min)",
+        snprintf(out, 160, "a time from %s to %s such as 500ms (ms, s, min, h, d)",
                  value_duration_text(k->min, low), value_duration_text(k->max, high));
         break;
     case KIND_LEVEL:

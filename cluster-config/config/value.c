@@ -14,7 +14,8 @@ struct unit {
 static const struct unit size_units[] = {
     {"B", 1},          {"KiB", 1u << 10},          {"MiB", 1u << 20},
     {"GiB", 1u << 30}, {"TiB", UINT64_C(1) << 40}, {NULL, 0}};
-static const struct unit duration_units[] = {{"ms", 1}, {"s", 1000}, {"min", 60000}, {NULL, 0}};
+static const struct unit duration_units[] = {{"ms", 1},      {"s", 1000},     {"min", 60000},
+                                             {"h", 3600000}, {"d", 86400000}, {NULL, 0}};
 
 static int value_with_unit(struct slice text, const struct unit *units, uint64_t *out)
 {

@@ -398,6 +398,32 @@ tests:
               runbook: "docs/monitoring/README.md#florinstorefull"
   - interval: 1m
     input_series:
+      - {series: 'florin_store_damaged{cluster="a",instance="n1"}', values: '0x5 1x100'}
+      - {series: 'florin_scrub_late{cluster="a",instance="n1"}', values: '0x5 1x100'}
+      - {series: 'florin_scrub_late{cluster="a",instance="n2"}', values: '0x5 1x100'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinStoreDamaged
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: FlorinStoreDamaged
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "The scrub found damage in the store of n1."
+              runbook: "docs/monitoring/README.md#florinstoredamaged"
+      - eval_time: 30m
+        alertname: FlorinScrubLate
+        exp_alerts: []
+      - eval_time: 90m
+        alertname: FlorinScrubLate
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n2"}
+            exp_annotations:
+              summary: "The scrub of n2 has not ended within twice scrub_interval."
+              runbook: "docs/monitoring/README.md#florinscrublate"
+  - interval: 1m
+    input_series:
       - {series: 'florin_store_bytes{cluster="a",instance="n1"}', values: '700x5 800x10'}
       - {series: 'florin_store_limit_bytes{cluster="a",instance="n1"}', values: '1000x20'}
     alert_rule_test:

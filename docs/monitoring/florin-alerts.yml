@@ -140,6 +140,21 @@ groups:
           summary: "The store of {{ $labels.instance }} has reached store_map_bytes."
           runbook: "docs/monitoring/README.md#florinstorefull"
 
+      - alert: FlorinStoreDamaged
+        expr: florin_store_damaged == 1
+        labels: {severity: page}
+        annotations:
+          summary: "The scrub found damage in the store of {{ $labels.instance }}."
+          runbook: "docs/monitoring/README.md#florinstoredamaged"
+
+      - alert: FlorinScrubLate
+        expr: florin_scrub_late == 1 unless florin_store_damaged == 1
+        for: 1h
+        labels: {severity: warn}
+        annotations:
+          summary: "The scrub of {{ $labels.instance }} has not ended within twice scrub_interval."
+          runbook: "docs/monitoring/README.md#florinscrublate"
+
       # Only the node that served an archiver or a backup knows of it. The range covers that node's loss.
       - alert: FlorinArchiveLagging
         expr: |

@@ -1,5 +1,6 @@
 /* Only async-signal-safe calls in here. The kernel knows what is mapped where, so the handler asks
  * it (/proc/self/maps): nothing has to be kept at hand for it, however many stores are open. */
+#define _GNU_SOURCE /* REG_RIP */
 #include "node/os/crash.h"
 
 #include <fcntl.h>
@@ -34,24 +35,31 @@ static uintptr_t number(const char **at)
     }
 }
 
-/* The file of a line "START-END rwxp OFFSET DEVICE INODE    /PATH" when `address` is in it and it
- * is a state's; or NULL. */
-static const char *state_of(const char *line, size_t len, uintptr_t address)
+/* Whether a line "START-END rwxp OFFSET DEVICE INODE    /PATH" covers `address`. */
+static bool covers(const char *line, uintptr_t address)
 {
-    const char *path = memchr(line, '/', len);
-    const char *at = line;
-    uintptr_t from = number(&at);
-    uintptr_t to;
+    uintptr_t from = number(&line);
 
-    if (*at++ != '-' || path == NULL) {
-        return NULL;
-    }
-    to = number(&at);
-    if (address < from || address >= to || len < sizeof state_file - 1 ||
-        memcmp(line + len - (sizeof state_file - 1), state_file, sizeof state_file - 1) != 0) {
-        return NULL;
-    }
-    return path;
+    return *line++ == '-' && address >= from && address < number(&line);
+}
+
+static bool is_state(const char *line, size_t len)
+{
+    return len >= sizeof state_file - 1 &&
+           memcmp(line + len - (sizeof state_file - 1), state_file, sizeof state_file - 1) == 0;
+}
+
+/* The instruction that failed; 0 where we do not know how to tell. */
+static uintptr_t instruction_of(const ucontext_t *context)
+{
+#if defined(__x86_64__)
+    return (uintptr_t)context->uc_mcontext.gregs[REG_RIP];
+#elif defined(__aarch64__)
+    return (uintptr_t)context->uc_mcontext.pc;
+#else
+    (void)context;
+    return 0;
+#endif
 }
 
 /* One line of `fd` without its end; false at the end of the file. Byte by byte: nobody waits. */
@@ -72,7 +80,7 @@ static bool read_line(int fd, char line[LINE_BYTES], size_t *len)
     return false;
 }
 
-static void say(const char *path, size_t len)
+static __attribute__((noreturn)) void blame(const char *path)
 {
     static const char before[] = "level=fatal room=node msg=\"the state file ";
     static const char after[] =
@@ -80,12 +88,13 @@ static void say(const char *path, size_t len)
         "under a new node id; see docs/operating/membership.md\"\n";
     struct iovec parts[] = {
         {(void *)(uintptr_t)before, sizeof before - 1},
-        {(void *)(uintptr_t)path, len},
+        {(void *)(uintptr_t)path, strlen(path)},
         {(void *)(uintptr_t)after, sizeof after - 1},
     };
     ssize_t ignored = writev(STDERR_FILENO, parts, 3);
 
     (void)ignored; /* there is nobody left to tell */
+    _exit(EXIT_FATAL);
 }
 
 static void name_command(const stack_t *stack)
@@ -119,17 +128,22 @@ static void on_abort(int signal_number, siginfo_t *info, void *context)
  * known to be none of ours. Then the same instruction comes again, and ends the process as ever. */
 static void on_signal(int signal_number, siginfo_t *info, void *context)
 {
-    char line[LINE_BYTES];
+    char line[LINE_BYTES], state[LINE_BYTES] = "";
+    bool in_lmdb = false; /* a damaged header can make it follow a null pointer */
     size_t len;
     int fd = open("/proc/self/maps", O_RDONLY | O_CLOEXEC);
 
     while (fd >= 0 && read_line(fd, line, &len)) {
-        const char *path = state_of(line, len, (uintptr_t)info->si_addr);
-
-        if (path != NULL) {
-            say(path, len - (size_t)(path - line));
-            _exit(EXIT_FATAL);
+        if (is_state(line, len)) {
+            stpcpy(state, strchr(line, '/'));
         }
+        if (is_state(line, len) && covers(line, (uintptr_t)info->si_addr)) {
+            blame(state);
+        }
+        in_lmdb |= strstr(line, "/liblmdb.") != NULL && covers(line, instruction_of(context));
+    }
+    if (in_lmdb && state[0] != '\0') {
+        blame(state);
     }
     name_command(&((ucontext_t *)context)->uc_stack);
     signal(signal_number, SIG_DFL);

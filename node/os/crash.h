@@ -1,5 +1,6 @@
 /* What a damaged state file does to a process that has it mapped: LMDB follows what its pages say,
- * and a page behind the end of the file, or on a failing disk, is SIGBUS or SIGSEGV.
+ * and a page behind the end of the file, or on a failing disk, is SIGBUS or SIGSEGV. So is some
+ * damage to a record's header, in LMDB's own code.
  *
  * Guarantee: such a node ends at once with EXIT_FATAL and a last line that names the file and the
  * remedy. A signal that has nothing to do with the state ends it as ever, core dump and all.

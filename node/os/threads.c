@@ -11,8 +11,8 @@
 enum {
     /* The log writer, the checkpointer, the cache loader and libuv's four. */
     EARLY_THREADS = 7,
-    /* Eight start with the HTTP server. Prefetching takes up to eight, and a backup, a snapshot and
-     * the cache loader up to seven together. */
+    /* Eight start with the HTTP server. Prefetching takes up to eight, and a backup, a snapshot,
+     * the scrub and the cache loader up to eight together. */
     LATE_THREADS = 24,
     HTTP_THREADS_MIN = 2,
     WORKER_STACK_BYTES = 1 << 20,

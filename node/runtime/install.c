@@ -360,6 +360,7 @@ int install_advance(struct node *n, struct fault *fault)
         return 0; /* it wakes the loop when the last one has left */
     }
     recall_stop(n);
+    scrubber_close(&n->scrubber);
     prefetch_close(n->prefetch);
     read_model_attach(n->reports, NULL);
     n->install_ready = false;
@@ -369,5 +370,6 @@ int install_advance(struct node *n, struct fault *fault)
     vault_open(n->vault, n->machine);
     prefetch_open(n->prefetch, n->machine);
     read_model_attach(n->reports, n->machine);
+    node_open_scrubber(n);
     return 0;
 }

@@ -116,6 +116,7 @@ static int open_machine(struct node *n, struct fault *fault)
     vault_open(n->vault, n->machine);
     n->prefetch = prefetch_new(NULL);
     prefetch_open(n->prefetch, n->machine);
+    node_open_scrubber(n);
     node_schedule_checkpoint(n);
     recall_start(n);
     return 0;
@@ -358,7 +359,6 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
     }
     n->reporter = reporter;
     signal(SIGPIPE, SIG_IGN);
-    crash_install();
     if (node_loop_start(n, fault) != 0) {
         return -1; /* the process ends: nothing is worth taking apart */
     }
@@ -465,6 +465,7 @@ void node_close(struct node *n)
         w = next;
     }
     recall_stop(n);
+    scrubber_close(&n->scrubber);
     prefetch_close(n->prefetch);
     install_close(n);
     last_checkpoint(n);

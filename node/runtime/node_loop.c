@@ -111,6 +111,7 @@ void node_more_status(void *node, struct cluster_status *status)
     status->reading_ids = machine_is_reading(n->machine);
     status->players_missed = machine_players_missed(n->machine);
     room_status(n, status);
+    status->scrub = scrubber_status(&n->scrubber, node_wall_ms(n));
     status->peer_certificate_end_s = peer_links_end_s(n->links);
     writer_status(n->writer, status);
     copy_status(n->copy, status);
@@ -376,6 +377,7 @@ static void pump(struct node *n)
     begin_checkpoint(n);
     vault_look(n->vault);
     recall_look(n);
+    scrubber_look(&n->scrubber, node_now_ms(n), node_wall_ms(n));
     inquiries_send(n->inquiries);
     if (initial_level_advance(&n->initial_level, n->replica, n->gate, node_now_ms(n)) &&
         genesis_advance(&n->genesis, &fault) != 0) {

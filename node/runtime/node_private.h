@@ -18,6 +18,7 @@
 #include "node/tasks/inquiries.h"
 #include "node/tasks/phase_keeper.h"
 #include "node/tasks/log_server.h"
+#include "node/tasks/scrubber.h"
 #include "node/runtime/install.h"
 #include "node/runtime/quorum_watch.h"
 #include "node/runtime/recall.h"
@@ -86,6 +87,7 @@ struct node {
     struct room room;
     struct quorum_watch quorum;
     struct recall recall;
+    struct scrubber scrubber;
 
     struct copy *copy;   /* of the state, from or to a peer */
     struct errand scrub; /* reads a copy that has come */
@@ -108,6 +110,9 @@ struct node {
 /* node_shared.c: a machine on the LMDB in `folder`. */
 int node_open_machine_in(struct node *n, const char *folder, struct machine **machine,
                          struct fault *fault);
+
+/* node_shared.c: for n->machine, once it is open. */
+void node_open_scrubber(struct node *n);
 
 void node_wake(void *node); /* node_shared.c: any thread */
 

@@ -3,6 +3,8 @@
 
 #include <sodium.h>
 
+#include "node/datadir/format.h"
+
 /* So many at least, each synced before the next: all else that waits for the disk has its turn. */
 enum { CHECKPOINT_PARTS = 8 };
 
@@ -38,6 +40,19 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
         return -1;
     }
     return 0;
+}
+
+void node_open_scrubber(struct node *n)
+{
+    const struct scrubber_options options = {.interval_ms = n->config.scrub_interval_ms,
+                                             .pressure = &n->pressure,
+                                             .reporter = n->reporter,
+                                             .wake = node_wake,
+                                             .context = n};
+    char folder[CONFIG_PATH_MAX + 16];
+
+    node_folder(&n->config, "state", folder, sizeof folder);
+    scrubber_open(&n->scrubber, &options, n->machine, folder);
 }
 
 bool node_tls_files(const struct florin_config *config, struct tls_files *files)

@@ -33,6 +33,14 @@ struct store_watch {
     void *context;
 };
 
+/* How far a scrub in parts has come. Zeroed: the start. It stays valid over commits and restarts.
+ */
+struct store_scrub_position {
+    uint32_t table, key_len;
+    uint64_t run, until_run;
+    uint8_t key[STORE_KEY_MAX];
+};
+
 struct store {
     void *impl;
 
@@ -77,9 +85,10 @@ struct store {
     uint64_t (*bytes)(void *impl);
 
     /* Any thread, also beside a commit: a store of its own that shows the last commit as of now,
-     * whatever is committed after it. Only get, seek, each, fetch, copy, scrub and close work; it
-     * belongs to one thread and is closed before this one. While it is open nothing that it shows
-     * is given back to the disk, so the file grows: not for long. May be NULL where nobody looks.
+     * whatever is committed after it. Only get, seek, each, fetch, copy, the scrubs and close work;
+     * it belongs to one thread and is closed before this one. While it is open nothing that it
+     * shows is given back to the disk, so the file grows: not for long. May be NULL where nobody
+     * looks.
      */
     int (*view)(void *impl, struct store *view, struct fault *fault);
 
@@ -90,6 +99,11 @@ struct store {
     /* A view's, or a file's: reads every record of every table, also those that nobody asks for.
      * 1 all is whole, 0 `watch` ended it, -1 with what is damaged. NULL where nothing can be. */
     int (*scrub)(void *impl, struct store_watch watch, struct fault *fault);
+
+    /* A view's: scrubs about `bytes` from `at` on, from the disk rather than the page cache, and
+     * moves `at`. 1 the scrub has ended, 0 there is more, -1. */
+    int (*scrub_part)(void *impl, struct store_scrub_position *at, uint64_t bytes,
+                      struct store_watch watch, struct fault *fault);
 
     /* Loop thread: see the newest commit from now on. */
     int (*renew)(void *impl, struct fault *fault);
@@ -103,6 +117,9 @@ int store_lmdb_open(struct store *store, const char *folder, size_t map_bytes, s
 
 /* Whether a STORE_NO_ROOM error was caused by map_bytes rather than by the disk. */
 bool store_lmdb_map_is_full(const struct fault *no_room);
+
+/* Whether a fault of the store reports a damaged file. */
+bool store_lmdb_is_damage(const struct fault *fault);
 
 /* Of an open store, before its first commit: of how many bytes the parts are that a long commit
  * goes to the disk in; 2 MiB at most, and if nobody says so. */

@@ -159,6 +159,30 @@ static void show_archive(const struct ctl_view *v)
     printf("archive lag: %lld s (complete until %s)\n", number(freshest, "lag_s"), until);
 }
 
+static void show_scrubs(const struct ctl_view *v)
+{
+    json_t *row;
+    size_t i;
+
+    json_array_foreach(v->rows, i, row)
+    {
+        const json_t *scrub = json_object_get(row, "scrub");
+        const char *ended = json_string_value(json_object_get(scrub, "ended_at"));
+
+        if (json_is_true(json_object_get(scrub, "damaged"))) {
+            printf("node %lld: the scrub found damage in its store: check the disk, and replace "
+                   "the node with `florinctl cluster replace`\n",
+                   number(row, "node"));
+        } else if (scrub != NULL) {
+            printf("node %lld: last scrub ended %s%s\n", number(row, "node"),
+                   ended == NULL ? "never" : ended,
+                   json_is_true(json_object_get(scrub, "late"))      ? "; the next is overdue"
+                   : json_is_true(json_object_get(scrub, "running")) ? "; one is running"
+                                                                     : "");
+        }
+    }
+}
+
 static void show_phases(const struct ctl_view *v)
 {
     json_t *row;
@@ -201,6 +225,7 @@ static int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
             show_level(&v);
             show_clocks(&v);
             show_archive(&v);
+            show_scrubs(&v);
             show_phases(&v);
         }
     }
@@ -254,7 +279,8 @@ static int ctl_cluster_transfer(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_cluster_commands[] = {
     {"cluster status", "", 0, 0, CTL_OPERATOR, ctl_cluster_status,
      "Show each endpoint's state, term, leader, commit index, applied index and readiness, then "
-     "the members, the feature level, the clock skew and the archive's lag."},
+     "the members, the feature level, the clock skew, the archive's lag and each node's last "
+     "scrub."},
     {"cluster transfer", "[NODE_ID]", 0, 1, CTL_OPERATOR, ctl_cluster_transfer,
      "Transfer leadership to NODE_ID, or to the most up-to-date follower."},
     {0},

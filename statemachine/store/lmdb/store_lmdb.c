@@ -6,10 +6,9 @@
  * store_renew moves to the newest commit; so what they show never changes in between, and LMDB
  * keeps the pages they need while the checkpointer writes.
  *
- * LMDB has no checksums, so each record has one of ours (store_lmdb_record.c), and "there is none"
- * is only believed when both neighbours of the place are whole and stand on their sides of it: a
- * damaged key, or a branch that leads far astray, is a fault and no answer. Not noticed is a page
- * whose own header hides records between two that it still shows.
+ * LMDB has no checksums, so each record has one of ours (store_lmdb_record.c), and the pages that
+ * an answer or a write depends on are checked (store_lmdb_proof.h). Damage is a fault, and never an
+ * answer.
  *
  * Tables that are written anywhere are kept in sorted runs (store_lmdb_runs.c), all others in one
  * tree.
@@ -152,19 +151,28 @@ static int end_commit(struct store_lmdb *s, MDB_txn *txn, int rc, const struct s
     return 0;
 }
 
+/* *txn is NULL after a fault. */
+static int begin_write(struct store_lmdb *s, MDB_txn **txn, struct fault *fault)
+{
+    int rc = store_guard_renew(s, fault);
+
+    *txn = NULL;
+    if (rc != 0) {
+        return rc;
+    }
+    rc = mdb_txn_begin(s->env, NULL, 0, txn);
+    return rc == 0 ? 0 : store_lmdb_fault(s, "begin a commit", rc, fault);
+}
+
 /* A transaction of a commit. 1: it puts a part of the writes early; 0: it is the last one, and all
  * that is left is to be put. */
 static int begin_commit(struct store_lmdb *s, MDB_txn **txn, struct store_early *early,
                         struct store_fold *at, struct fault *fault)
 {
-    int rc = mdb_txn_begin(s->env, NULL, 0, txn);
+    int rc = begin_write(s, txn, fault);
 
     *at = s->fold;
-    if (rc != 0) {
-        *txn = NULL;
-        return store_lmdb_fault(s, "begin a commit", rc, fault);
-    }
-    rc = finish(s, *txn, at, fault);
+    rc = rc == 0 ? finish(s, *txn, at, fault) : rc;
     return rc == 0 ? store_early_put(early, s, *txn, fault) : rc;
 }
 
@@ -199,10 +207,10 @@ static int lmdb_fold(void *impl, size_t most, struct fault *fault)
     struct store_lmdb *s = impl;
     struct store_fold at = s->fold;
     MDB_txn *txn;
-    int rc = mdb_txn_begin(s->env, NULL, 0, &txn), more = 0, t;
+    int rc = begin_write(s, &txn, fault), more = 0, t;
 
     if (rc != 0) {
-        return commit_failed(s, store_lmdb_fault(s, "begin a commit", rc, fault));
+        return commit_failed(s, rc);
     }
     for (t = 0; t < s->n_tables && more == 0; t++) {
         more = fold_table(s, txn, t, most, &at, fault);
@@ -217,18 +225,24 @@ static int lmdb_fold(void *impl, size_t most, struct fault *fault)
 static int lmdb_renew(void *impl, struct fault *fault)
 {
     struct store_lmdb *s = impl;
+    MDB_txn *newest;
     int t, rc;
 
-    mdb_txn_reset(s->read);
     for (t = 0; t < TABLE_COUNT; t++) {
         s->trees[t].stale = true;
     }
     pthread_mutex_lock(&s->tables_lock);
     store_lmdb_set_visible(s, s->n_tables);
-    rc = mdb_txn_renew(s->read);
+    rc = mdb_txn_begin(s->env, NULL, MDB_RDONLY, &newest);
     pthread_mutex_unlock(&s->tables_lock);
+    if (rc != 0) {
+        return store_lmdb_fault(s, "renew the read transaction", rc, fault);
+    }
+    rc = free_pages_move(&s->free, s->read, newest);
+    mdb_txn_abort(s->read);
+    s->read = newest;
     return rc == 0 ? store_lmdb_look(s, FILE_FORMAT, fault)
-                   : store_lmdb_fault(s, "renew the read transaction", rc, fault);
+                   : store_lmdb_fault(s, "the list of free pages", rc, fault);
 }
 
 static uint64_t lmdb_bytes(void *impl)
@@ -252,6 +266,9 @@ static void lmdb_close(void *impl)
         store_tree_release(&s->trees[t]);
     }
     store_runs_release(s);
+    free_pages_release(&s->free);
+    free_pages_release(&s->base_free);
+    mdb_txn_abort(s->base); /* NULL is fine */
     mdb_txn_abort(s->read);
     if (!s->borrowed) {
         mdb_env_close(s->env);
@@ -325,12 +342,14 @@ static int lmdb_view(void *impl, struct store *view, struct fault *fault)
     }
     store_runs_share(v, s);
     v->map_bytes = s->map_bytes;
+    v->map = s->map;
+    v->page_bytes = s->page_bytes;
     memcpy(v->folder, s->folder, sizeof v->folder);
     memcpy(v->file, s->file, sizeof v->file);
     v->borrowed = true;
     rc = mdb_txn_begin(v->env, NULL, MDB_RDONLY, &v->read);
     pthread_mutex_unlock(&s->tables_lock);
-    if (rc != 0) {
+    if (rc != 0 || (rc = free_pages_count(&v->free, v->env)) != 0) {
         store_lmdb_fault(v, "begin a view", rc, fault);
     }
     if (rc != 0 || store_lmdb_look(v, FILE_FORMAT, fault) != 0) {
@@ -339,6 +358,7 @@ static int lmdb_view(void *impl, struct store *view, struct fault *fault)
     }
     store_lmdb_bind_reads(v, view);
     view->fetch = lmdb_fetch;
+    view->scrub_part = store_lmdb_scrub_part;
     return 0;
 }
 

@@ -6,7 +6,8 @@
  * store_lmdb_pour.c (writing and merging them), store_lmdb_early.c (long commits in parts),
  * store_hints.c (which runs may have a key),
  * store_lmdb_open.c, store_lmdb_copy.c, store_lmdb_file.c (one file, to read only),
- * store_lmdb_scrub.c and store_lmdb_pages.c (reading all of it). */
+ * store_lmdb_scrub.c and store_lmdb_pages.c (reading all of it), store_lmdb_proof.c (checking the
+ * pages around one key). */
 #ifndef FLORIN_STORE_LMDB_H
 #define FLORIN_STORE_LMDB_H
 
@@ -15,6 +16,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "statemachine/store/lmdb/free_pages.h"
 #include "statemachine/store/lmdb/read_ahead.h"
 #include "statemachine/store/lmdb/store_lmdb_rows.h"
 #include "statemachine/store/store.h"
@@ -44,6 +46,8 @@ struct store_tree {
     uint64_t counted;   /* its records are numbered, and so many; 0: they are not */
     uint64_t nth;       /* the number of the last one that was found, if they are */
     struct store_rows rows; /* of the record that was found last */
+    struct lmdb_tree root;  /* as of the cursor's transaction */
+    uint64_t checked_leaf;  /* since the cursor's last search; 0: none */
 };
 
 /* Numbers the tables of each layout: MERGED_INDEX_t is the count of merged tables before t. The
@@ -149,6 +153,11 @@ struct store_lmdb {
     struct store_fold fold; /* the checkpointer's */
     MDB_dbi unnamed;        /* the names of all, the format, the manifests */
     MDB_txn *read;
+    struct free_pages free; /* as of `read` */
+    MDB_txn *base; /* the checkpointer's: reads the commit that its transaction starts from */
+    struct free_pages base_free;
+    const uint8_t *map; /* LMDB's mapping of the file */
+    size_t page_bytes;
     /* The checkpointer holds the lock while it creates tables, and readers while they begin a
      * transaction, so a reader has a handle for every table in its snapshot. Unused in views. */
     pthread_mutex_t tables_lock;
@@ -218,6 +227,8 @@ static inline void store_lmdb_prefetch(const struct store_write *writes, size_t 
     }
 }
 
+#define STORE_OWN_TREES "table names and free pages" /* for messages */
+
 /* The fault for LMDB's error `rc`; -1, or STORE_NO_ROOM. */
 int store_lmdb_fault(const struct store_lmdb *s, const char *what, int rc, struct fault *fault);
 /* "FOLDER/data.mdb is damaged (WHAT: HOW): REMEDY"; -1. */
@@ -247,8 +258,6 @@ int store_lmdb_put_nth(MDB_cursor *cursor, enum store_table table, uint64_t run,
 int store_lmdb_take_nth(const struct store_lmdb *s, enum store_table table, struct slice *value,
                         uint64_t *nth, struct fault *fault);
 
-/* A tree's cursor, ready for its reader. LMDB's error. */
-int store_tree_bind(struct store_lmdb *s, struct store_tree *t);
 void store_tree_release(struct store_tree *t);
 /* Checks a record of it, and opens t->rows; its number, if it has one, is in t->nth. */
 int store_tree_take(struct store_lmdb *s, enum store_table table, struct store_tree *t, MDB_val key,
@@ -275,6 +284,9 @@ int store_runs_open(struct store_lmdb *s, MDB_txn *txn, enum store_table table, 
                     bool create);
 /* The name of the database in a slot; `name` may be where it is made. */
 const char *store_runs_name(enum store_table table, unsigned slot, char name[STORE_NAME_BYTES]);
+/* The same for a database of any table, by its handle. */
+const char *store_runs_name_of(const struct store_lmdb *s, enum store_table table, MDB_dbi dbi,
+                               char name[STORE_NAME_BYTES]);
 /* Makes room for them / gives it back with all cursors. */
 void store_runs_init(struct store_lmdb *s);
 void store_runs_release(struct store_lmdb *s);
@@ -363,9 +375,14 @@ int store_lmdb_check_length(struct store_lmdb *s, struct fault *fault);
 /* As struct store says; blocks until all is written, and is for a thread that may. */
 int store_lmdb_copy(void *impl, int fd, struct fault *fault);
 int store_lmdb_scrub(void *impl, struct store_watch watch, struct fault *fault);
+int store_lmdb_scrub_part(void *impl, struct store_scrub_position *at, uint64_t bytes,
+                          struct store_watch watch, struct fault *fault);
 int store_lmdb_each(void *impl, enum store_table table,
                     bool (*take)(void *context, struct slice key, struct slice value),
                     void *context, struct fault *fault);
+
+/* A descriptor of the same file as `fd` that reads past the page cache, or -1. */
+int store_lmdb_open_direct(int fd, size_t page_bytes);
 
 /* LMDB found its own pages to make no sense. It ends the process if this returns. */
 void store_lmdb_on_assert(MDB_env *env, const char *message);

@@ -61,38 +61,24 @@ static int write_all(int fd, const char *data, size_t len)
     return 0;
 }
 
-/* The same file once more, whatever its name is by now: a state that came from another node is
- * renamed while it is open. Not every file system can do without its cache. */
-static void open_direct(struct copying *c)
+/* The file's name may have changed: a state that came from another node is renamed while it is
+ * open. Not every file system can do without its cache. Where a disk's sectors are larger than our
+ * pages, the file opens and the reads are refused. */
+int store_lmdb_open_direct(int fd, size_t page_bytes)
 {
     char path[40];
-    int fd;
 
-    snprintf(path, sizeof path, "/proc/self/fd/%d", c->from);
-    fd = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
-    c->direct = fd >= 0;
-    c->from = c->direct ? fd : c->from;
-}
+    snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+    int direct = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+    char *page = aligned_alloc(ALIGNED_BYTES, PIECE_BYTES);
 
-static void close_direct(struct copying *c)
-{
-    if (c->direct) {
-        close(c->from);
-        c->direct = false;
-        (void)mdb_env_get_fd(c->env, &c->from); /* it gave it before */
+    if (direct >= 0 &&
+        (page == NULL || read_at(direct, page, page_bytes, (off_t)page_bytes) == EINVAL)) {
+        close(direct);
+        direct = -1;
     }
-}
-
-/* Where a disk's sectors are larger than our pages, the file opens and these reads are refused. */
-static int read_piece(struct copying *c, size_t len, off_t at)
-{
-    int rc = read_at(c->from, c->piece, len, at);
-
-    if (rc == EINVAL && c->direct) {
-        close_direct(c);
-        rc = read_at(c->from, c->piece, len, at);
-    }
-    return rc;
+    free(page);
+    return direct;
 }
 
 /* While nobody may commit. The last pages may be free and not in the file yet. */
@@ -113,11 +99,11 @@ static int take_head(struct copying *c)
     c->head = (size_t)HEAD_PAGES * stat.ms_psize;
     c->size = (off_t)(info.me_last_pgno + 1) * (off_t)stat.ms_psize;
     c->size = st.st_size < c->size ? st.st_size : c->size;
-    return read_piece(c, c->head, 0);
+    return read_at(c->from, c->piece, c->head, 0);
 }
 
 /* A write transaction keeps others from committing. A file that is only read has no writers. */
-static int begin(struct copying *c)
+static int begin(struct copying *c, size_t page_bytes)
 {
     MDB_txn *block = NULL;
     unsigned flags;
@@ -128,7 +114,10 @@ static int begin(struct copying *c)
         ((flags & MDB_RDONLY) == 0 && (rc = mdb_txn_begin(c->env, NULL, 0, &block)) != 0)) {
         return rc;
     }
-    open_direct(c);
+    int direct = store_lmdb_open_direct(c->from, page_bytes);
+
+    c->direct = direct >= 0;
+    c->from = c->direct ? direct : c->from;
     rc = take_head(c);
     if (block != NULL) {
         mdb_txn_abort(block);
@@ -148,7 +137,7 @@ static int pass_on(struct copying *c, int to)
         for (; !c->direct && ahead < copied + AHEAD_BYTES; ahead += PIECE_BYTES) {
             (void)posix_fadvise(c->from, ahead, PIECE_BYTES, POSIX_FADV_WILLNEED);
         }
-        rc = read_piece(c, len, copied);
+        rc = read_at(c->from, c->piece, len, copied);
         rc = rc == 0 ? write_all(to, c->piece, len) : rc;
         copied += (off_t)len;
     }
@@ -164,12 +153,14 @@ int store_lmdb_copy(void *impl, int fd, struct fault *fault)
     if (c.piece == NULL) {
         abort();
     }
-    rc = begin(&c);
+    rc = begin(&c, s->page_bytes);
     rc = rc == 0 ? pass_on(&c, fd) : rc;
     if (c.view != NULL) {
         mdb_txn_abort(c.view);
     }
-    close_direct(&c);
+    if (c.direct) {
+        close(c.from);
+    }
     free(c.piece);
     return rc == 0 ? 0 : store_lmdb_fault(s, "copy", rc, fault);
 }

@@ -92,13 +92,22 @@ int store_early_none(struct store_lmdb *s, MDB_txn *txn)
     return put_mark(s, txn, false, (MDB_val){0, ""});
 }
 
+/* Checks the ledger's pages on the way to `key`. */
+static int guard_ledger(const struct store_lmdb *s, struct slice key)
+{
+    struct store_guard guard;
+    int rc = store_guard_begin(&guard, s, TABLE_LEDGER, s->trees[TABLE_LEDGER].dbi, 0);
+
+    return rc == 0 ? store_guard_key(&guard, key) : rc;
+}
+
 static int save_mark(struct store_lmdb *s, MDB_txn *txn)
 {
     MDB_val k = {0, ""}, v;
     MDB_cursor *cursor;
-    int rc = mdb_cursor_open(txn, s->trees[TABLE_LEDGER].dbi, &cursor);
+    int rc = guard_ledger(s, slice_of("\xff")); /* above every seq */
 
-    if (rc != 0) {
+    if (rc != 0 || (rc = mdb_cursor_open(txn, s->trees[TABLE_LEDGER].dbi, &cursor)) != 0) {
         return rc;
     }
     rc = mdb_cursor_get(cursor, &k, &v, MDB_LAST);
@@ -136,8 +145,8 @@ static int cut_ledger(struct store_lmdb *s, MDB_txn *txn, struct slice last)
     if (last.len == 0) {
         return mdb_drop(txn, s->trees[TABLE_LEDGER].dbi, 0);
     }
-    rc = mdb_cursor_open(txn, s->trees[TABLE_LEDGER].dbi, &cursor);
-    if (rc != 0) {
+    if ((rc = guard_ledger(s, last)) != 0 ||
+        (rc = mdb_cursor_open(txn, s->trees[TABLE_LEDGER].dbi, &cursor)) != 0) {
         return rc;
     }
     rc = mdb_cursor_get(cursor, &k, &v, MDB_SET);

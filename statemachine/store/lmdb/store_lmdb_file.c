@@ -48,7 +48,7 @@ static int find_tables(struct store_lmdb *s, struct fault *fault)
             rc = store_runs_open(s, s->read, t, format, false);
         }
     }
-    if (rc != 0) {
+    if (rc != 0 || (rc = store_proof_open(s)) != 0) {
         rc = rc == MDB_NOTFOUND || rc == MDB_INCOMPATIBLE ? MDB_CORRUPTED : rc;
         return store_lmdb_fault(s, "open", rc, fault);
     }
@@ -101,6 +101,7 @@ static int open_file(struct store *store, const char *path, struct scrubbing *sc
     return 0;
 
 fail_env:
+    free_pages_release(&s->free);
     store_runs_release(s);
     mdb_txn_abort(s->read); /* NULL is fine */
     mdb_env_close(s->env);

@@ -273,6 +273,7 @@ static int pour_writes(struct store_work *w, const struct store_write *writes, s
                        unsigned absorbed, const struct store_run *run)
 {
     struct store_pour p;
+    uint64_t all = n, records;
     unsigned i;
     int rc = store_pour_open(&p, w->s, w->txn, w->table, store_work_dbi(w, run->slot), run->number,
                              w->fault);
@@ -281,14 +282,20 @@ static int pour_writes(struct store_work *w, const struct store_write *writes, s
         rc = store_pour_add_writes(&p, writes, n);
     }
     for (i = 0; i < absorbed && rc == 0; i++) {
-        rc = store_pour_add_run(&p, store_work_dbi(w, w->m.runs[i].slot), w->m.runs[i].number,
-                                (struct slice){"", 0});
+        rc = store_work_count(w, w->m.runs[i].slot, &records);
+        all += records;
+        if (rc == 0) {
+            rc = store_pour_add_run(&p, store_work_dbi(w, w->m.runs[i].slot), w->m.runs[i].number,
+                                    (struct slice){"", 0});
+        }
     }
     if (rc == 0) {
         rc = store_pour(&p, UINT64_MAX, UINT64_MAX);
     }
     store_pour_close(&p);
-    return rc;
+    return rc == 0 && p.taken != all
+               ? store_work_damage(w, "a run has more or fewer records than it should")
+               : rc;
 }
 
 static int write_run(struct store_work *w, const struct store_write *writes, size_t n)

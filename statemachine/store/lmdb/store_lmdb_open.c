@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -344,6 +345,35 @@ int store_lmdb_look(struct store_lmdb *s, int format, struct fault *fault)
     return store_runs_renew(s, format, fault) != 0 ? -1 : store_early_renew(s, format, fault);
 }
 
+/* LMDB believes its first pages, so they are checked before it sees them. A new file has none. */
+static int check_first_pages(const struct store_lmdb *s, const char *folder, struct fault *fault)
+{
+    char path[PATH_MAX];
+    struct lmdb_meta meta;
+    struct stat st;
+
+    snprintf(path, sizeof path, "%s/data.mdb", folder);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+    if (fd < 0) {
+        return 0; /* LMDB makes it, or says why not */
+    }
+    const char *wrong =
+        fstat(fd, &st) == 0 && st.st_size > 0 ? lmdb_pages_read_meta(fd, &meta) : NULL;
+
+    close(fd);
+    return wrong == NULL ? 0 : store_lmdb_damage(s, "open", wrong, fault);
+}
+
+/* Every commit rewrites the names and the list of free pages, and would spread their damage. */
+static int check_own_trees(const struct store_lmdb *s, struct fault *fault)
+{
+    mdb_filehandle_t fd;
+    const char *wrong = mdb_env_get_fd(s->env, &fd) == 0 ? lmdb_pages_refuse(fd) : NULL;
+
+    return wrong == NULL ? 0 : store_lmdb_damage(s, STORE_OWN_TREES, wrong, fault);
+}
+
 static int open_env(struct store_lmdb *s)
 {
     int rc, dead;
@@ -374,6 +404,9 @@ int store_lmdb_open(struct store *store, const char *folder, size_t map_bytes, s
     s->part_bytes = PART_BYTES;
     store_runs_init(s);
     store_runs_hint(s);
+    if (check_first_pages(s, folder, fault) != 0) {
+        goto fail_free;
+    }
     rc = mdb_env_create(&s->env);
     if (rc != 0) {
         store_lmdb_fault(s, "open", rc, fault);
@@ -384,7 +417,7 @@ int store_lmdb_open(struct store *store, const char *folder, size_t map_bytes, s
         store_lmdb_fault(s, "open", rc, fault);
         goto fail_env;
     }
-    if (store_lmdb_check_length(s, fault) != 0) {
+    if (store_lmdb_check_length(s, fault) != 0 || check_own_trees(s, fault) != 0) {
         goto fail_env;
     }
     if ((rc = store_lmdb_fit(s, false)) != 0) { /* before anything is written */
@@ -396,7 +429,8 @@ int store_lmdb_open(struct store *store, const char *folder, size_t map_bytes, s
     }
     store_lmdb_set_visible(s, s->n_tables);
     if ((rc = sync_folder(folder)) != 0 ||
-        (rc = mdb_txn_begin(s->env, NULL, MDB_RDONLY, &s->read)) != 0) {
+        (rc = mdb_txn_begin(s->env, NULL, MDB_RDONLY, &s->read)) != 0 ||
+        (rc = store_proof_open(s)) != 0) {
         store_lmdb_fault(s, "open", rc, fault);
         goto fail_env;
     }
@@ -410,6 +444,7 @@ fail_env:
     mdb_txn_abort(s->read); /* NULL is fine */
     mdb_env_close(s->env);
 fail_free:
+    free_pages_release(&s->free);
     store_runs_release(s);
     free(s);
     return -1;

@@ -9,58 +9,16 @@
 
 #include "statemachine/store/changes.h"
 
-_Static_assert(MDB_VERSION_MAJOR == 0 && MDB_VERSION_MINOR == 9, "another layout of pages?");
-_Static_assert(sizeof(size_t) == 8 && sizeof(void *) == 8 &&
-                   __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
-               "stores, backups and snapshots use LMDB's 64-bit little-endian layout");
-
 enum {
-    PAGE_BRANCH = 1, /* a page's kind; every other bit is for pages that are being changed */
-    PAGE_LEAF = 2,
-    PAGE_OVERFLOW = 4,
-    PAGE_META = 8,
-    NODE_BIG = 1,  /* the value is on pages of its own */
-    NODE_TREE = 2, /* ... is a struct lmdb_tree: only among the names */
-    NUMBERS = 8,   /* a tree's flag: its keys are numbers. That of the free pages */
-    DEPTH_MOST = 32,
-    PAGE_MOST = 1 << 16,     /* bytes: LMDB's bounds in a page have 16 bits */
+    NUMBERS = 8,             /* a tree's flag: its keys are numbers. That of the free pages */
     AHEAD_MOST = 16,         /* pages at once, of leafs that lie behind each other */
     EXPECT_MOST = 120 << 10, /* bytes: Linux reads no more for one call than a disk's readahead */
     HELD_MOST = 32 << 20,    /* bytes in the system's cache of what is read once */
+    ALIGNED_BYTES = 4096,    /* what O_DIRECT needs of a buffer */
 };
-#define NO_ROOT UINT64_MAX /* of an empty tree */
-#define MAGIC   0xBEEFC0DEu
+#define MAGIC 0xBEEFC0DEu
 
-struct page_head {
-    uint64_t number;
-    uint16_t pad, kind;
-    uint16_t lower, upper; /* the free bytes; of overflow pages how many they are, in 32 bits */
-};
-
-/* Of a record in a leaf: its value's length in low, high. In a branch: the page below in low, high
- * and flags. */
-struct node_head {
-    uint16_t low, high, flags, key_len;
-};
-
-/* On each of the first two pages, behind the head; the one of the later transaction counts. */
-struct meta {
-    uint32_t magic, version;
-    uint64_t address, map_bytes;
-    struct lmdb_tree free, names; /* the first one's `pad` is how large a page is */
-    uint64_t last_page, transaction;
-};
-
-struct node {
-    struct node_head head;
-    struct slice key;
-    const uint8_t *behind; /* the key */
-    size_t left;           /* bytes of the page from there on */
-};
-
-_Static_assert(sizeof(struct page_head) == 16 && sizeof(struct node_head) == 8 &&
-                   sizeof(struct lmdb_tree) == 48 && sizeof(struct meta) == 136,
-               "LMDB's own");
+_Static_assert(sizeof(struct lmdb_meta) == 136, "LMDB's own");
 
 /* Keys in a part of a tree: from `low` on, below `high`. Without a base: no bound. */
 struct range {
@@ -77,10 +35,10 @@ bool lmdb_pages_take(struct lmdb_pages *p, uint64_t first, uint64_t n)
 {
     uint64_t i;
 
-    if (first < 2 || first >= p->n || n > p->n - first) { /* the first two say where all is */
+    if (first < META_PAGES || first >= p->n || n > p->n - first) {
         return false;
     }
-    for (i = first; i < first + n; i++) {
+    for (i = first; p->seen != NULL && i < first + n; i++) {
         uint8_t bit = (uint8_t)(1 << i % 8);
 
         if ((p->seen[i / 8] & bit) != 0) {
@@ -89,6 +47,13 @@ bool lmdb_pages_take(struct lmdb_pages *p, uint64_t first, uint64_t n)
         p->seen[i / 8] |= bit;
     }
     return true;
+}
+
+static uint8_t *allocate(size_t bytes)
+{
+    void *memory;
+
+    return posix_memalign(&memory, ALIGNED_BYTES, bytes) == 0 ? memory : NULL;
 }
 
 int lmdb_pages_begin(struct lmdb_pages *p, int fd, size_t page_bytes, uint64_t n)
@@ -101,12 +66,19 @@ int lmdb_pages_begin(struct lmdb_pages *p, int fd, size_t page_bytes, uint64_t n
     }
     p->there = (uint64_t)at.st_size / page_bytes;
     p->there = p->there < n ? p->there : n;
-    p->seen = calloc(n / 8 + 1, 1);
-    p->branches = malloc((DEPTH_MOST + 1) * page_bytes);
-    if (p->seen == NULL || p->branches == NULL) {
-        abort(); /* a byte for 32 KiB, and some pages */
+    p->branches = allocate((DEPTH_MOST + 1) * page_bytes);
+    if (p->branches == NULL) {
+        abort();
     }
     return 0;
+}
+
+void lmdb_pages_track(struct lmdb_pages *p)
+{
+    p->seen = calloc(p->n / 8 + 1, 1);
+    if (p->seen == NULL) {
+        abort(); /* a byte for 32 KiB */
+    }
 }
 
 void lmdb_pages_end(struct lmdb_pages *p)
@@ -147,7 +119,7 @@ static bool read_piece(struct lmdb_pages *p, struct lmdb_piece *piece, uint64_t 
     if (n * p->bytes > piece->room) {
         free(piece->base);
         piece->room = n * p->bytes;
-        piece->base = malloc(piece->room);
+        piece->base = allocate(piece->room);
     }
     if (piece->base == NULL) { /* a damaged length */
         piece->room = 0;
@@ -194,8 +166,7 @@ static const uint8_t *read_page(struct lmdb_pages *p, uint64_t number, uint16_t 
 }
 
 /* A page of this kind that nobody else has; or NULL. */
-static const uint8_t *take_page(struct lmdb_walk *w, uint64_t number, uint16_t kind, unsigned above,
-                                struct page_head *head)
+static const uint8_t *take_page(struct lmdb_walk *w, uint64_t number, uint16_t kind, unsigned above)
 {
     const uint8_t *page;
 
@@ -208,46 +179,8 @@ static const uint8_t *take_page(struct lmdb_walk *w, uint64_t number, uint16_t k
         wrong(w, "a page can't be read: the disk is failing, or the file was cut off");
         return NULL;
     }
-    memcpy(head, page, sizeof *head);
-    if (head->number != number || head->kind != kind) {
-        wrong(w, "a page is another one than it should be");
-        return NULL;
-    }
-    if (kind != PAGE_OVERFLOW && (head->lower < sizeof *head || head->lower % 2 != 0 ||
-                                  head->lower > head->upper || head->upper > w->pages->bytes)) {
-        wrong(w, "a page has wrong bounds");
-        return NULL;
-    }
-    return page;
-}
-
-static unsigned nodes_of(const struct page_head *head)
-{
-    return (head->lower - (unsigned)sizeof *head) / 2;
-}
-
-static bool take_node(struct lmdb_walk *w, const uint8_t *page, const struct page_head *head,
-                      unsigned i, struct node *node)
-{
-    size_t end = w->pages->bytes, at;
-    uint16_t place;
-
-    memcpy(&place, page + sizeof *head + 2 * i, sizeof place);
-    at = place;
-    if (at < head->upper || at % 2 != 0 || at + sizeof node->head > end) {
-        wrong(w, "a record is outside of its page");
-        return false;
-    }
-    memcpy(&node->head, page + at, sizeof node->head);
-    at += sizeof node->head;
-    if (node->head.key_len > end - at) {
-        wrong(w, "a key is outside of its page");
-        return false;
-    }
-    node->key = (struct slice){(const char *)page + at, node->head.key_len};
-    node->behind = page + at + node->head.key_len;
-    node->left = end - at - node->head.key_len;
-    return true;
+    w->wrong = lmdb_page_check(page, w->pages->bytes, number, kind);
+    return w->wrong == NULL ? page : NULL;
 }
 
 /* LMDB's own trees may have other orders. */
@@ -262,25 +195,22 @@ static bool below(const struct lmdb_walk *w, struct slice key, struct slice high
 }
 
 /* A value on pages of its own, which follow each other; the first one says how many. */
-static bool take_big(struct lmdb_walk *w, const struct node *node, struct slice *value)
+static bool take_big(struct lmdb_walk *w, const struct lmdb_node *node, struct slice *value)
 {
+    const size_t head = sizeof(struct page_head);
     struct lmdb_pages *p = w->pages;
-    struct page_head head;
-    uint64_t number, used = (sizeof head + value->len - 1) / p->bytes + 1; /* it may have more */
-    uint32_t n;
+    uint64_t number = load_le64(node->behind);
+    uint64_t used = (head + value->len - 1) / p->bytes + 1; /* it may have more */
+    const uint8_t *page = take_page(w, number, PAGE_OVERFLOW, 0);
 
-    if (node->left < sizeof number) {
-        wrong(w, "a value is outside of its page");
+    if (page == NULL) {
         return false;
     }
-    memcpy(&number, node->behind, sizeof number);
-    if (take_page(w, number, PAGE_OVERFLOW, 0, &head) == NULL) {
-        return false;
-    }
-    memcpy(&n, &head.lower, sizeof n);
+    uint32_t n = lmdb_page_span(page);
+
     if (n == 0 || n > p->there - number ||
         (n > 1 && !lmdb_pages_take(w->pages, number + 1, n - 1)) ||
-        value->len > n * p->bytes - sizeof head) {
+        value->len > n * p->bytes - head) {
         wrong(w, "a long value has wrong pages");
         return false;
     }
@@ -288,21 +218,18 @@ static bool take_big(struct lmdb_walk *w, const struct node *node, struct slice 
         wrong(w, "a long value can't be read: the disk is failing, or the file was cut off");
         return false;
     }
-    value->base = (const char *)p->big.base + sizeof head;
+    value->base = (const char *)p->big.base + head;
     return true;
 }
 
-static bool take_value(struct lmdb_walk *w, const struct node *node, struct slice *value)
+static bool take_value(struct lmdb_walk *w, const struct lmdb_node *node, struct slice *value)
 {
-    *value =
-        (struct slice){(const char *)node->behind, node->head.low | (size_t)node->head.high << 16};
+    *value = (struct slice){(const char *)node->behind, lmdb_node_value_len(&node->head)};
     if (node->head.flags == NODE_BIG) {
         return take_big(w, node, value);
     }
-    if ((node->head.flags != 0 &&
-         !(w->own && node->head.flags == NODE_TREE && value->len == sizeof(struct lmdb_tree))) ||
-        value->len > node->left) {
-        wrong(w, "a value is outside of its page");
+    if (node->head.flags == NODE_TREE && !(w->own && value->len == sizeof(struct lmdb_tree))) {
+        wrong(w, "a record has a damaged header");
         return false;
     }
     return true;
@@ -310,22 +237,20 @@ static bool take_value(struct lmdb_walk *w, const struct node *node, struct slic
 
 static int walk_leaf(struct lmdb_walk *w, uint64_t number, struct range range)
 {
-    struct page_head head;
-    const uint8_t *page = take_page(w, number, PAGE_LEAF, 0, &head);
+    const uint8_t *page = take_page(w, number, PAGE_LEAF, 0);
     struct slice value;
-    struct node node;
+    struct lmdb_node node;
     unsigned i;
 
     if (page == NULL) {
         return -1;
     }
     if (w->watch.proceed != NULL && !w->watch.proceed(w->watch.context)) {
+        w->next = range.low;
         return 0;
     }
-    for (i = 0; i < nodes_of(&head); i++) {
-        if (!take_node(w, page, &head, i, &node)) {
-            return -1;
-        }
+    for (i = 0; i < lmdb_page_nodes(page); i++) {
+        node = lmdb_page_node(page, i);
         if (i == 0 ? !not_below(w, node.key, range.low) : !below(w, range.low, node.key)) {
             return wrong(w, "its keys are not in order");
         }
@@ -334,7 +259,7 @@ static int walk_leaf(struct lmdb_walk *w, uint64_t number, struct range range)
         }
         range.low = node.key; /* the next one is above it */
     }
-    if (i > 0 && !below(w, node.key, range.high)) {
+    if (!below(w, range.low, range.high)) {
         return wrong(w, "its keys are not in order");
     }
     w->entries += i;
@@ -342,11 +267,6 @@ static int walk_leaf(struct lmdb_walk *w, uint64_t number, struct range range)
 }
 
 static int walk_page(struct lmdb_walk *w, uint64_t number, unsigned above, struct range range);
-
-static uint64_t page_below(const struct node *node)
-{
-    return node->head.low | (uint64_t)node->head.high << 16 | (uint64_t)node->head.flags << 32;
-}
 
 /* These will be read soon. */
 static void expect(const struct lmdb_pages *p, uint64_t first, uint64_t n)
@@ -368,35 +288,30 @@ static void expect_below(struct lmdb_walk *w, uint64_t number)
     struct lmdb_pages *p = w->pages;
     uint8_t *page = p->branches + DEPTH_MOST * p->bytes;
     uint64_t first = 0, n = 0;
-    struct page_head head;
-    struct node node;
     unsigned i;
 
-    if (!p->ahead || number >= p->there || !read_pages(p, number, 1, page)) {
+    if (!p->ahead || number >= p->there || !read_pages(p, number, 1, page) ||
+        lmdb_page_check(page, p->bytes, number, PAGE_BRANCH) != NULL) {
         return;
     }
-    memcpy(&head, page, sizeof head);
-    if (head.kind != PAGE_BRANCH || head.lower < sizeof head || head.lower > p->bytes) {
-        return;
-    }
-    for (i = 0; i < nodes_of(&head) && take_node(w, page, &head, i, &node); i++) {
-        if (page_below(&node) != first + n) {
+    for (i = 0; i < lmdb_page_nodes(page); i++) {
+        const struct lmdb_node node = lmdb_page_node(page, i);
+
+        if (lmdb_node_child(&node.head) != first + n) {
             expect(p, first, n);
-            first = page_below(&node);
+            first = lmdb_node_child(&node.head);
             n = 0;
         }
         n++;
     }
     expect(p, first, n);
-    w->wrong = NULL;
 }
 
 /* The first key of a branch says nothing: below it is all that is lower than the second one. */
 static int walk_branch(struct lmdb_walk *w, uint64_t number, unsigned above, struct range range)
 {
-    struct page_head head;
-    const uint8_t *page = take_page(w, number, PAGE_BRANCH, above, &head);
-    struct node node, next = {.key = {NULL, 0}};
+    const uint8_t *page = take_page(w, number, PAGE_BRANCH, above);
+    struct lmdb_node node, next = {.key = {NULL, 0}};
     bool to_branches = above + 2 < w->tree->depth;
     unsigned i, n;
     int rc = 1;
@@ -404,29 +319,27 @@ static int walk_branch(struct lmdb_walk *w, uint64_t number, unsigned above, str
     if (page == NULL) {
         return -1;
     }
-    n = nodes_of(&head);
-    if (n == 0 || !take_node(w, page, &head, 0, &node)) {
-        return wrong(w, "a page without records");
-    }
+    n = lmdb_page_nodes(page);
+    node = lmdb_page_node(page, 0);
     if (to_branches) {
-        expect_below(w, page_below(&node));
+        expect_below(w, lmdb_node_child(&node.head));
     }
     for (i = 0; i < n && rc == 1; i++, node = next) {
         struct range part = {i == 0 ? range.low : node.key, range.high};
 
         if (i + 1 < n) {
-            if (!take_node(w, page, &head, i + 1, &next)) {
-                return -1;
-            }
+            next = lmdb_page_node(page, i + 1);
             if (!not_below(w, next.key, part.low) || !below(w, next.key, range.high)) {
                 return wrong(w, "its pages are not in order");
             }
             part.high = next.key;
             if (to_branches) {
-                expect_below(w, page_below(&next));
+                expect_below(w, lmdb_node_child(&next.head));
             }
         }
-        rc = walk_page(w, page_below(&node), above + 1, part);
+        if (w->from.len == 0 || below(w, w->from, part.high)) {
+            rc = walk_page(w, lmdb_node_child(&node.head), above + 1, part);
+        }
     }
     return rc;
 }
@@ -446,8 +359,7 @@ int lmdb_pages_walk(struct lmdb_walk *w, const struct lmdb_tree *tree)
     w->tree = tree;
     w->entries = 0;
     w->wrong = NULL;
-    if ((tree->flags != 0 && !w->own) || tree->depth > DEPTH_MOST ||
-        (tree->depth == 0) != (tree->root == NO_ROOT)) {
+    if ((tree->flags != 0 && !w->own) || !lmdb_tree_is_sane(tree)) {
         return wrong(w, "its root makes no sense");
     }
     if (tree->root != NO_ROOT) {
@@ -456,26 +368,19 @@ int lmdb_pages_walk(struct lmdb_walk *w, const struct lmdb_tree *tree)
         }
         rc = walk_page(w, tree->root, 0, all);
     }
-    return rc != 1 || w->entries == tree->entries ? rc
-                                                  : wrong(w, "some of its records are not found");
+    return rc != 1 || w->from.len > 0 || w->entries == tree->entries
+               ? rc
+               : wrong(w, "some of its records are not found");
 }
 
-/* ---- a file, before LMDB opens it ---- */
-
-static bool any_record(void *context, struct slice key, struct slice value)
-{
-    (void)context;
-    (void)key;
-    (void)value;
-    return true;
-}
+/* ---- what LMDB keeps for itself ---- */
 
 /* How a file was opened when it was made stands beside the flags of the free pages' tree. */
-static bool read_meta(int fd, uint64_t at, struct meta *meta)
+static bool read_meta(int fd, uint64_t at, struct lmdb_meta *meta)
 {
     struct {
         struct page_head head;
-        struct meta meta;
+        struct lmdb_meta meta;
     } page;
 
     if (pread(fd, &page, sizeof page, (off_t)at) != (ssize_t)sizeof page) {
@@ -486,37 +391,107 @@ static bool read_meta(int fd, uint64_t at, struct meta *meta)
            (meta->free.flags & ~MDB_NOSUBDIR) == NUMBERS && meta->names.flags == 0;
 }
 
-static const char *check_own(struct lmdb_pages *p, const struct meta *meta)
+const char *lmdb_pages_read_meta(int fd, struct lmdb_meta *meta)
 {
-    struct lmdb_walk walk = {.pages = p, .record = any_record, .own = true};
+    struct lmdb_meta other;
+    size_t page_bytes;
 
+    if (!read_meta(fd, 0, meta)) {
+        return "its first page makes no sense";
+    }
+    page_bytes = meta->free.pad;
+    if (page_bytes < sizeof(struct page_head) + sizeof *meta || page_bytes > PAGE_MOST ||
+        !read_meta(fd, page_bytes, &other) || other.free.pad != page_bytes) {
+        return "its second page makes no sense";
+    }
+    *meta = other.transaction > meta->transaction ? other : *meta;
+    return NULL;
+}
+
+static bool any_record(void *context, struct slice key, struct slice value)
+{
+    (void)context;
+    (void)key;
+    (void)value;
+    return true;
+}
+
+/* A count, then so many free pages. The last ones may lie beyond the end of the file. */
+static bool take_free(void *context, struct slice key, struct slice list)
+{
+    struct lmdb_walk *w = context;
+    const uint8_t *at = (const uint8_t *)list.base;
+    const size_t words = list.len / sizeof(uint64_t);
+    bool sane = key.len == sizeof(uint64_t) && words > 0 && load_le64(at) < words;
+
+    for (uint64_t i = 1; sane && i <= load_le64(at); i++) {
+        const uint64_t page = load_le64(at + i * sizeof page);
+
+        sane = page >= w->pages->n || lmdb_pages_take(w->pages, page, 1);
+    }
+    w->wrong = sane ? NULL : "the list of free pages makes no sense";
+    return sane;
+}
+
+static bool begin_file(struct lmdb_pages *p, int fd, const struct lmdb_meta *meta)
+{
+    struct stat at;
+
+    return fstat(fd, &at) == 0 &&
+           lmdb_pages_begin(p, fd, meta->free.pad, (uint64_t)at.st_size / meta->free.pad) == 0;
+}
+
+const char *lmdb_pages_check_own(int fd, const struct lmdb_meta *meta)
+{
+    struct lmdb_pages p;
+    struct lmdb_walk walk = {.pages = &p, .record = take_free, .context = &walk, .own = true};
+
+    if (!begin_file(&p, fd, meta)) {
+        return NULL; /* LMDB will say why */
+    }
+    lmdb_pages_track(&p);
     if (lmdb_pages_walk(&walk, &meta->free) == 1) {
+        walk.record = any_record;
         (void)lmdb_pages_walk(&walk, &meta->names);
     }
+    lmdb_pages_end(&p);
     return walk.wrong;
 }
 
 const char *lmdb_pages_refuse(int fd)
 {
-    struct lmdb_pages p;
-    struct meta meta, other;
-    size_t page_bytes;
-    const char *wrong;
-    struct stat at;
+    struct lmdb_meta meta;
+    const char *why = lmdb_pages_read_meta(fd, &meta);
 
-    if (!read_meta(fd, 0, &meta) || fstat(fd, &at) != 0) {
-        return "its first page makes no sense";
+    return why != NULL ? why : lmdb_pages_check_own(fd, &meta);
+}
+
+struct first_name {
+    struct lmdb_pages pages;
+    uint64_t offset;
+};
+
+static bool take_offset(void *context, struct slice key, struct slice value)
+{
+    struct first_name *f = context;
+    const struct lmdb_piece *leafs = &f->pages.leafs;
+
+    (void)value;
+    f->offset = leafs->first * f->pages.bytes + (size_t)((const uint8_t *)key.base - leafs->base);
+    return false;
+}
+
+bool lmdb_pages_first_name(int fd, uint64_t *offset)
+{
+    struct first_name f = {.offset = 0};
+    struct lmdb_walk walk = {.pages = &f.pages, .record = take_offset, .context = &f, .own = true};
+    struct lmdb_meta meta;
+
+    if (lmdb_pages_read_meta(fd, &meta) != NULL || !begin_file(&f.pages, fd, &meta)) {
+        return false;
     }
-    page_bytes = meta.free.pad;
-    if (page_bytes < sizeof(struct page_head) + sizeof meta || page_bytes > PAGE_MOST ||
-        !read_meta(fd, page_bytes, &other) || other.free.pad != page_bytes) {
-        return "its second page makes no sense";
-    }
-    meta = other.transaction > meta.transaction ? other : meta;
-    if (lmdb_pages_begin(&p, fd, page_bytes, (uint64_t)at.st_size / page_bytes) != 0) {
-        return NULL; /* LMDB will say why */
-    }
-    wrong = check_own(&p, &meta);
-    lmdb_pages_end(&p);
-    return wrong;
+    (void)lmdb_pages_walk(&walk, &meta.names);
+    lmdb_pages_end(&f.pages);
+    *offset = f.offset;
+    return f.offset != 0;
 }

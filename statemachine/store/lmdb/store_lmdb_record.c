@@ -33,6 +33,11 @@ bool store_lmdb_map_is_full(const struct fault *no_room)
     return strstr(no_room->text, MAP_SETTING) != NULL;
 }
 
+bool store_lmdb_is_damage(const struct fault *fault)
+{
+    return strstr(fault->text, " is damaged (") != NULL;
+}
+
 int store_lmdb_fault(const struct store_lmdb *s, const char *what, int rc, struct fault *fault)
 {
     if (rc == MDB_MAP_FULL) {
@@ -53,8 +58,11 @@ int store_lmdb_fault(const struct store_lmdb *s, const char *what, int rc, struc
     if (rc == MDB_BAD_TXN) {
         return store_lmdb_damage(s, what, "an earlier read in this transaction failed", fault);
     }
+    if (rc == STORE_BAD_PAGE) {
+        return store_lmdb_damage(s, what, "a page that was to be changed is not intact", fault);
+    }
     if (rc == MDB_CORRUPTED || rc == MDB_PAGE_NOTFOUND || rc == MDB_INVALID ||
-        rc == MDB_CURSOR_FULL || rc == MDB_BAD_VALSIZE) {
+        rc == MDB_CURSOR_FULL || rc == MDB_INCOMPATIBLE || rc == MDB_BAD_VALSIZE) {
         return store_lmdb_damage(s, what, mdb_strerror(rc), fault);
     }
     if (rc == EIO) {

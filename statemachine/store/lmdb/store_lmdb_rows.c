@@ -88,7 +88,9 @@ int store_out_open(struct store_out *out, const struct store_lmdb *s, MDB_txn *t
         out->block = allocate(sizeof *out->block);
         begin_block(out);
     }
-    return mdb_cursor_open(txn, dbi, &out->cursor);
+    int rc = store_guard_begin(&out->guard, s, table, dbi, run);
+
+    return rc == 0 ? mdb_cursor_open(txn, dbi, &out->cursor) : rc;
 }
 
 int store_out_flush(struct store_out *out)
@@ -106,15 +108,18 @@ int store_out_flush(struct store_out *out)
 int store_out_put(struct store_out *out, struct slice key, struct slice value, unsigned flags)
 {
     const bool packs = out->block != NULL && key.len + value.len <= BLOCK_ROW_MAX;
+    int rc = store_guard_key(&out->guard, key);
 
+    if (rc != 0) {
+        return rc;
+    }
     if (out->block != NULL && out->block->len > 0 && key_compare(key, out->block->key) <= 0) {
         return MDB_KEYEXIST; /* as LMDB answers an append that is out of order */
     }
     if (packs && block_add(out->block, key, value)) {
         return 0;
     }
-    int rc = store_out_flush(out);
-
+    rc = store_out_flush(out);
     if (rc != 0 || (packs && block_add(out->block, key, value))) {
         return rc;
     }

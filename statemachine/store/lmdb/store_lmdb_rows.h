@@ -8,8 +8,7 @@
 #include <lmdb.h>
 
 #include "statemachine/store/block.h"
-
-struct store_lmdb;
+#include "statemachine/store/lmdb/store_lmdb_proof.h"
 
 /* Zero it first, and release it. */
 struct store_rows {
@@ -30,12 +29,14 @@ int store_rows_seek(const struct store_lmdb *s, enum store_table table, struct s
                     struct slice key, struct fault *fault);
 void store_rows_release(struct store_rows *rows);
 
-/* Puts rows through a cursor, which it owns. Functions return LMDB's error. */
+/* Puts rows through a cursor, which it owns. Their keys ascend. Functions return LMDB's error, or
+ * STORE_BAD_PAGE. */
 struct store_out {
     MDB_cursor *cursor;
     enum store_table table;
     uint64_t run;
     struct block_writer *block; /* NULL: each row is a record */
+    struct store_guard guard;
 };
 
 /* store_out_close is needed after an error too. */

@@ -42,6 +42,18 @@ const char *store_runs_name(enum store_table table, unsigned slot, char name[STO
     return name;
 }
 
+const char *store_runs_name_of(const struct store_lmdb *s, enum store_table table, MDB_dbi dbi,
+                               char name[STORE_NAME_BYTES])
+{
+    unsigned slot = 0;
+
+    while (store_lmdb_runs_of(table) >= 0 &&
+           s->runs[store_lmdb_runs_of(table)]->gets[slot].dbi != dbi) {
+        slot++;
+    }
+    return store_runs_name(table, slot, name);
+}
+
 int store_runs_open(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
                     bool create)
 {

@@ -1,22 +1,27 @@
 /* One of LMDB's trees: reading and writing its records.
  *
  * Nothing is believed that is read: a record is whole or damage, and that a key is not there is
- * proven by its neighbours, which are whole and on both sides of it. Where records are numbered,
- * the neighbours must also follow each other: a page that hides what is between them is noticed. */
+ * proven by the block that would hold it, or by its neighbours. These are whole, on both sides of
+ * it, and follow each other: by their numbers, or by their pages (store_lmdb_proof.h). */
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_lmdb.h"
 
-int store_tree_bind(struct store_lmdb *s, struct store_tree *t)
+/* A tree's cursor, ready for its reader. LMDB's error. */
+static int bind_cursor(struct store_lmdb *s, enum store_table table, struct store_tree *t)
 {
-    int rc = 0;
+    char name[STORE_NAME_BYTES];
 
-    if (t->cursor == NULL) {
-        rc = mdb_cursor_open(s->read, t->dbi, &t->cursor);
-    } else if (t->stale) {
-        rc = mdb_cursor_renew(s->read, t->cursor);
-        t->rows.more = false;
+    if (t->cursor != NULL && !t->stale) {
+        return 0;
     }
-    t->stale = false;
+    int rc = store_proof_root(s, s->read, store_runs_name_of(s, table, t->dbi, name), &t->root);
+
+    if (rc == 0) {
+        rc = t->cursor == NULL ? mdb_cursor_open(s->read, t->dbi, &t->cursor)
+                               : mdb_cursor_renew(s->read, t->cursor);
+    }
+    t->rows.more = false;
+    t->stale = rc != 0;
     return rc;
 }
 
@@ -37,21 +42,26 @@ static int take_nth(struct store_lmdb *s, enum store_table table, struct store_t
 int store_tree_take(struct store_lmdb *s, enum store_table table, struct store_tree *t, MDB_val key,
                     MDB_val stored, struct fault *fault)
 {
-    if (store_rows_open(s, table, t->run, key, stored, &t->rows, fault) != 0) {
+    /* A run's records never change, so an old copy of one is as good. */
+    if ((t->run == 0 && store_prove_current(s, table, key, stored, fault) != 0) ||
+        store_rows_open(s, table, t->run, key, stored, &t->rows, fault) != 0) {
         return -1;
     }
     return take_nth(s, table, t, &t->rows.value, fault);
 }
 
-/* What stands before the place where `key` belongs must be whole and lower; and of numbered ones
- * the one before `nth`, which stands behind it. */
+/* What stands before the place where `key` belongs must be whole and lower, and directly before
+ * the record `after` (no base: the end), whose number is `nth`. */
 static int check_before(struct store_lmdb *s, enum store_table table, struct store_tree *t,
-                        struct slice key, MDB_cursor_op op, uint64_t nth, struct fault *fault)
+                        struct slice key, struct slice after, uint64_t nth, struct fault *fault)
 {
     struct slice value;
     MDB_val k, v;
-    int rc = mdb_cursor_get(t->cursor, &k, &v, op);
+    int rc = mdb_cursor_get(t->cursor, &k, &v, after.base == NULL ? MDB_LAST : MDB_PREV);
 
+    if (rc == MDB_NOTFOUND && t->counted == 0) {
+        return store_prove_adjacent(s, table, t, (struct slice){NULL, 0}, after, fault);
+    }
     if (rc == MDB_NOTFOUND) {
         return nth == 0 ? 0 : store_lmdb_damaged_table(s, table, "a record is missing", fault);
     }
@@ -65,9 +75,10 @@ static int check_before(struct store_lmdb *s, enum store_table table, struct sto
     if (key_compare(store_lmdb_slice(k), key) >= 0) {
         return store_lmdb_damaged_table(s, table, "its keys are not in order", fault);
     }
-    return t->counted == 0 || t->nth + 1 == nth
-               ? 0
-               : store_lmdb_damaged_table(s, table, "a record is missing", fault);
+    if (t->counted == 0) {
+        return store_prove_adjacent(s, table, t, store_lmdb_slice(k), after, fault);
+    }
+    return t->nth + 1 == nth ? 0 : store_lmdb_damaged_table(s, table, "a record is missing", fault);
 }
 
 /* The ledger is mostly read in order. True if `key` follows the one that was last asked for. */
@@ -102,13 +113,14 @@ static int find_record(struct store_lmdb *s, enum store_table table, struct stor
     int rc = 0;
 
     t->rows.more = false;
+    t->checked_leaf = 0;
     if (!in_order || !step_to(t, key, &k, &v)) {
         k = store_lmdb_val(key);
         /* LMDB knows no empty key: the first of all is asked for by another name. */
         rc = mdb_cursor_get(t->cursor, &k, &v, key.len == 0 ? MDB_FIRST : MDB_SET_RANGE);
     }
     if (rc == MDB_NOTFOUND) {
-        return check_before(s, table, t, key, MDB_LAST, t->counted, fault);
+        return check_before(s, table, t, key, (struct slice){NULL, 0}, t->counted, fault);
     }
     if (rc != 0) {
         return store_lmdb_fault(s, "search", rc, fault);
@@ -122,7 +134,7 @@ static int find_record(struct store_lmdb *s, enum store_table table, struct stor
                    : store_lmdb_damaged_table(s, table, "its keys are not in order", fault);
     }
     nth = t->nth;
-    if (check_before(s, table, t, key, MDB_PREV, nth, fault) != 0) {
+    if (check_before(s, table, t, key, t->rows.last, nth, fault) != 0) {
         return -1;
     }
     t->nth = nth;
@@ -139,7 +151,7 @@ int store_tree_seek(struct store_lmdb *s, enum store_table table, struct store_t
                     struct slice key, struct slice *found, struct slice *value, struct fault *fault)
 {
     const bool in_order = table == TABLE_LEDGER && follows(t, key);
-    int rc = store_tree_bind(s, t);
+    int rc = bind_cursor(s, table, t);
 
     if (rc != 0) {
         return store_lmdb_fault(s, "search", rc, fault);

@@ -20,10 +20,12 @@ static int step(struct store_lmdb *s, enum store_table table, struct store_tree 
     MDB_val k, v;
     int rc = mdb_cursor_get(t->cursor, &k, &v, MDB_NEXT);
 
+    if (rc == MDB_NOTFOUND && t->counted == 0) {
+        return store_prove_adjacent(s, table, t, last, (struct slice){NULL, 0}, fault);
+    }
     if (rc == MDB_NOTFOUND) {
-        return t->counted == 0 || nth == t->counted
-                   ? 0
-                   : store_lmdb_damaged_table(s, table, "a record is missing", fault);
+        return nth == t->counted ? 0
+                                 : store_lmdb_damaged_table(s, table, "a record is missing", fault);
     }
     if (rc != 0) {
         return store_lmdb_fault(s, "search", rc, fault);
@@ -39,6 +41,9 @@ static int step(struct store_lmdb *s, enum store_table table, struct store_tree 
     }
     if (t->counted != 0 && t->nth != nth) {
         return store_lmdb_damaged_table(s, table, "a record is missing", fault);
+    }
+    if (t->counted == 0 && store_prove_adjacent(s, table, t, last, t->rows.last, fault) != 0) {
+        return -1;
     }
     return key_compare(place->key, key) >= 0 ? 1 : STEP_TOO_SHORT;
 }

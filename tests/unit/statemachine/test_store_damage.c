@@ -20,7 +20,7 @@
 
 /* Fifteen commits, as many runs, merged and being merged. */
 enum { RECORDS = 3000, ROUNDS = 15, RUN_LEAST = RECORDS / 2 / ROUNDS, MERGE_ROUNDS = 5 };
-enum { FLIPS = 150, MAP_BYTES = 64 << 20, PAGE = 4096, META_PAGES = 2 };
+enum { FLIPS = 150, MAP_BYTES = 64 << 20, PAGE = 4096 };
 enum { ANSWERED = 0, REFUSED = 3, WRONG = 4 };
 
 struct world {

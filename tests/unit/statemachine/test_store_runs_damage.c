@@ -182,7 +182,7 @@ static void test_record_hidden(void **state)
     write_page(w, page);
     open_store(w);
     assert_int_equal(runs_keys_right(&w->store, &w->model, 0, &w->fault), -1);
-    assert_non_null(strstr(w->fault.text, "table transaction: some of its records are not found"));
+    assert_non_null(strstr(w->fault.text, "table transaction: a page lists more or fewer records"));
     w->store.close(w->store.impl);
 }
 
@@ -294,8 +294,9 @@ static void test_unknown_run(void **state)
 /* LMDB looks a table up when a cursor is opened, and does not report that this has failed. */
 static void a_transaction_that_has_met_damage_names_the_file(void **state)
 {
-    const struct store_write write = {TABLE_PLAYER, slice_of("ann"), slice_of("value")};
     struct world *w = *state;
+    struct store_manifest manifest;
+    MDB_cursor *cursor;
     MDB_val name = text_val(store_lmdb_names[TABLE_PLAYER]), tree;
     uint8_t page[PAGE_BYTES] = {0};
     MDB_txn *txn;
@@ -308,7 +309,9 @@ static void a_transaction_that_has_met_damage_names_the_file(void **state)
     memcpy(page, (void *)((uintptr_t)tree.mv_data & ~(uintptr_t)(PAGE_BYTES - 1)), sizeof(size_t));
     write_page(w, page);
     assert_int_equal(mdb_txn_begin(s->env, NULL, 0, &txn), 0);
-    assert_int_equal(store_tree_put(s, txn, &write, 1, &w->fault), -1);
+    assert_int_equal(mdb_cursor_open(txn, s->trees[TABLE_PLAYER].dbi, &cursor), 0);
+    assert_int_equal(store_manifest_load(s, txn, TABLE_ROUND, FILE_FORMAT, &manifest, &w->fault),
+                     -1);
     assert_non_null(strstr(w->fault.text, "data.mdb is damaged"));
     assert_non_null(strstr(w->fault.text, "an earlier read"));
     mdb_txn_abort(txn);

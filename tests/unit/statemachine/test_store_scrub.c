@@ -15,7 +15,7 @@
 #include "tests/unit/support/old_store.h"
 #include "tests/unit/support/runs_scene.h"
 
-enum { FLIPS = 6, MORE = 3, HEAD = 40, META = 152, PAGE = 4096, META_PAGES = 2 };
+enum { FLIPS = 6, MORE = 3, HEAD = 40, META = 152, PAGE = 4096 };
 
 static const atomic_bool never = false;
 

@@ -1,0 +1,62 @@
+/* Reads the node's whole store in the background, so that damage is found while the other replicas
+ * are intact.
+ *
+ * A scrub begins every `interval_ms`. It reads one part a second: 2 MiB, or as much as it needs to
+ * finish within the interval. Each part has its own short snapshot, so LMDB keeps reusing pages.
+ * The position is saved beside the store after each part, and a restart continues from there.
+ *
+ * Damage is logged and shown in the status, and the node keeps running: it stops by itself before
+ * it would use the damaged page, and until then its vote counts. The scrub stays at the damage.
+ *
+ * Loop thread. Each part runs on a thread of its own. */
+#ifndef FLORIN_SCRUBBER_H
+#define FLORIN_SCRUBBER_H
+
+#include "consensus/os/pace.h"
+#include "consensus/status.h"
+#include "node/os/errand.h"
+#include "statemachine/machine.h"
+
+struct scrubber_options {
+    uint64_t interval_ms;
+    const struct pressure *pressure;
+    struct reporter *reporter;
+    void (*wake)(void *context); /* any thread: a part has ended */
+    void *context;
+};
+
+/* Times are Unix ms. */
+struct scrub_progress {
+    uint64_t began_ms; /* of the current or last scrub; 0: none yet */
+    uint64_t ended_ms; /* of the last complete one; 0: none yet */
+    uint64_t running;  /* 1 or 0 */
+    struct store_scrub_position position;
+};
+
+struct scrubber {
+    struct scrubber_options options;
+    const struct machine *machine; /* NULL: closed */
+    char path[PATH_MAX];
+    struct scrub_progress progress;
+    uint64_t next_part_ms; /* monotonic */
+    bool failed, damaged;  /* the last part */
+
+    struct errand part; /* while it runs, what follows is its own */
+    struct store_scrub_position position;
+    uint64_t part_bytes;
+    struct pace pace;
+};
+
+/* Begins or continues with the machine whose store is in `folder`. Borrows it until closed. */
+void scrubber_open(struct scrubber *s, const struct scrubber_options *options,
+                   const struct machine *machine, const char *folder);
+
+/* Before the machine is closed. Waits for the page that is being read. */
+void scrubber_close(struct scrubber *s);
+
+/* On each turn of the loop, at least once a second. */
+void scrubber_look(struct scrubber *s, uint64_t now_ms, uint64_t wall_ms);
+
+struct status_scrub scrubber_status(const struct scrubber *s, uint64_t wall_ms);
+
+#endif
