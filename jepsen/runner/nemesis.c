@@ -7,10 +7,11 @@
 enum { KINDS = 5, AT_ONCE = 2, CALM_MS = 3000, HOLD_MS = 7000, LEAST_MS = 1500, LOOK_MS = 100 };
 
 static const struct nemesis *const all[] = {
-    &nemesis_kill,        &nemesis_pause,      &nemesis_restart,         &nemesis_transfer,
-    &nemesis_partition,   &nemesis_slow,       &nemesis_lossy,           &nemesis_clock,
-    &nemesis_lost_writes, &nemesis_slow_disk,  &nemesis_disk_full,       &nemesis_corrupt,
-    &nemesis_members,     &nemesis_shard_kill, &nemesis_shard_partition, &nemesis_slow_dns,
+    &nemesis_kill,           &nemesis_pause,      &nemesis_restart,         &nemesis_transfer,
+    &nemesis_partition,      &nemesis_slow,       &nemesis_lossy,           &nemesis_clock,
+    &nemesis_lost_writes,    &nemesis_slow_disk,  &nemesis_disk_full,       &nemesis_corrupt,
+    &nemesis_members,        &nemesis_shard_kill, &nemesis_shard_partition, &nemesis_slow_dns,
+    &nemesis_corrupt_leader,
 };
 
 enum { ALL = sizeof all / sizeof *all };
@@ -35,7 +36,8 @@ static bool targets_shard(const struct nemesis *nemesis)
 
 static bool supports(const struct nemesis *nemesis, unsigned shards)
 {
-    return shards > 1 ? nemesis != &nemesis_members : !targets_shard(nemesis);
+    return shards > 1 ? nemesis != &nemesis_members && nemesis != &nemesis_corrupt_leader
+                      : !targets_shard(nemesis);
 }
 
 int nemesis_check(const char *list, unsigned shards)

@@ -29,9 +29,12 @@ extern const struct nemesis nemesis_kill, nemesis_pause, nemesis_restart, nemesi
 extern const struct nemesis nemesis_partition, nemesis_slow, nemesis_lossy;
 extern const struct nemesis nemesis_clock, nemesis_slow_dns;
 extern const struct nemesis nemesis_lost_writes, nemesis_slow_disk, nemesis_disk_full;
-extern const struct nemesis nemesis_corrupt;
+extern const struct nemesis nemesis_corrupt, nemesis_corrupt_leader;
 extern const struct nemesis nemesis_members;
 extern const struct nemesis nemesis_shard_kill, nemesis_shard_partition;
+
+/* Asks for node i to lead its shard. The HTTP status, or 0. */
+long nemesis_transfer_to(struct run *run, int i);
 
 /* From now on, each look-up of a node's name takes so long, and then may fail. */
 void nemesis_set_names(const struct run *run, unsigned delay_ms, bool fail);

@@ -3,7 +3,8 @@
  *
  * The ledger's own file is too large to be read at every start. A node that does not meet the
  * damaged place runs, until it does: then it must stop and name the file. What it answers until
- * then is judged like everything else, and another node stands in for it. */
+ * then is judged like everything else, and another node stands in for it. `corrupt-leader` aims at
+ * the fields of that file's pages, and then makes the node the leader. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -16,6 +17,7 @@
 #include <unistd.h>
 
 #include "jepsen/runner/nemesis.h"
+#include "tests/cluster/flips.h"
 
 enum {
     START_LIMIT_MS = 30000,
@@ -243,11 +245,60 @@ static void corrupt_start(struct attack *a)
              (long)d.offsets[0], how);
 }
 
+/* Half of the time, a leaf hides its last transaction ids. */
+static struct flip choose_flip(struct run *run, const char *path)
+{
+    uint64_t random = chance_next(&run->chance);
+    struct flip_map map;
+    struct flip flip;
+
+    flip_map_load(&map, path);
+    if (chance_in(&run->chance, 1, 2) || !flip_hiding(&map, "transaction", &random, &flip)) {
+        flip = flip_choose(&map, chance_below(&run->chance, FLIP_META), &random);
+    }
+    flip_map_release(&map);
+    return flip;
+}
+
+static void corrupt_leader_start(struct attack *a)
+{
+    struct run *run = a->run;
+    const struct damage d = {.name = LEDGER_FILE};
+    const int i = run_any_node(run, &run->chance);
+    char path[2 * RUN_PATH_MAX];
+
+    if (!members_can_replace(run) || size_of(run, i, LEDGER_FILE) == 0) {
+        a->nodes = 0;
+        snprintf(a->what, sizeof a->what, "nothing: no node could be replaced now");
+        return;
+    }
+    a->nodes = 1u << i;
+    run->away[i] = true;
+    cluster_signal(&run->cluster, i, SIGKILL);
+    cluster_reap(&run->cluster, i);
+    path_of(run, i, LEDGER_FILE, path);
+    const struct flip flip = choose_flip(run, path);
+
+    flip_apply(path, &flip);
+    const bool runs = !refuses(run, i, &d);
+    const bool leads = runs && nemesis_transfer_to(run, i) == 200;
+
+    members_lose(run, i);
+    snprintf(a->what, sizeof a->what, "%.110s of node %d: %s", flip.what, i + 1,
+             leads  ? "it leads"
+             : runs ? "it runs"
+                    : "it refused to start");
+}
+
 static void corrupt_stop(struct attack *a)
 {
     struct run *run = a->run;
-    int i = __builtin_ctz(a->nodes);
     int status;
+
+    if (a->nodes == 0) {
+        return;
+    }
+    int i = __builtin_ctz(a->nodes);
 
     if (run->cluster.nodes[i].pid > 0 &&
         waitpid(run->cluster.nodes[i].pid, &status, WNOHANG) == run->cluster.nodes[i].pid) {
@@ -266,3 +317,5 @@ static void corrupt_stop(struct attack *a)
 }
 
 const struct nemesis nemesis_corrupt = {"corrupt", NEMESIS_NODE, corrupt_start, corrupt_stop};
+const struct nemesis nemesis_corrupt_leader = {"corrupt-leader", NEMESIS_NODE, corrupt_leader_start,
+                                               corrupt_stop};

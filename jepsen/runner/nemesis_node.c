@@ -103,18 +103,22 @@ static void restart_start(struct attack *a)
 
 const struct nemesis nemesis_restart = {"restart", NEMESIS_NODE, restart_start, NULL};
 
-static void transfer_start(struct attack *a)
+long nemesis_transfer_to(struct run *run, int i)
 {
-    struct run *run = a->run;
-    int to = run_any_node(run, &run->chance);
     char url[URL_MAX];
     char body[32];
-    long status;
 
-    snprintf(body, sizeof body, "{\"to\":%d}", to + 1);
-    cluster_url(&run->cluster, to, url, "/v1/cluster/transfer?shard=%s",
-                shard_name(shard_of_node(run, to)));
-    status = http_call(&run->http, "POST", url, run->cluster.operator_key, body, NULL);
+    snprintf(body, sizeof body, "{\"to\":%d}", i + 1);
+    cluster_url(&run->cluster, i, url, "/v1/cluster/transfer?shard=%s",
+                shard_name(shard_of_node(run, i)));
+    return http_call(&run->http, "POST", url, run->cluster.operator_key, body, NULL);
+}
+
+static void transfer_start(struct attack *a)
+{
+    int to = run_any_node(a->run, &a->run->chance);
+    long status = nemesis_transfer_to(a->run, to);
+
     a->nodes = 1u << to;
     snprintf(a->what, sizeof a->what, "leadership to node %d: answered %ld", to + 1, status);
 }
