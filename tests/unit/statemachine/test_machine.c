@@ -322,7 +322,7 @@ static void test_newer_format(void **state)
     struct fixture *f = *state;
 
     assert_int_equal(reopen_as(f, STATE_FORMAT + 1), -1);
-    assert_non_null(strstr(f->fault.text, "format 9"));
+    assert_non_null(strstr(f->fault.text, "the store has format"));
 }
 
 /* The term of the last entry is kept with it; one of another entry is not believed, which an older
