@@ -1,8 +1,59 @@
 #include "statemachine/base/fold.h"
 
 #include <glib.h>
+#include <iconv.h>
+#include <locale.h>
 
-enum { ACCENT_FIRST = 0x300, ACCENT_LAST = 0x36f, DOTLESS_I = 0x131 };
+/* Spacing modifiers, such as the apostrophe of Hawaiian, and then the combining accents. */
+enum { MARK_FIRST = 0x2b9, MARK_LAST = 0x36f, ASCII_MAX = 4 };
+
+static bool is_mark(gunichar c)
+{
+    return c >= MARK_FIRST && c <= MARK_LAST;
+}
+
+/* Writes the C library's ASCII for one character, and returns its length, or 0 if there is none.
+ * The table is that of the thread's locale, so this sets C.UTF-8 meanwhile. GLib's own table lacks
+ * "đ", and writes "ø" as "oe". */
+static size_t transliterate(struct slice character, char ascii[static ASCII_MAX])
+{
+    locale_t table = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+
+    if (table == (locale_t)0) {
+        return 0;
+    }
+    locale_t own = uselocale(table);
+    iconv_t converter = iconv_open("ASCII//TRANSLIT", "UTF-8");
+    char *from = (char *)character.base, *to = ascii;
+    size_t room = ASCII_MAX;
+
+    if ((intptr_t)converter != -1) {
+        iconv(converter, &from, &character.len, &to, &room);
+        iconv_close(converter);
+    }
+    uselocale(own);
+    freelocale(table);
+    return character.len > 0 || to == ascii || ascii[0] == '?' ? 0 : (size_t)(to - ascii);
+}
+
+static void append_character(struct bytes *out, const char *at)
+{
+    struct slice character = {at, (size_t)(g_utf8_next_char(at) - at)};
+    gunichar c = g_utf8_get_char(at);
+    char ascii[ASCII_MAX];
+
+    if (character.len > 1 &&
+        (g_unichar_get_script(c) == G_UNICODE_SCRIPT_LATIN || g_unichar_ispunct(c))) {
+        size_t len = transliterate(character, ascii);
+
+        character = len > 0 ? (struct slice){ascii, len} : character;
+    }
+    for (size_t i = 0; i < character.len; i++) {
+        if (character.base[i] != '\'' && character.base[i] != '`') {
+            bytes_append_u8(out, (uint8_t)g_ascii_tolower(character.base[i]));
+        }
+    }
+}
 
 void fold_append(struct bytes *out, struct slice text)
 {
@@ -13,12 +64,9 @@ void fold_append(struct bytes *out, struct slice text)
     char *folded = g_utf8_casefold(decomposed, -1);
 
     for (const char *at = folded; *at != '\0'; at = g_utf8_next_char(at)) {
-        gunichar c = g_utf8_get_char(at);
-
-        if (c == DOTLESS_I) { /* in Turkish, the lower case of I */
-            bytes_append_u8(out, 'i');
-        } else if (c < ACCENT_FIRST || c > ACCENT_LAST) {
-            bytes_append(out, at, (size_t)(g_utf8_next_char(at) - at));
+        /* An accent that is typed as an apostrophe decomposes into a space and a mark. */
+        if (!is_mark(g_utf8_get_char(*at == ' ' ? at + 1 : at))) {
+            append_character(out, at);
         }
     }
     g_free(folded);

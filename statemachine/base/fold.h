@@ -4,9 +4,10 @@
 
 #include "statemachine/base/bytes.h"
 
-/* Appends the text without letter case, accents and character width: "MÜßIG" becomes "mussig".
- * Appends nothing unless it is UTF-8 without NUL. The result depends on GLib's Unicode version, so
- * no rule may use it. */
+/* Appends the text without letter case, accents, apostrophes and character width, and with Latin
+ * letters and punctuation in ASCII: "MÜßIG" becomes "mussig", and "Łukasz O’Dea" "lukasz odea".
+ * Appends nothing unless it is UTF-8 without NUL. The result does not depend on the process's
+ * locale, but on the versions of GLib and the C library, so no rule may use it. */
 void fold_append(struct bytes *out, struct slice text);
 
 #endif

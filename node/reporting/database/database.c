@@ -210,6 +210,7 @@ void database_commit(struct database *db)
 {
     const struct database_position *p = &db->position;
 
+    player_text_save_version(db);
     execute(db, "DELETE FROM position");
     SQL_RUN(db, "INSERT INTO position VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", "iibiiiiib",
             (int64_t)SCHEMA_VERSION, p->seq, (struct slice){(const char *)p->hash, HASH_BYTES},
@@ -253,7 +254,11 @@ static void prepare_writer(struct database *db)
               sqlite3_file_control(db->connection, "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved));
     execute(db, writer_settings);
     execute(db, "BEGIN");
-    if (!SQL_RUN(db, "SELECT 1 FROM sqlite_schema", "")) {
+    bool is_new = !SQL_RUN(db, "SELECT 1 FROM sqlite_schema", "");
+
+    /* Release 0.4.0 has the same SCHEMA_VERSION without this table. */
+    execute(db, "CREATE TABLE IF NOT EXISTS text_position (version, action_number)");
+    if (is_new) {
         execute(db, schema);
         database_commit(db);
     }
@@ -283,6 +288,9 @@ struct database *database_open(const char *directory, enum database_mode mode)
         execute(db, "PRAGMA query_only = ON; BEGIN");
     }
     read_position(db);
+    if (mode == DATABASE_WRITE) {
+        player_text_check_version(db);
+    }
     return db;
 }
 

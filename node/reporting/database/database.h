@@ -189,9 +189,15 @@ void expired_hold_scan(struct database *db, const struct series_key *series, int
 /* Replaces the player's searchable text. `metadata` is packed (types/metadata.h). */
 void player_text_put(struct database *db, struct slice player, struct slice metadata);
 
-/* Appends, as texts, the players whose id or metadata value equals the text once both are folded,
- * and then those where it contains the text: at most `limit` of each. */
+/* Appends, as texts, the players who have each word of the text in their id or a metadata value,
+ * once all are folded. First come those for whom the text, or each word, is a whole value: at most
+ * `limit` of these, and as many of the others. */
 void player_text_find(struct database *db, struct slice text, size_t limit, struct bytes *players);
+
+/* For database.c. If another version has written any of the text, the check moves the position's
+ * action back to 0, so that each slot is overwritten. The rest of the database stays. */
+void player_text_check_version(struct database *db);
+void player_text_save_version(struct database *db);
 
 /* --- stakes.c --- */
 

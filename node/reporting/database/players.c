@@ -1,18 +1,21 @@
 /* The text in which a search looks for players.
  *
- * Each player has a slot in a block: the folded id and metadata values, each between two GAPs. A
- * search reads every block. Slots are overwritten in place and blocks never move, so erased text
- * stays in no free page, as it would with ordinary rows or a full-text index. */
+ * Each player has a slot in a block: the folded id and metadata values, each between two GAPs. Two
+ * GAPs in a row occur only between slots. A search reads every block. Slots are overwritten in
+ * place and blocks never move, so erased text stays in no free page, as it would with ordinary rows
+ * or a full-text index. */
 #define _GNU_SOURCE /* memmem */
 
 #include <sys/param.h>
 
 #include "node/reporting/database/sql.h"
 #include "statemachine/base/fold.h"
+#include "statemachine/base/split.h"
 #include "statemachine/types/metadata.h"
 #include "statemachine/types/texts.h"
 
 enum {
+    TEXT_VERSION = 1,    /* raise it when folding changes: only the slots are then written again */
     BLOCK_BYTES = 32768, /* folding makes a player's 1.2 KiB at most 11 times as long */
     SLOT_STEP = 16,      /* bounds how often a growing text can leave a slot behind */
     GAP = 0xff,          /* not UTF-8. Unlike NUL, it allows strstr, which is faster than memmem */
@@ -66,11 +69,13 @@ void player_text_put(struct database *db, struct slice player, struct slice meta
     struct bytes text = {0}, blank = {0};
     struct slice key, value = player;
 
-    do {
-        bytes_append_u8(&text, GAP);
-        fold_append(&text, value);
-    } while (metadata_next(&metadata, &key, &value));
     bytes_append_u8(&text, GAP);
+    do {
+        fold_append(&text, value);
+        if (text.base[text.len - 1] != GAP) {
+            bytes_append_u8(&text, GAP);
+        }
+    } while (metadata_next(&metadata, &key, &value));
     if (text.len > (size_t)slot.size) {
         if (slot.size > 0) {
             fill_slot(db, slot, &blank);
@@ -84,7 +89,9 @@ void player_text_put(struct database *db, struct slice player, struct slice meta
 
 struct finder {
     struct database *db;
-    const char *part, *whole; /* the folded text, alone and between two GAPs */
+    struct bytes whole;   /* the folded text between two GAPs, and a NUL */
+    struct bytes words;   /* each of its words likewise */
+    struct bytes longest; /* that word, and a NUL */
     size_t limit;
     struct matches {
         size_t n;
@@ -92,58 +99,138 @@ struct finder {
     } of_whole, of_part;
 };
 
-/* Adds the player whose slot has this offset, and returns the slot's end. */
-static int64_t add_match(struct finder *f, int64_t offset, const char *block)
+static void append_value(struct bytes *out, struct slice text)
 {
-    sqlite3_stmt *row = sql_bind(
-        f->db, "SELECT start, size, name FROM player WHERE start <= ? ORDER BY start DESC LIMIT 1",
-        "i", offset);
-
-    if (!sql_step(f->db, row)) {
-        return BLOCK_BYTES;
-    }
-    size_t start = (size_t)(sqlite3_column_int64(row, 0) % BLOCK_BYTES);
-    size_t end = MIN(start + (size_t)sqlite3_column_int64(row, 1), BLOCK_BYTES);
-    bool whole = memmem(block + start, end - start, f->whole, strlen(f->whole)) != NULL;
-    struct matches *matches = whole ? &f->of_whole : &f->of_part;
-
-    text_append(&matches->players, sql_slice(row, 2));
-    matches->n++;
-    return (int64_t)MAX(end, (size_t)(offset % BLOCK_BYTES) + 1);
+    bytes_append_u8(out, GAP);
+    bytes_append(out, text.base, text.len);
+    bytes_append(out, (uint8_t[]){GAP, 0}, 2);
 }
 
-/* Once there are enough partial matches, only whole values can still improve the result. */
+/* A comma also ends a word, as in "Vorberg, Ilse". */
+static void read_words(struct finder *f, struct slice text)
+{
+    struct bytes folded = {0};
+    struct slice longest = slice_of("");
+
+    fold_append(&folded, text);
+    append_value(&f->whole, slice_of_bytes(&folded));
+    for (struct slice rest = slice_of_bytes(&folded); rest.len > 0;) {
+        for (struct slice part = slice_cut(&rest, ' '); part.len > 0;) {
+            struct slice word = slice_cut(&part, ',');
+
+            if (word.len > 0) {
+                append_value(&f->words, word);
+            }
+            longest = word.len > longest.len ? word : longest;
+        }
+    }
+    bytes_append(&f->longest, longest.base, longest.len);
+    bytes_append_u8(&f->longest, 0);
+    bytes_release(&folded);
+}
+
+/* Whether each word is in the slot: as a whole value, or anywhere. */
+static bool has_words(const struct finder *f, struct slice slot, bool as_values)
+{
+    size_t gap = as_values ? 0 : 1;
+
+    for (struct slice rest = slice_of_bytes(&f->words); rest.len > 0;) {
+        struct slice word = slice_cut(&rest, '\0');
+
+        if (memmem(slot.base, slot.len, word.base + gap, word.len - 2 * gap) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The values around `hit`, with the GAP at each end. */
+static struct slice slot_around(const char *block, const char *hit)
+{
+    const char *start = hit, *end = hit + 1;
+
+    while (start > block && !((uint8_t)start[0] == GAP && (uint8_t)start[-1] == GAP)) {
+        start--;
+    }
+    while (*end != '\0' && !((uint8_t)end[0] == GAP && (uint8_t)end[-1] == GAP)) {
+        end++;
+    }
+    return (struct slice){start, (size_t)(end - start)};
+}
+
+/* `offset` is that of the slot, from the start of the first block. */
+static void consider(struct finder *f, struct slice slot, int64_t offset)
+{
+    if (!has_words(f, slot, false)) {
+        return;
+    }
+    bool whole = has_words(f, slot, true) ||
+                 memmem(slot.base, slot.len, f->whole.base, f->whole.len - 1) != NULL;
+    struct matches *matches = whole ? &f->of_whole : &f->of_part;
+
+    if (matches->n < f->limit) {
+        sqlite3_stmt *row =
+            sql_bind(f->db, "SELECT name FROM player WHERE start <= ? ORDER BY start DESC LIMIT 1",
+                     "i", offset);
+
+        if (sql_step(f->db, row)) {
+            text_append(&matches->players, sql_slice(row, 0));
+            matches->n++;
+        }
+    }
+}
+
+/* Once one word has enough partial matches, only whole values can still improve the result. */
 static void search_block(struct finder *f, int64_t number, const char *block)
 {
-    for (int64_t from = 0; from < BLOCK_BYTES && f->of_whole.n < f->limit;) {
-        const char *hit = strstr(block + from, f->of_part.n < f->limit ? f->part : f->whole);
+    bool is_one_word = slice_equal(slice_of_bytes(&f->words), slice_of_bytes(&f->whole));
+
+    for (const char *from = block; f->of_whole.n < f->limit;) {
+        const struct bytes *sought =
+            is_one_word && f->of_part.n == f->limit ? &f->whole : &f->longest;
+        const char *hit = strstr(from, (const char *)sought->base);
 
         if (hit == NULL) {
             return;
         }
-        from = add_match(f, number * BLOCK_BYTES + (hit - block), block);
+        struct slice slot = slot_around(block, hit);
+
+        consider(f, slot, number * BLOCK_BYTES + (slot.base - block));
+        from = slot.base + slot.len;
     }
 }
 
 void player_text_find(struct database *db, struct slice text, size_t limit, struct bytes *players)
 {
-    struct bytes part = {0}, whole = {0};
-
-    fold_append(&part, text);
-    bytes_append_u8(&whole, GAP);
-    bytes_append(&whole, part.base, part.len);
-    bytes_append(&whole, (uint8_t[]){GAP, 0}, 2);
-    bytes_append_u8(&part, 0);
-    struct finder f = {db, (const char *)part.base, (const char *)whole.base, .limit = limit};
+    struct finder f = {db, .limit = limit};
     sqlite3_stmt *row = sql_bind(db, "SELECT number, text FROM player_block", "");
 
-    while (part.len > 1 && f.of_whole.n < limit && sql_step(db, row)) {
+    read_words(&f, text);
+    while (f.words.len > 0 && f.of_whole.n < limit && sql_step(db, row)) {
         search_block(&f, sqlite3_column_int64(row, 0), (const char *)sqlite3_column_text(row, 1));
     }
     bytes_append(players, f.of_whole.players.base, f.of_whole.players.len);
     bytes_append(players, f.of_part.players.base, f.of_part.players.len);
     bytes_release(&f.of_whole.players);
     bytes_release(&f.of_part.players);
-    bytes_release(&part);
-    bytes_release(&whole);
+    bytes_release(&f.whole);
+    bytes_release(&f.words);
+    bytes_release(&f.longest);
+}
+
+void player_text_check_version(struct database *db)
+{
+    struct database_position *position = database_position(db);
+
+    if (!SQL_RUN(db, "SELECT 1 FROM text_position WHERE version = ? AND action_number = ?", "ii",
+                 (int64_t)TEXT_VERSION, position->action)) {
+        position->action = 0;
+        memset(position->action_hash, 0, HASH_BYTES);
+    }
+}
+
+void player_text_save_version(struct database *db)
+{
+    SQL_RUN(db, "REPLACE INTO text_position (rowid, version, action_number) VALUES (1, ?, ?)", "ii",
+            (int64_t)TEXT_VERSION, database_position(db)->action);
 }

@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "node/reporting/database/sql.h"
 #include "node/reporting/indexer.h"
 #include "node/reporting/movement.h"
 #include "statemachine/types/command_spec.h"
@@ -143,12 +144,49 @@ static void test_every_recorded_type_has_a_movement(void **state)
     }
 }
 
+static struct database_position reopened(struct database **db, const char *directory)
+{
+    struct fault fault;
+
+    database_close(*db);
+    *db = database_open(directory, DATABASE_WRITE);
+    assert_int_equal(database_check(*db, &fault), 0);
+    return *database_position(*db);
+}
+
+/* The statements leave the file as release 0.4.0 does: without the table, and after a downgrade. */
+static void test_text_of_another_release_is_indexed_again_alone(void **state)
+{
+    static const char *const changes[] = {"DROP TABLE text_position",
+                                          "UPDATE position SET action_number = 9"};
+    char directory[256];
+
+    (void)state;
+    fixture_folder(directory);
+    struct database *db = database_open(directory, DATABASE_WRITE);
+
+    for (size_t i = 0; i < sizeof changes / sizeof *changes; i++) {
+        *database_position(db) = (struct database_position){.seq = 5, .action = 7};
+        database_commit(db);
+        assert_int_equal(reopened(&db, directory).action, 7);
+        database_commit(db);
+        SQL_RUN(db, changes[i], "");
+        SQL_RUN(db, "COMMIT", "");
+        assert_int_equal(reopened(&db, directory).action, 0);
+        assert_int_equal(database_position(db)->seq, 5);
+    }
+    database_close(db);
+    database_remove(directory);
+    fixture_remove(directory);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_asks_for_a_flush_and_loses_nothing),
         cmocka_unit_test(test_a_full_rollup_loses_nothing),
         cmocka_unit_test(test_every_recorded_type_has_a_movement),
+        cmocka_unit_test(test_text_of_another_release_is_indexed_again_alone),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
