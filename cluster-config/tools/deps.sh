@@ -50,6 +50,7 @@ want_group() {
         command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     npm) wanted+=(nodejs npm) ;; # for make client and make play
+    node) wanted+=(nodejs) ;;    # for make demo
     deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
     monitoring) wanted+=(prometheus) ;; # for its promtool
     haproxy) # for make haproxy-test and docs-test

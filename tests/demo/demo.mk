@@ -9,5 +9,7 @@ e2e: $(DEMO)
 
 demo: up ## play TIME=60 seconds of traffic through the dialects, and write a sample statement
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(DEMO)
+	@command -v node >/dev/null || cluster-config/tools/deps.sh node
 	@run="$${FLORIN_RUN:-run}"; unset FLORIN_KEY; . "$$run/demo.env" && \
+	    node tests/demo/studio.js "$$run/studio.log" && \
 	    $(DEMO) "$(or $(TIME),60)" "$$run/hub88-statement.csv"

@@ -10,6 +10,8 @@ static void write_dialect(struct writer *w, const struct dialect *dialect)
     writer_put_string(w, "name", dialect->name);
     writer_put_string(w, "role", role_name(dialect->role));
     writer_put_string(w, "credential", dialect_key_field(dialect));
+    writer_put_bool(w, "free_rounds",
+                    dialect->launcher != NULL && dialect->launcher->issuer != NULL);
     writer_key(w, "settings");
     writer_open_list(w);
     if (dialect->has_merchant_id) {

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { addStaff } from '../staff/support.js';
-import { startCluster } from '../support/cluster.js';
+import { ROOT, startCluster } from '../support/cluster.js';
 import { Beexar } from '../support/providers/beexar.js';
 import { ROUNDS_STAND_INS } from '../support/stand-ins/free-rounds.js';
 import { Refusal } from '../support/stand-ins/stand-in.js';
+import { run, waitFor } from '../support/util.js';
 import { launchBrowser, openTab } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -61,5 +62,27 @@ test('a bonus above the allowance waits for an approval, which shows the terms',
   assert.match(await anna.main.textContent(), /10 at 0\.20 EUR.*10 times.*Maximum payout50(\.00)? EUR/);
   await cluster.ok(boris, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'fine' });
   assert.equal(standIn.sets.at(-1).state, 'open');
+  anna.assertNoErrors();
+});
+
+test('the provider of `make demo` is offered with its games, and plays the rounds', async () => {
+  await new Beexar(cluster, 'no-launch-url').create();
+  const env = { ...cluster.env, STUDIO_WAIT_MS: '0' };
+  const started = await run(process.execPath, [`${ROOT}/tests/demo/studio.js`, cluster.path('studio.log')], { env });
+  assert.equal(started.code, 0, started.stderr);
+  await cluster.addPlayer('dee', '5');
+  await anna.open('player', { id: 'dee' });
+  await anna.prepare('Grant free rounds', { ...FORM, Provider: 'studio', Rounds: '2' });
+  await anna.see('studio has no such game', anna.dialog);
+  assert.deepEqual(await anna.dialog.getByLabel('Provider').locator('option').allTextContents(), ['Choose…', 'acme', 'studio']);
+  assert.deepEqual(await anna.dialog.locator('#games option').allTextContents(), ['Golden Reels', 'Lucky Lantern', 'Polar Fortune']);
+  await anna.fill({ Game: 'lucky-lantern' }, anna.dialog);
+  await anna.button('Review', anna.dialog).click();
+  await anna.see('Lucky Lantern at studio', anna.dialog);
+  await anna.button('Grant free rounds', anna.dialog).click();
+  await anna.see(/lucky-lantern.*Issued/, anna.card('Free rounds'));
+  await waitFor('both rounds', async () =>
+    (await cluster.ok('auditor', 'GET', '/v1/players/dee/transactions?type=win')).transactions.length === 2);
+  await cluster.ok('operator', 'PATCH', '/v1/providers/studio', { dialect: { launch_url: '' } }); // ends the stand-in
   anna.assertNoErrors();
 });

@@ -48,7 +48,7 @@ test('the API lists each dialect with its role, credential and settings', async 
   const listed = Object.fromEntries(dialects.map(({ name, ...rest }) => [name, rest]));
   assert.equal(listed.hub88.credential, 'public_key');
   assert.equal(listed.slotegrator.settings[0], 'merchant_id');
-  assert.deepEqual(listed.stripe, { role: 'gateway', credential: 'secret', settings: ['livemode'] });
+  assert.deepEqual(listed.stripe, { role: 'gateway', credential: 'secret', free_rounds: false, settings: ['livemode'] });
 });
 
 test('a wrong set-up says what is expected', async () => {

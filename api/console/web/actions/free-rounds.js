@@ -3,13 +3,14 @@
 import { editableAmount, parseAmount } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { roundsFacts } from '../lib/bonus.js';
-import { currencyCodes } from '../lib/catalogue.js';
+import { currencyCodes, freeRoundProviders } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
-import { perform } from '../ui/dialog.js';
+import { inform, perform } from '../ui/dialog.js';
 import {
-  NAME_PATTERN, checkbox, currencyField, field, input, reasonField, select,
+  NAME_PATTERN, checkbox, currencyField, field, input, reasonField,
 } from '../ui/form.js';
+import { gamePicker } from '../ui/game-picker.js';
 
 const DAY_S = 86_400;
 
@@ -77,19 +78,16 @@ function bonusOf({ wagering, max_conversion: cap, campaign, days }) {
 /**
  * @param {string} player
  * @param {string[]} usedCurrencies
- * @param {string[]} providers
+ * @param {ReturnType<typeof gamePicker>} picker
  */
-export const grantFreeRounds = async (player, usedCurrencies, providers) => perform({
+const grant = async (player, usedCurrencies, picker) => perform({
   title: 'Grant free rounds',
   effect: 'The provider gives the player rounds of one game that cost nothing.',
   success: 'Free rounds issued.',
   movesMoney: true,
   errors: { free_rounds_unconfirmed: UNCONFIRMED, bad_amount: 'The provider does not offer this stake and number of rounds for this game.' },
   fields: [
-    stakeFields(
-      field('Provider', select('provider', [['', 'Choose…'], ...providers], '', { required: true })),
-      field('Game', input('game', { required: true })),
-      currencyField(await currencyCodes(), usedCurrencies)),
+    stakeFields(...picker.fields, currencyField(await currencyCodes(), usedCurrencies)),
     div('fields',
       field('Wagering', count('wagering', 200), 'Times the wins. Empty pays cash.'),
       field('Maximum payout', input('max_conversion', { inputmode: 'decimal' })),
@@ -98,6 +96,7 @@ export const grantFreeRounds = async (player, usedCurrencies, providers) => perf
   ],
   async prepare(values) {
     const { provider, game, currency, reason } = values;
+    const listed = await picker.chosen();
     const terms = {
       rounds: Number(values.rounds),
       bet: parseAmount(values.bet),
@@ -113,10 +112,22 @@ export const grantFreeRounds = async (player, usedCurrencies, providers) => perf
     }
     return {
       call: { method: 'POST', path: '/free-rounds', body },
-      facts: [['Player', player], ['Game', `${game} at ${provider}`], ...roundsFacts(terms, currency), ['Reason', reason]],
+      facts: [['Player', player], ['Game', `${listed?.name ?? game} at ${provider}`], ...roundsFacts(terms, currency), ['Reason', reason]],
+      warnings: listed?.free_spins === false ? ['The provider lists this game without free rounds.'] : [],
     };
   },
 });
+
+/**
+ * @param {string} player
+ * @param {string[]} usedCurrencies
+ */
+export async function grantFreeRounds(player, usedCurrencies) {
+  const providers = await freeRoundProviders();
+  if (providers.length > 0) return grant(player, usedCurrencies, gamePicker(providers));
+  return inform('Grant free rounds', h('p', {}, 'No provider is set up to issue free rounds. ' +
+    'An operator can add its launch URL and credentials on the provider’s page.'));
+}
 
 /**
  * @param {FreeRounds} rounds

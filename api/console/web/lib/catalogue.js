@@ -1,6 +1,6 @@
 // The short lists that several pages offer as choices.
-/** @import {DialectInfo, Key, Kind, Params, Preset, Shard} from './types.js' */
-import { ApiError, get } from './api.js';
+/** @import {DialectInfo, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
+import { ApiError, get, path } from './api.js';
 import { readCluster } from './health.js';
 
 /**
@@ -25,6 +25,15 @@ export const principalIds = async (kind) => (await list(`${kind}s`)).map(({ id }
 
 /** @returns {Promise<DialectInfo[]>} */
 export const listDialects = async () => (await get('/dialects')).dialects;
+
+/** The enabled providers at which Florin can issue free rounds. */
+export async function freeRoundProviders() {
+  const [ids, dialects] = await Promise.all([principalIds('provider'), listDialects()]);
+  /** @type {Principal[]} The list leaves out the dialects. */
+  const providers = await Promise.all(ids.map((id) => get(path`/providers/${id}`)));
+  return providers.filter(({ disabled, dialect }) => !disabled && dialect?.launch_url &&
+    dialects.some(({ name, free_rounds: issues }) => issues && name === dialect.name)).map(({ id }) => id);
+}
 
 /** @returns {Promise<Preset[]>} */
 export const staffPresets = async () => (await get('/staff-presets')).presets;
