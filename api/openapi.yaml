@@ -286,7 +286,7 @@ paths:
       summary: Find players, transactions, rounds and sessions
       x-florin-roles: [platform, operator, auditor]
       parameters:
-        - {name: q, in: query, required: true, description: "An id. Players also match by any part of their id or of a metadata value, in any letter case. At most 600 bytes.", schema: {type: string}}
+        - {name: q, in: query, required: true, description: "An id. Players also match if each word is part of their id or of a metadata value, whatever the letter case and accents. At most 600 bytes.", schema: {type: string}}
         - $ref: "#/components/parameters/Consistency"
         - $ref: "#/components/parameters/Player"
         - $ref: "#/components/parameters/Provider"
@@ -480,7 +480,7 @@ paths:
         session; wins, rollbacks and withdrawals are still accepted.
 
         `frozen` stops bets, deposits and withdrawals whatever the status. `closed` needs zero
-        balances and no debt (409 `balance_not_zero`), and erases the password and the metadata.
+        balances and no debt (409 `balance_not_zero`), and erases the password, the metadata and the texts of notes.
         Closing and self-exclusion end all sessions. `metadata` replaces all pairs.
       x-florin-roles: [platform]
       x-florin-scopes: [players]
@@ -539,6 +539,62 @@ paths:
           description: A page of events.
           content:
             application/json: {schema: {$ref: "#/components/schemas/Timeline"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/players/{player}/notes:
+    parameters:
+      - {name: player, in: path, required: true, description: The player id., schema: {$ref: "#/components/schemas/LongId"}}
+    post:
+      operationId: addNote
+      tags: [Players]
+      summary: Add a note or a check
+      description: |
+        Needs feature level 5. A note never changes: its id with another text, kind or author gets 409
+        `idempotency_conflict`. The text is in no hash chain or event, and closing the account erases it.
+        A closed account takes only a check without a text. A player has at most 10,000 notes.
+      x-florin-roles: [platform]
+      x-florin-scopes: [players, compliance]
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/NoteAdd"}}
+      responses:
+        "201":
+          description: The note. A retry returns the first one.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Note"}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: listNotes
+      tags: [Players]
+      summary: List a player's notes, newest first
+      x-florin-roles: [platform, operator, auditor]
+      parameters:
+        - $ref: "#/components/parameters/Consistency"
+        - $ref: "#/components/parameters/Limit"
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: integer, format: int64, minimum: 1}}
+        - {name: next, in: query, description: The same as `after`., schema: {type: integer, format: int64, minimum: 1}}
+      responses:
+        "200":
+          description: A page.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/NoteList"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /v1/players/{player}/notes/{id}:
+    parameters:
+      - {name: player, in: path, required: true, description: The player id., schema: {$ref: "#/components/schemas/LongId"}}
+      - {name: id, in: path, required: true, description: The note's id., schema: {$ref: "#/components/schemas/Id"}}
+    delete:
+      operationId: eraseNote
+      tags: [Players]
+      summary: Erase a note's text
+      description: Its kind, author and time stay, and a check still counts.
+      x-florin-roles: [platform]
+      x-florin-scopes: [compliance]
+      responses:
+        "200":
+          description: The note without its text.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Note"}}
         default: {$ref: "#/components/responses/Problem"}
   /v1/players/{player}/transactions:
     parameters:
@@ -1289,6 +1345,7 @@ paths:
         - {name: amount, in: query, schema: {type: string}, description: "Required for thresholds: the sum to reach, above zero, such as `2000`."}
         - {name: window_days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "For thresholds: the length of the rolling window. Default: the player's whole history."}
         - {name: days, in: query, schema: {type: integer, minimum: 1, maximum: 36500}, description: "Required for dormant: the days without a bet, payment or session."}
+        - {name: unchecked, in: query, schema: {type: boolean}, description: "For thresholds and dormant: only the rows without `checked_at`."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000}, description: "Rows in a JSON page."}
         - {name: after, in: query, schema: {type: string}, description: "The `next` of the previous page."}
       responses:
@@ -4945,6 +5002,7 @@ components:
               name: {type: string}
               role: {type: string, enum: [provider, gateway]}
               credential: {type: string, enum: [secret, public_key], description: "The setting with which requests are checked."}
+              free_rounds: {type: boolean, description: "Whether Florin can issue free rounds in it. The provider also needs a `launch_url`."}
               settings: {type: array, items: {type: string}, description: "The members of `dialect` that only some dialects take."}
     DialectChange:
       type: object
@@ -5250,6 +5308,31 @@ components:
               metadata: {type: string, enum: [set, erased]}
               reason: {type: string}
               limits: {$ref: "#/components/schemas/ChangedLimits"}
+    NoteAdd:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id: {$ref: "#/components/schemas/Id"}
+        kind: {type: string, enum: [note, check], description: "Default: `note`. A check marks the player in the reports thresholds and dormant."}
+        text: {type: string, description: "At most 4,000 bytes, with tabs and line ends. Only a check may have none."}
+    Note:
+      type: object
+      required: [id, kind, author, at]
+      properties:
+        id: {$ref: "#/components/schemas/Id"}
+        kind: {type: string, enum: [note, check]}
+        text: {type: string, description: "Absent once it is erased."}
+        author: {$ref: "#/components/schemas/Id"}
+        at: {$ref: "#/components/schemas/Time"}
+        erased_at: {$ref: "#/components/schemas/Time"}
+        replayed: {type: boolean, description: "Only in the response to an addition."}
+    NoteList:
+      type: object
+      required: [notes, next]
+      properties:
+        notes: {type: array, items: {$ref: "#/components/schemas/Note"}}
+        next: {type: integer, format: int64, nullable: true}
     ChangedLimits:
       type: array
       items:
@@ -6065,6 +6148,7 @@ components:
         - too_many_approvals
         - too_many_kept_events
         - too_many_members
+        - too_many_notes
         - transfer_refused
         - unavailable
         - unknown_approval
@@ -6077,6 +6161,7 @@ components:
         - unknown_kept_event
         - unknown_key
         - unknown_member
+        - unknown_note
         - unknown_player
         - unknown_provider
         - unknown_reconciliation

@@ -3,6 +3,7 @@
 #include "statemachine/machine_private.h"
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/rules_dialect.h"
+#include "statemachine/features/notes/notes.h"
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/features/rates/rates.h"
 #include "statemachine/features/reopening/reopening.h"
@@ -60,6 +61,8 @@ static const struct {
     [COMMAND_KEY_CREATE] = {.rule = rules_key_create},
     [COMMAND_PLAYER_CREATE] = {.rule = rules_player_create},
     [COMMAND_PLAYER_UPDATE] = {.rule = update_player},
+    [COMMAND_PLAYER_NOTE] = {.rule = rules_note_add},
+    [COMMAND_NOTE_ERASE] = {.rule = rules_note_erase},
     [COMMAND_SESSION_OPEN] = {.rule = rules_session_open},
     [COMMAND_SESSION_CLOSE] = {.rule = rules_session_close},
     [COMMAND_SESSION_ROTATE] = {.rule = rules_session_rotate},

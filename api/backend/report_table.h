@@ -35,9 +35,10 @@ enum report_key {
     REPORT_KEYS,
 };
 
-/* Shards of every release exchange the same keys, so the lists of players reuse two of them. */
-#define DETAIL_TIME DETAIL_ID
-#define DETAIL_MARK DETAIL_ORIGINAL
+/* Shards of every release exchange the same keys, so the lists of players reuse some of them. */
+#define DETAIL_TIME  DETAIL_ID
+#define DETAIL_MARK  DETAIL_ORIGINAL
+#define DETAIL_CHECK DETAIL_ROUND
 
 #define REPORT_BIT(index)    (1U << (index))
 #define MEASURE_BIT(measure) (UINT64_C(1) << (measure))

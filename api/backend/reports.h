@@ -70,6 +70,8 @@ struct report_query {
     struct threshold threshold;    /* of REPORT_THRESHOLDS */
     uint64_t dormant_days;         /* of REPORT_DORMANT */
     struct conversion *conversion; /* borrowed; NULL: each currency has rows of its own */
+    bool unchecked;                /* of both: leave out the players whom staff have checked */
+    bool stale;                    /* the request accepts what this node has applied */
 };
 
 /* `segment` is empty for a player without one, and for an entry without a player. */

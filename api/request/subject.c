@@ -132,6 +132,8 @@ void subject_of_command(struct problem *p, const struct command *c)
         quote(p, "transaction", either(original, bet));
         break;
     case VERDICT_IDEMPOTENCY_CONFLICT:
+    case VERDICT_OTHER_NOTE:
+    case VERDICT_UNKNOWN_NOTE:
     case VERDICT_ROLLED_BACK:
     case VERDICT_ALREADY_EXISTS:
     case VERDICT_UNKNOWN_KEY:

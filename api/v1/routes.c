@@ -56,6 +56,12 @@ static const struct route routes[] = {
      .handle = handle_history, .long_ids = true},
     {"GET", "/v1/players/{player}/timeline", READERS, BODY_NONE, ON_OWNER,
      .handle = handle_timeline, .long_ids = true},
+    {"POST", "/v1/players/{player}/notes", PLATFORM, BODY_REQUIRED, ON_OWNER,
+     .handle = handle_note_add, .long_ids = true, .needs = SCOPE_PLAYERS | SCOPE_COMPLIANCE},
+    {"GET", "/v1/players/{player}/notes", READERS, BODY_NONE, ON_OWNER, .handle = handle_note_list,
+     .long_ids = true},
+    {"DELETE", "/v1/players/{player}/notes/{id}", PLATFORM, BODY_NONE, ON_OWNER,
+     .handle = handle_note_erase, .long_ids = true, .needs = SCOPE_COMPLIANCE},
     {"POST", "/v1/players/{player}/password", PLATFORM, BODY_REQUIRED, ON_OWNER,
      .handle = handle_password_set, .long_ids = true, .needs = SCOPE_SESSIONS},
     /* These two look at the key themselves: a player's own secret can stand in for it. */

@@ -11,13 +11,16 @@ static bool matches(const struct report_query *query, enum report_key key, struc
 static bool add_row(struct report_table *table, const struct series *series,
                     const struct player_finding *finding)
 {
-    char at[TIME_TEXT_MAX];
+    char at[TIME_TEXT_MAX], checked_at[TIME_TEXT_MAX] = "";
 
+    if (finding->checked_at_ms != 0) {
+        time_render(finding->checked_at_ms, checked_at);
+    }
     time_render((uint64_t)finding->at_ms, at);
     const struct slice keys[REPORT_KEYS] = {
         [BY_PLAYER] = series->key.name,          [BY_CURRENCY] = series->key.currency,
         [BY_SEGMENT] = series->key.segment,      [DETAIL_TIME] = slice_of(at),
-        [DETAIL_MARK] = slice_of(finding->mark),
+        [DETAIL_MARK] = slice_of(finding->mark), [DETAIL_CHECK] = slice_of(checked_at),
     };
     const struct sums sums = {
         .of[SUM_AMOUNT] = finding->sum_minor,
@@ -38,6 +41,9 @@ int rows_of_players(const struct player_scan *scan)
     struct series series;
     size_t n_rows = 0;
 
+    if (checks_await(scan) != 0) {
+        return -1;
+    }
     series_scan(scan->db, SERIES_PLAYER,
                 only.len > 0 ? only : report_cursor_key(table->after, BY_PLAYER));
     while (n_rows <= table->limit && !table->stopped && series_next(scan->db, &series) &&
@@ -55,6 +61,7 @@ int rows_of_players(const struct player_scan *scan)
         int rc = query->type == REPORT_THRESHOLDS ? threshold_find(scan, &series, &finding)
                                                   : dormancy_find(scan, series, &finding);
 
+        rc = rc == 1 ? check_find(scan, series.key.name, &finding) : rc;
         if (rc < 0) {
             return -1;
         }

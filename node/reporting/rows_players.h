@@ -23,6 +23,7 @@ struct player_finding {
     int64_t at_ms;    /* DETAIL_TIME */
     const char *mark; /* DETAIL_MARK; static */
     wide_sum sum_minor, latest_minor;
+    uint64_t checked_at_ms; /* DETAIL_CHECK; 0: unchecked */
 };
 
 /* The first millisecond after the report's period, or after the present. */
@@ -43,5 +44,10 @@ int threshold_find(const struct player_scan *scan, struct series *at_end,
                    struct player_finding *finding);
 int dormancy_find(const struct player_scan *scan, struct series series,
                   struct player_finding *finding);
+
+/* Waits until this node has every check that was acknowledged. Returns 0 or -1. */
+int checks_await(const struct player_scan *scan);
+/* Adds the check to a finding. Returns as the conditions do. */
+int check_find(const struct player_scan *scan, struct slice player, struct player_finding *finding);
 
 #endif

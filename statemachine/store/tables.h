@@ -65,6 +65,7 @@ enum { STORE_TABLE_NAME_MAX = 20 };
     X(TABLE_WEIGHTS,     "weights",     STORE_TREE | STORE_CACHED)     /* id of a set */ \
     /* Feature level 5. */ \
     X(TABLE_RATE,        "rate",        STORE_TREE)                    /* see types/rate.h */ \
+    X(TABLE_NOTE,        "note",        STORE_TREE)                    /* state_notes.h */ \
     /* New rows go above this line. */
 
 enum store_table {

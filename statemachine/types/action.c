@@ -8,6 +8,7 @@
 #include "statemachine/types/protection/rule_set.h"
 #include "statemachine/types/reopening/phase.h"
 #include "statemachine/types/reopening/restoration.h"
+#include "statemachine/types/staff/note.h"
 #include "statemachine/types/texts.h"
 #include "statemachine/types/dialect/settings.h"
 #include "statemachine/base/utf8.h"
@@ -302,6 +303,13 @@ void action_describe(const struct command *c, struct bytes *out)
         break;
     case COMMAND_PLAYER_UPDATE:
         describe_player(c, out);
+        break;
+    case COMMAND_PLAYER_NOTE: /* its text can be erased, so it stays out of the hash chain */
+        put(out, "id", c->id);
+        put_word(out, "kind", note_kind_name(note_of_command(c).kind));
+        break;
+    case COMMAND_NOTE_ERASE:
+        put(out, "id", c->id);
         break;
     case COMMAND_RULE_SET_CREATE:
         put_terms(out, c->payload);

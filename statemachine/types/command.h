@@ -113,7 +113,9 @@ enum command_type {
     COMMAND_RULE_SET_CREATE = 80, /* level 3: see protection/rule_set.h */
     COMMAND_KEPT_RETRIED = 90,    /* level 3, these two: see dialect/kept.h */
     COMMAND_KEPT_DISMISS = 91,
-    COMMAND_RATES_SET = 92,      /* level 5: see rate.h */
+    COMMAND_RATES_SET = 92,   /* level 5: see rate.h */
+    COMMAND_PLAYER_NOTE = 93, /* level 5, these two: see staff/note.h */
+    COMMAND_NOTE_ERASE = 94,
     COMMAND_WEIGHTS_CREATE = 78, /* level 3, these two: see bonus/bonus.h */
     COMMAND_BONUS_EXPIRE = 79,
     COMMAND_FREE_ROUNDS = 82, /* level 4, these three: see bonus/free_rounds.h */

@@ -11,6 +11,7 @@
 #include "statemachine/types/shard/claim.h"
 #include "statemachine/types/shard/handover.h"
 #include "statemachine/types/shard/merge.h"
+#include "statemachine/types/staff/note.h"
 #include "statemachine/types/staff/reconciliation.h"
 
 /* Fields that go together. */
@@ -19,6 +20,7 @@
 #define MONEY   (BY | BIT(KEY_ID) | BIT(KEY_PLAYER) | BIT(KEY_CURRENCY))
 #define PLAY    (BIT(KEY_ROUND) | BIT(KEY_GAME) | BIT(KEY_SESSION) | BIT(KEY_DRY_RUN))
 #define NAMED   (ALL | BIT(KEY_NAME))
+#define NOTE    (ALL | BIT(KEY_PLAYER) | BIT(KEY_ID) | BIT(KEY_BY))
 #define STAFF   (BY | BIT(KEY_PROVIDER))
 #define WHY     (BIT(KEY_KEY) | BIT(KEY_REASON) | BIT(KEY_METADATA))
 #define PROFILE (BIT(KEY_METADATA) | BIT(KEY_TIME_ZONE) | BIT(KEY_ZONE_RULES))
@@ -354,6 +356,11 @@ static const struct command_spec specs[] = {
                            .needs = NAMED | BIT(KEY_PAYLOAD),
                            .may_have = BIT(KEY_BY),
                            .valid = rates_command_valid},
+    [COMMAND_PLAYER_NOTE] = {.name = "note_add",
+                             .level = 5,
+                             .needs = NOTE | BIT(KEY_PAYLOAD),
+                             .valid = note_command_valid},
+    [COMMAND_NOTE_ERASE] = {.name = "note_erase", .level = 5, .needs = NOTE},
     [COMMAND_RULE_SET_CREATE] = {.name = "rule_set_create",
                                  .level = 3,
                                  .catalogue = true,

@@ -65,6 +65,7 @@ static const struct query_spec specs[] = {
     [QUERY_RECONCILIATIONS] = {.level = 3, .paging = PAGED_OR_ZERO},
     [QUERY_RATES] = {.level = 5, .paging = PAGED},
     [QUERY_RULE_SET] = {.level = 3, .needs = NAME},
+    [QUERY_NOTES] = {.level = 5, .needs = PLAYER, .paging = PAGED_OR_ZERO},
     [QUERY_KEPT] = {.level = 3, .paging = PAGED},
     [QUERY_DISPUTE] = {.level = 3, .needs = PRINCIPAL | ID},
     [QUERY_BONUSES] = {.level = 3, .needs = PLAYER, .paging = PAGED_UNLESS_ID},

@@ -70,6 +70,7 @@ enum query_type {
        one. */
     QUERY_MERGES = 48,
     QUERY_RULE_SET = 52, /* level 3; name: see types/protection/rule_set.h */
+    QUERY_NOTES = 66,    /* level 5: see types/staff/note.h */
     QUERY_KEPT = 60,     /* level 3, these two: see dialect/kept.h */
     QUERY_DISPUTE = 61,
     QUERY_RATES = 64,   /* level 5: see types/rate.h */

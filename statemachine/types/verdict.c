@@ -241,6 +241,12 @@ static const struct verdict_entry verdicts[] = {
     {VERDICT_DIFFERENCE_RESOLVED, 409, "difference_resolved", "A difference is already resolved.",
      "A note cannot be replaced, so nothing was resolved. Read the reconciliation again, and name "
      "only open differences."},
+    {VERDICT_UNKNOWN_NOTE, 404, "unknown_note", "There is no such note.",
+     "The player has no note with this id. `florinctl note list` shows the ids."},
+    {VERDICT_OTHER_NOTE, 409, "idempotency_conflict", "The id belongs to another note.",
+     "That note has another text, kind or author, and never changes. Add this one under a new id."},
+    {VERDICT_TOO_MANY_NOTES, 409, "too_many_notes", "The player has too many notes.",
+     "A player has at most 10,000, erased ones included. Keep automated records elsewhere."},
     {VERDICT_NEEDS_REVIEW, 409, "needs_review", "The gateway's event needs a decision by staff.",
      "This is the cause of a kept event. Compare the payment at the gateway with the ledger, book "
      "any difference, and dismiss the event."},

@@ -47,6 +47,8 @@ const ACCESS = {
     POST /v1/approvals/{approval}/approve
     POST /v1/approvals/{approval}/reject
     POST /v1/reconciliations/{id}/resolve
+    POST /v1/players/{player}/notes
+    DELETE /v1/players/{player}/notes/{id}
     POST /v1/bonuses
     POST /v1/players/{player}/bonuses/{id}/forfeit
     POST /v1/free-rounds
@@ -81,6 +83,7 @@ const ACCESS = {
     GET /v1/players/{player}/bonuses/{id}
     GET /v1/game-weights
     GET /v1/players/{player}/free-rounds
+    GET /v1/players/{player}/notes
     GET /v1/free-rounds/bets
     GET /v1/free-rounds/{id}
     GET /v1/game-weights/{id}

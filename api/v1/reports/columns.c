@@ -259,6 +259,11 @@ static const struct report_column dormant_figures[] = {
     {0},
 };
 
+static const struct report_column check_columns[] = {
+    {"checked_at", REPORT_COLUMN_TEXT, .index = DETAIL_CHECK},
+    {0},
+};
+
 static const char *const key_names[REPORT_KEYS] = {
     [BY_AT] = "at",
     [BY_SEQ] = "seq",
@@ -319,9 +324,10 @@ static const struct report_definition definitions[] = {
      .figures = {exception_figures}},
     {"thresholds", REPORT_THRESHOLDS, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
      .required_filters = BY(CURRENCY), .default_limit = 1000, .fixed_keys = threshold_keys,
-     .figures = {threshold_figures}, .converts = true},
+     .figures = {threshold_figures, check_columns}, .converts = true},
     {"dormant", REPORT_DORMANT, .filters = BY(CURRENCY) | BY(PLAYER) | BY(SEGMENT),
-     .default_limit = 1000, .fixed_keys = dormant_keys, .figures = {dormant_figures}},
+     .default_limit = 1000, .fixed_keys = dormant_keys,
+     .figures = {dormant_figures, check_columns}},
 };
 
 const struct report_definition *report_definition(const char *name)

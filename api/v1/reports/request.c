@@ -92,6 +92,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"amount", PARAMETER_TEXT, request->criteria[CRITERION_AMOUNT]},
         {"window_days", PARAMETER_TEXT, request->criteria[CRITERION_WINDOW_DAYS]},
         {"days", PARAMETER_TEXT, request->criteria[CRITERION_DAYS]},
+        {"unchecked", PARAMETER_FLAG, &request->query.unchecked},
     };
 
     return parameters_read(x, parameters, sizeof parameters / sizeof *parameters);
@@ -299,6 +300,12 @@ static int read_criteria(struct exchange *x, struct report_request *request)
             return reject_missing(x, request, criteria[i].name);
         }
     }
+    if (request->query.unchecked && request->query.type != REPORT_THRESHOLDS &&
+        request->query.type != REPORT_DORMANT) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "The %s report has no parameter `unchecked`.",
+                           request->definition->name);
+    }
     if (request->query.type == REPORT_THRESHOLDS) {
         return read_threshold(x, request);
     }
@@ -381,6 +388,7 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
                            request->definition->name);
     }
     request->query.conversion = request->in[0] != '\0' ? &request->conversion : NULL;
+    request->query.stale = request->consistency == TICKET_STALE_QUERY;
     if (read_period(x, request, &texts) != 0 || read_groups(x, request, texts.group_by) != 0 ||
         read_filters(x, request, &texts) != 0 || read_criteria(x, request) != 0) {
         return -1;

@@ -17,6 +17,7 @@
     X(ctl_lookup_commands)                                                                         \
     X(ctl_refusal_commands)                                                                        \
     X(ctl_player_commands)                                                                         \
+    X(ctl_note_commands)                                                                           \
     X(ctl_catalogue_commands)                                                                      \
     X(ctl_rule_set_commands)                                                                       \
     X(ctl_key_commands)                                                                            \

@@ -234,7 +234,7 @@ const struct ctl_command ctl_player_commands[] = {
      "Set the status to active, blocked, self_excluded or closed. A self-exclusion requires "
      "--until, such "
      "as 2027-01-31T00:00:00Z, and cannot be ended or shortened. Closing requires zero balances "
-     "and erases the password and metadata."},
+     "and erases the password, the metadata and the texts of notes."},
     {"player limit",
      "ID KIND PERIOD CURRENCY AMOUNT|none [--set-by player|operator] [--reason TEXT]", 5, 5,
      CTL_PLATFORM, ctl_player_limit,

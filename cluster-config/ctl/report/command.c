@@ -72,6 +72,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
     add_parameter(path, "stuck_after_s", ctl_option(ctl, "stuck-after"));
     add_parameter(path, "window_days", ctl_option(ctl, "window-days"));
     add_parameter(path, "consistency", ctl->options.stale ? "stale" : NULL);
+    add_parameter(path, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
     add_parameter(path, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
         add_parameter(path, "format", format_names[format]);
@@ -193,7 +194,7 @@ const struct ctl_command ctl_report_commands[] = {
      "[--in CODE] [--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
      "[--exclude-segment LIST] [--stuck-after SECONDS] "
-     "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] "
+     "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] [--unchecked] "
      "[--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
      "Show or save a report. Dates are YYYY-MM-DD in the IANA time zone --tz (default UTC), both "

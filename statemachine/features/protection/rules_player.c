@@ -1,6 +1,7 @@
 /* The rules for players: created, their state and limits changed, a password set. */
 #include "statemachine/rules/hooks_bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
+#include "statemachine/features/notes/notes.h"
 #include "statemachine/features/protection/protection.h"
 #include "statemachine/features/protection/status.h"
 #include "statemachine/state/profile.h"
@@ -153,6 +154,7 @@ static void change_status(struct state *s, const struct command *c, struct playe
             state_put_password(s, c->player, slice_of(""));
         }
         state_put_player_metadata(s, c->player, slice_of(NULL));
+        notes_erase_all(s, c->player);
         p->has_password = false;
         p->closed = true;
     } else {

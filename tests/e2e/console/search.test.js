@@ -40,6 +40,28 @@ test('a player is found by part of the id or of a metadata value, in any case', 
   assert.match(await home.ctlOk('search', 'weiss@'), /player-1025/);
 });
 
+test('every word must match, in any value and any order', async () => {
+  await create('split', 's2', { first: 'Ilse', middle: '', last: 'Vorberg' });
+  await create('middle', 'home', { name: 'Ilse Marie Vorberg' });
+  await create('longer', 's2', { first: 'Ilsebill', last: 'Vorberger' });
+  await create('first-only', 's2', { first: 'Ilse' });
+  await create('last-only', 's2', { last: 'Vorberg' });
+  for (const q of ['Ilse Vorberg', 'Vorberg, Ilse', 'vorb\u00a0  ILS']) assert.deepEqual((await find(q)).sort(), ['longer', 'middle', 'split'], q);
+  assert.deepEqual([await find('split vorberg'), await find('ilse vorberg weiss'), await find(', ,')], [['split'], [], []]);
+  await update('longer', { metadata: { first: 'Ilse', last: 'Vorberg' } });
+  await update('split', { metadata: { first: 'Ilsa', last: 'Vorberger', alias: 'Ilse' } });
+  await update('middle', { metadata: {} });
+  assert.deepEqual(await find('Ilse Vorberg', { limit: 1 }), ['longer']);
+});
+
+test('names are found by plain letters, and as they are written', async () => {
+  const names = { Łukasz: ['lukasz'], Søren: ['Soren'], Đặng: ['dang'], 'O’Dorran': ["O'Dorran", 'odorran', 'O´Dorran', 'o dorran'], Þórður: ['thordur'] };
+  for (const [n, [name, plain]] of Object.entries(names).entries()) {
+    await create(`named-${n}`, n % 2 ? 's2' : 'home', { name });
+    for (const q of [name, name.toUpperCase(), ...plain]) assert.deepEqual(await find(q), [`named-${n}`], q);
+  }
+});
+
 test('a whole value comes before the partial matches that fill the page', async () => {
   for (const n of [1, 2, 3, 4]) await create(`crowd-${n}`, n > 1 ? 's2' : 'home', { email: `${n}ann@mail.test` });
   await create('the-one', 's2', { email: 'Ann@mail.test' });
@@ -176,6 +198,31 @@ test('a settle can be marked final only until a win replaces a part of it', asyn
   assert.deepEqual(await offers(), [1, 1]);
   await play('win', { id: 'late-win', player, round: 'late', amount: '15' });
   assert.deepEqual(await offers(), [0, 0]);
+});
+
+test('staff add a note, mark a hit as checked, and erase a text', async (t) => {
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await tab.open('due-diligence', { measure: 'deposits', amount: '500', unchecked: 'true' });
+  const row = tab.main.getByRole('row').filter({ hasText: player });
+  await tab.perform('Mark as checked', { Note: 'Saw her payslips for May and June.' }, row);
+  assert.deepEqual([await row.count(), await tab.main.getByRole('row').filter({ hasText: 'player-77' }).count()], [0, 1]);
+  await tab.fill({ Show: 'All' });
+  await row.locator('[data-title=Checked] time').waitFor();
+  await look(tab, 'checked');
+
+  await tab.follow(player);
+  const notes = tab.card('Notes');
+  const text = `Called about <b>spin-2</b>.\nWill send ${'a-very-long-word'.repeat(8)} by Friday.`;
+  await tab.button('Add note').click();
+  await tab.fill({ Note: text }, tab.dialog);
+  await look(tab, 'note-form');
+  await tab.button('Review').click();
+  await tab.navigate(() => tab.button('Add note', tab.dialog).click());
+  assert.equal(await notes.locator('.lines').first().innerText(), text);
+  await tab.perform('Mark as checked', {}, notes);
+  await tab.perform('Erase', null, notes.getByRole('row').filter({ hasText: 'payslips' }));
+  await tab.see(/Checked.*Friday.*CheckedText erased on/s, notes);
+  await look(tab, 'notes');
 });
 
 test('a rebuilt model finds the players again, and without one the search says what it lacks', async () => {

@@ -99,7 +99,7 @@ function statusChange(player, { status, day, permanent, reason }) {
 export const changeStatus = (player) => perform({
   title: 'Change status',
   effect: 'A block stops bets. A self-exclusion also stops deposits, and can never be shortened. ' +
-    'Closing needs a zero balance, and erases the password and metadata.',
+    'Closing needs a zero balance, and erases the password, metadata and notes.',
   success: (after) => ((after.restriction ?? after).returns_at
     ? 'The return is requested. The self-exclusion lasts until its waiting period ends.'
     : 'Status changed.'),

@@ -24,6 +24,8 @@ const ACTIONS = new Map(Object.entries({
   member_demote: 'Demote node',
   member_promote: 'Promote node',
   member_remove: 'Remove node',
+  note_add: 'Add note',
+  note_erase: 'Erase note',
   password_set: 'Set password',
   player_create: 'Create player',
   player_update: 'Change player',

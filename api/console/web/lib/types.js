@@ -72,13 +72,16 @@
 /**
  * @typedef {{name: string, path: string, deadline_ms: number, merchant_id?: string,
  *   overlap_until?: string, launch_url?: string, livemode?: boolean}} Dialect
- * @typedef {{name: string, role: Kind, credential: string, settings: string[]}} DialectInfo
+ * @typedef {{name: string, role: Kind, credential: string, settings: string[],
+ *   free_rounds?: boolean}} DialectInfo
  * @typedef {{id: string, role: Kind, disabled: boolean, dialect?: Dialect, shortfall: string,
  *   settlement?: string, require_session?: boolean, allow_adjust?: boolean, shared_ids?: boolean,
  *   max_win?: {currency: string, amount: string}[], currencies: string[], ip_allow: string[],
  *   rate_per_s: number, review_settles?: boolean}} Principal
  * @typedef {{key: string, principal: string, role: string, kind: string, disabled: boolean,
  *   created_at?: string} & Rights} Key
+ * @typedef {{id: string, kind: 'note' | 'check', text?: string, author: string, at: string,
+ *   erased_at?: string}} Note
  * @typedef {{name: string, scopes: string[]}} Preset
  * @typedef {{at: string, source: string, type: string, outcome: string, subject?: string,
  *   id?: string, currency?: string, amount?: string, detail?: string}} Activity

@@ -1,7 +1,8 @@
-// The players who reached a threshold, and dormant accounts, each with the withdrawal lock.
+// The players who reached a threshold, and dormant accounts, for staff to check.
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Params, Player, Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
+import { NOTE_SCOPES, markChecked } from '../actions/notes.js';
 import { toggleWithdrawalLock } from '../actions/player.js';
 import { parseAmount } from '../lib/amount.js';
 import { get } from '../lib/api.js';
@@ -131,11 +132,16 @@ const playerTable = (list, query, rows) =>
         [playerLink(row.player), ' ', row.imported === 'yes' && h('span', 'badge info', 'Imported')],
     },
     { title: 'Status', cell: (row) => row.account && statusBadges(row.account) },
+    { title: 'Checked', cell: (row) =>
+      row.checked_at && h('time', { title: row.checked_at }, formatTime(row.checked_at, query.tz).slice(0, 10)) },
     ...list.columns(query),
     { title: 'Balance', amount: (row) => row.balance, currency: (row) => row.currency },
     can('support') &&
-      { title: '', class: 'actions', cell: (row) => row.account && lockButton(row.account) },
-  ], empty(list.ifEmpty, 'Check the filters if you expected some.', 'player'));
+      { title: '', class: 'actions', cell: (row) => row.account && [
+        !row.checked_at && staffButton(NOTE_SCOPES, 'Mark as checked', () => markChecked(row.account), 'small'),
+        lockButton(row.account),
+      ] },
+  ], empty(query.unchecked ? 'No unchecked players' : list.ifEmpty, 'Check the filters if you expected some.', 'player'));
 
 /** @param {Params} params */
 export function dueDiligencePage(params) {
@@ -165,6 +171,7 @@ export function dueDiligencePage(params) {
     pageHeader('Due diligence', { actions: downloadButtons(name, currentQuery) }),
     tabs(Object.entries(LISTS).map(([key, { title }]) =>
       ({ text: title, href: href('due-diligence', { list: key }), current: key === name }))),
-    filtered([list.fields(params, currencies), rememberedSegmentFields(params)], show),
+    filtered([list.fields(params, currencies), rememberedSegmentFields(params),
+      field('Show', select('unchecked', [['', 'All'], ['true', 'Unchecked']], params.unchecked))], show),
   ]);
 }

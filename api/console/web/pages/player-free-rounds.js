@@ -42,11 +42,10 @@ const roundsTable = ({ free_rounds: rows }) =>
 /**
  * @param {string} player
  * @param {string[]} currencies Those in which the player has a balance.
- * @param {string[]} providers
  */
-export const freeRoundsCard = (player, currencies, providers) =>
+export const freeRoundsCard = (player, currencies) =>
   card('Free rounds',
     paged((after) => get(path`/players/${player}/free-rounds`, { after, limit: 5 }), roundsTable,
       'free rounds'),
     staffButton('bonuses', 'Grant free rounds',
-      () => grantFreeRounds(player, currencies, providers), 'small'));
+      () => grantFreeRounds(player, currencies), 'small'));

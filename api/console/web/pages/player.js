@@ -24,6 +24,7 @@ import { pendingApprovals } from './approvals.js';
 import { bonusCard } from './player-bonuses.js';
 import { freeRoundsCard } from './player-free-rounds.js';
 import { changeList, statusText } from './player-changes.js';
+import { notesCard } from './player-notes.js';
 import { historyCard, openRoundsCard, totalsCard } from './player-play.js';
 import { statusBadges } from './players.js';
 
@@ -156,10 +157,11 @@ export const playerPage = (params) =>
           ['Shard', player.shard],
         ]), metadata(player.metadata)],
         staffButton('players', 'Change rule set', () => changeRuleSet(player), 'small'))),
+      notesCard(player),
       openRoundsCard(player.id),
       historyCard(params, providers, currencies),
       bonusCard(player.id, currencies, providers),
-      freeRoundsCard(player.id, currencies, providers),
+      freeRoundsCard(player.id, currencies),
       card('Status and limit changes', changeList(player)),
       card('Sessions',
         paged((after) => get('/sessions', { player: player.id, after, limit: 5 }), sessionTable,
