@@ -67,7 +67,7 @@ static bool find_cross(struct window w, struct slice from, struct slice to, stru
     for (const struct rate *r = w.first; r < w.end; r++) {
         struct slice third = slice_equal(r->base, from) ? r->currency : r->base;
         bool has_from = slice_equal(r->base, from) || slice_equal(r->currency, from);
-        struct ratio first, second;
+        struct ratio first = {0}, second = {0};
 
         if (has_from && (chosen.len == 0 || sorts_before(third, chosen)) &&
             find_direct(w, third, to, &second) && find_direct(w, from, third, &first)) {
@@ -114,9 +114,9 @@ static bool multiply(wide_bits value, struct ratio ratio, wide_bits *result)
 wide_sum conversion_apply(struct conversion *c, struct currency_amount amount, int64_t day)
 {
     wide_bits value = amount.minor < 0 ? -(wide_bits)amount.minor : (wide_bits)amount.minor;
-    wide_bits factor = 2 * (wide_bits)FINE_PER_MINOR, doubled;
+    wide_bits factor = 2 * (wide_bits)FINE_PER_MINOR, doubled = 0;
     char date[RATE_DATE_LEN + 1];
-    struct ratio ratio;
+    struct ratio ratio = {1, 1};
 
     if (value == 0 || c->failed) {
         return 0;

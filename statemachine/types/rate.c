@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <sys/param.h>
-#include <time.h>
 
 #include "statemachine/types/texts.h"
 
@@ -48,10 +47,16 @@ struct rate rate_take(struct cursor *in)
 
 struct slice rate_date(int64_t day, char out[static RATE_DATE_LEN + 1])
 {
-    const time_t seconds = MIN(MAX(day, 0), LAST_DAY) * 86400;
-    struct tm date;
+    /* Years start in March here, so that a leap day is the last of its year. */
+    const unsigned days = (unsigned)MIN(MAX(day, 0), LAST_DAY) + 719468, of_era = days % 146097;
+    const unsigned years = (of_era - of_era / 1460 + of_era / 36524 - of_era / 146096) / 365;
+    const unsigned of_year = of_era - (365 * years + years / 4 - years / 100);
+    const unsigned months = (5 * of_year + 2) / 153;
 
-    return (struct slice){out, strftime(out, RATE_DATE_LEN + 1, "%F", gmtime_r(&seconds, &date))};
+    snprintf(out, RATE_DATE_LEN + 1, "%04u-%02u-%02u",
+             (days / 146097 * 400 + years + (months >= 10)) % 10000, (months + 2) % 12 + 1,
+             (of_year - (153 * months + 2) / 5 + 1) % 100);
+    return (struct slice){out, RATE_DATE_LEN};
 }
 
 /* A code may contain a colon, so the key ends with the length of the base. */

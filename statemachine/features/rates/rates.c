@@ -71,7 +71,7 @@ void rules_rates_set(struct state *s, const struct command *c, struct decision *
         char buffer[RATE_KEY_BYTES];
         const struct rate rate = rate_take(&in);
         const struct slice key = rate_key(&rate, buffer);
-        struct decimal former;
+        struct decimal former = {0};
         const bool existed = TRY(state_rate, s, key, &former);
 
         if (existed && rate_values_equal(former, rate.value)) {

@@ -25,3 +25,13 @@ test('restored shards get back the rates and corrections that any other has', as
   for (const shard of [home, s2, s3]) assert.deepEqual(await ownCopy(shard), ['0.85', '0.86', '0.87']);
   await s3.ok('auditor', 'GET', '/v1/reports/ggr?in=GBP');
 });
+
+test('a file of many pages is stored, and a report finds its last rate', async () => {
+  const day = (ago) => new Date(Date.now() - ago * 86_400_000).toISOString().slice(0, 10);
+  await home.ctlOk('currency', 'add', 'SEK', 2);
+  const file = home.write('rates.csv', `Date,SEK\n${Array.from({ length: 1200 }, (_, ago) => `${day(ago)},${ago < 9 ? 10 : 11}\n`).join('')}`);
+  assert.equal(JSON.parse(await s2.ctlOk('--json', 'rates', 'import', file)).added, 1200);
+  assert.equal(JSON.parse(await s2.ctlOk('--json', 'rates', 'import', file)).unchanged, 1200);
+  await site.addPlayer('ann', 's3', '7');
+  assert.equal((await s2.ok('auditor', 'GET', '/v1/reports/payments?in=SEK')).rows[0].deposits, '70.00');
+});
