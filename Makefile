@@ -140,7 +140,8 @@ $(BUILD)/.checked: $(wildcard /usr/include/raft.h)
 	@touch $@
 
 $(BUILD)/node/main.o $(BUILD)/cluster-config/ctl/ctl_main.o $(BUILD)/api/metrics/metrics.o: CFLAGS += -DFLORIN_VERSION='"$(VERSION)"'
-$(BUILD)/statemachine/base/zone.o $(BUILD)/statemachine/base/fold.o: CFLAGS += $(GLIB_CFLAGS)
+$(BUILD)/statemachine/base/zone.o $(BUILD)/statemachine/base/fold.o \
+    $(BUILD)/api/v1/reopening/locks.o: CFLAGS += $(GLIB_CFLAGS)
 
 $(BUILD)/florind: $(BUILD)/node/main.o $(filter-out $(CONFIG_OBJECTS),$(ALL_OBJECTS)) \
                   $(call objects,cluster-config/config cluster-config/archive)

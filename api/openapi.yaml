@@ -2696,6 +2696,7 @@ paths:
       tags: [Cluster]
       summary: Open a cluster that was restored closed
       description: |
+        It first locks the withdrawals of the players in the list of waived transactions who have had a bonus.
         Gets 409 `unresolved_transactions` while resent transactions are listed as rejected. Below feature
         level 3 it opens only the node that answers, and there is no resend phase. Safe to repeat.
       x-florin-roles: [operator]
@@ -5592,6 +5593,7 @@ components:
             damaged: {type: boolean, description: "Whether the scrub has found damage. The node must be replaced."}
         feature_level: {type: integer, format: int64}
         phase: {$ref: "#/components/schemas/Phase"}
+        lost_tail_from: {$ref: "#/components/schemas/Time", description: "From when transactions must be resent. Present after a restore or recovery, until the cluster opens. If the restored state was itself not open, this is the start of its lost tail."}
         drill: {type: boolean, description: "Present on a node that was restored with `--drill`."}
         generation: {type: integer, format: int64, description: "Present after a restore or recovery that kept the `cluster_id`."}
         system_clock: {$ref: "#/components/schemas/Time"}
@@ -5906,6 +5908,7 @@ components:
       properties:
         phase: {$ref: "#/components/schemas/Phase"}
         scope: {type: string, enum: [cluster, node]}
+        locked_players: {type: integer, format: int64, description: "How many players in the list of waived transactions have had a bonus and now have their withdrawals locked. Present with the phase `open`, from feature level 4 on."}
     StatedTime:
       type: object
       description: The current time. The nodes' clocks must agree within five minutes (409 `clock_mismatch`).

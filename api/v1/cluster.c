@@ -5,6 +5,7 @@
 #include "api/shard/fence.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
+#include "api/v1/reopening/lost_tail.h"
 #include "statemachine/base/generation.h"
 
 static const char *member_role(enum member_role role)
@@ -227,6 +228,7 @@ int handle_cluster(struct exchange *x)
     writer_put_string(w, "started_at", started);
     writer_put_u64(w, "feature_level", s.feature_level);
     writer_put_string(w, "phase", cluster_phase_name(phase_view_now(x->api->phase)));
+    lost_tail_put(x);
     write_members(w, &s);
     write_disk(w, &s);
     write_store(w, &s);

@@ -45,7 +45,7 @@ static int append_restore(const struct seed *seed, struct log *log, struct fault
         COMMAND_RESTORE, .origin = entry.index,
         .name = slice_of(generation_name(seed->identity.cluster_id, seed->generation, name)),
         .n_by = 1,
-        .by = {{.principal = slice_of("florind"),
+        .by = {{.principal = slice_of(RESTORE_PRINCIPAL),
                 .key = slice_of("florin.conf"),
                 .address = slice_of("none"),
                 .request = slice_of("restore"),

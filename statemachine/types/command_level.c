@@ -107,6 +107,9 @@ static unsigned level_of_later_values(const struct command *c)
 /* The level that the values in the fields need, the payload included. */
 static unsigned value_level(const struct command *c)
 {
+    if (c->type == COMMAND_OPEN && c->payload.len > 1) {
+        return FEATURE_LEVEL_5;
+    }
     if (c->type == COMMAND_PLAY) {
         return play_command_level(c);
     }

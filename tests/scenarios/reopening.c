@@ -3,10 +3,11 @@
 #include "tests/model/reopening/commands.h"
 #include "tests/scenarios/run.h"
 
-/* restore [closed], open [resend|waive|force] */
+/* restore [closed], open [resend|waive|force|SEQ] */
 bool run_phase(struct run *r, struct words *w, struct command *c)
 {
     struct slice verb = slice_of(w->word[0]), option = slice_of(w->n_command > 1 ? w->word[1] : "");
+    uint64_t unchecked_seq;
 
     bytes_clear(&r->payload);
     if (slice_is(verb, "restore") && (option.len == 0 || slice_is(option, "closed"))) {
@@ -17,8 +18,12 @@ bool run_phase(struct run *r, struct words *w, struct command *c)
         write_open(c, &r->payload, OPENING_WAIVE);
     } else if (slice_is(verb, "open") && (option.len == 0 || slice_is(option, "force"))) {
         write_open(c, &r->payload, option.len > 0 ? OPENING_FORCED : OPENING_PLAIN);
+    } else if (slice_is(verb, "open") && slice_number(option, &unchecked_seq) == 0) {
+        write_open(c, &r->payload, OPENING_PLAIN);
+        bytes_append_u64(&r->payload, unchecked_seq);
+        c->payload = slice_of_bytes(&r->payload);
     } else {
-        return run_fail(r, "expected: restore [closed], or: open [resend|waive|force]");
+        return run_fail(r, "expected: restore [closed], or: open [resend|waive|force|SEQ]");
     }
     return true;
 }

@@ -4,8 +4,17 @@
 #include "api/request/closed.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
+#include "api/v1/audit.h"
 #include "api/v1/reopening/handlers.h"
+#include "api/v1/reopening/locks.h"
+#include "api/v1/reopening/own_shard.h"
 #include "statemachine/types/command_spec.h"
+
+enum { PASSES_MAX = 20 }; /* over a list that keeps growing */
+
+/* The audit event that precedes an opening at level 4. Release 0.4.0 opened without locks, and
+ * repeating its command must not lock anybody months later. */
+static const char locks_call[] = "cluster_lock_withdrawals";
 
 static int run(struct exchange *x, struct command *c)
 {
@@ -46,15 +55,85 @@ static int reject(struct exchange *x, enum verdict verdict, const char *detail)
     return -1;
 }
 
-static int open_cluster(struct exchange *x, enum opening opening, const struct reopening *before)
+/* `unchecked_seq` is 0, or as in phase.h. */
+static int open_cluster(struct exchange *x, enum opening opening, const struct reopening *before,
+                        uint64_t unchecked_seq)
 {
-    const char payload = (char)opening;
+    uint8_t payload[OPENING_CHECKED_BYTES] = {(uint8_t)opening};
 
     /* Until the cluster has decided a phase, another node may be closed locally. */
     if (before->phase == CLUSTER_OPEN && strcmp(before->cluster, x->api->phase->cluster_id) == 0) {
         return 0;
     }
-    return run(x, &(struct command){COMMAND_OPEN, .payload = {&payload, 1}});
+    store_le64(payload + 1, unchecked_seq);
+    return run(x, &(struct command){COMMAND_OPEN, .payload = {(const char *)payload,
+                                                              unchecked_seq ? sizeof payload : 1}});
+}
+
+static unsigned feature_level(const struct exchange *x)
+{
+    struct gate_view view;
+
+    gate_view(x->api->gate, &view);
+    return view.feature_level;
+}
+
+static void note_found(void *found, const struct action *event)
+{
+    (void)event;
+    *(bool *)found = true;
+}
+
+/* Level 4 cannot make the opening depend on the list. A transaction that is listed between the
+ * last pass and the opening is left to the pass after it. */
+static int lock_and_open(struct locks *l, enum opening opening, const struct reopening *before)
+{
+    struct exchange *x = l->x;
+    bool is_checked = feature_level(x) >= FEATURE_LEVEL_5;
+    /* Then a lock would be in the way of the withdrawals that are still to be booked. */
+    bool is_unresolved = opening == OPENING_PLAIN && (before->unresolved > 0 || before->overflowed);
+
+    for (unsigned passes = 0; passes < PASSES_MAX; passes++) {
+        if (locks_pass(l, !is_unresolved) != 0) {
+            return -1;
+        }
+        if (l->missing > 0 && is_unresolved) {
+            problem_of_verdict(&x->problem, VERDICT_UNRESOLVED);
+            return -1;
+        }
+        if (l->missing > 0) {
+            continue;
+        }
+        if (open_cluster(x, opening, before, is_checked ? l->from_seq : 0) == 0) {
+            return locks_pass(l, true);
+        }
+        if (x->problem.verdict != VERDICT_STALE) {
+            return -1;
+        }
+    }
+    return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                       "Transactions of more players with a bonus keep arriving. Let the senders "
+                       "finish, and repeat the request.");
+}
+
+static int open_with_locks(struct locks *l, enum opening opening, const struct reopening *before)
+{
+    struct exchange *x = l->x;
+    const struct event_filter begun = {.subject = slice_of(x->api->phase->cluster_id),
+                                       .call = locks_call};
+    bool has_begun = false;
+
+    if (own_shard_each_event(x, begun, note_found, &has_begun) != 0) {
+        return -1;
+    }
+    if (before->phase == CLUSTER_OPEN) {
+        return open_cluster(x, opening, before, 0) != 0 ? -1 : locks_pass(l, has_begun);
+    }
+    if (!has_begun && feature_level(x) < FEATURE_LEVEL_5 &&
+        audit_record(x, locks_call, begun.subject, slice_of("")) != 0) {
+        return -1;
+    }
+    return lock_and_open(l, opening, before);
 }
 
 static int read_opening(struct exchange *x, enum opening *opening)
@@ -108,12 +187,25 @@ int handle_cluster_open(struct exchange *x)
                       "The resend phase needs feature level 3. Run `florinctl cluster upgrade "
                       "--yes` while the cluster is closed, then repeat the request.");
     }
-    if ((replicated ? open_cluster(x, opening, &before) : open_node(x)) != 0) {
+    bool with_locks = !resend && feature_level(x) >= FEATURE_LEVEL_4;
+    struct locks locks;
+
+    locks_init(&locks, x);
+    int rc = with_locks   ? open_with_locks(&locks, opening, &before)
+             : replicated ? open_cluster(x, opening, &before, 0)
+                          : open_node(x);
+    unsigned n_locked = locks_count(&locks);
+
+    locks_release(&locks);
+    if (rc != 0) {
         return -1;
     }
     writer_open_map(&x->w);
     writer_put_string(&x->w, "phase", cluster_phase_name(phase_after(opening)));
     writer_put_string(&x->w, "scope", replicated ? "cluster" : "node");
+    if (with_locks) {
+        writer_put_u64(&x->w, "locked_players", n_locked);
+    }
     writer_close_map(&x->w);
     return 0;
 }

@@ -134,7 +134,8 @@ static int begin_check(struct repair *r)
             generation_is_later(r->newest.shards[shard].cluster_id, slice_of(s->cluster_id))) {
             return problem_set(r->edit.call.problem, PROBLEM_SHARD_CONFLICT,
                                "Cluster %s was replaced as shard %s. Stop it for good, and start "
-                               "its successor or restore the shard from a new plan.",
+                               "its successor or restore the shard from a new plan. To keep it "
+                               "instead, use `florinctl recover`.",
                                s->cluster_id, s->name);
         }
     }

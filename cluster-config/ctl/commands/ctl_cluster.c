@@ -185,6 +185,7 @@ static void show_scrubs(const struct ctl_view *v)
 
 static void show_phases(const struct ctl_view *v)
 {
+    const char *lost_tail_from = NULL;
     json_t *row;
     size_t i;
 
@@ -201,6 +202,14 @@ static void show_phases(const struct ctl_view *v)
             printf("node %lld: a drill copy, which talks to no other cluster\n",
                    number(row, "node"));
         }
+        const char *from = json_string_value(json_object_get(row, "lost_tail_from"));
+
+        if (from != NULL && (lost_tail_from == NULL || strcmp(from, lost_tail_from) < 0)) {
+            lost_tail_from = from;
+        }
+    }
+    if (lost_tail_from != NULL) {
+        printf("lost_tail_from: %s\n", lost_tail_from);
     }
 }
 

@@ -74,6 +74,11 @@ static int open_cluster(struct ctl *ctl, char **args, int n_args)
         json_object_del(reply.body, "scope");
         rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
     }
+    if (rc == CTL_OK && json_integer_value(json_object_get(reply.body, "locked_players")) > 0) {
+        ctl_say(ctl, "These players cannot withdraw, because the order of resent transactions may "
+                     "have changed their cash. Finance must check and unlock each one; `florinctl "
+                     "cluster waived` has their transactions.");
+    }
     ctl_reply_release(&reply);
     return rc;
 }
@@ -125,7 +130,9 @@ static int list_waived(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_reopening_commands[] = {
     {"cluster open", "[--resend [--waive] | --force]", 0, 0, CTL_OPERATOR, open_cluster,
-     "Open a cluster that was restored closed. --resend enters the phase before that, which takes "
+     "Open a cluster that was restored closed. It first locks the withdrawals of the players in "
+     "`cluster waived` who have had a bonus, and prints their number. "
+     "--resend enters the phase before that, which takes "
      "lost transactions in any order. --waive lets those that are listed as rejected overdraw a "
      "balance on their next attempt. --force opens although some of them are unresolved; "
      "a win that is listed as unknown_bonus is then paid as cash."},
@@ -135,6 +142,6 @@ const struct ctl_command ctl_reopening_commands[] = {
     {"cluster waived", "", 0, 0, CTL_OPERATOR, list_waived,
      "List the transactions that a restored cluster has booked although a limit, an exclusion or "
      "another check would have stopped them. Those with bonus_active met a bonus, so their new "
-     "order may have changed the player's cash: check it before opening."},
+     "order may have changed the player's cash."},
     {0},
 };

@@ -41,6 +41,30 @@ void rules_restore(struct state *s, const struct command *c, struct decision *d)
     rules_end_sign_ons(s);
 }
 
+/* Whether a player who can withdraw may have been listed since the sender read the list. */
+static bool has_unchecked_player(const struct state *s, const struct command *c)
+{
+    enum { UNCHECKED_MAX = 1000 };
+    struct waived listed[UNCHECKED_MAX];
+    struct record record;
+    struct player p;
+
+    if (c->payload.len != OPENING_CHECKED_BYTES) {
+        return false;
+    }
+    uint64_t from_seq = load_le64((const uint8_t *)c->payload.base + 1);
+    int n = TRY(state_list_waived, s, from_seq, listed, UNCHECKED_MAX);
+
+    for (int i = 0; i < n; i++) {
+        TRY(state_record, s, listed[i].seq, &record);
+        if (record.player.len > 0 && TRY(state_player, s, record.player, &p) &&
+            !p.withdrawals_locked) {
+            return true;
+        }
+    }
+    return n == UNCHECKED_MAX;
+}
+
 /* The state of a cluster whose nodes are closed locally says open, but names no decision of it. */
 void rules_open(struct state *s, const struct command *c, struct decision *d)
 {
@@ -52,6 +76,8 @@ void rules_open(struct state *s, const struct command *c, struct decision *d)
         d->verdict = VERDICT_ALREADY_OPEN;
     } else if (opening == OPENING_PLAIN && !open && (r->unresolved > 0 || r->overflowed)) {
         d->verdict = VERDICT_UNRESOLVED;
+    } else if (!open && has_unchecked_player(s, c)) {
+        d->verdict = VERDICT_STALE;
     } else {
         r->waived = opening == OPENING_WAIVE ? r->listed : r->waived;
         enter(s, c, phase_after(opening));

@@ -26,7 +26,8 @@ bool phase_command_valid(const struct command *c)
     if (c->type == COMMAND_RESTORE) {
         return restoration_decode(c->payload, &(struct restoration){0});
     }
-    return c->payload.len == 1 && (uint8_t)c->payload.base[0] < OPENINGS;
+    return (c->payload.len == 1 || c->payload.len == OPENING_CHECKED_BYTES) &&
+           (uint8_t)c->payload.base[0] < OPENINGS;
 }
 
 const char *cluster_phase_name(enum cluster_phase phase)

@@ -2,7 +2,9 @@
  *
  * COMMAND_RESTORE: name (the new cluster's id), payload (restoration.h), by. `restore` and
  * `recover` write it as the first new entry of the log, so it is applied before any request.
- * COMMAND_OPEN: name (this cluster's id), payload (u8 enum opening), by.
+ * COMMAND_OPEN: name (this cluster's id), payload (u8 enum opening), by. From level 5 on, a u64 seq
+ * may follow the opening: the first record that the sender has not checked for withdrawal locks. If
+ * the list of waived transactions has an unlocked player from there on, the verdict is `stale`.
  * QUERY_REOPENING answers with a struct reopening.
  *
  * All functions are pure. */
@@ -20,6 +22,10 @@ enum opening {
     OPENING_WAIVE = 3, /* the resend phase, with a waiver for what is listed (resend.h) */
     OPENINGS,
 };
+
+enum { OPENING_CHECKED_BYTES = 1 + 8 }; /* of a payload with a seq */
+
+#define RESTORE_PRINCIPAL "florind" /* in the audit event of a restore */
 
 static inline enum cluster_phase phase_after(enum opening opening)
 {

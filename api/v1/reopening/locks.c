@@ -1,0 +1,251 @@
+#include "api/v1/reopening/locks.h"
+
+#include <glib.h>
+#include <sys/param.h>
+
+#include "api/request/closed.h"
+#include "api/request/submit.h"
+#include "api/v1/reopening/own_shard.h"
+#include "statemachine/types/bonus/bonus.h"
+#include "statemachine/types/reopening/rejection.h"
+
+/* The audit log tells these locks from others by their reason, so it must not change. */
+static const char lock_reason[] =
+    "After a restore, the order of resent transactions may have changed this player's cash. "
+    "Check it, then unlock.";
+
+enum { LOCKS_PER_TICKET = 100 };
+
+static GHashTable *new_set(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+}
+
+void locks_init(struct locks *l, struct exchange *x)
+{
+    *l = (struct locks){x, .from_seq = 1, .first_ms = UINT64_MAX, .set = new_set()};
+}
+
+void locks_release(struct locks *l)
+{
+    g_hash_table_destroy(l->set);
+}
+
+unsigned locks_count(const struct locks *l)
+{
+    return g_hash_table_size(l->set);
+}
+
+/* Adds the players of the transactions that are listed from record `seq` on. */
+static int read_list(struct locks *l, uint64_t seq, GHashTable *players)
+{
+    struct query q = {QUERY_WAIVED, .seq = seq, .limit = QUERY_RECORDS_MAX};
+    struct ticket *held;
+    struct answer a;
+
+    while (q.seq != 0) {
+        if (own_shard_ask(l->x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
+            return -1;
+        }
+        struct cursor in = cursor_of(a.payload.base, a.payload.len);
+
+        reopening_take(&in);
+        while (cursor_u8(&in) == 1) {
+            const struct rejection listed = rejection_take(&in);
+
+            if (listed.player.len > 0) {
+                g_hash_table_add(players, g_strndup(listed.player.base, listed.player.len));
+            }
+            l->first_ms = MIN(l->first_ms, listed.at_ms);
+        }
+        q.seq = cursor_u64(&in);
+        ticket_release(held);
+        if (in.failed) {
+            return problem_set(&l->x->problem, PROBLEM_INTERNAL, "The list is malformed.");
+        }
+    }
+    return 0;
+}
+
+/* ---- Questions about one player. Each returns 1, 0, or -1 with the problem set. ---- */
+
+static int had_bonus(struct exchange *x, const struct reopening *r, const char *player)
+{
+    const struct query q = {QUERY_BONUSES, .player = slice_of(player), .limit = QUERY_RECORDS_MAX};
+    struct ticket *held;
+    struct answer a;
+    bool found = false;
+
+    if (own_shard_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    struct cursor in = cursor_of(a.payload.base, a.payload.len);
+
+    for (cursor_u64(&in); !found && !in.failed && in.left > 0;) {
+        found = bonus_take(&in).seq <= r->opened_seq || r->phase != CLUSTER_OPEN;
+    }
+    ticket_release(held);
+    return found;
+}
+
+static int is_locked(struct exchange *x, const char *player)
+{
+    const struct query q = {QUERY_PLAYER, .player = slice_of(player)};
+    struct ticket *held;
+    struct answer a;
+
+    if (own_shard_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    return a.profile.withdrawals_locked;
+}
+
+struct release {
+    uint64_t seq;  /* the last ledger record before the player's last unlock; 0: no unlock */
+    bool was_ours; /* an opening had locked the player */
+};
+
+static void note_update(void *context, const struct action *event)
+{
+    struct release *release = context;
+
+    if (event_says(event, "withdrawals_locked", "false")) {
+        release->seq = MAX(release->seq, event->seq);
+    } else if (event_says(event, "reason", lock_reason)) {
+        release->was_ours = true;
+    }
+}
+
+/* Before the opening, staff also lift other locks: to repeat the lost tail, or to book a paid
+ * withdrawal. That says nothing about the player's cash. */
+static int was_released(struct locks *l, const struct reopening *r, const char *player)
+{
+    const struct event_filter updates = {.subject = slice_of(player),
+                                         .call = command_type_name(COMMAND_PLAYER_UPDATE),
+                                         .from_ms = l->first_ms};
+    struct release release = {0};
+
+    if (own_shard_each_event(l->x, updates, note_update, &release) != 0) {
+        return -1;
+    }
+    if (release.seq == 0 || (!release.was_ours && r->phase != CLUSTER_OPEN)) {
+        return 0;
+    }
+    GHashTable *later = new_set();
+    int rc = read_list(l, release.seq + 1, later) != 0 ? -1 : !g_hash_table_contains(later, player);
+
+    g_hash_table_destroy(later);
+    return rc;
+}
+
+/* Also counts a lock that exists. */
+static int lacks_lock(struct locks *l, const struct reopening *r, const char *player)
+{
+    int rc = had_bonus(l->x, r, player);
+
+    if (rc != 1) {
+        return rc;
+    }
+    rc = is_locked(l->x, player);
+    if (rc == 1) {
+        g_hash_table_add(l->set, g_strdup(player));
+    } else if (rc == 0) {
+        rc = was_released(l, r, player);
+    }
+    return rc < 0 ? -1 : !rc;
+}
+
+/* ---- A pass ---- */
+
+static int submit(struct exchange *x, struct ticket *t)
+{
+    struct outcome outcome;
+    struct fault fault;
+    struct slice frame;
+
+    if (ask_submit(x->api->gate, t, x->timeout_ms, &x->problem) != 0) {
+        return -1;
+    }
+    for (struct cursor frames = cursor_of(t->out.base, t->out.len); frame_next(&frames, &frame);) {
+        if (outcome_decode(frame.base, frame.len, &outcome, &fault) != 0) {
+            return problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
+        }
+        if (!verdict_is_success(outcome.verdict)) {
+            problem_of_outcome(&x->problem, &outcome);
+            return -1;
+        }
+    }
+    return 0;
+}
+
+static int lock(struct locks *l, const char *const *players, unsigned n)
+{
+    struct exchange *x = l->x;
+    struct command c = {COMMAND_PLAYER_UPDATE,      .sets = SET_WITHDRAWALS_LOCKED,
+                        .withdrawals_locked = true, .reason = slice_of(lock_reason),
+                        .by = {audit_actor(x)},     .n_by = 1};
+    struct ticket *t = ticket_new(TICKET_COMMANDS);
+    int rc = 0;
+
+    t->n_commands = n;
+    t->exempt = true;
+    ticket_name(t, x->request_id);
+    for (unsigned i = 0; rc == 0 && i < n; i++) {
+        c.player = slice_of(players[i]);
+        c.origin = ask_origin(x->api->origins);
+        rc = commands_append(&c, &t->in, &x->problem);
+        g_hash_table_add(l->set, g_strdup(players[i]));
+    }
+    rc = rc != 0 ? -1 : submit(x, t);
+    ticket_release(t);
+    return rc;
+}
+
+static int lock_missing(struct locks *l, const struct reopening *r, GHashTable *players, bool apply)
+{
+    const char *batch[LOCKS_PER_TICKET];
+    GHashTableIter each;
+    unsigned n = 0;
+    void *player;
+
+    for (g_hash_table_iter_init(&each, players); g_hash_table_iter_next(&each, &player, NULL);) {
+        int rc = lacks_lock(l, r, player);
+
+        if (rc < 0) {
+            return -1;
+        }
+        l->missing += (unsigned)rc;
+        if (rc == 1 && apply) {
+            batch[n++] = player;
+        }
+        if (n == LOCKS_PER_TICKET && lock(l, batch, n) != 0) {
+            return -1;
+        }
+        n %= LOCKS_PER_TICKET;
+    }
+    return n > 0 ? lock(l, batch, n) : 0;
+}
+
+int locks_pass(struct locks *l, bool apply)
+{
+    struct reopening r;
+    struct ticket *held;
+    struct answer head;
+    bool replicated;
+
+    if (closed_read_phase(l->x, &r, &replicated) != 0 ||
+        own_shard_ask(l->x, TICKET_STALE_QUERY, &(struct query){.type = QUERY_HEAD}, &held,
+                      &head) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    GHashTable *players = new_set();
+
+    l->missing = 0;
+    int rc = read_list(l, l->from_seq, players) != 0 ? -1 : lock_missing(l, &r, players, apply);
+
+    l->from_seq = head.seq + 1;
+    g_hash_table_destroy(players);
+    return rc;
+}

@@ -1,0 +1,53 @@
+/* Each restore leaves an audit event that has the time of the restored state. If that state was
+ * itself still closed, the earlier tail has not been booked either, and so the earlier time counts.
+ */
+#include "api/v1/reopening/lost_tail.h"
+
+#include <sys/param.h>
+
+#include "api/v1/render.h"
+#include "api/v1/reopening/own_shard.h"
+
+struct search {
+    struct exchange *x;
+    uint64_t from_ms; /* UINT64_MAX: no restore has closed the cluster */
+    uint64_t opening; /* the number of the last audit event that opened it, as far as seen */
+    bool failed;
+};
+
+static void note_opening(void *context, const struct action *event)
+{
+    struct search *s = context;
+
+    if (event_says(event, "phase", cluster_phase_name(CLUSTER_OPEN))) {
+        s->opening = MAX(s->opening, event->number);
+    }
+}
+
+/* A restore and the opening after it both have the new cluster as their subject. */
+static void note_restore(void *context, const struct action *event)
+{
+    struct search *s = context;
+    const struct event_filter openings = {.subject = event->subject,
+                                          .call = command_type_name(COMMAND_OPEN)};
+
+    if (s->opening < event->number) {
+        s->failed |= own_shard_each_event(s->x, openings, note_opening, s) != 0;
+    }
+    if (s->opening < event->number && event_says(event, "closed", "true")) {
+        s->from_ms = MIN(s->from_ms, event->at_ms);
+    }
+}
+
+void lost_tail_put(struct exchange *x)
+{
+    const struct event_filter restores = {.principal = slice_of(RESTORE_PRINCIPAL),
+                                          .call = command_type_name(COMMAND_RESTORE)};
+    struct search s = {x, .from_ms = UINT64_MAX};
+
+    if (x->api->phase != NULL && x->api->phase->applied != CLUSTER_OPEN &&
+        own_shard_each_event(x, restores, note_restore, &s) == 0 && !s.failed &&
+        s.from_ms != UINT64_MAX) {
+        render_put_time(&x->w, "lost_tail_from", s.from_ms);
+    }
+}

@@ -1,0 +1,11 @@
+/* When the lost tail of a cluster that is not open begins. Worker threads. */
+#ifndef FLORIN_REOPENING_LOST_TAIL_H
+#define FLORIN_REOPENING_LOST_TAIL_H
+
+#include "api/request/exchange.h"
+
+/* Writes the member `lost_tail_from`, if this node's state has a restore that was not followed by
+ * an opening. It needs no quorum. */
+void lost_tail_put(struct exchange *x);
+
+#endif

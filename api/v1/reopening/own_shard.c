@@ -1,0 +1,54 @@
+#include "api/v1/reopening/own_shard.h"
+
+#include <assert.h>
+
+#include "api/v1/staff/timeline.h"
+
+int own_shard_ask(struct exchange *x, enum ticket_kind kind, const struct query *q,
+                  struct ticket **held, struct answer *a)
+{
+    const struct asker asker = {x->request_id, x->timeout_ms, .exempt = true};
+
+    return ask_query(x->api->gate, kind, q, &asker, held, a, &x->problem);
+}
+
+int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
+                         void *context)
+{
+    const struct query q = {
+        QUERY_LIST, .principal = filter.principal, .id = filter.subject, .limit = QUERY_RECORDS_MAX,
+        .list = {LIST_ACTIONS, .prefix = slice_of(filter.call), .from_ms = filter.from_ms}};
+    struct fault fault = {"The list is malformed."};
+    struct list_item item;
+    struct action event;
+    struct ticket *held;
+    struct answer a;
+    int more;
+
+    assert(filter.principal.len > 0 || filter.subject.len > 0);
+    if (own_shard_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    struct list_step step = list_step_of(a.payload);
+
+    while ((more = list_step_next(&step, &item)) == 1 &&
+           action_unseal(item.body.base, item.body.len, &event, &fault) == 0) {
+        if (event.verdict == VERDICT_APPLIED) {
+            visit(context, &event);
+        }
+    }
+    ticket_release(held);
+    return more == 0 ? 0 : problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
+}
+
+bool event_says(const struct action *event, const char *name, const char *value)
+{
+    struct slice detail = event->detail, key, text;
+
+    while (timeline_next_word(&detail, &key, &text)) {
+        if (slice_is(key, name)) {
+            return slice_is(text, value);
+        }
+    }
+    return false;
+}

@@ -1,0 +1,147 @@
+// `cluster open` locks the withdrawals of the players whose cash may depend on the resent order.
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { test } from 'node:test';
+
+import { PATIENT, plan, restoreAll } from '../restore/support.js';
+import { startCluster } from '../support/cluster.js';
+import { startShards } from '../support/shards.js';
+import { waitFor } from '../support/util.js';
+import { auditEvents, balance, CONFIG, money, payment } from './support.js';
+
+const update = (cluster, player, change) => cluster.ok('platform', 'PATCH', `/v1/players/${player}`, change);
+const lock = (cluster, player, reason) => update(cluster, player, { withdrawals_locked: true, reason });
+const unlock = (cluster, player) => update(cluster, player, { withdrawals_locked: false });
+const bet = (cluster, id, player, amount = '1') => cluster.ok('provider', 'POST', '/v1/bets', money(id, player, amount, { round: id }));
+const grant = (cluster, player) =>
+  cluster.ok('platform', 'POST', '/v1/bonuses', money(`bonus-${player}`, player, '10', { wagering: 50, expires_s: 3600 }));
+const open = async (cluster, ...options) => JSON.parse(await cluster.ctlOk('--json', 'cluster', 'open', ...options, ...PATIENT));
+
+/** The reasons of the player's locks, and `false` for each unlock, oldest first. */
+async function locks(cluster, player) {
+  const { events } = await cluster.ok('auditor', 'GET', `/v1/players/${player}/timeline`);
+  return events.filter((event) => 'withdrawals_locked' in event).map((event) => event.withdrawals_locked && event.reason).reverse();
+}
+
+async function started(t, level) {
+  const cluster = await startCluster({ nodes: 1, config: { ...CONFIG, initial_feature_level: level } });
+  t.after(() => cluster.stop());
+  return cluster;
+}
+
+async function restoreAndResend(cluster) {
+  await cluster.ctlOk('backup', 'backup', '--force');
+  await restoreAll([cluster], await plan(cluster, 'backup'));
+  await cluster.ctlOk('cluster', 'open', '--resend');
+}
+
+for (const level of [4, 5]) {
+  test(`level ${level}: opening locks each listed player who has had a bonus, once`, async (t) => {
+    const cluster = await started(t, level);
+    const limit = { limits: [{ kind: 'stake', period: 'day', currency: 'EUR', amount: '1' }] };
+    for (const player of ['cem', 'aml', 'idle', 'hidden', 'plain']) await cluster.addPlayer(player, '10');
+    for (const player of ['cem', 'aml', 'idle', 'hidden']) await grant(cluster, player);
+    for (const player of ['hidden', 'plain']) await update(cluster, player, limit);
+    await lock(cluster, 'aml', 'source of funds');
+    await restoreAndResend(cluster);
+
+    // Cem had lost his cash and then won with his bonus. In this order, the cash wins.
+    await bet(cluster, 'second', 'cem', '10');
+    await bet(cluster, 'first', 'cem', '10');
+    await cluster.ok('provider', 'POST', '/v1/wins', money('win', 'cem', '500', { bet: 'second', round: 'second' }));
+    assert.equal(await balance(cluster, 'cem'), 500);
+    for (const player of ['aml', 'hidden', 'plain']) await bet(cluster, player, player, '5');
+    const waived = (await cluster.ok('auditor', 'GET', '/v1/cluster/waived')).transactions;
+    assert.equal(waived.find(({ player }) => player === 'hidden').cause, 'limit_reached');
+
+    await cluster.nodes[0].request('provider', 'POST', '/v1/bets', money('big', 'plain', '99'));
+    assert.match((await cluster.ctl('cluster', 'open')).stderr, /unresolved_transactions/);
+    assert.deepEqual(await locks(cluster, 'cem'), [], 'an opening that is refused locks nobody');
+
+    assert.match(await cluster.ctlOk('cluster', 'open', '--force'), /locked_players +3\n[^]*unlock each/);
+    const withdraw = (id) => cluster.request('gateway', 'POST', '/v1/withdrawals', payment(id, 'cem', '500'));
+    assert.equal((await withdraw('early')).body.code, 'withdrawals_locked');
+    const [reason] = await locks(cluster, 'cem');
+    assert.match(reason, /order of resent transactions/);
+    assert.equal((await open(cluster)).locked_players, 3);
+
+    await unlock(cluster, 'cem');
+    await unlock(cluster, 'aml');
+    await grant(cluster, 'plain');
+    assert.equal((await open(cluster)).locked_players, 1);
+    const all = await Promise.all(['cem', 'aml', 'hidden', 'idle', 'plain'].map((player) => locks(cluster, player)));
+    assert.deepEqual(all, [[reason, false], ['source of funds', false], [reason], [], []]);
+    assert.equal((await withdraw('checked')).status, 200);
+
+    // The next restore. An opening is cut short after it has locked two players.
+    const players = ['checked', 'again', 'lifted', 'missed'];
+    for (const player of players) await cluster.addPlayer(player, '10');
+    await lock(cluster, 'lifted', 'documents');
+    await restoreAndResend(cluster);
+    for (const player of players) await grant(cluster, player);
+    await bet(cluster, 'later', 'hidden');
+    for (const player of ['checked', 'again']) await lock(cluster, player, reason);
+    await bet(cluster, 'while-locked', 'checked');
+    for (const player of ['checked', 'again', 'lifted', 'hidden']) await unlock(cluster, player);
+    await bet(cluster, 'after-check', 'again');
+    assert.equal((await open(cluster)).locked_players, 4);
+    assert.deepEqual(await Promise.all([...players, 'hidden'].map((player) => locks(cluster, player))), [
+      [reason, false],
+      [reason, false, reason],
+      ['documents', false, reason],
+      [reason],
+      [reason, false, reason],
+    ]);
+  });
+
+  test(`level ${level}: players who are listed during the opening are locked too`, async (t) => {
+    const cluster = await started(t, level);
+    const players = Array.from({ length: 240 }, (_, i) => `p${i}`);
+    const inLanes = (list, work) =>
+      Promise.all([0, 1, 2, 3].map(async (lane) => {
+        for (const player of list.filter((_, i) => i % 4 === lane)) await work(player);
+      }));
+    await inLanes(players, (player) => cluster.addPlayer(player));
+    await restoreAndResend(cluster);
+    let granted = 0;
+    const resending = inLanes(players, async (player) => (await grant(cluster, player), granted++));
+    await waitFor('more than one batch of locks', () => granted > 110);
+    const { locked_players: locked } = await cluster.ok('operator', 'POST', '/v1/cluster/open');
+    await resending;
+
+    const listed = (await cluster.ok('auditor', 'GET', '/v1/cluster/waived?limit=1000')).transactions;
+    const events = await auditEvents(cluster, 'player_update');
+    assert.deepEqual(events.map(({ subject }) => subject).sort(), listed.map(({ player }) => player).sort());
+    assert.equal(locked, listed.length);
+    const [opening] = await auditEvents(cluster, 'cluster_open');
+    assert.ok(level === 4 || events[0].number < opening.number, 'every lock precedes the opening');
+  });
+}
+
+test('a recovered shard shows its lost tail, and locks its own players', async (t) => {
+  const site = await startShards(2, { nodes: 1, config: CONFIG });
+  t.after(() => site.stop());
+  const { home, s2 } = site.shards;
+  const [node] = s2.nodes;
+  await site.addPlayer('ann', 'home', '10');
+  await site.addPlayer('bob', 's2', '10');
+  for (const player of ['ann', 'bob']) await grant(home, player);
+  const recover = async () => {
+    await node.stop();
+    await s2.ctlOk('recover', '--config', node.writeConfig(), '--yes', '--closed');
+    await node.start().ready();
+    await home.ctlOk('shard', 'repair', ...PATIENT);
+  };
+  await recover();
+  const { lost_tail_from: from } = await home.ok('auditor', 'GET', '/v1/cluster?shard=s2');
+  await home.ctlOk('cluster', 'open', '--resend', ...PATIENT);
+  for (const player of ['ann', 'bob']) await bet(home, player, player);
+
+  rmSync(`${node.dataDir}/before-recovery`, { recursive: true });
+  await recover();
+  const status = await home.ctlOk('cluster', 'status');
+  assert.deepEqual(status.match(/^(shard \w+:|lost_tail_from.*)/gm), ['shard home:', 'shard s2:', `lost_tail_from: ${from}`]);
+  const opened = await home.ctlOk('cluster', 'open', ...PATIENT);
+  assert.deepEqual(opened.match(/(?<=locked_players +)\d+/g), ['0', '1']);
+  assert.deepEqual([(await locks(home, 'ann')).length, (await locks(home, 'bob')).length], [0, 1]);
+});
