@@ -40,7 +40,9 @@ static void usage(void)
           "  florind --config FILE --format --join\n"
           "      Create the data directory of a node that will join an existing cluster.\n"
           "  florind --restore SOURCE --plan PLAN --config FILE [--identity FILE] [--drill]\n"
+          "          [--force]\n"
           "      Restore this node to its point in a plan of `florinctl restore-plan`.\n"
+          "      --force does so even if the node has transactions that are newer than the plan.\n"
           "  florind --restore BACKUP --config FILE [--config FILE]... [--closed] [--drill]\n"
           "      Create the data directories of a new cluster from a backup. With --closed it\n"
           "      refuses providers, gateways and players until `florinctl cluster open`.\n"
@@ -73,6 +75,7 @@ struct arguments {
     bool format, join, check;
     const char *restore; /* the backup */
     const char *plan;
+    bool force;
     struct restore_options restoring;
     struct archive_options archive;
     bool recover;
@@ -152,6 +155,9 @@ static int take_option(struct arguments *a, int option)
     case 'P':
         a->plan = optarg;
         return 0;
+    case 'F':
+        a->force = true;
+        return 0;
     case 'A':
         a->recovery.archive = optarg;
         return 0;
@@ -194,6 +200,9 @@ static const char *source_misfit(const struct arguments *a)
     }
     if (a->plan != NULL && (a->restore == NULL || a->n_configs > 1)) {
         return "--plan goes with --restore and one --config";
+    }
+    if (a->force && a->plan == NULL) {
+        return "--force goes with --plan";
     }
     if (a->plan != NULL || a->recovery.archive != NULL) {
         point.identity = NULL;
@@ -258,6 +267,7 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"check", no_argument, NULL, 'k'},
         {"restore", required_argument, NULL, 's'},
         {"plan", required_argument, NULL, 'P'},
+        {"force", no_argument, NULL, 'F'},
         {"archive", required_argument, NULL, 'A'},
         {"closed", no_argument, NULL, 'C'},
         {"drill", no_argument, NULL, 'D'},
@@ -403,7 +413,8 @@ static int restore_by_plan(const struct arguments *a, const struct florin_config
     const struct planned_restore given = {.source = a->restore,
                                           .plan = a->plan,
                                           .identity = a->archive.identity,
-                                          .drill = a->restoring.drill};
+                                          .drill = a->restoring.drill,
+                                          .force = a->force};
     struct fault fault;
 
     if (node_restore_planned(&given, config, &fault) != 0) {

@@ -1,6 +1,7 @@
 #include "cluster-config/archive/choice.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -118,6 +119,41 @@ int choice_check_end(struct replay *r, struct fault *fault)
     }
     archive_listing_release(&histories);
     return rc != 0 ? -1 : check_older_histories(r, fault);
+}
+
+static void list_histories(struct replay *r, const struct archive_bases *bases)
+{
+    char time[ARCHIVE_TIME_BYTES];
+
+    for (const struct archive_file *b = bases->files; b < bases->files + bases->n; b++) {
+        if (b + 1 == bases->files + bases->n || strcmp(b->history, b[1].history) != 0) {
+            fprintf(stderr, "history %s ends at %s\n", b->history,
+                    archive_time(end_ms(r, b), time));
+        }
+    }
+}
+
+int choice_check_opened(struct replay *r, struct fault *fault)
+{
+    struct archive_bases bases;
+
+    if (r->target->history != NULL || machine_reopening(r->machine)->phase == CLUSTER_OPEN) {
+        return 0;
+    }
+    int rc = archive_list_bases(r->target->shard_dir, NULL, &bases, fault);
+
+    if (rc == 0 && bases.n > 0 &&
+        strcmp(archive_history_cluster(bases.files[0].history), r->seal.cluster_id) != 0) {
+        list_histories(r, &bases);
+        rc =
+            fault_set(fault,
+                      "history %s is of a restore or recovery that had not opened by seq %" PRIu64
+                      ". Add --history NAME (with shards, also --shard ID): this history keeps its "
+                      "point and what was resent, and an earlier one can have another point",
+                      r->base.history, r->seal.seq);
+    }
+    free(bases.files);
+    return rc;
 }
 
 /* Whether some history of another shard reaches the target's time. */

@@ -12,4 +12,9 @@ int choice_replay(struct replay *r, const struct archive_target *target, struct 
  * finished replay, and warns of a newer one that has no base. */
 int choice_check_end(struct replay *r, struct fault *fault);
 
+/* Fails if the finished replay ends in a restore that has not opened, although the target names no
+ * history and an earlier cluster has one. That restore may have been a mistake, and its point would
+ * be repeated unnoticed. It then lists the histories on stderr. */
+int choice_check_opened(struct replay *r, struct fault *fault);
+
 #endif

@@ -69,7 +69,8 @@ static int read_shard(struct search *s, const char *shard_dir, struct fault *fau
         if (generation_is_later(cluster, slice_of(s->cluster))) {
             rc = fault_set(fault,
                            "the archive has a later generation of this cluster, in history %s; "
-                           "recover a node of that one, or restore the archive",
+                           "recover a node of that one, or restore the archive. To give that one "
+                           "up, leave out --archive; see docs/operating/giving-up-a-restore.md",
                            history);
         } else if (slice_is(cluster, s->cluster)) {
             rc = read_history(s, shard_dir, history, fault);

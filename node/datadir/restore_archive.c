@@ -17,7 +17,8 @@ int node_restore_archive(const struct archive_target *target, const struct flori
     if (r.warning.text[0] != '\0') {
         fprintf(stderr, "florind: warning: %s\n", r.warning.text);
     }
-    if (rc == 0 && node_restore_check(&r.seal, configs, n, fault) == 0 &&
+    if (rc == 0 && choice_check_opened(&r, fault) == 0 &&
+        node_restore_check(&r.seal, configs, n, fault) == 0 &&
         node_restore_audit(r.machine, fault) == 0) {
         printf("history %s verifies up to seq %" PRIu64 ", at %s\n", r.base.history, r.seal.seq,
                archive_time(r.seal.clock_ms, time));

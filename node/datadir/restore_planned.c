@@ -9,15 +9,35 @@
 #include "cluster-config/archive/plan.h"
 #include "cluster-config/archive/point.h"
 #include "node/datadir/format.h"
+#include "node/datadir/last_transaction.h"
 #include "node/datadir/lineage.h"
 #include "node/datadir/restored.h"
 #include "node/os/folders.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 64 };
 
+/* Whoever made the plan could not know what the cluster booked afterwards. A generation is the time
+ * of its plan. */
+static int check_age(const struct florin_config *c, struct disk *log, uint64_t generation,
+                     struct fault *fault)
+{
+    char planned[ARCHIVE_TIME_BYTES], last[ARCHIVE_TIME_BYTES];
+    uint64_t last_ms = last_transaction_ms(c, log);
+
+    if (last_ms <= generation) {
+        return 0;
+    }
+    return fault_set(fault,
+                     "the plan was made at %s, and this node has a later transaction, of %s; "
+                     "nothing was done. To keep its data, use `florinctl recover`; see "
+                     "docs/operating/giving-up-a-restore.md. To drop everything after the plan's "
+                     "point, add --force",
+                     archive_time(generation, planned), archive_time(last_ms, last));
+}
+
 /* Locks the old log, if there is one, so that the node cannot start meanwhile. */
-static int claim_old_data(const struct florin_config *c, uint64_t generation, struct disk *disk,
-                          struct fault *fault)
+static int claim_old_data(const struct florin_config *c, uint64_t generation, bool force,
+                          struct disk *disk, struct fault *fault)
 {
     struct lineage old = {0};
     struct restoration made = {0};
@@ -46,7 +66,7 @@ static int claim_old_data(const struct florin_config *c, uint64_t generation, st
                          "; nothing was done. Use the latest plan, or make a new one",
                          generation, lineage_latest(old));
     }
-    return 0;
+    return force || made.drill ? 0 : check_age(c, disk, generation, fault);
 }
 
 /* The log goes first: without it the node does not start. */
@@ -148,7 +168,7 @@ int node_restore_planned(const struct planned_restore *given, const struct flori
                          "abandons this shard, keep the node stopped",
                          config->cluster_id);
     }
-    int rv = claim_old_data(config, plan.generation, &old, fault) != 0
+    int rv = claim_old_data(config, plan.generation, given->force, &old, fault) != 0
                  ? -1
                  : restore_point(given, config, wanted, plan.generation, fault);
 

@@ -27,12 +27,14 @@ uint64_t succession_shown(const struct node *n)
 bool succession_may_serve(const struct node *n)
 {
     if (n->lineage.successor != 0) {
-        report(n->reporter, LEVEL_ERROR, "node",
-               "a restore or recovery has replaced this node's cluster: it exits",
-               "generation=%" PRIu64 " replaced_by=%" PRIu64
-               " remedy=\"restore it from the current plan, or add this machine as a new node "
-               "with an empty data directory; see docs/reference/restores.md\"",
-               n->lineage.generation, n->lineage.successor);
+        report(
+            n->reporter, LEVEL_ERROR, "node",
+            "a restore or recovery has replaced this node's cluster: it exits",
+            "generation=%" PRIu64 " replaced_by=%" PRIu64
+            " remedy=\"if that restore was given up, keep this data and run `florinctl recover`; "
+            "see docs/operating/giving-up-a-restore.md. Otherwise restore this node from the "
+            "current plan, or add this machine as a new node with an empty data directory\"",
+            n->lineage.generation, n->lineage.successor);
     }
     return n->lineage.successor == 0;
 }

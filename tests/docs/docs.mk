@@ -20,6 +20,6 @@ docs-test: $(BINARIES) $(COPY_BALANCE) $(NPM_TOOLS) ## run the manual's commands
 	    "$(RUNBOOKS) $(BUILD) install archive reopening second-shard site-loss restoring-shards" \
 	    "$(RUNBOOKS) $(BUILD) install archive standby" \
 	    "$(RUNBOOKS) $(BUILD) install stop-all restores" \
-	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening disaster-recovery reopening" \
+	    "$(RUNBOOKS) $(BUILD) install backup-restore reopening giving-up-a-restore disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(BUILD) install wrong-leader differing-replicas" \
 	    "$(RUNBOOKS) $(MAINTENANCE)"

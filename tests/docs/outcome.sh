@@ -21,7 +21,17 @@ resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts 
     get "/v1/players/$1/balances" ".balances[0].balance == \"$((10000 - $(wc -l <"$1.sent"))).00000\""
 }
 
-case $1 in site-loss | stop-all | wrong-leader) exit ;; esac # nothing answers
+case $1 in # nothing answers
+site-loss | stop-all | wrong-leader) exit ;;
+giving-up-a-restore) # only a restored log has a generation
+    for data in ../host[123]/var/lib/florin; do
+        test -e "$data/raft.~1~/generation"
+        test -d "$data/raft"
+        test ! -e "$data/raft/generation"
+    done
+    exit
+    ;;
+esac
 [ "$1" != differing-replicas ] || FLORIN_ENDPOINTS=${FLORIN_ENDPOINTS#*,} # node 1 is gone
 eventually get /v1/players/alice/balances '.balances[0].balance == "97.50000"'
 [ -e eu ] || [ -e told.jsonl ] || florinctl ledger --verify | grep '^verified: 2 entries'

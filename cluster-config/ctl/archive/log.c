@@ -153,7 +153,9 @@ static int check_generation(const struct archiver *a, unsigned endpoint, const c
         const char *archived = archive_history_cluster(histories.entries[i]->d_name);
 
         if (generation_is_later(slice_of(archived), slice_of(cluster))) {
-            rc = fault_set(fault, "%s is a node of %s, which %s has replaced. Stop it for good",
+            rc = fault_set(fault,
+                           "%s is a node of %s, which %s has replaced. Stop it for good. To keep "
+                           "it instead, see docs/operating/giving-up-a-restore.md",
                            a->ctl.endpoints[endpoint], cluster, archived);
         }
     }

@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "cluster-config/archive/choice.h"
 #include "cluster-config/archive/plan.h"
 #include "cluster-config/archive/point.h"
 #include "cluster-config/ctl/archive/ctl_backup.h"
@@ -109,7 +110,7 @@ static int add_archived_shard(struct planner *p, const char *shard)
     if (point.replay.warning.text[0] != '\0') {
         ctl_fail(CTL_OK, "warning: shard %s: %s", shard, point.replay.warning.text);
     }
-    if (rc == 0) {
+    if (rc == 0 && (rc = choice_check_opened(&point.replay, &p->fault)) == 0) {
         rc = add_point(p, &point, shard, point.replay.base.history);
     } else {
         const struct fault cause = p->fault;

@@ -197,11 +197,13 @@ const struct ctl_command ctl_backup_commands[] = {
      "Verify SOURCE, and write the point to which `restore --plan` takes each shard, or only the "
      "one of --shard. SOURCE is an archive, a backup, or a directory with one backup of each "
      "shard. --abandon drops a shard that was added after the point. Runs offline."},
-    {"restore", "SOURCE --config NODE.conf [--plan PLAN] [--closed] [--drill] " ARCHIVE_POINT, 0, 0,
+    {"restore",
+     "SOURCE --config NODE.conf [--plan PLAN [--force]] [--closed] [--drill] " ARCHIVE_POINT, 0, 0,
      CTL_NOBODY, NULL,
      "Restore a stopped node to its shard's point in PLAN, and set its old data aside. It refuses "
      "providers, gateways and players until `cluster open`. --drill makes a practice copy, which "
-     "calls no other cluster.\n"
+     "calls no other cluster. A node that has a transaction from after PLAN was made needs "
+     "--force.\n"
      "Without --plan, create the data directories of a cluster with a new cluster_id, from a "
      "backup or one shard of an archive. --config can then be repeated, and a backup starts "
      "closed only with --closed."},

@@ -74,7 +74,7 @@ test('a survivor that lacks what the archive has is not recovered, and a plan re
   await cluster.ctlOk('archive', archive);
   await assertFails(restoreNode(second, thePlan), /this node runs/);
 
-  assert.equal((await restoreNode(first, thePlan, '--drill')).code, 0);
+  assert.equal((await restoreNode(first, thePlan, '--drill', '--force')).code, 0);
   first.start();
   await waitFor('the drill to meet production', () => /another generation/.test(second.log() + third.log()));
   await bet(cluster, 'ann', '100');
@@ -83,7 +83,7 @@ test('a survivor that lacks what the archive has is not recovered, and a plan re
   assert.equal((await restoreNode(first, thePlan)).code, 0);
   first.start();
   assert.deepEqual(await Promise.all([second.exited, third.exited]), [REPLACED, REPLACED]);
-  assert.match((await restoreNode(second, thePlan)).stdout, /old data is kept in .*before-restore/);
+  assert.match((await restoreNode(second, thePlan, '--force')).stdout, /old data is kept in .*before-restore/);
   const aside = readdirSync(second.dataDir).find((name) => name.startsWith('before-restore'));
   assert.deepEqual(readdirSync(`${second.dataDir}/${aside}`).sort(), ['raft', 'reports', 'state']);
   await assertFails(restoreNode(second, thePlan), /already restored from this plan/);
