@@ -1,11 +1,12 @@
 // Debian's RabbitMQ for one test, with its own directory, port mapper and loopback ports.
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 
 import amqp from 'amqplib';
 
-import { waitFor } from '../e2e/support/util.js';
+import { run, waitFor } from '../e2e/support/util.js';
 
 export const PASSWORD = 'p@ss/word';
 
@@ -21,13 +22,14 @@ export async function startBroker(cluster, tls) {
   const home = cluster.path('broker');
   mkdirSync(home);
   const settings = [`listeners.tcp.1 = 127.0.0.1:${port}`, 'default_user = florin', `default_pass = ${PASSWORD}`, 'distribution.listener.interface = 127.0.0.1'];
-  if (tls) settings.push(`listeners.ssl.1 = 127.0.0.1:${tlsPort}`, `ssl_options.certfile = ${tls.cert}`, `ssl_options.keyfile = ${tls.key}`, 'ssl_options.verify = verify_none');
+  if (tls) settings.push(`listeners.ssl.1 = 127.0.0.1:${tlsPort}`, `listeners.ssl.2 = 127.0.0.2:${tlsPort}`, `ssl_options.certfile = ${tls.cert}`, `ssl_options.keyfile = ${tls.key}`, 'ssl_options.verify = verify_none');
   const env = {
     PATH: process.env.PATH,
     LANG: 'C.UTF-8',
     HOME: home,
     ERL_EPMD_PORT: epmdPort,
     ERL_EPMD_ADDRESS: '127.0.0.1',
+    RABBITMQ_CTL_ERL_ARGS: '-kernel inet_dist_use_interface {127,0,0,1}',
     RABBITMQ_ALLOW_INPUT: 'true', // the script then becomes the broker, instead of its parent
     RABBITMQ_NODENAME: 'florin@localhost',
     RABBITMQ_DIST_PORT: distPort,
@@ -61,6 +63,12 @@ export async function startBroker(cluster, tls) {
       const messages = [];
       for (let message; (message = await this.channel.get(queue, { noAck: true })); ) messages.push(message);
       return messages;
+    },
+    /** Raises the memory alarm, or ends it. */
+    async setAlarm(raised) {
+      const args = ['-n', env.RABBITMQ_NODENAME, 'set_vm_memory_high_watermark', raised ? '0.000001' : '0.9'];
+      const { code, stderr } = await run('/usr/lib/rabbitmq/bin/rabbitmqctl', args, { env, cwd: home });
+      assert.equal(code, 0, stderr);
     },
     async stop() {
       await this.process.kill();

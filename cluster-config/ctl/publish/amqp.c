@@ -1,7 +1,11 @@
-/* Delivers events as persistent AMQP 0-9-1 messages, a page at a time, with publisher confirms.
+/* Delivers events as persistent AMQP 0-9-1 messages, in batches, with publisher confirms.
  *
  * A broker also confirms a message that it drops for lack of a queue, so messages are mandatory and
- * a returned one is a failure. Every failure ends the connection. */
+ * a returned one is a failure. The events after it in its batch are sent again, so a batch starts
+ * with one event and doubles with each success.
+ *
+ * Every failure ends the connection, except a resource alarm: the broker takes the batch when the
+ * alarm is over, so the next attempt goes on waiting for it. */
 #if __has_include(<rabbitmq-c/amqp.h>) /* the headers have moved in release 0.12 */
 #include <rabbitmq-c/amqp.h>
 #include <rabbitmq-c/ssl_socket.h>
@@ -11,26 +15,45 @@
 #include <amqp_ssl_socket.h>
 #include <amqp_tcp_socket.h>
 #endif
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+#include <poll.h>
 #include <signal.h>
 #include <sodium.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/time.h>
 
 #include "cluster-config/config/secret.h"
 #include "cluster-config/ctl/publish/sink.h"
 
-enum { CHANNEL = 1, URL_MAX = 1024, EXCHANGE_MAX = 255 };
+enum { CHANNEL = 1, URL_MAX = 1024, EXCHANGE_MAX = 255, BLOCKED_WAIT_S = 1 };
 
 #define SYSTEM_CA "/etc/ssl/certs/ca-certificates.crt"
+
+enum refusal { NOT_REFUSED, RETURNED, REJECTED };
+
+/* The messages that have been sent, and whose confirms are being collected. */
+struct batch {
+    size_t n, n_confirms;
+    bool has_confirm[PAGE_EVENTS_MAX];
+    enum refusal refusals[PAGE_EVENTS_MAX];
+};
 
 struct broker {
     struct sink sink;
     struct amqp_connection_info address; /* borrows from `url` and `password` */
     char url[URL_MAX], password[SECRET_FILE_MAX + 1];
     const char *exchange, *ca;
+    int heartbeat_s;
+
+    /* Of the current connection. */
     amqp_connection_state_t connection; /* NULL: none */
-    uint64_t published;                 /* on this connection; the delivery tag of the last one */
-    bool failed; /* so the next attempt sends one event, and repeats no others if it fails too */
+    int certificate_error;              /* an X509_V_ code */
+    uint64_t published;                 /* the delivery tag of the last message */
+    size_t batch_max;
+    struct batch batch;
+    struct fault alarm; /* not empty while the broker blocks the connection */
 };
 
 static bool succeeded(int status, struct fault *fault)
@@ -42,18 +65,10 @@ static void describe_method(const amqp_method_t *method, struct fault *fault)
 {
     amqp_bytes_t text = amqp_cstring_bytes(amqp_method_name(method->id));
 
-    if (method->id == AMQP_BASIC_RETURN_METHOD) {
-        text = ((const amqp_basic_return_t *)method->decoded)->routing_key;
-        fault_set(fault, "no queue takes %.*s; bind one to the exchange, or narrow --type",
-                  (int)text.len, (const char *)text.bytes);
-        return;
-    }
     if (method->id == AMQP_CHANNEL_CLOSE_METHOD) {
         text = ((const amqp_channel_close_t *)method->decoded)->reply_text;
     } else if (method->id == AMQP_CONNECTION_CLOSE_METHOD) {
         text = ((const amqp_connection_close_t *)method->decoded)->reply_text;
-    } else if (method->id == AMQP_BASIC_NACK_METHOD) {
-        text = amqp_cstring_bytes("it rejected a message; a queue may be full");
     }
     fault_set(fault, "the broker: %.*s", (int)text.len, (const char *)text.bytes);
 }
@@ -68,30 +83,72 @@ static bool accepted(amqp_rpc_reply_t reply, struct fault *fault)
     return reply.reply_type == AMQP_RESPONSE_NORMAL;
 }
 
-/* The heartbeat also limits a send to a broker that has stopped reading. */
-static bool connect_broker(struct broker *b, struct fault *fault)
+/* In place of the library's check of the name, which knows no IP addresses. */
+static int verify_certificate(X509_STORE_CTX *chain, void *context)
+{
+    struct broker *b = context;
+    X509 *leaf = X509_STORE_CTX_get0_cert(chain);
+
+    if (X509_verify_cert(chain) == 1 && X509_check_ip_asc(leaf, b->address.host, 0) != 1 &&
+        X509_check_host(leaf, b->address.host, 0, 0, NULL) != 1) {
+        X509_STORE_CTX_set_error(chain, X509_V_ERR_HOSTNAME_MISMATCH);
+    }
+    b->certificate_error = X509_STORE_CTX_get_error(chain);
+    return b->certificate_error == X509_V_OK;
+}
+
+static bool open_socket(struct broker *b, struct timeval *timeout, struct fault *fault)
 {
     const struct amqp_connection_info *to = &b->address;
-    struct timeval timeout = {SINK_TIMEOUT_S, 0};
-    amqp_connection_state_t c = b->connection = amqp_new_connection();
-    amqp_socket_t *socket = c == NULL ? NULL
-                            : to->ssl ? amqp_ssl_socket_new(c)
-                                      : amqp_tcp_socket_new(c);
+    amqp_socket_t *socket = b->connection == NULL ? NULL
+                            : to->ssl             ? amqp_ssl_socket_new(b->connection)
+                                                  : amqp_tcp_socket_new(b->connection);
 
-    b->published = 0;
     if (socket == NULL) {
         return succeeded(AMQP_STATUS_NO_MEMORY, fault);
     }
     if (to->ssl) {
         amqp_ssl_socket_set_verify_peer(socket, 1);
-        amqp_ssl_socket_set_verify_hostname(socket, 1);
+        amqp_ssl_socket_set_verify_hostname(socket, 0);
+        SSL_CTX_set_cert_verify_callback(amqp_ssl_socket_get_context(socket), verify_certificate,
+                                         b);
+        if (amqp_ssl_socket_set_cacert(socket, b->ca) != AMQP_STATUS_OK) {
+            return fault_set(fault, "%s: expected a readable file of PEM certificates", b->ca) == 0;
+        }
     }
-    if ((to->ssl && !succeeded(amqp_ssl_socket_set_cacert(socket, b->ca), fault)) ||
-        !succeeded(amqp_set_rpc_timeout(c, &timeout), fault) ||
-        !succeeded(amqp_socket_open_noblock(socket, to->host, to->port, &timeout), fault) ||
-        !accepted(amqp_login(c, to->vhost, 0, AMQP_DEFAULT_FRAME_SIZE, SINK_TIMEOUT_S,
-                             AMQP_SASL_METHOD_PLAIN, to->user, to->password),
-                  fault)) {
+    b->certificate_error = X509_V_OK;
+    int status = amqp_socket_open_noblock(socket, to->host, to->port, timeout);
+
+    if (b->certificate_error != X509_V_OK) {
+        fault_set(fault,
+                  "the broker's certificate: %s; it must name the host in --amqp, and "
+                  "--receiver-ca its authority",
+                  X509_verify_cert_error_string(b->certificate_error));
+        return false;
+    }
+    return succeeded(status, fault);
+}
+
+/* The broker reports an alarm only to a client that asks for it. */
+static amqp_rpc_reply_t log_in(struct broker *b)
+{
+    amqp_table_entry_t blocked = {amqp_cstring_bytes("connection.blocked"),
+                                  {AMQP_FIELD_KIND_BOOLEAN, {.boolean = 1}}};
+    amqp_table_entry_t capabilities = {amqp_cstring_bytes("capabilities"),
+                                       {AMQP_FIELD_KIND_TABLE, {.table = {1, &blocked}}}};
+
+    return amqp_login_with_properties(b->connection, b->address.vhost, 0, AMQP_DEFAULT_FRAME_SIZE,
+                                      b->heartbeat_s, &(amqp_table_t){1, &capabilities},
+                                      AMQP_SASL_METHOD_PLAIN, b->address.user, b->address.password);
+}
+
+static bool connect_broker(struct broker *b, struct fault *fault)
+{
+    struct timeval timeout = {SINK_TIMEOUT_S, 0};
+    amqp_connection_state_t c = b->connection = amqp_new_connection();
+
+    if (!open_socket(b, &timeout, fault) || !succeeded(amqp_set_rpc_timeout(c, &timeout), fault) ||
+        !accepted(log_in(b), fault)) {
         return false;
     }
     if (amqp_channel_open(c, CHANNEL) != NULL) {
@@ -118,48 +175,148 @@ static bool publish(struct broker *b, const struct page_event *event, struct fau
                      fault);
 }
 
-/* Waits for the last `n` messages. Confirms can come in any order, and a return comes before its
- * message's confirm. */
-static bool await_confirms(struct broker *b, size_t n, size_t *done, struct fault *fault)
+/* A send to a broker that has stopped reading would wait for as long as its heartbeats come. */
+static bool can_send(const struct broker *b)
 {
-    const uint64_t first_tag = b->published - n + 1;
-    bool confirmed[PAGE_EVENTS_MAX] = {false};
+    struct pollfd socket = {amqp_get_sockfd(b->connection), .events = POLLOUT};
 
-    for (size_t next = 0; next < n;) {
-        struct timeval timeout = {SINK_TIMEOUT_S, 0};
+    return poll(&socket, 1, 0) > 0;
+}
+
+static bool send_batch(struct broker *b, const struct page_event *events, size_t n,
+                       struct fault *fault)
+{
+    b->batch = (struct batch){0};
+    if (b->connection == NULL && !connect_broker(b, fault)) {
+        return false;
+    }
+    do {
+        if (!publish(b, &events[b->batch.n++], fault)) {
+            return false;
+        }
+    } while (b->batch.n < MIN(n, b->batch_max) && can_send(b));
+    return true;
+}
+
+/* Confirms can come in any order. */
+static void take_confirm(struct broker *b, uint64_t tag, bool multiple, bool rejects)
+{
+    struct batch *batch = &b->batch;
+    const uint64_t last = tag - (b->published - batch->n + 1);
+
+    for (uint64_t i = multiple ? 0 : last; i <= last && last < batch->n; i++) {
+        if (!batch->has_confirm[i]) {
+            batch->has_confirm[i] = true;
+            batch->n_confirms++;
+            batch->refusals[i] = rejects ? REJECTED : batch->refusals[i];
+        }
+    }
+}
+
+/* A return comes before its message's confirm, and has no delivery tag. */
+static bool take_return(struct broker *b, const struct page_event *events, struct fault *fault)
+{
+    amqp_message_t message;
+    size_t i = 0;
+
+    if (!accepted(amqp_read_message(b->connection, CHANNEL, &message, 0), fault)) {
+        return false;
+    }
+    const amqp_bytes_t id = message.properties._flags & AMQP_BASIC_MESSAGE_ID_FLAG
+                                ? message.properties.message_id
+                                : amqp_empty_bytes;
+
+    while (i < b->batch.n && !slice_is((struct slice){id.bytes, id.len}, events[i].id)) {
+        i++;
+    }
+    amqp_destroy_message(&message);
+    if (i == b->batch.n) {
+        return fault_set(fault, "the broker returned an unknown message") == 0;
+    }
+    b->batch.refusals[i] = RETURNED;
+    return true;
+}
+
+static bool take_method(struct broker *b, const amqp_method_t *method,
+                        const struct page_event *events, struct fault *fault)
+{
+    const amqp_basic_ack_t *ack = method->decoded;
+    const amqp_basic_nack_t *nack = method->decoded;
+    const amqp_connection_blocked_t *blocked = method->decoded;
+
+    switch (method->id) {
+    case AMQP_BASIC_ACK_METHOD:
+        take_confirm(b, ack->delivery_tag, ack->multiple, false);
+        return true;
+    case AMQP_BASIC_NACK_METHOD:
+        take_confirm(b, nack->delivery_tag, nack->multiple, true);
+        return true;
+    case AMQP_BASIC_RETURN_METHOD:
+        return take_return(b, events, fault);
+    case AMQP_CONNECTION_BLOCKED_METHOD:
+        fault_set(&b->alarm, "the broker has an alarm and blocks publishers: %.*s",
+                  (int)blocked->reason.len, (const char *)blocked->reason.bytes);
+        return true;
+    case AMQP_CONNECTION_UNBLOCKED_METHOD:
+        b->alarm = (struct fault){""};
+        return true;
+    default:
+        describe_method(method, fault);
+        return false;
+    }
+}
+
+enum wait { WAIT_DONE, WAIT_BLOCKED, WAIT_FAILED };
+
+/* `events` are those of the batch. */
+static enum wait await_confirms(struct broker *b, const struct page_event *events,
+                                struct fault *fault)
+{
+    while (b->batch.n_confirms < b->batch.n) {
+        const bool is_blocked = b->alarm.text[0] != '\0';
+        struct timeval timeout = {is_blocked ? BLOCKED_WAIT_S : SINK_TIMEOUT_S, 0};
         amqp_frame_t frame;
 
         amqp_maybe_release_buffers(b->connection);
-        if (!succeeded(amqp_simple_wait_frame_noblock(b->connection, &frame, &timeout), fault)) {
-            return false;
-        }
-        if (frame.frame_type != AMQP_FRAME_METHOD) {
-            continue;
-        }
-        if (frame.payload.method.id != AMQP_BASIC_ACK_METHOD) {
-            describe_method(&frame.payload.method, fault);
-            return false;
-        }
-        const amqp_basic_ack_t *ack = frame.payload.method.decoded;
-        uint64_t last = ack->delivery_tag - first_tag;
+        int status = amqp_simple_wait_frame_noblock(b->connection, &frame, &timeout);
 
-        for (uint64_t i = ack->multiple ? next : last; i <= last && last < n; i++) {
-            confirmed[i] = true;
+        if (status == AMQP_STATUS_TIMEOUT && is_blocked) {
+            *fault = b->alarm;
+            return WAIT_BLOCKED;
         }
-        for (; next < n && confirmed[next]; next++) {
-            ++*done;
+        if (!succeeded(status, fault) || (frame.frame_type == AMQP_FRAME_METHOD &&
+                                          !take_method(b, &frame.payload.method, events, fault))) {
+            return WAIT_FAILED;
         }
     }
-    return true;
+    return WAIT_DONE;
+}
+
+/* Removes the messages that were delivered from the front of the batch, and counts them. */
+static size_t take_delivered(struct batch *batch)
+{
+    size_t n = 0;
+
+    while (n < batch->n && batch->has_confirm[n] && batch->refusals[n] == NOT_REFUSED) {
+        n++;
+    }
+    batch->n -= n;
+    batch->n_confirms -= n;
+    memmove(batch->has_confirm, batch->has_confirm + n, batch->n * sizeof *batch->has_confirm);
+    memmove(batch->refusals, batch->refusals + n, batch->n * sizeof *batch->refusals);
+    return n;
 }
 
 static void disconnect(struct broker *b)
 {
     amqp_destroy_connection(b->connection);
     b->connection = NULL;
+    b->published = b->batch.n = 0;
+    b->batch_max = 1;
+    b->alarm = (struct fault){""};
 }
 
-/* Waiting exchanges the heartbeats. Any other frame means that the broker is closing. */
+/* Waiting exchanges the heartbeats. After any other frame, a new connection is simplest. */
 static void keep_alive(struct broker *b)
 {
     struct timeval moment = {0, 1000};
@@ -171,20 +328,28 @@ static void keep_alive(struct broker *b)
     }
 }
 
-static bool send_batch(struct broker *b, const struct event_page *page, size_t *done,
-                       struct fault *fault)
+static bool deliver_batch(struct broker *b, const struct event_page *page, size_t *done,
+                          struct fault *fault)
 {
-    size_t n = b->failed ? 1 : page->n - *done;
+    const struct page_event *events = &page->events[*done];
+    const bool is_sent = b->batch.n > 0 || send_batch(b, events, page->n - *done, fault);
+    const enum wait wait = is_sent ? await_confirms(b, events, fault) : WAIT_FAILED;
 
-    if (b->connection == NULL && !connect_broker(b, fault)) {
-        return false;
+    *done += take_delivered(&b->batch);
+    if (wait == WAIT_DONE && b->batch.n == 0) {
+        b->batch_max = MIN(2 * b->batch_max, (size_t)PAGE_EVENTS_MAX);
+        return true;
     }
-    for (size_t i = 0; i < n; i++) {
-        if (!publish(b, &page->events[*done + i], fault)) {
-            return false;
-        }
+    if (wait == WAIT_DONE && b->batch.refusals[0] == RETURNED) {
+        fault_set(fault, "no queue takes %s; bind one to the exchange, or narrow --type",
+                  page->events[*done].type);
+    } else if (wait == WAIT_DONE) {
+        fault_set(fault, "the broker rejected a message; a queue may be full");
     }
-    return await_confirms(b, n, done, fault);
+    if (wait != WAIT_BLOCKED) {
+        disconnect(b);
+    }
+    return false;
 }
 
 static bool deliver(struct sink *sink, const struct event_page *page, size_t *done,
@@ -192,13 +357,11 @@ static bool deliver(struct sink *sink, const struct event_page *page, size_t *do
 {
     struct broker *b = (struct broker *)sink;
 
-    if (b->connection != NULL) {
+    if (b->connection != NULL && b->batch.n == 0) {
         keep_alive(b);
     }
     while (*done < page->n) {
-        b->failed = !send_batch(b, page, done, &failure->fault);
-        if (b->failed) {
-            disconnect(b);
+        if (!deliver_batch(b, page, done, &failure->fault)) {
             return false;
         }
     }
@@ -209,10 +372,10 @@ static void close_broker(struct sink *sink)
 {
     struct broker *b = (struct broker *)sink;
 
-    if (b->connection != NULL) {
+    if (b->connection != NULL && b->alarm.text[0] == '\0') { /* or it would not answer */
         amqp_connection_close(b->connection, AMQP_REPLY_SUCCESS);
-        disconnect(b);
     }
+    disconnect(b);
     sodium_memzero(b, sizeof *b);
     free(b);
 }
@@ -229,6 +392,24 @@ static int read_password(struct broker *b, const char *path)
     return CTL_OK;
 }
 
+/* Cuts off the URL's query, which the library refuses. False if that is not just a heartbeat. */
+static bool take_heartbeat(struct broker *b)
+{
+    static const char name[] = "?heartbeat=";
+    char *query = strchr(b->url, '?');
+    uint64_t seconds = SINK_TIMEOUT_S;
+
+    if (query != NULL) {
+        if (strncmp(query, name, strlen(name)) != 0 ||
+            slice_number(slice_of(query + strlen(name)), &seconds) != 0 || seconds > UINT16_MAX) {
+            return false;
+        }
+        *query = '\0';
+    }
+    b->heartbeat_s = (int)seconds;
+    return true;
+}
+
 static int set_up(struct broker *b, const struct ctl *ctl)
 {
     b->exchange = ctl_option(ctl, "exchange");
@@ -237,9 +418,14 @@ static int set_up(struct broker *b, const struct ctl *ctl)
         return ctl_fail(CTL_USAGE, "--amqp needs --exchange NAME, of at most %d bytes",
                         EXCHANGE_MAX);
     }
+    const bool fits = snprintf(b->url, sizeof b->url, "%s", ctl_option(ctl, "amqp")) < URL_MAX;
+
+    if (!take_heartbeat(b)) {
+        return ctl_fail(CTL_USAGE, "--amqp: the URL takes no parameter but ?heartbeat=SECONDS, up "
+                                   "to 65535. In a password, write ? as %%3F");
+    }
     /* Without a host in the URL, the library would supply one of its own. */
-    if (snprintf(b->url, sizeof b->url, "%s", ctl_option(ctl, "amqp")) >= URL_MAX ||
-        amqp_parse_url(b->url, &b->address) != AMQP_STATUS_OK ||
+    if (!fits || amqp_parse_url(b->url, &b->address) != AMQP_STATUS_OK ||
         (uintptr_t)b->address.host - (uintptr_t)b->url >= URL_MAX) {
         return ctl_fail(CTL_USAGE,
                         "--amqp: expected a URL such as amqps://USER@HOST/VHOST, shorter than %d "
@@ -261,6 +447,7 @@ struct sink *sink_amqp(const struct ctl *ctl)
         abort();
     }
     b->sink = (struct sink){deliver, close_broker, PAGE_EVENTS_MAX};
+    b->batch_max = 1;
     if (set_up(b, ctl) != CTL_OK) {
         close_broker(&b->sink);
         return NULL;

@@ -19,6 +19,7 @@ struct publisher {
     struct publish_state state;
     struct sink *sink;
     struct event_page *page; /* valid until the next request to a node */
+    size_t page_events;      /* to ask for */
     uint64_t saved_at_ms, metrics_at_ms;
     unsigned long long n_delivered;
 };
@@ -71,31 +72,26 @@ static int refresh_metrics(struct publisher *p)
     return publish_state_write_metrics(&p->state);
 }
 
-static int pause_ms(struct publisher *p, uint64_t ms)
+static void pause_ms(struct publisher *p, uint64_t ms)
 {
-    int rc = CTL_OK;
-
-    for (; rc == CTL_OK && ms > 0; ms -= MIN(ms, METRICS_MS)) {
-        rc = refresh_metrics(p);
+    for (; ms > 0; ms -= MIN(ms, METRICS_MS)) {
+        refresh_metrics(p);
         ctl_pause_ms(MIN(ms, METRICS_MS));
     }
-    return rc;
 }
 
 /* Without --follow, it gives up once the same event has failed for --timeout. */
-static int deliver(struct publisher *p, json_t *position)
+static int deliver(struct publisher *p, json_t *position, size_t *done)
 {
     uint64_t backoff_ms = 0, deadline_ms = 0;
-    size_t done = 0, failed = SIZE_MAX;
-    int rc = CTL_OK;
+    size_t failed = SIZE_MAX;
 
-    for (struct sink_failure f = {0};
-         rc == CTL_OK && !p->sink->deliver(p->sink, p->page, &done, &f);
+    for (struct sink_failure f = {0}; !p->sink->deliver(p->sink, p->page, done, &f);
          f = (struct sink_failure){0}) {
-        const struct page_event *event = &p->page->events[done];
+        const struct page_event *event = &p->page->events[*done];
 
-        if (done != failed) {
-            failed = done;
+        if (*done != failed) {
+            failed = *done;
             backoff_ms = WAIT_FIRST_MS;
             deadline_ms = ctl_now_ms() + p->ctl->options.timeout_ms;
             set_delivered(position, time_of(event));
@@ -113,10 +109,10 @@ static int deliver(struct publisher *p, json_t *position)
         }
         ctl_fail(CTL_OK, "%s was not delivered: %s; trying again in %llu s", event->id,
                  f.fault.text, (unsigned long long)wait_ms / 1000);
-        rc = pause_ms(p, wait_ms);
+        pause_ms(p, wait_ms);
     }
-    p->n_delivered += done;
-    return rc;
+    p->n_delivered += *done;
+    return CTL_OK;
 }
 
 static int get_page(struct publisher *p, const char *parameter, const char *start,
@@ -124,7 +120,7 @@ static int get_page(struct publisher *p, const char *parameter, const char *star
 {
     char path[CTL_PATH_MAX] = "/v1/events";
 
-    ctl_path_add_number(path, sizeof path, "limit", p->sink->page_events);
+    ctl_path_add_number(path, sizeof path, "limit", p->page_events);
     ctl_path_add(path, sizeof path, parameter, start);
     ctl_path_add_option(p->ctl, path, "type");
     p->ctl->expected = "history_changed";
@@ -160,6 +156,32 @@ static int read_page(struct publisher *p, const json_t *position, struct ctl_rep
                     p->feed.current->shard);
 }
 
+static void pass_page(const struct publisher *p, json_t *position)
+{
+    json_object_del(position, "since");
+    if (ctl_flag(p->ctl, "rewind")) {
+        json_object_set_new(position, "rewound", json_string(ctl_option(p->ctl, "rewind")));
+    }
+    json_object_set_new(position, "after", json_string(p->page->next));
+}
+
+/* Saves the position after the first `done` events of the page. Only a page has a cursor, so it
+ * reads a page of just those. If that fails, the next run repeats them. */
+static void keep_progress(struct publisher *p, json_t *position, size_t done)
+{
+    const struct page_event last = p->page->events[done - 1];
+    struct ctl_reply reply = {0};
+
+    p->page_events = done;
+    if (read_page(p, position, &reply) == CTL_OK && p->page->n == done &&
+        strcmp(p->page->events[done - 1].id, last.id) == 0) {
+        pass_page(p, position);
+        publish_state_save(&p->state);
+    }
+    p->page_events = p->sink->page_events;
+    ctl_reply_release(&reply);
+}
+
 /* Publishes one page of the current shard. */
 static int publish_page(struct publisher *p, bool *was_idle)
 {
@@ -167,21 +189,20 @@ static int publish_page(struct publisher *p, bool *was_idle)
     const time_t asked_s = time(NULL);
     struct ctl_reply reply = {0};
     int rc = read_page(p, position, &reply);
-    size_t n = rc == CTL_OK ? p->page->n : 0;
+    size_t n = rc == CTL_OK ? p->page->n : 0, done = 0;
 
     /* The node has accepted --since: a restart must not move it, even if nothing arrives. */
     if (rc == CTL_OK && p->saved_at_ms == 0) {
         rc = publish_state_save(&p->state);
     }
-    rc = rc == CTL_OK ? deliver(p, position) : rc;
+    rc = rc == CTL_OK ? deliver(p, position, &done) : rc;
+    if (rc != CTL_OK && done > 0) {
+        keep_progress(p, position, done);
+    }
     p->feed.has_backlog = rc == CTL_OK && p->page->more;
     *was_idle = rc != CTL_OK || (n == 0 && !p->feed.has_backlog);
     if (rc == CTL_OK) {
-        json_object_del(position, "since");
-        if (ctl_flag(p->ctl, "rewind")) {
-            json_object_set_new(position, "rewound", json_string(ctl_option(p->ctl, "rewind")));
-        }
-        json_object_set_new(position, "after", json_string(p->page->next));
+        pass_page(p, position);
         if (n > 0 || !p->feed.has_backlog) {
             set_delivered(position,
                           p->feed.has_backlog ? time_of(&p->page->events[n - 1]) : asked_s);
@@ -249,6 +270,7 @@ static int publish(struct ctl *ctl, char **args, int n_args)
     if (p.sink == NULL) {
         return CTL_USAGE;
     }
+    p.page_events = p.sink->page_events;
     int rc = publish_state_open(&p.state, args[0]);
 
     rc = rc == CTL_OK ? export_feed_open(&p.feed, ctl) : rc;

@@ -16,8 +16,8 @@ struct sink_failure {
 
 struct sink {
     /* Sends the events of the page from *done on, in order, and advances *done past those that are
-     * acknowledged. False with the failure if some are left. A call without events keeps a
-     * connection alive. */
+     * acknowledged. False with the failure if some are left; the next call must then have the same
+     * page and *done. A call without events keeps a connection alive. */
     bool (*deliver)(struct sink *sink, const struct event_page *page, size_t *done,
                     struct sink_failure *failure);
     void (*close)(struct sink *sink); /* frees it */

@@ -1,16 +1,20 @@
 // florinctl publish with webhooks. tests/publish has the broker, and the faults under load.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import https from 'node:https';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
 
 import { Webhook } from 'standardwebhooks';
 
 import { backUp, restore } from '../reopening/support.js';
-import { startCluster } from '../support/cluster.js';
-import { waitFor } from '../support/util.js';
+import { BUILD, startCluster } from '../support/cluster.js';
+import { run, waitFor } from '../support/util.js';
 import { makeCertificate, newSecret, startPublisher, startReceiver } from './publisher.js';
 import { listEvents, typesOf } from './support.js';
 
+const canMount = (await run('unshare', ['--mount', 'true'])).code === 0;
 const cluster = await startCluster({ nodes: 1, config: { http_threads: 16 } });
 const [secret, nextSecret] = [newSecret(), newSecret()];
 const receiver = await startReceiver(cluster.basePort + 20, secret);
@@ -63,6 +67,12 @@ test('a redirect is not followed, Retry-After is heeded, and 410 stops the publi
   assert.deepEqual(await publish('all'), [first.event]);
 });
 
+test('a publisher that gives up keeps what it has delivered of a page', async () => {
+  receiver.script = [answer(200), answer(200), answer(410)];
+  assert.equal((await cluster.ctl('publish', 'halfway', ...HOOK)).code, 1);
+  assert.deepEqual(await publish('halfway'), (await listEvents(cluster, '')).slice(2));
+});
+
 test('a follower delivers new events, and keeps its directory to itself', async () => {
   receiver.events = [];
   const publisher = startPublisher(cluster, ['all', ...HOOK]);
@@ -82,6 +92,38 @@ test("the receiver's certificate is checked", async () => {
   assert.deepEqual(secure.events, await listEvents(cluster, ''));
 });
 
+test("a named authority replaces the system's", { skip: !canMount && 'needs a mount namespace' }, async (t) => {
+  await cluster.addPlayer('dave');
+  const [known, other] = await Promise.all(['known', 'other'].map((name) => makeCertificate(cluster, name)));
+  const system = cluster.path('system');
+  mkdirSync(system);
+  const hash = (await run('openssl', ['x509', '-noout', '-hash', '-in', known.cert])).stdout.trim();
+  for (const name of [`${hash}.0`, 'ca-certificates.crt']) copyFileSync(known.cert, join(system, name));
+  let requests = 0;
+  const tls = { cert: readFileSync(known.cert), key: readFileSync(known.key) };
+  const server = https.createServer(tls, (_, response) => response.writeHead(410).end(String(++requests)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const url = `https://localhost:${server.address().port}`;
+
+  /** Runs florinctl in a namespace whose system trusts only the server. */
+  async function reaches(...args) {
+    const before = requests;
+    const inside = ['--mount', 'sh', '-c', 'mount --bind "$0" /etc/ssl/certs && exec "$@"', system];
+    await waitFor('a request or a rejected certificate', async () => {
+      const { stderr } = await run('unshare', [...inside, join(BUILD, 'florinctl'), ...args, '--timeout', '1s'], { cwd: cluster.dir, env: cluster.env });
+      return requests > before || /certificate/.test(stderr);
+    });
+    return requests > before;
+  }
+  for (const [option, ...command] of [
+    ['--ca', '--endpoints', url, 'currency', 'list'],
+    ['--receiver-ca', 'publish', 'named', '--webhook', url, '--secret-file', 'hook.secret'],
+  ]) {
+    assert.deepEqual([await reaches(...command), await reaches(...command, option, other.cert)], [true, false], option);
+  }
+});
+
 test('wrong options are refused before anything is sent', async () => {
   cluster.write('short.secret', 'whsec_c2hvcnQ=');
   cluster.write('crm/position.json', '{"home":');
@@ -94,6 +136,7 @@ test('wrong options are refused before anything is sent', async () => {
     [['new', '--webhook', `127.0.0.1:${port}`, '--secret-file', 'hook.secret'], /expected a URL/],
     [['new', '--amqp', `amqp://127.0.0.1:${port}`], /needs --exchange/],
     [['new', '--amqp', `amqp://:${port}`, '--exchange', 'x'], /expected a URL/],
+    [['new', '--amqp', `amqp://127.0.0.1:${port}?heartbeat=30&verify=no`, '--exchange', 'x'], /no parameter but \?heartbeat/],
     [['new', ...HOOK, '--type', 'players.*'], /no event type "players\.\*"/],
     [['new', ...HOOK, '--since', 'monday'], /RFC 3339/],
     [['crm', ...HOOK], /damaged/],

@@ -26,10 +26,10 @@ export function startPublisher(cluster, args, env = cluster.env) {
   return publisher;
 }
 
-/** A self-signed certificate for localhost. Resolves to the paths { cert, key }. */
-export async function makeCertificate(cluster) {
-  const [cert, key] = [cluster.path('receiver.crt'), cluster.path('receiver.key')];
-  const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=DNS:localhost'];
+/** A self-signed certificate, by default for localhost. Resolves to the paths { cert, key }. */
+export async function makeCertificate(cluster, file = 'receiver', names = 'DNS:localhost') {
+  const [cert, key] = [cluster.path(`${file}.crt`), cluster.path(`${file}.key`)];
+  const subject = ['-subj', `/CN=${file}`, '-addext', `subjectAltName=${names}`];
   const { code, stderr } = await run('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...subject, '-out', cert, '-keyout', key]);
   assert.equal(code, 0, stderr);
   return { cert, key };
