@@ -3574,6 +3574,7 @@ components:
         image: {type: string, description: "An https URL."}
         demo: {type: boolean}
         free_spins: {type: boolean}
+        free_spins_full_days: {type: boolean, description: "Its free rounds end at midnight."}
         mobile: {type: boolean}
         needs_table: {type: boolean}
         blocked_countries: {type: array, items: {type: string}}
@@ -4366,9 +4367,10 @@ components:
       type: object
       required: [bets]
       properties:
+        left_out: {type: integer, minimum: 1, description: "The number of further stakes, which cannot be granted: they have no amount, are finer than the currency, or exceed the limit."}
         bets:
           type: array
-          maxItems: 256
+          maxItems: 10000
           items:
             type: object
             properties:

@@ -132,7 +132,7 @@ static const struct kind kinds[] = {
     [PROBLEM_PROVIDER_ERROR] = {502, 0, "provider_error", "The call to the game provider failed.",
                                 "No session remains open. Try again later."},
     [PROBLEM_GAMES_NOT_READY] = {503, 1, "games_not_ready",
-                                 "This node is still fetching the game list.",
+                                 "This node is still fetching games or stakes.",
                                  "Retry later. A list of thousands of games can take minutes."},
     [PROBLEM_ROUNDS_UNCONFIRMED] =
         {409, 0, "free_rounds_unconfirmed", "The provider may or may not have these free rounds.",

@@ -104,6 +104,7 @@ static void render(const struct game *game, struct slice id, struct writer *w)
     put_image(w, value_text(game->image));
     put_flag(w, "demo", game->demo);
     put_flag(w, "free_spins", game->free_spins);
+    put_flag(w, GAME_FULL_DAYS, game->full_days);
     put_flag(w, "mobile", game->mobile);
     put_flag(w, "needs_table", game->needs_table);
     put_countries(w, game->blocked_countries);
@@ -221,6 +222,15 @@ static size_t first_after(const struct game_list *list, struct slice id)
         }
     }
     return low;
+}
+
+struct slice game_list_find(const struct game_list *list, struct slice id)
+{
+    size_t after = first_after(list, id);
+
+    return after > 0 && slice_equal(list->by_id[after - 1].id, id)
+               ? list->by_id[after - 1].forms[FORM_JSON]
+               : slice_of("");
 }
 
 void game_list_write(const struct game_list *list, struct slice after, size_t limit,

@@ -8,6 +8,8 @@
 #include "api/codec/value.h"
 #include "api/codec/writer.h"
 
+#define GAME_FULL_DAYS "free_spins_full_days"
+
 enum { GAMES_MAX = 50000, GAME_LIST_BYTES_MAX = 64 << 20, WEB_URL_MAX = 8192 };
 
 /* Members of the provider's response, unchecked. One that is NULL or unfit is left out. */
@@ -15,6 +17,7 @@ struct game {
     const struct value *id, *name, *studio, *category, *rtp; /* texts or numbers */
     const struct value *image;
     const struct value *demo, *free_spins, *mobile, *needs_table; /* booleans, or 0 and 1 */
+    const struct value *full_days;                                /* likewise */
     const struct value *blocked_countries;                        /* a list */
 };
 
@@ -39,6 +42,9 @@ void game_list_release(struct game_list *list);
 struct slice game_list_export(const struct game_list *list);
 /* Makes an empty list a finished copy. -1 if the bytes are cut short; the list then stays empty. */
 int game_list_import(struct game_list *list, struct slice exported);
+
+/* A game's JSON, which borrows from the list. Empty if it has no such game. */
+struct slice game_list_find(const struct game_list *list, struct slice id);
 
 /* Writes the members `games` and `next`: at most `limit` games whose ids follow `after`. */
 void game_list_write(const struct game_list *list, struct slice after, size_t limit,

@@ -2,12 +2,13 @@
 
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "statemachine/types/texts.h"
 
 static const char prefix[] = "fr-";
 
-enum { PREFIX_LEN = sizeof prefix - 1 };
+enum { PREFIX_LEN = sizeof prefix - 1, OFFERS_STEP = 256 };
 
 static struct slice scalar_text(const struct value *value, char digits[static 24])
 {
@@ -52,10 +53,23 @@ void offers_add(struct offers *offers, struct offer offer, const struct value *k
     if (offers->count == OFFERS_MAX || !copy_key(key, offer.key) ||
         (denomination != NULL && !copy_key(denomination, offer.denomination)) ||
         decimal_to_minor(trimmed(offer.bet), offers->scale, &offer.bet.digits) != 0) {
+        offers->left_out++;
         return;
+    }
+    if (offers->count % OFFERS_STEP == 0) {
+        offers->items = realloc(offers->items, (offers->count + OFFERS_STEP) * sizeof offer);
+        if (offers->items == NULL) {
+            abort();
+        }
     }
     offer.bet.after_point = offers->scale;
     offers->items[offers->count++] = offer;
+}
+
+void offers_release(struct offers *offers)
+{
+    free(offers->items);
+    *offers = (struct offers){0};
 }
 
 struct slice rounds_reference(struct slice id, struct slice player,

@@ -1,7 +1,8 @@
-/* This node's copy of each provider's game list, in memory.
+/* This node's copy of each provider's game list, in memory. Where a provider limits the calls for
+ * a game's stakes, those lists are kept in the same way, one for each game and currency.
  *
  * A request that finds the list missing or old starts a thread that fetches it, at most one for
- * each provider. It takes another node's list if it can (game_peers.h). The old list is served
+ * each list. It takes another node's list if it can (game_peers.h). The old list is served
  * meanwhile, and stays if the fetch fails. Any thread. */
 #ifndef FLORIN_GAME_CACHE_H
 #define FLORIN_GAME_CACHE_H
@@ -19,6 +20,17 @@ void game_caches_free(struct game_caches *caches);
  * x->timeout_ms for one. 0, or -1 with x->problem. Worker threads. */
 int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice after,
                      size_t limit);
+
+/* Appends one game as JSON, or nothing if it is not known within `wait_ms`. The caller has a slot
+ * of the uplink. Worker threads. */
+void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice game,
+                     unsigned wait_ms, struct bytes *json);
+
+/* Appends the provider's response to its issuer's request for offers. Without one it may wait up to
+ * x->timeout_ms, so the caller has a slot of the uplink. 0, or -1 with x->problem. Worker threads.
+ */
+int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slice game,
+                      struct slice currency, struct bytes *json);
 
 /* Appends the two parts of the answer to another node's question: see game_peers.h. */
 void game_cache_offer(struct game_caches *caches, struct slice question, struct bytes *offer,

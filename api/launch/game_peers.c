@@ -122,7 +122,7 @@ static bool ask(const struct api *api, struct slice urls, const struct game_sear
 }
 
 static enum game_finding look_at(const struct api *api, struct slice urls,
-                                 const struct game_search *search, struct game_list *games,
+                                 const struct game_search *search, struct bytes *list,
                                  uint64_t *fetched_at_ms)
 {
     struct reply reply;
@@ -132,20 +132,20 @@ static enum game_finding look_at(const struct api *api, struct slice urls,
     bytes_release(&reply.games);
     if (answered && reply.offer.fetched_at_ms > search->fresh_after_ms) {
         taken = ask(api, urls, search, true, &reply) &&
-                reply.offer.fetched_at_ms > search->fresh_after_ms &&
-                game_list_import(games, slice_of_bytes(&reply.games)) == 0;
-        bytes_release(&reply.games);
+                reply.offer.fetched_at_ms > search->fresh_after_ms;
     }
     if (taken) {
+        *list = reply.games;
         *fetched_at_ms = reply.offer.fetched_at_ms;
         return GAMES_TAKEN;
     }
+    bytes_release(&reply.games);
     return answered && reply.offer.turn != 0 && reply.offer.turn < search->turn ? GAMES_COMING
                                                                                 : GAMES_NOWHERE;
 }
 
 enum game_finding game_peers_search(const struct api *api, const struct game_search *search,
-                                    struct game_list *games, uint64_t *fetched_at_ms)
+                                    struct bytes *list, uint64_t *fetched_at_ms)
 {
     enum game_finding best = GAMES_NOWHERE;
     struct bytes nodes = {0};
@@ -154,7 +154,7 @@ enum game_finding game_peers_search(const struct api *api, const struct game_sea
         list_nodes(api, &nodes);
     }
     for (struct slice rest = slice_of_bytes(&nodes); rest.len > 0 && best != GAMES_TAKEN;) {
-        enum game_finding found = look_at(api, slice_cut(&rest, ' '), search, games, fetched_at_ms);
+        enum game_finding found = look_at(api, slice_cut(&rest, ' '), search, list, fetched_at_ms);
 
         best = found > best ? found : best;
     }

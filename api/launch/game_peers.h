@@ -1,11 +1,11 @@
-/* How nodes share a game list, so that one of them calls the provider.
+/* How nodes share a list of games or stakes, so that one of them calls the provider.
  *
  * A node asks the other members of its cluster and the endpoints of the other shards, over the
  * encrypted calls of api/shard/. Nothing depends on an answer: a node that gets none fetches the
  * list itself. Any thread but the loop's; calls block.
  *
- * Question: the settings' digest, and u8 1 if the games are wanted too. Answer: a frame with the
- * offer, then frames with the games. */
+ * Question: the digest of the settings and topic, and u8 1 if the games are wanted too. Answer: a
+ * frame with the offer, then frames with the games. */
 #ifndef FLORIN_GAME_PEERS_H
 #define FLORIN_GAME_PEERS_H
 
@@ -35,9 +35,9 @@ struct game_search {
 
 enum game_finding { GAMES_NOWHERE, GAMES_COMING, GAMES_TAKEN };
 
-/* After GAMES_TAKEN, the empty *games is a finished list, and *fetched_at_ms its time. */
+/* After GAMES_TAKEN, the empty *list has the other node's bytes, and *fetched_at_ms their time. */
 enum game_finding game_peers_search(const struct api *api, const struct game_search *search,
-                                    struct game_list *games, uint64_t *fetched_at_ms);
+                                    struct bytes *list, uint64_t *fetched_at_ms);
 
 void game_offer_append(struct bytes *out, const struct game_offer *offer);
 

@@ -21,7 +21,7 @@ static const struct {
     [UPLINK_LAUNCH] = {"launch", 64 << 10, 4096},
     [UPLINK_GAMES] = {"games", 32 << 20, 2000000},
     [UPLINK_TABLES] = {"tables", 256 << 10, 32768},
-    [UPLINK_ROUNDS] = {"free_rounds", 1 << 20, 65536},
+    [UPLINK_ROUNDS] = {"free_rounds", 1 << 20, ROUNDS_VALUES_MAX},
 };
 
 struct access_token {

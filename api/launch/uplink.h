@@ -12,6 +12,8 @@
 
 enum uplink_call { UPLINK_LAUNCH, UPLINK_GAMES, UPLINK_TABLES, UPLINK_ROUNDS, UPLINK_CALLS };
 
+enum { ROUNDS_VALUES_MAX = 65536 }; /* in a response to UPLINK_ROUNDS */
+
 /* Borrows the keyring and `ca_file`, which is NULL for the system's authorities. */
 struct uplinks *uplinks_new(unsigned slots, const struct keyring *keyring, const char *ca_file,
                             struct resolver *resolver);

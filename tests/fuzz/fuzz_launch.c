@@ -71,12 +71,11 @@ static void read_rounds(const struct issuer *issuer, const struct provider_respo
     const struct rounds_call calls[] = {issuer->find, issuer->issue, issuer->cancel};
     struct offers offers = {.scale = 2};
 
-    if (issuer->offers != NULL) {
-        issuer->read_offers(&f, r->tree.root, &offers);
-    }
+    issuer->read_offers(&f, r->tree.root, &offers);
     for (unsigned i = 0; i < offers.count; i++) {
         assert(offers.items[i].bet.digits >= 0 && offers.items[i].key[0] != '\0');
     }
+    offers_release(&offers);
     for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
         if (calls[i].read != NULL) {
             const struct rounds_reply reply = calls[i].read(&f, r->status, r->tree.root);

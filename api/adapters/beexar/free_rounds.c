@@ -37,6 +37,8 @@ static void read_levels(const struct value *levels, struct offers *offers)
         if (value_is(number, VALUE_INTEGER) && number->integer >= 0 &&
             offer_read_amount(value_get(level, "amount"), &offer.bet)) {
             offers_add(offers, offer, number, NULL);
+        } else {
+            offers->left_out++;
         }
     }
 }

@@ -11,6 +11,7 @@ static void request_offers(struct provider_request *r)
 {
     hub88_begin(r, FREEBET "prepaids/list");
     writer_put_text(&r->w, "game_code", r->order->rounds->game);
+    writer_put_text(&r->w, "currency", r->order->rounds->currency);
     hub88_sign(r);
 }
 
@@ -38,10 +39,15 @@ static bool read_offers(const struct free_rounds *f, const struct value *body,
     for (const struct value *p = value_first(body); p != NULL; p = p->next) {
         int64_t bet, rounds;
 
-        if (is_for(f, p) && read_number(p, "bet_value", INT64_MAX, &bet) &&
+        if (!is_for(f, p)) {
+            continue;
+        }
+        if (read_number(p, "bet_value", INT64_MAX, &bet) &&
             read_number(p, "bet_count", FREE_ROUNDS_MAX, &rounds)) {
             offers_add(offers, (struct offer){{bet, HUB88_SCALE}, .rounds = (uint32_t)rounds},
                        value_get(p, "prepaid_uuid"), NULL);
+        } else {
+            offers->left_out++;
         }
     }
     return value_is(body, VALUE_LIST);
@@ -70,8 +76,10 @@ static struct rounds_reply read_reward(const struct value *reward)
 
     if (!long_id_valid(reply.provider_id)) {
         reply.finding = FOUND_UNKNOWN;
-    } else if (slice_is(status, "FRS_CANCELLED") || slice_is(status, "FRS_FAILED")) {
+    } else if (slice_is(status, "FRS_CANCELLED")) {
         reply.finding = FOUND_CANCELLED;
+    } else if (slice_is(status, "FRS_FAILED")) {
+        reply.finding = FOUND_FAILED;
     } else if (slice_is(status, "FRS_FINISHED") || slice_is(status, "FRS_EXPIRED")) {
         reply.finding = FOUND_ENDED;
     }
@@ -156,6 +164,8 @@ static bool takes_bet(struct decimal bet)
 const struct issuer hub88_issuer = {
     .repetition = REPEAT_NEVER,
     .wins_lack_reference = true,
+    .limits_offers = true,
+    .may_fail = true,
     .takes_bet = takes_bet,
     .offers = request_offers,
     .read_offers = read_offers,

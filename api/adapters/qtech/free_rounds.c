@@ -7,6 +7,52 @@
 
 enum { DAY_S = 86400, VALIDITY_DAYS_MAX = 7 };
 
+static void append_segment(struct provider_request *r, const char *path, struct slice segment)
+{
+    char text[ID_MAX + 1];
+
+    snprintf(text, sizeof text, "%.*s", (int)segment.len, segment.base);
+    provider_request_path(r, path, NULL);
+    provider_request_segment(r, text);
+}
+
+static void request_offers(struct provider_request *r)
+{
+    append_segment(r, "/v1/games/", r->order->rounds->game);
+    provider_request_path(r, "/bet-values", NULL);
+}
+
+/* A stake has no name but its amount. */
+static void read_values(const struct value *values, struct offers *offers)
+{
+    for (const struct value *v = value_first(values); v != NULL; v = v->next) {
+        struct offer offer = {0};
+
+        if (offer_read_amount(v, &offer.bet)) {
+            offers_add(offers, offer, v, NULL);
+        } else {
+            offers->left_out++;
+        }
+    }
+}
+
+static bool read_offers(const struct free_rounds *f, const struct value *body,
+                        struct offers *offers)
+{
+    const struct value *items = value_get(body, "items");
+
+    for (const struct value *item = value_first(items); item != NULL; item = item->next) {
+        if (slice_equal(value_text(value_get(item, "currency")), f->currency)) {
+            read_values(value_get(item, "values"), offers);
+        }
+    }
+    /* Its games run in another currency than a virtual wallet, so QTech judges that stake. */
+    if (offers->count == 0 && qtech_is_virtual(f->currency)) {
+        offers_add(offers, (struct offer){0}, &(struct value){.kind = VALUE_INTEGER}, NULL);
+    }
+    return value_is(items, VALUE_LIST);
+}
+
 static void request_issue(struct provider_request *r)
 {
     const struct free_rounds *f = r->order->rounds;
@@ -47,22 +93,14 @@ static struct rounds_reply read_issue(const struct free_rounds *f, int status,
     return (struct rounds_reply){exists ? FOUND_ISSUED : FOUND_UNKNOWN, .provider_id = id};
 }
 
-static void append_segment(struct provider_request *r, const char *path, struct slice segment)
-{
-    char text[ID_MAX + 1];
-
-    snprintf(text, sizeof text, "%.*s", (int)segment.len, segment.base);
-    provider_request_path(r, path, NULL);
-    provider_request_segment(r, text);
-}
-
 static void request_find(struct provider_request *r)
 {
     append_segment(r, "/v1/bonus/free-rounds/", r->order->rounds->provider_id);
     append_segment(r, "/players/", r->order->rounds->player);
 }
 
-/* CANCELLED is the player's refusal. Only a promotion that is not claimed can be deleted. */
+/* CANCELLED is the player's refusal. Only a promotion that is not claimed can be deleted. One
+ * that has FAILED returns to PROMOTED. */
 static struct rounds_reply read_find(const struct free_rounds *f, int status,
                                      const struct value *body)
 {
@@ -72,6 +110,9 @@ static struct rounds_reply read_find(const struct free_rounds *f, int status,
     if (status != 200 || state.len == 0) {
         return (struct rounds_reply){.finding = has_code(body, "NOT_FOUND") ? FOUND_ABSENT
                                                                             : FOUND_UNKNOWN};
+    }
+    if (slice_is(state, "FAILED")) {
+        return (struct rounds_reply){.finding = FOUND_STALLED};
     }
     if (slice_is(state, "DELETED") || slice_is(state, "CANCELLED")) {
         return (struct rounds_reply){.finding = FOUND_CANCELLED};
@@ -101,6 +142,8 @@ const struct issuer qtech_issuer = {
     .finds_by_own_id = true,
     .expires_s_min = DAY_S,
     .never_expires = true,
+    .offers = request_offers,
+    .read_offers = read_offers,
     .find = {request_find, read_find},
     .issue = {request_issue, read_issue},
     .cancel = {request_cancel, read_cancel},

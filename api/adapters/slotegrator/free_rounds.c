@@ -26,6 +26,7 @@ static bool multiply(struct decimal *product, const struct value *value)
            !__builtin_mul_overflow(product->digits, factor.digits, &product->digits);
 }
 
+/* A bet_per_line of min, mid or max does not tell the stake. */
 static void read_line_bets(const struct value *bets, const struct value *denomination,
                            struct offers *offers)
 {
@@ -35,6 +36,8 @@ static void read_line_bets(const struct value *bets, const struct value *denomin
         if (multiply(&offer.bet, value_get(b, "bet_per_line")) &&
             multiply(&offer.bet, value_get(b, "lines")) && multiply(&offer.bet, denomination)) {
             offers_add(offers, offer, value_get(b, "bet_id"), denomination);
+        } else {
+            offers->left_out++;
         }
     }
 }
@@ -53,10 +56,16 @@ static bool read_offers(const struct free_rounds *f, const struct value *body,
 
         if (offer_read_amount(value_get(b, "amount"), &offer.bet)) {
             offers_add(offers, offer, value_get(b, "bet_id"), NULL);
+        } else {
+            offers->left_out++;
         }
     }
-    for (unsigned n = 0; d != NULL && n < OFFERS_MAX; d = d->next, n++) {
-        read_line_bets(bets, d, offers);
+    for (; d != NULL && value_is(bets, VALUE_LIST); d = d->next) {
+        if (offers->count + offers->left_out < OFFERS_MAX) {
+            read_line_bets(bets, d, offers);
+        } else {
+            offers->left_out += bets->n;
+        }
     }
     return value_is(totals, VALUE_LIST) || value_is(bets, VALUE_LIST);
 }
@@ -116,7 +125,7 @@ static void request_issue(struct provider_request *r)
     add_number(form, "quantity", f->terms.rounds);
     slotegrator_add(form, "total_bet_id", slice_of(is_total ? offer->key : ""));
     add_number(form, "valid_from", f->granted_at_ms / 1000);
-    add_number(form, "valid_until", free_rounds_end_ms(f) / 1000);
+    add_number(form, "valid_until", r->order->end_ms / 1000);
     slotegrator_sign(r, form);
 }
 
@@ -146,6 +155,7 @@ static struct rounds_reply read_cancel(const struct free_rounds *f, int status,
 
 const struct issuer slotegrator_issuer = {
     .repetition = REPEAT_IF_ABSENT,
+    .has_full_days = true,
     .offers = request_offers,
     .read_offers = read_offers,
     .find = {request_find, read_find},

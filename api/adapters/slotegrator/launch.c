@@ -98,6 +98,7 @@ static int read_games(const struct value *response, struct game_list *games)
                                  .free_spins = value_get(item, "has_freespins"),
                                  .mobile = value_get(item, "is_mobile"),
                                  .needs_table = value_get(item, "has_lobby"),
+                                 .full_days = value_get(item, "freespin_valid_until_full_day"),
                              });
     }
     return (int)pages->integer;

@@ -286,7 +286,9 @@ static void write_offers(struct writer *w, const struct offers *offers)
     writer_open_map(w);
     writer_key(w, "bets");
     writer_open_list(w);
-    for (const struct offer *o = offers->items; o < offers->items + offers->count; o++) {
+    for (unsigned i = 0; i < offers->count; i++) {
+        const struct offer *o = &offers->items[i];
+
         writer_open_map(w);
         if (o->bet.digits != 0) {
             render_put_money(w, "bet", o->bet.digits, o->bet.after_point);
@@ -299,6 +301,9 @@ static void write_offers(struct writer *w, const struct offers *offers)
         writer_close_map(w);
     }
     writer_close_list(w);
+    if (offers->left_out > 0) {
+        writer_put_u64(w, "left_out", offers->left_out);
+    }
     writer_close_map(w);
 }
 

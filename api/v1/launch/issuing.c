@@ -16,6 +16,7 @@ void issuing_release(struct issuing *job)
         uplink_leave(job->uplink);
     }
     endpoint_release(job->endpoint);
+    offers_release(&job->offers);
     bytes_release(&job->row);
 }
 
@@ -112,13 +113,65 @@ static int record_cancel(struct issuing *job, const char *proof)
     return take_step(job, ROUNDS_CANCELLED, is_proven, f->attempts, note) < 0 ? -1 : 0;
 }
 
+static int read_bonus_is_unused(struct issuing *job, bool *is_unused)
+{
+    const struct query q = {QUERY_BONUSES, .player = job->rounds.player, .id = job->rounds.id};
+    struct ticket *held;
+    struct answer a;
+
+    if (reads_ask(job->x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    struct cursor in = cursor_of(a.payload.base, a.payload.len);
+
+    cursor_u64(&in);
+    const struct bonus b = bonus_take(&in);
+
+    *is_unused = !in.failed && b.state == BONUS_ACTIVE && b.amount_minor == 0 &&
+                 b.value_minor == 0 && b.required_minor == 0;
+    ticket_release(held);
+    return 0;
+}
+
+/* Ends the bonus of rounds that will never win, unless it has had funds. */
+static int end_unused_bonus(struct issuing *job)
+{
+    const struct free_rounds *f = &job->rounds;
+    struct command c = {COMMAND_BONUS_END, .principal = f->granted_by, .player = f->player,
+                        .original = f->id,
+                        .reason = slice_of("the provider failed to issue its free rounds")};
+    struct exchange *x = job->x;
+    bool is_unused = false;
+    struct outcome outcome;
+    struct ticket *held;
+
+    x->timeout_ms = x->api->deadline_ms;
+    if (f->terms.has_bonus && read_bonus_is_unused(job, &is_unused) != 0) {
+        return -1;
+    }
+    if (!is_unused) {
+        return 0;
+    }
+    if (commands_run(x, &c, &held, &outcome) == 0) {
+        ticket_release(held);
+    } else if (x->problem.verdict == VERDICT_INVALID_STATE) { /* it has ended meanwhile */
+        x->problem = (struct problem){0};
+    } else {
+        return -1;
+    }
+    return 0;
+}
+
 /* Records what the provider has proved, if anything. */
 static int record(struct issuing *job, enum finding finding)
 {
     bool is_news =
         job->rounds.status != ROUNDS_ISSUED || !slice_is(job->rounds.provider_id, job->provider_id);
 
-    if (finding == FOUND_CANCELLED) {
+    if (finding == FOUND_FAILED && end_unused_bonus(job) != 0) {
+        return -1;
+    }
+    if (finding == FOUND_CANCELLED || finding == FOUND_FAILED) {
         return record_cancel(job, "provider");
     }
     return finding >= FOUND_ISSUED && is_news && take_step(job, ROUNDS_ISSUED, true, 0, "") < 0 ? -1
@@ -155,11 +208,10 @@ int issuing_connect(struct issuing *job)
     return 0;
 }
 
-/* The caller releases the response. job->fault says what is wrong if it proves nothing. */
-static void call_provider(struct issuing *job, provider_request_fn *build, struct slice cursor,
-                          struct provider_response *response)
+void issuing_call(struct issuing *job, provider_request_fn *build, struct slice cursor,
+                  struct provider_response *response)
 {
-    const struct rounds_order order = {&job->rounds, job->offer, cursor};
+    const struct rounds_order order = {&job->rounds, job->offer, job->end_ms, cursor};
     const struct uplink_request request = {job->endpoint, UPLINK_ROUNDS,
                                            .timeout_ms = job->timeout_ms, .build = build,
                                            .order = &order};
@@ -167,62 +219,6 @@ static void call_provider(struct issuing *job, provider_request_fn *build, struc
     if (uplink_send(job->uplink, &request, response, &job->fault) == 0) {
         fault_set(&job->fault, "its response is not what Florin expects");
     }
-}
-
-int issuing_fetch_offers(struct issuing *job)
-{
-    const struct query q = {QUERY_CURRENCY, .name = job->rounds.currency};
-    struct provider_response response = {0};
-    struct ticket *held;
-    struct answer a;
-
-    if (reads_ask(job->x, TICKET_QUERY, &q, &held, &a) != 0) {
-        return -1;
-    }
-    ticket_release(held);
-    job->offers.scale = a.scale;
-    job->offers.count = job->issuer->offers == NULL; /* the first is zero: any stake */
-    if (job->issuer->offers == NULL) {
-        return 0;
-    }
-    uint64_t start_us = time_steady_us();
-
-    call_provider(job, job->issuer->offers, slice_of(""), &response);
-    bool ok = response.status == 200 &&
-              job->issuer->read_offers(&job->rounds, response.tree.root, &job->offers);
-
-    uplink_count(job->uplink, UPLINK_ROUNDS, ok, start_us);
-    response_release(&response);
-    return ok ? 0 : callee_failed(job->x, job->endpoint, &job->fault);
-}
-
-static bool fits(const struct issuing *job, const struct offer *offer)
-{
-    const struct free_rounds *f = &job->rounds;
-
-    if (offer->rounds != 0 && offer->rounds != f->terms.rounds) {
-        return false;
-    }
-    if (offer->bet.digits == 0) {
-        return job->issuer->takes_bet == NULL || job->issuer->takes_bet(f->bet);
-    }
-    return decimal_at_largest_scale(offer->bet) == decimal_at_largest_scale(f->bet);
-}
-
-int issuing_choose_offer(struct issuing *job)
-{
-    if (job->offer == NULL && issuing_fetch_offers(job) != 0) {
-        return -1;
-    }
-    for (unsigned i = 0; i < job->offers.count && job->offer == NULL; i++) {
-        job->offer = fits(job, &job->offers.items[i]) ? &job->offers.items[i] : NULL;
-    }
-    return job->offer != NULL
-               ? 0
-               : problem_set(&job->x->problem, PROBLEM_BAD_AMOUNT,
-                             "bet: %s does not offer %u free rounds at this stake for this game "
-                             "and currency. GET /v1/free-rounds/bets lists what it offers.",
-                             job->endpoint->name, job->rounds.terms.rounds);
 }
 
 /* A timeout or a conflict says nothing about the request's effect. */
@@ -240,7 +236,7 @@ static enum finding ask(struct issuing *job, const struct rounds_call *call)
         struct provider_response response = {0};
         uint64_t start_us = time_steady_us();
 
-        call_provider(job, call->request, slice_of(cursor), &response);
+        issuing_call(job, call->request, slice_of(cursor), &response);
         struct rounds_reply reply = call->read(&job->rounds, response.status, response.tree.root);
 
         if (reply.cursor.len > ROUNDS_CURSOR_MAX) {
@@ -288,6 +284,30 @@ static int failed(struct issuing *job)
                        "The free rounds are %s: retry with the same id. The call to %s failed: %s.",
                        free_rounds_status_name(job->rounds.status), job->endpoint->name,
                        job->fault.text);
+}
+
+static int failed_for_good(struct issuing *job)
+{
+    problem_of_verdict(&job->x->problem, VERDICT_INVALID_STATE);
+    job->x->problem.advice =
+        "The provider failed to issue these free rounds, so they are cancelled. Their bonus has "
+        "ended too, unless it has had funds. Grant new ones under a new id.";
+    return -1;
+}
+
+/* A repeat fails as the first request did. Only the provider knows why they were cancelled. */
+static int check_cancelled(struct issuing *job)
+{
+    if (job->rounds.status != ROUNDS_CANCELLED || job->rounds.provider_id.len == 0) {
+        return 0;
+    }
+    if (issuing_connect(job) != 0) { /* the ledger's answer stands */
+        job->x->problem = (struct problem){0};
+        return 0;
+    }
+    return job->issuer->may_fail && ask(job, &job->issuer->find) == FOUND_FAILED
+               ? failed_for_good(job)
+               : 0;
 }
 
 /* The milliseconds for which the last attempt may still be on its way. */
@@ -356,6 +376,9 @@ static int attempt(struct issuing *job)
     if (record(job, finding) != 0) {
         return -1;
     }
+    if (finding == FOUND_FAILED) {
+        return failed_for_good(job);
+    }
     return is_final(job) ? 0 : failed(job);
 }
 
@@ -363,7 +386,7 @@ static int attempt(struct issuing *job)
 int issuing_finish(struct issuing *job)
 {
     if (is_final(job)) {
-        return 0;
+        return check_cancelled(job);
     }
     if (issuing_connect(job) != 0) {
         return -1;
@@ -371,6 +394,9 @@ int issuing_finish(struct issuing *job)
     const bool is_free = may_attempt(job); /* before the look-up, whose answer must be later */
     enum finding finding = can_find(job) ? ask(job, &job->issuer->find) : FOUND_ABSENT;
 
+    if (finding == FOUND_FAILED) {
+        return record(job, finding) != 0 ? -1 : failed_for_good(job);
+    }
     if (finding >= FOUND_ISSUED) {
         return record(job, finding);
     }
@@ -414,6 +440,13 @@ static int cannot_cancel(struct issuing *job, enum finding finding)
                     "still paid.";
         return -1;
     }
+    if (finding == FOUND_STALLED) {
+        return problem_set(
+            p, PROBLEM_PROVIDER_ERROR,
+            "%s failed to start these free rounds, and will offer them to the player "
+            "again. Retry the cancellation later.",
+            job->endpoint->name);
+    }
     if (finding != FOUND_ABSENT) {
         return callee_failed(job->x, job->endpoint, &job->fault);
     }
@@ -450,8 +483,9 @@ int issuing_cancel(struct issuing *job, bool forced)
     }
     const bool is_unsent =
         f->status == ROUNDS_PENDING && (finding == FOUND_ABSENT || finding == FOUND_REFUSED);
+    const bool player_has_them = finding == FOUND_ENDED || finding == FOUND_STALLED;
 
-    if (f->status != ROUNDS_CANCELLED && finding != FOUND_ENDED && (forced || is_unsent) &&
+    if (f->status != ROUNDS_CANCELLED && !player_has_them && (forced || is_unsent) &&
         record_cancel(job, forced ? "staff" : "unsent") != 0) {
         return -1;
     }

@@ -25,6 +25,7 @@ struct issuing {
 
     struct offers offers;
     const struct offer *offer;    /* for these rounds, or NULL */
+    uint64_t end_ms;              /* of these rounds at the provider; set with `offer` */
     char provider_id[ID_MAX + 1]; /* from the last reply that had one */
     struct fault fault;           /* why the last call proved nothing */
 };
@@ -36,8 +37,11 @@ int issuing_read(struct issuing *job, struct slice id, struct slice player);
 
 /* These need the provider, game and currency of job->rounds. */
 int issuing_connect(struct issuing *job);
+/* The caller releases the response. job->fault says what is wrong if it proves nothing. */
+void issuing_call(struct issuing *job, provider_request_fn *build, struct slice cursor,
+                  struct provider_response *response);
 int issuing_fetch_offers(struct issuing *job);
-/* Sets job->offer to one with their stake and number. */
+/* Sets job->offer to one with their stake and number, and job->end_ms. */
 int issuing_choose_offer(struct issuing *job);
 
 /* After 0, job->rounds are issued or cancelled. */

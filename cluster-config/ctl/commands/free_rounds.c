@@ -126,7 +126,16 @@ static int bets(struct ctl *ctl, char **args, int n_args)
     ctl_path_add(path, sizeof path, "provider", args[0]);
     ctl_path_add(path, sizeof path, "game", args[1]);
     ctl_path_add(path, sizeof path, "currency", args[2]);
-    return print(ctl, ctl_call(ctl, path, NULL, &reply), &reply, "bets", columns);
+    int rc = ctl_call(ctl, path, NULL, &reply);
+    const long long left_out = json_integer_value(json_object_get(reply.body, "left_out"));
+
+    if (left_out > 0) {
+        ctl_fail(CTL_OK,
+                 "the provider lists %lld more, which Florin cannot use; see "
+                 "docs/integrating/free-rounds.md#stakes",
+                 left_out);
+    }
+    return print(ctl, rc, &reply, "bets", columns);
 }
 
 const struct ctl_command ctl_free_rounds_commands[] = {

@@ -72,6 +72,7 @@ for (const dialect of DIALECTS) {
   describe(dialect, () => {
     test('wins reach the bonus of their rounds on either shard, or cash without one', async () => {
       const standIn = await start(dialect);
+      await waitFor('the games', () => s2.ok('platform', 'GET', `/v1/games?provider=${standIn.client.id}`));
       for (const shard of ['home', 's2']) {
         const body = await order(standIn, {}, shard);
         const issued = await grant(body, s2);
@@ -298,11 +299,94 @@ test('the stakes of a game are listed, also those that come from lines', async (
     (await s2.ok('auditor', 'GET', `/v1/free-rounds/bets?provider=${client.id}&game=${game}&currency=EUR`))
       .bets.map(({ bet, ...rest }) => ({ ...(bet && { bet: Number(bet) }), ...rest }));
   hub88.prepaids.push({ prepaid_uuid: 'any', currency: 'EUR', bet_value: null, bet_count: null });
-  assert.deepEqual(await bets(hub88, 'slot-a'), [{ bet: 0.5, rounds: 5 }, { bet: 0.2 }, { any: true }]);
+  assert.deepEqual(await bets(hub88, 'slot-b'), [{ bet: 0.5, rounds: 5 }, { bet: 0.2 }, { any: true }]);
   assert.deepEqual(await bets(slotegrator, 'slot-b'), [{ bet: 0.5 }, { bet: 5 }]);
-  await grant(await order(hub88, { bet: '0.37' }));
+  await grant(await order(hub88, { game: 'slot-b', bet: '0.37' }));
   await grant(await order(slotegrator, { game: 'slot-b', bet: '5' }));
   assert.deepEqual([hub88.sets[0].cents, slotegrator.sets[0].cents], [37, 500]);
+});
+
+const listBets = ({ client }, game, cluster = home) =>
+  cluster.request('auditor', 'GET', `/v1/free-rounds/bets?provider=${client.id}&game=${game}&currency=EUR`);
+
+test("Hub88 is asked once for a game's stakes by all nodes, and its limit is waited out", async (t) => {
+  const standIn = Object.assign(await start('hub88'), { lists: [], listsAllowed: 1 });
+  t.after(() => (standIn.listsAllowed = Infinity));
+  const bodies = [await order(standIn, { game: 'once' }), await order(standIn, { game: 'once' }, 'home')];
+  const listed = await Promise.all([home, s2, home].map((cluster) => listBets(standIn, 'once', cluster)));
+  assert.deepEqual(listed.map(({ status }) => status), [200, 200, 200]);
+  await Promise.all([grant(bodies[0]), grant(bodies[1], s2)]);
+  assert.deepEqual(standIn.lists.map(({ game_code: game, currency }) => [game, currency]), [['once', 'EUR']]);
+
+  const next = await order(standIn, { game: 'next' });
+  await waitFor('the 503', async () => {
+    const { body } = await once(home, 'platform', 'POST', '/v1/free-rounds', next, { 'florin-timeout-ms': '800' });
+    return body.code === 'games_not_ready';
+  });
+  standIn.listsAllowed = 2;
+  assert.equal((await waitFor('the next minute', () => grant(next))).status, 'issued');
+});
+
+test('a reward that fails at Hub88 is an error, also for a repeat, and blocks no other bonus', async () => {
+  const standIn = await start('hub88');
+  for (const isAnswered of [true, false]) {
+    const body = await order(standIn);
+    onNext(standIn, 'afterIssue', ({ socket }) => {
+      standIn.sets.at(-1).state = 'failed';
+      if (!isAnswered) socket.destroy();
+    });
+    if (!isAnswered) assertProblem(await post(body), 502, 'provider_error');
+    for (const cluster of [home, s2]) assertProblem(await post(body, cluster), 409, 'invalid_state', /failed to issue.*new id/);
+    assert.deepEqual([(await read(body)).status, (await bonusOf(body)).state], ['cancelled', 'forfeited']);
+    assert.equal((await grant({ ...body, id: short('again') })).status, 'issued');
+  }
+});
+
+test('a cancel that finds a failed reward leaves the bonus what it has won', async () => {
+  const standIn = await start('hub88');
+  const body = await order(standIn);
+  await grant(body);
+  await play(standIn, body, 300);
+  standIn.sets[0].state = 'failed';
+  assert.deepEqual([(await cancel(body)).body.status, Number((await bonusOf(body)).funds)], ['cancelled', 3]);
+});
+
+test('rounds of a Slotegrator game with full days end at the next midnight, within their bonus', async () => {
+  const standIn = await start('slotegrator');
+  await waitFor('the games', () => home.ok('platform', 'GET', `/v1/games?provider=${standIn.client.id}`));
+  for (const game of ['slot-c', 'unlisted']) {
+    const { expires_at: end } = await grant(await order(standIn, { game, bet: '5' }));
+    assert.equal(standIn.sets.at(-1).endsMs, Math.ceil(Date.parse(end) / DAY_S / 1000) * DAY_S * 1000);
+  }
+  const tight = await order(standIn, { game: 'slot-c', bet: '5', bonus: { ...BONUS, expires_s: 3 * DAY_S } });
+  assertProblem(await post(tight), 400, 'malformed', /at least 262800.*midnight/);
+  assert.equal((await grant({ ...tight, game: 'slot-b' })).status, 'issued');
+});
+
+test('hundreds of stakes can be granted, and those without an amount are counted', async (t) => {
+  const standIn = await start('slotegrator');
+  const { lineBets } = standIn;
+  t.after(() => (standIn.lineBets = lineBets));
+  const many = Array.from({ length: 300 }, (_, i) => ({ bet_id: `x${i}`, bet_per_line: 1000 + i, lines: 1 }));
+  standIn.lineBets = [...many, { bet_id: 'top', bet_per_line: 'max', lines: 25 }, ...lineBets];
+  const { bets, left_out: leftOut } = (await listBets(standIn, 'slot-b')).body;
+  assert.deepEqual([bets.length, leftOut], [602, 2]);
+  const key = ['--key-file', home.write('rounds.key', home.keys.platform)];
+  assert.match((await home.ctl(...key, 'free-rounds', 'bets', standIn.client.id, 'slot-b', 'EUR')).stderr, /lists 2 more/);
+  await grant(await order(standIn, { game: 'slot-b', bet: '5' }));
+  assert.equal(standIn.sets[0].cents, 500);
+});
+
+test('QTech lists its stakes, and a promotion that has failed is cancelled once it is back', async () => {
+  const standIn = await start('qtech');
+  assert.deepEqual((await listBets(standIn, 'slot-a')).body.bets.map(({ bet }) => Number(bet)), [0.2, 1]);
+  const body = await order(standIn);
+  assertProblem(await post({ ...body, bet: '0.30' }), 400, 'bad_amount');
+  await grant(body);
+  standIn.sets[0].state = 'failed';
+  for (const query of ['', '?force=true']) assertProblem(await cancel(body, query), 502, 'provider_error', /Retry the cancellation/);
+  standIn.sets[0].state = 'open';
+  assert.equal((await cancel(body)).body.status, 'cancelled');
 });
 
 test('staff grant within their allowance, and above it an approval issues the rounds', async () => {

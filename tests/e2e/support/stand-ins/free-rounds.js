@@ -61,16 +61,24 @@ class Hub88 extends withRounds(STAND_INS.hub88) {
     { prepaid_uuid: 'open', currency: 'EUR', bet_value: 20_000, bet_count: null },
   ];
 
+  /** The fields of each answered request for prepaids. Beyond `listsAllowed` of them it answers 429. */
+  lists = [];
+  listsAllowed = Infinity;
+
   static reward = (set) => ({
     ...set.fields,
     reward_uuid: set.uuid,
-    status: { open: 'FRS_ACTIVE', played: 'FRS_FINISHED', cancelled: 'FRS_CANCELLED' }[set.state],
+    status: { open: 'FRS_ACTIVE', played: 'FRS_FINISHED', cancelled: 'FRS_CANCELLED', failed: 'FRS_FAILED' }[set.state],
   });
 
   async answerRounds(request) {
     const fields = JSON.parse(request.body);
     const call = request.path.split('/freebet/')[1];
-    if (call === 'prepaids/list') return this.prepaids.map((each) => ({ ...each, game_code: 'slot-a' }));
+    if (call === 'prepaids/list') {
+      demand(this.lists.length < this.listsAllowed, 429, { error: 'Too many requests' });
+      this.lists.push(fields);
+      return this.prepaids.map((each) => ({ ...each, game_code: fields.game_code }));
+    }
     if (call === 'rewards/list') { // one reward a page
       const all = this.setsOf(fields.user).filter(({ uuid }) => (fields.reward_uuid ?? uuid) === uuid);
       const at = Number(fields.pagination.cursor ?? 0);
@@ -102,6 +110,15 @@ class Hub88 extends withRounds(STAND_INS.hub88) {
 
 class Slotegrator extends withRounds(STAND_INS.slotegrator) {
   takes = (path) => path.startsWith('/freespins/');
+  /** The bets per line of every game but slot-a. */
+  lineBets = [{ bet_id: '3', bet_per_line: 2, lines: 25 }];
+
+  /** The rounds of slot-c must end at midnight. */
+  async answer(request) {
+    const body = await super.answer(request);
+    if (request.path === '/games') body.items.forEach((game) => (game.freespin_valid_until_full_day = Number(game.uuid === 'slot-c')));
+    return body;
+  }
 
   async answerRounds(request) {
     const fields = Object.fromEntries(request.method === 'GET' ? request.query : new URLSearchParams(request.body));
@@ -109,10 +126,11 @@ class Slotegrator extends withRounds(STAND_INS.slotegrator) {
     if (call === 'GET /freespins/bets') {
       return fields.game_uuid === 'slot-a'
         ? { denominations: [], bets: [], total_bets: [{ bet_id: 0, amount: 0.2 }, { bet_id: 1, amount: 1 }] }
-        : { denominations: ['0.01', '0.1'], bets: [{ bet_id: '3', bet_per_line: 2, lines: 25 }], total_bets: [] };
+        : { denominations: ['0.01', '0.1'], bets: this.lineBets, total_bets: [] };
     }
     if (call === 'POST /freespins/set') {
       demand(fields.player_name && Number(fields.valid_from) < Number(fields.valid_until), 422, { name: 'Unprocessable entity' });
+      demand(fields.game_uuid !== 'slot-c' || fields.valid_until % 86_400 === 0, 422, { name: 'Unprocessable entity' });
       const cents = fields.bet_id === '3' ? Math.round(5000 * fields.denomination) : [20, 100][fields.total_bet_id];
       await this.issue(request, {
         reference: fields.freespin_id, player: fields.player_id, rounds: Number(fields.quantity), cents, endsMs: fields.valid_until * 1000,
@@ -178,9 +196,12 @@ class Beexar extends withRounds(STAND_INS.beexar) {
 }
 
 class QTech extends withRounds(STAND_INS.qtech) {
-  takes = (path) => path.startsWith('/v1/bonus/free-rounds');
+  takes = (path) => path.startsWith('/v1/bonus/free-rounds') || path === '/v1/games/slot-a/bet-values';
 
   async answerRounds(request) {
+    if (request.path.endsWith('/bet-values')) {
+      return { totalCount: '2', items: [{ currency: 'USD', values: ['0.30'] }, { currency: 'EUR', values: ['0.20', '1.00'] }] };
+    }
     if (request.method === 'POST') {
       const { txnId, promoCode, playerId, totalBetValue, roundOptions: [rounds], validityDays } = JSON.parse(request.body);
       const valid = /^[\w-]+$/.test(txnId + promoCode) && validityDays >= 1 && validityDays <= 7 && typeof totalBetValue === 'number';
@@ -191,7 +212,7 @@ class QTech extends withRounds(STAND_INS.qtech) {
     }
     const set = this.sets.find(({ uuid, player }) => request.path === `/v1/bonus/free-rounds/${uuid}/players/${player}`);
     demand(set, 404, { code: 'NOT_FOUND' });
-    if (request.method === 'GET') return { bonusId: set.uuid, status: { open: 'PROMOTED', played: 'COMPLETED', cancelled: 'DELETED' }[set.state] };
+    if (request.method === 'GET') return { bonusId: set.uuid, status: { open: 'PROMOTED', played: 'COMPLETED', cancelled: 'DELETED', failed: 'FAILED' }[set.state] };
     demand(request.method === 'DELETE' && set.state === 'open', 409, { code: 'STATUS_CONFLICT' });
     set.state = 'cancelled';
     throw new Refusal(204);
