@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 
-import { PATIENT, plan, restoreAll } from '../restore/support.js';
+import { assertFails, PATIENT, plan, restoreAll } from '../restore/support.js';
 import { startCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
@@ -118,7 +118,7 @@ for (const level of [4, 5]) {
   });
 }
 
-test('a recovered shard shows its lost tail, and locks its own players', async (t) => {
+test('a recovered shard shows its lost tail, needs a history for a plan, and locks its own players', async (t) => {
   const site = await startShards(2, { nodes: 1, config: CONFIG });
   t.after(() => site.stop());
   const { home, s2 } = site.shards;
@@ -132,6 +132,7 @@ test('a recovered shard shows its lost tail, and locks its own players', async (
     await node.start().ready();
     await home.ctlOk('shard', 'repair', ...PATIENT);
   };
+  await home.ctlOk('archive', 'archive', ...PATIENT);
   await recover();
   const { lost_tail_from: from } = await home.ok('auditor', 'GET', '/v1/cluster?shard=s2');
   await home.ctlOk('cluster', 'open', '--resend', ...PATIENT);
@@ -141,6 +142,10 @@ test('a recovered shard shows its lost tail, and locks its own players', async (
   await recover();
   const status = await home.ctlOk('cluster', 'status');
   assert.deepEqual(status.match(/^(shard \w+:|lost_tail_from.*)/gm), ['shard home:', 'shard s2:', `lost_tail_from: ${from}`]);
+  await home.ctlOk('archive', 'archive', ...PATIENT);
+  const refusal = await assertFails(home.ctl('restore-plan', 'archive', '--out', 'plan'), /shard s2: .*had not opened/);
+  const [history] = refusal.match(/(?<=^history )\S+/m);
+  assert.equal((await plan(home, 'archive', '--shard', 's2', '--history', history)).shards[0].from, history);
   const opened = await home.ctlOk('cluster', 'open', ...PATIENT);
   assert.deepEqual(opened.match(/(?<=locked_players +)\d+/g), ['0', '1']);
   assert.deepEqual([(await locks(home, 'ann')).length, (await locks(home, 'bob')).length], [0, 1]);
