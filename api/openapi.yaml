@@ -1320,7 +1320,8 @@ paths:
         its progress. JSON is paged. CSV and xlsx hold every row, and give `as_of_seq` in the
         `Florin-As-Of-Seq` header. A download starts within 10 minutes, or gets 413. A CSV body
         that lacks its last chunk is incomplete. The columns are described in docs/integrating/reporting.md,
-        and those of thresholds and dormant in docs/integrating/due-diligence.md.
+        those of a statement in docs/reference/statements.md, and those of thresholds and dormant in
+        docs/integrating/due-diligence.md.
       x-florin-roles: [platform, operator, auditor]
       parameters:
         - $ref: "#/components/parameters/Consistency"
@@ -1336,6 +1337,7 @@ paths:
         - {name: game, in: query, schema: {type: string}, description: "A filter for ggr."}
         - {name: gateway, in: query, schema: {type: string}, description: "A filter for payments."}
         - {name: player, in: query, schema: {type: string}, description: "A filter for players, bonuses, exceptions, thresholds and dormant. A statement requires it."}
+        - {name: lines, in: query, schema: {type: boolean}, description: "For a statement: a described row for each thing that happened, instead of one for each entry."}
         - {name: campaign, in: query, schema: {type: string}, description: "A filter for bonuses."}
         - {name: segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: only the players of these segments. Not for a statement."}
         - {name: exclude_segment, in: query, schema: {type: string, maxLength: 128}, description: "Comma-separated: leaves these segments out, such as `test`. Not for a statement."}
@@ -6025,6 +6027,7 @@ components:
       required: [report, to, tz, as_of_seq, columns, rows, next]
       properties:
         report: {type: string}
+        operator: {type: string, description: "Of a statement: the node's `operator_name`, if it is set."}
         from: {type: string, format: date}
         to: {type: string, format: date}
         tz: {type: string}

@@ -404,6 +404,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .restoration = options->restoration,
         .phase = options->phase,
         .reports = options->reports,
+        .operator_name = options->operator_name,
         .reconciler = options->reconciler,
         .vault = options->vault == NULL ? (struct vault){NULL} : *options->vault,
         .log_feed = options->log_feed,

@@ -35,6 +35,7 @@ struct api_server_options {
     struct gate *gate;              /* borrowed until stop */
     const char *cluster_id;         /* copied. NULL: no sharding */
     const char *advertise_url;      /* copied. NULL or empty: that of the listeners */
+    const char *operator_name;      /* borrowed until stop. NULL: none */
     const char *sso_file;           /* borrowed until stop. NULL: single sign-on is off */
     const char *launch_ca_file;     /* borrowed until stop. NULL: the system's authorities */
     const struct keyring *keyring;  /* copied. NULL or empty: bearer keys only */

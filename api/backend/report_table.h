@@ -40,6 +40,13 @@ enum report_key {
 #define DETAIL_MARK  DETAIL_ORIGINAL
 #define DETAIL_CHECK DETAIL_ROUND
 
+/* For the same reason, a statement reuses keys and measures that it has no other use for. */
+#define BY_LINE_ORDER      BY_MONTH
+#define DETAIL_LINE        DETAIL_KEY
+#define DETAIL_DESCRIPTION DETAIL_REASON
+#define SUM_HELD_CHANGE    SUM_PENDING_WITHDRAWALS
+#define SUM_HAS_DETAILS    SUM_BET_COUNT /* 0 in a row from a shard before 0.5.0 */
+
 #define REPORT_BIT(index)    (1U << (index))
 #define MEASURE_BIT(measure) (UINT64_C(1) << (measure))
 

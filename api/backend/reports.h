@@ -72,6 +72,8 @@ struct report_query {
     struct conversion *conversion; /* borrowed; NULL: each currency has rows of its own */
     bool unchecked;                /* of both: leave out the players whom staff have checked */
     bool stale;                    /* the request accepts what this node has applied */
+    bool lines;                    /* of REPORT_STATEMENT: a row for each thing that happened */
+    const char *operator_name;     /* of REPORT_STATEMENT; NULL if the node has none */
 };
 
 /* `segment` is empty for a player without one, and for an entry without a player. */

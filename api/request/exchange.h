@@ -45,9 +45,10 @@ struct api {
     struct pace *pace; /* of answers with 503 */
     struct streams *streams;
     struct passwords *passwords;
-    struct turns *bodies;   /* at taking large bodies apart */
-    struct turns *sign_ons; /* at waiting for the identity provider */
-    const char *sso_file;   /* NULL: single sign-on is off */
+    struct turns *bodies;      /* at taking large bodies apart */
+    struct turns *sign_ons;    /* at waiting for the identity provider */
+    const char *sso_file;      /* NULL: single sign-on is off */
+    const char *operator_name; /* for statements; NULL: none */
     struct origins *origins;
     struct reporter *reporter;
     unsigned deadline_ms; /* how long a call may wait, unless the client wants less */

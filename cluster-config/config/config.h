@@ -26,6 +26,7 @@ enum {
     CONFIG_LINE_MAX = 1024,     /* bytes of a line */
     CONFIG_PATH_MAX = 1024,     /* with its NUL */
     CONFIG_NAME_MAX = 64,
+    CONFIG_TEXT_MAX = 200,   /* bytes */
     CONFIG_ADDRESS_MAX = 64, /* with its NUL */
     CONFIG_MEMBERS_MAX = 16,
     CONFIG_PROXIES_MAX = 8,
@@ -41,6 +42,7 @@ struct config_member {
 struct florin_config {
     /* Who this node is. */
     char cluster_id[CONFIG_NAME_MAX + 1];
+    char operator_name[CONFIG_TEXT_MAX + 1]; /* "" when not given */
     uint64_t node_id;
     struct config_member members[CONFIG_MEMBERS_MAX]; /* the first configuration, in file order */
     uint32_t n_members;

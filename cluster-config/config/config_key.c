@@ -2,6 +2,7 @@
 #include "cluster-config/config/config_key.h"
 
 #include "cluster-config/config/value.h"
+#include "statemachine/base/utf8.h"
 #include "statemachine/types/command.h"
 
 #include <inttypes.h>
@@ -30,6 +31,9 @@ void config_expectation(const struct config_key *k, char out[static 160])
     switch (k->kind) {
     case KIND_NAME:
         snprintf(out, 160, "1 to 64 characters of A-Z a-z 0-9 . _ : -");
+        break;
+    case KIND_TEXT:
+        snprintf(out, 160, "1 to %d bytes of UTF-8 text", CONFIG_TEXT_MAX);
         break;
     case KIND_PATH:
     case KIND_PATHS:
@@ -260,6 +264,11 @@ static int store_proxies(struct config_parser *p, const struct config_key *k, st
     return c->n_http_trusted_proxies > 0 ? 0 : unexpected(p, k, value);
 }
 
+static bool is_text(struct slice value)
+{
+    return value.len > 0 && value.len <= CONFIG_TEXT_MAX && utf8_printable(value);
+}
+
 int config_store(struct config_parser *p, const struct config_key *k, struct slice value)
 {
     char *at = (char *)p->config + k->offset;
@@ -267,7 +276,8 @@ int config_store(struct config_parser *p, const struct config_key *k, struct sli
     value = k->kind == KIND_PATH || k->kind == KIND_PATHS ? value : value_unquoted(value);
     switch (k->kind) {
     case KIND_NAME:
-        if (!id_valid(value)) {
+    case KIND_TEXT:
+        if (!(k->kind == KIND_NAME ? id_valid : is_text)(value)) {
             return unexpected(p, k, value);
         }
         memcpy(at, value.base, value.len);

@@ -6,6 +6,7 @@
 
 enum config_kind {
     KIND_NAME,          /* char[CONFIG_NAME_MAX + 1] of the id alphabet */
+    KIND_TEXT,          /* char[CONFIG_TEXT_MAX + 1] of printable UTF-8 */
     KIND_PATH,          /* char[CONFIG_PATH_MAX] */
     KIND_ADDRESS,       /* char[CONFIG_ADDRESS_MAX] */
     KIND_NUMBER,        /* uint64_t */

@@ -114,11 +114,10 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
     } else if (query.type == REPORT_THRESHOLDS || query.type == REPORT_DORMANT) {
         rc = rows_of_players(&(struct player_scan){snapshot->db, source, &query, table,
                                                    &snapshot->model->stopping, fault});
+    } else if (query.type == REPORT_STATEMENT) {
+        rc = rows_of_statement(snapshot->db, source, &query, table, fault);
     } else {
         rc = rows_of_totals(snapshot->db, source, &query, table, fault);
-    }
-    if (rc == 0 && query.type == REPORT_STATEMENT) {
-        rc = rows_of_statement(snapshot->db, source, &query, table, fault);
     }
     if (rc != 0 || database_check(snapshot->db, fault) != 0) {
         return -1;

@@ -32,7 +32,7 @@ int rows_of_exceptions(struct database *db, struct feed_source *source,
                        const struct report_query *query, struct report_table *table,
                        struct fault *fault);
 
-/* The entries of a statement. Returns as above. */
+/* All rows of a statement. Returns as above. */
 int rows_of_statement(struct database *db, struct feed_source *source,
                       const struct report_query *query, struct report_table *table,
                       struct fault *fault);

@@ -1,53 +1,66 @@
-/* The entries of a player's statement. The state machine indexes a player's history, so the
- * database has no row for them. */
+/* A player's statement. The state machine indexes a player's history, newest first, so the database
+ * has no row for its entries. No entry states what is held, so the walk starts from the closing
+ * figures and undoes each entry. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #include "api/codec/time.h"
 #include "node/reporting/rows.h"
+#include "node/reporting/statement_lines.h"
+#include "statemachine/types/query.h"
 
 enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
 
-struct statement {
-    struct report_table *table;
-    size_t n_read;
+/* One currency of the player. */
+struct wallet {
+    struct slice currency;
+    struct sums figures;     /* the running ones, at the point that the walk has reached */
+    struct bytes expired;    /* the withdrawals that expired in the range, newest first (feed.h) */
+    struct cursor unvisited; /* in `expired` */
 };
 
-static wide_sum credit_to(const struct record *r, enum account_kind kind)
-{
-    wide_sum minor = 0;
+struct statement {
+    const struct report_query *query;
+    struct report_table *table;
+    struct feed_source *source;
+    struct fault *fault;
+    struct feed_history history;
+    struct wallet *wallets;
+    size_t n_wallets;
+    feed_visitor *visit; /* of the current batch */
+    size_t n_read;       /* of that batch */
+};
 
-    for (const struct posting *p = r->postings; p < r->postings + r->n_postings; p++) {
-        minor += (wide_sum)p->amount_minor * ((p->credit.kind == kind) - (p->debit.kind == kind));
+/* ---- Rows ---- */
+
+static void undo(struct sums *figures, const struct sums *change)
+{
+    figures->of[SUM_BALANCE] -= change->of[SUM_AMOUNT] + change->of[SUM_DEBT_CHANGE];
+    figures->of[SUM_DEBT] -= change->of[SUM_DEBT_CHANGE];
+    figures->of[SUM_HELD] -= change->of[SUM_HELD_CHANGE];
+    figures->of[SUM_BONUS_BALANCE] -= change->of[SUM_BONUS_CHANGE];
+}
+
+static void add_sums(struct sums *sums, const struct sums *more)
+{
+    for (int m = 0; m < MEASURES; m++) {
+        sums->of[m] += more->of[m];
     }
-    return minor;
 }
 
-/* Zero unless the entry changes the bonus funds. */
-static int64_t bonus_funds_after(const struct record *r)
+/* Adds a row for each line, or one for their sum, and takes the figures back to before them. The
+ * player may be given the statement, so it lacks the reasons and keys of staff. */
+static void add_rows(struct statement *s, struct sums *figures, const struct feed_entry *entry,
+                     const struct statement_lines *lines, bool is_expiry)
 {
-    return credit_to(r, ACCOUNT_BONUS) == 0 ? 0 : bonus_funds(r->bonus.state, r->bonus.value_minor);
-}
-
-/* The player may be given the statement, so it lacks the reasons and keys of staff. */
-static bool add_entry(void *context, const struct feed_entry *entry)
-{
-    struct statement *statement = context;
     const struct record *r = &entry->record;
-    char at[TIME_TEXT_MAX], seq[24];
-
-    statement->n_read++;
-    if (r->verdict != VERDICT_APPLIED || r->type == COMMAND_ROUND_CLOSE ||
-        r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_SETTLE_FINAL && r->n_postings == 0)) {
-        return true;
-    }
-    time_render(entry->context.effective_ms, at);
-    snprintf(seq, sizeof seq, "%020" PRIu64, r->seq);
-    const struct slice keys[REPORT_KEYS] = {
-        [BY_AT] = slice_of(at),
-        [BY_SEQ] = slice_of(seq),
-        [BY_KIND] = slice_of(r->adopted ? "adopted" : command_type_name(r->type)),
+    char at[TIME_TEXT_MAX], seq[24], order;
+    struct slice keys[REPORT_KEYS] = {
+        [BY_KIND] = slice_of(is_expiry    ? "withdrawal_expiry"
+                             : r->adopted ? "adopted"
+                                          : command_type_name(r->type)),
         [BY_PLAYER] = r->player,
         [BY_PROVIDER] = rows_provider_of(entry),
         [BY_GATEWAY] = r->gateway,
@@ -57,18 +70,163 @@ static bool add_entry(void *context, const struct feed_entry *entry)
         [DETAIL_ORIGINAL] = r->original,
         [DETAIL_ROUND] = entry->context.round,
     };
-    const struct sums sums = {
-        .of[SUM_AMOUNT] = credit_to(r, ACCOUNT_PLAYER) + credit_to(r, ACCOUNT_DEBT),
-        .of[SUM_DEBT_CHANGE] = -credit_to(r, ACCOUNT_DEBT),
-        .of[SUM_BALANCE] = r->balance_minor,
-        .of[SUM_DEBT] = r->debt_minor,
-        .of[SUM_BONUS_CHANGE] = credit_to(r, ACCOUNT_BONUS),
-        .of[SUM_BONUS_BALANCE] = bonus_funds_after(r),
-        .of[SUM_CONVERTED] = r->bonus.converted_minor,
-    };
+    struct sums whole = *figures;
 
-    report_table_add(statement->table, keys, r->scale, &sums);
+    time_render(is_expiry ? entry->context.hold_expires_ms : entry->context.effective_ms, at);
+    snprintf(seq, sizeof seq, "%020" PRIu64, r->seq);
+    keys[BY_AT] = slice_of(at);
+    keys[BY_SEQ] = slice_of(seq);
+    for (size_t i = lines->n; i-- > 0;) {
+        const struct statement_line *line = &lines->of[i];
+        struct sums row = *figures;
+
+        add_sums(&row, &line->change);
+        add_sums(&whole, &line->change);
+        undo(figures, &line->change);
+        if (s->query->lines) {
+            order = (char)('a' + i);
+            keys[BY_LINE_ORDER] = (struct slice){&order, 1};
+            keys[DETAIL_LINE] = slice_of(line->code);
+            keys[DETAIL_DESCRIPTION] = slice_of(line->description);
+            report_table_add(s->table, keys, r->scale, &row);
+        }
+    }
+    if (!s->query->lines && !is_expiry) {
+        /* An entry states the bonus funds only if it changes them. */
+        whole.of[SUM_BONUS_BALANCE] *= whole.of[SUM_BONUS_CHANGE] != 0;
+        report_table_add(s->table, keys, r->scale, &whole);
+    }
+}
+
+/* A withdrawal has expired for every entry from its time of expiry on. */
+static void add_expiries_after(struct statement *s, struct wallet *wallet, uint64_t after_ms)
+{
+    struct cursor rest = wallet->unvisited;
+    struct statement_lines lines;
+    struct feed_entry entry;
+
+    while (feed_next(&rest, &entry, s->fault) == 1 && entry.context.hold_expires_ms > after_ms) {
+        wallet->unvisited = rest;
+        statement_lines_of_expiry(&entry, &lines);
+        add_rows(s, &wallet->figures, &entry, &lines, true);
+    }
+}
+
+/* NULL if no money has moved in that currency. */
+static struct wallet *wallet_of(const struct statement *s, struct slice currency)
+{
+    for (size_t i = 0; i < s->n_wallets; i++) {
+        if (slice_equal(s->wallets[i].currency, currency)) {
+            return &s->wallets[i];
+        }
+    }
+    return NULL;
+}
+
+static bool add_entry(void *context, const struct feed_entry *entry)
+{
+    struct statement *s = context;
+    const struct record *r = &entry->record;
+    struct wallet unused = {.figures.of[SUM_HAS_DETAILS] = 1}, *wallet = wallet_of(s, r->currency);
+    struct statement_lines lines;
+
+    if (r->verdict != VERDICT_APPLIED || r->type == COMMAND_ROUND_CLOSE ||
+        r->type == COMMAND_ROUND_VOID || (r->type == COMMAND_SETTLE_FINAL && r->n_postings == 0)) {
+        return true;
+    }
+    wallet = wallet != NULL ? wallet : &unused;
+    add_expiries_after(s, wallet, entry->context.effective_ms);
+    wallet->figures.of[SUM_BALANCE] = r->balance_minor;
+    wallet->figures.of[SUM_DEBT] = r->debt_minor;
+    statement_lines_of(entry, &lines);
+    add_rows(s, &wallet->figures, entry, &lines, false);
     return true;
+}
+
+/* ---- Reading ---- */
+
+static bool visit_counted(void *context, const struct feed_entry *entry)
+{
+    struct statement *s = context;
+
+    s->n_read++;
+    return s->visit(s, entry);
+}
+
+/* Visits the entries in `seqs`, a list of u64 values. 0 or -1. */
+static int read_entries(struct statement *s, struct slice seqs, feed_visitor *visit)
+{
+    const struct feed_scan scan = {0, BATCH_MAX, visit_counted, .context = s};
+
+    s->visit = visit;
+    for (size_t at = 0, len; at < seqs.len; at += len) {
+        len = MIN(seqs.len - at, BATCH_MAX * sizeof(uint64_t));
+        s->n_read = 0;
+        if (feed_source_scan_current(s->source, &scan, (struct slice){seqs.base + at, len},
+                                     s->fault) < 0) {
+            return -1;
+        }
+        if (s->n_read < len / sizeof(uint64_t)) {
+            return fault_set(s->fault, "the player's entries were not read in time");
+        }
+    }
+    return 0;
+}
+
+static bool collect_hold(void *holds, const struct exception *hold)
+{
+    bytes_append(holds, hold, sizeof *hold);
+    return true;
+}
+
+static bool keep_expired(void *context, const struct feed_entry *entry)
+{
+    struct wallet *wallet = wallet_of(context, entry->record.currency);
+
+    return rows_hold_is_kept(entry) || feed_append(&wallet->expired, entry);
+}
+
+static int read_expired(struct statement *s, struct database *db, struct wallet *wallet)
+{
+    const struct series_key series = {.name = s->history.player, .currency = wallet->currency};
+    struct bytes found = {0}, seqs = {0};
+
+    expired_hold_scan(db, &series, MIN(s->query->now_ms, (int64_t)s->history.to_ms), collect_hold,
+                      &found);
+    const struct exception *holds = (const struct exception *)found.base;
+
+    for (size_t i = found.len / sizeof *holds;
+         i-- > 0 && (uint64_t)holds[i].at_ms >= s->history.from_ms;) {
+        bytes_append_u64(&seqs, holds[i].seq);
+    }
+    int rc = read_entries(s, slice_of_bytes(&seqs), keep_expired);
+
+    wallet->unvisited = cursor_of(wallet->expired.base, wallet->expired.len);
+    bytes_release(&found);
+    bytes_release(&seqs);
+    return rc;
+}
+
+static int walk(struct statement *s, struct database *db)
+{
+    struct bytes seqs = {0};
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < s->n_wallets; i++) {
+        rc = read_expired(s, db, &s->wallets[i]);
+    }
+    while (rc == 0 && s->history.before != 0 && !s->table->stopped) {
+        bytes_clear(&seqs);
+        rc = feed_source_history(s->source, &s->history, BATCH_MAX, &seqs, s->fault);
+        if (rc == 0) {
+            rc = read_entries(s, slice_of_bytes(&seqs), add_entry);
+        }
+    }
+    for (size_t i = 0; rc == 0 && i < s->n_wallets; i++) {
+        add_expiries_after(s, &s->wallets[i], 0);
+    }
+    bytes_release(&seqs);
+    return rc;
 }
 
 /* Returns false if no entry can be on the page. */
@@ -91,27 +249,35 @@ int rows_of_statement(struct database *db, struct feed_source *source,
                       const struct report_query *query, struct report_table *table,
                       struct fault *fault)
 {
-    struct feed_history history = {query->filters[BY_PLAYER], query->filters[BY_CURRENCY],
-                                   .before = database_position(db)->seq + 1};
-    struct bytes seqs = {0};
-    int rc = 0;
+    struct statement s = {query, table, source, fault,
+                          .history = {query->filters[BY_PLAYER], query->filters[BY_CURRENCY],
+                                      .before = database_position(db)->seq + 1}};
+    struct report_table ends; /* the opening and closing rows, whichever page they are on */
 
-    if (!choose_range(query, table->after, &history)) {
-        return 0;
-    }
-    while (rc >= 0 && history.before != 0 && !table->stopped) {
-        struct statement statement = {.table = table};
-        const struct feed_scan scan = {0, BATCH_MAX, add_entry, .context = &statement};
+    report_table_init(&ends, slice_of(""), 2 * (size_t)BALANCES_MAX);
+    int rc = rows_of_totals(db, source, query, &ends, fault);
 
-        bytes_clear(&seqs);
-        rc = feed_source_history(source, &history, BATCH_MAX, &seqs, fault);
-        if (rc == 0 && seqs.len > 0) {
-            rc = feed_source_scan_current(source, &scan, slice_of_bytes(&seqs), fault);
-        }
-        if (rc >= 0 && statement.n_read < seqs.len / sizeof(uint64_t)) {
-            rc = fault_set(fault, "the player's entries were not read in time");
+    report_table_finish(&ends);
+    s.wallets = calloc(ends.n_rows + 1, sizeof *s.wallets);
+    if (s.wallets == NULL) {
+        abort();
+    }
+    for (size_t i = 0; i < ends.n_rows; i++) {
+        const struct report_row *row = ends.rows[i];
+
+        report_table_add_row(table, row);
+        if (slice_is(report_row_key(row, BY_KIND), "closing")) {
+            s.wallets[s.n_wallets++] =
+                (struct wallet){report_row_key(row, BY_CURRENCY), .figures = row->sums};
         }
     }
-    bytes_release(&seqs);
-    return rc < 0 ? -1 : 0;
+    if (rc == 0 && choose_range(query, table->after, &s.history)) {
+        rc = walk(&s, db);
+    }
+    for (size_t i = 0; i < s.n_wallets; i++) {
+        bytes_release(&s.wallets[i].expired);
+    }
+    free(s.wallets);
+    report_table_release(&ends);
+    return rc;
 }

@@ -212,7 +212,7 @@ static void add_journal_row(struct scan *scan, const struct series_key *series,
 
 /* Without a seq, these sort before the entries of the same time. */
 static void add_statement_row(struct scan *scan, const struct series_key *series, bool closing,
-                              const struct sums *totals)
+                              const struct sums *totals, wide_sum expired_minor)
 {
     const struct report_query *query = scan->query;
     int64_t at_ms = zone_day_start_ms(query->zone, closing ? query->to_day + 1 : query->from_day);
@@ -226,10 +226,14 @@ static void add_statement_row(struct scan *scan, const struct series_key *series
         [BY_KIND] = slice_of(closing ? "closing" : "opening"),
         [BY_PLAYER] = series->name,
         [BY_CURRENCY] = series->currency,
+        [DETAIL_LINE] = slice_of(closing ? "closing" : "opening"),
+        [DETAIL_DESCRIPTION] = slice_of(closing ? "Closing balance" : "Opening balance"),
     };
 
     report_table_add(scan->table, keys, series->scale,
                      &(struct sums){.of[SUM_BALANCE] = totals->of[SUM_BALANCE],
+                                    .of[SUM_HELD] = totals->of[SUM_HELD] - expired_minor,
+                                    .of[SUM_HAS_DETAILS] = 1,
                                     .of[SUM_DEBT] = totals->of[SUM_DEBT_CHANGE],
                                     .of[SUM_BONUS_BALANCE] = totals->of[SUM_BONUS_CHANGE]});
 }
@@ -326,8 +330,9 @@ static void add_period(struct scan *scan, struct series *series, const struct pe
         row.of[SUM_BONUS_BETS] = row.of[SUM_BONUS_WINS] = 0; /* the providers' series have them */
     }
     if (scan->query->type == REPORT_STATEMENT) {
-        add_statement_row(scan, &series->key, false, &series->totals);
-        add_statement_row(scan, &series->key, true, &closing);
+        add_statement_row(scan, &series->key, false, &series->totals,
+                          expired_before(scan, period->start_ms));
+        add_statement_row(scan, &series->key, true, &closing, expired_minor);
     } else if (scan->query->type == REPORT_JOURNAL) {
         add_journal_row(scan, &series->key, period, &row);
     } else {

@@ -288,6 +288,7 @@ static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fa
         .https_listen = n->config.https_listen[0] != '\0' ? n->config.https_listen : NULL,
         .https_files = node_https_files(&n->config),
         .advertise_url = n->config.advertise_url,
+        .operator_name = n->config.operator_name[0] != '\0' ? n->config.operator_name : NULL,
         .num_threads = n->config.http_threads,
         .spare_descriptors = spare_descriptors,
         .request_timeout_ms = n->config.http_request_timeout_ms,

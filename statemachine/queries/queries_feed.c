@@ -180,6 +180,30 @@ static int describe_hold(const struct state *s, const struct record *r,
     return rc < 0 ? -1 : 0;
 }
 
+static int describe_freed(const struct state *s, const struct record *subject,
+                          struct feed_entry *entry, struct fault *fault)
+{
+    const struct record *r = &entry->record;
+    struct transaction row = {0};
+
+    if (subject == r || !(subject->held || subject->type == COMMAND_WITHDRAW)) {
+        return 0;
+    }
+    if (r->type != COMMAND_ROLLBACK) {
+        entry->context.freed_minor = (subject->held ? r : subject)->requested_minor;
+        return 0;
+    }
+    if (state_transaction_of(s, subject, &row, fault) < 0) {
+        return -1;
+    }
+    if (row.rolled_by == r->seq && row.released_by == 0) {
+        entry->context.freed_minor = subject->type == COMMAND_SETTLE
+                                         ? r->requested_minor /* what no win has replaced */
+                                         : subject->amount_minor - row.prepaid_minor;
+    }
+    return 0;
+}
+
 static int describe_final(const struct state *s, struct feed_entry *entry, struct fault *fault)
 {
     const struct record *r = &entry->record;
@@ -213,6 +237,7 @@ static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_ent
         .game = subject->game,
     };
     if (describe_play(w, subject, entry, fault) != 0 || describe_final(s, entry, fault) != 0 ||
+        describe_freed(s, subject, entry, fault) != 0 ||
         feed_window_segment(w, &entry->record, &entry->context.segment, fault) != 0) {
         return -1;
     }

@@ -51,6 +51,7 @@ struct feed_context {
     struct slice segment;     /* of the player */
     bool early_win;           /* the record names a bet that has not arrived */
     uint64_t hold_expires_ms; /* of an applied withdrawal, at the time of the query */
+    int64_t freed_minor;      /* what was held of the subject, if this record ends that hold */
     uint64_t settle_seq;      /* of the settle that it replaces, restores, voids or makes final */
     bool settle_held;         /* it was held at that time */
 };

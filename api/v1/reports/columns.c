@@ -98,6 +98,18 @@ static bool derive_exchange_difference(const wide_sum *sums, wide_sum *value)
     return true;
 }
 
+static bool derive_cash_change(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_AMOUNT] + sums[SUM_DEBT_CHANGE] - sums[SUM_HELD_CHANGE];
+    return true;
+}
+
+static bool derive_cash(const wide_sum *sums, wide_sum *value)
+{
+    *value = sums[SUM_BALANCE] - sums[SUM_HELD];
+    return true;
+}
+
 static const struct report_column ggr_figures[] = {
     {"bets", REPORT_COLUMN_AMOUNT, .index = SUM_BETS},
     {"wins", REPORT_COLUMN_AMOUNT, .index = SUM_WINS},
@@ -200,6 +212,24 @@ static const struct report_column statement_figures[] = {
     {"bonus_change", REPORT_COLUMN_AMOUNT, .index = SUM_BONUS_CHANGE},
     {"bonus_balance", REPORT_COLUMN_AMOUNT, .derive = derive_bonus_balance},
     {"converted", REPORT_COLUMN_AMOUNT, .index = SUM_CONVERTED},
+    {0},
+};
+
+static const struct report_column statement_details[] = {
+    {"cash_change", REPORT_COLUMN_AMOUNT, .derive = derive_cash_change, .is_detail = true},
+    {"cash", REPORT_COLUMN_AMOUNT, .derive = derive_cash, .is_detail = true},
+    {"held_change", REPORT_COLUMN_AMOUNT, .index = SUM_HELD_CHANGE, .is_detail = true},
+    {"held", REPORT_COLUMN_AMOUNT, .index = SUM_HELD, .is_detail = true},
+    {"stake", REPORT_COLUMN_AMOUNT, .index = SUM_BETS, .is_detail = true},
+    {"bonus_capped", REPORT_COLUMN_AMOUNT, .index = SUM_CAPPED, .is_detail = true},
+    {"bonus_forfeited", REPORT_COLUMN_AMOUNT, .index = SUM_FORFEITED, .is_detail = true},
+    {"bonus_expired", REPORT_COLUMN_AMOUNT, .index = SUM_EXPIRED, .is_detail = true},
+    {0},
+};
+
+static const struct report_column statement_words[] = {
+    {"line", REPORT_COLUMN_TEXT, .index = DETAIL_LINE},
+    {"description", REPORT_COLUMN_TEXT, .index = DETAIL_DESCRIPTION},
     {0},
 };
 
@@ -374,6 +404,15 @@ static void add_columns(struct report_layout *layout, const struct report_column
     }
 }
 
+static void add_statement_columns(struct report_layout *layout, const struct report_query *query)
+{
+    add_columns(layout, statement_details);
+    layout->columns[layout->n_columns++] = (struct report_column){
+        "operator", REPORT_COLUMN_TEXT,
+        .constant = query->operator_name != NULL ? query->operator_name : ""};
+    add_columns(layout, query->lines ? statement_words : NULL);
+}
+
 void report_layout_init(struct report_layout *layout, const struct report_definition *definition,
                         const struct report_query *query)
 {
@@ -392,13 +431,20 @@ void report_layout_init(struct report_layout *layout, const struct report_defini
         add_columns(layout, exchange_figures);
     }
     add_keys(layout, keys & (fixed ? BY(SEGMENT) : DETAILS));
+    if (definition->type == REPORT_STATEMENT) {
+        add_statement_columns(layout, query);
+    }
 }
 
 struct slice report_cell(const struct report_column *column, const struct report_row *row,
                          char buffer[static AMOUNT_TEXT_MAX])
 {
     if (column->type == REPORT_COLUMN_TEXT) {
-        return report_row_key(row, column->index);
+        return column->constant != NULL ? slice_of(column->constant)
+                                        : report_row_key(row, column->index);
+    }
+    if (column->is_detail && row->sums.of[SUM_HAS_DETAILS] == 0) {
+        return slice_of("");
     }
     if (column->type == REPORT_COLUMN_SEQ) {
         const char *digits = report_row_key(row, column->index).base;

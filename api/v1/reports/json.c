@@ -67,6 +67,7 @@ static void write_table(struct writer *w, const struct report_run *run,
 
     writer_open_map(w);
     writer_put_string(w, "report", request->definition->name);
+    writer_put_given(w, "operator", slice_of(request->query.operator_name));
     writer_put_given(w, "from", slice_of(request->from));
     writer_put_string(w, "to", request->to);
     writer_put_string(w, "tz", zone_name(request->zone));

@@ -74,6 +74,7 @@ static int read_parameters(struct exchange *x, struct report_request *request, s
         {"group_by", PARAMETER_TEXT, texts->group_by},
         {"format", PARAMETER_TEXT, texts->format},
         {"bom", PARAMETER_FLAG, &request->bom},
+        {"lines", PARAMETER_FLAG, &request->query.lines},
         {"after", PARAMETER_TEXT, texts->after},
         {"limit", PARAMETER_TEXT, texts->limit},
         {"consistency", PARAMETER_CONSISTENCY, &request->consistency},
@@ -389,6 +390,12 @@ int report_request_read(struct exchange *x, const char *name, struct report_requ
     }
     request->query.conversion = request->in[0] != '\0' ? &request->conversion : NULL;
     request->query.stale = request->consistency == TICKET_STALE_QUERY;
+    if (request->query.type == REPORT_STATEMENT) {
+        request->query.operator_name = x->api->operator_name;
+    } else if (request->query.lines) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "The %s report has no parameter `lines`.", request->definition->name);
+    }
     if (read_period(x, request, &texts) != 0 || read_groups(x, request, texts.group_by) != 0 ||
         read_filters(x, request, &texts) != 0 || read_criteria(x, request) != 0) {
         return -1;

@@ -73,6 +73,7 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
     add_parameter(path, "window_days", ctl_option(ctl, "window-days"));
     add_parameter(path, "consistency", ctl->options.stale ? "stale" : NULL);
     add_parameter(path, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
+    add_parameter(path, "lines", ctl_flag(ctl, "lines") ? "true" : NULL);
     add_parameter(path, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
         add_parameter(path, "format", format_names[format]);
@@ -193,13 +194,14 @@ const struct ctl_command ctl_report_commands[] = {
      "[--format table|json|csv|xlsx] [--bom] [--output FILE] [--force] [--currency CODE] "
      "[--in CODE] [--provider ID] "
      "[--game ID] [--gateway ID] [--player ID] [--campaign ID] [--kind KIND] [--segment LIST] "
-     "[--exclude-segment LIST] [--stuck-after SECONDS] "
+     "[--exclude-segment LIST] [--stuck-after SECONDS] [--lines] "
      "[--measure MEASURE] [--amount AMOUNT] [--window-days N] [--days N] [--unchecked] "
      "[--limit N] [--after CURSOR] [--stale]",
      1, 1, CTL_PLATFORM, run_report,
      "Show or save a report. Dates are YYYY-MM-DD in the IANA time zone --tz (default UTC), both "
      "inclusive; without them the report covers the whole ledger. --group-by takes keys such as "
-     "day,provider. A statement needs --player. thresholds needs --measure (deposits, "
+     "day,provider. A statement needs --player, and with --lines it describes each thing that "
+     "happened. thresholds needs --measure (deposits, "
      "net_deposits, withdrawals or loss), --amount and --currency or --in, and dormant needs "
      "--days. "
      "--in adds all currencies up in one, for ggr, payments, liability and thresholds. "

@@ -44,6 +44,9 @@ static int show_rows(struct ctl *ctl, const json_t *rows, const json_t *columns)
         const char *name = ctl_text(column, "name");
         size_t len = strlen(omitted);
 
+        if (strcmp(name, "operator") == 0) {
+            continue; /* it is in the heading */
+        }
         if (is_headline(name) || !is_blank(rows, column)) {
             shown[n_shown++] = name;
         } else {
@@ -59,11 +62,25 @@ static int show_rows(struct ctl *ctl, const json_t *rows, const json_t *columns)
     return rc;
 }
 
+/* The columns that a player would check, in the order of the printed statement. */
+static int show_lines(const json_t *rows)
+{
+    static const char *const columns[] = {
+        "at",          "description", "id",   "currency",     "cash_change",
+        "cash",        "held_change", "held", "bonus_change", "bonus_balance",
+        "debt_change", "debt",        NULL};
+
+    return ctl_show_rows(rows, columns);
+}
+
 int ctl_report_show(struct ctl *ctl, const json_t *page)
 {
     const json_t *rows = json_object_get(page, "rows");
     const char *from = ctl_text(page, "from");
 
+    if (ctl_text(page, "operator")[0] != '\0') {
+        ctl_say(ctl, "%s", ctl_text(page, "operator"));
+    }
     ctl_say(ctl, "%s, %s to %s (%s), as of seq %lld", ctl_text(page, "report"),
             from[0] != '\0' ? from : "up", ctl_text(page, "to"), ctl_text(page, "tz"),
             json_integer_value(json_object_get(page, "as_of_seq")));
@@ -72,5 +89,6 @@ int ctl_report_show(struct ctl *ctl, const json_t *page)
         ctl_say(ctl, "%s", ctl_text(page, "note"));
         return CTL_OK;
     }
-    return show_rows(ctl, rows, json_object_get(page, "columns"));
+    return ctl_flag(ctl, "lines") ? show_lines(rows)
+                                  : show_rows(ctl, rows, json_object_get(page, "columns"));
 }

@@ -10,7 +10,7 @@ import { fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
 import { launchBrowser, testTab } from './support.js';
 
-const [cluster, browser] = await Promise.all([createCluster({ nodes: 1 }), launchBrowser()]);
+const [cluster, browser] = await Promise.all([createCluster({ nodes: 1, config: { operator_name: 'Kea Games Ltd' } }), launchBrowser()]);
 after(() => Promise.all([browser.close(), cluster.stop()]));
 const secondsTo = (time, from = Date.now()) => Math.round((Date.parse(time) - from) / 1000);
 const clock = fakeClock(cluster, secondsTo('2024-02-20T12:01Z'));
@@ -96,22 +96,40 @@ test('a statement is in the player’s time zone, adds up, and prints alone', as
   await tab.follow('Statement');
   await tab.fill({ From: '2024-03-01', To: '2024-03-31' });
   await tab.see('2024-03-01 to 2024-03-31Time zonePacific/Auckland', tab.card('Account statement'));
-  assert.deepEqual((await tab.card('EUR').locator('dl').innerText()).replaceAll(' EUR', '').split('\n'), [
-    'Opening balance', '100.00', 'Deposits', '80.00', 'Withdrawals', '−20.00', 'Refunds and chargebacks', '−100.00',
-    'Bets', '−30.00', 'Adjustments', '5.00', 'Bonuses converted to cash', '9.00', 'Closing balance', '44.00',
+  await tab.see('OperatorKea Games Ltd', tab.card('Account statement'));
+  const amounts = tab.card('Amounts in EUR');
+  assert.deepEqual(await cellsOf(amounts.locator('.summary')), [
+    ['Opening balance', '100.00', '0.00', '0.00', '0.00'],
+    ['Deposits', '+80.00', '–', '–', '–'],
+    ['Refunds and chargebacks', '−100.00', '–', '–', '–'],
+    ['Withdrawals requested', '−20.00', '+20.00', '–', '–'],
+    ['Withdrawals paid', '–', '−20.00', '–', '–'],
+    ['Bets', '−30.00', '–', '−10.00', '–'],
+    ['Wins', '–', '–', '+9.00', '–'],
+    ['Bonuses granted', '–', '–', '+10.00', '–'],
+    ['Bonus funds that became cash', '+9.00', '–', '−9.00', '–'],
+    ['Owed for lack of cash', '+30.00', '–', '–', '+30.00'],
+    ['Repaid from cash', '−30.00', '–', '–', '−30.00'],
+    ['Corrections and adjustments', '+5.00', '–', '–', '–'],
+    ['Closing balance', '44.00', '0.00', '0.00', '0.00'],
   ]);
-  const rows = await cellsOf(tab.card('EUR'));
-  assert.match(rows[0][0], /^2024-03-01 02:0/);
-  assert.deepEqual(rows.map((row) => row[1]), [
-    'Bet, starburst', 'Deposit charged back30.00 is owed', 'Deposit30.00 repaid what was owed', 'Bonus granted', 'Bet, starburst',
-    'Win, starburst', 'Bet, starburstIncludes 9.00 of bonus converted to cash', 'Adjustment', 'Withdrawal requested', 'Withdrawal paid',
+  const rows = await cellsOf(amounts.locator('.lines'));
+  assert.match(rows[1][0], /^2024-03-01 02:0/);
+  assert.deepEqual(rows.slice(-5).map((row) => row.slice(1, 5)), [
+    ['Wagering complete: bonus funds become cash', '+9.00now 59.00', '–', '−9.00now 0.00'],
+    [rows.at(-4)[1], '+5.00now 64.00', '–', '–'],
+    ['Withdrawal requested: held until it is paidRef. out', '−20.00now 44.00', '+20.00now 20.00', '–'],
+    ['Withdrawal paid to youRef. out', '–', '−20.00now 0.00', '–'],
+    ['Closing balance', '44.00', '0.00', '0.00'],
   ]);
+  assert.match(rows.at(-4)[1], /^Correction by the operatorRef\. t\d+$/);
+  assert.match(readFileSync((await tab.download('CSV')).path, 'utf8'), /,Kea Games Ltd,withdrawal,Withdrawal paid to you\r\n/);
   await look(tab, 'statement');
 
   await tab.page.evaluate(() => (document.documentElement.dataset.theme = 'dark'));
   await tab.page.emulateMedia({ media: 'print' });
   assert.equal(await tab.page.locator('body').innerText(), await tab.page.locator('.statement').innerText());
-  assert.equal(await tab.card('EUR').evaluate((card) => getComputedStyle(card).backgroundColor), 'rgb(255, 255, 255)');
+  assert.equal(await amounts.evaluate((card) => getComputedStyle(card).backgroundColor), 'rgb(255, 255, 255)');
   if (process.env.SCREENSHOTS) await tab.page.pdf({ path: join(process.env.SCREENSHOTS, 'statement.pdf'), format: 'A4' });
   await tab.page.emulateMedia({ media: null });
 });

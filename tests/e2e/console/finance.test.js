@@ -93,7 +93,7 @@ test('a categorized correction reaches the statement and the journal', async (t)
   await tab.navigate(() => confirm.click());
   await tab.look('player-segment');
   await tab.follow('Statement');
-  await tab.follow('All columns');
+  await tab.follow('Ledger entries');
   await tab.see(/Opening balance.*starburst.30\.00.*Closing balance.*74\.00/, tab.card('Figures'));
   await tab.look('report-statement');
   assert.match((await tab.download('CSV')).name, /^statement_qa_/);

@@ -140,6 +140,25 @@ test('the Cluster page shows the archive’s lag, and warns when it grows', asyn
   await operator.page.unrouteAll();
 });
 
+test('a player’s page explains Held, and a phone shows every balance', async () => {
+  const [win] = (await read('/held-wins')).wins;
+  const money = { player: win.player, currency: win.currency, gateway: 'bank' };
+  await post('platform', '/deposits', { ...money, id: 'held-in', amount: '800' });
+  await post('platform', '/withdrawals', { ...money, id: 'held-out', amount: '800', no_expiry: true });
+  await post('platform', '/bonuses', { ...money, gateway: undefined, id: 'held-bonus', amount: '1000', wagering: 1, expires_s: 3600 });
+  await agent.open('player', { id: win.player });
+  const held = agent.card('Held funds');
+  await agent.see(new RegExp(`Pending withdrawalNever expires.*held-out800\\.00.*Win under review.*${win.id}`), held);
+  assert.equal(await held.locator('.note').count(), 0, 'the holds add up to Held');
+
+  await agent.page.setViewportSize({ width: 390, height: 844 });
+  const inView = await agent.card('Balances').locator('td').evaluateAll((cells) =>
+    cells.filter((cell) => cell.getBoundingClientRect().right <= 390).map((cell) => cell.dataset.title));
+  await agent.page.setViewportSize({ width: 1440, height: 900 });
+  assert.deepEqual(inView.slice(0, 6), ['Currency', 'Balance', 'Available', 'Held', 'Debt', 'Bonus']);
+  await agent.lookNarrow('player-held');
+});
+
 test('an agent’s pages are accessible, fit a phone and use plain words', async () => {
   const [win] = (await read('/held-wins')).wins;
   const scope = { provider: win.provider, player: win.player };

@@ -144,7 +144,7 @@ class Tab {
       const path = join(process.env.SCREENSHOTS, `${name}.png`);
       await this.page.screenshot({ path, fullPage: true, caret: 'initial' });
     }
-    const serious = found.filter(({ impact }) => ['serious', 'critical'].includes(impact));
+    const serious = found.filter(({ id, impact }) => ['serious', 'critical'].includes(impact) || id === 'empty-table-header');
     assert.deepEqual(serious.flatMap(({ id, nodes }) =>
       nodes.map(({ html, failureSummary }) => `${name}, ${id}: ${html} ${failureSummary}`)), []);
   }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 
 import { minor } from '../support/util.js';
 import { BONUS_MOVEMENTS, MOVEMENTS, NaiveReports } from './naive.js';
+import { assertLinesAddUp } from './statement-lines.js';
 import { allRows, getReport } from './support.js';
 
 const OPTIONS = {
@@ -73,7 +74,10 @@ async function compareStatements(node, naive, tz) {
   const bonuses = naive.bonuses(period, ['player', 'currency']);
   for (const player of new Set(totals.map((row) => row.player))) {
     const rows = await exactRows(node, 'statement', { ...period, tz, player, limit: 40 });
-    assert.deepEqual(rows.filter((row) => row.seq), naive.statement(period, player));
+    const expected = naive.statement(period, player);
+    const asIn040 = (row) => Object.fromEntries(Object.keys(expected[0]).map((name) => [name, row[name]]));
+    assert.deepEqual(rows.filter((row) => row.seq).map(asIn040), expected);
+    await assertLinesAddUp(node, { tz, player });
     for (const { currency, opening, closing, debt } of totals.filter((row) => row.player === player)) {
       const [first, ...entries] = rows.filter((row) => row.currency === currency);
       const last = entries.pop();

@@ -4,6 +4,7 @@ import { after, test } from 'node:test';
 
 import { fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
+import { assertLinesAddUp } from './statement-lines.js';
 import { allRows } from './support.js';
 
 const cluster = await createCluster({ nodes: 1 });
@@ -24,6 +25,8 @@ async function assertShown(held, expired) {
   assert.deepEqual((await allRows(cluster, 'exceptions')).map(({ id }) => id), expired);
   assert.deepEqual((await get('withdrawals?status=expired')).withdrawals.map(({ id }) => id), expired);
   assert.deepEqual(await expiries(), expired);
+  const lines = await assertLinesAddUp(cluster, { player: 'ann' });
+  assert.deepEqual(lines.filter(({ line }) => line === 'withdrawal_expiry').map(({ id }) => id), expired);
 }
 
 test('no report, list or event shows a kept hold as expired', async () => {

@@ -106,7 +106,9 @@ test('an adopted correction is not booked to its category again', () => {
   assert.equal(sum(april.journal, 'debit'), sum(april.journal, 'credit'));
 });
 
-test('a statement marks adopted entries, and runs from one closing balance to the next', () => {
+test('a statement marks adopted entries, and runs from one closing balance to the next', async () => {
+  const lines = await allRows(node, 'statement', { player: 'ann', lines: true });
+  for (const name of ['cash', 'held']) assert.equal(sum(lines, `${name}_change`), minor(lines.at(-1)[name]));
   const [opening, ...entries] = april.statement;
   const closing = entries.pop();
   assert.equal(opening.balance, closed.statement.at(-1).balance);

@@ -10,6 +10,7 @@ import { Stripe, payment } from '../support/providers/stripe.js';
 import { Deployment } from '../support/shards.js';
 import { run } from '../support/util.js';
 import { correction, hire } from '../staff/desk.js';
+import { assertLinesAddUp } from './statement-lines.js';
 import { allRows } from './support.js';
 
 const home = await createCluster({ nodes: 1 });
@@ -113,6 +114,7 @@ test('a statement shows each entry with its game, and debt', async () => {
   const csv = await home.ctlOk('report', 'statement', '--player', 'bob', '--from', from, '--format', 'csv');
   assert.deepEqual(csv.trim().split('\r\n').slice(1), rows.map((row) => Object.values(row).join()));
   assert.deepEqual(await allRows(node, 'statement', { player: 'nobody' }), []);
+  for (const player of ['ann', 'bob']) await assertLinesAddUp(node, { player, from }, 2);
 });
 
 test('open stakes and pending withdrawals are those at the end of the period', async () => {

@@ -230,6 +230,7 @@ static void further_box_keys_and_an_advertised_url(void **state)
     refused(GOOD "advertise_url = https://n1.example/v1\n", "without a path");
     refused(GOOD "advertise_url = https://a:1,https://b:1\n", "without a path");
     refused(GOOD "advertise_url = https://\n", "without a path");
+    refused(GOOD "operator_name = Caf\xe9 Ltd\n", "1 to 200 bytes of UTF-8 text");
 }
 
 static void http_is_for_this_machine_unless_told(void **state)

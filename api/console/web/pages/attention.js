@@ -238,7 +238,7 @@ export function attentionPage(params) {
     tabs(QUEUES.map(({ name, title }) =>
       ({ text: title, href: href('attention', { queue: name }), current: name === queue.name }))),
     card(queue.summary,
-      paged(read, ({ items }) => table(items, queue.columns(), none)),
+      paged(read, ({ items }) => table(items, queue.columns(), none, { stacked: true })),
       queue.name === 'stuck-rounds' && switcher('age', AGES, params.age)),
   ];
 }

@@ -85,7 +85,7 @@ export const totalsCard = (player) =>
       { title: 'Cash staked', amount: staked },
       { title: 'Cash won', amount: won },
       { title: 'Net from play', amount: (row) => sum([won(row), negate(staked(row))]) },
-    ], h('p', 'note', 'No money has moved yet.'));
+    ], h('p', 'note', 'No money has moved yet.'), { stacked: true });
   }));
 
 /**

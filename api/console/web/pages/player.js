@@ -6,7 +6,7 @@ import {
   changeRuleSet, changeStatus, confirmLimit, endSession, limitName, removeLimit, setLimit,
   toggleFreeze, toggleWithdrawalLock,
 } from '../actions/player.js';
-import { formatAmount, negate, sum, toUnits } from '../lib/amount.js';
+import { formatAmount, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
@@ -24,6 +24,7 @@ import { pendingApprovals } from './approvals.js';
 import { bonusCard } from './player-bonuses.js';
 import { freeRoundsCard } from './player-free-rounds.js';
 import { changeList, statusText } from './player-changes.js';
+import { heldCard, heldOf } from './player-held.js';
 import { notesCard } from './player-notes.js';
 import { historyCard, openRoundsCard, totalsCard } from './player-play.js';
 import { statusBadges } from './players.js';
@@ -37,10 +38,10 @@ const balanceTable = (balances) =>
     { title: 'Currency', cell: (b) => b.currency },
     { title: 'Balance', amount: (b) => b.balance, tone: () => 'figure' },
     { title: 'Available', amount: (b) => b.available },
-    { title: 'Held', amount: (b) => sum([b.balance, negate(b.available)]) },
+    { title: 'Held', amount: heldOf },
     { title: 'Debt', amount: (b) => b.debt, tone: () => 'alarming' },
     balances.some((b) => b.bonus_balance) && { title: 'Bonus', amount: (b) => b.bonus_balance },
-  ], h('p', 'note', 'This player has no balance yet.'));
+  ], h('p', 'note', 'This player has no balance yet.'), { stacked: true });
 
 /** @param {Limit} limit */
 function usage({ used, amount }) {
@@ -78,7 +79,7 @@ function limitTable(player) {
   return [
     table(player.limits, [
       { title: 'Limit', cell: (limit) => [limitName(limit), pendingChange(limit)], class: 'wrap' },
-      { title: '', cell: usage },
+      { title: 'Share used', cell: usage },
       { title: 'Used', amount: (limit) => limit.used },
       { title: 'Maximum', amount: (limit) => limit.amount, currency: (limit) => limit.currency },
       can('support') && { title: '', class: 'actions', cell: (limit) => limitAction(player, limit) },
@@ -142,6 +143,7 @@ export const playerPage = (params) =>
           card('Balances', balanceTable(balances),
             h('a', { href: href('statement', { id: player.id }) },
               'Statement')),
+          heldCard(player.id, balances),
           totalsCard(player.id),
           card('Limits', limitTable(player),
             staffButton('players', 'Set limit', () => setLimit(player, currencies), 'small'))),

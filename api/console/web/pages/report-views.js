@@ -112,6 +112,7 @@ const statementTable = (rows, tz) =>
     { title: 'Source', cell: (row) => clipped(row.provider ?? row.gateway), class: 'wide' },
     { title: 'Game', cell: (row) => clipped(row.game) },
     { title: 'Amount', amount: (row) => row.seq && row.amount },
+    rows.some((row) => !isZero(row.held)) && { title: 'Held', amount: (row) => row.held },
     rows.some((row) => !isZero(row.debt) || !isZero(row.debt_change)) &&
       { title: 'Debt', amount: (row) => row.debt },
     rows.some((row) => row.bonus_balance) &&

@@ -1,7 +1,7 @@
 // A statement to give to a player: plain words, the player's time zone, and nothing internal.
 /** @import {Params, Player, Report, Row} from '../lib/types.js' */
 import { zoneOf } from '../actions/player.js';
-import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
+import { formatAmount, isZero, placesOf, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
@@ -12,136 +12,200 @@ import { playerLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
 import { table } from '../ui/table.js';
-import { button, card, empty, facts, money, muted, pageHeader } from '../ui/widgets.js';
+import { button, card, empty, facts, muted, notice, pageHeader } from '../ui/widgets.js';
+import { downloadButtons } from './report-views.js';
 
 const ROWS_MAX = 10_000;
 
-/** @type {Record<string, string[]>} An entry's description, and its line of the summary. */
-const KINDS = {
-  deposit: ['Deposit', 'Deposits'],
-  withdrawal: ['Withdrawal requested'],
-  withdrawal_cancel: ['Withdrawal cancelled'],
-  withdrawal_confirm: ['Withdrawal paid', 'Withdrawals'],
-  refund: ['Deposit refunded', 'Refunds and chargebacks'],
-  chargeback: ['Deposit charged back', 'Refunds and chargebacks'],
-  reversal: ['Refund or chargeback reversed', 'Refunds and chargebacks'],
-  bet: ['Bet', 'Bets'],
-  win: ['Win', 'Wins'],
-  settle: ['Win', 'Wins'],
-  win_release: ['Win released', 'Wins'],
-  rollback: ['Game transaction cancelled', 'Cancelled game transactions'],
-  bonus_grant: ['Bonus granted'],
-  bonus_end: ['Bonus ended'],
-  opening_balance: ['Balance transferred in', 'Balance transferred in'],
+/** The kinds of money, with the report's columns for a change and for the figure after it. */
+const FUNDS = [
+  { title: 'Cash', change: 'cash_change', figure: 'cash', meaning: 'Your money, free to bet or withdraw.' },
+  {
+    title: 'Held',
+    change: 'held_change',
+    figure: 'held',
+    meaning: 'Set aside, so you cannot use it: withdrawals that are not yet paid, and wins under review.',
+  },
+  {
+    title: 'Bonus funds',
+    change: 'bonus_change',
+    figure: 'bonus_balance',
+    meaning: 'For bets only. They become cash once you have bet the total that the bonus requires, its wagering. ' +
+      'A bet can use both cash and bonus funds, and the round’s wins are then shared between the two in the same proportion.',
+  },
+  {
+    title: 'You owe',
+    change: 'debt_change',
+    figure: 'debt',
+    meaning: 'Money that was taken back when you had too little cash. Later cash repays it first.',
+  },
+];
+
+/** The rows of the summary, and the lines that each adds up. */
+const SUMMARY = {
+  Deposits: ['deposit'],
+  'Refunds and chargebacks': ['refund', 'chargeback'],
+  'Withdrawals requested': ['withdrawal_request'],
+  'Withdrawals paid': ['withdrawal'],
+  'Withdrawals not paid, and returned': ['withdrawal_return', 'withdrawal_expiry'],
+  Bets: ['stake'],
+  'Bets cancelled': ['stake_return'],
+  Wins: ['win', 'advance', 'split'],
+  'Wins cancelled': ['win_cancellation'],
+  'Held for review': ['hold'],
+  'Released after review': ['release'],
+  'Bonuses granted': ['grant'],
+  'Bonus funds that became cash': ['conversion'],
+  'Bonus funds lost': ['cap', 'forfeit', 'bonus_expiry'],
+  'Covered by the operator': ['cover', 'write_off'],
+  'Owed for lack of cash': ['debt'],
+  'Repaid from cash': ['repayment'],
+  'Brought over from the previous system': ['migration'],
 };
-const OTHER = ['Adjustment', 'Adjustments'];
+const OTHER = 'Corrections and adjustments';
 
 /** @param {Row} row */
-const wordsOf = ({ kind }) => KINDS[kind] ?? OTHER;
+const headingOf = ({ line }) =>
+  Object.entries(SUMMARY).find(([, lines]) => lines.includes(line))?.[0] ?? OTHER;
 
 /**
- * A lost round's win of zero would only confuse.
+ * Debt is named only to a player who has had some.
+ * @param {Row[]} rows
+ */
+const fundsOf = (rows) =>
+  FUNDS.filter(({ figure }) => figure !== 'debt' || rows.some((row) => !isZero(row.debt)));
+
+/**
+ * @param {string} amount
+ * @param {number} places
+ */
+const signed = (amount, places) => !isZero(amount) &&
+  h('span', 'money', amount.startsWith('-') ? '' : '+', formatAmount(amount, places));
+
+/**
+ * Each column leads from its opening to its closing figure.
+ * @param {Row[]} rows Of one currency, from the opening row to the closing one.
+ * @param {number} places
+ */
+function summaryTable(rows, places) {
+  const lines = rows.filter((row) => row.seq);
+  const groups = [...Object.keys(SUMMARY), OTHER]
+    .map((heading) => ({ heading, own: lines.filter((row) => headingOf(row) === heading) }))
+    .filter(({ own }) => own.length > 0);
+  /** @type {{heading: string, own?: Row[], end?: Row}[]} */
+  const all = [{ heading: 'Opening balance', end: rows[0] }, ...groups,
+    { heading: 'Closing balance', end: rows[rows.length - 1] }];
+  return div('summary', table(all, [
+    { title: 'Summary', class: 'wrap', cell: ({ heading, end }) => (end ? h('strong', {}, heading) : heading) },
+    ...fundsOf(rows).map(({ title, change, figure }) => ({
+      title,
+      class: 'num',
+      cell: (/** @type {typeof all[number]} */ { own = [], end }) => (end
+        ? h('strong', 'money', formatAmount(end[figure] ?? '0', places))
+        : signed(sum(own.map((row) => row[change])), places)),
+    })),
+  ], undefined, { stacked: true }));
+}
+
+/**
+ * The ledger's own ids, such as "w1:confirm", mean nothing to the player or the provider.
  * @param {Row} row
  */
-const isShown = (row) => row.kind.startsWith('withdrawal') ||
-  [row.amount, row.debt_change, row.bonus_change, row.converted].some((part) => !isZero(part));
+function reference({ game, round, id, original }) {
+  const derived = original && id.startsWith(`${original}:`);
+  return div('muted reference', game && [h('bdi', {}, game), ' · '],
+    round && ['Round ', h('bdi', {}, round), ' · '],
+    'Ref. ', h('bdi', {}, derived ? original : id),
+    original && !derived && [', for ', h('bdi', {}, original)]);
+}
 
 /**
- * The lines that lead from the opening to the closing balance.
- * @param {Row[]} entries
- * @returns {string[][]}
+ * @param {Row[]} rows Of one currency.
+ * @param {number} places
+ * @param {string} tz
  */
-function movements(entries) {
-  const lines = new Set([...Object.values(KINDS), OTHER].map(([, line = OTHER[1]]) => line));
-  lines.delete(OTHER[1]);
-  const totalOf = (/** @type {string} */ line) => sum(entries
-    .filter((row) => (wordsOf(row)[1] ?? OTHER[1]) === line)
-    .flatMap((row) => [row.amount, negate(row.converted)]));
-  return [
-    ...[...lines, OTHER[1]].map((line) => [line, totalOf(line)]),
-    ['Bonuses converted to cash', sum(entries.map((row) => row.converted))],
-    ['Change in the amount owed', sum(entries.map((row) => row.debt_change))],
-  ].filter(([, amount]) => !isZero(amount));
-}
-
-/** @param {Row} row */
-function description(row) {
-  const { game, converted, debt_change: owed } = row;
-  const size = (/** @type {string} */ amount) => formatAmount(amount.replace('-', ''));
-  return [
-    wordsOf(row)[0], game && [', ', h('bdi', {}, game)],
-    !isZero(converted) && div('muted', `Includes ${size(converted)} of bonus ` +
-      (converted.startsWith('-') ? 'cash taken back' : 'converted to cash')),
-    !isZero(owed) && div('muted',
-      `${size(owed)} ${owed.startsWith('-') ? 'repaid what was owed' : 'is owed'}`),
-  ];
+function lineTable(rows, places, tz) {
+  if (!rows.some((row) => row.seq)) return h('p', 'note', 'Nothing happened in this period.');
+  const lines = rows.map((row, i) =>
+    ({ row, follows: rows[i - 1]?.seq === row.seq && rows[i - 1].kind === row.kind }));
+  return div('lines', table(lines, [
+    { title: 'Time', cell: ({ row, follows }) => h('time', {}, row.seq && !follows && formatTime(row.at, tz)) },
+    {
+      title: 'What happened',
+      class: 'wrap',
+      cell: ({ row, follows }) => {
+        if (!row.seq) return h('strong', {}, row.description);
+        return follows ? div('follows', row.description) : [row.description, reference(row)];
+      },
+    },
+    ...fundsOf(rows).map(({ title, change, figure }) => ({
+      title,
+      class: 'num',
+      cell: (/** @type {{row: Row}} */ { row }) => {
+        const after = formatAmount(row[figure] ?? '0', places);
+        if (!row.seq) return h('strong', 'money', after);
+        return !isZero(row[change]) && [signed(row[change], places), div('muted money after', `now ${after}`)];
+      },
+    })),
+  ], undefined, { stacked: true }));
 }
 
 /**
- * @param {Row[]} rows Those of one currency.
+ * @param {Row[]} rows Of one currency.
  * @param {string} tz
  */
 function currencySection(rows, tz) {
-  const [opening, closing] = ['opening', 'closing'].map((kind) =>
-    rows.find((row) => row.kind === kind) ?? { balance: '0' });
-  const { currency } = rows[0];
-  const entries = rows.filter((row) => row.seq && isShown(row));
-  const hasBonus = entries.some((row) => row.bonus_balance);
-  const strong = (/** @type {string} */ amount) => h('strong', {}, money(amount, currency));
-  return card(currency, [
-    div('summary', facts([
-      ['Opening balance', strong(opening.balance)],
-      ...movements(entries).map(([line, amount]) =>
-        /** @type {[string, Node]} */ ([line, money(amount, currency)])),
-      ['Closing balance', strong(closing.balance)],
-      ['Bonus funds at the end', closing.bonus_balance && money(closing.bonus_balance, currency)],
-      ['Owed at the end', !isZero(closing.debt) && money(closing.debt, currency)],
-    ])),
-    table(entries, [
-      { title: 'Time', cell: (row) => h('time', {}, formatTime(row.at, tz)) },
-      { title: 'Description', cell: description, class: 'wrap' },
-      { title: 'Reference', cell: (row) => muted(h('bdi', {}, row.id)), class: 'wrap reference' },
-      { title: 'Cash', amount: (row) => (isZero(row.amount) ? undefined : row.amount) },
-      hasBonus && { title: 'Bonus', amount: (row) => row.bonus_balance && row.bonus_change },
-      { title: 'Balance', amount: (row) => row.balance },
-    ], h('p', 'note', 'No transactions in this period.')),
-  ]);
+  const places = Math.max(...FUNDS.map(({ change, figure }) =>
+    rows.reduce((most, row) => Math.max(most, placesOf(row[change]), placesOf(row[figure] ?? '')), 0)));
+  return card(`Amounts in ${rows[0].currency}`, [summaryTable(rows, places), lineTable(rows, places, tz)]);
 }
 
 /**
  * @param {string} player
- * @param {Report & {from?: string, to: string, tz: string}} report
+ * @param {Report & {operator?: string, from?: string, to: string, tz: string}} report
  */
-function statement(player, { rows, next, from, to, tz }) {
+function statement(player, { rows, next, operator, from, to, tz }) {
   if (next) {
     return div('card', empty('Choose a shorter period',
-      `A statement holds up to ${formatCount(ROWS_MAX)} transactions.`, 'alert'));
+      `A statement holds up to ${formatCount(ROWS_MAX)} lines.`, 'alert'));
   }
   const currencies = [...new Set(rows.map((row) => row.currency))].sort();
-  return div('statement stack',
-    card('Account statement', facts([
-      ['Account', h('bdi', {}, player)],
-      ['Period', from ? `${from} to ${to}` : `Up to ${to}`],
-      ['Time zone', tz.replaceAll('_', ' ')],
-      ['Issued', formatTime(Date.now(), tz)],
-    ])),
-    currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz)),
-    muted(currencies.length === 0 ? 'This account had no balance and no transactions.'
-      : 'The balance is cash, without bonus funds. A withdrawal stays in it until it is paid.'));
+  return [
+    !operator && notice('info', 'This statement does not name your company. ' +
+      'An administrator can set the operator’s name in each node’s configuration.'),
+    div('statement stack',
+      card('Account statement', facts([
+        ['Operator', operator && h('strong', {}, h('bdi', {}, operator))],
+        ['Account', h('bdi', {}, player)],
+        ['Period', from ? `${from} to ${to}` : `Up to ${to}`],
+        ['Time zone', tz.replaceAll('_', ' ')],
+        ['Issued', formatTime(Date.now(), tz)],
+      ])),
+      currencies.length === 0 ? muted('This account had no balance and no transactions.')
+        : card('How to read it', facts([
+          ...fundsOf(rows).map(({ title, meaning }) => /** @type {[string, string]} */ ([title, meaning])),
+          ['Each line', 'Shows what it added (+) or took (−), and below that the new figure. ' +
+            'A line marked ↳ is part of the transaction above it.'],
+        ])),
+      currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz))),
+  ];
 }
 
 /** @param {Params} params */
 export const statementPage = (params) =>
   load(() => get(path`/players/${params.id}`), (/** @type {Player} */ player) => {
-    const columns = h('a', {}, 'All columns and downloads');
+    /** @type {Params} */
+    let query = {};
+    const entries = h('a', {}, 'Ledger entries');
     return [
       div('screen-only', pageHeader('Statement', {
         above: playerLink(player.id),
-        actions: [columns, button('Print or save as PDF', () => print(), 'primary')],
+        actions: [entries, downloadButtons('statement', () => query),
+          button('Print or save as PDF', () => print(), 'primary')],
       })),
       filtered(periodFields({ ...params, tz: params.tz ?? zoneOf(player) }), (period) => {
-        const query = { ...period, player: player.id };
-        columns.href = href('reports', { name: 'statement', ...query });
+        query = { ...period, player: player.id, lines: 'true' };
+        entries.href = href('reports', { name: 'statement', ...period, player: player.id });
         return load(() => get('/reports/statement', { ...query, limit: ROWS_MAX }),
           (report) => statement(player.id, report));
       }),

@@ -6,7 +6,7 @@ import { div, h, isBlank } from '../lib/dom.js';
 /**
  * @template T
  * @typedef {object} Column
- * @property {string} title
+ * @property {string} title May be empty for `actions`; screen readers then get “Actions”.
  * @property {(row: T) => Child} [cell]
  * @property {(row: T) => string | undefined} [amount] Instead of `cell`.
  * @property {(row: T) => string} [currency] Shown after the amount.
@@ -52,8 +52,9 @@ function stacks(columns) {
  * @param {T[]} rows
  * @param {(Column<T> | false)[]} columns
  * @param {HTMLElement} [ifEmpty]
+ * @param {{stacked?: boolean}} [options] `stacked` keeps every figure in view on a phone.
  */
-export function table(rows, columns, ifEmpty) {
+export function table(rows, columns, ifEmpty, { stacked = false } = {}) {
   if (rows.length === 0 && ifEmpty) return ifEmpty;
   const shown = columns.filter((column) => column !== false).map((column) => ({
     title: column.title,
@@ -61,8 +62,9 @@ export function table(rows, columns, ifEmpty) {
     cells: cellsOf(column, rows),
   }));
   // Focusable, so that the keyboard can scroll it.
-  return div({ class: stacks(shown) ? 'table stacks' : 'table', tabindex: 0 }, h('table', {},
-    h('thead', {}, h('tr', {}, shown.map(({ title, classes }) => h('th', classes, title)))),
+  return div({ class: stacked || stacks(shown) ? 'table stacks' : 'table', tabindex: 0 }, h('table', {},
+    h('thead', {}, h('tr', {}, shown.map(({ title, classes }) =>
+      h('th', classes, title || h('span', 'unseen', 'Actions'))))),
     h('tbody', {}, rows.map((_, i) => h('tr', {}, shown.map(({ title, cells, classes }) =>
       h('td', { class: classes, 'data-title': title || undefined },
         isBlank(cells[i]) ? title && h('span', 'blank', '–') : cells[i])))))));

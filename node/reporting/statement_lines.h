@@ -1,0 +1,27 @@
+/* Splits a ledger entry into the things that happened to its player, each with a description that
+ * the player can read. The lines of an entry add up to the entry. Pure; any thread. */
+#ifndef FLORIN_STATEMENT_LINES_H
+#define FLORIN_STATEMENT_LINES_H
+
+#include "api/backend/report_table.h"
+#include "statemachine/types/feed.h"
+
+enum { STATEMENT_LINES_MAX = 12 };
+
+struct statement_line {
+    const char *code, *description; /* static; docs/reference/statements.md lists the codes */
+    struct sums change;             /* the statement's columns, without the running figures */
+};
+
+struct statement_lines {
+    struct statement_line of[STATEMENT_LINES_MAX]; /* the cause first, then its effects */
+    size_t n;
+};
+
+/* Of an applied entry. A line that would change no figure is left out, so there may be none. */
+void statement_lines_of(const struct feed_entry *entry, struct statement_lines *lines);
+
+/* The expiry of the withdrawal in `entry`, which has no entry of its own. */
+void statement_lines_of_expiry(const struct feed_entry *entry, struct statement_lines *lines);
+
+#endif
