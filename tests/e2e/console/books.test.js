@@ -72,7 +72,7 @@ test('staff find who reached a threshold, and lock their withdrawals', async (t)
   const tab = await signIn(t, 'platform');
   await tab.open('due-diligence');
   assert.deepEqual(await cellsOf(tab.card('Players')),
-    [['big Imported', 'Active', '2024-03-10 09:15', '50,000.00', '0.00', '50,012.00 EUR', 'Lock withdrawals']]);
+    [['big Imported', 'Active', '–', '2024-03-10 09:15', '50,000.00', '0.00', '50,012.00 EUR', 'Mark as checkedLock withdrawals']]);
   await tab.perform('Lock withdrawals', { Reason: 'Source of funds' });
   await tab.see(/Withdrawals locked.*Unlock withdrawals/, tab.card('Players'));
   assert.equal((await cluster.ok('auditor', 'GET', '/v1/players/big')).withdrawals_locked, true);

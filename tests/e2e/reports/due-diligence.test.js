@@ -79,8 +79,8 @@ await home.ctlOk('export', '--postgres', postgres.url);
 await postgres.script(readFileSync(new URL('due-diligence.sql', import.meta.url), 'utf8'),
   { sessions: JSON.stringify(sessions), players: JSON.stringify(players) });
 
-/** Numbers as the reports' text, without trailing zeros. */
-const plain = (rows) => rows.map((row) => Object.values(row).map((v) => `${v ?? ''}`.replace(/(\.\d*?)0+$/, '$1').replace(/\.$/, '')).join('|'));
+/** Numbers as the reports' text, without trailing zeros. Nobody is checked here. */
+const plain = (rows) => rows.map(({ checked_at: _, ...row }) => Object.values(row).map((v) => `${v ?? ''}`.replace(/(\.\d*?)0+$/, '$1').replace(/\.$/, '')).join('|'));
 const endOf = (to, tz) => (to ? `('${to}'::date + 1)::timestamp AT TIME ZONE '${tz}'` : `'${clocks[0].now()}'`);
 const PERIODS = [{ tz: 'UTC' }, { from: '2024-02-01', to: '2024-07-20', tz: 'Europe/Malta' }, { from: '2024-06-30', tz: 'UTC' }];
 
