@@ -9,7 +9,7 @@
 
 #define RATE(day, base, currency, digits, places)                                                  \
     {                                                                                              \
-        day, {base, sizeof base - 1}, {currency, sizeof currency - 1},                             \
+        day, {base, sizeof(base) - 1}, {currency, sizeof(currency) - 1},                           \
         {                                                                                          \
             digits, places                                                                         \
         }                                                                                          \
