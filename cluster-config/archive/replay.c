@@ -357,8 +357,9 @@ int replay_doubt_base(const struct replay *r, struct fault *fault)
     char name[ARCHIVE_NAME_BYTES];
     struct fault cause = *fault;
 
-    return fault_set(fault, "%.300s. To try an earlier base backup, move %s out of this copy",
-                     cause.text, archive_file_name(&r->base, name));
+    return fault_set(fault, "%.250s. To try an earlier base backup, move %s/%s out of this copy",
+                     cause.text, strrchr(r->target->shard_dir, '/') + 1,
+                     archive_file_name(&r->base, name));
 }
 
 /* Adds the last point to the fault. Returns -1. */

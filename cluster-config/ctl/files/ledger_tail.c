@@ -99,6 +99,8 @@ static json_t *postings_of(const json_t *entry)
 static int add_entry(struct tail *tail, const json_t *e)
 {
     const char *sender = ctl_text(e, "provider");
+    /* The amount of a withdrawal is 0 until it is confirmed. */
+    const char *requested = ctl_text(e, json_object_get(e, "requested") ? "requested" : "amount");
     char key[TEXT_BYTES];
     unsigned repeat = 0;
 
@@ -112,9 +114,9 @@ static int add_entry(struct tail *tail, const json_t *e)
     json_array_append_new(tail->hashes, json_string(ctl_text(e, "hash")));
     json_object_set_new_nocheck(
         tail->effects, key,
-        json_pack("{ss ss ss ss ss so sb so}", "type", ctl_text(e, "type"), "sender", sender, "id",
-                  ctl_text(e, "id"), "player", ctl_text(e, "player"), "currency",
-                  ctl_text(e, "currency"), "result",
+        json_pack("{ss ss ss ss ss ss so sb so}", "type", ctl_text(e, "type"), "sender", sender,
+                  "id", ctl_text(e, "id"), "player", ctl_text(e, "player"), "currency",
+                  ctl_text(e, "currency"), "requested", requested, "result",
                   json_sprintf("%s %s", ctl_text(e, "outcome"), ctl_text(e, "amount")), "applied",
                   ctl_text_is(e, "outcome", "applied"), "postings", postings_of(e)));
     return CTL_OK;
@@ -193,8 +195,8 @@ static void add_difference(json_t *rows, json_t *told, json_t *booked)
 static int show_differences(struct ctl *ctl, const struct tail *told, const struct tail *booked,
                             json_int_t first)
 {
-    static const char *const columns[] = {"action",   "type", "sender", "id", "player",
-                                          "currency", "told", "booked", NULL};
+    static const char *const columns[] = {"action",   "type",      "sender", "id",     "player",
+                                          "currency", "requested", "told",   "booked", NULL};
     size_t n_equal = 0;
     const char *key;
     json_t *effect;

@@ -71,21 +71,25 @@ static const char *shard_of_endpoint(struct ctl *ctl, const json_t *shards, unsi
     return shard == NULL ? "" : shard;
 }
 
-/* Drops the endpoints of other shards. If none is left, uses those in the shard map. */
+/* Drops the endpoints of other shards. Adds those in the shard map, unless one that is left is
+ * known to be this shard's: an unknown one may be a stopped former member of another. */
 static void keep_endpoints(struct ctl *ctl, const json_t *shards, const json_t *shard)
 {
     const json_t *urls = json_object_get(shard, "endpoints");
     unsigned kept = 0;
+    bool has_own = false;
 
     for (unsigned i = 0; i < ctl->n_endpoints; i++) {
         const char *owner = shard_of_endpoint(ctl, shards, i);
+        const bool is_own = strcmp(owner, ctl->shard) == 0;
 
-        if (owner[0] == '\0' || strcmp(owner, ctl->shard) == 0) {
+        has_own |= is_own;
+        if (is_own || owner[0] == '\0') {
             memmove(ctl->endpoints[kept++], ctl->endpoints[i], sizeof ctl->endpoints[i]);
         }
     }
     ctl->n_endpoints = kept;
-    for (size_t i = 0; kept == 0 && i < json_array_size(urls) && i < CTL_ENDPOINTS_MAX; i++) {
+    for (size_t i = 0; !has_own && i < json_array_size(urls) && kept + i < CTL_ENDPOINTS_MAX; i++) {
         snprintf(ctl->endpoints[ctl->n_endpoints++], CTL_ENDPOINT_LENGTH_MAX, "%s",
                  json_string_value(json_array_get(urls, i)));
     }

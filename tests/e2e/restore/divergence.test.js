@@ -5,8 +5,8 @@ import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { follow } from '../archive/support.js';
-import { balance, CONFIG, money, phaseOf } from '../reopening/support.js';
+import { files, follow } from '../archive/support.js';
+import { balance, CONFIG, money, payment, phaseOf } from '../reopening/support.js';
 import { BUILD, startCluster } from '../support/cluster.js';
 import { Deployment, urlsOf } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
@@ -40,7 +40,7 @@ const admit = async (node) => {
 const differences = async () => {
   const found = JSON.parse(await home.ctlOk('--json', 'ledger', 'compare', 'told.jsonl', '--shard', 'eu'));
   assert.equal(found.agreed_seq, AGREED);
-  return found.differences.map(({ action, id, told, booked }) => [action, id, told, booked]);
+  return found.differences.map(({ action, id, requested, told, booked }) => [action, id, requested, told, booked]);
 };
 let stop; // the entry, seq and hash that the intact nodes log
 let putBackSecond;
@@ -54,8 +54,12 @@ test('the intact nodes stop, and log the same numbers', async () => {
   await lead(wrong);
   // The entry has no balance of alice, so all nodes agree on it.
   await eu.ok('provider', 'POST', '/v1/bets', money('agreed', 'rich', '1'));
-  await home.ctlOk('archive', 'tainted', '--endpoints', `${urlsOf(home)},${wrong.url}`);
-  assert.equal((await bet(wrong, 'too-much', '500')).status, 200);
+  cpSync(home.path('archive'), home.path('tainted'), { recursive: true });
+  await waitFor('a base backup of the faulty node', async () => {
+    await home.ctlOk('archive', 'tainted', '--base-every', '1s', '--endpoints', `${urlsOf(home)},${wrong.url}`);
+    return files(home.path('tainted/shard-eu'), 'base').length > 1;
+  });
+  assert.equal((await wrong.request('platform', 'POST', '/v1/withdrawals', payment('too-much', 'alice', '500'))).status, 200);
   await holds(third, AGREED + 1);
   await third.stop(); // its checkpoint is past the agreed seq; node 2 has none, not even of the feature level
   await third.start().ready();
@@ -112,7 +116,9 @@ test('restore-plan names the last good point', async () => {
   const message = `before entry ${index}, at its own seq ${seq} with hash ${hash}.*last good point is --to-seq ${AGREED}\\b`;
   await assertFails(planEu('archive'), new RegExp(message));
   assert.equal((await plan(home, 'archive', '--shard', 'eu', '--to-seq', AGREED)).shards[0].seq, AGREED);
-  await assertFails(planEu('tainted'), /move \S+\/base\/\S+ out of this copy/);
+  const advice = /move (\S+) out of this copy/;
+  rmSync(join(home.path('tainted'), advice.exec(await assertFails(planEu('tainted'), advice))[1]));
+  assert.equal((await plan(home, 'tainted', '--shard', 'eu')).shards[0].seq, AGREED);
   cpSync(home.path('archive'), home.path('old'), { recursive: true });
 });
 
@@ -140,12 +146,14 @@ test('a recovery is undone, made again, and given up for another node', async ()
   assert.deepEqual([event.subject, event.detail, more], [stop[0], `agreed_seq=${AGREED} seq=${stop[1]} hash=${stop[2]}`, []]);
 });
 
-test('compare lists the bet that only the leader took, and the archiver follows', async () => {
-  assert.deepEqual(await differences(), [['correct', 'too-much', 'applied 500.00000', 'insufficient_funds 0.00000']]);
+test('compare lists the withdrawal that only the leader took, and the archiver follows', async () => {
+  assert.deepEqual(await differences(), [['correct', 'too-much', '500.00000', 'applied 0.00000', 'insufficient_funds 0.00000']]);
+  // The workstation still lists a former member of another shard.
+  await home.ctlOk('cluster', 'rejected', '--shard', 'home', '--endpoints', `${third.url},${wrong.url}`);
   await home.ctlOk('cluster', 'open');
   assert.equal(await balance(home, 'alice'), 90);
   assert.equal((await bet(third, 'later', '1')).status, 200);
-  assert.deepEqual((await differences())[1], ['reconcile', 'later', null, 'applied 1.00000']);
+  assert.deepEqual((await differences())[1], ['reconcile', 'later', '1.00000', null, 'applied 1.00000']);
   await home.ctlOk('verify');
   await archive('archive');
   assert.equal((await plan(home, 'archive', '--shard', 'eu')).shards[0].seq, AGREED + 3);
@@ -169,7 +177,7 @@ test('after a restore to the last good point, compare lists what to resend', asy
   await second.start().ready();
   await admit(second);
   assert.deepEqual(await differences(), [
-    ['resend', 'too-much', 'applied 500.00000', null],
-    ['resend', 'small', 'applied 10.00000', null],
+    ['resend', 'too-much', '500.00000', 'applied 0.00000', null],
+    ['resend', 'small', '10.00000', 'applied 10.00000', null],
   ]);
 });
