@@ -482,8 +482,9 @@ paths:
         `frozen` stops bets, deposits and withdrawals whatever the status. `closed` needs zero
         balances and no debt (409 `balance_not_zero`), and erases the password, the metadata and the texts of notes.
         Closing and self-exclusion end all sessions. `metadata` replaces all pairs.
+        The scope `compliance` alone changes only `withdrawals_locked`.
       x-florin-roles: [platform]
-      x-florin-scopes: [players]
+      x-florin-scopes: [players, compliance]
       requestBody:
         required: true
         content:
@@ -1193,7 +1194,7 @@ paths:
       operationId: cancelWithdrawal
       tags: [Payments]
       summary: Cancel a withdrawal
-      description: From feature level 4 it returns 409 `confirmation_waiting` while a confirmation awaits approval.
+      description: It returns 409 `confirmation_waiting` while a confirmation awaits approval (feature level 4), and without `not_paid` once another principal's confirmation has been refused (feature level 5).
       x-florin-roles: [platform, gateway]
       x-florin-scopes: [payments]
       requestBody:
@@ -3282,6 +3283,7 @@ components:
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         kind: {type: string, enum: [freespin], description: "A free spin may have a zero amount."}
+        spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Win:
       type: object
@@ -3379,6 +3381,7 @@ components:
         session: {$ref: "#/components/schemas/Id"}
         dry_run: {$ref: "#/components/schemas/DryRun"}
         kind: {type: string, enum: [freespin], description: "A free spin may have a zero amount."}
+        spins: {$ref: "#/components/schemas/Spins"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     BatchWin:
       type: object
@@ -3499,7 +3502,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
-        withdrawals_locked: {type: boolean, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4."}
+        withdrawals_locked: {type: boolean, description: "Stops new withdrawals and confirmations, and nothing else. True needs a `reason`. Feature level 4. A lock that is set with the scope `compliance` is lifted only with it, or by a key without scopes."}
         reason: {type: string, maxLength: 500, description: "Recorded in the audit log."}
     PasswordSet:
       type: object
@@ -3641,6 +3644,7 @@ components:
       properties:
         player: {$ref: "#/components/schemas/LongId"}
         gateway: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Needed if several gateways with `shared_ids` use this id."}
+        not_paid: {type: boolean, description: "States that the gateway has not paid, despite `confirmation_refused`. Needs a `reason`. Feature level 5."}
         reason: {$ref: "#/components/schemas/Reason"}
         metadata: {$ref: "#/components/schemas/Metadata"}
     Metadata:
@@ -4050,7 +4054,7 @@ components:
         effect: {$ref: "#/components/schemas/SignedAmount"}
         detail: {type: string}
         settle: {type: string, description: "The id of a settle that may have paid this win already. It is a hint: compare the rounds before you pay."}
-        fields: {type: array, items: {type: string, enum: [outcome, type, player, currency, amount, bet, win]}}
+        fields: {type: array, items: {type: string, enum: [outcome, type, player, currency, amount, bet, win, settle]}}
         shard: {$ref: "#/components/schemas/ShardId"}
     StatementPreview:
       type: object
@@ -4181,6 +4185,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
+        confirmation_refused: {$ref: "#/components/schemas/ConfirmationRefused"}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
         expires_at: {$ref: "#/components/schemas/Time"}
         limit: {allOf: [{$ref: "#/components/schemas/ReachedLimit"}], description: "With the outcome `limit_reached`, in lookups and searches. Feature level 4."}
@@ -4219,11 +4224,13 @@ components:
       type: object
       required: [wagering, expires_s]
       properties:
+        amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Only in free rounds: the funds that their bonus begins with."}
         wagering: {type: integer, minimum: 0, maximum: 200, description: "A multiple of the amount. 0 converts at once."}
         expires_s: {type: integer, minimum: 1, maximum: 31622400}
         spend: {type: string, enum: [cash_first, bonus_first], description: "Default: cash_first."}
         counts: {type: string, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
         on_withdrawal: {type: string, enum: [forfeit, keep], description: "Default: forfeit."}
+        late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "A larger bet needs cash. Default: none."}
         max_conversion: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The most cash that the bonus can pay. Default: none."}
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
@@ -4244,6 +4251,7 @@ components:
         spend: {type: string, enum: [cash_first, bonus_first], description: "Default: cash_first."}
         counts: {type: string, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
         on_withdrawal: {type: string, enum: [forfeit, keep], description: "Default: forfeit."}
+        late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "A larger bet needs cash. Default: none."}
         max_conversion: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The most cash that the bonus can pay. Default: none."}
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
@@ -4278,6 +4286,7 @@ components:
         spend: {type: string, enum: [cash_first, bonus_first], description: "Default: cash_first."}
         counts: {type: string, enum: [bonus, all], description: "Which part of a stake counts towards wagering. Default: bonus."}
         on_withdrawal: {type: string, enum: [forfeit, keep], description: "Default: forfeit."}
+        late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "A larger bet needs cash. Default: none."}
         max_conversion: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "The most cash that the bonus can pay. Default: none."}
         weights: {allOf: [{$ref: "#/components/schemas/Id"}], description: "A set of game weights. Default: every game counts in full."}
@@ -4321,12 +4330,14 @@ components:
       required: [wagering, max_conversion]
       description: The bonus that takes the wins of free rounds. Without one they are cash. Rounds at QTech cannot have one. `BonusTerms` describes the terms.
       properties:
-        wagering: {type: integer, minimum: 1, maximum: 200, description: "A multiple of the wins."}
+        amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "Funds that the bonus begins with, as in a welcome offer. Feature level 5."}
+        wagering: {type: integer, minimum: 1, maximum: 200, description: "A multiple of the amount and the wins."}
         max_conversion: {$ref: "#/components/schemas/Amount"}
         expires_s: {type: integer, minimum: 3601, maximum: 31622400, description: "At least an hour more than that of the rounds. Default: a week more."}
         spend: {type: string, enum: [cash_first, bonus_first]}
         counts: {type: string, enum: [bonus, all]}
         on_withdrawal: {type: string, enum: [forfeit, keep]}
+        late_spins: {$ref: "#/components/schemas/LateSpins"}
         max_bet: {$ref: "#/components/schemas/Amount"}
         weights: {$ref: "#/components/schemas/Id"}
         campaign: {$ref: "#/components/schemas/Id"}
@@ -4408,9 +4419,33 @@ components:
         provider: {$ref: "#/components/schemas/Id"}
         game: {$ref: "#/components/schemas/LongId"}
         reference: {type: string, minLength: 1, maxLength: 1024, description: "The provider's id for these spins. The bonus then takes exactly the wins with this `spins`. A player's second bonus with it gets 409 `already_exists`. One that is no valid id is shortened as the dialects do. Feature level 4."}
+    ConfirmationRefused:
+      type: object
+      description: "Of a pending withdrawal: its first confirmation that was refused, or whose approval has expired or failed. The money may have left. Feature level 5; empty if the attempt was made below that level."
+      properties:
+        principal: {$ref: "#/components/schemas/Id"}
+        at: {$ref: "#/components/schemas/Time"}
+        code: {type: string, description: "Such as `withdrawals_locked`, `player_frozen` or `approval_expired`."}
+    Voids:
+      type: array
+      description: The first ten wins and settles of the round that staff have voided. Read their reasons before you pay one again. Not shown to a provider.
+      items:
+        type: object
+        required: [original, amount, currency, actor, at, reason]
+        properties:
+          original: {type: string}
+          amount: {$ref: "#/components/schemas/Amount"}
+          currency: {$ref: "#/components/schemas/Id"}
+          actor: {$ref: "#/components/schemas/Id"}
+          at: {$ref: "#/components/schemas/Time"}
+          reason: {type: string}
+    LateSpins:
+      type: string
+      enum: [pay, review]
+      description: "`review` holds a free-spin win that arrives after the bonus has converted (feature level 5). The default, `pay`, is not shown."
     Spins:
       allOf: [{$ref: "#/components/schemas/LongId"}]
-      description: "The `free_spins.reference` of a bonus. The win belongs to that bonus, whatever its state. A retry does not compare it. Feature level 4."
+      description: "The `free_spins.reference` of a bonus. A win belongs to that bonus, whatever its state (feature level 4), and so does the settle of a bet (feature level 5). A retry does not compare it."
     BonusDeposit:
       type: object
       additionalProperties: false
@@ -4487,6 +4522,7 @@ components:
         metadata: {$ref: "#/components/schemas/Metadata"}
         state: {type: string, enum: [pending, confirmed, cancelled, expired, held, released, voided], description: "Of a withdrawal or a held win, in lookups and lists."}
         held_amount: {allOf: [{$ref: "#/components/schemas/Amount"}], description: "While `state` is `held`: what a release makes available. After a settle it can be less than `amount`."}
+        confirmation_refused: {$ref: "#/components/schemas/ConfirmationRefused"}
         confirmation_approval: {allOf: [{$ref: "#/components/schemas/Id"}], description: "Of a pending withdrawal, in lookups and lists: the approval that its confirmation waits for. It is also the `approval`, unless the withdrawal itself needed one. Feature level 4."}
         expires_at: {$ref: "#/components/schemas/Time"}
         limit: {allOf: [{$ref: "#/components/schemas/ReachedLimit"}], description: "With the outcome `limit_reached`, in lookups and searches. Feature level 4."}
@@ -4636,6 +4672,7 @@ components:
         won: {$ref: "#/components/schemas/SignedAmount"}
         provisional: {$ref: "#/components/schemas/Provisional"}
         settle_amount: {type: string, description: "What the standing settle paid. It exceeds `provisional` once a win has replaced some of it."}
+        voids: {$ref: "#/components/schemas/Voids"}
         settle_final: {type: boolean, description: "The settle is final, so no win replaces it. Shown only if true."}
         last_seq: {type: integer, format: int64, description: "Send it as `if_seq` to act only on the round as shown."}
         transactions: {type: array, items: {$ref: "#/components/schemas/Decided"}, description: "Staff get every field of an `Entry`; a provider gets no postings."}
@@ -4763,6 +4800,7 @@ components:
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
         withdrawals_locked: {type: boolean, description: "Shown only if true."}
+        locked_by_compliance: {type: boolean, description: "Lifting that lock needs the scope `compliance`. Shown only if true."}
         shard: {$ref: "#/components/schemas/ShardId"}
     Session:
       type: object
@@ -4882,6 +4920,7 @@ components:
         currencies: {type: array, items: {$ref: "#/components/schemas/Id"}, maxItems: 16, description: "The currencies allowed for bets and deposits. Empty: all."}
         frozen: {type: boolean}
         withdrawals_locked: {type: boolean, description: "Shown only if true."}
+        locked_by_compliance: {type: boolean, description: "Lifting that lock needs the scope `compliance`. Shown only if true."}
         restriction:
           type: object
           description: "On a closed account: the self-exclusion or block that is still running."
@@ -5006,6 +5045,7 @@ components:
             properties:
               name: {type: string}
               role: {type: string, enum: [provider, gateway]}
+              wins_name_no_bet: {type: boolean, description: "Its wins name only their round, so a settle needs no `bet`. Shown only if true."}
               credential: {type: string, enum: [secret, public_key], description: "The setting with which requests are checked."}
               free_rounds: {type: boolean, description: "Whether Florin can issue free rounds in it. The provider also needs a `launch_url`."}
               settings: {type: array, items: {type: string}, description: "The members of `dialect` that only some dialects take."}
@@ -5163,6 +5203,7 @@ components:
             gateway: {type: string}
             debit: {type: string, description: "The account that pays, if all of its entries agree."}
             credit: {type: string}
+            not_paid: {type: boolean, description: "A cancellation states this against a refused confirmation."}
             paid: {type: string, description: "The part of a withdrawal that a confirmation names. The rest is released."}
             currency: {type: string, description: "This and the next two describe the grant of a bonus."}
             bonus_amount: {$ref: "#/components/schemas/Amount"}
@@ -5200,6 +5241,7 @@ components:
               provider: {type: string, description: The principal of a booked entry.}
               approval: {$ref: "#/components/schemas/Id"}
               requested_by: {$ref: "#/components/schemas/Id"}
+        voids: {$ref: "#/components/schemas/Voids"}
         duplicates_incomplete: {type: boolean, description: "The player's history was too long to search."}
         decided_by: {$ref: "#/components/schemas/Id"}
         decided_at: {type: string, format: date-time}
@@ -6083,6 +6125,7 @@ components:
         - bonus_restricted
         - clock_mismatch
         - cluster_closed
+        - compliance_lock
         - confirmation_waiting
         - currency_mismatch
         - currency_not_allowed

@@ -52,6 +52,8 @@ const char *exception_kind_name(enum exception_kind kind)
         [EXCEPTION_UNDERWAGERED] = "underwagered",
         [EXCEPTION_UNMATCHED_SETTLE] = "unmatched_settle",
         [EXCEPTION_UNMATCHED_WIN] = "unmatched_win",
+        [EXCEPTION_WIN_AFTER_FINAL] = "win_after_final",
+        [EXCEPTION_WIN_FORFEITED] = "win_forfeited",
     };
 
     return kind < EXCEPTION_KINDS ? names[kind] : "";

@@ -118,8 +118,8 @@ void call_play(struct call *call, unsigned flags, struct slice round, struct sli
 void call_annotate(struct call *call, const char *key, struct slice value);
 /* Makes a bet a free spin. Unless `debited`, its stake is recorded as metadata and not taken. */
 void call_free_bet(struct call *call, struct play_step *step, bool debited);
-/* Names the free spins that the play's wins come from. The reference is left out if it is empty,
- * and below feature level 4. This is a choice: see call_prefer. */
+/* Names the free spins that the play's bets and wins are of. The reference is left out if it is
+ * empty, and below feature level 4. This is a choice: see call_prefer. */
 void call_spins(struct call *call, struct slice reference);
 void call_step(struct call *call, struct play_step step);
 

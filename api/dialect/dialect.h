@@ -50,6 +50,7 @@ struct dialect {
     const char *url_path; /* appended to /p/NAME or /g/NAME in the URL to hand over */
     enum key_algorithm algorithm;
     bool has_merchant_id;
+    bool wins_name_no_bet;                /* so staff settle a whole round */
     const struct dialect_option *options; /* ends with a NULL name; may be NULL */
     unsigned deadline_ms;                 /* less than the provider waits for a response */
     unsigned delay_ms; /* more than that, if the provider retries only after a time-out; else 0 */

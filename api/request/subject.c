@@ -76,6 +76,7 @@ static bool is_about_player(enum verdict verdict)
     case VERDICT_WAGERING_TOO_HIGH:
     case VERDICT_WITHDRAWAL_PENDING:
     case VERDICT_WITHDRAWALS_LOCKED:
+    case VERDICT_COMPLIANCE_LOCK:
         return true;
     default:
         return false;

@@ -37,7 +37,7 @@ struct body {
 };
 
 static const struct body bodies[] = {
-    [COMMAND_BET] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), KIND),
+    [COMMAND_BET] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), KIND, MAY(spins, LONG_ID)),
     [COMMAND_WIN] = BODY(MONEY, PLAY, NEEDS(amount, AMOUNT_OR_ZERO), MAY(bet, LONG_ID), KIND,
                          MAY(spins, LONG_ID)),
     [COMMAND_ROLLBACK] = BODY(MONEY, NEEDS(original, LONG_ID), MAY(dry_run, BOOL)),
@@ -49,7 +49,7 @@ static const struct body bodies[] = {
     [COMMAND_WITHDRAW] = BODY(PAYMENT, NEEDS(amount, AMOUNT), MAY(expires_s, EXPIRES),
                               MAY(no_expiry, BOOL), MAY(resent, BOOL), MAY(reason, REASON)),
     [COMMAND_WITHDRAW_CONFIRM] = BODY(ENDS_PAYMENT, MAY(amount, AMOUNT)),
-    [COMMAND_WITHDRAW_CANCEL] = BODY(ENDS_PAYMENT),
+    [COMMAND_WITHDRAW_CANCEL] = BODY(ENDS_PAYMENT, MAY(not_paid, BOOL)),
     [COMMAND_CHARGEBACK] = BODY(TAKES_BACK),
     [COMMAND_REFUND] = BODY(TAKES_BACK),
     [COMMAND_REVERSAL] = BODY(ENDS_PAYMENT),
@@ -92,6 +92,9 @@ static int check_money(const struct command *c, const struct caller *who, struct
     }
     if (c->no_expiry && c->expires_s != 0) {
         return problem_set(problem, PROBLEM_MALFORMED, "give expires_s or no_expiry, not both");
+    }
+    if (c->not_paid && c->reason.len == 0) {
+        return problem_set(problem, PROBLEM_MALFORMED, "not_paid: requires the field reason");
     }
     if (c->close_round && c->round.len == 0) {
         return problem_set(problem, PROBLEM_MALFORMED, "close_round: requires the field round");

@@ -182,6 +182,12 @@ static int read_sets(struct exchange *x, struct command *c)
                            "expected at least one of status, limits, reminder_s, frozen, "
                            "currencies, time_zone, metadata, rule_set, withdrawals_locked");
     }
+    if ((c->sets != SET_WITHDRAWALS_LOCKED || c->n_limits > 0) &&
+        !rights_grant(&x->who.rights, SCOPE_PLAYERS)) {
+        return problem_set(&x->problem, PROBLEM_FORBIDDEN,
+                           "This change needs the scope players, which this key lacks. The scope "
+                           "compliance covers only withdrawals_locked.");
+    }
     return 0;
 }
 

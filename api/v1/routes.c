@@ -49,7 +49,7 @@ static const struct route routes[] = {
     {"GET", "/v1/players/{player}", READERS, BODY_NONE, ON_OWNER, .handle = handle_player,
      .long_ids = true},
     {"PATCH", "/v1/players/{player}", PLATFORM, BODY_REQUIRED, ON_OWNER,
-     .handle = handle_player_update, .long_ids = true, .needs = SCOPE_PLAYERS},
+     .handle = handle_player_update, .long_ids = true, .needs = SCOPE_PLAYERS | SCOPE_COMPLIANCE},
     {"GET", "/v1/players/{player}/balances", PROVIDER | READERS, BODY_NONE, ON_OWNER,
      .handle = handle_balances, .long_ids = true},
     {"GET", "/v1/players/{player}/transactions", READERS, BODY_NONE, ON_OWNER,

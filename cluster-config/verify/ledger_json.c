@@ -348,6 +348,7 @@ static int read_terms(const struct reader *entry, int scale, struct bonus_terms 
     t->bonus_first = says(&in, "spend", "bonus_first");
     t->counts_all = says(&in, "counts", "all");
     t->keeps_on_withdrawal = says(&in, "on_withdrawal", "keep");
+    t->reviews_late_spins = says(&in, "late_spins", "review");
     return t->wagering == wagering && t->expires_s == expires_s && bonus_terms_error(t) == NULL
                ? 0
                : wrong(entry, "terms", "is missing or invalid");

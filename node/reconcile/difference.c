@@ -10,7 +10,7 @@ enum { DETAIL_MAX = 512 };
 
 /* In the order of enum mismatch. */
 static const char *const mismatch_names[] = {"outcome", "type", "player", "currency",
-                                             "amount",  "bet",  "win"};
+                                             "amount",  "bet",  "win",    "settle"};
 
 struct row {
     enum { AS_OBJECT, AS_CSV, AS_CSV_HEADER } format;
@@ -98,7 +98,10 @@ static void describe_mismatch(unsigned bits, const struct item *booked,
         if ((bits >> i & 1) == 0) {
             continue;
         }
-        if (i < sizeof values / sizeof values[0]) {
+        if (1U << i == DIFFERS_SETTLE) {
+            len += (size_t)snprintf(text + len, DETAIL_MAX - len,
+                                    "%spaid twice: void the round's final settle", separator);
+        } else if (i < sizeof values / sizeof values[0]) {
             len += (size_t)snprintf(text + len, DETAIL_MAX - len, "%sthe ledger's %s is %s",
                                     separator, mismatch_names[i], values[i]);
         } else {

@@ -2,6 +2,7 @@
 #include "node/reconcile/run.h"
 
 #include <ctype.h>
+#include <sys/param.h>
 
 #include "node/reporting/movement.h"
 #include "statemachine/types/dialect/foreign_id.h"
@@ -165,6 +166,26 @@ static int gateway_item(struct run *run, const struct record *r, struct item *it
     return !(assigned && item->type == ITEM_DEPOSIT);
 }
 
+/* Sets item->paid_twice unless staff have voided the settle. The lookup invalidates *r. */
+static int check_final_settle(struct run *run, const struct record *r, struct item *item)
+{
+    struct ledger_source *ledger = run->request->ledger;
+    const struct slice settle = record_final_settle(r), shard = ledger->shard;
+    char id[RECORD_ID_MAX + 1];
+    struct record reversal;
+
+    if (settle.len == 0 || r->verdict != VERDICT_APPLIED) {
+        return 1;
+    }
+    snprintf(id, sizeof id, "%.*s:void", (int)MIN(settle.len, ID_MAX), settle.base);
+    int found = ledger->find(ledger, run->request->counterparty.name, slice_of(id),
+                             slice_of(item->player), &reversal);
+
+    ledger->shard = shard;
+    item->paid_twice = found == 0;
+    return found < 0 ? -1 : 1;
+}
+
 int ledger_item(struct run *run, const struct record *r, struct item *item)
 {
     struct account counterparty = run->request->counterparty;
@@ -185,6 +206,7 @@ int ledger_item(struct run *run, const struct record *r, struct item *item)
     int rc = gateway ? gateway_item(run, r, item, &id) : provider_item(run, r, item, &id);
     if (rc == 1) {
         item_set_names(item, id, r->player, r->currency);
+        rc = check_final_settle(run, r, item);
     }
     return rc;
 }

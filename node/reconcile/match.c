@@ -94,6 +94,7 @@ static int pair(struct run *run, struct side *file, struct side *ledger)
         file->item.amounts = amounts_against(run, &file->item, &ledger->item);
         file->inside = file->in_period ? file->item.amounts : file->inside;
     }
+    c.mismatches |= ledger->item.paid_twice ? DIFFERS_SETTLE : 0;
     if (c.mismatches == 0) {
         c.finding = amounts_equal(file->inside, ledger->inside) ? MATCHED : CUT_OFF;
     }
@@ -345,6 +346,7 @@ static bool merge(struct side *sums, size_t n, const struct side *s)
             sum->item.amounts.bet += s->item.amounts.bet;
             sum->inside.net += s->inside.net;
             sum->inside.bet += s->inside.bet;
+            sum->item.paid_twice |= s->item.paid_twice;
             sum->in_period |= s->in_period;
             sum->near_edge |= s->near_edge;
             if (s->item.verdict == VERDICT_APPLIED) {

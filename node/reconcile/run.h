@@ -24,6 +24,7 @@ enum mismatch {
     DIFFERS_AMOUNT = 1 << 4,
     DIFFERS_BET = 1 << 5,
     DIFFERS_WIN = 1 << 6,
+    DIFFERS_SETTLE = 1 << 7,
 };
 
 enum { RUN_CURRENCIES_MAX = 512, RUN_SKIPPED_MAX = 100 };

@@ -270,6 +270,8 @@ static void track_settle(struct effect *e)
         exception_adjust(e->db, EXCEPTION_UNMATCHED_SETTLE, seq, sign * r->requested_minor);
         exception_adjust(e->db, EXCEPTION_HELD_WIN, seq, held_minor);
         add(e, SUM_HELD, held_minor);
+    } else if (record_final_settle(r).len > 0) {
+        flag(e, EXCEPTION_WIN_AFTER_FINAL, r->requested_minor);
     }
 }
 
@@ -293,6 +295,11 @@ static void track_bonus(struct effect *e)
         flag(e, EXCEPTION_UNMATCHED_WIN, r->requested_minor);
     } else if (r->bonus.exception == BONUS_UNDERWAGERED) {
         flag(e, EXCEPTION_UNDERWAGERED, (wide_sum)r->bonus.required_minor - r->bonus.wagered_minor);
+    }
+    if (r->bonus.state >= BONUS_FORFEITED && r->type == COMMAND_ROLLBACK) {
+        exception_remove(e->db, EXCEPTION_WIN_FORFEITED, e->context->subject_seq);
+    } else if (r->bonus.state >= BONUS_FORFEITED && r->bonus.won_minor > 0) {
+        flag(e, EXCEPTION_WIN_FORFEITED, r->bonus.won_minor);
     }
 }
 

@@ -58,7 +58,8 @@ static bool visit_entry(void *context, const struct feed_entry *entry)
 
     if (!report_query_has_segment(listing->query, entry->context.segment) ||
         (player.len > 0 && !slice_equal(player, entry->record.player)) ||
-        (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry))) {
+        (exception->kind == EXCEPTION_EXPIRED_HOLD && rows_hold_is_kept(entry)) ||
+        (exception->kind == EXCEPTION_WIN_AFTER_FINAL && !entry->context.is_paid_twice)) {
         return true;
     }
     if (exception->kind != EXCEPTION_STUCK_ROUND ||

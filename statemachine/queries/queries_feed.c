@@ -216,6 +216,26 @@ static int describe_final(const struct state *s, struct feed_entry *entry, struc
     return rc < 0 ? -1 : 0;
 }
 
+static int describe_win_after_final(const struct state *s, struct feed_entry *entry,
+                                    struct fault *fault)
+{
+    const struct record *r = &entry->record;
+    const struct slice settle_id = record_final_settle(r);
+    struct transaction win = {0}, settle = {0};
+    struct id_space ids;
+
+    if (settle_id.len == 0 || r->verdict != VERDICT_APPLIED) {
+        return 0;
+    }
+    if (state_id_space(s, r->principal, r->player, &ids, fault) != 0 ||
+        state_transaction(s, ids, r->id, &win, fault) < 0 ||
+        state_transaction(s, ids, settle_id, &settle, fault) < 0) {
+        return -1;
+    }
+    entry->context.is_paid_twice = win.rolled_by == 0 && settle.rolled_by == 0;
+    return 0;
+}
+
 static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_entry *entry,
                       struct fault *fault)
 {
@@ -238,6 +258,7 @@ static int read_entry(const struct feed_window *w, uint64_t seq, struct feed_ent
     };
     if (describe_play(w, subject, entry, fault) != 0 || describe_final(s, entry, fault) != 0 ||
         describe_freed(s, subject, entry, fault) != 0 ||
+        describe_win_after_final(s, entry, fault) != 0 ||
         feed_window_segment(w, &entry->record, &entry->context.segment, fault) != 0) {
         return -1;
     }

@@ -202,6 +202,7 @@ int query_player_summary(struct state *s, struct slice name, const struct player
         .present = true,
         .frozen = p->frozen,
         .withdrawals_locked = p->withdrawals_locked,
+        .locked_by_compliance = p->locked_by_compliance,
         .time_zone = p->time_zone,
         .currencies = {(const char *)s->spare.base, s->spare.len},
     };

@@ -50,6 +50,7 @@ struct money {
     bool has_bet;            /* a win: `original` is the applied bet that it names */
     bool bet_voided;         /* ... whose round staff have voided */
     bool bet_in_other_round; /* ... whose round is not the one that the win names */
+    bool is_free_spin;       /* by its kind or, in a settle, by that of its bet */
     bool has_round;
     struct round round;
     struct entry_ref original; /* the transaction that it answers, reverses or ends */

@@ -27,6 +27,7 @@ void money_begin(struct money *m, struct state *s, const struct command *c)
     if (c->type == COMMAND_ADJUST && !m->options.is_fee && !is_legacy(s, LEGACY_FREE_ADJUSTMENTS)) {
         m->effect = c->negative ? COMMAND_BET : COMMAND_WIN;
     }
+    m->is_free_spin = c->win_kind == WIN_FREESPIN;
     m->transaction = (struct transaction){0};
     m->session_game.len = 0;
     m->tombstoned = m->session_over = m->session_in_other_currency = false;
@@ -138,7 +139,9 @@ static void begin_record(struct money *m)
     r->key = c->key;
     r->reason = c->reason;
     r->category = c->category;
-    r->spins = c->spins;
+    if (c->type == COMMAND_WIN || !is_legacy(m->state, LEGACY_SETTLES_IN_CASH)) {
+        r->spins = c->spins;
+    }
     r->metadata = c->metadata;
     name_accounts(m);
 }

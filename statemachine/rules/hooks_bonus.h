@@ -96,8 +96,9 @@ void bonus_bet(struct money *m, enum verdict *verdict);
  * before its reference is known would be cash for good. */
 enum verdict bonus_name_spins(const struct money *m);
 
-/* Whether a win has the reference of a bonus in another currency. For any purse. */
-bool bonus_doubts_win(const struct money *m);
+/* Whether staff must review a free spin's win: it has the reference of a bonus in another currency,
+ * or its bonus has converted and says so in `late_spins`. For any purse. */
+bool bonus_doubts_win(struct money *m);
 
 /* After a win, or the release of m->original, has been planned with its holds: the bonus takes the
  * part of it that its stakes have earned. */

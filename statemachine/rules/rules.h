@@ -118,8 +118,8 @@ rule_fn rules_dry_run;
 /* Decides c as refused with the verdict of `r`, a record that was made of it in a dropped draft. */
 void rules_money_refuse(struct state *s, const struct command *c, const struct record *r,
                         struct decision *d);
-/* Someone has tried to confirm the withdrawal that c names, so its hold never expires. */
-void rules_keep_hold(struct state *s, const struct command *c);
+/* If c is a confirmation, it has got `verdict` and not succeeded: its hold then never expires. */
+void rules_keep_hold(struct state *s, const struct command *c, enum verdict verdict);
 /* Closes c's round by the newest record. */
 void rules_round_end(struct state *s, const struct command *c);
 /* Whether the round may have been closed right after record `seq`. */

@@ -8,7 +8,9 @@
 
 void rules_upgrade(struct state *s, const struct command *c, struct decision *d)
 {
-    if (c->scale > s->level) {
+    const bool rises = c->scale > s->level;
+
+    if (rises) {
         s->level = c->scale;
     }
     if (s->level >= FEATURE_LEVEL_3 && s->level_3_seq == 0) {
@@ -16,6 +18,8 @@ void rules_upgrade(struct state *s, const struct command *c, struct decision *d)
     }
     if (s->level >= FEATURE_LEVEL_4 && s->level_4_seq == 0) {
         s->level_4_seq = s->seq + 1;
+    }
+    if (rises && s->level >= FEATURE_LEVEL_4) {
         hook_keep_waiting_holds(s);
     }
     rules_reindex(s, c, d);

@@ -5,7 +5,7 @@
  * ledger's clock needs no record and no timer: whoever looks compares the clock.
  *
  * Once anyone has tried to confirm a withdrawal, the money may have left. Its hold is then kept: it
- * never expires. */
+ * never expires, and anyone else cancels it only by stating that it was not paid. */
 #include "statemachine/rules/rules_money.h"
 #include "statemachine/state/profile.h"
 
@@ -106,6 +106,24 @@ static void pay_out(struct money *m, bool expired, enum verdict *verdict)
     }
 }
 
+/* If the attempt was made below level 5, its sender is unknown. The gateway knows if it has paid.
+ */
+static bool may_cancel(const struct money *m, const struct hold *h)
+{
+    const struct command *c = m->command;
+
+    assert(c->type == COMMAND_WITHDRAW_CANCEL);
+    if (hook_confirmation_waits(m->state, m->record.player, m->record.original)) {
+        return false;
+    }
+    if (is_legacy(m->state, LEGACY_FORGETS_REFUSALS) || !hold_may_be_paid(h)) {
+        return true;
+    }
+    return (c->not_paid && c->reason.len > 0) ||
+           slice_equal(c->principal,
+                       h->attempt.principal.len > 0 ? h->attempt.principal : h->gateway);
+}
+
 static void end_hold(struct money *m, struct hold *h, struct decision *d)
 {
     struct record *r = &m->record;
@@ -118,8 +136,7 @@ static void end_hold(struct money *m, struct hold *h, struct decision *d)
     if (verdict == VERDICT_APPLIED &&
         (h->closed_by != 0 || (expired && !state_is_reopening(m->state) && !is_exempt))) {
         verdict = VERDICT_HOLD_CLOSED;
-    } else if (!confirms && !is_exempt &&
-               hook_confirmation_waits(m->state, r->player, r->original)) {
+    } else if (!confirms && !is_exempt && !may_cancel(m, h)) {
         verdict = VERDICT_CONFIRMATION_WAITING;
     }
     if (verdict != VERDICT_APPLIED) {
@@ -158,7 +175,21 @@ static bool find_withdrawal(struct money *m, struct hold *h)
     return found && TRY(state_hold, m->state, m->original.ids, c->original, h);
 }
 
-void rules_keep_hold(struct state *s, const struct command *c)
+/* The first refusal stays. A request for approval gives way to what follows it, except that its
+ * rejection says nothing while another request waits. */
+static bool is_worth_noting(const struct state *s, const struct command *c, const struct hold *h,
+                            enum verdict verdict)
+{
+    if (is_legacy(s, LEGACY_FORGETS_REFUSALS) ||
+        (verdict == VERDICT_APPROVAL_REJECTED &&
+         hook_confirmation_waits(s, h->player, c->original))) {
+        return false;
+    }
+    return h->attempt.principal.len == 0 || h->attempt.verdict == VERDICT_PENDING ||
+           h->attempt.verdict == VERDICT_APPROVAL_REJECTED;
+}
+
+void rules_keep_hold(struct state *s, const struct command *c, enum verdict verdict)
 {
     struct money m;
     const struct record *r = &m.original.record;
@@ -170,8 +201,12 @@ void rules_keep_hold(struct state *s, const struct command *c)
     }
     money_begin(&m, s, c);
     if (!find_withdrawal(&m, &h) || h.closed_by != 0 || h.expires_at_ms <= s->clock_ms ||
-        h.expires_at_ms == HOLD_NEVER ||
         (c->player.len > 0 && !slice_equal(c->player, r->player))) {
+        return;
+    }
+    if (is_worth_noting(s, c, &h, verdict)) {
+        h.attempt = (struct confirmation){c->principal, s->clock_ms, verdict};
+    } else if (h.expires_at_ms == HOLD_NEVER) {
         return;
     }
     NEED(state_currency, s, r->currency, &m.currency);
@@ -198,6 +233,6 @@ void rules_hold_end(struct state *s, const struct command *c, struct decision *d
         end_hold(&m, &h, d);
     }
     if (d->verdict != VERDICT_APPLIED) {
-        rules_keep_hold(s, c);
+        rules_keep_hold(s, c, d->verdict);
     }
 }

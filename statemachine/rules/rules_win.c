@@ -93,12 +93,13 @@ bool rules_exceeds_max_win(const struct policy *policy, struct slice currency, i
     return false;
 }
 
-static bool needs_review(const struct money *m)
+static bool needs_review(struct money *m)
 {
     if (mode_is_exempt(m->state)) {
         return mode_holds(m->state);
     }
-    return m->options.needs_review || (m->record.spins.len > 0 && bonus_doubts_win(m)) ||
+    return m->options.needs_review ||
+           ((m->is_free_spin || m->record.spins.len > 0) && bonus_doubts_win(m)) ||
            rules_exceeds_max_win(&m->principal.policy, m->record.currency, m->record.amount_minor);
 }
 

@@ -64,6 +64,9 @@
  *   hold         ends with u8 1: it is kept
  *   session, hold and limit end with a u32 stamp (rewinds.h); a session then has its epoch and
  *   currency. In a player's balance it is a u64 before the last byte, whose bit 8 announces it
+ * From level 5 on:
+ *   player       that u8 is 2 if compliance has locked them
+ *   hold         that u8 is 2, and struct confirmation follows it, if the attempt is known
  *
  * A change of this needs a new STATE_FORMAT.
  *
@@ -74,6 +77,7 @@
 #ifndef FLORIN_STATE_ROWS_H
 #define FLORIN_STATE_ROWS_H
 
+#include "statemachine/types/confirmation.h"
 #include "statemachine/types/query.h"
 #include "statemachine/types/record.h"
 #include "statemachine/types/staff/rights.h"
@@ -163,10 +167,11 @@ struct player {
     bool suspended;      /* by a merge: its money commands get VERDICT_MERGING */
     bool frozen;
     bool withdrawals_locked;
-    bool closed;             /* overrides `status`, which applies again after a reopening */
-    uint32_t session_epoch;  /* sessions of earlier epochs have ended (profile.h) */
-    struct slice time_zone;  /* empty: UTC */
-    struct slice zone_rules; /* of that zone; loaded with the player, not stored in its row */
+    bool locked_by_compliance; /* only with withdrawals_locked */
+    bool closed;               /* overrides `status`, which applies again after a reopening */
+    uint32_t session_epoch;    /* sessions of earlier epochs have ended (profile.h) */
+    struct slice time_zone;    /* empty: UTC */
+    struct slice zone_rules;   /* of that zone; loaded with the player, not stored in its row */
     struct slice allowed[CURRENCIES_PER_PLAYER];
     struct slice held[BALANCES_MAX];
     uint8_t n_allowed; /* 0: any */
@@ -214,8 +219,16 @@ struct hold {
     uint64_t expires_at_ms;
     int64_t amount_minor;
     struct slice player, currency, gateway;
-    bool is_kept; /* someone has tried to confirm it, so it never expires */
+    bool is_kept;                /* someone has tried to confirm it, so it never expires */
+    struct confirmation attempt; /* level 5: who has, and why in vain */
 };
+
+/* Whether its money may have been paid out. An approver who rejects a confirmation says that it was
+ * not. */
+static inline bool hold_may_be_paid(const struct hold *h)
+{
+    return h->is_kept && h->attempt.verdict != VERDICT_APPROVAL_REJECTED;
+}
 
 struct session {
     struct session_info info;

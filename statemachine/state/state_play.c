@@ -262,7 +262,10 @@ int hold_decode(const struct state *s, struct slice value, struct hold *h, struc
     h->player = text_take(&in);
     h->currency = text_take(&in);
     h->gateway = text_take(&in);
-    h->is_kept = in.left != STAMP_BYTES && take_mark(&in);
+    unsigned mark = in.left != STAMP_BYTES ? take_mark(&in) : 0;
+
+    h->is_kept = mark != 0;
+    h->attempt = mark == 2 ? confirmation_take(&in) : (struct confirmation){0};
     uint32_t stamp = rewinds_take_stamp(&in);
 
     if (h->closed_by == 0) {
@@ -298,7 +301,10 @@ void state_put_hold(struct state *s, struct id_space ids, struct slice id, const
     text_append(&s->value, h->player);
     text_append(&s->value, h->currency);
     text_append(&s->value, h->gateway);
-    if (h->is_kept) {
+    if (h->attempt.principal.len > 0) {
+        bytes_append_u8(&s->value, 2);
+        confirmation_append(&s->value, &h->attempt);
+    } else if (h->is_kept) {
         bytes_append_u8(&s->value, 1);
     }
     rewinds_stamp(s);

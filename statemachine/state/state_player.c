@@ -54,7 +54,10 @@ int player_decode(struct slice value, struct player *p, struct fault *fault)
     p->session_epoch = bits & PLAYER_EXTENDED ? cursor_u32(&in) : 0;
     p->time_zone = bits & PLAYER_EXTENDED ? text_take(&in) : slice_of(NULL);
     p->zone_rules = slice_of(NULL);
-    p->withdrawals_locked = take_mark(&in);
+    unsigned lock = take_mark(&in);
+
+    p->withdrawals_locked = lock != 0;
+    p->locked_by_compliance = lock == 2;
     if (in.failed || in.left > 0 || status > PLAYER_SELF_EXCLUDED ||
         p->n_allowed > CURRENCIES_PER_PLAYER || p->n_held > BALANCES_MAX) {
         return state_damaged(fault, "player", slice_of(""));
@@ -138,7 +141,7 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
         text_append(&s->value, p->time_zone);
     }
     if (p->withdrawals_locked) {
-        bytes_append_u8(&s->value, 1);
+        bytes_append_u8(&s->value, p->locked_by_compliance ? 2 : 1);
     }
     state_put_at(s, key);
 }

@@ -38,14 +38,16 @@ static inline struct cursor cursor_over(struct slice s)
     return cursor_of(s.base, s.len);
 }
 
-/* Whether the row ends with the u8 1 that may follow here. */
-static inline bool take_mark(struct cursor *in)
+/* The u8 1 or 2 that may follow here; 0 at the end of the row. */
+static inline unsigned take_mark(struct cursor *in)
 {
     if (in->left == 0) {
-        return false;
+        return 0;
     }
-    in->failed |= cursor_u8(in) != 1;
-    return true;
+    unsigned mark = cursor_u8(in);
+
+    in->failed |= mark != 1 && mark != 2;
+    return mark;
 }
 
 #endif

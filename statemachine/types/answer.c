@@ -86,7 +86,7 @@ static void append_blob(struct slice blob, struct bytes *out)
     bytes_append(out, blob.base, blob.len);
 }
 
-enum { PROFILE_FROZEN = 1, PROFILE_WITHDRAWALS_LOCKED = 2 };
+enum { PROFILE_FROZEN = 1, PROFILE_WITHDRAWALS_LOCKED = 2, PROFILE_COMPLIANCE = 4 };
 
 static void append_player(const struct answer *a, struct bytes *out)
 {
@@ -98,7 +98,8 @@ static void append_player(const struct answer *a, struct bytes *out)
     append_limits(a, out);
     if (a->profile.present) {
         bytes_append_u8(out, (a->profile.frozen ? PROFILE_FROZEN : 0) |
-                                 (a->profile.withdrawals_locked ? PROFILE_WITHDRAWALS_LOCKED : 0));
+                                 (a->profile.withdrawals_locked ? PROFILE_WITHDRAWALS_LOCKED : 0) |
+                                 (a->profile.locked_by_compliance ? PROFILE_COMPLIANCE : 0));
         text_append(out, a->profile.time_zone);
         append_blob(a->profile.metadata, out);
         append_blob(a->profile.currencies, out);
@@ -320,10 +321,12 @@ static void take_player(struct cursor *in, struct answer *a)
     take_limits(in, a);
     a->profile.present = in->left > 0;
     if (a->profile.present) {
-        unsigned bits = take_small(in, PROFILE_FROZEN | PROFILE_WITHDRAWALS_LOCKED);
+        unsigned bits =
+            take_small(in, PROFILE_FROZEN | PROFILE_WITHDRAWALS_LOCKED | PROFILE_COMPLIANCE);
 
         a->profile.frozen = (bits & PROFILE_FROZEN) != 0;
         a->profile.withdrawals_locked = (bits & PROFILE_WITHDRAWALS_LOCKED) != 0;
+        a->profile.locked_by_compliance = (bits & PROFILE_COMPLIANCE) != 0;
         a->profile.time_zone = text_take(in);
         a->profile.metadata = take_blob(in);
         a->profile.currencies = take_blob(in);

@@ -380,7 +380,7 @@ void command_of_item(const struct command *c, unsigned i, struct command *item)
     item->game = c->game;
     item->session = c->session;
     item->metadata = c->metadata;
-    item->spins = from->type == COMMAND_WIN ? c->spins : slice_of(NULL);
+    item->spins = takes_spins(from->type, from->win_kind) ? c->spins : slice_of(NULL);
     item->bet = from->bet;
     item->original = from->original;
     item->win_kind = from->win_kind;

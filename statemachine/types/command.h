@@ -374,8 +374,11 @@ struct command {
     uint64_t if_seq;       /* the last seq of its round that the caller saw, or 0 (round_guard.h) */
 
     /* Level 4. */
-    struct slice spins; /* wins: the provider's id of their free spins; not compared on a replay */
+    struct slice spins; /* the provider's id of the free spins; not compared on a replay */
     bool withdrawals_locked;
+
+    /* Level 5. */
+    bool not_paid; /* cancel, with a reason: although another's confirmation was refused */
 
     const struct step_options *options; /* never encoded; of a rule's step (rules/rules.h) */
 
@@ -404,6 +407,12 @@ static inline void command_init(struct command *c)
 static inline bool command_has_amount(const struct command *c)
 {
     return c->amount.digits != 0 || c->amount.after_point != 0;
+}
+
+/* Whether a step of an atomic command or of a play gets the `spins` of its command. */
+static inline bool takes_spins(enum command_type type, enum win_kind kind)
+{
+    return type == COMMAND_WIN || (type == COMMAND_BET && kind == WIN_FREESPIN);
 }
 
 /* Well formed: every field that the type needs is there and valid, and none that it does not know.

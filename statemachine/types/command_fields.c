@@ -94,6 +94,7 @@ const struct field command_fields[KEY_COUNT] = {
     [KEY_ZONE_RULES] = BLOB(command, zone_rules, ZONE_RULES_MAX),
     [KEY_SPINS] = LONG_ID(command, spins),
     [KEY_WITHDRAWALS_LOCKED] = FLAG(command, withdrawals_locked),
+    [KEY_NOT_PAID] = FLAG(command, not_paid),
     [KEY_FROZEN] = FLAG(command, frozen),
     [KEY_NO_EXPIRY] = FLAG(command, no_expiry),
     [KEY_REQUIRE_SESSION] = FLAG(command, require_session),

@@ -85,6 +85,8 @@ enum field_key {
     /* Level 4. */
     KEY_SPINS = 101,
     KEY_WITHDRAWALS_LOCKED = 102,
+    /* Level 5. */
+    KEY_NOT_PAID = 103,
     KEY_COUNT,
 };
 

@@ -1,5 +1,6 @@
 #include <sys/param.h>
 
+#include "statemachine/types/bonus/free_rounds.h"
 #include "statemachine/types/command_fields.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
@@ -86,7 +87,7 @@ static unsigned level_of_entries(const struct command *c)
     return level;
 }
 
-/* The level of the values that level 4 or a later one added; FEATURE_LEVEL_1 if there is none. */
+/* The level of rights, terms and locks; FEATURE_LEVEL_1 if other values decide. */
 static unsigned level_of_later_values(const struct command *c)
 {
     struct bonus_terms terms;
@@ -99,7 +100,12 @@ static unsigned level_of_later_values(const struct command *c)
         return level_of_entries(c);
     }
     if (c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0) {
-        return bonus_terms_have_links(&terms) ? FEATURE_LEVEL_4 : FEATURE_LEVEL_1;
+        return bonus_terms_level(&terms);
+    }
+    if (c->type == COMMAND_FREE_ROUNDS) {
+        const struct free_rounds_terms rounds = free_rounds_terms_of(c);
+
+        return free_rounds_terms_level(&rounds);
     }
     return c->sets & SET_WITHDRAWALS_LOCKED ? FEATURE_LEVEL_4 : FEATURE_LEVEL_1;
 }

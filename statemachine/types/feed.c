@@ -63,6 +63,7 @@ bool feed_append(void *out, const struct feed_entry *entry)
     bytes_append_u64(out, (uint64_t)context->freed_minor);
     bytes_append_u64(out, context->settle_seq);
     bytes_append_u8(out, context->settle_held);
+    bytes_append_u8(out, context->is_paid_twice);
     return true;
 }
 
@@ -92,6 +93,7 @@ int feed_next(struct cursor *in, struct feed_entry *entry, struct fault *fault)
     context->freed_minor = (int64_t)cursor_u64(in);
     context->settle_seq = cursor_u64(in);
     context->settle_held = cursor_u8(in) != 0;
+    context->is_paid_twice = cursor_u8(in) != 0;
     if (in->failed) {
         return fault_set(fault, "ledger feed: truncated entry");
     }

@@ -9,7 +9,8 @@ enum {
     HAS_UNHELD = 0x20,    /* i64 */
 };
 enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
-_Static_assert((int)ITEM_STATES <= (int)HAS_UNHELD, "a state shares its byte with these bits");
+enum { PENDING_REFUSED = HAS_UNHELD - 1 }; /* for ITEM_PENDING; struct confirmation follows */
+_Static_assert((int)ITEM_STATES <= (int)PENDING_REFUSED, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)
 {
@@ -100,9 +101,10 @@ void list_item_append(const struct list_item *item, struct bytes *out)
         item->lifecycle != LIFECYCLE_NONE || item->round_lifecycle != LIFECYCLE_NONE;
     bool has_round = item->changed_by != 0 || item->has_settle;
 
-    bytes_append_u8(out, (uint8_t)(item->state | (has_lifecycle ? HAS_LIFECYCLE : 0) |
-                                   (has_round ? HAS_ROUND : 0) |
-                                   (item->unheld_minor != 0 ? HAS_UNHELD : 0)));
+    bytes_append_u8(out,
+                    (uint8_t)((item->was_refused ? PENDING_REFUSED : (unsigned)item->state) |
+                              (has_lifecycle ? HAS_LIFECYCLE : 0) | (has_round ? HAS_ROUND : 0) |
+                              (item->unheld_minor != 0 ? HAS_UNHELD : 0)));
     if (has_lifecycle) {
         bytes_append_u8(out, (uint8_t)item->lifecycle);
         bytes_append_u8(out, (uint8_t)item->round_lifecycle);
@@ -119,6 +121,9 @@ void list_item_append(const struct list_item *item, struct bytes *out)
     if (item->state == ITEM_LIMIT_REACHED) {
         bytes_append_u8(out, (uint8_t)item->limit.kind);
         bytes_append_u8(out, (uint8_t)item->limit.period);
+    }
+    if (item->was_refused) {
+        confirmation_append(out, &item->attempt);
     }
     bytes_append_u64(out, item->ends_at_ms);
     text_append(out, item->name);
@@ -154,7 +159,8 @@ int list_step_next(struct list_step *step, struct list_item *item)
     }
     uint8_t state = cursor_u8(in);
 
-    item->state = state & (HAS_UNHELD - 1);
+    item->was_refused = (state & (HAS_UNHELD - 1)) == PENDING_REFUSED;
+    item->state = item->was_refused ? ITEM_PENDING : state & (HAS_UNHELD - 1);
     item->lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     item->round_lifecycle = state & HAS_LIFECYCLE ? cursor_u8(in) : LIFECYCLE_NONE;
     in->failed |= item->lifecycle >= LIFECYCLES || item->round_lifecycle >= LIFECYCLES;
@@ -170,6 +176,7 @@ int list_step_next(struct list_step *step, struct list_item *item)
     item->limit.kind = item->limit.known ? cursor_u8(in) : 0;
     item->limit.period = item->limit.known ? cursor_u8(in) : 0;
     in->failed |= item->limit.kind >= LIMIT_KINDS || item->limit.period >= LIMIT_PERIODS;
+    item->attempt = item->was_refused ? confirmation_take(in) : (struct confirmation){0};
     item->ends_at_ms = cursor_u64(in);
     item->name = text_take(in);
     item->body.len = cursor_u32(in);

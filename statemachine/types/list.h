@@ -6,6 +6,7 @@
 #define FLORIN_LIST_H
 
 #include "statemachine/types/command.h"
+#include "statemachine/types/confirmation.h"
 #include "statemachine/types/outcome.h"
 
 enum {
@@ -107,6 +108,8 @@ struct list_item {
     enum lifecycle lifecycle, round_lifecycle;
     int64_t unheld_minor; /* with ITEM_HELD: the part that a settle or its wins took off the hold */
     struct reached_limit limit;
+    bool was_refused; /* level 5, with ITEM_PENDING: a confirmation, which is `attempt` if known */
+    struct confirmation attempt;
     /* Of its round, likewise. */
     uint64_t changed_by; /* the last change that the round's records may not show, or 0 */
     bool has_settle;

@@ -147,9 +147,10 @@ struct limit_info {
 struct player_profile {
     bool present;
     bool frozen;
-    bool withdrawals_locked; /* level 4: bit 2 of the byte of `frozen` */
-    struct slice time_zone;  /* empty: UTC */
-    struct slice metadata;   /* packed (metadata.h) */
+    bool withdrawals_locked;   /* level 4: bit 2 of the byte of `frozen` */
+    bool locked_by_compliance; /* level 5: bit 4 */
+    struct slice time_zone;    /* empty: UTC */
+    struct slice metadata;     /* packed (metadata.h) */
     /* Both are sequences of texts (texts.h). */
     struct slice currencies; /* that the player may use; none: all */
     struct slice unlimited;  /* usable currencies that lack a kind of limit that another one has */

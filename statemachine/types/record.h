@@ -116,7 +116,7 @@ struct record {
     struct slice reason;
     struct slice metadata; /* packed (metadata.h) */
     struct slice category; /* of a correction */
-    struct slice spins;    /* level 4, of a win: the provider's id of its free spins */
+    struct slice spins;    /* level 4: the provider's id of its free spins */
     /* Level 3: the second person, and the id of the approval (staff/approval.h). */
     struct slice approver, approval;
     /* A grant and an end have the amount zero, request what bonus.amount_minor says, and name
@@ -160,6 +160,19 @@ static inline bool posting_is_provisional(const struct record *r, const struct p
 
 /* The amount of that posting, or 0. */
 int64_t record_provisional_minor(const struct record *r);
+
+/* Level 5: the reason of a win that a final settle has paid before is this and the settle's id. */
+#define REASON_AFTER_FINAL "paid again after the final settle "
+
+/* That id, or empty. */
+static inline struct slice record_final_settle(const struct record *r)
+{
+    const size_t skipped = sizeof REASON_AFTER_FINAL - 1;
+
+    return r->type == COMMAND_WIN && r->reason.len > skipped
+               ? (struct slice){r->reason.base + skipped, r->reason.len - skipped}
+               : slice_of("");
+}
 
 /* The word after the colon if the id is derived from the original's ("w1:confirm", "b1:void"), or
  * NULL if a client chose the id. */

@@ -117,8 +117,12 @@ static const struct verdict_entry verdicts[] = {
      "A bonus for a deposit is refused until the withdrawal has ended. Then grant it under a new "
      "id."},
     {VERDICT_CONFIRMATION_WAITING, 409, "confirmation_waiting",
-     "A confirmation of this withdrawal awaits approval.",
-     "The money may have been paid out. If it was not, have that approval rejected, then retry."},
+     "A confirmation of this withdrawal was refused, or awaits approval.",
+     "The money may have been paid out. If it was not, have a waiting approval rejected. After a "
+     "refusal, cancel with not_paid and a reason."},
+    {VERDICT_COMPLIANCE_LOCK, 403, "compliance_lock",
+     "Compliance has locked the player's withdrawals.",
+     "Only a key with the scope compliance, or one without scopes, lifts this lock."},
     {VERDICT_BONUS_ACTIVE, 409, "bonus_active", "The player already has an active bonus.",
      "A player has one active bonus in each currency, even at zero funds. Forfeit it or wait for "
      "its end, then retry."},

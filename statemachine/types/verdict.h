@@ -150,6 +150,7 @@ enum verdict {
     VERDICT_ROUNDS_UNNAMED = 224,
 
     VERDICT_CONFIRMATION_WAITING = 240, /* level 4 */
+    VERDICT_COMPLIANCE_LOCK = 241,      /* level 5 */
 };
 
 bool verdict_is_success(enum verdict v);   /* applied or tombstone: HTTP 2xx */

@@ -187,15 +187,15 @@ test('a final settle leaves the exceptions, stays in the totals, and stays held'
     assert.equal((await r.staff(`rounds/${r.round}/settle/final`)).status, 200);
     assert.deepEqual(await r.exceptions(), left);
     await r.play('wins', 'later', { amount: '5', bet: r.id('bet') });
-    assert.deepEqual(await r.exceptions(), left);
+    assert.deepEqual(await r.exceptions(), [...left, ['win_after_final', 5]]);
 
     const [ggr] = await allRows(home, 'ggr', { game: r.round });
     assert.equal(+ggr.wins, +amount + 5);
     const statement = await allRows(home, 'statement', { player: r.player });
     assert.ok(!statement.some(({ kind, type }) => (kind ?? type) === 'settle_final'));
     const lines = ['round,player,bet,win', `${r.round},${r.player},10,${+amount + 5}`];
-    const differences = brief(await reconcile(home, { provider: 'demo', currency: 'EUR' }, lines));
-    assert.deepEqual(differences.filter((difference) => difference.includes(r.round)), []);
+    const { differences } = await reconcile(home, { provider: 'demo', currency: 'EUR' }, lines);
+    assert.deepEqual(differences.filter(({ round }) => round === r.round).map(({ fields }) => fields), [['settle']]);
   }
 });
 

@@ -12,7 +12,7 @@ struct property {
     const char *name;
     /* Starts from a random world, and calls `upgrade` before the commands that it judges. */
     void (*run)(struct trial *t);
-    unsigned level; /* the only one that has these rules, or 0 */
+    unsigned level; /* 3: the only one that has these rules; 4 or more: the first; 0: any */
 };
 
 #define PROPERTY_AT(only, function)                                                                \

@@ -26,9 +26,12 @@ static bool choose_level(const struct property *p, struct plan *plan)
     if (plan->level == FEATURE_LEVEL_2) {
         return p->level <= FEATURE_LEVEL_3;
     }
-    plan->level = p->level != 0         ? p->level
-                  : plan->seed % 2 == 1 ? FEATURE_LEVEL_4
-                                        : FEATURE_LEVEL_3;
+    const unsigned lowest = p->level != 0 ? p->level : FEATURE_LEVEL_3;
+
+    /* Level 4 has dropped rules, so a property of level 3 stays there. */
+    plan->level = p->level != 0 && p->level <= FEATURE_LEVEL_3
+                      ? p->level
+                      : lowest + (unsigned)(plan->seed % (FEATURE_LEVEL_MAX + 1 - lowest));
     return true;
 }
 

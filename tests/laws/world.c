@@ -90,7 +90,10 @@ struct text any_grant(struct trial *t, const char *id)
         "{0|$} wagering {1|5} cap $ spins game {game slots||} %s} for {7200|31000000|31000000} "
         "{spend bonus_first|} {counts all||} {on_withdrawal keep|} {max_bet $||} "
         "{weights w||}",
-        id, t->run.level >= FEATURE_LEVEL_4 ? "{reference s{1|2}|}" : "");
+        id,
+        t->run.level >= FEATURE_LEVEL_5   ? "{reference s{1|2}|} {late_spins review|}"
+        : t->run.level >= FEATURE_LEVEL_4 ? "{reference s{1|2}|}"
+                                          : "");
 }
 
 const char *any_spins(const struct trial *t)

@@ -298,6 +298,7 @@ static bool same_player(struct engine *e, struct model *m, struct slice name,
         a.until_ms != (p->closed ? 0 : model_until(m, p)) || a.created_at_ms != p->created_at_ms ||
         a.reminder_s != p->reminder_s || a.profile.frozen != p->frozen ||
         a.profile.withdrawals_locked != p->withdrawals_locked ||
+        a.profile.locked_by_compliance != p->locked_by_compliance ||
         !slice_equal(a.profile.metadata, p->metadata) ||
         !slice_equal(a.profile.time_zone, p->time_zone) ||
         a.has_password != (p->password_hash.len > 0)) {

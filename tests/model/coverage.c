@@ -76,6 +76,11 @@ static void count_links(struct coverage *seen, struct model *m, const struct rec
         {"bonus bet in a session",
          r->type == COMMAND_BET && note->bonus.seq != 0 && r->game.len == 0 && r->session.len > 0},
         {"kept hold ended", hold != NULL && hold->kept},
+        {"refused payout ended", hold != NULL && hold->tried_by.len > 0},
+        {"win after a final settle", record_final_settle(r).len > 0},
+        {"free spin settled", r->type == COMMAND_SETTLE && note->basis.is_spin},
+        {"late spin held", r->held && note->basis.is_spin && r->bonus.state == BONUS_CONVERTED},
+        {"free rounds with funds", m->call.type == COMMAND_FREE_ROUNDS && r->requested_minor > 0},
     };
 
     for (size_t i = 0; i < LINKS; i++) {
@@ -127,7 +132,7 @@ unsigned coverage_report_gaps(const struct coverage *seen)
     printf(", deposit replaced %" PRIu64 ", charge replaced %" PRIu64 "\n", seen->replaced_deposits,
            seen->replaced_charges);
     for (size_t i = 0; i < LINKS; i++) {
-        printf("%s%s %" PRIu64, i == 0 ? "model: at level 4: " : ", ", seen->links[i].name,
+        printf("%s%s %" PRIu64, i == 0 ? "model: from level 4: " : ", ", seen->links[i].name,
                seen->links[i].count);
     }
     printf("\n");

@@ -418,6 +418,9 @@ static void character(struct generator *g, size_t n)
         (generator_percent(g, 20)
              ? 0
              : chance_below(&g->chance, (unsigned)(generator_percent(g, 60) ? n / 2 : 3 * n) + 1));
+    g->level_5_step =
+        g->level_4_step +
+        (generator_percent(g, 40) ? 0 : chance_below(&g->chance, (unsigned)(2 * n / 3) + 1));
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;
         g->session_commands = 30;

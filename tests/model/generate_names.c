@@ -301,7 +301,7 @@ void generator_action(struct generator *g, struct command *c)
 
 void generator_actor(struct generator *g, struct command *c)
 {
-    if (!command_is_recorded_action(c->type) ||
+    if (!command_is_recorded_action(c->type) || (c->type == COMMAND_PLAYER_UPDATE && c->n_by > 0) ||
         (c->type != COMMAND_ACTION && generator_percent(g, 20))) {
         return;
     }

@@ -352,11 +352,16 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_1_seq = m->level_2 ? m->level_1_seq : m->seq;
         m->level_2_seq = m->level_3 ? m->level_2_seq : m->seq;
         m->level_3_seq = m->level_4 ? m->level_3_seq : m->seq;
-        m->level = c->scale > m->level ? c->scale : m->level;
+        const bool rises = c->scale > m->level;
+
+        m->level = rises ? c->scale : m->level;
         m->level_2 = true;
         m->level_3 = m->level >= FEATURE_LEVEL_3;
         m->level_4 = m->level >= FEATURE_LEVEL_4;
-        model_keep_waiting_holds(m);
+        m->level_5 = m->level >= FEATURE_LEVEL_5;
+        if (rises) {
+            model_keep_waiting_holds(m);
+        }
         break;
     case COMMAND_RESTORE:
     case COMMAND_OPEN:

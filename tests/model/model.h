@@ -67,7 +67,7 @@ struct m_player {
     uint64_t block_until_ms;
     uint32_t reminder_s;
     struct slice password_hash;
-    bool frozen, closed, withdrawals_locked;
+    bool frozen, closed, withdrawals_locked, locked_by_compliance;
     struct slice metadata, time_zone, zone_rules;
     const struct m_rule_set *rule_set, *former[MODEL_RULE_SETS + 1]; /* NULL: none */
     unsigned n_former;
@@ -202,8 +202,10 @@ struct m_round {
 
 struct m_hold {
     bool exists;
-    bool ended; /* confirmed or cancelled */
-    bool kept;  /* someone tried to confirm it */
+    bool ended;            /* confirmed or cancelled */
+    bool kept;             /* someone tried to confirm it */
+    struct slice tried_by; /* from level 5: who, and what became of that */
+    enum verdict tried;
     struct slice player, currency, gateway;
     int64_t minor;
     uint64_t expires_at_ms;
@@ -212,6 +214,7 @@ struct m_hold {
 /* The confirmation or the cancelling of a withdrawal: a place of its own beside the client's ids.
  */
 struct m_end {
+    char reason[ID_MAX + 64]; /* of a final settle: that of the wins which come after all */
     struct m_transaction transaction;
     char id[RECORD_ID_MAX + 1];
 };
@@ -262,7 +265,7 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq, closed_seq;
     unsigned level;
-    bool level_2, level_3, level_4;                 /* or higher */
+    bool level_2, level_3, level_4, level_5;        /* or higher */
     uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
@@ -323,6 +326,8 @@ struct model {
         struct slice actor;           /* whom its records name, or empty */
         uint64_t seq_before;
         struct slice approver, approval;
+        bool is_approved;  /* also while the approval is only tried */
+        bool settles_spin; /* its bet is a free spin */
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;
 
@@ -449,6 +454,7 @@ struct deed {
     struct m_transaction *marks; /* the original that this rollback reverses or tombstones */
     struct slice round, game;    /* of a rollback's original */
     struct slice actor;
+    struct slice reason; /* the ledger's own */
     uint64_t subject_seq;
     bool reinstates;
     uint64_t deposit_seq;
@@ -499,7 +505,7 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
 /* The hold that a confirmation or cancellation names, or NULL. */
 struct m_hold *model_named_hold(struct model *m, const struct command *c);
 /* After an attempt to confirm: from level 4 on, an open hold then never expires. h may be NULL. */
-void model_keep_hold(struct model *m, struct m_hold *h);
+void model_keep_hold(struct model *m, const struct command *confirmation, enum verdict verdict);
 void model_create(struct model *m, const struct command *c, struct outcome *o);
 void model_update(struct model *m, const struct command *c, struct outcome *o);
 void model_player_update(struct model *m, const struct command *c, struct outcome *o);

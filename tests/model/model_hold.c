@@ -104,13 +104,33 @@ struct m_hold *model_named_hold(struct model *m, const struct command *c)
     return w == NULL ? NULL : model_hold(m, w->principal, w->player, w->id);
 }
 
-void model_keep_hold(struct model *m, struct m_hold *h)
+void model_keep_hold(struct model *m, const struct command *confirmation, enum verdict verdict)
 {
-    if (m->level_4 && h != NULL && holds_now(m, h)) {
-        model_touch(m, h, sizeof *h);
-        h->kept = true;
-        h->expires_at_ms = UINT64_MAX;
+    struct m_hold *h = model_named_hold(m, confirmation);
+
+    if (!m->level_4 || h == NULL || !holds_now(m, h) ||
+        (confirmation->player.len > 0 && !slice_equal(confirmation->player, h->player))) {
+        return;
     }
+    bool is_open = h->tried_by.len == 0 || h->tried == VERDICT_PENDING ||
+                   h->tried == VERDICT_APPROVAL_REJECTED;
+
+    model_touch(m, h, sizeof *h);
+    if (m->level_5 && is_open &&
+        !(verdict == VERDICT_APPROVAL_REJECTED &&
+          model_confirmation_waits(m, h->player, confirmation->original))) {
+        h->tried_by = confirmation->principal;
+        h->tried = verdict;
+    }
+    h->kept |= h->expires_at_ms != UINT64_MAX || h->tried_by.len > 0;
+    h->expires_at_ms = UINT64_MAX;
+}
+
+static bool may_be_paid(const struct model *m, const struct m_hold *h, const struct command *cancel)
+{
+    return m->level_5 && h->kept && h->tried != VERDICT_APPROVAL_REJECTED &&
+           !slice_equal(cancel->principal, h->tried_by.len > 0 ? h->tried_by : h->gateway) &&
+           !(cancel->not_paid && cancel->reason.len > 0);
 }
 
 void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
@@ -135,7 +155,7 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
     if (given(c->amount) && (decimal_to_minor(c->amount, d.scale, &d.asked) != 0 || d.asked == 0 ||
                              d.asked > h->minor)) {
         o->verdict = VERDICT_BAD_AMOUNT;
-        model_keep_hold(m, h);
+        model_keep_hold(m, c, o->verdict);
         return;
     }
     if (h->ended || (!holds_now(m, h) && m->phase == CLUSTER_OPEN)) {
@@ -145,11 +165,12 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
     const struct m_player *p = model_player(m, h->player);
 
     if (confirms && (p->frozen || p->withdrawals_locked)) {
-        model_keep_hold(m, h);
         model_decline(m, &d, p->frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED, o);
+        model_keep_hold(m, c, o->verdict);
         return;
     }
-    if (!confirms && m->level_4 && model_confirmation_waits(m, h->player, w->id)) {
+    if (!confirms && m->level_4 &&
+        (model_confirmation_waits(m, h->player, w->id) || may_be_paid(m, h, c))) {
         o->verdict = VERDICT_CONFIRMATION_WAITING;
         return;
     }

@@ -338,7 +338,10 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .game = d->game.len > 0 ? d->game : c->game,
         .session = c->session,
         .bet = c->bet,
-        .spins = c->type == COMMAND_WIN ? c->spins : slice_of(""),
+        .spins = c->type == COMMAND_WIN ||
+                         (m->level_5 && (c->type == COMMAND_BET || c->type == COMMAND_SETTLE))
+                     ? c->spins
+                     : slice_of(""),
         .original = c->original,
         .gateway = c->gateway,
         .debit = d->debit,
@@ -349,7 +352,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .adopted = m->call.adopts,
         .actor = d->actor,
         .key = c->key,
-        .reason = c->reason,
+        .reason = d->reason.len > 0 && verdict == VERDICT_APPLIED ? d->reason : c->reason,
         .category = c->category,
         .metadata = c->metadata,
         .terms = d->terms,

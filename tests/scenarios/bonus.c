@@ -17,7 +17,8 @@ static bool read_term(struct run *r, const char *name, const char *value, struct
         bool *flag;
     } flags[] = {{"spend", "bonus_first", &t->bonus_first},
                  {"counts", "all", &t->counts_all},
-                 {"on_withdrawal", "keep", &t->keeps_on_withdrawal}};
+                 {"on_withdrawal", "keep", &t->keeps_on_withdrawal},
+                 {"late_spins", "review", &t->reviews_late_spins}};
 
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (strcmp(name, texts[i].name) == 0) {
@@ -97,7 +98,9 @@ bool run_rounds(struct run *r, struct words *w, struct command *c)
             c->key = slice_of(w->word[at + 1]);
         } else if (strcmp(w->word[at], "wins") == 0) {
             t.wins_lack_reference = strcmp(w->word[at + 1], "unnamed") == 0;
-        } else if (!read_term(r, w->word[at], w->word[at + 1], &t.bonus)) {
+        } else if (strcmp(w->word[at], "amount") == 0
+                       ? !run_amount(r, w->word[at + 1], &t.bonus_amount)
+                       : !read_term(r, w->word[at], w->word[at + 1], &t.bonus)) {
             return false;
         }
     }

@@ -253,6 +253,7 @@ const struct dialect beexar_dialect = {
     .deadline_ms = 5000,
     .body_max = 65536,
     .shortfall = SHORTFALL_CLAMP,
+    .wins_name_no_bet = true,
     .routes = routes,
     .safe_fields = {.ids = "transactions.id_provider,issue_id",
                     .player = "account_id",

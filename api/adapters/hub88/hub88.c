@@ -69,6 +69,14 @@ static bool announces_prize(const struct value *body)
     return is_supplier_promo(body) && value_is(amount, VALUE_INTEGER) && amount->integer == 0;
 }
 
+/* Florin's own reference matches even if the response that had the reward's id was lost. */
+static struct slice spins_of(const struct value *body)
+{
+    struct slice own = value_text(value_get(value_get(body, "meta"), "operator_reference"));
+
+    return is_rounds_reference(own) ? own : value_text(value_get(body, "reward_uuid"));
+}
+
 static void parse_bet(struct call *call, const struct value *body)
 {
     struct play_step bet = read_transaction(call, body, COMMAND_BET);
@@ -80,16 +88,9 @@ static void parse_bet(struct call *call, const struct value *body)
     }
     if (call_flag(call, body, "is_free")) {
         call_free_bet(call, &bet, call_option(call, OPTION_DEBIT_FREE_BETS));
+        call_spins(call, spins_of(body));
     }
     call_step(call, bet);
-}
-
-/* Florin's own reference matches even if the response that had the reward's id was lost. */
-static struct slice spins_of(const struct value *body)
-{
-    struct slice own = value_text(value_get(value_get(body, "meta"), "operator_reference"));
-
-    return is_rounds_reference(own) ? own : value_text(value_get(body, "reward_uuid"));
 }
 
 static void parse_win(struct call *call, const struct value *body)

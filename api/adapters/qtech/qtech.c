@@ -117,6 +117,7 @@ static void parse_debit(struct call *call, const struct value *body)
     if (is_bonus_round(call, body)) {
         call_free_bet(call, &bet, true); /* its amount is zero already */
         annotate(call, body, PLAY_FREE_STAKE, "bonusBetAmount");
+        call_spins(call, call_text(call, body, "bonusPromoCode", OPTIONAL));
     }
     call_step(call, bet);
 }

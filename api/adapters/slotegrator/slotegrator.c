@@ -73,6 +73,7 @@ static void parse_bet(struct call *call, const struct value *form)
     bet.amount = call_amount_text(call, form, "amount");
     if (slice_is(type, "freespin")) {
         call_free_bet(call, &bet, call_option(call, OPTION_DEBIT_FREE_BETS));
+        call_spins(call, call_text(call, form, "freespin_id", OPTIONAL));
     } else if (!slice_is(type, "bet")) {
         call_annotate(call, "type", type);
     }
@@ -251,6 +252,7 @@ const struct dialect slotegrator_dialect = {
     .delay_ms = 3500,
     .body_max = 262144,
     .shortfall = SHORTFALL_DEBT,
+    .wins_name_no_bet = true,
     .routes = routes,
     .safe_fields = {.ids = "transaction_id",
                     .player = "player_id",

@@ -127,34 +127,39 @@ static int read_terms(struct exchange *x, const struct value *object, struct bon
          bonus_read_number(x, object, "expires_s", 1, BONUS_EXPIRES_S_MAX, &t->expires_s) != 0) ||
         read_choice(x, object, "spend", "cash_first", "bonus_first", &t->bonus_first) != 0 ||
         read_choice(x, object, "counts", "bonus", "all", &t->counts_all) != 0 ||
-        read_choice(x, object, "on_withdrawal", "forfeit", "keep", &t->keeps_on_withdrawal) != 0) {
+        read_choice(x, object, "on_withdrawal", "forfeit", "keep", &t->keeps_on_withdrawal) != 0 ||
+        read_choice(x, object, "late_spins", "pay", "review", &t->reviews_late_spins) != 0) {
         return -1;
     }
     t->wagering = (uint8_t)wagering;
     return read_deposit(x, object, t, deposit);
 }
 
-int bonus_read_spins_terms(struct exchange *x, const struct value *object, struct bonus_terms *t,
-                           char deposit[static ID_MAX + 1])
+int bonus_read_spins_terms(struct exchange *x, const struct value *object,
+                           struct free_rounds_terms *rounds, char deposit[static ID_MAX + 1])
 {
     static const struct field fields[] = {
-        {"max_conversion", FIELD_AMOUNT, offsetof(struct bonus_terms, max_conversion), true},
-        {"max_bet", FIELD_AMOUNT, offsetof(struct bonus_terms, max_bet), false},
-        {"weights", FIELD_ID, offsetof(struct bonus_terms, weights), false},
-        {"campaign", FIELD_ID, offsetof(struct bonus_terms, campaign), false},
+        {"amount", FIELD_AMOUNT_OR_ZERO, offsetof(struct free_rounds_terms, bonus_amount), false},
+        {"max_conversion", FIELD_AMOUNT, offsetof(struct free_rounds_terms, bonus.max_conversion),
+         true},
+        {"max_bet", FIELD_AMOUNT, offsetof(struct free_rounds_terms, bonus.max_bet), false},
+        {"weights", FIELD_ID, offsetof(struct free_rounds_terms, bonus.weights), false},
+        {"campaign", FIELD_ID, offsetof(struct free_rounds_terms, bonus.campaign), false},
         {"wagering", FIELD_SKIP, .required = true},
         {"expires_s", FIELD_SKIP, .required = false},
         {"spend", FIELD_SKIP, .required = false},
         {"counts", FIELD_SKIP, .required = false},
         {"on_withdrawal", FIELD_SKIP, .required = false},
+        {"late_spins", FIELD_SKIP, .required = false},
         {"deposit", FIELD_SKIP, .required = false},
     };
+    struct bonus_terms *t = &rounds->bonus;
 
     if (!value_is(object, VALUE_MAP)) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,
                            "bonus: expected an object with wagering and max_conversion");
     }
-    if (fields_read(object, fields, COUNT(fields), t, &x->problem) != 0 ||
+    if (fields_read(object, fields, COUNT(fields), rounds, &x->problem) != 0 ||
         read_terms(x, object, t, deposit) != 0) {
         return -1;
     }
@@ -183,6 +188,7 @@ static int read_grant(struct exchange *x, struct grant_request *g)
         {"spend", FIELD_SKIP, .required = false},
         {"counts", FIELD_SKIP, .required = false},
         {"on_withdrawal", FIELD_SKIP, .required = false},
+        {"late_spins", FIELD_SKIP, .required = false},
         {"free_spins", FIELD_SKIP, .required = false},
         {"deposit", FIELD_SKIP, .required = false},
     };

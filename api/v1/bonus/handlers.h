@@ -3,6 +3,7 @@
 #define FLORIN_V1_BONUS_HANDLERS_H
 
 #include "api/request/exchange.h"
+#include "statemachine/types/bonus/free_rounds.h"
 
 int handle_bonus_grant(struct exchange *x);
 int handle_bonus_forfeit(struct exchange *x);
@@ -12,11 +13,11 @@ int handle_bonus_list(struct exchange *x);
 int handle_weights_create(struct exchange *x);
 int handle_weights(struct exchange *x);
 
-/* For free rounds. Both return 0, or -1 with x->problem. The second fills *t from `object`, keeps
- * its spins and its default expires_s, and may point it at `deposit`. */
+/* For free rounds. Both return 0, or -1 with x->problem. The second fills their bonus from
+ * `object`, keeps its spins and its default expires_s, and may point it at `deposit`. */
 int bonus_read_number(struct exchange *x, const struct value *object, const char *name,
                       uint32_t least, uint32_t most, uint32_t *number);
-int bonus_read_spins_terms(struct exchange *x, const struct value *object, struct bonus_terms *t,
-                           char deposit[static ID_MAX + 1]);
+int bonus_read_spins_terms(struct exchange *x, const struct value *object,
+                           struct free_rounds_terms *rounds, char deposit[static ID_MAX + 1]);
 
 #endif

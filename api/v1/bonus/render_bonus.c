@@ -11,13 +11,16 @@ void render_bonus_balance(struct writer *w, struct bonus_balance bonus, int64_t 
     }
 }
 
-static void put_terms(struct writer *w, const struct bonus_terms *t)
+void render_put_terms(struct writer *w, const struct bonus_terms *t)
 {
     writer_put_u64(w, "wagering", t->wagering);
     writer_put_u64(w, "expires_s", t->expires_s);
     writer_put_string(w, "spend", t->bonus_first ? "bonus_first" : "cash_first");
     writer_put_string(w, "counts", t->counts_all ? "all" : "bonus");
     writer_put_string(w, "on_withdrawal", t->keeps_on_withdrawal ? "keep" : "forfeit");
+    if (t->reviews_late_spins) {
+        writer_put_string(w, "late_spins", "review");
+    }
     if (t->max_bet.digits != 0) {
         render_put_money(w, "max_bet", t->max_bet.digits, t->max_bet.after_point);
     }
@@ -48,7 +51,7 @@ void render_bonus_terms(struct writer *w, const char *key, const struct bonus_te
 {
     writer_key(w, key);
     writer_open_map(w);
-    put_terms(w, terms);
+    render_put_terms(w, terms);
     writer_close_map(w);
 }
 
@@ -97,7 +100,7 @@ void render_bonus(struct writer *w, const struct bonus *b)
     render_put_money(w, "converted",
                      bonus_cash(b->state, b->value_minor, b->terms.max_conversion.digits),
                      b->scale);
-    put_terms(w, &b->terms);
+    render_put_terms(w, &b->terms);
     writer_put_u64(w, "seq", b->seq);
     render_put_time(w, "granted_at", b->granted_at_ms);
     render_put_time(w, "expires_at", b->expires_at_ms);

@@ -15,6 +15,8 @@ void render_bonus_details(struct writer *w, const struct record *r);
 
 /* `terms`, as a map. */
 void render_bonus_terms(struct writer *w, const char *key, const struct bonus_terms *terms);
+/* The same as members of the open object. */
+void render_put_terms(struct writer *w, const struct bonus_terms *t);
 
 void render_bonus(struct writer *w, const struct bonus *b);
 

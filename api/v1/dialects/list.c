@@ -12,6 +12,9 @@ static void write_dialect(struct writer *w, const struct dialect *dialect)
     writer_put_string(w, "credential", dialect_key_field(dialect));
     writer_put_bool(w, "free_rounds",
                     dialect->launcher != NULL && dialect->launcher->issuer != NULL);
+    if (dialect->wins_name_no_bet) {
+        writer_put_bool(w, "wins_name_no_bet", true);
+    }
     writer_key(w, "settings");
     writer_open_list(w);
     if (dialect->has_merchant_id) {

@@ -23,7 +23,13 @@ static void put_terms(struct writer *w, const struct free_rounds_terms *t, struc
     render_put_money(w, "bet", bet.digits, bet.after_point);
     writer_put_u64(w, "expires_s", t->expires_s);
     if (t->has_bonus) {
-        render_bonus_terms(w, "bonus", &t->bonus);
+        writer_key(w, "bonus");
+        writer_open_map(w);
+        if (t->bonus_amount.digits != 0) {
+            render_put_money(w, "amount", t->bonus_amount.digits, t->bonus_amount.after_point);
+        }
+        render_put_terms(w, &t->bonus);
+        writer_close_map(w);
     }
 }
 
@@ -79,7 +85,7 @@ static int read_bonus(struct exchange *x, const struct command *c, struct free_r
                                     .spins_provider = c->provider,
                                     .spins_game = c->game,
                                     .spins_reference = t->reference};
-    if (bonus_read_spins_terms(x, bonus, &t->bonus, deposit) != 0) {
+    if (bonus_read_spins_terms(x, bonus, t, deposit) != 0) {
         return -1;
     }
     return t->bonus.expires_s >= t->expires_s + FREE_ROUNDS_MARGIN_S

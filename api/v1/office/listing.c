@@ -288,6 +288,18 @@ void listing_put_lifecycle(struct writer *w, enum lifecycle lifecycle)
     writer_put_given(w, "lifecycle", slice_of(lifecycle_name(lifecycle)));
 }
 
+static void put_refused(struct writer *w, const struct confirmation *attempt)
+{
+    writer_key(w, "confirmation_refused");
+    writer_open_map(w);
+    if (attempt->principal.len > 0) {
+        writer_put_text(w, "principal", attempt->principal);
+        render_put_time(w, "at", attempt->at_ms);
+        writer_put_string(w, "code", verdict_code(attempt->verdict));
+    }
+    writer_close_map(w);
+}
+
 void listing_put_state(struct writer *w, const struct listed *listed)
 {
     const struct list_item *item = &listed->item;
@@ -306,6 +318,9 @@ void listing_put_state(struct writer *w, const struct listed *listed)
     /* The entry's own `approval` is part of its hash, so it is never replaced. */
     if (item->state == ITEM_PENDING && listed->record->approval.len == 0) {
         writer_put_given(w, "approval", item->name);
+    }
+    if (item->was_refused) {
+        put_refused(w, &item->attempt);
     }
     listing_put_lifecycle(w, item->lifecycle);
 }

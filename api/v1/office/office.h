@@ -21,7 +21,12 @@ int handle_history(struct exchange *x);
 
 int handle_transaction(struct exchange *x);    /* transaction.c */
 int handle_request_counts(struct exchange *x); /* request_counts.c */
-int handle_round(struct exchange *x);          /* round.c */
+
+/* round.c */
+int handle_round(struct exchange *x);
+/* Writes the member `voids`: the wins and settles of the round that staff have taken back. */
+int round_put_voids(struct exchange *x, enum ticket_kind consistency, struct slice provider,
+                    struct slice player, struct slice round);
 
 /* rule_sets.c */
 int handle_rule_set_create(struct exchange *x);

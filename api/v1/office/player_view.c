@@ -122,6 +122,9 @@ void render_player_summary(struct writer *w, struct slice player, const struct a
         if (profile->withdrawals_locked) {
             writer_put_bool(w, "withdrawals_locked", true);
         }
+        if (profile->locked_by_compliance) {
+            writer_put_bool(w, "locked_by_compliance", true);
+        }
         writer_put_text(w, "time_zone",
                         profile->time_zone.len > 0 ? profile->time_zone : slice_of("UTC"));
         put_currencies(w, "currencies", profile->currencies);

@@ -6,6 +6,8 @@
 #include "api/v1/office/office.h"
 #include "api/v1/render.h"
 
+enum { VOIDS_SHOWN_MAX = 10 };
+
 struct round_view {
     struct listing listing;
     unsigned n_candidates;
@@ -21,7 +23,7 @@ struct round_view {
     uint64_t opened_at_ms, closed_at_ms;
     char currency[ID_MAX + 1];
     uint8_t scale;
-    bool has_settle, settle_is_final;
+    bool has_settle, settle_is_final, has_void;
     wide_sum bet_minor, won_minor;
     uint64_t last_seq;
     int64_t provisional_minor, settle_minor;
@@ -85,6 +87,48 @@ static void add_to_totals(struct round_view *v, const struct record *r)
     }
 }
 
+/* Staff have taken back a win or a settle. */
+static bool voids_payment(const struct record *r)
+{
+    return r->type == COMMAND_ROLLBACK && r->verdict == VERDICT_APPLIED && r->actor.len > 0 &&
+           r->debit.kind == ACCOUNT_PLAYER;
+}
+
+static void write_void(struct listing *l, const struct listed *listed)
+{
+    const struct record *r = listed->record;
+    struct writer *w = &l->x->w;
+    unsigned *n_shown = l->context;
+
+    if (!voids_payment(r) || ++*n_shown > VOIDS_SHOWN_MAX) {
+        return;
+    }
+    writer_open_map(w);
+    writer_put_text(w, "original", r->original);
+    render_put_money(w, "amount", r->requested_minor, r->scale);
+    writer_put_text(w, "currency", r->currency);
+    writer_put_text(w, "actor", r->actor);
+    render_put_time(w, "at", r->at_ms);
+    writer_put_text(w, "reason", r->reason);
+    writer_close_map(w);
+}
+
+int round_put_voids(struct exchange *x, enum ticket_kind consistency, struct slice provider,
+                    struct slice player, struct slice round)
+{
+    unsigned n_shown = 0;
+    struct listing l;
+
+    listing_init(&l, x, LIST_ROUND);
+    l.context = &n_shown;
+    l.consistency = consistency;
+    l.query.principal = provider;
+    l.query.player = player;
+    l.query.list.round = round;
+    l.query.limit = LISTING_STEPS_MAX * QUERY_RECORDS_MAX;
+    return listing_write(&l, "voids", write_void);
+}
+
 static void visit_transaction(struct listing *l, const struct listed *listed)
 {
     struct round_view *v = l->context;
@@ -95,6 +139,7 @@ static void visit_transaction(struct listing *l, const struct listed *listed)
     v->lifecycle = listed->item.round_lifecycle;
     v->closed_at_ms = listed->item.ends_at_ms;
     v->last_seq = MAX(listed->item.changed_by, r->seq);
+    v->has_void |= voids_payment(r);
     v->has_settle = listed->item.has_settle;
     v->settle_is_final = listed->item.settle_is_final;
     v->provisional_minor = listed->item.provisional_minor;
@@ -195,6 +240,11 @@ int handle_round(struct exchange *x)
         return -1;
     }
     put_summary(&x->w, &v);
+    if (v.has_void && x->who.role != ROLE_PROVIDER &&
+        round_put_voids(x, l->consistency, l->query.principal, l->query.player,
+                        l->query.list.round) != 0) {
+        return -1;
+    }
     writer_close_map(&x->w);
     return 0;
 }

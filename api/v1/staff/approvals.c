@@ -51,6 +51,9 @@ static void write_operation(struct exchange *x, const struct command *c,
     if (c->type == COMMAND_FREE_ROUNDS) {
         free_rounds_put_operation(w, c);
     }
+    if (c->not_paid) {
+        writer_put_bool(w, "not_paid", true);
+    }
     writer_put_given(w, "category", c->category);
     writer_put_given(w, "reason", c->reason);
     render_put_metadata(w, c->metadata);

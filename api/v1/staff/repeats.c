@@ -1,6 +1,7 @@
 #include "api/v1/staff/repeats.h"
 
 #include "api/v1/office/listing.h"
+#include "api/v1/office/office.h"
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
 
@@ -210,5 +211,9 @@ int repeats_write(struct exchange *x, const struct decoded_approval *request)
     if (incomplete) {
         writer_put_bool(&x->w, "duplicates_incomplete", true);
     }
-    return 0;
+    const struct command *c = &request->operation;
+
+    return c->type == COMMAND_SETTLE
+               ? round_put_voids(x, TICKET_QUERY, c->provider, c->player, c->round)
+               : 0;
 }

@@ -16,7 +16,7 @@ struct decoded_approval {
 /* Both return 0, or -1 with the problem set. */
 int approval_decode(struct exchange *x, struct cursor *in, struct decoded_approval *d);
 
-/* Searches x->shard, and writes the members `duplicates` and `duplicates_incomplete`. */
+/* Searches x->shard, and writes the members `duplicates`, `duplicates_incomplete` and `voids`. */
 int repeats_write(struct exchange *x, const struct decoded_approval *request);
 
 #endif

@@ -38,6 +38,7 @@ static void flatten(json_t *approval)
     json_object_del(approval, "unbounded");
     json_object_del(approval, "duplicates");
     json_object_del(approval, "duplicates_incomplete");
+    json_object_del(approval, "voids");
 }
 
 /* Returns whether a warning must stop an approval. Equal wins are too common for that. */
@@ -57,6 +58,12 @@ static bool warn_of_duplicates(const json_t *approval)
                  ctl_text(each, is_request ? "approval" : "id"), ctl_text(each, "status"),
                  ctl_text(each, "type"), ctl_text(each, "at"));
         stops |= strcmp(ctl_text(each, "type"), "win") != 0;
+    }
+    json_array_foreach(json_object_get(approval, "voids"), i, each)
+    {
+        ctl_fail(CTL_OK, "warning: %s voided %s (%s %s) in this round: %s", ctl_text(each, "actor"),
+                 ctl_text(each, "original"), ctl_text(each, "amount"), ctl_text(each, "currency"),
+                 ctl_text(each, "reason"));
     }
     if (incomplete) {
         ctl_fail(CTL_OK, "warning: the player's history is too long to search for duplicates");

@@ -22,6 +22,7 @@ int ctl_put_bonus_terms(const struct ctl *ctl, json_t *body)
         {"spend", "spend"},
         {"counts", "counts"},
         {"on-withdrawal", "on_withdrawal"},
+        {"late-spins", "late_spins"},
         {"max-bet", "max_bet"},
         {"max-conversion", "max_conversion"},
         {"weights", "weights"},
@@ -174,7 +175,8 @@ const struct ctl_command ctl_bonus_commands[] = {
      "ID PLAYER CURRENCY AMOUNT --wagering N [--days N | --expires-s N] "
      "[--spend cash_first|bonus_first] [--counts bonus|all] [--on-withdrawal forfeit|keep] "
      "[--max-bet AMOUNT] [--max-conversion AMOUNT] [--weights ID] [--campaign ID] "
-     "[--free-spins GAME] [--spins REFERENCE] [--deposit GATEWAY/ID] [--reason TEXT] "
+     "[--free-spins GAME] [--spins REFERENCE] [--late-spins pay|review] [--deposit GATEWAY/ID] "
+     "[--reason TEXT] "
      "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PLATFORM, grant,
      "Grant bonus funds, which become cash once N times AMOUNT has been wagered. One of --days and "

@@ -98,6 +98,7 @@ static int ctl_bet(struct ctl *ctl, char **args, int n_args)
     (void)n_args;
     put(body, "amount", args[3]);
     put_play(body, &ctl->options);
+    put(body, "spins", ctl_option(ctl, "spins"));
     return ctl_post_transaction(ctl, "/v1/bets", body);
 }
 
@@ -155,6 +156,9 @@ static int end_withdrawal(struct ctl *ctl, const char *id, const char *how, cons
     }
     body = json_object();
     put(body, "amount", amount);
+    if (ctl_flag(ctl, "not-paid")) {
+        json_object_set_new(body, "not_paid", json_true());
+    }
     return ctl_post_transaction(ctl, path, body);
 }
 
@@ -171,7 +175,8 @@ static int ctl_withdrawal_cancel(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_money_commands[] = {
     {"bet",
-     "ID PLAYER CURRENCY AMOUNT [--kind freespin] [--round R] [--game G] [--session S] "
+     "ID PLAYER CURRENCY AMOUNT [--kind freespin] [--spins REFERENCE] [--round R] [--game G] "
+     "[--session S] "
      "[--dry-run] " METADATA_USAGE,
      4, 4, CTL_PROVIDER, ctl_bet, "Debit a stake from the player."},
     {"win",
@@ -196,7 +201,9 @@ const struct ctl_command ctl_money_commands[] = {
      "Confirm that the withdrawal, or AMOUNT of it, was paid out. Use a key of the principal that "
      "created it, unless the gateway has shared ids. --player is required if ids are scoped by "
      "player."},
-    {"withdrawal cancel", "ID [--player PLAYER] [--gateway ID] [--reason TEXT]", 1, 1, CTL_PLATFORM,
-     ctl_withdrawal_cancel, "Cancel a withdrawal and release its hold."},
+    {"withdrawal cancel", "ID [--player PLAYER] [--gateway ID] [--not-paid] [--reason TEXT]", 1, 1,
+     CTL_PLATFORM, ctl_withdrawal_cancel,
+     "Cancel a withdrawal and release its hold. If the confirmation of someone else was refused, "
+     "check with the gateway, and give --not-paid and a reason."},
     {0},
 };

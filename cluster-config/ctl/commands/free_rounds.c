@@ -22,8 +22,12 @@ static int put_number(const struct ctl *ctl, const char *option, uint64_t most, 
 static int put_terms(const struct ctl *ctl, json_t *body)
 {
     json_t *bonus = json_object();
+    const char *amount = ctl_option(ctl, "bonus-amount");
 
     json_object_set_new(body, "bonus", bonus);
+    if (amount != NULL && json_object_set_new(bonus, "amount", json_string(amount)) != 0) {
+        return ctl_fail(CTL_USAGE, "--bonus-amount is not UTF-8");
+    }
     if (!ctl_flag(ctl, "rounds") || ctl_flag(ctl, "days") == ctl_flag(ctl, "expires-s")) {
         return ctl_fail(CTL_USAGE, "give --rounds, and either --days or --expires-s");
     }
@@ -145,11 +149,12 @@ const struct ctl_command ctl_free_rounds_commands[] = {
      "ID PLAYER PROVIDER GAME CURRENCY BET --rounds N [--days N | --expires-s N] [--wagering N] "
      "[--max-conversion AMOUNT] [--bonus-days N] [--spend cash_first|bonus_first] "
      "[--counts bonus|all] [--on-withdrawal forfeit|keep] [--max-bet AMOUNT] [--weights ID] "
+     "[--bonus-amount AMOUNT] [--late-spins pay|review] "
      "[--campaign ID] [--deposit GATEWAY/ID] [--reason TEXT]",
      6, 6, CTL_PLATFORM, grant,
      "Issue free rounds at the provider, each with the stake BET. One of --days and --expires-s is "
      "required. With --wagering and --max-conversion their wins go to a bonus, and otherwise to "
-     "cash. "
+     "cash. --bonus-amount adds funds to that bonus. "
      "Repeating it never issues them twice."},
     {"free-rounds list", "PLAYER", 1, 1, CTL_PLATFORM, list,
      "List the player's free rounds, newest first."},

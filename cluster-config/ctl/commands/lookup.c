@@ -28,7 +28,8 @@ static const char *const related_columns[] = {
     "outcome", "provider", "round", "requested", "lifecycle", "?bonus_amount", NULL};
 static const char *const posting_columns[] = {"debit", "credit", "amount", NULL};
 static const char *const player_columns[] = {
-    "id", "status", "until", "frozen", "created_at", "?withdrawals_locked", NULL};
+    "id", "status", "until", "frozen", "created_at", "?withdrawals_locked", "?locked_by_compliance",
+    NULL};
 static const char *const round_columns[] = {"round", "provider",  "player",    "currency",
                                             "state", "opened_at", "lifecycle", NULL};
 static const char *const open_round_columns[] = {"round", "player",    "currency",
@@ -47,9 +48,16 @@ static const char *const session_columns[] = {"id",    "player",    "provider", 
                                               "state", "opened_at", "expires_at", NULL};
 static const char *const found_session_columns[] = {"id",        "player",     "provider",   "game",
                                                     "opened_at", "expires_at", "?closed_at", NULL};
-static const char *const withdrawal_columns[] = {"at",      "id",         "player",
-                                                 "gateway", "requested",  "currency",
-                                                 "state",   "expires_at", "?confirmation_approval",
+static const char *const withdrawal_columns[] = {"at",
+                                                 "id",
+                                                 "player",
+                                                 "gateway",
+                                                 "requested",
+                                                 "currency",
+                                                 "state",
+                                                 "expires_at",
+                                                 "?confirmation_approval",
+                                                 "?confirmation_refused",
                                                  NULL};
 static const char *const win_columns[] = {"at",     "id",          "player", "provider",
                                           "amount", "currency",    "state",  "round",
@@ -298,7 +306,9 @@ static int transaction(struct ctl *ctl, char **args, int n_args)
 
 static int round_show(struct ctl *ctl, char **args, int n_args)
 {
-    static const struct table tables[TABLES_MAX] = {{"transactions", related_columns}};
+    static const char *const void_columns[] = {"at", "original", "amount", "actor", "reason", NULL};
+    static const struct table tables[TABLES_MAX] = {{"transactions", related_columns},
+                                                    {"voids", void_columns}};
     char path[CTL_PATH_MAX];
 
     (void)n_args;

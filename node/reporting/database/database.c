@@ -14,7 +14,7 @@
 enum {
     /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
      * another version is rebuilt. */
-    SCHEMA_VERSION = 9,
+    SCHEMA_VERSION = 10,
     STATEMENTS_MAX = 48,
     BUSY_TIMEOUT_MS = 1000,
 };

@@ -140,7 +140,8 @@ static enum verdict verdict_of(const struct approval *a)
 static bool asks_anew(const struct command *c, const struct approval *a,
                       const struct command *first)
 {
-    bool differs = !slice_equal(c->reason, first->reason) || differences(c, first) != 0;
+    bool differs = !slice_equal(c->reason, first->reason) || c->not_paid != first->not_paid ||
+                   differences(c, first) != 0;
 
     return (differs && (!has_own_id(c) || c->gateway.len > 0)) ||
            (a->verdict == VERDICT_STALE && c->if_seq > first->if_seq);
@@ -317,11 +318,18 @@ static bool acts_as_player(const struct command *c)
                               c->type == COMMAND_SESSION_ROTATE || c->type == COMMAND_PASSWORD_SET);
 }
 
+/* From level 5, the key's scopes decide what a change of a withdrawal lock does. */
+static bool lacks_key_of_lock(const struct state *s, const struct command *c)
+{
+    return (c->sets & SET_WITHDRAWALS_LOCKED) != 0 && c->n_by > 0 && s->level >= FEATURE_LEVEL_5 &&
+           !TRY(state_key, s, c->by[0].key, &(struct key){0});
+}
+
 void rules_within_allowance(rule_fn *execute, struct state *s, const struct command *c,
                             struct decision *d)
 {
     /* A dry run moves nothing, and `disabled` cancels a grant. */
-    if (!acts_as_player(c) &&
+    if (!acts_as_player(c) && !lacks_key_of_lock(s, c) &&
         (command_spec(c->type)->charge <= CHARGE_NOTHING || c->dry_run || c->disabled)) {
         execute(s, c, d);
         return;
@@ -351,7 +359,7 @@ void rules_within_allowance(rule_fn *execute, struct state *s, const struct comm
     } else if (use_allowance(&r)) {
         execute(s, c, d);
     } else {
-        rules_keep_hold(s, c);
         ask_for_approval(&r);
+        rules_keep_hold(s, c, d->verdict);
     }
 }

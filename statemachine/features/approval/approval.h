@@ -3,7 +3,8 @@
  *
  * Guarantees: what a principal's keys with an allowance move on one UTC day of ledger time never
  * exceeds the largest of those allowances. An approval applies its operation at most once, and only
- * with the charge that it shows. A key with an allowance gets no means to bet as a player. */
+ * with the charge that it shows, but for what play has made of a bonus that it forfeits. A key with
+ * an allowance gets no means to bet as a player. */
 #ifndef FLORIN_FEATURE_APPROVAL_H
 #define FLORIN_FEATURE_APPROVAL_H
 

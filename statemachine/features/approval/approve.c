@@ -48,11 +48,23 @@ static void describe(const struct review *r, struct bytes *out)
     append_word(out, "reason", r->command->reason);
 }
 
-static bool is_as_shown(const struct review *r, const struct charge *charge)
+/* The approver decides that a bonus is forfeited, whatever play has made of its funds since. */
+static bool is_as_shown(const struct review *r, struct charge now)
 {
+    struct cursor in = cursor_of(r->approval.charge.base, r->approval.charge.len);
     struct bytes encoded = {0};
+    struct charge shown;
 
-    charge_append(&encoded, charge);
+    if (r->operation.type == COMMAND_BONUS_END && !is_legacy(r->state, LEGACY_STALE_BY_PLAY)) {
+        return true;
+    }
+    charge_take(&in, &shown);
+    if (shown.forfeit.id[0] != '\0' &&
+        (now.forfeit.id[0] == '\0' || strcmp(now.forfeit.id, shown.forfeit.id) == 0)) {
+        now.amounts[0].amount_minor += shown.forfeit.funds_minor - now.forfeit.funds_minor;
+    }
+    now.forfeit = shown.forfeit;
+    charge_append(&encoded, &now);
     bool same = slice_equal(slice_of_bytes(&encoded), r->approval.charge);
 
     bytes_release(&encoded);
@@ -69,7 +81,7 @@ static void check_and_execute(struct review *r, struct decision *d)
     rehearse(r->execute, s, &r->operation, &rehearsal);
     if (rehearsal.has_outcome) {
         own.verdict = VERDICT_APPROVAL_CLOSED;
-    } else if (verdict_is_success(rehearsal.verdict) && !is_as_shown(r, &rehearsal.charge)) {
+    } else if (verdict_is_success(rehearsal.verdict) && !is_as_shown(r, rehearsal.charge)) {
         own.verdict = VERDICT_APPROVAL_STALE;
     } else {
         r->execute(s, &r->operation, &own);
@@ -97,12 +109,17 @@ static void apply(struct review *r, struct decision *d)
     r->state->approved = NULL;
 }
 
-static enum approval_status status_after(enum verdict verdict)
+/* A confirmation reports money that has left, so it outlasts a freeze or a lock. */
+static enum approval_status status_after(const struct review *r, enum verdict verdict)
 {
+    bool is_delayed = r->operation.type == COMMAND_WITHDRAW_CONFIRM &&
+                      (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED) &&
+                      !is_legacy(r->state, LEGACY_FORGETS_REFUSALS);
+
     if (verdict_is_success(verdict)) {
         return APPROVAL_APPROVED;
     }
-    if (verdict_status(verdict) >= 500) {
+    if (verdict_status(verdict) >= 500 || is_delayed) {
         return APPROVAL_PENDING;
     }
     return verdict == VERDICT_APPROVAL_CLOSED ? APPROVAL_SUPERSEDED : APPROVAL_FAILED;
@@ -143,7 +160,7 @@ static void decide(struct review *r, struct decision *d)
     if (c->type == COMMAND_APPROVE) {
         apply(r, d);
     }
-    a->status = c->type == COMMAND_REJECT ? APPROVAL_REJECTED : status_after(d->verdict);
+    a->status = c->type == COMMAND_REJECT ? APPROVAL_REJECTED : status_after(r, d->verdict);
     if (a->status != APPROVAL_PENDING) {
         d->verdict = a->verdict = a->status == APPROVAL_APPROVED ? VERDICT_APPLIED : d->verdict;
         a->decider = c->by[0].principal;
@@ -175,6 +192,10 @@ void rules_decide_approval(rule_fn *execute, struct state *s, const struct comma
     decide(&r, d);
     if (a->status != stored) {
         state_put_approval(s, a);
+    }
+    if (a->status != stored && !is_legacy(s, LEGACY_FORGETS_REFUSALS)) {
+        rules_keep_hold(s, &r.operation,
+                        a->status == APPROVAL_REJECTED ? VERDICT_APPROVAL_REJECTED : d->verdict);
     }
     describe(&r, &s->items);
     d->detail = slice_of_bytes(&s->items);

@@ -23,7 +23,7 @@ void hook_keep_waiting_holds(struct state *s)
         if (approval_status_at(&a, s->clock_ms) == APPROVAL_PENDING) {
             exit_check(
                 s, command_decode(a.operation.base, a.operation.len, &operation, s->exit->fault));
-            rules_keep_hold(s, &operation);
+            rules_keep_hold(s, &operation, VERDICT_PENDING);
         }
     }
 }

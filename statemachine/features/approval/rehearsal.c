@@ -72,6 +72,12 @@ static void count_assignment(const struct state *s, const struct record *release
     charge->unbounded |= assigned_minor < payment.amount_minor;
 }
 
+static bool is_payment_out(const struct record *r)
+{
+    return r->type == COMMAND_WITHDRAW || r->type == COMMAND_REFUND ||
+           r->type == COMMAND_CHARGEBACK;
+}
+
 /* Free spins commit to their cap, a payment also moves what it forfeits, and the void of a stake
  * what it splits again. An expiry that a grant books on its way is nobody's doing. */
 static void count_bonus(struct record *r)
@@ -80,8 +86,7 @@ static void count_bonus(struct record *r)
         r->requested_minor = MAX(r->requested_minor, r->terms.max_conversion.digits);
     } else if (r->type == COMMAND_BONUS_END && r->bonus.state == BONUS_EXPIRED) {
         r->requested_minor = 0;
-    } else if (r->type == COMMAND_WITHDRAW || r->type == COMMAND_REFUND ||
-               r->type == COMMAND_CHARGEBACK) {
+    } else if (is_payment_out(r)) {
         r->requested_minor += MIN(r->bonus.amount_minor, INT64_MAX - r->requested_minor);
     } else if (r->type == COMMAND_ROLLBACK && r->credit.kind == ACCOUNT_PLAYER) {
         wide_sum won = r->bonus.won_minor;
@@ -103,6 +108,11 @@ static void measure_records(const struct state *s, enum charge_kind kind, uint64
         }
         add_player(charge, r.player);
         count_bonus(&r);
+        if (is_payment_out(&r) && r.bonus.id.len > 0 && !is_legacy(s, LEGACY_STALE_BY_PLAY)) {
+            snprintf(charge->forfeit.id, sizeof charge->forfeit.id, "%.*s", (int)r.bonus.id.len,
+                     r.bonus.id.base);
+            charge->forfeit.funds_minor = r.bonus.amount_minor;
+        }
         /* A tombstone bars a later transaction of any amount. */
         charge->unbounded |= r.verdict == VERDICT_TOMBSTONE;
         if (r.verdict == VERDICT_APPLIED && (r.requested_minor > 0 || r.amount_minor > 0)) {

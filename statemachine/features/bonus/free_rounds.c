@@ -58,7 +58,7 @@ static unsigned differences(const struct command *c, const struct free_rounds *f
            (same_terms ? 0 : CONFLICT_TERMS);
 }
 
-/* The bonus has the id of the rounds, and no amount: it holds what they win. */
+/* The bonus has the id of the rounds. It holds what they win, beside any funds of its own. */
 static void grant_bonus(struct state *s, const struct command *c, struct free_rounds *f,
                         struct decision *d)
 {
@@ -73,6 +73,7 @@ static void grant_bonus(struct state *s, const struct command *c, struct free_ro
     grant.id = c->id;
     grant.player = c->player;
     grant.currency = c->currency;
+    grant.amount = f->terms.bonus_amount;
     grant.key = c->key;
     grant.reason = c->reason;
     grant.payload = slice_of_bytes(terms);

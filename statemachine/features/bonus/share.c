@@ -95,8 +95,8 @@ static bool matches_spins(struct money *m)
     const struct purse_bonus *p = &m->purse.bonus;
     const struct bonus_terms *terms = &m->bonus.bonus.terms;
 
-    if (m->record.win_kind != WIN_FREESPIN || p->spins_seq == 0 ||
-        state_is_past(m->state, p->spins_until_ms) || named_spins(m) == SPINS_CASH) {
+    if (!m->is_free_spin || p->spins_seq == 0 || state_is_past(m->state, p->spins_until_ms) ||
+        named_spins(m) == SPINS_CASH) {
         return false;
     }
     bonus_load(m, p->spins_seq);
@@ -131,13 +131,6 @@ enum verdict bonus_name_spins(const struct money *m)
     return unnamed > 0 ? VERDICT_ROUNDS_UNNAMED : VERDICT_APPLIED;
 }
 
-bool bonus_doubts_win(const struct money *m)
-{
-    struct bonus b;
-
-    return find_spins(m, &b) != 0 && !slice_equal(b.currency, m->record.currency);
-}
-
 static void give_to_spins(struct basis *basis, uint64_t seq)
 {
     basis->share = (struct share){basis->share.seq, seq, .fallback = {1, 1}, .is_free_spin = true};
@@ -150,8 +143,8 @@ static uint64_t missed_spins(struct money *m)
     const struct purse_bonus *p = &m->purse.bonus;
     const struct record *r = &m->record;
 
-    if (is_legacy(m->state, LEGACY_UNLISTED_SPINS) ||
-        (r->win_kind != WIN_FREESPIN && r->spins.len == 0) || named_spins(m) == SPINS_CASH) {
+    if (is_legacy(m->state, LEGACY_UNLISTED_SPINS) || (!m->is_free_spin && r->spins.len == 0) ||
+        named_spins(m) == SPINS_CASH) {
         return 0;
     }
     if (p->spins_seq != 0 || !purse_has_live_bonus(m->state, &m->purse)) {
@@ -221,6 +214,26 @@ static void find_basis(struct money *m, struct basis *basis)
     } else {
         find_stakes(m, basis);
     }
+}
+
+bool bonus_doubts_win(struct money *m)
+{
+    struct basis basis;
+    struct bonus b;
+
+    assert(m->is_free_spin || m->record.spins.len > 0);
+    if (find_spins(m, &b) != 0 && !slice_equal(b.currency, m->record.currency)) {
+        return true;
+    }
+    if (!m->purse.has_had_bonus) {
+        return false;
+    }
+    find_basis(m, &basis);
+    if (!basis.share.is_free_spin) {
+        return false;
+    }
+    TRY(state_bonus, m->state, basis.share.bonus_seq, &b);
+    return b.state == BONUS_CONVERTED && b.terms.reviews_late_spins;
 }
 
 bool bonus_may_follow(struct money *m, uint64_t settle_seq)

@@ -1,4 +1,6 @@
 /* The rules for players: created, their state and limits changed, a password set. */
+#include <assert.h>
+
 #include "statemachine/rules/hooks_bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/features/notes/notes.h"
@@ -127,6 +129,34 @@ static enum verdict check_closable(const struct state *s, const struct command *
     return VERDICT_APPLIED;
 }
 
+/* Those of the key that sends the command. The ledger's own commands have all. */
+static struct rights rights_of_sender(const struct state *s, const struct command *c)
+{
+    struct key key;
+
+    return c->n_by > 0 && TRY(state_key, s, c->by[0].key, &key) ? key.rights : (struct rights){0};
+}
+
+static bool may_change_lock(const struct state *s, const struct command *c, const struct player *p)
+{
+    if (!p->locked_by_compliance || c->withdrawals_locked) {
+        return true;
+    }
+    const struct rights rights = rights_of_sender(s, c);
+
+    return rights_grant(&rights, SCOPE_COMPLIANCE);
+}
+
+/* Locking again never weakens a lock. */
+static void change_lock(const struct state *s, const struct command *c, struct player *p)
+{
+    assert(may_change_lock(s, c, p));
+    p->withdrawals_locked = c->withdrawals_locked;
+    p->locked_by_compliance =
+        c->withdrawals_locked &&
+        (p->locked_by_compliance || (rights_of_sender(s, c).scopes & SCOPE_COMPLIANCE) != 0);
+}
+
 static enum verdict check_update(const struct state *s, const struct command *c,
                                  const struct player *p, const struct exclusion *e)
 {
@@ -134,6 +164,9 @@ static enum verdict check_update(const struct state *s, const struct command *c,
 
     if (status_is_forbidden(p, e, c, s->clock_ms)) {
         return VERDICT_FORBIDDEN_CHANGE;
+    }
+    if ((c->sets & SET_WITHDRAWALS_LOCKED) && !may_change_lock(s, c, p)) {
+        return VERDICT_COMPLIANCE_LOCK;
     }
     if (!is_legacy(s, LEGACY_PAST_EXCLUSIONS) && sets_status(c, PLAYER_SELF_EXCLUDED) &&
         c->until_ms != 0 && c->until_ms <= s->clock_ms && (c->sets & SET_TIGHTEN_ONLY) == 0) {
@@ -268,7 +301,7 @@ void rules_player_update(struct state *s, const struct command *c, struct decisi
         p.frozen = c->frozen;
     }
     if (c->sets & SET_WITHDRAWALS_LOCKED) {
-        p.withdrawals_locked = c->withdrawals_locked;
+        change_lock(s, c, &p);
     }
     if (c->sets & SET_REMINDER) {
         p.reminder_s = c->reminder_s;

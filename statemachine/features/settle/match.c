@@ -1,8 +1,9 @@
 /* Which wins replace a settle.
  *
  * A settle is for the bet that it names, or else for the bets of its round before it. A win is for
- * the bet that it names, or else for the latest standing bet of its round. A win for the same bet
- * pays only what exceeds the settle. Amounts never decide, and no other round is touched. */
+ * the bet that it names, and pays only what exceeds a settle for that bet. A win that names none
+ * meets any settle of its round that no bet has followed. Amounts never decide, and no other round
+ * is touched. */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/bonus.h"
@@ -40,8 +41,9 @@ void hook_stake_counted(const struct state *s, struct round *round, uint64_t seq
     }
 }
 
-/* Whether a standing bet of the round is newer than what the settle is for. The row counts those
- * that have followed it at level 4, and the index has the others. */
+/* Whether a standing bet of the round is newer than the settle or, at level 4, than the bet that it
+ * names. The row counts those that have followed it from level 4 on, and the index has the others.
+ */
 static bool has_later_bet(const struct state *s, const struct settle *settle)
 {
     const struct record *paid = &settle->entry.record;
@@ -51,7 +53,7 @@ static bool has_later_bet(const struct state *s, const struct settle *settle)
     struct record r;
     bool found = settle->provisional.later_bets > 0;
 
-    if (paid->bet.len > 0) {
+    if (paid->bet.len > 0 && is_legacy(s, LEGACY_UNNAMED_WINS)) {
         TRY(state_transaction, s, settle->entry.ids, paid->bet, &covered);
     }
     if (found || covered.seq + 1 == counted_from) {
@@ -71,9 +73,7 @@ static bool is_for(const struct money *m, const struct settle *settle)
 {
     const struct record *win = &m->record, *paid = &settle->entry.record;
 
-    /* A prize may come on top of any play. */
-    if (win->win_kind == WIN_PROMO || m->principal.policy.review_settles ||
-        settle->provisional.takes == SETTLE_TAKES_FINAL) {
+    if (win->win_kind == WIN_PROMO) { /* a prize may come on top of any play */
         return false;
     }
     if (m->options.is_only_win && win_settles(win)) { /* it is for all bets, whichever it names */
@@ -86,6 +86,33 @@ static bool is_for(const struct money *m, const struct settle *settle)
                                             : m->original.record.seq < paid->seq);
 }
 
+static bool replaces(const struct money *m, const struct settle *settle)
+{
+    if (is_legacy(m->state, LEGACY_GUESSES_SETTLES)) {
+        return legacy_win_is_for(m, settle);
+    }
+    return !m->principal.policy.review_settles && settle->provisional.takes != SETTLE_TAKES_FINAL &&
+           is_for(m, settle);
+}
+
+/* Staff have said that this win would never come. It is paid, and its reason lets reports and
+ * reconciliations list it. */
+static void mark_after_final(struct money *m, const struct settle *settle)
+{
+    const struct slice id = settle->entry.record.id;
+
+    if (is_legacy(m->state, LEGACY_UNMARKED_REPEATS) || m->record.amount_minor == 0 ||
+        !is_for(m, settle)) {
+        return;
+    }
+    struct bytes *reason = exit_buffer(m->state);
+
+    assert(m->record.type == COMMAND_WIN && m->record.reason.len == 0);
+    bytes_append(reason, REASON_AFTER_FINAL, strlen(REASON_AFTER_FINAL));
+    bytes_append(reason, id.base, id.len);
+    m->record.reason = slice_of_bytes(reason);
+}
+
 /* Plans the return of what the win replaces. That is netted within the win's record, so a player
  * who has spent the settle gets neither debt nor a shortfall. */
 static void replace(struct money *m, enum verdict *verdict)
@@ -93,8 +120,13 @@ static void replace(struct money *m, enum verdict *verdict)
     struct record *win = &m->record;
     struct settle settle;
 
-    if (!find_settle(m, &settle) ||
-        !(is_legacy(m->state, LEGACY_GUESSES_SETTLES) ? legacy_win_is_for : is_for)(m, &settle) ||
+    if (!find_settle(m, &settle)) {
+        return;
+    }
+    if (settle.provisional.takes == SETTLE_TAKES_FINAL) {
+        mark_after_final(m, &settle);
+    }
+    if (!replaces(m, &settle) ||
         (m->purse.has_had_bonus && !bonus_may_follow(m, settle.provisional.seq))) {
         return;
     }

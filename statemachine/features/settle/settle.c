@@ -7,6 +7,26 @@
 #include "statemachine/rules/staff/round_guard.h"
 #include "statemachine/state/settlement.h"
 
+/* The settle of a free spin goes where its win would. Without a named bet, the first bet of the
+ * round's latest play says whether it is one. */
+static enum verdict inherit_spins(struct money *m)
+{
+    const struct record *bet = &m->original.record;
+    struct record first;
+
+    if (is_legacy(m->state, LEGACY_SETTLES_IN_CASH) || mode_is_exempt(m->state) ||
+        (!m->has_bet && m->round.leg.first_bet == 0)) {
+        return VERDICT_APPLIED;
+    }
+    if (!m->has_bet) {
+        TRY(state_record, m->state, m->round.leg.first_bet, &first);
+        bet = &first;
+    }
+    m->is_free_spin = bet->win_kind == WIN_FREESPIN;
+    m->record.spins = bet->spins;
+    return bet->spins.len > 0 ? bonus_name_spins(m) : VERDICT_APPLIED;
+}
+
 static enum verdict find_names(struct money *m)
 {
     const struct command *c = m->command;
@@ -28,7 +48,7 @@ static enum verdict find_names(struct money *m)
     rules_find_round(m);
     m->has_bet = TRY(settlement_find_bet, m->state, m->ids, r, &m->original) &&
                  slice_equal(m->original.record.round, c->round);
-    return m->has_round ? VERDICT_APPLIED : VERDICT_UNKNOWN_ROUND;
+    return m->has_round ? inherit_spins(m) : VERDICT_UNKNOWN_ROUND;
 }
 
 /* Reports count the settle under the game of its bet, or else of its round's first record. Returns

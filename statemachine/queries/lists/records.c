@@ -14,8 +14,8 @@ static int indexed_record(const struct step *step, struct slice key, struct reco
 }
 
 /* The search reads the queue of approvals, which therefore counts towards the step's rows. */
-static int name_waiting_confirmation(struct step *step, const struct record *withdrawal,
-                                     struct list_item *item)
+static int describe_confirmation(struct step *step, const struct record *withdrawal,
+                                 const struct hold *hold, struct list_item *item)
 {
     struct approval_queue queue;
     struct approval a;
@@ -33,6 +33,12 @@ static int name_waiting_confirmation(struct step *step, const struct record *wit
     if (rc == 1) {
         item->name = a.id;
     }
+    bool is_undecided = hold->attempt.verdict == VERDICT_PENDING;
+
+    item->was_refused = step->state->level >= FEATURE_LEVEL_5 && hold_may_be_paid(hold) &&
+                        (rc == 0 || (hold->attempt.principal.len > 0 && !is_undecided));
+    item->attempt = hold->attempt;
+    item->attempt.verdict = is_undecided ? VERDICT_APPROVAL_EXPIRED : hold->attempt.verdict;
     return rc < 0 ? -1 : 0;
 }
 
@@ -49,7 +55,7 @@ static int withdrawal_state(struct step *step, struct id_space ids, const struct
     if (hold.closed_by == 0) {
         item->state = hold.expires_at_ms <= step->state->clock_ms ? ITEM_EXPIRED : ITEM_PENDING;
         item->ends_at_ms = hold.expires_at_ms == HOLD_NEVER ? 0 : hold.expires_at_ms;
-        return hold.expires_at_ms == HOLD_NEVER ? name_waiting_confirmation(step, r, item) : 0;
+        return hold.expires_at_ms == HOLD_NEVER ? describe_confirmation(step, r, &hold, item) : 0;
     }
     if (state_record(step->state, hold.closed_by, &end, step->fault) != 0) {
         return -1;

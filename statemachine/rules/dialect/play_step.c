@@ -285,7 +285,7 @@ static void begin_command(struct play *p, const struct play_step *step)
     p->options = (struct step_options){
         .of_dialect = true, .stakes = p->options.stakes, .netting = p->options.netting};
     c->win_kind = step->kind;
-    c->spins = step->type == COMMAND_WIN ? p->command->spins : slice_of(NULL);
+    c->spins = takes_spins(step->type, step->kind) ? p->command->spins : slice_of(NULL);
     c->id = step->id;
     c->metadata = step->metadata;
     c->origin = p->command->origin;

@@ -50,6 +50,12 @@ enum legacy {
     LEGACY_UNLISTED_ORDER = FEATURE_LEVEL_4,      /* of what is resent during a bonus */
     LEGACY_UNLISTED_SPINS =
         FEATURE_LEVEL_4, /* a free-spin win that matches no bonus is no exception */
+
+    LEGACY_UNNAMED_WINS = FEATURE_LEVEL_5, /* they pass a settle that is not for the latest bet */
+    LEGACY_UNMARKED_REPEATS = FEATURE_LEVEL_5, /* a win does not name the final settle before it */
+    LEGACY_SETTLES_IN_CASH = FEATURE_LEVEL_5,  /* neither a bet nor its settle has `spins` */
+    LEGACY_FORGETS_REFUSALS = FEATURE_LEVEL_5, /* a refused confirmation bars no cancellation */
+    LEGACY_STALE_BY_PLAY = FEATURE_LEVEL_5,    /* any play can make an approval stale */
 };
 
 /* Whether the command that is being decided has the difference. */

@@ -2,6 +2,7 @@
 
 #include <sys/param.h>
 
+#include "statemachine/rules/legacy/legacy.h"
 #include "statemachine/rules/related.h"
 #include "statemachine/state/settlement.h"
 
@@ -11,6 +12,7 @@ struct guarded {
     struct slice provider, player, name;
     struct round round;
     uint64_t own_seq; /* of a voided transaction that has no round; else 0 */
+    bool voids_win;
 };
 
 /* False if there is no such round. */
@@ -29,6 +31,7 @@ static bool find_round(const struct state *s, const struct command *c, struct gu
         g->player = original.record.player;
         g->name = original.record.round;
         g->own_seq = original.record.seq;
+        g->voids_win = original.record.type == COMMAND_WIN;
     } else if (c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL &&
                c->type != COMMAND_ROUND_VOID && c->type != COMMAND_ROUND_CLOSE) {
         return false;
@@ -70,6 +73,22 @@ static bool has_changed(const struct state *s, const struct guarded *g, uint64_t
     return changed;
 }
 
+/* Whether a rollback, void or settle has followed; true also if the round is too long to tell. */
+static bool has_more_than_play(const struct state *s, const struct guarded *g, uint64_t seen_seq)
+{
+    struct related related;
+    struct record r;
+    bool found = false;
+
+    open_round(&related, s, g);
+    related.after_seq = seen_seq;
+    for (unsigned n = 1; !found && related_next(&related, &r); n++) {
+        found = n == SEARCHED_MAX || r.type == COMMAND_ROLLBACK || r.type == COMMAND_SETTLE;
+    }
+    related_close(&related);
+    return found;
+}
+
 /* True also if the round is too long to tell. */
 static bool has_paid_win(const struct state *s, const struct guarded *g)
 {
@@ -109,6 +128,8 @@ void round_guard_check(const struct state *s, const struct command *c, enum verd
     }
     if (!find_round(s, c, &g)) {
         stale = c->if_seq != g.own_seq;
+    } else if (g.voids_win && s->approved != NULL && !is_legacy(s, LEGACY_STALE_BY_PLAY)) {
+        stale = has_more_than_play(s, &g, c->if_seq);
     } else {
         stale = c->if_seq != 0 ? has_changed(s, &g, c->if_seq) : has_paid_win(s, &g);
     }

@@ -1,7 +1,8 @@
 /* if_seq: staff act on a round only while it is as they saw it (level 3).
  *
  * A round changes with each applied record in it, with its closing, and with a win that another
- * round pays for one of its bets. A rejection changes nothing.
+ * round pays for one of its bets. A rejection changes nothing. Once the void of a win awaits
+ * approval, further play does not count either, or a player could outrun it.
  *
  * Functions walk the round's index. Loop thread. */
 #ifndef FLORIN_ROUND_GUARD_H

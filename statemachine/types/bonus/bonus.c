@@ -2,7 +2,7 @@
 
 #include "statemachine/types/texts.h"
 
-enum { BONUS_FIRST = 1, COUNTS_ALL = 2, KEEPS_ON_WITHDRAWAL = 4, HAS_LINKS = 8 };
+enum { BONUS_FIRST = 1, COUNTS_ALL = 2, KEEPS_ON_WITHDRAWAL = 4, HAS_LINKS = 8, LATE_SPINS = 16 };
 
 void bonus_balance_append(struct bytes *out, struct bonus_balance balance)
 {
@@ -42,6 +42,9 @@ const char *bonus_terms_error(const struct bonus_terms *t)
     if (has_spins && (t->max_conversion.digits == 0 || t->wagering == 0)) {
         return "free_spins: requires max_conversion, and wagering above 0";
     }
+    if (t->reviews_late_spins && !has_spins) {
+        return "late_spins: requires free_spins";
+    }
     if (!is_amount(t->max_bet) || !is_amount(t->max_conversion) || !is_optional_id(t->weights) ||
         !is_optional_id(t->campaign) || !is_optional_id(t->spins_provider) ||
         (t->spins_game.len > 0 && !(has_spins && long_id_valid(t->spins_game)))) {
@@ -61,7 +64,8 @@ static uint8_t flags_of(const struct bonus_terms *t)
 {
     return (uint8_t)((t->bonus_first ? BONUS_FIRST : 0) | (t->counts_all ? COUNTS_ALL : 0) |
                      (t->keeps_on_withdrawal ? KEEPS_ON_WITHDRAWAL : 0) |
-                     (bonus_terms_have_links(t) ? HAS_LINKS : 0));
+                     (bonus_terms_have_links(t) ? HAS_LINKS : 0) |
+                     (t->reviews_late_spins ? LATE_SPINS : 0));
 }
 
 static bool same_amount(struct decimal a, struct decimal b)
@@ -126,6 +130,7 @@ struct bonus_terms bonus_terms_take(struct cursor *in)
     t.bonus_first = (flags & BONUS_FIRST) != 0;
     t.counts_all = (flags & COUNTS_ALL) != 0;
     t.keeps_on_withdrawal = (flags & KEEPS_ON_WITHDRAWAL) != 0;
+    t.reviews_late_spins = (flags & LATE_SPINS) != 0;
     t.max_bet = take_amount(in);
     t.max_conversion = take_amount(in);
     t.weights = text_take(in);

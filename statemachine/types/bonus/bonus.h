@@ -57,11 +57,20 @@ struct bonus_terms {
     /* Level 4: its links. */
     struct slice spins_reference; /* the provider's id of the spins; then only wins with it match */
     struct slice deposit_gateway, deposit_id; /* taking that deposit back forfeits the bonus */
+    bool reviews_late_spins; /* level 5, `late_spins`: their wins are held once it has converted */
 };
 
 static inline bool bonus_terms_have_links(const struct bonus_terms *t)
 {
     return t->spins_reference.len > 0 || t->deposit_id.len > 0;
+}
+
+static inline unsigned bonus_terms_level(const struct bonus_terms *t)
+{
+    if (t->reviews_late_spins) {
+        return FEATURE_LEVEL_5;
+    }
+    return bonus_terms_have_links(t) ? FEATURE_LEVEL_4 : FEATURE_LEVEL_3;
 }
 
 struct bonus {
@@ -126,8 +135,8 @@ const char *bonus_terms_error(const struct bonus_terms *terms);
 bool bonus_terms_equal(const struct bonus_terms *a, const struct bonus_terms *b);
 
 /* u32 expires_s, u8 wagering, u8 flags (1 bonus first, 2 counts all, 4 keeps on withdrawal, 8
- * links), i64 digits and u8 scale of max_bet and of max_conversion, then the four texts (u8 length
- * each), and with links three more. */
+ * links, 16 reviews late spins), i64 digits and u8 scale of max_bet and of max_conversion, then the
+ * four texts (u8 length each), and with links three more. */
 void bonus_terms_append(struct bytes *out, const struct bonus_terms *terms);
 /* The take functions set in->failed on malformed input. */
 struct bonus_terms bonus_terms_take(struct cursor *in);

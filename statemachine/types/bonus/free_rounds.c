@@ -2,17 +2,22 @@
 
 #include "statemachine/types/texts.h"
 
-enum { PAYS_BY_GRANT = 1, HAS_BONUS = 2, WINS_LACK_REFERENCE = 4 };
+enum { PAYS_BY_GRANT = 1, HAS_BONUS = 2, WINS_LACK_REFERENCE = 4, HAS_AMOUNT = 8 };
 
 void free_rounds_terms_append(struct bytes *out, const struct free_rounds_terms *t)
 {
     bytes_append_u32(out, t->rounds);
     bytes_append_u32(out, t->expires_s);
     bytes_append_u8(out, (t->pays_by_grant ? PAYS_BY_GRANT : 0) | (t->has_bonus ? HAS_BONUS : 0) |
-                             (t->wins_lack_reference ? WINS_LACK_REFERENCE : 0));
+                             (t->wins_lack_reference ? WINS_LACK_REFERENCE : 0) |
+                             (t->bonus_amount.digits != 0 ? HAS_AMOUNT : 0));
     text_append(out, t->reference);
     if (t->has_bonus) {
         bonus_terms_append(out, &t->bonus);
+    }
+    if (t->bonus_amount.digits != 0) {
+        bytes_append_u64(out, (uint64_t)t->bonus_amount.digits);
+        bytes_append_u8(out, t->bonus_amount.after_point);
     }
 }
 
@@ -27,7 +32,7 @@ static struct free_rounds_terms take_terms(struct cursor *in)
     t.has_bonus = (flags & HAS_BONUS) != 0;
     t.wins_lack_reference = (flags & WINS_LACK_REFERENCE) != 0;
     t.reference = text_take_id(in);
-    in->failed |= flags > (PAYS_BY_GRANT | HAS_BONUS | WINS_LACK_REFERENCE) || t.reference.len == 0;
+    in->failed |= flags >= 2 * HAS_AMOUNT || t.reference.len == 0;
     in->failed |= t.rounds == 0 || t.rounds > FREE_ROUNDS_MAX;
     in->failed |= t.expires_s == 0 || t.expires_s > FREE_ROUNDS_EXPIRES_S_MAX;
     if (t.has_bonus) {
@@ -35,12 +40,25 @@ static struct free_rounds_terms take_terms(struct cursor *in)
         in->failed |= !slice_equal(t.bonus.spins_reference, t.reference) ||
                       t.bonus.expires_s < (uint64_t)t.expires_s + FREE_ROUNDS_MARGIN_S;
     }
+    if (flags & HAS_AMOUNT) {
+        t.bonus_amount.digits = (int64_t)cursor_u64(in);
+        t.bonus_amount.after_point = cursor_u8(in);
+        in->failed |=
+            !t.has_bonus || t.bonus_amount.digits <= 0 || t.bonus_amount.after_point > SCALE_MAX;
+    }
     return t;
+}
+
+unsigned free_rounds_terms_level(const struct free_rounds_terms *t)
+{
+    return t->bonus_amount.digits != 0 || t->bonus.reviews_late_spins ? FEATURE_LEVEL_5
+                                                                      : FEATURE_LEVEL_4;
 }
 
 bool free_rounds_terms_equal(const struct free_rounds_terms *a, const struct free_rounds_terms *b)
 {
     return a->rounds == b->rounds && a->expires_s == b->expires_s && a->has_bonus == b->has_bonus &&
+           decimal_at_largest_scale(a->bonus_amount) == decimal_at_largest_scale(b->bonus_amount) &&
            (!a->has_bonus || bonus_terms_equal(&a->bonus, &b->bonus));
 }
 

@@ -42,6 +42,7 @@ struct free_rounds_terms {
     bool has_bonus;
     struct slice reference; /* Florin's id for them at the provider */
     struct bonus_terms bonus;
+    struct decimal bonus_amount; /* level 5: the funds that it begins with; zero digits: none */
 };
 
 struct free_rounds {
@@ -82,6 +83,7 @@ struct free_rounds_terms free_rounds_terms_of(const struct command *c);
 struct free_rounds_step free_rounds_step_of(const struct command *c);
 bool free_rounds_command_valid(const struct command *c);
 
+unsigned free_rounds_terms_level(const struct free_rounds_terms *terms);
 bool free_rounds_terms_equal(const struct free_rounds_terms *a, const struct free_rounds_terms *b);
 const char *free_rounds_status_name(enum free_rounds_status status);
 

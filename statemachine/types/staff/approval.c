@@ -126,6 +126,10 @@ void charge_append(struct bytes *out, const struct charge *charge)
         store_wide(amount, charge->amounts[i].amount_minor);
         bytes_append(out, amount, sizeof amount);
     }
+    if (charge->forfeit.id[0] != '\0') {
+        text_append(out, slice_of(charge->forfeit.id));
+        bytes_append_u64(out, (uint64_t)charge->forfeit.funds_minor);
+    }
 }
 
 static void take_string(struct cursor *in, char *out, size_t size)
@@ -151,6 +155,11 @@ void charge_take(struct cursor *in, struct charge *charge)
         charged->scale = cursor_u8(in);
         charged->amount_minor = cursor_wide(in);
         in->failed |= charged->scale > SCALE_MAX || charged->amount_minor <= 0;
+    }
+    memset(&charge->forfeit, 0, sizeof charge->forfeit);
+    if (in->left > 0) {
+        take_string(in, charge->forfeit.id, sizeof charge->forfeit.id);
+        charge->forfeit.funds_minor = (int64_t)cursor_u64(in);
     }
     if (in->failed) {
         charge->n_amounts = 0;

@@ -42,6 +42,11 @@ struct charge {
     char player[ID_MAX + 1];
     char debit[ACCOUNT_TEXT_MAX], credit[ACCOUNT_TEXT_MAX]; /* empty unless all records agree */
     struct charged amounts[BALANCES_MAX];
+    /* Level 5: the bonus that a payment forfeits, if any. The one amount includes its funds. */
+    struct {
+        char id[ID_MAX + 1];
+        int64_t funds_minor;
+    } forfeit;
 };
 
 struct approval {
@@ -81,6 +86,6 @@ const char *operation_name(const struct command *c);
 void approval_append(struct bytes *out, const struct approval *a);
 struct approval approval_take(struct cursor *in);
 void charge_append(struct bytes *out, const struct charge *charge);
-void charge_take(struct cursor *in, struct charge *charge);
+void charge_take(struct cursor *in, struct charge *charge); /* up to the end of `in` */
 
 #endif

@@ -5,6 +5,7 @@ import { after, afterEach, test } from 'node:test';
 import { balance, euros } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
 import { startCluster } from '../support/cluster.js';
+import { Slotegrator } from '../support/providers/slotegrator.js';
 import { launchBrowser, openTab } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -69,6 +70,9 @@ test('withdrawals are locked and unlocked with a reason', async () => {
   assert.equal((await read('players/pia')).withdrawals_locked, true);
   await anna.see(/Withdrawals lockedannaIdentity check/, anna.card('Status and limit changes'));
   await anna.look('locked');
+  await anna.button('Unlock withdrawals').click();
+  await anna.see(/Locked by anna on .*Identity check/, anna.dialog);
+  await anna.page.keyboard.press('Escape');
   await anna.perform('Unlock withdrawals', { Reason });
   assert.ok(!(await read('players/pia')).withdrawals_locked);
 });
@@ -88,6 +92,7 @@ test('a grant names its spins and its deposit, whose chargeback forfeits it', as
   await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
   const [bonus] = (await read('players/gus/bonuses')).bonuses;
   assert.deepEqual([bonus.free_spins.reference, bonus.deposit], ['issue-7', { gateway: 'bank', id: 'first' }]);
+  assert.equal(bonus.late_spins, 'review');
 
   await boss.follow('first');
   const book = await boss.prepare('Book chargeback', { Amount: '5', Reference: 'cb', Reason });
@@ -97,4 +102,62 @@ test('a grant names its spins and its deposit, whose chargeback forfeits it', as
   const [row] = (await read('reports/bonuses')).rows;
   assert.deepEqual([+row.forfeited, +row.closing], [20, 0]);
   assert.equal(+(await read('reports/payments?group_by=currency')).rows[0].chargebacks, 5);
+});
+
+const send = (who, path, body) => cluster.ok(who, 'POST', `/v1/${path}`, body);
+
+test('a refused confirmation shows in the queue, and its withdrawal is cancelled only after a check', async () => {
+  await cluster.addPlayer('rex', '50');
+  await send('gateway', 'withdrawals', { id: 'paid', player: 'rex', currency: 'EUR', amount: '5', gateway: 'bank' });
+  const officer = await addStaff(cluster, 'officer', { scopes: ['compliance'] });
+  await cluster.ok(officer, 'PATCH', '/v1/players/rex', { withdrawals_locked: true, reason: 'Source of funds' });
+  await cluster.request('gateway', 'POST', '/v1/withdrawals/paid/confirm', {});
+  await anna.open('player', { id: 'rex' });
+  assert.match(await anna.button('Unlock withdrawals').getAttribute('title'), /scope “compliance”/);
+
+  await anna.open('attention', { queue: 'withdrawals' });
+  await anna.see(/Do not pay again\. bank reported this withdrawal as paid .*withdrawals locked/);
+  await anna.look('payout-refused');
+  await anna.button('Cancel').click();
+  await anna.fill({ Reason }, anna.dialog);
+  await anna.button('Review').click();
+  await anna.see('Check with the gateway first', anna.dialog);
+  await anna.dialog.getByRole('checkbox').check();
+  await anna.button('Review').click();
+  await anna.navigate(() => anna.button('Cancel withdrawal', anna.dialog).click());
+  assert.equal((await read('transactions/paid')).state, 'cancelled');
+});
+
+test('the row, the dialog and the approval show a voided win; Slotegrator is asked for no bet', async () => {
+  await cluster.addPlayer('vic', '5');
+  const slots = await new Slotegrator(cluster).create();
+  const wallet = await slots.launch({ player: 'vic', currency: 'EUR' });
+  await slots.bet(wallet, 'stake', '5');
+  await slots.win(wallet, 'fraud', '180');
+  await send('platform', 'transactions/fraud/void', { provider: slots.id, reason: 'Collusion' });
+  await anna.open('player', { id: 'vic' });
+  await anna.see('180.00: Collusion', anna.card('Open rounds'));
+  await anna.look('voided-win');
+  await anna.button('Pay missing win').click();
+  const warning = /voided a win of 180\.00 EUR in this round .*Collusion/;
+  await anna.see(warning, anna.dialog);
+  assert.equal(await anna.dialog.locator('[name=bet]').count(), 0);
+  await anna.page.keyboard.press('Escape');
+  await anna.perform('Pay missing win', { Amount: '180', Reason });
+  await anna.button('Close', anna.dialog).click();
+  await boss.open('approval', { id: (await read('approvals?player=vic')).approvals[0].approval });
+  await boss.see(warning);
+});
+
+test('the player’s page explains wins that a forfeited bonus has taken', async () => {
+  await cluster.addPlayer('wes', '5');
+  const money = (id, amount) => ({ id, player: 'wes', currency: 'EUR', amount });
+  const terms = { wagering: 10, expires_s: 600, max_conversion: '50', free_spins: { provider: 'demo', reference: 'R' } };
+  await send('platform', 'bonuses', { ...money('spins', '0'), ...terms });
+  await send('platform', 'withdrawals', { ...money('out', '5'), gateway: 'bank' });
+  await send('provider', 'wins', { ...money('lost', '37'), spins: 'R' });
+  await anna.open('player', { id: 'wes' });
+  await anna.see('Wins of 37.00 EUR paid nothing', anna.card('Bonuses'));
+  await anna.see('37.00 lost with the forfeited bonus', anna.card('History'));
+  await anna.look('lost-wins');
 });

@@ -421,3 +421,19 @@ test('florinctl grants, lists and cancels', async () => {
   assert.deepEqual([page.free_rounds.length, page.next], [1, 'first']);
   assert.deepEqual((await site.list(`/v1/players/${player}/free-rounds?limit=1`, 'free_rounds')).map(({ id }) => id), ['second', 'first']);
 });
+
+test('a welcome offer is one call and one bonus, with funds and the wins of its rounds', async () => {
+  const standIn = await start('slotegrator');
+  const body = await order(standIn, { bonus: { ...BONUS, amount: '100', late_spins: 'review' } });
+  const { bonus } = await grant(body);
+  assert.deepEqual([Number(bonus.amount), bonus.late_spins], [100, 'review']);
+  await play(standIn, body, 700);
+  const { funds, required } = await bonusOf(body);
+  assert.deepEqual([Number(funds), Number(required), await cashOf(body)], [107, 1070, 100]);
+  assertProblem(await post({ ...body, bonus: { ...body.bonus, amount: '101' } }), 409, 'idempotency_conflict');
+
+  const other = await order(standIn);
+  await home.ctlOk('free-rounds', 'grant', other.id, other.player, other.provider, other.game, 'EUR', other.bet,
+    '--rounds', 10, '--days', 2, '--wagering', 10, '--max-conversion', 50, '--bonus-amount', 20);
+  assert.equal(Number((await bonusOf(other)).funds), 20);
+});

@@ -458,6 +458,8 @@ export class NaiveReports {
       if (e.moved?.corrections) found.push([e, 'correction', e.moved.corrections]);
       if (e.bonus_exception === 'unmatched_win') found.push([e, 'unmatched_win', requested(e)]);
       if (e.bonus_exception === 'underwagered') found.push([e, 'underwagered', minor(e.bonus_required) - minor(e.bonus_wagered)]);
+      const isLost = ['forfeited', 'expired'].includes(e.bonus_state) && e.type !== 'rollback' && minor(e.bonus_won) > 0n;
+      if (isLost && (e.type === 'win_release' || this.#standsAt(e, Infinity))) found.push([e, 'win_forfeited', minor(e.bonus_won)]);
       const held = e.held && this.#heldAt(e, '9999');
       if (held) found.push([e, 'held_win', held]);
       if (e.later && this.#standsAt(e, Infinity)) {

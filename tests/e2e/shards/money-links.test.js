@@ -1,8 +1,10 @@
-// Money that is linked by an identifier (feature level 4), through the API, the dialects and
+// Money that is linked by an identifier (feature levels 4 and 5), through the API, the dialects and
 // florinctl. Every player is on the second shard, and every request goes to the first.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
+import { reconcile } from '../files/support.js';
 import { hire, outcome, payment, unique } from '../staff/desk.js';
 import { Beexar } from '../support/providers/beexar.js';
 import { Evolution } from '../support/providers/evolution.js';
@@ -77,6 +79,9 @@ test('at level 3 the dialects leave out the reference, and the new fields are re
     await post('platform', 'rounds/r/settle/final', { provider: 'demo', player, reason: 'never' }),
     await patch(player, { withdrawals_locked: false }),
     await post('operator', 'keys', SERVICE_KEY),
+    await post('operator', 'keys', { principal: 'aml', role: 'platform', scopes: ['compliance'] }),
+    await post('provider', 'bets', money(player, '1', { spins: 'a' })),
+    await post('platform', 'withdrawals/w/cancel', { player, not_paid: true, reason: 'checked' }),
   ];
   assert.deepEqual(refused.map(outcome), refused.map(() => 'upgrade_required'));
 
@@ -96,13 +101,13 @@ test('a settle holds none of the next 300 spins, and can be made final', async (
   const about = { provider: 'demo', player, reason: 'no result' };
   const final = () => post('platform', 'rounds/lost/settle/final', about);
   assert.equal(outcome(await final()), 'invalid_state');
-  const settle = await send('platform', 'rounds/lost/settle', money(player, '2', about));
+  const paid = await send('platform', 'rounds/lost/settle', money(player, '2', about));
   await send('provider', 'batches', { transactions: Array.from({ length: 300 }, (_, i) => spin(`r${i}`, '2')).flat() });
   assert.deepEqual(await funds(player), [1302, 0]);
   assert.deepEqual((await read(`held-wins?player=${player}`)).wins, []);
 
   const marked = await ctl('round', 'settle-final', 'lost', '--provider', 'demo', '--player', player, '--reason', about.reason);
-  assert.deepEqual([marked.type, marked.id, Number(marked.amount), Number(marked.requested)], ['settle_final', `${settle.id}:final`, 0, 2]);
+  assert.deepEqual([marked.type, marked.id, Number(marked.amount), Number(marked.requested)], ['settle_final', `${paid.id}:final`, 0, 2]);
   assert.equal((await final()).body.replayed, true);
   const round = await read(`rounds/lost?provider=demo&player=${player}`);
   assert.deepEqual([round.settle_final, round.transactions.at(-1).id], [true, marked.id]);
@@ -272,6 +277,181 @@ test("a service key's rejected deposit has one outcome", async () => {
     assert.equal(outcome(await home.request('operator', 'PATCH', `/v1/keys/${key}`, wrong)), 'invalid_state');
   }
   assert.equal((await ctl('key', 'set', key, '--scopes', 'read')).service, true);
+});
+
+const settle = (player, round, amount, more) =>
+  send('platform', `rounds/${round}/settle`, money(player, amount, { provider: 'demo', reason: 'lost', ...more }));
+const exceptions = async (player, kind) =>
+  (await read(`reports/exceptions?player=${player}&kind=${kind}`)).rows.map(({ amount }) => Number(amount));
+
+test('where wins name no bet, the win replaces the settle of "the bet that won"', async () => {
+  const plays = new Map([
+    [slotegrator, (wallet, type, id, amount) => slotegrator.transact(type, wallet, id, { amount })],
+    [beexar, (wallet, ...item) => beexar.betwin(wallet, [item])],
+  ]);
+  const { dialects } = await read('dialects');
+  assert.deepEqual(dialects.filter((each) => each.wins_name_no_bet).map(({ name }) => name).sort(), ['beexar', 'slotegrator']);
+  for (const [client, play] of plays) {
+    const player = await newPlayer('100');
+    const [wallet, bet] = [await enter(client, player), unique('b')];
+    await play(wallet, 'bet', bet, '5');
+    await play(wallet, 'bet', unique('double'), '5');
+    await settle(player, 'round', '200', { provider: client.id, bet });
+    await play(wallet, 'win', unique('w'), '200');
+    assert.deepEqual(await funds(player), [290, 0], client.dialect.name);
+  }
+});
+
+for (const [control, code] of [['withdrawals_locked', 'withdrawals_locked'], ['frozen', 'player_frozen']]) {
+  test(`a payout whose confirmation meets ${control} is not cancelled in passing`, async () => {
+    const player = await newPlayer('1000');
+    const [agent, boss] = [await hire(home, '10'), await hire(home, '5000')];
+    const hold = async () => (await send('gateway', 'withdrawals', payment(player, '500'))).id;
+    const [paid, waiting] = [await hold(), await hold()];
+    const approval = await agent.ask(`withdrawals/${waiting}/confirm`, { gateway: 'bank' });
+    const cancel = async (id, more) => outcome(await boss.post(`withdrawals/${id}/cancel`, { gateway: 'bank', ...more }));
+    await patch(player, { [control]: true, reason: 'check' });
+
+    assert.equal(outcome(await post('gateway', `withdrawals/${paid}/confirm`, {})), code);
+    const { at, ...refused } = (await read(`withdrawals?player=${player}`)).withdrawals.find(({ id }) => id === paid).confirmation_refused;
+    assert.deepEqual([refused, Date.parse(at) > 0], [{ principal: 'bank', code }, true]);
+    assert.match(await home.ctlOk('withdrawal', 'list', '--player', player), new RegExp(code));
+    assert.deepEqual([await cancel(paid, { reason: 'asked' }), await cancel(paid, { not_paid: true })], ['confirmation_waiting', 'malformed']);
+    assert.equal(outcome(await boss.approve(approval)), code);
+    assert.equal(await cancel(waiting, { not_paid: true, reason: 'checked' }), 'confirmation_waiting');
+    assert.deepEqual(await funds(player), [0, 0]);
+
+    await patch(player, { [control]: false });
+    assert.equal(outcome(await boss.approve(approval)), 200);
+    await ctl('withdrawal', 'cancel', paid, '--gateway', 'bank', '--not-paid', '--reason', 'bounced', '--key', boss.credential);
+    assert.deepEqual(await funds(player), [500, 0]);
+  });
+}
+
+test('a player who keeps playing is still charged back', async () => {
+  const player = await newPlayer();
+  const [agent, boss] = [await hire(home, '10'), await hire(home, '1000')];
+  const { id } = await send('gateway', 'deposits', payment(player, '100'));
+  await send('platform', 'bonuses', terms(player, '100', { spend: 'bonus_first', deposit: { gateway: 'bank', id } }));
+  const approval = await agent.ask('chargebacks', { ...payment(player, '100'), original: id });
+  await send('provider', 'bets', money(player, '1', { round: 'r' }));
+  assert.equal(outcome(await boss.approve(approval)), 200);
+  assert.deepEqual(await funds(player), [0, 0]);
+});
+
+test('a win after a final settle is listed until the settle is voided', async () => {
+  const player = await newPlayer('10');
+  await send('provider', 'bets', money(player, '10', { round: 'late' }));
+  const paid = await settle(player, 'late', '200');
+  await send('platform', 'rounds/late/settle/final', { provider: 'demo', player, reason: 'never' });
+  const win = await send('provider', 'wins', money(player, '200', { round: 'late' }));
+  const differences = async (lines) =>
+    (await reconcile(home, { provider: 'demo', limit: 1000 }, lines)).differences.filter((each) => each.player === player && each.kind === 'mismatched');
+  const byId = ['id,type,player,currency,amount', `${win.id},win,${player},EUR,200`];
+  assert.deepEqual(await exceptions(player, 'win_after_final'), [200]);
+  assert.deepEqual((await differences(byId)).map(({ fields, detail }) => [fields, detail]), [[['settle'], "paid twice: void the round's final settle"]]);
+
+  await send('platform', `transactions/${paid.id}/void`, { provider: 'demo', reason: 'it came' });
+  assert.deepEqual([await exceptions(player, 'win_after_final'), await differences(byId), await funds(player)], [[], [], [200, 0]]);
+});
+
+test('the settle of a free spin goes to the bonus that its bet names', async () => {
+  const bets = new Map([
+    ['demo', (player) => ctl('bet', unique('b'), player, 'EUR', 0, '--kind', 'freespin', '--spins', 'R', '--round', 'round')],
+    [slotegrator.id, async (player) => slotegrator.bet(await enter(slotegrator, player), unique('b'), 0, { type: 'freespin', freespin_id: 'R' })],
+    [hub88.id, async (player) => hub88.bet(await enter(hub88, player), unique('b'), 1e5, { is_free: true, reward_uuid: 'R', round: 'round' })],
+  ]);
+  for (const [provider, bet] of bets) {
+    const player = await newPlayer();
+    await send('platform', 'bonuses', spins(player, { provider, reference: 'R' }));
+    await bet(player);
+    assert.equal((await settle(player, 'round', '500', { provider })).spins, 'R', provider);
+    assert.deepEqual(await funds(player), [0, 500], provider);
+  }
+});
+
+test('late_spins holds what the spins win after their bonus has converted', async () => {
+  const player = await newPlayer('3.50');
+  await ctl('bonus', 'grant', 'fifty', player, 'EUR', 0, '--wagering', 35, '--days', 1, '--max-conversion', 100,
+    '--counts', 'all', '--free-spins', 'demo', '--spins', 'R', '--late-spins', 'review');
+  await send('provider', 'wins', money(player, '0.10', { spins: 'R' }));
+  await send('provider', 'bets', money(player, '3.50', { round: 'r' }));
+  assert.equal((await send('provider', 'wins', money(player, '80', { spins: 'R' }))).held, true);
+  assert.deepEqual([await funds(player), (await read(`players/${player}/bonuses/fifty`)).late_spins], [[0.1, 0], 'review']);
+  assert.equal(outcome(await post('platform', 'bonuses', terms(player, '5', { late_spins: 'review' }))), 'malformed');
+});
+
+test('the wins of a bonus that a withdrawal has forfeited are listed', async () => {
+  const player = await newPlayer('5');
+  await send('platform', 'bonuses', spins(player, { provider: 'demo', reference: 'R' }));
+  await send('platform', 'withdrawals', payment(player, '5'));
+  const { id } = await send('provider', 'wins', money(player, '37', { spins: 'R' }));
+  assert.deepEqual([await funds(player), await exceptions(player, 'win_forfeited')], [[0, 0], [37]]);
+  await send('provider', 'rollbacks', money(player, undefined, { original: id }));
+  assert.deepEqual(await exceptions(player, 'win_forfeited'), []);
+});
+
+test('the round and the approval of its settle show a voided win, but not to the provider', async () => {
+  const player = await newPlayer('1');
+  await send('provider', 'bets', money(player, '1', { round: 'fraud' }));
+  const win = await send('provider', 'wins', money(player, '80', { round: 'fraud' }));
+  await send('platform', `transactions/${win.id}/void`, { provider: 'demo', reason: 'Collusion' });
+  const approval = await (await hire(home, '10')).ask('rounds/fraud/settle', money(player, '80', { provider: 'demo', reason: 'lost' }));
+  for (const path of [`rounds/fraud?player=${player}`, `approvals/${approval}`]) {
+    assert.deepEqual((await read(path)).voids.map((each) => [each.original, Number(each.amount), each.reason]), [[win.id, 80, 'Collusion']]);
+  }
+  assert.match((await home.ctl('approval', 'show', approval)).stderr, /voided .* in this round: Collusion/);
+  assert.match(await home.ctlOk('round', 'show', 'fraud', '--player', player), /Collusion/);
+  assert.equal((await home.ok('provider', 'GET', `/v1/rounds/fraud?player=${player}`)).voids, undefined);
+});
+
+// The rows of docs/operating/missing-win.md, after a settle of 100: the steps, and what the player is owed.
+const FOLLOW_UPS = {
+  'The provider will still send the win.': [['win 100'], 100],
+  'The provider will never send it.': [['final'], 100],
+  'It came as a promotion, or under another round.': [['promo 100', 'void'], 100],
+  'There was no such win.': [['void'], 0],
+  'The provider paid more.': [['win 120', 'void'], 120],
+  'The provider paid less, and nothing more is owed.': [['win 60', 'void'], 60],
+  'The provider paid less, and will never send the rest.': [['win 60', 'void', 'settle 40', 'final'], 100],
+  'You settled the wrong amount, and no win has come.': [['void', 'settle 70', 'win 70'], 70],
+};
+
+test('each follow-up of the manual leaves the player what is owed, and clears the row', async () => {
+  const manual = readFileSync(new URL('../../../docs/operating/missing-win.md', import.meta.url), 'utf8');
+  assert.deepEqual([...manual.matchAll(/^\| (.*\.) \|.*\|$/gm)].map(([, finding]) => finding), Object.keys(FOLLOW_UPS));
+  await Promise.all(Object.entries(FOLLOW_UPS).map(async ([finding, [steps, owed]]) => {
+    const player = await newPlayer('1');
+    const about = { provider: 'demo', player, reason: 'log' };
+    let paid;
+    const actions = {
+      settle: async (amount) => (paid = await settle(player, 'r', amount, { if_seq: (await read(`rounds/r?player=${player}`)).last_seq })),
+      win: (amount) => send('provider', 'wins', money(player, amount, { round: 'r' })),
+      promo: (amount) => send('provider', 'wins', money(player, amount, { kind: 'promo' })),
+      void: () => send('platform', `transactions/${paid.id}/void`, about),
+      final: () => send('platform', 'rounds/r/settle/final', about),
+    };
+    await send('provider', 'bets', money(player, '1', { round: 'r' }));
+    for (const [name, amount] of ['settle 100', ...steps].map((step) => step.split(' '))) await actions[name](amount);
+    assert.deepEqual([await funds(player), await exceptions(player, 'unmatched_settle')], [[owed, 0], []], finding);
+  }));
+});
+
+test('a lock by compliance is lifted only by compliance, or by a key without scopes', async () => {
+  const player = await newPlayer('10');
+  const keyWith = async (...options) => (await ctl('key', 'add', unique('person'), 'platform', ...options)).credential;
+  const [officer, narrow, supervisor] =
+    [await keyWith('--preset', 'compliance'), await keyWith('--scopes', 'compliance'), await keyWith('--preset', 'supervisor')];
+  const change = (key, body) => home.request(key, 'PATCH', `/v1/players/${player}`, { reason: 'source of funds', ...body });
+  const lock = async (key, withdrawals_locked) => outcome(await change(key, { withdrawals_locked }));
+  assert.deepEqual([await lock(supervisor, true), await lock(supervisor, false)], [200, 200]);
+  for (const lifter of [narrow, 'platform']) {
+    assert.deepEqual([await lock(officer, true), await lock(supervisor, true), await lock(supervisor, false)], [200, 200, 'compliance_lock']);
+    assert.equal((await read(`players/${player}`)).locked_by_compliance, true);
+    assert.equal(await lock(lifter, false), 200);
+  }
+  assert.equal((await change(narrow, { withdrawals_locked: true, frozen: true })).status, 403);
+  assert.equal((await read(`players/${player}`)).locked_by_compliance, undefined);
 });
 
 test('the state verifies, and an auditor recomputes every hash', async () => {

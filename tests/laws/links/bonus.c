@@ -19,7 +19,7 @@ static void end_bonuses(struct trial *t)
 
 struct spins {
     unsigned cap; /* in whole units; 0 before the grant */
-    bool converted;
+    bool converted, reviews;
     int64_t cash_minor; /* that its wins have paid */
 };
 
@@ -27,13 +27,19 @@ static void win_spins(struct trial *t, struct spins *s, unsigned number)
 {
     const struct books before = books_now(t);
 
-    if (!submit(t,
-                "{win w& game ann @ $ spins own%u {round {r|q&}|} {game cards|}|"
-                "{together|play} game ann @ spins own%u round {r|q&} : win w& $} "
-                "{|kind {freespin|promo|jackpot}}",
-                number, number)) {
+    if (t->run.level >= FEATURE_LEVEL_5 && one_in(t, 3)
+            ? !submit(t, "bet z& game ann @ 0 kind freespin round z& spins own%u", number) ||
+                  !submit(t, "do office settle id=w& provider=game player=ann currency=@ amount=$ "
+                             "round=z& {bet=z&|} reason=x")
+            : !submit(t,
+                      "{win w& game ann @ $ spins own%u {round {r|q&}|} {game cards|}|"
+                      "{together|play} game ann @ spins own%u round {r|q&} : win w& $} "
+                      "{|kind {freespin|promo|jackpot}}",
+                      number, number)) {
         return;
     }
+    expect(t, !s->reviews || cash_since(t, &before) <= 0,
+           "under late_spins, no spin is cash before staff release it");
     optional(t, "%s", release(t, "w&").chars);
     if (s->cap == 0) {
         expect(t, !bonuses_changed(t, &before) || rise(t, &before, TO_WAGER) == 0,
@@ -62,11 +68,13 @@ void spins_follow_their_reference(struct trial *t)
 
         t->n_events++;
         if (one_in(t, 4) && spins[number].cap == 0) {
+            const bool reviews = t->run.level >= FEATURE_LEVEL_5 && one_in(t, 2);
+
             if (submit(t,
                        "bonus g%u office ann @ {0|$} wagering 1 cap %u counts all for 7200 spins "
-                       "game reference own%u {game slots|}",
-                       number, cap, number)) {
-                spins[newest = number].cap = cap;
+                       "game reference own%u {game slots|} %s",
+                       number, cap, number, reviews ? "late_spins review" : "")) {
+                spins[newest = number] = (struct spins){cap, .reviews = reviews};
             }
         } else if (one_in(t, 4)) {
             optional(t, "{forfeit g%u office ann|wait {1|750} hour}", number);
@@ -82,11 +90,13 @@ void spins_follow_their_reference(struct trial *t)
 /* Whether the win has Florin's reference or the provider's id, and however the rounds end. */
 void free_rounds_pay_their_bonus(struct trial *t)
 {
-    static const char grant[] = "free-rounds f office ann @ 1 game 10 wagering 1 cap 5";
+    const struct text offer =
+        expand(t, "free-rounds f office ann @ 1 game 10 wagering 1 cap 5 %s",
+               t->plan->level >= FEATURE_LEVEL_5 ? "{amount 5|} {late_spins review|}" : "");
 
     upgrade(t);
     end_bonuses(t);
-    if (!submit(t, grant)) {
+    if (!deliver(t, offer)) {
         return;
     }
     const struct books granted = books_now(t);
@@ -95,7 +105,7 @@ void free_rounds_pay_their_bonus(struct trial *t)
     expect(t, !submit(t, "free-rounds-step f ann {unconfirmed|cancelled} 0"),
            "whoever has not seen that attempt loses the race");
     submit(t, "free-rounds-step f ann issued proven reward");
-    expect(t, submit(t, grant), "the grant can be repeated");
+    expect(t, deliver(t, offer), "the grant can be repeated");
     expect_books(t, &granted, EVERYTHING);
     for (unsigned step = 0; step < 4; step++) {
         const struct books before = books_now(t);

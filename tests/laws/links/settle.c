@@ -83,10 +83,13 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
     struct table_round *r = &c->rounds[round];
     const unsigned amount = any_amount(t), stake = one_in(t, 2) ? r->first_bet : r->last_bet;
     const bool is_promo = one_in(t, 8), is_unknown = one_in(t, 8);
-    const bool is_settled = r->settle_bet != 0 ? stake == r->settle_bet : stake < r->settle;
+    const bool names_no_bet = stake == r->last_bet && one_in(t, 2);
+    const bool is_for_round =
+        r->settle_bet == 0 || (names_no_bet && t->run.level >= FEATURE_LEVEL_5);
+    const bool is_settled = is_for_round ? stake < r->settle : stake == r->settle_bet;
     const bool replaces = is_settled && !is_promo && !is_unknown && !r->is_final && !c->is_reviewed;
     const struct text names = is_unknown ? expand(t, "round r%u bet lost", round)
-                              : stake == r->last_bet && one_in(t, 2)
+                              : names_no_bet
                                   ? expand(t, "round r%u", round)
                                   : expand(t, "bet b%u {round r%u|round r{0|1}|}", stake, round);
     const unsigned replaced = replaces ? MIN(amount, unreplaced(r)) : 0;
@@ -102,6 +105,11 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
     expect(t, !was_held(t) || in_review || amount > MAX_WIN,
            "only max_win and review_settles hold a win");
     expect(t, was_held(t) || !in_review, "review_settles holds every win beside an open settle");
+    expect(t,
+           (record_final_settle(&t->run.memory.outcome.record).len > 0) ==
+               (t->run.level >= FEATURE_LEVEL_5 && r->is_final && is_settled && !is_promo &&
+                !is_unknown),
+           "exactly the win of a final settle names it");
     sometimes(t, replaced > 0 && replaced < amount, "a win exceeds its settle");
     sometimes(t, !is_settled && is_open(r), "a win is for another bet than its round's settle");
     c->wins[c->n_wins].id = t->n_events;

@@ -5,31 +5,52 @@ enum { STEPS = 12 };
 
 struct payout {
     int64_t minor;
-    bool tried;  /* while its hold was open */
-    bool waits;  /* a confirmation awaits approval */
-    bool locked; /* the player's withdrawals */
+    bool tried;   /* while its hold was open */
+    bool waits;   /* a confirmation awaits approval */
+    bool refused; /* the gateway's confirmation, at level 5 */
+    bool locked;  /* the player's withdrawals */
     bool paid, cancelled;
 };
 
 static void confirm(struct trial *t, struct payout *p, bool is_open)
 {
-    const bool paid =
-        submit(t, "{confirm x bank {|9999} player ann|"
-                  "do clerk withdrawal_confirm key=c staff=yes original=x player=ann reason=r&}");
+    const bool by_gateway = one_in(t, 2);
+    const bool paid = submit(
+        t, by_gateway
+               ? "confirm x bank {|9999} player ann"
+               : "do clerk withdrawal_confirm key=c staff=yes original=x player=ann reason=r&");
 
     expect(t, p->paid || !paid || !p->locked, "a lock stops a confirmation");
     p->paid |= paid;
+    p->refused |= by_gateway && !paid && is_open && t->run.level >= FEATURE_LEVEL_5;
     p->waits |= last_verdict(t) == VERDICT_PENDING;
     p->tried |= is_open && (t->run.level >= FEATURE_LEVEL_4 || p->waits);
+}
+
+static void cancel(struct trial *t, struct payout *p, bool is_open)
+{
+    static const char by_staff[] =
+        "do office withdrawal_cancel staff=yes original=x player=ann reason=x %s";
+
+    if (t->run.level >= FEATURE_LEVEL_5 && one_in(t, 2)) {
+        p->cancelled |= submit(t, by_staff, "");
+        expect(t, !is_open || !p->cancelled || !p->refused,
+               "after a refused confirmation, others do not simply cancel");
+        sometimes(t, is_open && p->refused && !p->waits,
+                  "a refused confirmation bars a cancellation");
+        p->cancelled |= one_in(t, 2) && submit(t, by_staff, "not_paid=yes");
+    } else {
+        p->cancelled |= submit(t, "cancel x bank player ann");
+    }
+    expect(t, !is_open || !p->cancelled || !p->waits,
+           "a withdrawal cannot be cancelled while its confirmation waits");
 }
 
 static void step(struct trial *t, struct payout *p, bool is_open)
 {
     switch (chance_below(&t->chance, 8)) {
     case 0:
-        p->cancelled |= submit(t, "cancel x bank player ann");
-        expect(t, !is_open || !p->cancelled || !p->waits,
-               "a withdrawal cannot be cancelled while its confirmation waits");
+        cancel(t, p, is_open);
         break;
     case 1:
         if (one_in(t, 2)) {
@@ -37,7 +58,9 @@ static void step(struct trial *t, struct payout *p, bool is_open)
         } else {
             submit(t, "as k reject last");
         }
-        p->waits = false;
+        p->waits &=
+            t->run.level >= FEATURE_LEVEL_5 && (last_verdict(t) == VERDICT_WITHDRAWALS_LOCKED ||
+                                                last_verdict(t) == VERDICT_PLAYER_FROZEN);
         break;
     case 2:
         p->locked = one_in(t, 2);

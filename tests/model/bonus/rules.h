@@ -29,7 +29,8 @@ void model_forfeit_all(struct model *m, const struct command *c);
 /* split.c: each sets d->bonus, before the deed's money is planned. */
 void model_split_bet(struct model *m, struct deed *d);
 void model_split_withdrawal(struct model *m, struct deed *d);
-/* Changes nothing. */
+/* These two change nothing. The first gives the bonus whose free spin the deed pays, or 0. */
+uint64_t model_spins_taking(struct model *m, const struct deed *d);
 bool model_may_follow(struct model *m, const struct deed *win, const struct record *settle);
 /* For a win or settle, once it is known what it replaces and whether it is held. */
 void model_split_win(struct model *m, struct deed *d);

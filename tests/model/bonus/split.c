@@ -182,16 +182,21 @@ static int64_t available_of(struct model *m, const struct record *r)
 }
 
 /* Adds to the deed that the available amount of a win or settle changes. */
-static void count(struct model *m, struct deed *d, struct m_ratio ratio, int64_t from, int64_t to)
+static void count_as(struct model *m, struct deed *d, bool is_spin, struct m_ratio ratio,
+                     int64_t from, int64_t to)
 {
     int64_t change = part_of(to, ratio) - part_of(from, ratio);
 
     if (ratio.bonus != 0) {
         d->bonus.seq = ratio.bonus;
         d->bonus.won += change;
-        d->bonus.required +=
-            d->basis.is_spin ? change * model_bonus(m, ratio.bonus)->terms.wagering : 0;
+        d->bonus.required += is_spin ? change * model_bonus(m, ratio.bonus)->terms.wagering : 0;
     }
+}
+
+static void count(struct model *m, struct deed *d, struct m_ratio ratio, int64_t from, int64_t to)
+{
+    count_as(m, d, d->basis.is_spin, ratio, from, to);
 }
 
 /* The same for a settle of which `left` will be unreplaced. */
@@ -201,17 +206,19 @@ static void count_settle(struct model *m, struct deed *d, const struct record *s
     int64_t before = model_unreplaced(m, settle, NULL);
 
     if (!model_win_is_held(m, settle) && left != before) {
-        count(m, d, ratio, before, left);
+        count_as(m, d, note_of(m, settle)->basis.is_spin, ratio, before, left);
     }
 }
 
-static uint64_t matching_spins(struct model *m, const struct command *c)
+static uint64_t matching_spins(struct model *m, const struct command *c, struct slice game)
 {
-    uint64_t seq = c->win_kind == WIN_FREESPIN ? model_spins_bonus(m, c->player, c->currency) : 0;
+    uint64_t seq = c->win_kind == WIN_FREESPIN || m->call.settles_spin
+                       ? model_spins_bonus(m, c->player, c->currency)
+                       : 0;
     const struct bonus_terms *terms = seq != 0 ? &model_bonus(m, seq)->terms : NULL;
 
     return terms != NULL && slice_equal(terms->spins_provider, c->principal) &&
-                   (terms->spins_game.len == 0 || slice_equal(terms->spins_game, c->game))
+                   (terms->spins_game.len == 0 || slice_equal(terms->spins_game, game))
                ? seq
                : 0;
 }
@@ -236,7 +243,8 @@ static uint64_t choose_basis(struct model *m, struct deed *d)
     bool staked = has_stake || (slice_equal(round->currency, c->currency) &&
                                 (model_leg(m, c->principal, c->player, name).stake_minor > 0 ||
                                  (round->leg_since == 0 && round->bets > 0)));
-    uint64_t spins = has_stake ? 0 : matching_spins(m, c);
+    uint64_t spins =
+        has_stake ? 0 : matching_spins(m, c, c->type == COMMAND_SETTLE ? d->game : c->game);
     uint64_t suspected = staked ? 0 : model_suspected_spins(m, c);
 
     if (model_spins_of(m, c) != 0) {
@@ -270,6 +278,17 @@ static bool is_plain_cash(const struct model *m, const struct deed *d)
     return m->bonuses.n == 0 || d->asked == 0;
 }
 
+uint64_t model_spins_taking(struct model *m, const struct deed *d)
+{
+    struct deed win = *d;
+
+    if (is_plain_cash(m, d)) {
+        return 0;
+    }
+    choose_basis(m, &win);
+    return win.basis.is_spin ? win.basis.fixed.bonus : 0;
+}
+
 bool model_may_follow(struct model *m, const struct deed *d, const struct record *settle)
 {
     const struct m_basis *paid = &note_of(m, settle)->basis;
@@ -280,10 +299,12 @@ bool model_may_follow(struct model *m, const struct deed *d, const struct record
     }
     choose_basis(m, &win);
     if (win.basis.is_spin) {
-        return paid->leg == 0 && win.basis.fixed.bonus < settle->seq;
+        return paid->leg == 0 && win.basis.fixed.bonus < settle->seq &&
+               (!paid->is_spin || paid->fixed.bonus == win.basis.fixed.bonus);
     }
     return win.basis.leg == 0 || (win.basis.leg < settle->seq &&
-                                  (paid->leg == 0 || paid->bonus_seq == win.basis.bonus_seq));
+                                  (paid->leg == 0 || paid->bonus_seq == win.basis.bonus_seq) &&
+                                  (!paid->is_spin || paid->fixed.bonus == win.basis.bonus_seq));
 }
 
 void model_split_win(struct model *m, struct deed *d)

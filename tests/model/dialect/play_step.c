@@ -105,6 +105,8 @@ static void to_native(struct model *m, const struct command *c, const struct pla
     native->session = first != NULL ? first->session : c->session;
     if (step->type == COMMAND_WIN) {
         native->bet = target_of(m, c, step);
+    }
+    if (step->type == COMMAND_WIN || (step->type == COMMAND_BET && step->kind == WIN_FREESPIN)) {
         native->spins = c->spins;
     }
     if (m->level_3 && first != NULL && step->kind == WIN_PROMO) {

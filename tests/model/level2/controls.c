@@ -3,6 +3,7 @@
 
 #include "statemachine/types/zone_rules.h"
 #include "tests/model/level2/rules.h"
+#include "tests/model/level5/rules.h"
 
 uint32_t model_today(struct model *m, struct slice player, struct slice currency)
 {
@@ -70,6 +71,10 @@ enum verdict model_check_controls(struct model *m, const struct command *c)
     bool closed = model_player(m, c->player)->closed;
     bool reopens = (c->sets & SET_STATUS) && c->status == PLAYER_ACTIVE;
 
+    if ((c->sets & SET_WITHDRAWALS_LOCKED) && !c->withdrawals_locked &&
+        model_player(m, c->player)->locked_by_compliance && model_lacks_compliance(m, c)) {
+        return VERDICT_COMPLIANCE_LOCK;
+    }
     if (m->level_2 && c->status == PLAYER_SELF_EXCLUDED && c->until_ms != 0 &&
         c->until_ms <= m->clock_ms) {
         return VERDICT_UNTIL_IN_PAST;
@@ -99,6 +104,8 @@ void model_set_controls(struct model *m, const struct command *c)
     p->frozen = c->sets & SET_FROZEN ? c->frozen : p->frozen;
     if (c->sets & SET_WITHDRAWALS_LOCKED) {
         p->withdrawals_locked = c->withdrawals_locked;
+        p->locked_by_compliance =
+            c->withdrawals_locked && (p->locked_by_compliance || model_has_compliance(m, c));
     }
     p->metadata = c->sets & SET_METADATA ? c->metadata : p->metadata;
     if (c->sets & SET_CURRENCIES) {

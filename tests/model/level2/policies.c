@@ -1,5 +1,5 @@
 /* Provider policies: sessions, settlement and max_win. */
-#include "tests/model/level4/rules.h"
+#include "tests/model/level5/rules.h"
 #include "tests/model/reopening/rules.h"
 
 enum verdict model_update_policy(struct model *m, const struct command *c, struct policy *p)
@@ -118,7 +118,8 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     if (c->type != COMMAND_WIN) {
         return VERDICT_APPLIED;
     }
-    d->review_minor = model_spins_mismatch(m, c) ? d->asked : d->review_minor;
+    d->review_minor =
+        model_spins_mismatch(m, c) || model_is_late_spin(m, d) ? d->asked : d->review_minor;
     if (model_round(m, c->principal, c->player, c->round)->voided) {
         return VERDICT_ROUND_CLOSED;
     }

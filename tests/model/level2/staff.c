@@ -1,4 +1,5 @@
 /* Staff commands on a provider's transactions: release, void and round void. */
+#include "tests/model/level5/rules.h"
 #include "tests/model/bonus/rules.h"
 
 enum { VOID_ENTRIES_MAX = 1000 };
@@ -56,7 +57,11 @@ static void void_one(struct model *m, const struct command *c, const struct reco
         bool in_round =
             model_round(m, original->principal, original->player, original->round)->exists;
 
-        o->verdict = in_round || m->indexing ? model_guard(m, c, original->player, original->round)
+        o->verdict = in_round && !m->indexing && m->level_5 && m->call.is_approved &&
+                             original->type == COMMAND_WIN
+                         ? model_guard_of_play(m, original, c->if_seq)
+                     : in_round || m->indexing
+                         ? model_guard(m, c, original->player, original->round)
                      : c->if_seq == original->seq ? VERDICT_APPLIED
                                                   : VERDICT_STALE;
         if (o->verdict != VERDICT_APPLIED) {

@@ -1,5 +1,5 @@
 /* A missing win that staff pay, the wins that replace it, and if_seq. */
-#include "tests/model/level4/rules.h"
+#include "tests/model/level5/rules.h"
 
 static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
 {
@@ -358,6 +358,7 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         : m->level_4            ? 0
                      : only_for(m, c, d->asked, opened_by, names_stake ? bet->seq : opened_by);
     if (d->only_for_minor < 0 || model_above_max_win(m, d->c, d->asked) ||
+        model_spins_mismatch(m, d->c) || model_is_late_spin(m, d) ||
         (!m->level_4 && !names_stake && has_unlike_bets(m, c))) {
         d->review_minor = d->asked;
     }
@@ -390,6 +391,13 @@ void model_settle(struct model *m, const struct command *c, struct outcome *o)
     }
     o->verdict = model_named(m, &d);
     d.c = &full;
+    const struct record *bet = model_settled_bet(m, &full);
+
+    full.spins = bet != NULL ? bet->spins : slice_of("");
+    m->call.settles_spin = bet != NULL && bet->win_kind == WIN_FREESPIN;
+    if (o->verdict == VERDICT_APPLIED && model_overtakes_spins(m, &full)) {
+        o->verdict = VERDICT_UNKNOWN_BONUS;
+    }
     if (o->verdict == VERDICT_APPLIED) {
         o->verdict = decide(m, &d, c);
     }
@@ -456,6 +464,7 @@ enum verdict model_replace(struct model *m, struct deed *d)
                    model_may_follow(m, d, settle);
     int64_t replaced = follows ? smaller(d->asked, model_unreplaced(m, settle, NULL)) : 0;
 
+    d->reason = settle != NULL ? model_after_final(m, d, settle) : d->reason;
     d->settle_seq = follows ? settle->seq : 0;
     d->prepaid_minor = follows && model_win_is_held(m, settle) ? 0 : replaced;
     bool in_doubt =

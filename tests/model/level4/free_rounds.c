@@ -45,6 +45,7 @@ static void again(const struct command *c, const struct command *first, struct o
     bool same = slice_equal(c->provider, first->provider) && a.rounds == b.rounds &&
                 a.expires_s == b.expires_s && a.has_bonus == b.has_bonus &&
                 bonus_terms_equal(&a.bonus, &b.bonus) &&
+                a.bonus_amount.digits == b.bonus_amount.digits &&
                 decimal_at_largest_scale(c->amount) == decimal_at_largest_scale(first->amount);
 
     o->conflicts = (same ? 0 : CONFLICT_TERMS) |
@@ -74,15 +75,13 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
     o->verdict = check(m, c, t.rounds);
     if (o->verdict == VERDICT_APPLIED && t.has_bonus) {
         const size_t start = 2 * sizeof(uint32_t) + 2 + t.reference.len;
-        const struct command bonus = {COMMAND_BONUS_GRANT,
-                                      c->origin,
-                                      c->principal,
-                                      c->id,
-                                      c->player,
-                                      c->currency,
-                                      .key = c->key,
-                                      .reason = c->reason,
-                                      .payload = {c->payload.base + start, c->payload.len - start}};
+        const size_t end = c->payload.len - (t.bonus_amount.digits != 0 ? sizeof(int64_t) + 1 : 0);
+        const struct command bonus = {
+            COMMAND_BONUS_GRANT, c->origin,
+            c->principal,        c->id,
+            c->player,           c->currency,
+            t.bonus_amount,      .key = c->key,
+            .reason = c->reason, .payload = {c->payload.base + start, end - start}};
 
         model_bonus_command(m, &bonus, o);
     }
@@ -169,6 +168,10 @@ void generator_free_rounds(struct generator *g, struct command *c)
     t.bonus = (struct bonus_terms){t.expires_s + FREE_ROUNDS_MARGIN_S, .wagering = 1,
                                    .max_conversion = {20, 0}, .spins_provider = c->provider,
                                    .spins_reference = t.reference};
+    if (g->level_5 && t.has_bonus) {
+        t.bonus_amount.digits = 5 * chance_below(&g->chance, 3);
+        t.bonus.reviews_late_spins = generator_percent(g, 50);
+    }
     free_rounds_terms_append(&payload, &t);
     c->payload = generator_bytes(g, payload.base, payload.len);
     bytes_release(&payload);

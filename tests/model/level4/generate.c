@@ -1,4 +1,5 @@
-/* The commands and fields of level 4. References are few, so that wins and grants share them. */
+/* The commands and fields of levels 4 and 5. References are few, so that wins and grants share
+ * them. */
 #include "tests/model/generate.h"
 
 #include "tests/model/level4/rules.h"
@@ -20,6 +21,43 @@ static void add_spins(struct generator *g, struct command *c)
 
         if (b->terms.spins_reference.len > 0 && slice_equal(b->player, c->player)) {
             c->spins = b->terms.spins_reference;
+        }
+    }
+}
+
+/* Gives a bet or win to a bonus with a reference; preferably a win to one that has converted. */
+static void aim_at_spins(struct generator *g, struct command *c)
+{
+    const struct table *bonuses = &g->model.bonuses;
+
+    for (size_t i = 0; i < bonuses->n; i++) {
+        const struct m_bonus *b = bonuses->list[i]->object;
+
+        if (b->terms.spins_reference.len > 0 &&
+            b->state == (c->type == COMMAND_WIN ? BONUS_CONVERTED : BONUS_ACTIVE)) {
+            c->principal = b->terms.spins_provider;
+            c->player = b->player;
+            c->currency = b->currency;
+            c->spins = b->terms.spins_reference;
+        }
+    }
+}
+
+/* Settles the newest bet that is a free spin, or names some. */
+static void aim_at_free_spin(struct generator *g, struct command *c)
+{
+    for (uint64_t seq = g->model.seq; seq > 0; seq--) {
+        const struct record *r = &g->model.records[seq - 1];
+
+        if (r->type == COMMAND_BET && r->round.len > 0 && model_stands(&g->model, r) &&
+            (r->spins.len > 0 || r->win_kind == WIN_FREESPIN)) {
+            c->provider = r->principal;
+            c->player = r->player;
+            c->currency = r->currency;
+            c->round = r->round;
+            c->bet = c->bet.len > 0 ? r->id : c->bet;
+            c->if_seq = c->if_seq != 0 ? seq : 0;
+            return;
         }
     }
 }
@@ -68,6 +106,9 @@ void generator_link_terms(struct generator *g, struct command *c, struct bonus_t
     if (terms->spins_provider.len > 0 && generator_percent(g, 60)) {
         terms->spins_reference = any_reference(g);
     }
+    terms->reviews_late_spins =
+        g->level_5 && terms->spins_provider.len > 0 && generator_percent(g, 60);
+    terms->counts_all |= terms->reviews_late_spins; /* so that it converts */
     if (deposit != NULL && deposit->gateway.len > 0 && generator_percent(g, 60)) {
         terms->deposit_gateway = deposit->gateway;
         terms->deposit_id = deposit->id;
@@ -102,8 +143,37 @@ void generator_settle_final(struct generator *g, struct command *c)
     generator_by_staff(g, c);
 }
 
+/* Makes c the creation of the key if that does not exist yet, and returns true then. */
+static bool hire(struct generator *g, struct command *c, struct slice name, unsigned scopes)
+{
+    static const uint8_t secret_hash[SECRET_HASH_BYTES] = {1};
+    const struct table_key key = table_key1(name);
+    struct bytes rights = {0};
+
+    if (((const struct m_key *)table_at(&g->model.keys, &key))->rights.scoped) {
+        return false;
+    }
+    rights_append(&(struct rights){.scoped = true, .scopes = (uint16_t)scopes}, &rights);
+    c->type = COMMAND_KEY_CREATE;
+    c->name = c->principal = name;
+    c->role = ROLE_PLATFORM;
+    c->secret_hash = secret_hash;
+    c->rights = generator_bytes(g, rights.base, rights.len);
+    bytes_release(&rights);
+    return true;
+}
+
 void generator_lock(struct generator *g, struct command *c)
 {
+    if (g->level_5 && generator_percent(g, 70)) {
+        const bool complies = generator_percent(g, 50);
+        const struct slice who = slice_of(complies ? "officer" : "helper");
+
+        if (hire(g, c, who, complies ? SCOPE_COMPLIANCE : SCOPE_PLAYERS)) {
+            return;
+        }
+        c->by[c->n_by++] = (struct actor){who, who, who, who, .role = ROLE_PLATFORM};
+    }
     c->player = generator_player(g);
     c->sets = SET_WITHDRAWALS_LOCKED;
     c->withdrawals_locked = generator_percent(g, 30);
@@ -116,12 +186,21 @@ void generator_link(struct generator *g, struct command *c)
         generator_percent(g, 70)) {
         aim_at_hold(g, c);
     }
+    if (g->level_5 && c->type == COMMAND_WITHDRAW_CANCEL && generator_percent(g, 25)) {
+        c->not_paid = true;
+        c->reason = generator_percent(g, 80) ? slice_of("unpaid") : c->reason;
+    }
     if (!g->level_4 || g->bonuses == 0) {
         return;
     }
-    if ((c->type == COMMAND_WIN || c->type == COMMAND_ATOMIC || c->type == COMMAND_PLAY) &&
+    if ((c->type == COMMAND_WIN || c->type == COMMAND_ATOMIC || c->type == COMMAND_PLAY ||
+         (c->type == COMMAND_BET && g->level_5)) &&
         generator_percent(g, 15)) {
         add_spins(g, c);
+    } else if (g->level_5 && c->type <= COMMAND_WIN && generator_percent(g, 10)) {
+        aim_at_spins(g, c);
+    } else if (g->level_5 && c->type == COMMAND_SETTLE && generator_percent(g, 50)) {
+        aim_at_free_spin(g, c);
     } else if (takes_back_deposit(c->type) && generator_percent(g, 90)) {
         aim_at_deposit(g, c);
     }

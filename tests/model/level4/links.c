@@ -37,7 +37,8 @@ bool model_overtakes_spins(struct model *m, const struct command *win)
 
 uint64_t model_suspected_spins(struct model *m, const struct command *win)
 {
-    if (!m->level_4 || (win->win_kind != WIN_FREESPIN && win->spins.len == 0)) {
+    if (!m->level_4 ||
+        (win->win_kind != WIN_FREESPIN && !m->call.settles_spin && win->spins.len == 0)) {
         return 0;
     }
     uint64_t last = model_last_spins_bonus(m, win->player, win->currency);

@@ -8,6 +8,9 @@
 #include "tests/model/bonus/rules.h"
 
 /* settle.c */
+bool model_is_final(struct model *m, const struct record *settle);
+/* Whether the credit is for the play of this settle, whether it replaces it or not. */
+bool model_is_win_of(struct model *m, const struct command *credit, const struct record *settle);
 /* Whether the credit is the win that this standing settle of its round has paid in advance. */
 bool model_is_settled_win(struct model *m, const struct command *credit,
                           const struct record *settle);

@@ -3,7 +3,7 @@
 
 #include "statemachine/types/dialect/play.h"
 
-static bool is_final(struct model *m, const struct record *settle)
+bool model_is_final(struct model *m, const struct record *settle)
 {
     return model_end(m, settle, "final")->transaction.seq != 0;
 }
@@ -20,11 +20,9 @@ static bool has_bet_after(struct model *m, const struct record *settle, uint64_t
     return false;
 }
 
-bool model_is_settled_win(struct model *m, const struct command *credit,
-                          const struct record *settle)
+bool model_is_win_of(struct model *m, const struct command *credit, const struct record *settle)
 {
-    if (credit->type != COMMAND_WIN || credit->win_kind == WIN_PROMO || is_final(m, settle) ||
-        model_principal(m, credit->principal)->policy.review_settles) {
+    if (credit->type != COMMAND_WIN || credit->win_kind == WIN_PROMO) {
         return false;
     }
     if ((m->call.flags & PLAY_SETTLES_ROUND) &&
@@ -35,9 +33,17 @@ bool model_is_settled_win(struct model *m, const struct command *credit,
     const struct record *paid = settle->bet.len > 0 ? model_record(m, credit, settle->bet) : NULL;
 
     if (credit->bet.len == 0) {
-        return !has_bet_after(m, settle, paid != NULL ? paid->seq : settle->seq);
+        return !has_bet_after(m, settle, paid != NULL && !m->level_5 ? paid->seq : settle->seq);
     }
     return named != NULL && (paid != NULL ? named == paid : named->seq < settle->seq);
+}
+
+bool model_is_settled_win(struct model *m, const struct command *credit,
+                          const struct record *settle)
+{
+    return !model_is_final(m, settle) &&
+           !model_principal(m, credit->principal)->policy.review_settles &&
+           model_is_win_of(m, credit, settle);
 }
 
 bool model_awaits_review(struct model *m, const struct command *credit)
@@ -47,7 +53,7 @@ bool model_awaits_review(struct model *m, const struct command *credit)
     }
     for (const struct record *r = newest_of(m, credit->player); r != NULL; r = older_than(m, r)) {
         if (r->type == COMMAND_SETTLE && slice_equal(r->principal, credit->principal) &&
-            slice_equal(r->currency, credit->currency) && !is_final(m, r) &&
+            slice_equal(r->currency, credit->currency) && !model_is_final(m, r) &&
             model_unreplaced(m, r, NULL) > 0) {
             return true;
         }

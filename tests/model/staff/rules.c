@@ -54,7 +54,7 @@ void model_keep_waiting_holds(struct model *m)
         const struct m_approval *a = model_approval(m, number);
 
         if (is_waiting_confirmation(m, a)) {
-            model_keep_hold(m, model_named_hold(m, a->command));
+            model_keep_hold(m, a->command, VERDICT_PENDING);
         }
     }
 }
@@ -111,6 +111,11 @@ static void add_record(const struct model *m, struct m_effect *e, const struct r
 
     e->player = e->player.len > 0 ? e->player : r->player;
     e->unbounded |= r->verdict == VERDICT_TOMBSTONE || assigns_a_part(m, r);
+    if (m->level_5 && r->bonus.id.len > 0 &&
+        (r->type == COMMAND_WITHDRAW || takes_back_deposit(r->type))) {
+        e->forfeits = r->bonus.id;
+        e->forfeited_minor = r->bonus.amount_minor;
+    }
     if (value_of(m, r) == 0) {
         return;
     }
@@ -276,7 +281,8 @@ static bool is_answered(struct model *m, const struct command *c, const struct m
     }
     if (e->is_settled || (a->verdict == VERDICT_STALE && c->if_seq > a->if_seq) ||
         (status != APPROVAL_PENDING && may_rephrase &&
-         (!slice_equal(c->reason, a->command->reason) || conflicts(c, a->command) != 0))) {
+         (!slice_equal(c->reason, a->command->reason) || c->not_paid != a->command->not_paid ||
+          conflicts(c, a->command) != 0))) {
         return false;
     }
     o->conflicts = conflicts(c, a->command);
@@ -327,7 +333,8 @@ static void wait_for_approval(m_rule *rule, struct model *m, const struct comman
         own += status_now(m, a) == APPROVAL_PENDING && slice_equal(a->requester, requester);
     }
     if (c->type == COMMAND_WITHDRAW_CONFIRM) {
-        model_keep_hold(m, model_named_hold(m, c));
+        model_keep_hold(
+            m, c, own == PENDING_PER_PRINCIPAL_MAX ? VERDICT_TOO_MANY_APPROVALS : VERDICT_PENDING);
     }
     if (c->type == COMMAND_OPENING_BALANCE || own == PENDING_PER_PRINCIPAL_MAX) {
         o->verdict = c->type == COMMAND_OPENING_BALANCE ? VERDICT_ALLOWANCE_EXCEEDED
@@ -379,10 +386,14 @@ void model_within_allowance(m_rule *rule, struct model *m, const struct command 
 static bool same_amounts(const struct m_effect *a, const struct m_effect *b)
 {
     bool same = a->n == b->n && a->unbounded == b->unbounded && slice_equal(a->player, b->player);
+    /* `b` was shown. The funds of its bonus do not matter. */
+    bool is_one_bonus =
+        b->forfeits.len > 0 && (a->forfeits.len == 0 || slice_equal(a->forfeits, b->forfeits));
+    int64_t played = is_one_bonus ? a->forfeited_minor - b->forfeited_minor : 0;
 
     for (unsigned i = 0; same && i < a->n; i++) {
         same = slice_equal(a->moved[i].currency, b->moved[i].currency) &&
-               a->moved[i].minor == b->moved[i].minor;
+               a->moved[i].minor - played == b->moved[i].minor;
     }
     return same;
 }
@@ -399,9 +410,12 @@ static enum verdict approve(m_rule *rule, struct model *m, const struct m_approv
     copy_operation(&operation, a->command, a->if_seq);
     operation.claim_epoch = MAX(operation.claim_epoch, c->claim_epoch);
     m->call.type = operation.type;
+    m->call.is_approved = true;
     const struct m_effect e = try_command(rule, m, &operation);
+    bool is_as_shown =
+        same_amounts(&e, &a->shown) || (m->level_5 && operation.type == COMMAND_BONUS_END);
 
-    if (e.is_settled || (verdict_is_success(e.verdict) && !same_amounts(&e, &a->shown))) {
+    if (e.is_settled || (verdict_is_success(e.verdict) && !is_as_shown)) {
         return e.is_settled ? VERDICT_APPROVAL_CLOSED : VERDICT_APPROVAL_STALE;
     }
     m->call.approver = c->by[0].principal;
@@ -454,7 +468,11 @@ static enum verdict decide(m_rule *rule, struct model *m, const struct command *
                    : VERDICT_APPROVAL_CLOSED;
     }
     enum verdict verdict = rejects ? VERDICT_APPLIED : approve(rule, m, a, c);
+    bool confirms = m->level_5 && a->command->type == COMMAND_WITHDRAW_CONFIRM;
 
+    if (confirms && (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED)) {
+        return verdict;
+    }
     if (verdict_status(verdict) < 500) {
         a->verdict = verdict;
         a->decider = c->by[0].principal;
@@ -462,6 +480,9 @@ static enum verdict decide(m_rule *rule, struct model *m, const struct command *
                     : verdict == VERDICT_APPLIED         ? APPROVAL_APPROVED
                     : verdict == VERDICT_APPROVAL_CLOSED ? APPROVAL_SUPERSEDED
                                                          : APPROVAL_FAILED;
+    }
+    if (confirms && a->status != APPROVAL_PENDING) {
+        model_keep_hold(m, a->command, rejects ? VERDICT_APPROVAL_REJECTED : verdict);
     }
     return verdict;
 }

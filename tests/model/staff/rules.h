@@ -18,6 +18,8 @@ struct m_effect {
         uint8_t scale;
         wide_sum minor;
     } moved[8];
+    struct slice forfeits; /* from level 5: the bonus that a payment ends */
+    int64_t forfeited_minor;
 };
 
 struct m_approval {

@@ -47,7 +47,8 @@ static struct bonus_terms terms_of(const struct story *s)
                                 .spins_provider = slice_of(s->linked ? SIM_DIALECT_PROVIDER : ""),
                                 .spins_reference = slice_of(s->linked ? s->name : ""),
                                 .deposit_gateway = slice_of(s->linked ? "bank" : ""),
-                                .deposit_id = slice_of(s->linked ? s->ids[DEPOSIT] : "")};
+                                .deposit_id = slice_of(s->linked ? s->ids[DEPOSIT] : ""),
+                                .reviews_late_spins = s->linked && s->is_recent};
 }
 
 static unsigned original_of(unsigned slot)
@@ -114,7 +115,7 @@ static void write_message(const struct story *s, unsigned number, struct command
     } else if (m.type == COMMAND_DEPOSIT || m.type == COMMAND_CHARGEBACK) {
         c->principal = c->gateway = slice_of("bank");
         c->original = slice_of(m.type == COMMAND_CHARGEBACK ? s->ids[DEPOSIT] : "");
-    } else if (m.type == COMMAND_WIN) {
+    } else if (m.type == COMMAND_WIN || (m.type == COMMAND_BET && s->is_recent)) {
         c->spins = terms.spins_reference;
     } else if (m.type == COMMAND_BONUS_GRANT) {
         bonus_terms_append(payload, &terms);
@@ -139,6 +140,7 @@ static void add_up(const struct story *s, struct position *p)
         value += sign * s->slots[slot].bonus_minor;
         p->net_minor += sign * (amount_of(s, slot) - s->slots[slot].bonus_minor);
     }
+    p->review_minor = stands(&s->slots[WIN]) && s->slots[WIN].held ? amount_of(s, WIN) : 0;
     p->bonus_minor = s->bonus == BONUS_ACTIVE ? MAX(value, 0) : 0;
     p->net_minor += s->bonus == BONUS_CONVERTED ? MIN(MAX(value, 0), CAP_MINOR) : 0;
 }
@@ -192,7 +194,8 @@ static enum verdict decide_once(struct turn *t, struct message m)
         s->ended = s->bonus == BONUS_ACTIVE && !t->bonus_is_due; /* with its deposit */
         s->bonus = s->ended ? BONUS_FORFEITED : s->bonus;
     } else if (m.slot == WIN && s->linked && s->bonus != 0) {
-        own->bonus_minor = amount_of(s, WIN);
+        own->held = s->bonus == BONUS_CONVERTED && terms_of(s).reviews_late_spins;
+        own->bonus_minor = own->held ? 0 : amount_of(s, WIN);
     } else if (m.slot != DEPOSIT) {
         own->bonus_minor = amount_of(s, m.slot) * stake->bonus_minor / amount_of(s, m.slot - 1);
     }

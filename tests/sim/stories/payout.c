@@ -66,6 +66,36 @@ static void write_message(const struct story *s, unsigned message, struct comman
         c->staff = message == ASK;
         c->original = slice_of(s->ids[WITHDRAW]);
     }
+    if (message == CANCEL && s->is_recent && s->slots[CANCEL].amount_minor % 3 != 0) {
+        c->principal = slice_of(SIM_PLATFORM);
+        c->staff = true;
+        c->not_paid = s->slots[CANCEL].amount_minor % 3 == 1;
+        c->reason = slice_of("asked");
+    }
+}
+
+static enum verdict refuse(struct turn *t, char who)
+{
+    if (t->level >= FEATURE_LEVEL_5 && t->story->refused == 0) {
+        t->story->refused = who;
+    }
+    return VERDICT_WITHDRAWALS_LOCKED;
+}
+
+static bool may_cancel(const struct turn *t)
+{
+    const struct story *s = t->story;
+    const enum verdict asked = s->slots[ASK].verdict;
+
+    if (asked == VERDICT_PENDING || t->level < FEATURE_LEVEL_5 || t->command->not_paid) {
+        return asked != VERDICT_PENDING;
+    }
+    if (s->refused != 0) {
+        return s->refused == 'b' && !t->command->staff;
+    }
+    /* An older story does not know whether the approval expired before the upgrade. */
+    return asked != VERDICT_APPROVAL_EXPIRED ||
+           (!s->is_recent && t->outcome->verdict == VERDICT_APPLIED);
 }
 
 /* The clerk's confirmation, which is never approved. */
@@ -79,7 +109,7 @@ static enum verdict ask(struct turn *t)
         return VERDICT_APPLIED;
     }
     if (!own->decided && (s->ended || s->locked)) {
-        return s->ended ? VERDICT_HOLD_CLOSED : VERDICT_WITHDRAWALS_LOCKED;
+        return s->ended ? VERDICT_HOLD_CLOSED : refuse(t, 'c');
     }
     if (!own->decided) {
         snprintf(s->approval, sizeof s->approval, "%.*s", (int)t->outcome->payload.len,
@@ -107,8 +137,8 @@ static enum verdict end(struct turn *t, unsigned message)
     if (s->ended) {
         return s->slots[message].decided ? VERDICT_APPLIED : VERDICT_HOLD_CLOSED;
     }
-    if (message == CONFIRM ? s->locked : s->slots[ASK].verdict == VERDICT_PENDING) {
-        return message == CONFIRM ? VERDICT_WITHDRAWALS_LOCKED : VERDICT_CONFIRMATION_WAITING;
+    if (message == CONFIRM ? s->locked : !may_cancel(t)) {
+        return message == CONFIRM ? refuse(t, 'b') : VERDICT_CONFIRMATION_WAITING;
     }
     s->ended = s->slots[message].decided = true;
     t->position.review_minor = 0;
@@ -127,7 +157,7 @@ static enum verdict decide(struct turn *t, unsigned message)
     for (unsigned step = 0; step < MESSAGES; step++) { /* another may have been sent in its place */
         message = t->command->type == types[step] && types[message] != types[step] ? step : message;
     }
-    message = t->command->staff ? ASK : message;
+    message = t->command->key.len > 0 ? ASK : message;
     switch (message) {
     case PLAYER:
     case KEY:

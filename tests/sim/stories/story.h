@@ -36,12 +36,14 @@ struct story {
     bool reviewed;  /* the provider of its settle has the policy review_settles */
     bool corrected; /* between its bet and its settle, a correction may have paid the win */
     bool linked;    /* its bonus names a deposit and free spins */
+    bool is_recent; /* it began at level 5, and may send the fields of that level */
     bool locked;    /* its player's withdrawals */
     bool variant;   /* a round that plays close; a payment that names no player */
     struct slot slots[STORY_SLOTS];
     bool opened,
         ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
     bool assigned;
+    char refused; /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
     char approval[SHORT_ID_MAX + 1];
     uint64_t restore;       /* the turn's, when the story last had one */

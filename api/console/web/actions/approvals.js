@@ -36,11 +36,15 @@ const approvalFacts = (approval) => [
   ['Amount', amountText(approval)],
   ['Money moves', direction(approval)],
   ['Requested by', approval.requested_by],
+  ['They state', approval.operation.not_paid && 'It was reported as paid, but was not'],
   ['Their reason', approval.operation.reason],
 ];
 
 const PAID_OUT = 'The payout may have been made. The amount stays on hold until someone confirms ' +
   'or cancels the withdrawal.';
+
+const NOT_YET = 'The player is frozen, or their withdrawals are locked. The amount stays on hold, ' +
+  'and the payout can be booked once that has ended. Do not reject it if it was paid.';
 
 const DECISIONS = {
   approve: {
@@ -62,6 +66,8 @@ const DECISIONS = {
  */
 export const decide = (approval, how) => perform({
   ...DECISIONS[how],
+  errors: approval.operation.type === 'withdrawal_confirm'
+    ? { withdrawals_locked: NOT_YET, player_frozen: NOT_YET } : {},
   movesMoney: true,
   fields: reasonField(),
   prepare: async ({ reason }) => ({

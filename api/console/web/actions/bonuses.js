@@ -5,6 +5,7 @@ import { get, path, request } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
 import { currencyCodes, principalIds, weightsIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
 import {
@@ -26,12 +27,16 @@ const optionalAmount = (name) => input(name, { inputmode: 'decimal', placeholder
 const count = (name, min, max, value) =>
   input(name, { type: 'number', required: true, min, max, value });
 
+/** It needs feature level 5. */
+export const lateSpinsField = async () => (await readCluster()).feature_level >= 5 &&
+  field('Spins won after conversion', select('late_spins', [['review', 'Hold for review'], ['pay', 'Pay as cash']]));
+
 /**
  * @param {string[]} providers
  * @param {string[]} gateways
  * @param {string[]} weights Empty below feature level 4, where a name has to be typed.
  */
-const furtherTerms = (providers, gateways, weights) =>
+const furtherTerms = async (providers, gateways, weights) =>
   h('details', {}, h('summary', {}, 'More terms'), div('fields',
     field('Spend first', select('spend', [['cash_first', 'Cash'], ['bonus_first', 'Bonus funds']])),
     field('Stakes that count', select('counts', [['bonus', 'Bonus funds'], ['all', 'All']])),
@@ -42,6 +47,7 @@ const furtherTerms = (providers, gateways, weights) =>
     field('Free spins’ game', input('game', { placeholder: 'Any' })),
     field('Free spins’ reference', input('reference', { placeholder: 'None', maxlength: 1024 }),
       'The provider’s ID of the spins. Without it, a late win is cash.'),
+    await lateSpinsField(),
     field('Deposit at', select('gateway', [['', 'None'], ...gateways])),
     field('Deposit ID', input('deposit', { placeholder: 'None', maxlength: 1024 }),
       'Its refund or chargeback forfeits the bonus.')));
@@ -65,6 +71,7 @@ function termsOf(values) {
     ...(values.weights && { weights: values.weights }),
     ...(values.campaign && { campaign: values.campaign }),
     ...(provider && { free_spins: { provider, ...(game && { game }), ...(reference && { reference }) } }),
+    ...(provider && { late_spins: values.late_spins }),
     ...(deposit && { deposit: { gateway, id: deposit } }),
   };
 }
@@ -90,7 +97,7 @@ export const grantBonus = async (player, usedCurrencies, providers) => perform({
     div('fields',
       field('Maximum bet', optionalAmount('max_bet')),
       field('Maximum payout', optionalAmount('max_conversion'))),
-    furtherTerms(providers, await principalIds('gateway'), await weightsIds()),
+    await furtherTerms(providers, await principalIds('gateway'), await weightsIds()),
     reasonField(),
   ],
   async prepare(values) {
@@ -124,8 +131,9 @@ export async function forfeitWarnings(player, forfeits) {
   /** @type {{bonuses: Bonus[]}[]} */
   const pages = await Promise.all(balances.filter((each) => each.bonus_balance).map(({ currency }) =>
     get(path`/players/${player}/bonuses`, { status: 'active', currency })));
-  return pages.flatMap((page) => page.bonuses).filter(forfeits).map(({ funds, currency }) =>
-    `This forfeits a bonus with ${formatMoney(funds, currency)}, which cannot be undone.`);
+  return pages.flatMap((page) => page.bonuses).filter(forfeits).map(({ funds, currency, free_spins: spins }) =>
+    `This forfeits a bonus with ${formatMoney(funds, currency)}${
+      spins ? ', and all that its free spins still win' : ''}, which cannot be undone.`);
 }
 
 /** @param {Bonus} bonus */

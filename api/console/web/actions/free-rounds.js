@@ -11,6 +11,7 @@ import {
   NAME_PATTERN, checkbox, currencyField, field, input, reasonField,
 } from '../ui/form.js';
 import { gamePicker } from '../ui/game-picker.js';
+import { lateSpinsField } from './bonuses.js';
 
 const DAY_S = 86_400;
 
@@ -57,12 +58,19 @@ function stakeFields(...controls) {
     field('Days', count('days', 28, 7), 'To play them.')), hint];
 }
 
+/** Both need feature level 5. */
+async function offerFields() {
+  const late = await lateSpinsField();
+  return late && div('fields',
+    field('Bonus funds', input('funds', { inputmode: 'decimal', placeholder: 'None' }), 'Wagered with the wins.'), late);
+}
+
 /**
  * The bonus lasts a week longer than the rounds.
  * @param {Params} values
  */
-function bonusOf({ wagering, max_conversion: cap, campaign, days }) {
-  if (!wagering && !cap && !campaign) return undefined;
+function bonusOf({ wagering, max_conversion: cap, campaign, days, funds, late_spins: late }) {
+  if (!wagering && !cap && !campaign && !funds) return undefined;
   if (!wagering || !cap) throw new Error('A bonus needs both wagering and a maximum payout.');
   return {
     wagering: Number(wagering),
@@ -72,6 +80,8 @@ function bonusOf({ wagering, max_conversion: cap, campaign, days }) {
     counts: 'bonus',
     on_withdrawal: 'forfeit',
     ...(campaign && { campaign }),
+    ...(funds && { amount: parseAmount(funds) }),
+    ...(late && { late_spins: late }),
   };
 }
 
@@ -92,6 +102,7 @@ const grant = async (player, usedCurrencies, picker) => perform({
       field('Wagering', count('wagering', 200), 'Times the wins. Empty pays cash.'),
       field('Maximum payout', input('max_conversion', { inputmode: 'decimal' })),
       field('Campaign', input('campaign', { placeholder: 'None', pattern: NAME_PATTERN }))),
+    await offerFields(),
     reasonField(),
   ],
   async prepare(values) {

@@ -93,7 +93,8 @@ export const nounOf = ({ type }) => ({ adjust: 'adjustment', settle: 'win' })[ty
 export const releaseWin = (win) => withReason({
   title: `Release ${nounOf(win)}`,
   effect: isZero(win.bonus_amount) ? 'The player can then stake or withdraw this amount.'
-    : 'The bonus part then falls under the terms of its bonus. The rest is cash.',
+    : 'The bonus part then falls under the terms of its bonus. The rest is cash.' +
+      (win.bonus_state === 'converted' ? ' That bonus has converted, so it pays cash without more wagering.' : ''),
   success: `${label(nounOf(win))} released.`,
 }, path`/wins/${win.id}/release`, () => owner(win),
 entryFacts({ ...win, amount: win.held_amount ?? win.amount }));

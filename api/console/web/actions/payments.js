@@ -8,7 +8,7 @@ import { div } from '../lib/dom.js';
 import { newId } from '../lib/outbox.js';
 import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { approvalWarning } from '../lib/withdrawal.js';
+import { approvalWarning, refusalText } from '../lib/withdrawal.js';
 import { perform } from '../ui/dialog.js';
 import {
   amountField, checkbox, currencyField, field, input, reasonField, select,
@@ -136,17 +136,35 @@ export const confirmWithdrawal = (hold) => perform({
 });
 
 /** @param {Entry} hold */
-export const cancelWithdrawal = (hold) => withReason({
+export const cancelWithdrawal = (hold) => perform({
   title: 'Cancel withdrawal',
   effect: 'The player can use the amount again. Make sure that the gateway has not paid it.',
   success: 'Withdrawal cancelled.',
   errors: {
     ...NOT_SHARED,
-    confirmation_waiting: 'A colleague has reported this withdrawal as paid, and that awaits ' +
-      'approval. If it was not paid, have an approver reject the request, then cancel again.',
+    confirmation_waiting: 'Someone has reported this withdrawal as paid. Open it again to see who. ' +
+      'If it was not paid and that report awaits approval, have an approver reject the request.',
   },
   danger: true,
-}, path`/withdrawals/${hold.id}/cancel`, () => owner(hold), entryFacts(hold, requestedOf(hold)));
+  movesMoney: true,
+  fields: [
+    hold.confirmation_refused && [
+      notice('warn', refusalText(hold)),
+      checkbox('The gateway’s records show that it was not paid', 'not_paid'),
+    ],
+    reasonField(),
+  ],
+  prepare({ reason, not_paid: notPaid }) {
+    if (hold.confirmation_refused && !notPaid) {
+      throw new Error('Check with the gateway first. If it has paid, confirm the withdrawal instead.');
+    }
+    const body = { ...owner(hold), reason, ...(notPaid && { not_paid: true }) };
+    return {
+      call: { method: 'POST', path: path`/withdrawals/${hold.id}/cancel`, body },
+      facts: [...entryFacts(hold, requestedOf(hold)), ['Reason', reason]],
+    };
+  },
+});
 
 /**
  * An upper bound: a partly reversed chargeback is left out. The ledger checks the exact amount.

@@ -1,6 +1,6 @@
 // Player controls. They need a platform key.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Limit, Params, Player, Session} from '../lib/types.js' */
+/** @import {Limit, Params, Player, PlayerEvent, Session} from '../lib/types.js' */
 import { formatMoney, parseAmount } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
@@ -13,6 +13,7 @@ import {
   NAME_PATTERN, amountField, checkbox, currencyField, dateInput, field, input, labelled,
   reasonField, select,
 } from '../ui/form.js';
+import { notice } from '../ui/widgets.js';
 import { forfeitWarnings } from './bonuses.js';
 
 export const STATUSES = ['active', 'blocked', 'self_excluded', 'closed'];
@@ -50,8 +51,29 @@ export const toggleFreeze = (player) => perform({
   prepare: ({ reason }) => update(player, { frozen: !player.frozen, reason }),
 });
 
+/**
+ * Every lock since the withdrawals were last unlocked, newest first.
+ * @param {Player} player
+ */
+async function lockNotices({ id }) {
+  const notices = [];
+  for (let after; after !== null; ) {
+    /** @type {{events: PlayerEvent[], next: string | null}} */
+    const page = await get(path`/players/${id}/timeline`, { after, limit: 100 });
+    for (const { withdrawals_locked: locked, principal, at, reason } of page.events) {
+      if (locked === false) return notices;
+      if (locked) notices.push(notice('warn', `Locked by ${principal} on ${formatTime(at)}: “${reason}”`));
+    }
+    after = page.next;
+  }
+  return notices;
+}
+
 /** @param {Player} player */
-export const toggleWithdrawalLock = (player) => perform({
+export const lockScopes = (player) => (player.locked_by_compliance ? ['compliance'] : ['players', 'compliance']);
+
+/** @param {Player} player */
+export const toggleWithdrawalLock = async (player) => perform({
   title: player.withdrawals_locked ? 'Unlock withdrawals' : 'Lock withdrawals',
   effect: player.withdrawals_locked
     ? 'Allows withdrawals and their confirmation again, unless the player is frozen.'
@@ -59,7 +81,7 @@ export const toggleWithdrawalLock = (player) => perform({
       'and play.',
   success: player.withdrawals_locked ? 'Withdrawals unlocked.' : 'Withdrawals locked.',
   danger: !player.withdrawals_locked,
-  fields: reasonField(),
+  fields: [player.withdrawals_locked && await lockNotices(player), reasonField()],
   prepare: ({ reason }) =>
     update(player, { withdrawals_locked: !player.withdrawals_locked, reason }),
 });

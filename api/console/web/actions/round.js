@@ -1,12 +1,15 @@
 // Settling, closing and voiding a round. Each applies only to the round as the person saw it.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Round} from '../lib/types.js' */
+/** @import {Principal, Round} from '../lib/types.js' */
 import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
+import { listDialects } from '../lib/catalogue.js';
+import { voidWarnings } from '../lib/duplicates.js';
 import { readCluster } from '../lib/health.js';
 import { newId } from '../lib/outbox.js';
 import { perform } from '../ui/dialog.js';
 import { amountField, field, input, reasonField, select } from '../ui/form.js';
+import { notice } from '../ui/widgets.js';
 
 /**
  * @param {{round?: string, provider?: string, player?: string}} name
@@ -90,25 +93,36 @@ function betField({ transactions, next, currency }) {
     .map(({ id, amount }) => [id, `${id} (${formatMoney(amount, currency)})`]);
   return field('Bet',
     next ? input('bet', { placeholder: 'ID' }) : select('bet', [['', 'The whole round'], ...bets]),
-    'Choose the bet that won if this provider’s wins name their bet.');
+    'If several have won, enter their sum for the whole round.');
 }
 
 /** @param {Round} round */
-export const settleRound = (round) => perform({
+async function winsNameBets({ provider }) {
+  /** @type {Principal} */
+  const { dialect } = await get(path`/providers/${provider}`);
+  return !(await listDialects()).find(({ name }) => name === dialect?.name)?.wins_name_no_bet;
+}
+
+/** @param {Round} round */
+export const settleRound = async (round) => perform({
   title: 'Pay missing win',
   effect: 'Pays a win that the provider has not sent. If it arrives later, the player ' +
-    'gets only what exceeds this payment. A free spin is paid in cash, even if it has a bonus.',
+    'gets only what exceeds this payment. ' + ((await readCluster()).feature_level >= 5
+    ? 'A free spin is paid to the bonus that its bet names, or else in cash.'
+    : 'A free spin is paid in cash, even if it has a bonus.'),
   success: 'Win paid.',
   movesMoney: true,
   fields: [
+    voidWarnings(round).map((text) => notice('warn', text)),
     amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
-    betField(round),
+    await winsNameBets(round) && betField(round),
     reasonField(),
   ],
-  prepare({ amount: typed, bet, reason }) {
+  async prepare({ amount: typed, bet, reason }) {
     const [amount, { currency }] = [parseAmount(typed), round];
-    return change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
+    const settle = await change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
       ['Bet', bet || undefined], ['To pay', formatMoney(amount, currency)]);
+    return { ...settle, warnings: voidWarnings(round) };
   },
 });
 
@@ -116,7 +130,7 @@ export const settleRound = (round) => perform({
 export const finalizeSettle = (name) => perform({
   title: 'Mark win final',
   effect: 'For a missing win that the provider will never send. The player keeps the money. ' +
-    'If the win does arrive, it is paid again in full.',
+    'If the win does arrive, it is paid again in full, and listed in Exceptions.',
   success: 'The win is final.',
   errors: { invalid_state: 'This win has been voided, or the provider has sent it.' },
   movesMoney: true,

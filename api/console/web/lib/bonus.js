@@ -20,6 +20,7 @@ export const termFacts = (terms, currency) => [
   ['Free spins', terms.free_spins &&
     `${terms.free_spins.game ?? 'Any game'} at ${terms.free_spins.provider}`],
   ['Free spins’ reference', terms.free_spins?.reference],
+  ['Spins won after conversion', terms.late_spins === 'review' ? 'Held for review' : undefined],
   ['For the deposit', terms.deposit && `${terms.deposit.id} at ${terms.deposit.gateway}`],
   ['Campaign', terms.campaign],
 ];
@@ -33,6 +34,7 @@ export const roundsFacts = ({ rounds, bet, expires_s: seconds, bonus }, currency
   ['Free rounds', `${rounds} at ${formatAmount(bet, bet.includes('.') ? 2 : 0)} ${currency}, ` +
     `within ${formatDuration(seconds)}`],
   ['Wins are', bonus ? 'A bonus with these terms' : 'Cash, without a maximum'],
+  ['Bonus funds', bonus?.amount && formatMoney(bonus.amount, currency)],
   ...(bonus ? termFacts({ ...bonus, free_spins: undefined }, currency) : []),
 ];
 
@@ -48,14 +50,15 @@ export function grantFacts({ terms, free_rounds: rounds, bonus_amount: amount = 
 
 /**
  * Such as "6.00 bonus" or "80.00 converted"; empty if the entry has no bonus part.
- * @param {Pick<Entry, 'type' | 'bonus_amount' | 'bonus_converted'>} entry
+ * @param {Pick<Entry, 'type' | 'bonus_amount' | 'bonus_converted' | 'bonus_state'>} entry
  */
-export function bonusPart({ type, bonus_amount: part = '0', bonus_converted: cash = '0' }) {
+export function bonusPart({ type, bonus_amount: part = '0', bonus_converted: cash = '0', bonus_state: state }) {
   const ownAmount = type.startsWith('bonus_');
   const forfeits = ['withdrawal', 'refund', 'chargeback'].includes(type);
+  const lost = ['win', 'settle', 'win_release'].includes(type) && (state === 'forfeited' || state === 'expired');
   return [
     !ownAmount && !isZero(part) &&
-      `${formatAmount(part)} bonus${forfeits ? ' forfeited' : ''}`,
+      `${formatAmount(part)} ${lost ? `lost with the ${state} bonus` : `bonus${forfeits ? ' forfeited' : ''}`}`,
     !isZero(cash) && (cash.startsWith('-')
       ? `${formatAmount(negate(cash))} of converted cash taken back`
       : `${formatAmount(cash)} converted to cash`),

@@ -1,8 +1,13 @@
-// Warns an approver of what the API says a request may repeat.
-/** @import {Approval} from './types.js' */
+// Warns of what the API says a payment may repeat.
+/** @import {Approval, VoidedWin} from './types.js' */
+import { formatMoney } from './amount.js';
 import { href } from './router.js';
 import { label } from './text.js';
 import { formatTime } from './time.js';
+
+/** @param {{voids?: VoidedWin[]}} subject A round, or the approval of its settle. */
+export const voidWarnings = ({ voids = [] }) => voids.map(({ amount, currency, actor, at, reason }) =>
+  `${actor} voided a win of ${formatMoney(amount, currency)} in this round on ${formatTime(at)}: “${reason}”`);
 
 /**
  * @param {Approval} approval As read by its id; a list has no duplicates.
@@ -20,7 +25,8 @@ export function duplicateWarnings({ operation, duplicates = [], ...approval }) {
       link: href('approval', { id: request.approval }),
     };
   });
+  const all = [...voidWarnings(approval).map((text) => ({ text })), ...found];
   return approval.duplicates_incomplete
-    ? [...found, { text: 'The history is too long to search for duplicates. Check it yourself.' }]
-    : found;
+    ? [...all, { text: 'The history is too long to search for duplicates. Check it yourself.' }]
+    : all;
 }

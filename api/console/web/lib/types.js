@@ -22,13 +22,14 @@
  *   hash: string, prev_hash: string, shard?: string, related?: Entry[], lifecycle?: string,
  *   transactions?: Entry[], category?: string, unallocated?: string,
  *   approver?: string, approval?: string, confirmation_approval?: string,
+ *   confirmation_refused?: {principal?: string, at?: string, code?: string},
  *   spins?: string, replaces?: string, restores?: string, bonus?: string, bonus_state?: string,
  *   bonus_amount?: string, bonus_wagered?: string, bonus_converted?: string,
  *   terms?: BonusTerms}} Entry
  * @typedef {{wagering: number, expires_s: number, spend: string, counts: string,
  *   on_withdrawal: string, max_bet?: string, max_conversion?: string, weights?: string,
  *   campaign?: string, free_spins?: {provider: string, game?: string, reference?: string},
- *   deposit?: {gateway: string, id: string}}} BonusTerms
+ *   deposit?: {gateway: string, id: string}, late_spins?: string, amount?: string}} BonusTerms
  * @typedef {{id: string, player: string, currency: string, amount: string, state: string,
  *   funds: string, required: string, wagered: string, converted: string, granted_at: string,
  *   expires_at: string, ended_at?: string} & BonusTerms} Bonus
@@ -39,7 +40,8 @@
  * @typedef {{round: string, provider: string, player: string, currency: string, state: string,
  *   opened_at?: string, closed_at?: string, game?: string, bet: string, won: string,
  *   transactions: Entry[], next: number | null, lifecycle?: string, last_seq: number,
- *   provisional?: string, settle_amount?: string, settle_final?: boolean}} Round
+ *   provisional?: string, settle_amount?: string, settle_final?: boolean, voids?: VoidedWin[]}} Round
+ * @typedef {{original: string, actor: string, at: string, reason: string} & Money} VoidedWin
  * @typedef {{id: string, gateway: string, cause: string, currency: string, remaining: string,
  *   named_player?: string, at: string, status: string, amount: string, player?: string,
  *   unconfirmed_refund: string, deposit?: string, entries?: Entry[], shard?: string}} Unallocated
@@ -57,7 +59,7 @@
  * @typedef {Status & {id: string, frozen?: boolean, withdrawals_locked?: boolean, created_at?: string,
  *   segment?: string, time_zone?: string, currencies?: string[], metadata?: Params,
  *   limits: Limit[], rule_set?: string, former_terms?: {until: string},
- *   unlimited_currencies?: string[], shard?: string,
+ *   unlimited_currencies?: string[], shard?: string, locked_by_compliance?: boolean,
  *   restriction?: Status}} Player
  * @typedef {{at: string, type: string, principal: string, status?: string, until?: string,
  *   frozen?: boolean, withdrawals_locked?: boolean, reminder_s?: number, currencies?: string[],
@@ -73,7 +75,7 @@
  * @typedef {{name: string, path: string, deadline_ms: number, merchant_id?: string,
  *   overlap_until?: string, launch_url?: string, livemode?: boolean}} Dialect
  * @typedef {{name: string, role: Kind, credential: string, settings: string[],
- *   free_rounds?: boolean}} DialectInfo
+ *   free_rounds?: boolean, wins_name_no_bet?: boolean}} DialectInfo
  * @typedef {{id: string, role: Kind, disabled: boolean, dialect?: Dialect, shortfall: string,
  *   settlement?: string, require_session?: boolean, allow_adjust?: boolean, shared_ids?: boolean,
  *   max_win?: {currency: string, amount: string}[], currencies: string[], ip_allow: string[],
@@ -87,12 +89,12 @@
  *   id?: string, currency?: string, amount?: string, detail?: string}} Activity
  * @typedef {{type: string, id?: string, player?: string, original?: string, round?: string,
  *   bet?: string, game?: string, provider?: string, gateway?: string, debit?: string,
- *   credit?: string, paid?: string, reason?: string, category?: string, metadata?: Params,
+ *   credit?: string, paid?: string, not_paid?: boolean, reason?: string, category?: string, metadata?: Params,
  *   terms?: BonusTerms, free_rounds?: RoundsTerms, bonus_amount?: string, currency?: string}} Operation
  * @typedef {{approval: string, status: string, requested_by: string, requested_at: string,
  *   expires_at: string, operation: Operation, amounts: Money[], unbounded?: boolean,
  *   decided_by?: string, decided_at?: string, decision_reason?: string, code?: string,
- *   shard?: string, duplicates?: Duplicate[], duplicates_incomplete?: boolean}} Approval
+ *   shard?: string, duplicates?: Duplicate[], duplicates_incomplete?: boolean, voids?: VoidedWin[]}} Approval
  * @typedef {{status: string, at: string, id: string, provider?: string, approval?: string,
  *   requested_by?: string, type?: string}} Duplicate
  * @typedef {{id: string, ok: number, rejected: number, invalid: number, denied: number,

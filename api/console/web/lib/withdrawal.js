@@ -2,6 +2,17 @@
 /** @import {Entry} from './types.js' */
 import { formatMoney, negate, sum, toUnits } from './amount.js';
 import { session } from './session.js';
+import { label } from './text.js';
+import { formatTime } from './time.js';
+
+/** @param {Entry} hold */
+export function refusalText({ confirmation_refused: refused }) {
+  if (!refused) return undefined;
+  const { principal, at = '', code = '' } = refused;
+  return principal
+    ? `${principal} reported this withdrawal as paid on ${formatTime(at)}, but that was not booked: ${label(code).toLowerCase()}.`
+    : 'Someone reported this withdrawal as paid, but that was not booked.';
+}
 
 /**
  * Whether the hold has used up as much of the person's allowance for today.

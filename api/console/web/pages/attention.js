@@ -10,7 +10,7 @@ import { h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { exceedsAllowance } from '../lib/withdrawal.js';
+import { exceedsAllowance, refusalText } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import { sourceOf } from '../ui/entries.js';
 import { switcher } from '../ui/form.js';
@@ -142,6 +142,9 @@ const withAccounts = (holds) => Promise.all(holds.map(async (hold) =>
 function confirmationState(hold) {
   const id = hold.confirmation_approval;
   if (id) return h('a', { href: href('approval', { id }) }, 'Awaits approval');
+  if (hold.confirmation_refused) {
+    return [h('strong', 'alarming', 'Do not pay again. '), refusalText(hold)];
+  }
   if (hold.account?.frozen) return h('strong', 'alarming', 'Frozen: do not pay');
   if (hold.account?.withdrawals_locked) return h('strong', 'alarming', 'Locked: do not pay');
   return exceedsAllowance(hold) && 'Will need approval';
@@ -171,7 +174,7 @@ export const QUEUES = [
   {
     name: 'held-wins',
     title: 'Held wins',
-    summary: 'Above the provider’s maximum',
+    summary: 'Above the provider’s maximum, or held for review',
     read: reader('/held-wins', 'wins'),
     columns: heldWinColumns,
   },

@@ -3,7 +3,7 @@
 /** @import {Params, Player, Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
 import { NOTE_SCOPES, markChecked } from '../actions/notes.js';
-import { toggleWithdrawalLock } from '../actions/player.js';
+import { lockScopes, toggleWithdrawalLock } from '../actions/player.js';
 import { parseAmount } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
@@ -116,7 +116,7 @@ async function readPage(name, query, after) {
 
 /** @param {Player} player */
 const lockButton = (player) =>
-  staffButton('players', `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
+  staffButton(lockScopes(player), `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
     () => toggleWithdrawalLock(player), 'small');
 
 /**

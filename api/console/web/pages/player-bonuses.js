@@ -1,16 +1,17 @@
 // A player's bonuses and their wagering progress.
-/** @import {Bonus} from '../lib/types.js' */
+/** @import {Bonus, Report} from '../lib/types.js' */
 import { forfeitBonus, grantBonus } from '../actions/bonuses.js';
-import { formatAmount, isZero, toUnits } from '../lib/amount.js';
+import { formatAmount, formatMoney, isZero, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
-import { div, h } from '../lib/dom.js';
+import { div, fill, h } from '../lib/dom.js';
+import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { inform } from '../ui/dialog.js';
-import { searchLink } from '../ui/links.js';
+import { searchLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, button, card, clipped, facts, muted, time } from '../ui/widgets.js';
+import { badge, button, card, clipped, facts, muted, notice, time } from '../ui/widgets.js';
 
 /** @param {Bonus} bonus */
 function progress({ wagered, required, wagering }) {
@@ -49,6 +50,28 @@ const bonusTable = ({ bonuses }) =>
     ] },
   ], h('p', 'note', 'No bonuses.'));
 
+const LOST_WINS_DAYS = 30;
+
+/**
+ * Answers "where are my wins?" after a bonus has ended. Shows nothing if reports cannot be read.
+ * @param {string} player
+ */
+function lostWins(player) {
+  const slot = div('slot');
+  const from = new Date(Date.now() - LOST_WINS_DAYS * 86_400_000).toISOString().slice(0, 10);
+  /** @param {Report} report */
+  const show = ({ rows, next }) => fill(slot, [...new Set(rows.map((row) => row.currency))].map((currency) => {
+    const wins = rows.filter((row) => row.currency === currency);
+    const last = wins[wins.length - 1];
+    return notice('info',
+      `Wins of ${next ? 'at least ' : ''}${formatMoney(sum(wins.map((win) => win.amount)), currency)} paid nothing, ` +
+      'because their bonus had expired or been forfeited, as it is by a withdrawal. ' +
+      `The last was on ${formatTime(last.at)}.`, transactionLink(last.id, last));
+  }));
+  get('/reports/exceptions', { player, kind: 'win_forfeited', from, limit: 1000 }).then(show, () => {});
+  return slot;
+}
+
 /**
  * @param {string} player
  * @param {string[]} currencies Those in which the player has a balance.
@@ -56,6 +79,6 @@ const bonusTable = ({ bonuses }) =>
  */
 export const bonusCard = (player, currencies, providers) =>
   card('Bonuses',
-    paged((after) => get(path`/players/${player}/bonuses`, { after, limit: 5 }), bonusTable,
-      'bonuses'),
+    [lostWins(player),
+      paged((after) => get(path`/players/${player}/bonuses`, { after, limit: 5 }), bonusTable, 'bonuses')],
     staffButton('bonuses', 'Grant bonus', () => grantBonus(player, currencies, providers), 'small'));

@@ -2,9 +2,9 @@
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Entry, Params, Round, Row} from '../lib/types.js' */
 import { canSettle, readRound, settleRound } from '../actions/round.js';
-import { negate, parseAmount, sum } from '../lib/amount.js';
+import { formatAmount, negate, parseAmount, sum } from '../lib/amount.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
-import { h } from '../lib/dom.js';
+import { div, h } from '../lib/dom.js';
 import { can } from '../lib/session.js';
 import { formatCount, messageOf } from '../lib/text.js';
 import { periodAround, periodOf } from '../lib/time.js';
@@ -30,6 +30,8 @@ const roundTable = (rounds, ifEmpty) =>
     { title: 'Game', cell: (round) => clipped(round.transactions.find(({ game }) => game)?.game) },
     { title: 'Provider', cell: (round) => idLink('provider', round.provider), class: 'wide secondary' },
     { title: 'State', cell: (round) => badge(round.lifecycle ?? round.state) },
+    rounds.some((round) => round.voids) && { title: 'Voided', class: 'wrap', cell: ({ voids = [] }) =>
+      voids.map(({ amount, reason }) => div('alarming', `${formatAmount(amount)}: `, h('bdi', {}, reason))) },
     { title: 'Staked', amount: (round) => round.bet },
     { title: 'Won', amount: (round) => round.won, currency: (round) => round.currency, tone: () => 'credit' },
     can('support') && { title: '', class: 'actions', cell: (round) =>

@@ -4,7 +4,7 @@ import { postCorrection } from '../actions/money.js';
 import { createWithdrawal } from '../actions/payments.js';
 import {
   changeRuleSet, changeStatus, confirmLimit, endSession, limitName, removeLimit, setLimit,
-  toggleFreeze, toggleWithdrawalLock,
+  lockScopes, toggleFreeze, toggleWithdrawalLock,
 } from '../actions/player.js';
 import { formatAmount, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
@@ -127,7 +127,7 @@ export const playerPage = (params) =>
         actions: [
           staffButton('players', 'Change status', () => changeStatus(player)),
           staffButton('players', player.frozen ? 'Unfreeze' : 'Freeze', () => toggleFreeze(player)),
-          staffButton('players', `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
+          staffButton(lockScopes(player), `${player.withdrawals_locked ? 'Unlock' : 'Lock'} withdrawals`,
             () => toggleWithdrawalLock(player)),
           staffButton('corrections', 'Post correction',
             () => postCorrection(player.id, currencies)),

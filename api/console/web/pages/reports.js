@@ -50,7 +50,7 @@ const REPORTS = [
 ];
 
 const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
-  'expired_hold', 'unmatched_win', 'underwagered'];
+  'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited'];
 
 /** @typedef {typeof REPORTS[number]} Definition */
 

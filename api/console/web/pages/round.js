@@ -5,12 +5,13 @@ import { canFinalize, canSettle, endRound, finalizeSettle, settleRound } from '.
 import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div } from '../lib/dom.js';
+import { voidWarnings } from '../lib/duplicates.js';
 import { staffButton } from '../ui/access.js';
 import { timeline } from '../ui/entries.js';
 import { idLink, playerLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import {
-  badge, card, copyable, facts, money, pageHeader, stats, time,
+  badge, card, copyable, facts, money, notice, pageHeader, stats, time,
 } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
 
@@ -35,6 +36,7 @@ export function roundPage({ id, provider, player }) {
       actions: actions(round),
     }),
     pendingApprovals(round.player),
+    voidWarnings(round).map((text) => notice('warn', text)),
     div('card', stats([
       ['Staked', money(round.bet, round.currency)],
       ['Won', money(round.won, round.currency), !isZero(round.provisional) &&

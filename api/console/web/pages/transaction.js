@@ -12,7 +12,7 @@ import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label } from '../lib/text.js';
-import { approvalWarning, isOwnOfToday } from '../lib/withdrawal.js';
+import { approvalWarning, isOwnOfToday, refusalText } from '../lib/withdrawal.js';
 import { staffButton } from '../ui/access.js';
 import {
   authorOf, roundOf, signedAmount, sourceOf, stateOf, timeline, typeName,
@@ -65,6 +65,9 @@ function payoutNotice(hold) {
       'be cancelled until an approver has decided.',
     h('a', { href: href('approval', { id }) }, 'Open the confirmation'));
   }
+  if (hold.confirmation_refused) {
+    return notice('warn', `${refusalText(hold)} Do not pay it again: check with the gateway, and confirm it.`);
+  }
   const warning = approvalWarning(hold.requested ?? '0', hold.currency, isOwnOfToday(hold));
   return can('support') && warning && notice('warn', warning);
 }
@@ -81,6 +84,10 @@ function explanation(entry) {
   if (state === 'expired') {
     return notice('info', 'The hold has lapsed, and the player can use the amount again. ' +
       'If it was paid out, create a new withdrawal and confirm it.');
+  }
+  if (state === 'held' && entry.bonus_state === 'converted' && (entry.spins || entry.kind === 'freespin')) {
+    return notice('warn', 'This free spin was won after its bonus had converted. Releasing it pays ' +
+      'cash, up to the bonus’s maximum, that the player has not wagered.');
   }
   if (state === 'held') {
     return notice('warn', 'This amount is not available until released. It exceeds the provider’s ' +

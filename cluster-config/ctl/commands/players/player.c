@@ -251,7 +251,7 @@ const struct ctl_command ctl_player_commands[] = {
      "Reject the player's new withdrawals and the confirmation of pending ones. Play and deposits "
      "go on."},
     {"player unlock-withdrawals", "ID [--reason TEXT]", 1, 1, CTL_PLATFORM, unlock_withdrawals,
-     "End a lock on withdrawals."},
+     "End a lock on withdrawals. One that was set with the scope compliance needs that scope."},
     {"player currencies", "ID [CURRENCY...] [--any] [--reason TEXT]", 1, 17, CTL_PLATFORM,
      set_currencies, "Set the currencies in which the player can deposit and bet."},
     {"player time-zone", "ID ZONE [--reason TEXT]", 2, 2, CTL_PLATFORM, set_time_zone,

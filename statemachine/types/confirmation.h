@@ -1,0 +1,20 @@
+/* An attempt to confirm a withdrawal that has not succeeded (feature level 5). The money may have
+ * left all the same. Pure; `principal` borrows. */
+#ifndef FLORIN_TYPES_CONFIRMATION_H
+#define FLORIN_TYPES_CONFIRMATION_H
+
+#include "statemachine/base/bytes.h"
+#include "statemachine/types/verdict.h"
+
+/* All zero: none is known. */
+struct confirmation {
+    struct slice principal;
+    uint64_t at_ms;
+    enum verdict verdict; /* VERDICT_PENDING until an approver has decided it */
+};
+
+void confirmation_append(struct bytes *out, const struct confirmation *c);
+/* Sets in->failed on malformed input. */
+struct confirmation confirmation_take(struct cursor *in);
+
+#endif
