@@ -64,7 +64,8 @@ static int find_columns(struct rates_file *f, struct fault *fault)
     struct csv_table *t = &f->table;
 
     for (int c = 0; c < COLUMNS; c++) {
-        if (csv_table_find(t, column_names[c], &f->columns[c], fault) != 0) {
+        if (csv_table_find_first(t, column_names[c], &f->columns[c], fault) != 0 ||
+            csv_table_check_rivals(t, f->columns[c], column_names[c], NULL, fault) != 0) {
             return -1;
         }
     }

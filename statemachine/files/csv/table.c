@@ -85,10 +85,10 @@ static int check_rival(const struct csv_table *t, int column, int rival, const c
         return 0;
     }
     return csv_cell_error(t, rival, fault,
-                          "differs from '%.*s' in column %.*s, and either could be meant; choose "
-                          "one with %s, or remove the other",
+                          "differs from '%.*s' in column %.*s, and either could be meant; "
+                          "remove one%s%s",
                           csv_excerpt(value, 32), value.base, csv_excerpt(name, 32), name.base,
-                          option);
+                          option != NULL ? ", or choose with " : "", option != NULL ? option : "");
 }
 
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,

@@ -84,15 +84,16 @@ int csv_table_next(struct csv_table *t, struct fault *fault);
 bool csv_name_in(struct slice name, const char *names);
 
 /* Finds the column of a field that goes by any of `names`, its own first; or CSV_NO_COLUMN. Call it
- * before reading rows. It is csv_table_find_first, then csv_table_check_rivals. */
+ * before reading rows. It is csv_table_find_first, then csv_table_check_rivals with --map. */
 int csv_table_find(struct csv_table *t, const char *names, int *column, struct fault *fault);
 
 /* Finds the first of `names` that the header has, or CSV_NO_COLUMN. Fails if it has it twice. */
 int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
                          struct fault *fault);
 
-/* Fails, advising `option`, if another column with one of `names` has a value that differs from the
- * one in `column`. If there is such a column, this reads the table and rewinds it. */
+/* Fails, advising `option` unless that is NULL, if another column with one of `names` has a value
+ * that differs from the one in `column`. If there is such a column, this reads the table and
+ * rewinds it. */
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
                            struct fault *fault);
 
