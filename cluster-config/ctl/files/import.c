@@ -34,6 +34,7 @@ struct import {
     struct ctl_progress progress;
     struct fault fault;
     uint64_t errors, rows, players, self_excluded, blocked, ended, limits, sent, created;
+    struct totals totals;
     struct batch batch;
 };
 
@@ -100,6 +101,9 @@ static int check_rows(struct import *im, struct sorter *keys)
             }
             report_error(im);
             continue;
+        }
+        if (totals_check(&im->totals, &im->file, &row, &im->fault) != 0) {
+            report_error(im);
         }
         if (row.is_total) {
             check_total_row(im, &row);
@@ -198,7 +202,7 @@ static int validate(struct import *im, const struct input *input)
 {
     struct sorter *keys = sorter_open(&im->fault);
 
-    if (keys != NULL && totals_find(&im->file, &im->fault) != 0) {
+    if (keys != NULL && totals_survey(&im->totals, &im->file, &im->fault) != 0) {
         report_error(im);
     }
     if (keys == NULL || csv_table_rewind(&im->file.table, &im->fault) != 0 ||

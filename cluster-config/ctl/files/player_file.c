@@ -418,9 +418,7 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         read_currency(f, row, fault) != 0) {
         return -1;
     }
-    row->is_total |= f->skips_totals && row->currency != NULL &&
-                     (row->currency->total_line == t->row.line ||
-                      (row->player.len > 0 && slice_is(row->player, f->total_id)));
+    row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
     if (row->is_total) {
         bool has_sum = csv_has_own_value(t, f->columns[IMPORT_BALANCE]) &&
                        !slice_is(text(f, IMPORT_BALANCE), CSV_UNCALCULATED);

@@ -31,7 +31,7 @@ struct import_currency {
     int scale; /* -1: the cluster has no such currency */
     uint64_t balances;
     nanos in_file, imported, already_imported;
-    uint64_t total_line; /* of a row that could be a total, without a known label; or 0 */
+    uint64_t total_line; /* a total row without a known label, by --last-row total; or 0 */
 };
 
 struct player_row {
@@ -55,10 +55,8 @@ struct player_file {
     char rule_sets[IMPORT_RULE_SETS_MAX]
                   [SHORT_ID_MAX + 1]; /* those that the cluster has confirmed */
     size_t n_rule_sets;
-    char total_id[ID_MAX + 1]; /* the id in the first total_line */
-    bool skips_totals;         /* each total_line, and each row with total_id, is a total row */
-    uint64_t empty_balances;   /* rows read that name a currency but leave its balance empty */
-    int request_error;         /* the exit code of a failed look-up, already printed */
+    uint64_t empty_balances; /* rows read that name a currency but leave its balance empty */
+    int request_error;       /* the exit code of a failed look-up, already printed */
 };
 
 /* Borrows both arguments; *f must not move. Close it whether or not this succeeds. */

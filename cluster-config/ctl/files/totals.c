@@ -2,247 +2,187 @@
 
 #include <inttypes.h>
 
-enum { LINES_SHOWN = 10 };
-
-/* The ways in which a label can differ from ids, and a total's row from those of players. */
-enum trait {
-    ID_LACKS_DIGIT,
-    ID_HAS_CAPITAL,
-    ID_HAS_SPACE,
-    ID_NOT_ASCII,
-    CELL_EMPTY, /* + column */
-    TRAITS = CELL_EMPTY + CSV_COLUMNS_MAX,
-};
-
-/* Some rows of one currency. */
-struct tally {
-    nanos sum;
-    uint64_t rows, funded;
-};
-
-struct search {
-    struct player_file *file;
-    uint64_t rows, with_trait[TRAITS];
-    struct balances {
-        struct tally all, above; /* above the current row */
-        nanos largest, second_largest;
-        nanos unlike_sum; /* of the rows so far that are unlike the others */
-        uint64_t suspects;
-        bool after_total;
-    } of[IMPORT_CURRENCIES_MAX];
-    bool has_label;          /* some total has a known one */
-    uint64_t last_line;      /* of the file; 0 if that row is a total */
-    bool ends_with_footer;   /* the last row has no balance */
-    uint64_t suspects;       /* rows that could be totals */
-    uint64_t unskippable;    /* the line of the first that is not a currency's closing sum */
-    bool same_id, any_alike; /* of the suspects; alike: it has no rare trait */
-    char lines[LINES_SHOWN * sizeof ", 18446744073709551615"];
-};
-
-/* Returns the number of traits that this file's rows can have. */
-static int read_traits(const struct player_file *f, const struct player_row *row,
-                       bool has[static TRAITS])
+/* One bit for each way in which a label can differ from ids, or a total's row from a player's. */
+static uint64_t traits_of(const struct csv_table *table, struct slice id)
 {
-    const struct csv_table *t = &f->table;
+    bool is_word = strcspn(id.base, "0123456789") >= id.len;
+    unsigned char first = (unsigned char)id.base[0];
+    const bool of_id[] = {is_word, is_word && first >= 'A' && first <= 'Z',
+                          is_word && first >= 0x80, memchr(id.base, ' ', id.len) != NULL};
+    const int n = sizeof of_id / sizeof *of_id;
+    uint64_t traits = 0;
 
-    memset(has, 0, CELL_EMPTY * sizeof *has);
-    has[ID_LACKS_DIGIT] = true;
-    for (size_t i = 0; i < row->player.len; i++) {
-        unsigned char c = (unsigned char)row->player.base[i];
+    for (int i = 0; i < n + table->header.n_cells && i < TOTALS_TRAITS; i++) {
+        /* That others have limits or exclusions says nothing about a row without any. */
+        bool has = i < n ? of_id[i]
+                         : !csv_has_own_value(table, i - n) && !table->amounts.columns[i - n] &&
+                               !table->dates.columns[i - n];
 
-        has[ID_LACKS_DIGIT] &= c < '0' || c > '9';
-        has[ID_HAS_CAPITAL] |= c >= 'A' && c <= 'Z';
-        has[ID_HAS_SPACE] |= c == ' ';
-        has[ID_NOT_ASCII] |= c >= 0x80;
+        traits |= (uint64_t)has << i;
     }
-    for (int i = 0; i < t->header.n_cells; i++) {
-        has[CELL_EMPTY + i] = !csv_has_own_value(t, i);
-    }
-    /* That other players have restrictions says nothing about a row without any. */
-    for (int field = IMPORT_STATUS; field < IMPORT_FIELDS; field++) {
-        if (f->columns[field] != CSV_NO_COLUMN) {
-            has[CELL_EMPTY + f->columns[field]] |=
-                field != IMPORT_STATUS || row->status != PLAYER_ACTIVE;
-        }
-    }
-    return CELL_EMPTY + t->header.n_cells;
+    return traits;
 }
 
-/* Whether the row has a rare trait: at most half of a short file has it, or 5% of a long one. */
-static bool is_unlike_others(const struct search *s, const struct player_row *row)
+static bool could_be_total(const struct player_file *f, const struct player_row *row)
 {
-    bool has[TRAITS], rare = false;
-
-    for (int i = read_traits(s->file, row, has) - 1; i >= 0; i--) {
-        rare |= has[i] && s->with_trait[i] <= s->rows / 2 && s->with_trait[i] <= 10 + s->rows / 20;
-    }
-    return rare;
-}
-
-static void tally_add(struct tally *t, nanos balance)
-{
-    t->sum += balance;
-    t->rows++;
-    t->funded += balance > 0;
+    return row->status == PLAYER_ACTIVE &&
+           !csv_has_own_value(&f->table, f->columns[IMPORT_STATUS]) &&
+           row->segment.len + row->rule_set.len == 0;
 }
 
 /* NULL for a row without a balance, such as a footer with the date of printing. */
-static struct balances *balances_of(struct search *s, const struct player_row *row)
+static struct totals_currency *currency_of(struct totals *t, const struct player_file *f,
+                                           const struct player_row *row)
 {
-    const struct player_file *f = s->file;
+    bool has_balance = csv_text(&f->table, f->columns[IMPORT_BALANCE]).len > 0;
 
-    return row->currency != NULL && csv_text(&f->table, f->columns[IMPORT_BALANCE]).len > 0
-               ? &s->of[row->currency - f->currencies]
-               : NULL;
+    return row->currency != NULL && has_balance ? &t->of[row->currency - f->currencies] : NULL;
 }
 
-static void count_row(struct search *s, const struct player_row *row)
+static struct totals_tally plus(struct totals_tally a, nanos balance)
 {
-    struct balances *b = balances_of(s, row);
-    bool has[TRAITS];
-
-    s->has_label |= row->is_total;
-    if (row->is_total || b == NULL) {
-        return;
-    }
-    s->rows++;
-    for (int i = read_traits(s->file, row, has) - 1; i >= 0; i--) {
-        s->with_trait[i] += has[i];
-    }
-    tally_add(&b->all, row->balance);
-    if (row->balance > b->second_largest) {
-        b->second_largest = row->balance < b->largest ? row->balance : b->largest;
-        b->largest = row->balance < b->largest ? b->largest : row->balance;
-    }
+    return (struct totals_tally){a.sum + balance, a.rows + 1, a.funded + (balance > 0)};
 }
 
-/* Whether a balance could be the total of the rows on one side of it. A bare sum can be chance, as
- * in 20 and 20, so something else must set the row apart. */
-static bool could_total(const struct balances *b, nanos balance, bool unlike, struct tally side)
+static struct totals_tally minus(struct totals_tally a, struct totals_tally b)
 {
-    bool sums = (side.funded >= 2 || b->all.funded == 2) && balance >= side.sum - side.sum / 100 &&
-                balance <= side.sum + side.sum / 100;
-    bool sums_subtotals = side.funded >= 4 && 2 * balance == side.sum;
-    bool ends_subtotals = 2 * b->unlike_sum == b->all.sum;
-    bool counts = side.rows >= 2 && balance == ((nanos)side.rows - b->suspects) * nanos_unit(0);
-    bool exceeds = side.funded >= 2 && balance > side.sum;
-    bool at_edge = side.rows + 1 == b->all.rows;
+    return (struct totals_tally){a.sum - b.sum, a.rows - b.rows, a.funded - b.funded};
+}
 
-    if (balance > b->second_largest && side.funded >= 2 && (sums || sums_subtotals)) {
+static bool is_sum(nanos balance, struct totals_tally of, uint64_t funded_min)
+{
+    return of.funded >= funded_min && 100 * balance >= 99 * of.sum && 100 * balance <= 101 * of.sum;
+}
+
+/* The rule. A sum can be chance, so it also takes the row's place or its form. */
+static bool is_suspect(const struct totals_currency *c, nanos balance, bool unusual)
+{
+    struct totals_tally others = minus(c->all, (struct totals_tally){balance, 1, 1});
+    struct totals_tally below = minus(others, c->above);
+    bool last = below.rows == 0, outer = last || c->above.rows == 0;
+    bool counts = others.rows >= 2 && balance == (nanos)others.rows * nanos_unit(0);
+    bool counts_past_sum = others.rows >= 3 && balance == (nanos)(others.rows - 1) * nanos_unit(0);
+    bool sums_subtotals = others.funded >= 4 && 2 * balance == others.sum;
+    bool closes =
+        (c->after_total && counts) || (c->sum_above && (counts_past_sum || sums_subtotals));
+    bool outweighs = others.funded >= 2 && 10 * balance >= 9 * others.sum;
+
+    if ((outer && is_sum(balance, others, 2)) || (last && closes)) {
         return true;
     }
-    return unlike ? sums || b->after_total || (at_edge && (counts || exceeds || ends_subtotals))
-                  : counts && b->after_total;
+    return unusual && (c->after_total || is_sum(balance, c->above, 2) ||
+                       is_sum(balance, c->group, 2) || is_sum(balance, below, 2) ||
+                       (outer && (counts || outweighs || is_sum(balance, others, 1))));
 }
 
-static void add_suspect(struct search *s, const struct player_row *row, bool closes, bool unlike)
+int totals_check(struct totals *t, const struct player_file *f, const struct player_row *row,
+                 struct fault *fault)
 {
-    struct player_file *f = s->file;
-    uint64_t line = f->table.row.line;
-    size_t len = strlen(s->lines);
+    struct totals_currency *c = t->surveyed ? currency_of(t, f, row) : NULL;
 
-    if (s->suspects++ == 0) {
-        snprintf(f->total_id, sizeof f->total_id, "%.*s", (int)row->player.len, row->player.base);
-    }
-    if (s->suspects <= LINES_SHOWN) {
-        snprintf(s->lines + len, sizeof s->lines - len, "%s%" PRIu64, len > 0 ? ", " : "", line);
-    }
-    s->same_id &= slice_is(row->player, f->total_id);
-    s->any_alike |= !unlike;
-    s->unskippable = s->unskippable == 0 && !closes ? line : s->unskippable;
-    row->currency->total_line = line;
-}
-
-static void judge_row(struct search *s, const struct player_row *row)
-{
-    const struct csv_table *t = &s->file->table;
-    struct balances *b = balances_of(s, row);
-    bool is_total = row->is_total;
-
-    if (b != NULL && !row->is_total) {
-        const struct tally below = {b->all.sum - b->above.sum - row->balance,
-                                    b->all.rows - b->above.rows - 1,
-                                    b->all.funded - b->above.funded - (row->balance > 0)};
-        bool is_player = csv_has_own_value(t, s->file->columns[IMPORT_STATUS]) ||
-                         row->status != PLAYER_ACTIVE || row->segment.len + row->rule_set.len > 0;
-        bool unlike = is_unlike_others(s, row);
-
-        b->unlike_sum += unlike ? row->balance : 0;
-        is_total = !is_player && row->balance > 0 &&
-                   (could_total(b, row->balance, unlike, b->above) ||
-                    could_total(b, row->balance, unlike, below));
-        if (is_total) {
-            b->suspects++;
-            add_suspect(s, row, below.rows == 0 && row->balance == b->above.sum, unlike);
-        }
-        tally_add(&b->above, row->balance);
-    }
-    if (b != NULL) {
-        b->after_total = is_total;
-    }
-    s->last_line = is_total ? 0 : t->row.line;
-    s->ends_with_footer = b == NULL && !is_total;
-}
-
-/* False if a row is invalid. */
-static bool each_row(struct search *s, void (*take)(struct search *, const struct player_row *))
-{
-    struct csv_table *t = &s->file->table;
-    struct player_row row;
-    struct fault ignored; /* left to the validation */
-    int rc = csv_table_rewind(t, &ignored);
-
-    while (rc >= 0 && (rc = csv_table_next(t, &ignored)) == 1 &&
-           player_file_row(s->file, &row, &ignored) == 0) {
-        take(s, &row);
-    }
-    s->file->empty_balances = 0;
-    return rc == 0;
-}
-
-/* Under --last-row total. */
-static int check_skippable(const struct search *s, struct fault *fault)
-{
-    uint64_t line = s->unskippable;
-
-    if (line == 0 && (s->ends_with_footer || (s->suspects == 0 && !s->has_label))) {
-        line = s->last_line;
-    }
-    if (line != 0) {
-        return fault_set(fault,
-                         "line %" PRIu64 " is not the sum that ends a currency's rows, as "
-                         "--last-row total expects; remove any footer and other totals, and check "
-                         "that no rows are missing",
-                         line);
-    }
-    if (s->any_alike && (!s->same_id || s->has_label)) {
-        return fault_set(fault,
-                         "line%s %s: --last-row total might skip a player here; remove the total "
-                         "rows, and set --last-row to player",
-                         s->suspects > 1 ? "s" : "", s->lines);
-    }
-    return 0;
-}
-
-int totals_find(struct player_file *f, struct fault *fault)
-{
-    const char *meaning = ctl_option(f->ctl, "last-row");
-    struct search s = {.file = f, .same_id = true};
-
-    if ((meaning != NULL && strcmp(meaning, "player") == 0) || !each_row(&s, count_row) ||
-        !each_row(&s, judge_row)) {
+    if (c == NULL) {
         return 0;
     }
-    if (meaning != NULL) {
-        f->skips_totals = check_skippable(&s, fault) == 0;
-        return f->skips_totals ? 0 : -1;
+    if (row->is_total) {
+        c->after_total = true;
+        return 0;
     }
-    if (s.suspects == 0) {
+    bool unusual = (traits_of(&f->table, row->player) & t->rare_traits) != 0;
+    bool suspect =
+        row->balance > 0 && could_be_total(f, row) && is_suspect(c, row->balance, unusual);
+
+    c->after_total = suspect;
+    c->sum_above |= row->balance > 0 && row->balance == c->above.sum;
+    c->above = plus(c->above, row->balance);
+    c->group = unusual ? (struct totals_tally){0} : plus(c->group, row->balance);
+    return suspect ? fault_set(fault,
+                               "line %" PRIu64 ": '%.*s' could be a total or count; remove such "
+                               "rows, or set --last-row to player to import them, or to total to "
+                               "skip exact sums at the end",
+                               f->table.row.line, csv_excerpt(row->player, 40), row->player.base)
+                   : 0;
+}
+
+/* Marks the last rows that have the totals' label: the id of those that are exact sums, by
+ * preference of several balances. Returns false, and marks none, unless there is one such id. */
+static bool mark_totals(struct totals *t, struct player_file *f)
+{
+    const struct totals_currency *best = t->of;
+    bool agreed = true;
+
+    for (const struct totals_currency *c = t->of; c < t->of + f->n_currencies; c++) {
+        if (c->last_sums > best->last_sums) {
+            best = c;
+            agreed = true;
+        }
+        agreed &= c->last_sums < best->last_sums || strcmp(c->last_id, best->last_id) == 0;
+    }
+    agreed &= best->last_sums > 0;
+    for (size_t i = 0; agreed && i < f->n_currencies; i++) {
+        if (t->of[i].last_line != 0 && strcmp(t->of[i].last_id, best->last_id) == 0) {
+            f->currencies[i].total_line = t->of[i].last_line;
+            t->of[i].all = t->of[i].before_last;
+        }
+    }
+    return agreed;
+}
+
+static void survey_row(struct totals *t, struct totals_currency *c, const struct player_file *f,
+                       const struct player_row *row)
+{
+    uint64_t traits = traits_of(&f->table, row->player);
+
+    t->rows++;
+    for (int i = 0; i < TOTALS_TRAITS; i++) {
+        t->with_trait[i] += traits >> i & 1;
+    }
+    c->last_line = could_be_total(f, row) ? f->table.row.line : 0;
+    c->last_sums = c->last_line != 0 && row->balance == c->all.sum
+                       ? (c->all.funded > 0) + (c->all.funded > 1)
+                       : 0;
+    snprintf(c->last_id, sizeof c->last_id, "%.*s",
+             strstr(row->player.base, row->currency->code) ? 0 : (int)row->player.len,
+             row->player.base);
+    c->before_last = c->all;
+    c->all = plus(c->all, row->balance);
+}
+
+int totals_survey(struct totals *t, struct player_file *f, struct fault *fault)
+{
+    const char *meaning = ctl_option(f->ctl, "last-row");
+    bool labelled = false, footer = false;
+    uint64_t line = 0;
+    struct player_row row;
+    int rc;
+
+    if (meaning != NULL && strcmp(meaning, "player") == 0) {
+        return 0;
+    }
+    while ((rc = csv_table_next(&f->table, fault)) == 1 && player_file_row(f, &row, fault) == 0) {
+        struct totals_currency *c = currency_of(t, f, &row);
+
+        if (c != NULL && !row.is_total) {
+            survey_row(t, c, f, &row);
+        }
+        labelled |= row.is_total;
+        footer = c == NULL && !row.is_total;
+        line = f->table.row.line;
+    }
+    /* Rare: at most half of a short file has it, or 5% of a long one. */
+    for (int i = 0; i < TOTALS_TRAITS; i++) {
+        uint64_t n = t->with_trait[i];
+
+        t->rare_traits |= (uint64_t)(n <= t->rows / 2 && n <= 10 + t->rows / 20) << i;
+    }
+    f->empty_balances = 0;
+    t->surveyed = rc == 0; /* an invalid row is left to the validation */
+    if (!t->surveyed || meaning == NULL || line == 0 ||
+        (!footer && (labelled || mark_totals(t, f)))) {
         return 0;
     }
     return fault_set(fault,
-                     "line%s %s%s: the balance could be a total or count of other rows; remove "
-                     "such rows%s, or set --last-row to player to import them",
-                     s.suspects > 1 ? "s" : "", s.lines, s.suspects > LINES_SHOWN ? ", ..." : "",
-                     s.unskippable == 0 ? ", set --last-row to total to skip them" : "");
+                     "line %" PRIu64 " is not the sum that --last-row total expects, or the totals "
+                     "have different ids; remove any footer and totals, and check that no rows are "
+                     "missing",
+                     line);
 }

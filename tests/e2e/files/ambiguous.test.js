@@ -90,7 +90,7 @@ test('a total row never becomes a player', async () => {
   assert.deepEqual(await totals('player,balance\na,5\nb,5', ...krw), ['10']);
 
   const subtotals = 'player,currency,balance\ns1,KRW,1\ns2,KRW,2\nRazem,KRW,3\ns1,USD,5\nRazem,USD,5';
-  await refused(subtotals, /lines 4, 6: /);
+  await refused(subtotals, /line 4: .*\n.*line 6: /);
   const result = await imported(subtotals, '--last-row', 'total');
   assert.deepEqual([result.created, ...result.currencies.map((c) => c.imported)], [2, '3', '5.00']);
 });
@@ -99,10 +99,10 @@ test('a footer or subtotals do not hide a total row', async () => {
   const krw = ['--currency', 'KRW'];
   await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 4: .*--last-row/, ...krw);
   await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 5 .*remove any footer/, ...krw, '--last-row', 'total');
-  await refused('player,balance\nc,3\nSüd,3\na,5\nb,7\nNord,12\nEndsumme,15', /lines? .*7: .*--last-row/, ...krw);
+  await refused('player,balance\nc,3\nSüd,3\na,5\nb,7\nNord,12\nEndsumme,15', /line 7: .*--last-row/, ...krw);
   const groups = 'player,balance\na,5\nb,7\nNord,12\nc,3\nSüd,3\nEndsumme,15';
-  await refused(groups, /lines 4, .*7: .*remove such rows/, ...krw);
-  await refused(groups, /line 4 is not the sum/, ...krw, '--last-row', 'total');
+  await refused(groups, /line 7: .*remove such rows/, ...krw);
+  await refused(groups, /line 7 is not the sum/, ...krw, '--last-row', 'total');
   await refused(groups.toLowerCase().replace('ü', 'u'), /line 7: /, ...krw);
   assert.deepEqual(await totals(groups, ...krw, '--last-row', 'player'), ['45']);
 });
@@ -115,7 +115,9 @@ test('a total is refused wherever it stands, if it is a little off, and with its
     ['line 2', 'Alle,120.5', 'Ann,50', 'Ben,70.5'],
     ['line 4', 'Ann,50', 'Ben,70.5', 'Razem,120.51'],
     ['line 4', 'Ann,50', 'Ben,70.5', 'Razem,120.49'],
-    ['lines 4, 5', 'Ann,5', 'Ben,7', 'Razem,12', 'Liczba,2'],
+    ['line 5', 'ann,5', 'ben,7', 'razem,12', 'liczba,2'],
+    ['line 4', '1001,50', '1002,70', 'Net of debts,115'],
+    ['line 5', 'Ann,5', 'Ben,7', 'Razem,12', 'Liczba,2'],
     ['line 5', 'Ann,50', 'Ben,70.5', 'Total,120.5', 'Count,2'],
     ['line 5', '1001,50', '1002,70', 'Total,120', 'Average,60'],
     ['line 4', '1001,50', '1002,70', 'Players,2'],
@@ -128,12 +130,13 @@ test('a total is refused wherever it stands, if it is a little off, and with its
   for (const [lines, ...rows] of cases) {
     const [file, ...flags] = eur(...rows);
     await refused(file, new RegExp(`${lines}: .*remove such rows.*--last-row`), ...flags);
-    if (/^(lines|line 2)|\.(51|49)/.test(`${lines} ${rows}`)) await refused(file, /is not the sum/, ...flags, '--last-row', 'total');
+    if (/^line 2|Liczba|\.(51|49)/.test(`${lines} ${rows}`)) await refused(file, /is not the sum/, ...flags, '--last-row', 'total');
   }
 });
 
 test('players whose balances happen to add up are imported', async () => {
-  const cases = [[40, 0, 0, 20, 20], [80, 20, 20, 20, 20], [140, 10, 10, 20, 100], [10, 0, 1, 2, 3, 4], [60, 10, 10, 20, 20]];
+  const cases = [[40, 0, 0, 20, 20], [80, 20, 20, 20, 20], [140, 10, 10, 20, 100], [10, 0, 1, 2, 3, 4], [60, 10, 10, 20, 20],
+    [75, 10, 20, 30, 5, 10], [90, 10, 10, 20, 40, 10], [105, 5, 50, 20, 30]];
   for (const [sum, ...balances] of cases) {
     assert.deepEqual(await totals(...eur(...balances.map((amount, i) => `p${i},${amount}`))), [`${sum}.00000`]);
   }
@@ -151,7 +154,10 @@ test('--last-row total skips the totals and no player', async () => {
   assert.deepEqual(await totals(file(dollars, euros), ...skip), ['40.00', '120.00000']);
   assert.deepEqual(await totals(file(euros.replace('Razem', 'Total'), dollars)), ['120.00000', '40.00']);
   assert.deepEqual(await totals(file('cat,USD,5\nrazem,USD,5', euros.replace('Razem', 'razem')), ...skip), ['5.00', '120.00000']);
-  await refused(file(euros, dollars, 'eve,USD,40'), /lines 4, 7: .*might skip a player/, ...skip);
+  await refused(file(euros, dollars, 'eve,USD,40'), /totals have different ids/, ...skip);
+  await refused(file(euros, dollars.replace('dan', 'Dan')), /line 6: 'Dan'/, ...skip);
+  await refused(file(euros, 'cat,USD,5\nRazem,USD,7'), /line 6.*add up to 5/, ...skip);
+  assert.deepEqual(await totals(file(euros.replace('Razem', 'Razem EUR'), dollars, 'USD razem,USD,40'), ...skip), ['120.00000', '40.00']);
 });
 
 test('two columns that could fill one field need --map if they differ', async () => {
