@@ -3,8 +3,10 @@
 #include <inttypes.h>
 
 /* One bit for each way in which a label can differ from ids, or a total's row from a player's. */
-static uint64_t traits_of(const struct csv_table *table, struct slice id)
+static uint64_t traits_of(const struct player_file *f, const struct player_row *row)
 {
+    const struct csv_table *table = &f->table;
+    struct slice id = row->player;
     bool is_word = strcspn(id.base, "0123456789") >= id.len;
     unsigned char first = (unsigned char)id.base[0];
     const bool of_id[] = {is_word, is_word && first >= 'A' && first <= 'Z',
@@ -13,10 +15,10 @@ static uint64_t traits_of(const struct csv_table *table, struct slice id)
     uint64_t traits = 0;
 
     for (int i = 0; i < n + table->header.n_cells && i < TOTALS_TRAITS; i++) {
-        /* That others have limits or exclusions says nothing about a row without any. */
-        bool has = i < n ? of_id[i]
-                         : !csv_has_own_value(table, i - n) && !table->amounts.columns[i - n] &&
-                               !table->dates.columns[i - n];
+        /* That others have restrictions says nothing about a row without any. */
+        bool restricts = i >= n && (table->amounts.columns[i - n] || table->dates.columns[i - n]);
+        bool bars = i - n == f->columns[IMPORT_STATUS] && row->status != PLAYER_ACTIVE;
+        bool has = i < n ? of_id[i] : bars || (!restricts && !csv_has_own_value(table, i - n));
 
         traits |= (uint64_t)has << i;
     }
@@ -87,7 +89,7 @@ int totals_check(struct totals *t, const struct player_file *f, const struct pla
         c->after_total = true;
         return 0;
     }
-    bool unusual = (traits_of(&f->table, row->player) & t->rare_traits) != 0;
+    bool unusual = (traits_of(f, row) & t->rare_traits) != 0;
     bool suspect =
         row->balance > 0 && could_be_total(f, row) && is_suspect(c, row->balance, unusual);
 
@@ -130,7 +132,7 @@ static bool mark_totals(struct totals *t, struct player_file *f)
 static void survey_row(struct totals *t, struct totals_currency *c, const struct player_file *f,
                        const struct player_row *row)
 {
-    uint64_t traits = traits_of(&f->table, row->player);
+    uint64_t traits = traits_of(f, row);
 
     t->rows++;
     for (int i = 0; i < TOTALS_TRAITS; i++) {
