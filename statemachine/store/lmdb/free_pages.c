@@ -4,9 +4,6 @@
 
 #include "statemachine/store/lmdb/lmdb_page.h"
 
-/* Its key is a transaction, and its value a count followed by so many page numbers. */
-enum { FREE_TABLE = 0 };
-
 int free_pages_count(struct free_pages *f, MDB_env *env)
 {
     MDB_envinfo info;

@@ -13,6 +13,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* LMDB's handle for the list. A key is a transaction, and a value is a count followed by so many
+ * page numbers. */
+enum { FREE_TABLE = 0 };
+
 /* Zero it first, and release it. */
 struct free_pages {
     uint64_t n;    /* pages in the file */

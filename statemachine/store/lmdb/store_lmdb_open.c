@@ -74,7 +74,6 @@ int store_lmdb_fit(struct store_lmdb *s, bool cut)
 /* How many pages from `first` on are in the list of free ones. Each stands there once. */
 static int count_free(struct store_lmdb *s, uint64_t first, uint64_t *count)
 {
-    enum { FREE_TABLE = 0 };
     MDB_cursor *cursor = NULL;
     MDB_txn *txn;
     MDB_val k, v;

@@ -143,6 +143,32 @@ int store_lmdb_take(const struct store_lmdb *s, enum store_table table, uint64_t
     return is_block ? STORE_IS_BLOCK : 0;
 }
 
+/* Reserves v->mv_size bytes. LMDB reuses the memory of single pages without clearing it, so a value
+ * with a page of its own would be followed by old records, erased ones included. Such a page is
+ * first reserved whole and cleared. */
+static int reserve(MDB_cursor *cursor, MDB_val *k, MDB_val *v, unsigned flags)
+{
+    enum { PAGE_LEAST = 4096 };
+    const size_t node = sizeof(struct node_head) + k->mv_size + v->mv_size + sizeof(uint16_t);
+    MDB_stat stat;
+
+    if (2 * node > PAGE_LEAST - sizeof(struct page_head) &&
+        mdb_env_stat(mdb_txn_env(mdb_cursor_txn(cursor)), &stat) == 0) {
+        MDB_val whole = {stat.ms_psize - sizeof(struct page_head), NULL};
+
+        if (2 * node > whole.mv_size && v->mv_size < whole.mv_size) {
+            int rc = mdb_cursor_put(cursor, k, &whole, MDB_RESERVE | flags);
+
+            if (rc != 0) {
+                return rc;
+            }
+            memset(whole.mv_data, 0, whole.mv_size);
+            flags = MDB_CURRENT;
+        }
+    }
+    return mdb_cursor_put(cursor, k, v, MDB_RESERVE | flags);
+}
+
 /* With `tail` behind the value, and the bits `inverted` of the checksum. */
 static int put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct slice key,
                struct slice value, struct slice tail, uint32_t inverted, unsigned flags)
@@ -150,7 +176,7 @@ static int put(MDB_cursor *cursor, enum store_table table, uint64_t run, struct 
     size_t len = value.len + tail.len;
     MDB_val k = store_lmdb_val(key);
     MDB_val v = {len + STORE_CHECK_BYTES, NULL};
-    int rc = mdb_cursor_put(cursor, &k, &v, MDB_RESERVE | flags);
+    int rc = reserve(cursor, &k, &v, flags);
     uint8_t *at = v.mv_data;
 
     if (rc == 0) {
