@@ -88,7 +88,8 @@ static inline uint64_t lmdb_node_child(const struct node_head *head)
 
 static inline bool lmdb_tree_is_sane(const struct lmdb_tree *tree)
 {
-    return tree->depth <= DEPTH_MOST && (tree->depth == 0) == (tree->root == NO_ROOT);
+    return tree->depth <= DEPTH_MOST && (tree->depth == 0) == (tree->root == NO_ROOT) &&
+           (tree->depth == 0) == (tree->entries == 0);
 }
 
 #endif

@@ -227,7 +227,8 @@ static inline void store_lmdb_prefetch(const struct store_write *writes, size_t 
     }
 }
 
-#define STORE_OWN_TREES "table names and free pages" /* for messages */
+#define STORE_EARLY_MARK "early"                      /* among the names: see store_lmdb_early.c */
+#define STORE_OWN_TREES  "table names and free pages" /* for messages */
 
 /* The fault for LMDB's error `rc`; -1, or STORE_NO_ROOM. */
 int store_lmdb_fault(const struct store_lmdb *s, const char *what, int rc, struct fault *fault);

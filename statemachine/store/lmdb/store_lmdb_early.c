@@ -31,7 +31,7 @@ enum {
     MARK_LEAST = 1 + STORE_CHECK_BYTES,
 };
 
-static const char mark_name[] = "early";
+static const char mark_name[] = STORE_EARLY_MARK;
 
 static MDB_val mark_key(void)
 {

@@ -140,6 +140,13 @@ static MDB_val format_key(void)
     return (MDB_val){sizeof format_name - 1, (void *)(uintptr_t)format_name};
 }
 
+static bool has_name(const struct store_lmdb *s, MDB_txn *txn, const char *name)
+{
+    MDB_val k = store_lmdb_val(slice_of(name)), v;
+
+    return mdb_get(txn, s->unnamed, &k, &v) != MDB_NOTFOUND;
+}
+
 int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fault *fault)
 {
     MDB_val k = format_key(), v;
@@ -147,7 +154,7 @@ int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fa
     MDB_stat stat;
     int rc;
 
-    if ((rc = mdb_dbi_open(txn, NULL, 0, &s->unnamed)) != 0 ||
+    if ((!s->borrowed && (rc = mdb_dbi_open(txn, NULL, 0, &s->unnamed)) != 0) ||
         (rc = mdb_stat(txn, s->unnamed, &stat)) != 0) {
         return store_lmdb_fault(s, "open", rc, fault);
     }
@@ -169,6 +176,11 @@ int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fa
         return fault_set(fault,
                          "store %s: it has a newer format than this program knows; upgrade florind",
                          s->folder);
+    }
+    /* The record has no checksum. With a lower count, whole tables would read as empty. */
+    if ((format[1] < TABLE_COUNT && has_name(s, txn, store_lmdb_names[format[1]])) ||
+        (format[0] < FORMAT_WITH_PARTS && has_name(s, txn, STORE_EARLY_MARK))) {
+        return store_lmdb_damage(s, "its format", "the file has more than it says", fault);
     }
     *tables = format[1];
     return format[0];

@@ -183,15 +183,24 @@ static const uint8_t *take_page(struct lmdb_walk *w, uint64_t number, uint16_t k
     return w->wrong == NULL ? page : NULL;
 }
 
-/* LMDB's own trees may have other orders. */
+static int compare(const struct lmdb_walk *w, struct slice a, struct slice b)
+{
+    if ((w->tree->flags & NUMBERS) == 0 || a.len != sizeof(uint64_t) || b.len != a.len) {
+        return key_compare(a, b);
+    }
+    const uint64_t x = load_le64((const uint8_t *)a.base), y = load_le64((const uint8_t *)b.base);
+
+    return (x > y) - (x < y);
+}
+
 static bool not_below(const struct lmdb_walk *w, struct slice key, struct slice low)
 {
-    return low.base == NULL || w->own || key_compare(key, low) >= 0;
+    return low.base == NULL || compare(w, key, low) >= 0;
 }
 
 static bool below(const struct lmdb_walk *w, struct slice key, struct slice high)
 {
-    return high.base == NULL || w->own || key_compare(key, high) < 0;
+    return high.base == NULL || compare(w, key, high) < 0;
 }
 
 /* A value on pages of its own, which follow each other; the first one says how many. */
@@ -404,6 +413,12 @@ const char *lmdb_pages_read_meta(int fd, struct lmdb_meta *meta)
         !read_meta(fd, page_bytes, &other) || other.free.pad != page_bytes) {
         return "its second page makes no sense";
     }
+    /* Commits take turns, and LMDB finds the newer page by its number's last bit. */
+    if (meta->transaction % 2 != 0 ||
+        (meta->transaction - other.transaction != 1 && other.transaction - meta->transaction != 1 &&
+         (meta->transaction | other.transaction) != 0)) {
+        return "its first two pages do not fit together";
+    }
     *meta = other.transaction > meta->transaction ? other : *meta;
     return NULL;
 }
@@ -416,13 +431,21 @@ static bool any_record(void *context, struct slice key, struct slice value)
     return true;
 }
 
+struct own_trees {
+    struct lmdb_walk walk;
+    uint64_t transaction; /* the last one that can have freed pages */
+};
+
 /* A count, then so many free pages. The last ones may lie beyond the end of the file. */
 static bool take_free(void *context, struct slice key, struct slice list)
 {
-    struct lmdb_walk *w = context;
+    struct own_trees *own = context;
+    struct lmdb_walk *w = &own->walk;
     const uint8_t *at = (const uint8_t *)list.base;
     const size_t words = list.len / sizeof(uint64_t);
-    bool sane = key.len == sizeof(uint64_t) && words > 0 && load_le64(at) < words;
+    bool sane = key.len == sizeof(uint64_t) &&
+                load_le64((const uint8_t *)key.base) <= own->transaction && words > 0 &&
+                load_le64(at) < words;
 
     for (uint64_t i = 1; sane && i <= load_le64(at); i++) {
         const uint64_t page = load_le64(at + i * sizeof page);
@@ -444,18 +467,19 @@ static bool begin_file(struct lmdb_pages *p, int fd, const struct lmdb_meta *met
 const char *lmdb_pages_check_own(int fd, const struct lmdb_meta *meta)
 {
     struct lmdb_pages p;
-    struct lmdb_walk walk = {.pages = &p, .record = take_free, .context = &walk, .own = true};
+    struct own_trees own = {{.pages = &p, .record = take_free, .context = &own, .own = true},
+                            meta->transaction};
 
     if (!begin_file(&p, fd, meta)) {
         return NULL; /* LMDB will say why */
     }
     lmdb_pages_track(&p);
-    if (lmdb_pages_walk(&walk, &meta->free) == 1) {
-        walk.record = any_record;
-        (void)lmdb_pages_walk(&walk, &meta->names);
+    if (lmdb_pages_walk(&own.walk, &meta->free) == 1) {
+        own.walk.record = any_record;
+        (void)lmdb_pages_walk(&own.walk, &meta->names);
     }
     lmdb_pages_end(&p);
-    return walk.wrong;
+    return own.walk.wrong;
 }
 
 const char *lmdb_pages_refuse(int fd)

@@ -99,9 +99,34 @@ static int begin_pages(struct scrub *c)
     return 0;
 }
 
+/* What opening the file will need of the names, although no running node looks at it again. */
+static int scrub_names(struct store_lmdb *s, struct fault *fault)
+{
+    char text[STORE_NAME_BYTES];
+    struct lmdb_tree root;
+    int tables;
+    const int format = store_lmdb_format(s, s->read, &tables, fault);
+
+    if (format < 0) {
+        return store_lmdb_damage(s, "its format", "it makes no sense", fault);
+    }
+    for (int t = 0; t < tables && format >= FILE_FORMAT; t++) {
+        for (unsigned slot = 0; slot < (store_lmdb_runs_of(t) < 0 ? 1 : store_lmdb_slots(t));
+             slot++) {
+            const char *name = store_runs_name(t, slot, text);
+            const int rc = store_proof_root(s, s->read, name, &root);
+
+            if (rc != 0) {
+                return store_lmdb_fault(s, name, rc, fault);
+            }
+        }
+    }
+    return 1;
+}
+
 /* The two trees that LMDB keeps for itself, as a restore checks them. A write transaction keeps
  * others from committing while the first pages are read, and the reader keeps the rest. */
-static int scrub_own(const struct store_lmdb *s, struct fault *fault)
+static int scrub_own(struct store_lmdb *s, struct fault *fault)
 {
     struct lmdb_meta meta;
     MDB_txn *block = NULL;
@@ -117,7 +142,8 @@ static int scrub_own(const struct store_lmdb *s, struct fault *fault)
 
     mdb_txn_abort(block); /* NULL is fine */
     wrong = wrong == NULL ? lmdb_pages_check_own(fd, &meta) : wrong;
-    return wrong == NULL ? 1 : store_lmdb_damage(s, STORE_OWN_TREES, wrong, fault);
+    return wrong == NULL ? scrub_names(s, fault)
+                         : store_lmdb_damage(s, STORE_OWN_TREES, wrong, fault);
 }
 
 /* 1, 0: stopped, -1. */

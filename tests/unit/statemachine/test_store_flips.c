@@ -12,16 +12,17 @@
 #include <sys/wait.h>
 
 #include "statemachine/store/lmdb/store_lmdb.h"
+#include "statemachine/store/lmdb/store_lmdb_pages.h"
 #include "tests/cluster/flips.h"
 #include "tests/unit/support/ledger_fixture.h"
 
-enum { KEYS = 700, COMMITS = 9, MORE_COMMITS = 3, LEDGER_A_COMMIT = 40, TABLES = 4 };
+enum { KEYS = 700, COMMITS = 9, MORE_COMMITS = 3, LEDGER_A_COMMIT = 40, TABLES = 5 };
 enum { KEY_BYTES = 120, VALUE_MAX = 3000, MAP_BYTES = 64 << 20, FLIPS = 48, HANG_S = 120 };
 enum { RIGHT = 0, REFUSED = 3, WRONG = 4 };
 
 /* In the order of commits. */
 static const enum store_table tables[TABLES] = {TABLE_BALANCE, TABLE_TRANSACTION, TABLE_LEDGER,
-                                                TABLE_HOLD};
+                                                TABLE_HOLD, TABLE_WEIGHTS};
 
 struct world {
     char folder[256], path[300];
@@ -311,6 +312,59 @@ static void test_old_copy_of_a_page(void **state)
     assert_int_equal(tried, 3);
 }
 
+/* What has no checksum: the free list's keys, the format record, and the name of an unused run. */
+static bool is_bookkeeping(const struct flip_map *m, const struct flip_place *p)
+{
+    return (p->field == FLIP_KEY && flip_is_in(p, FLIP_FREE)) ||
+           (p->field == FLIP_VALUE && p->len == 2 && flip_is_in(p, FLIP_NAMES)) ||
+           (p->field == FLIP_KEY && p->len == 8 && memcmp(m->file + p->at, "round.17", 8) == 0);
+}
+
+/* If a running node's scrub passes, as before a backup, the file opens and works. */
+static void test_a_scrubbed_file_works(void **state)
+{
+    struct world *w = *state;
+    const struct flip_map *m = &w->map;
+    unsigned found = 0;
+    struct store view;
+
+    for (const struct flip_place *p = m->places; p < m->places + m->n; p++) {
+        for (unsigned bit = 0; is_bookkeeping(m, p) && bit < 16; bit += p->len == 2 ? 1 : 3) {
+            const struct flip f = flip_bit(p, bit);
+
+            assert_int_equal(open_store(w), 0);
+            assert_int_equal(w->store.view(w->store.impl, &view, &w->fault), 0);
+            flip_apply(w->path, &f);
+            const int rc = view.scrub(view.impl, (struct store_watch){0}, &w->fault);
+
+            view.close(view.impl);
+            w->store.close(w->store.impl);
+            put_back(w);
+            found += rc != 1;
+            if (try_damage(w, &f, 1, rc == 1 ? MORE_COMMITS : 0) != RIGHT && rc == 1) {
+                fail_msg("the scrub missed %s", f.what);
+            }
+        }
+    }
+    assert_true(found > 16);
+}
+
+/* LMDB would take another of the two first pages for the newer than we do. */
+static void test_transaction_numbers(void **state)
+{
+    struct world *w = *state;
+    const size_t at = sizeof(struct page_head) + offsetof(struct lmdb_meta, transaction);
+
+    for (size_t page = 0; page < META_PAGES; page++) {
+        const struct flip f = {.at = page * w->map.page_bytes + at, .mask = 1};
+
+        flip_apply(w->path, &f);
+        assert_int_equal(open_store(w), -1);
+        assert_non_null(strstr(w->fault.text, "first two pages"));
+        flip_apply(w->path, &f);
+    }
+}
+
 /* ---- the scrub in parts ---- */
 
 /* With `writing`, it commits between the first parts. */
@@ -375,6 +429,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_old_copy_of_a_page, setup_rows, teardown),
         cmocka_unit_test_setup_teardown(test_every_field, setup_rows, teardown),
         cmocka_unit_test_setup_teardown(test_every_field, setup_blocks, teardown),
+        cmocka_unit_test_setup_teardown(test_a_scrubbed_file_works, setup_blocks, teardown),
+        cmocka_unit_test_setup_teardown(test_transaction_numbers, setup_rows, teardown),
         cmocka_unit_test_setup_teardown(test_scrub_beside_commits, setup_rows, teardown),
         cmocka_unit_test_setup_teardown(test_scrub_reads_every_page, setup_blocks, teardown),
     };

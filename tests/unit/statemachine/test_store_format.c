@@ -130,7 +130,7 @@ static void test_manifest_damaged(void **state)
     write_record(w, "runs of transaction", list, len);
     /* A list of runs, and a format that has none. */
     write_record(w, "florin", formats[0], sizeof formats[0]);
-    expect_refused(w, "is damaged (runs of transaction");
+    expect_refused(w, "is damaged (its format");
     write_record(w, "florin", formats[1], sizeof formats[1]);
     open_store(w);
     w->store.close(w->store.impl);
