@@ -5954,7 +5954,7 @@ components:
       properties:
         phase: {$ref: "#/components/schemas/Phase"}
         scope: {type: string, enum: [cluster, node]}
-        locked_players: {type: integer, format: int64, description: "How many players in the list of waived transactions have had a bonus and now have their withdrawals locked. Present with the phase `open`, from feature level 4 on."}
+        locked_players: {type: integer, format: int64, description: "How many players in the list of waived transactions have had a bonus and have their withdrawals locked for that reason. Present with the phase `open`, from feature level 4 on."}
     StatedTime:
       type: object
       description: The current time. The nodes' clocks must agree within five minutes (409 `clock_mismatch`).

@@ -1,18 +1,15 @@
 #include "api/v1/reopening/locks.h"
 
 #include <glib.h>
-#include <sys/param.h>
 
-#include "api/request/closed.h"
 #include "api/request/submit.h"
 #include "api/v1/reopening/own_shard.h"
-#include "statemachine/types/bonus/bonus.h"
 #include "statemachine/types/reopening/rejection.h"
 
 /* The audit log tells these locks from others by their reason, so it must not change. */
 static const char lock_reason[] =
     "After a restore, the order of resent transactions may have changed this player's cash. "
-    "Check it, then unlock.";
+    "Do not unlock until finance has checked it.";
 
 enum { LOCKS_PER_TICKET = 100 };
 
@@ -23,7 +20,7 @@ static GHashTable *new_set(void)
 
 void locks_init(struct locks *l, struct exchange *x)
 {
-    *l = (struct locks){x, .from_seq = 1, .first_ms = UINT64_MAX, .set = new_set()};
+    *l = (struct locks){x, .from_seq = 1, .set = new_set()};
 }
 
 void locks_release(struct locks *l)
@@ -36,10 +33,10 @@ unsigned locks_count(const struct locks *l)
     return g_hash_table_size(l->set);
 }
 
-/* Adds the players of the transactions that are listed from record `seq` on. */
-static int read_list(struct locks *l, uint64_t seq, GHashTable *players)
+/* Adds the players of the transactions that have been listed since the last pass. */
+static int read_list(struct locks *l, GHashTable *players)
 {
-    struct query q = {QUERY_WAIVED, .seq = seq, .limit = QUERY_RECORDS_MAX};
+    struct query q = {QUERY_WAIVED, .seq = l->from_seq, .limit = QUERY_RECORDS_MAX};
     struct ticket *held;
     struct answer a;
 
@@ -56,7 +53,6 @@ static int read_list(struct locks *l, uint64_t seq, GHashTable *players)
             if (listed.player.len > 0) {
                 g_hash_table_add(players, g_strndup(listed.player.base, listed.player.len));
             }
-            l->first_ms = MIN(l->first_ms, listed.at_ms);
         }
         q.seq = cursor_u64(&in);
         ticket_release(held);
@@ -69,91 +65,57 @@ static int read_list(struct locks *l, uint64_t seq, GHashTable *players)
 
 /* ---- Questions about one player. Each returns 1, 0, or -1 with the problem set. ---- */
 
-static int had_bonus(struct exchange *x, const struct reopening *r, const char *player)
+static int had_bonus(struct exchange *x, const char *player)
 {
-    const struct query q = {QUERY_BONUSES, .player = slice_of(player), .limit = QUERY_RECORDS_MAX};
+    const struct query q = {QUERY_BONUSES, .player = slice_of(player), .limit = 1};
     struct ticket *held;
     struct answer a;
-    bool found = false;
 
     if (own_shard_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
         return -1;
     }
     struct cursor in = cursor_of(a.payload.base, a.payload.len);
 
-    for (cursor_u64(&in); !found && !in.failed && in.left > 0;) {
-        found = bonus_take(&in).seq <= r->opened_seq || r->phase != CLUSTER_OPEN;
-    }
+    cursor_u64(&in); /* where the next page begins */
     ticket_release(held);
-    return found;
+    return !in.failed && in.left > 0;
 }
 
-static int is_locked(struct exchange *x, const char *player)
-{
-    const struct query q = {QUERY_PLAYER, .player = slice_of(player)};
-    struct ticket *held;
-    struct answer a;
-
-    if (own_shard_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
-        return -1;
-    }
-    ticket_release(held);
-    return a.profile.withdrawals_locked;
-}
-
-struct release {
-    uint64_t seq;  /* the last ledger record before the player's last unlock; 0: no unlock */
-    bool was_ours; /* an opening had locked the player */
+struct lock_history {
+    uint64_t locked, unlocked; /* the last audit events: of an opening's lock, of any unlock */
 };
 
 static void note_update(void *context, const struct action *event)
 {
-    struct release *release = context;
+    struct lock_history *last = context;
 
     if (event_says(event, "withdrawals_locked", "false")) {
-        release->seq = MAX(release->seq, event->seq);
+        last->unlocked = MAX(last->unlocked, event->number);
     } else if (event_says(event, "reason", lock_reason)) {
-        release->was_ours = true;
+        last->locked = MAX(last->locked, event->number);
     }
 }
 
-/* Before the opening, staff also lift other locks: to repeat the lost tail, or to book a paid
- * withdrawal. That says nothing about the player's cash. */
-static int was_released(struct locks *l, const struct reopening *r, const char *player)
+/* Also counts a lock that an opening has set. Another lock does not count: whoever lifts that one
+ * would not learn that the cash is in doubt. */
+static int lacks_lock(struct locks *l, const char *player)
 {
     const struct event_filter updates = {.subject = slice_of(player),
-                                         .call = command_type_name(COMMAND_PLAYER_UPDATE),
-                                         .from_ms = l->first_ms};
-    struct release release = {0};
-
-    if (own_shard_each_event(l->x, updates, note_update, &release) != 0) {
-        return -1;
-    }
-    if (release.seq == 0 || (!release.was_ours && r->phase != CLUSTER_OPEN)) {
-        return 0;
-    }
-    GHashTable *later = new_set();
-    int rc = read_list(l, release.seq + 1, later) != 0 ? -1 : !g_hash_table_contains(later, player);
-
-    g_hash_table_destroy(later);
-    return rc;
-}
-
-/* Also counts a lock that exists. */
-static int lacks_lock(struct locks *l, const struct reopening *r, const char *player)
-{
-    int rc = had_bonus(l->x, r, player);
+                                         .call = command_type_name(COMMAND_PLAYER_UPDATE)};
+    struct lock_history last = {0};
+    int rc = had_bonus(l->x, player);
 
     if (rc != 1) {
         return rc;
     }
-    rc = is_locked(l->x, player);
-    if (rc == 1) {
-        g_hash_table_add(l->set, g_strdup(player));
-    } else if (rc == 0) {
-        rc = was_released(l, r, player);
+    if (own_shard_each_event(l->x, updates, note_update, &last) != 0) {
+        return -1;
     }
-    return rc < 0 ? -1 : !rc;
+    if (last.locked <= last.unlocked) {
+        return 1;
+    }
+    g_hash_table_add(l->set, g_strdup(player));
+    return 0;
 }
 
 /* ---- A pass ---- */
@@ -202,7 +164,7 @@ static int lock(struct locks *l, const char *const *players, unsigned n)
     return rc;
 }
 
-static int lock_missing(struct locks *l, const struct reopening *r, GHashTable *players, bool apply)
+static int lock_missing(struct locks *l, GHashTable *players, bool apply)
 {
     const char *batch[LOCKS_PER_TICKET];
     GHashTableIter each;
@@ -210,7 +172,7 @@ static int lock_missing(struct locks *l, const struct reopening *r, GHashTable *
     void *player;
 
     for (g_hash_table_iter_init(&each, players); g_hash_table_iter_next(&each, &player, NULL);) {
-        int rc = lacks_lock(l, r, player);
+        int rc = lacks_lock(l, player);
 
         if (rc < 0) {
             return -1;
@@ -229,21 +191,17 @@ static int lock_missing(struct locks *l, const struct reopening *r, GHashTable *
 
 int locks_pass(struct locks *l, bool apply)
 {
-    struct reopening r;
     struct ticket *held;
     struct answer head;
-    bool replicated;
 
-    if (closed_read_phase(l->x, &r, &replicated) != 0 ||
-        own_shard_ask(l->x, TICKET_STALE_QUERY, &(struct query){.type = QUERY_HEAD}, &held,
-                      &head) != 0) {
+    if (own_shard_ask(l->x, TICKET_QUERY, &(struct query){.type = QUERY_HEAD}, &held, &head) != 0) {
         return -1;
     }
     ticket_release(held);
     GHashTable *players = new_set();
 
     l->missing = 0;
-    int rc = read_list(l, l->from_seq, players) != 0 ? -1 : lock_missing(l, &r, players, apply);
+    int rc = read_list(l, players) != 0 ? -1 : lock_missing(l, players, apply);
 
     l->from_seq = head.seq + 1;
     g_hash_table_destroy(players);

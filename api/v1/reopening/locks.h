@@ -2,9 +2,9 @@
  * those who are in the list of waived transactions and have had a bonus. The cause in the list does
  * not tell, because a failed check hides `bonus_active`.
  *
- * An existing lock stays as it is. A player whom staff have released from such a lock is locked
- * again only for a transaction that was listed after that. Needs feature level 4. One worker
- * thread; functions that return int return 0, or -1 with the problem set. */
+ * A player who is locked for another reason is locked again, so that the timeline has both reasons.
+ * Needs feature level 4. One worker thread; functions that return int return 0, or -1 with the
+ * problem set. */
 #ifndef FLORIN_REOPENING_LOCKS_H
 #define FLORIN_REOPENING_LOCKS_H
 
@@ -13,9 +13,8 @@
 struct locks {
     struct exchange *x;
     uint64_t from_seq;       /* the next pass reads the list from this record on */
-    uint64_t first_ms;       /* the earliest time in the list, as far as it was read */
     unsigned missing;        /* the locks that the last pass found missing */
-    struct _GHashTable *set; /* the names of those players whose withdrawals are locked */
+    struct _GHashTable *set; /* the names of the players who have such a lock */
 };
 
 void locks_init(struct locks *l, struct exchange *x);

@@ -4,17 +4,11 @@
 #include "api/request/closed.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
-#include "api/v1/audit.h"
 #include "api/v1/reopening/handlers.h"
 #include "api/v1/reopening/locks.h"
-#include "api/v1/reopening/own_shard.h"
 #include "statemachine/types/command_spec.h"
 
 enum { PASSES_MAX = 20 }; /* over a list that keeps growing */
-
-/* The audit event that precedes an opening at level 4. Release 0.4.0 opened without locks, and
- * repeating its command must not lock anybody months later. */
-static const char locks_call[] = "cluster_lock_withdrawals";
 
 static int run(struct exchange *x, struct command *c)
 {
@@ -78,12 +72,6 @@ static unsigned feature_level(const struct exchange *x)
     return view.feature_level;
 }
 
-static void note_found(void *found, const struct action *event)
-{
-    (void)event;
-    *(bool *)found = true;
-}
-
 /* Level 4 cannot make the opening depend on the list. A transaction that is listed between the
  * last pass and the opening is left to the pass after it. */
 static int lock_and_open(struct locks *l, enum opening opening, const struct reopening *before)
@@ -93,6 +81,9 @@ static int lock_and_open(struct locks *l, enum opening opening, const struct reo
     /* Then a lock would be in the way of the withdrawals that are still to be booked. */
     bool is_unresolved = opening == OPENING_PLAIN && (before->unresolved > 0 || before->overflowed);
 
+    if (before->phase == CLUSTER_OPEN) { /* staff may have unlocked players, so it only counts */
+        return open_cluster(x, opening, before, 0) != 0 ? -1 : locks_pass(l, false);
+    }
     for (unsigned passes = 0; passes < PASSES_MAX; passes++) {
         if (locks_pass(l, !is_unresolved) != 0) {
             return -1;
@@ -114,26 +105,6 @@ static int lock_and_open(struct locks *l, enum opening opening, const struct reo
     return problem_set(&x->problem, PROBLEM_UNAVAILABLE,
                        "Transactions of more players with a bonus keep arriving. Let the senders "
                        "finish, and repeat the request.");
-}
-
-static int open_with_locks(struct locks *l, enum opening opening, const struct reopening *before)
-{
-    struct exchange *x = l->x;
-    const struct event_filter begun = {.subject = slice_of(x->api->phase->cluster_id),
-                                       .call = locks_call};
-    bool has_begun = false;
-
-    if (own_shard_each_event(x, begun, note_found, &has_begun) != 0) {
-        return -1;
-    }
-    if (before->phase == CLUSTER_OPEN) {
-        return open_cluster(x, opening, before, 0) != 0 ? -1 : locks_pass(l, has_begun);
-    }
-    if (!has_begun && feature_level(x) < FEATURE_LEVEL_5 &&
-        audit_record(x, locks_call, begun.subject, slice_of("")) != 0) {
-        return -1;
-    }
-    return lock_and_open(l, opening, before);
 }
 
 static int read_opening(struct exchange *x, enum opening *opening)
@@ -191,7 +162,7 @@ int handle_cluster_open(struct exchange *x)
     struct locks locks;
 
     locks_init(&locks, x);
-    int rc = with_locks   ? open_with_locks(&locks, opening, &before)
+    int rc = with_locks   ? lock_and_open(&locks, opening, &before)
              : replicated ? open_cluster(x, opening, &before, 0)
                           : open_node(x);
     unsigned n_locked = locks_count(&locks);

@@ -15,9 +15,9 @@ int own_shard_ask(struct exchange *x, enum ticket_kind kind, const struct query 
 int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
                          void *context)
 {
-    const struct query q = {
-        QUERY_LIST, .principal = filter.principal, .id = filter.subject, .limit = QUERY_RECORDS_MAX,
-        .list = {LIST_ACTIONS, .prefix = slice_of(filter.call), .from_ms = filter.from_ms}};
+    const struct query q = {QUERY_LIST, .principal = filter.principal, .id = filter.subject,
+                            .limit = QUERY_RECORDS_MAX,
+                            .list = {LIST_ACTIONS, .prefix = slice_of(filter.call)}};
     struct fault fault = {"The list is malformed."};
     struct list_item item;
     struct action event;

@@ -11,11 +11,10 @@
 int own_shard_ask(struct exchange *x, enum ticket_kind kind, const struct query *q,
                   struct ticket **held, struct answer *a);
 
-/* Members that are empty or zero match every audit event. */
+/* Members that are empty match every audit event. */
 struct event_filter {
     struct slice principal, subject;
     const char *call;
-    uint64_t from_ms;
 };
 
 /* The event is valid during the call. */

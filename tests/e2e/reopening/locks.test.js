@@ -4,9 +4,9 @@ import { rmSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { assertFails, PATIENT, plan, restoreAll } from '../restore/support.js';
-import { startCluster } from '../support/cluster.js';
+import { BUILD, startCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
-import { waitFor } from '../support/util.js';
+import { run, waitFor } from '../support/util.js';
 import { auditEvents, balance, CONFIG, money, payment } from './support.js';
 
 const update = (cluster, player, change) => cluster.ok('platform', 'PATCH', `/v1/players/${player}`, change);
@@ -21,6 +21,13 @@ const open = async (cluster, ...options) => JSON.parse(await cluster.ctlOk('--js
 async function locks(cluster, player) {
   const { events } = await cluster.ok('auditor', 'GET', `/v1/players/${player}/timeline`);
   return events.filter((event) => 'withdrawals_locked' in event).map((event) => event.withdrawals_locked && event.reason).reverse();
+}
+
+/** florinctl with a new key of that preset. */
+async function staff(cluster, preset) {
+  const key = JSON.parse(await cluster.ctlOk('--json', 'key', 'add', `a-${preset}`, 'platform', '--preset', preset, '--allowance', 'EUR:500'));
+  const env = { ...cluster.env, FLORIN_OPERATOR_KEY: undefined, FLORIN_PLATFORM_KEY: undefined, FLORIN_KEY: key.credential };
+  return (...args) => run(`${BUILD}/florinctl`, args, { env, cwd: cluster.dir });
 }
 
 async function started(t, level) {
@@ -58,35 +65,42 @@ for (const level of [4, 5]) {
     assert.match((await cluster.ctl('cluster', 'open')).stderr, /unresolved_transactions/);
     assert.deepEqual(await locks(cluster, 'cem'), [], 'an opening that is refused locks nobody');
 
-    assert.match(await cluster.ctlOk('cluster', 'open', '--force'), /locked_players +3\n[^]*unlock each/);
-    const withdraw = (id) => cluster.request('gateway', 'POST', '/v1/withdrawals', payment(id, 'cem', '500'));
+    assert.match(await cluster.ctlOk('cluster', 'open', '--force'), /locked_players +3\n[^]*a supervisor unlock/);
+    const withdraw = (id) => cluster.request('gateway', 'POST', '/v1/withdrawals', payment(id, 'cem', '400'));
     assert.equal((await withdraw('early')).body.code, 'withdrawals_locked');
     const [reason] = await locks(cluster, 'cem');
     assert.match(reason, /order of resent transactions/);
     assert.equal((await open(cluster)).locked_players, 3);
 
-    await unlock(cluster, 'cem');
+    // The manual's steps, by the people whom it names.
+    const finance = await staff(cluster, 'finance');
+    const supervisor = await staff(cluster, 'supervisor');
+    assert.match((await finance('cluster', 'waived')).stdout, /cem .*bonus_active/);
+    assert.match((await finance('player', 'timeline', 'aml')).stdout, /After a restore[^]*source of funds/);
+    await assertFails(finance('correction', 'add', 'too-much', 'cem', 'EUR', '-501', '--reason', 'order'), /insufficient_funds/);
+    assert.equal((await finance('correction', 'add', 'order', 'cem', 'EUR', '-100', '--reason', 'order')).code, 0);
+    await assertFails(finance('player', 'unlock-withdrawals', 'cem'), /scope.* players/);
+    assert.equal((await supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order')).code, 0);
+    assert.equal((await supervisor('player', 'unlock-withdrawals', 'cem')).code, 0);
     await unlock(cluster, 'aml');
     await grant(cluster, 'plain');
     assert.equal((await open(cluster)).locked_players, 1);
     const all = await Promise.all(['cem', 'aml', 'hidden', 'idle', 'plain'].map((player) => locks(cluster, player)));
-    assert.deepEqual(all, [[reason, false], ['source of funds', false], [reason], [], []]);
+    assert.deepEqual(all, [[reason, false], ['source of funds', reason, false], [reason], [], []]);
     assert.equal((await withdraw('checked')).status, 200);
 
     // The next restore. An opening is cut short after it has locked two players.
-    const players = ['checked', 'again', 'lifted', 'missed'];
+    const players = ['kept', 'again', 'lifted', 'missed'];
     for (const player of players) await cluster.addPlayer(player, '10');
     await lock(cluster, 'lifted', 'documents');
     await restoreAndResend(cluster);
     for (const player of players) await grant(cluster, player);
     await bet(cluster, 'later', 'hidden');
-    for (const player of ['checked', 'again']) await lock(cluster, player, reason);
-    await bet(cluster, 'while-locked', 'checked');
-    for (const player of ['checked', 'again', 'lifted', 'hidden']) await unlock(cluster, player);
-    await bet(cluster, 'after-check', 'again');
-    assert.equal((await open(cluster)).locked_players, 4);
+    for (const player of ['kept', 'again']) await lock(cluster, player, reason);
+    for (const player of ['again', 'lifted', 'hidden']) await unlock(cluster, player);
+    assert.equal((await open(cluster)).locked_players, 5);
     assert.deepEqual(await Promise.all([...players, 'hidden'].map((player) => locks(cluster, player))), [
-      [reason, false],
+      [reason],
       [reason, false, reason],
       ['documents', false, reason],
       [reason],

@@ -6,14 +6,21 @@ import { test } from 'node:test';
 import { verify } from '../archive/support.js';
 import { balance, CONFIG, payment } from '../reopening/support.js';
 import { startCluster } from '../support/cluster.js';
+import { startShards } from '../support/shards.js';
 import { run } from '../support/util.js';
-import { assertFails, plan, restoreAll, restoreNode } from './support.js';
+import { assertFails, PATIENT, plan, restoreAll, restoreNode } from './support.js';
 
 const RUNBOOK = /docs\/operating\/giving-up-a-restore\.md/;
 const deposit = (cluster, id, amount) => cluster.ok('gateway', 'POST', '/v1/deposits', payment(id, 'ann', amount));
 const lostTailFrom = async (cluster) => (await cluster.ok('auditor', 'GET', '/v1/cluster')).lost_tail_from;
 const recover = (node, ...options) => node.cluster.ctl('recover', '--config', node.writeConfig(), '--yes', '--closed', ...options);
 const newestHistory = (archive) => readdirSync(`${archive}/shard-home`).filter((name) => /^\d/.test(name)).sort().at(-1);
+
+async function putOldDataBack(node) {
+  await node.stop();
+  const moved = await run('bash', ['-c', 'cd before-restore.* && mv --backup=numbered ./* ..'], { cwd: node.dataDir });
+  assert.equal(moved.code, 0, moved.stderr);
+}
 
 async function started(t, nodes, config) {
   const cluster = await startCluster({ nodes, config: { ...CONFIG, ...config } });
@@ -118,9 +125,7 @@ test('the data from before a restore is archived again after a recovery', async 
   await restoreAll([cluster], await plan(cluster, archive));
   await cluster.ctlOk('archive', archive);
 
-  await node.stop();
-  const moved = await run('bash', ['-c', 'cd before-restore.* && mv --backup=numbered ./* ..'], { cwd: node.dataDir });
-  assert.equal(moved.code, 0, moved.stderr);
+  await putOldDataBack(node);
   await node.start().ready();
   await assertFails(cluster.ctl('archive', archive, '--timeout', '1s'), RUNBOOK);
   await node.stop();
@@ -133,4 +138,52 @@ test('the data from before a restore is archived again after a recovery', async 
   assert.equal(await balance(cluster, 'ann'), 1500);
   assert.equal((await plan(cluster, archive)).shards[0].seq, seq);
   assert.equal((await verify(cluster, archive)).code, 0);
+});
+
+test('shards refuse a stale plan, and give up a restore that was admitted and took resent transactions', async (t) => {
+  const site = await startShards(2, { nodes: 1, config: CONFIG });
+  t.after(() => site.stop());
+  const { home, s2 } = site.shards;
+  const nodes = [home.nodes[0], s2.nodes[0]];
+  const archive = home.path('archive');
+  const pay = (id, player, amount) => home.ok('gateway', 'POST', '/v1/deposits', payment(id, player, amount));
+  const balances = () => Promise.all(['ann', 'bob', 'cem'].map((player) => balance(home, player)));
+  await site.addPlayer('ann', 'home', '1000');
+  await site.addPlayer('bob', 's2', '1000');
+  await home.ctlOk('archive', archive, ...PATIENT);
+  await site.addPlayer('cem', 's2', '70');
+  await pay('a', 'ann', '200');
+  const stale = await plan(home, archive);
+  await pay('b', 'bob', '500');
+
+  await s2.nodes[0].stop();
+  await assertFails(restoreNode(s2.nodes[0], stale), /has a later transaction/);
+  await home.nodes[0].stop();
+  assert.equal((await restoreNode(home.nodes[0], stale)).code, 0);
+  assert.equal((await restoreNode(s2.nodes[0], stale, '--force')).code, 0);
+  await Promise.all(nodes.map((node) => node.start().ready()));
+  await home.ctlOk('shard', 'repair', ...PATIENT);
+  await home.ctlOk('cluster', 'open', '--resend', ...PATIENT);
+  await pay('b', 'bob', '500');
+  await home.ctlOk('archive', archive, ...PATIENT);
+
+  // One shard at a time, so that each recovered one meets a restored one.
+  for (const node of nodes.toReversed()) {
+    await putOldDataBack(node);
+    assert.equal((await recover(node)).code, 0);
+    await node.start().ready();
+  }
+  await home.ctlOk('shard', 'repair', ...PATIENT);
+  assert.deepEqual(await balances(), [1200, 1500, 70]);
+  await home.ctlOk('cluster', 'open', '--resend', ...PATIENT);
+  await pay('a', 'ann', '200');
+  await pay('b', 'bob', '500');
+  await home.ctlOk('cluster', 'open', ...PATIENT);
+  assert.deepEqual(await balances(), [1200, 1500, 70]);
+  await home.ctlOk('verify', ...PATIENT);
+
+  await home.ctlOk('archive', archive, ...PATIENT);
+  await restoreAll([home, s2], await plan(home, archive));
+  await home.ctlOk('shard', 'repair', ...PATIENT);
+  assert.deepEqual(await balances(), [1200, 1500, 70]);
 });
