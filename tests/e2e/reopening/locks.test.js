@@ -49,7 +49,8 @@ for (const level of [4, 5]) {
     for (const player of ['cem', 'aml', 'idle', 'hidden', 'plain']) await cluster.addPlayer(player, '10');
     for (const player of ['cem', 'aml', 'idle', 'hidden']) await grant(cluster, player);
     for (const player of ['hidden', 'plain']) await update(cluster, player, limit);
-    await lock(cluster, 'aml', 'source of funds');
+    const officer = await staff(cluster, level === 5 ? 'compliance' : 'support');
+    await officer('player', 'lock-withdrawals', 'aml', '--reason', 'source of funds');
     await restoreAndResend(cluster);
 
     // Cem had lost his cash and then won with his bonus. In this order, the cash wins.
@@ -82,7 +83,8 @@ for (const level of [4, 5]) {
     await assertFails(finance('player', 'unlock-withdrawals', 'cem'), /scope.* players/);
     assert.equal((await supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order')).code, 0);
     assert.equal((await supervisor('player', 'unlock-withdrawals', 'cem')).code, 0);
-    await unlock(cluster, 'aml');
+    if (level === 5) await assertFails(supervisor('player', 'unlock-withdrawals', 'aml'), /compliance_lock/);
+    assert.equal((await officer('player', 'unlock-withdrawals', 'aml')).code, 0);
     await grant(cluster, 'plain');
     assert.equal((await open(cluster)).locked_players, 1);
     const all = await Promise.all(['cem', 'aml', 'hidden', 'idle', 'plain'].map((player) => locks(cluster, player)));
