@@ -8,6 +8,7 @@ import { after, test } from 'node:test';
 import { addStaff } from '../staff/support.js';
 import { fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
+import { Stripe, payment } from '../support/providers/stripe.js';
 import { launchBrowser, testTab } from './support.js';
 
 const [cluster, browser] = await Promise.all([createCluster({ nodes: 1, config: { operator_name: 'Kea Games Ltd' } }), launchBrowser()]);
@@ -256,11 +257,13 @@ test('the queue of payouts shows a lock or a freeze before anyone pays', async (
 });
 
 test('month end counts unallocated payments and approvals, and names an unknown segment', async (t) => {
+  const cards = await new Stripe(cluster, 'cards').create();
+  await cards.deliver(payment('pi_lost', 'nobody', 5000));
   const tab = await signIn(t, 'auditor');
   await tab.open('month-end', { month: clock.now().slice(0, 7) });
-  await tab.see(/Unallocated payments0Pending approvals1/, tab.card('Still open'));
+  await tab.see(/Unallocated payments1Pending approvals1/, tab.card('Still open'));
   await tab.open('month-end', { month: '2024-03', segment: 'tset' });
-  await tab.see('Pending approvals0', tab.card('Still open'));
+  await tab.see('Unallocated payments0Pending approvals0', tab.card('Still open'));
   await tab.see('No player with transactions is in the segment “tset”. The segments are: test.');
   await tab.fill({ 'Only segments': 'uk,' });
   await tab.main.locator('#segment-choices option[value="uk,test"]').waitFor({ state: 'attached' });
@@ -287,6 +290,12 @@ test('with rates, the overview, month end and due diligence add up all currencie
   await tab.see(/kiri.*2,180\.00/, tab.card('Players'));
   if (process.env.SCREENSHOTS) await look(tab, 'due-diligence-converted');
 
+  await tab.open('reports', { name: 'ggr', from: day, to: day, tz: 'UTC', exclude_segment: 'test' });
+  await tab.fill({ 'Convert to': 'EUR' });
+  await tab.see(/234\.00 EUR/);
+
+  const tomorrow = new Date(Date.parse(day) + 86_400_000).toISOString().slice(0, 10);
+  await post('operator', 'rates', { base: 'EUR', rates: [{ date: tomorrow, currency: 'GBP', rate: '0.5' }] }); // not used yet
   await tab.open('month-end', { month });
   await tab.see(`GBP per EUR–0.8 ${day}`, tab.card('All currencies'));
   await look(tab, 'month-end-total');

@@ -5,7 +5,7 @@ import { get } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
 import { readCluster } from '../lib/health.js';
 import { href } from '../lib/router.js';
-import { addDays } from '../lib/time.js';
+import { addDays, today } from '../lib/time.js';
 import { select } from './form.js';
 import { load } from './load.js';
 import { table } from './table.js';
@@ -69,7 +69,7 @@ export async function readTotal(query) {
   return {
     figures: [['Total GGR', ggr], ['Total NGR', ngr], ['Total net payments', net],
       ['Total liability', closing], ['Exchange difference', difference]],
-    rates: await readRates(addDays(query.from, -1 - RATE_AGE_DAYS), query.to),
+    rates: await readRates(addDays(query.from, -1 - RATE_AGE_DAYS), [query.to, today(query.tz)].sort()[0]),
   };
 }
 
