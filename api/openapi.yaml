@@ -6048,7 +6048,6 @@ components:
         added: {type: integer, format: int64}
         changed: {type: integer, format: int64}
         unchanged: {type: integer, format: int64}
-        shards: {$ref: "#/components/schemas/ShardsApplied"}
     RateList:
       type: object
       required: [rates, next]

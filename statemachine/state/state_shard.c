@@ -8,7 +8,7 @@ static const enum store_table catalogue_tables[CATALOGUE_KINDS] = {
     [CATALOGUE_CURRENCY] = TABLE_CURRENCY, [CATALOGUE_PRINCIPAL] = TABLE_PRINCIPAL,
     [CATALOGUE_DIALECT] = TABLE_DIALECT,   [CATALOGUE_KEY] = TABLE_KEY,
     [CATALOGUE_MAP] = TABLE_SHARD,         [CATALOGUE_RULE_SET] = TABLE_RULE_SET,
-    [CATALOGUE_WEIGHTS] = TABLE_WEIGHTS,   [CATALOGUE_RATE] = TABLE_RATE,
+    [CATALOGUE_WEIGHTS] = TABLE_WEIGHTS,
 };
 
 static int get(const struct state *s, const char *key, struct slice *value, struct fault *fault)

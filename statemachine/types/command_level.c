@@ -70,7 +70,7 @@ static bool has_level_3_entry(const struct command *c)
     return false;
 }
 
-static unsigned level_of_entries(const struct command *c)
+static unsigned level_of_key_entries(const struct command *c)
 {
     unsigned level = FEATURE_LEVEL_1;
 
@@ -80,8 +80,6 @@ static unsigned level_of_entries(const struct command *c)
 
         if (entry.kind == CATALOGUE_KEY) {
             level = MAX(level, key_row_level(entry.row));
-        } else if (entry.kind == CATALOGUE_RATE) {
-            level = MAX(level, FEATURE_LEVEL_5);
         }
     }
     return level;
@@ -97,7 +95,7 @@ static unsigned level_of_later_values(const struct command *c)
         return rights_decode(c->rights, &rights) == 0 ? rights_level(&rights) : FEATURE_LEVEL_1;
     }
     if (c->type == COMMAND_CATALOGUE) {
-        return level_of_entries(c);
+        return level_of_key_entries(c);
     }
     if (c->type == COMMAND_BONUS_GRANT && bonus_terms_decode(c->payload, &terms) == 0) {
         return bonus_terms_level(&terms);

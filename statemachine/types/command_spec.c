@@ -353,7 +353,6 @@ static const struct command_spec specs[] = {
                                .since[4] = BIT(KEY_WITHDRAWALS_LOCKED)},
     [COMMAND_RATES_SET] = {.name = "rates_set",
                            .level = 5,
-                           .catalogue = true,
                            .charge = CHARGE_NOTHING,
                            .needs = NAMED | BIT(KEY_PAYLOAD),
                            .may_have = BIT(KEY_BY),

@@ -1,6 +1,6 @@
 /* Exchange rates (feature level 5). Only reports use them; the ledger never converts.
  *
- * Each rate is a catalogue row of its own, so a repair keeps every rate that any shard has.
+ * Only the home shard has them. In the catalogue, each repair would copy years of them again.
  *   COMMAND_RATES_SET  `name` is the base; the payload is 1 to RATES_PER_COMMAND rates of that base
  *   QUERY_RATES        answers with up to `limit` rates in the order of their keys: those after the
  *                      key or date in `id`, up to the date in `name`. Both are optional.

@@ -48,10 +48,13 @@ int rate_list_read(struct exchange *x, const struct rate_selection *s, struct ra
     char key[RATE_KEY_BYTES], last[RATE_DATE_LEN + 1];
     struct query q = {QUERY_RATES, .id = s->after.len > 0 ? s->after : rate_date(s->from_day, key),
                       .name = rate_date(s->to_day, last), .limit = QUERY_RECORDS_MAX};
+    const unsigned shard = x->shard;
     int rc;
 
+    x->shard = SHARD_HOME;
     while ((rc = read_page(x, s, &q, key, list)) == 1) {
     }
+    x->shard = shard;
     for (struct cursor in = cursor_of(list->encoded.base, list->encoded.len); in.left > 0;) {
         const struct rate rate = rate_take(&in);
 

@@ -20,7 +20,7 @@ struct rate_list {
     struct bytes encoded, decoded;
 };
 
-/* Reads from x->shard. Release the list in either case. */
+/* Reads from the home shard. Release the list in either case. */
 int rate_list_read(struct exchange *x, const struct rate_selection *selection,
                    struct rate_list *list);
 void rate_list_release(struct rate_list *list);

@@ -193,14 +193,10 @@ static int set_rates(struct exchange *x, struct rates_request *r)
             return -1;
         }
     }
-    if (n_kept == 0) {
-        routing_publish(x); /* an earlier attempt may not have reached every shard */
-    }
     writer_open_map(&x->w);
     writer_put_u64(&x->w, "added", r->n_added);
     writer_put_u64(&x->w, "changed", r->n_changed);
     writer_put_u64(&x->w, "unchanged", r->n - n_kept);
-    routing_put_applied(x);
     writer_close_map(&x->w);
     return 0;
 }

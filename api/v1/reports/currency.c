@@ -1,7 +1,8 @@
 /* A report's parameters `currency` and `in`, which need the catalogue.
  *
- * Each shard converts its own rows with its own copy of the rates. The node that merges them sends
- * a digest of its copy as the body of the relayed request, so that no total mixes two versions. */
+ * Each shard reads the home shard's rates and converts its own rows. The node that merges them
+ * sends a digest of those that it read as the body of the relayed request, so no total mixes two
+ * versions. */
 #include <stdio.h>
 
 #include "api/v1/reports/output.h"
@@ -46,8 +47,7 @@ static int prepare_conversion(struct report_run *run, struct report_request *req
                        run->rates.encoded.base, run->rates.encoded.len, NULL, 0);
     if (x->relayed &&
         !slice_equal(x->body, (struct slice){run->rates_digest, sizeof run->rates_digest})) {
-        return problem_set(&x->problem, PROBLEM_REPORT_NOT_READY,
-                           "a change of rates has not reached every shard yet");
+        return problem_set(&x->problem, PROBLEM_REPORT_NOT_READY, "the rates have just changed");
     }
     return 0;
 }

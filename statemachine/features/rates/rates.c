@@ -3,7 +3,6 @@
 #include <assert.h>
 
 #include "statemachine/state/state_private.h"
-#include "statemachine/state/state_shard.h"
 #include "statemachine/types/rate.h"
 
 /* Returns 1, 0 if there is no such rate, or -1. */
@@ -81,7 +80,6 @@ void rules_rates_set(struct state *s, const struct command *c, struct decision *
         bytes_clear(&s->value);
         rate_append(&s->value, &rate);
         state_put(s, TABLE_RATE, key);
-        TRY(state_publish, s, CATALOGUE_RATE, key);
     }
     assert(detail->len <= ACTION_DETAIL_MAX);
     d->detail = slice_of_bytes(detail);

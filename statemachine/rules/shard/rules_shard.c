@@ -52,11 +52,6 @@ static void publish_weights(struct state *s, struct slice name)
     TRY(state_publish, s, CATALOGUE_WEIGHTS, name);
 }
 
-static void publish_rate(struct state *s, struct slice name)
-{
-    TRY(state_publish, s, CATALOGUE_RATE, name);
-}
-
 static void publish_change(struct state *s, const struct command *c)
 {
     switch (c->type) {
@@ -152,7 +147,6 @@ void rules_shard_update(struct state *s, const struct command *c, struct decisio
         each_name(s, TABLE_CURRENCY, publish_currency);
         each_name(s, TABLE_RULE_SET, publish_rule_set);
         each_name(s, TABLE_WEIGHTS, publish_weights);
-        each_name(s, TABLE_RATE, publish_rate);
         each_name(s, TABLE_PRINCIPAL, publish_principal);
         each_name(s, TABLE_KEY, publish_key);
     }

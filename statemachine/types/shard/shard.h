@@ -66,7 +66,6 @@ enum catalogue_kind {
     CATALOGUE_MAP = 4,
     CATALOGUE_RULE_SET = 5, /* level 3, these two */
     CATALOGUE_WEIGHTS = 6,
-    CATALOGUE_RATE = 7, /* level 5 */
     CATALOGUE_KINDS,
 };
 

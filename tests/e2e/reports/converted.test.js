@@ -76,7 +76,7 @@ const units = (amount) => BigInt(amount.replace('.', ''));
 test('a file is imported once, and a changed rate is an audit event', async () => {
   assert.deepEqual(JSON.parse(imported.stdout), { added: 105, changed: 0, unchanged: 0 });
   assert.match(imported.stderr, /no such currency: USD\n/);
-  assert.deepEqual([corrected.body.changed, corrected.body.shards.length], [1, 2]);
+  assert.deepEqual(corrected.body, { added: 0, changed: 1, unchanged: 0 });
   const events = async () => (await home.ok('auditor', 'GET', '/v1/audit?shard=home&call=rates_set')).actions;
   const before = await events();
   assert.ok(before.some(({ subject, detail }) => subject === 'EUR' && detail === '2024-02-02/SEK=10.5,was:11.2365'), JSON.stringify(before));
