@@ -26,6 +26,7 @@ enum {
     PEER_PAUSE_MAX_MS = 4000,
     STAKE_LISTS_MAX = 256, /* for each provider; the one that was used longest ago is dropped */
     STAKE_FETCHES_MAX = 4,
+    RENEWALS_MAX = 60, /* in games_refresh_s: by default, one a minute */
 };
 
 /* Whose stakes a list has. Both are empty for the game list. */
@@ -195,6 +196,9 @@ static bool take_shared(struct fetch *f)
 
     f->search.fresh_after_ms =
         time_now_ms() - UINT64_C(1000) * launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
+    if (!is_game_list(f->cache)) { /* only this thread writes the time */
+        f->search.fresh_after_ms = MAX(f->search.fresh_after_ms, f->cache->fetched_at_ms);
+    }
     do {
         found = game_peers_search(f->cache->all->api, &f->search, &shared, &at_ms);
         pause_ms = MIN(2 * pause_ms, PEER_PAUSE_MAX_MS);
@@ -540,8 +544,19 @@ void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice
     pthread_mutex_unlock(&caches->lock);
 }
 
+static void renew(struct game_cache *cache, struct endpoint *e, unsigned wait_ms)
+{
+    const uint64_t refresh_s = launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
+
+    if (time_now_ms() >= cache->fetched_at_ms + 1000 * refresh_s / RENEWALS_MAX) {
+        cache->age_s = refresh_s; /* so it is due */
+        fetch_if_due(cache, e);
+        await_fetch(cache, wait_ms);
+    }
+}
+
 int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slice game,
-                      struct slice currency, struct bytes *json)
+                      struct slice currency, bool renews, struct bytes *json)
 {
     struct game_caches *caches = x->api->game_caches;
     struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
@@ -554,6 +569,9 @@ int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slic
     pthread_mutex_lock(&caches->lock);
     struct game_cache *cache = cache_of(caches, uplink, &topic);
 
+    if (cache != NULL && renews) {
+        renew(cache, endpoint, x->timeout_ms / 4);
+    }
     if (cache != NULL && obtain(cache, endpoint, x->timeout_ms)) {
         bytes_append(json, cache->list.stakes.base, cache->list.stakes.len);
     } else if (cache == NULL || cache->fetching || cache->error.text[0] == '\0') {

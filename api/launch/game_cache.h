@@ -27,10 +27,10 @@ void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice
                      unsigned wait_ms, struct bytes *json);
 
 /* Appends the provider's response to its issuer's request for offers. Without one it may wait up to
- * x->timeout_ms, so the caller has a slot of the uplink. 0, or -1 with x->problem. Worker threads.
- */
+ * x->timeout_ms, so the caller has a slot of the uplink. With `renews` it first tries to replace a
+ * list that is not recent. 0, or -1 with x->problem. Worker threads. */
 int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slice game,
-                      struct slice currency, struct bytes *json);
+                      struct slice currency, bool renews, struct bytes *json);
 
 /* Appends the two parts of the answer to another node's question: see game_peers.h. */
 void game_cache_offer(struct game_caches *caches, struct slice question, struct bytes *offer,

@@ -113,7 +113,8 @@ static int record_cancel(struct issuing *job, const char *proof)
     return take_step(job, ROUNDS_CANCELLED, is_proven, f->attempts, note) < 0 ? -1 : 0;
 }
 
-static int read_bonus_is_unused(struct issuing *job, bool *is_unused)
+/* The bonus is used if play has changed its funds, or has counted towards their wagering. */
+static int read_bonus(struct issuing *job, bool *is_active, bool *is_used)
 {
     const struct query q = {QUERY_BONUSES, .player = job->rounds.player, .id = job->rounds.id};
     struct ticket *held;
@@ -127,39 +128,38 @@ static int read_bonus_is_unused(struct issuing *job, bool *is_unused)
     cursor_u64(&in);
     const struct bonus b = bonus_take(&in);
 
-    *is_unused = !in.failed && b.state == BONUS_ACTIVE && b.amount_minor == 0 &&
-                 b.value_minor == 0 && b.required_minor == 0;
+    *is_active = b.state == BONUS_ACTIVE;
+    *is_used = in.failed || b.state == BONUS_CONVERTED || b.value_minor != b.amount_minor ||
+               (b.required_minor > 0 && b.wagered_minor > 0);
     ticket_release(held);
     return 0;
 }
 
-/* Ends the bonus of rounds that will never win, unless it has had funds. */
-static int end_unused_bonus(struct issuing *job)
+/* Ends the bonus of rounds that will never win, so that the whole offer can be granted again. */
+static int end_unused_bonus(struct issuing *job, bool *is_used)
 {
     const struct free_rounds *f = &job->rounds;
     struct command c = {COMMAND_BONUS_END, .principal = f->granted_by, .player = f->player,
                         .original = f->id,
                         .reason = slice_of("the provider failed to issue its free rounds")};
     struct exchange *x = job->x;
-    bool is_unused = false;
     struct outcome outcome;
     struct ticket *held;
+    bool is_active;
 
     x->timeout_ms = x->api->deadline_ms;
-    if (f->terms.has_bonus && read_bonus_is_unused(job, &is_unused) != 0) {
+    if (read_bonus(job, &is_active, is_used) != 0) {
         return -1;
     }
-    if (!is_unused) {
+    if (!is_active || *is_used) {
         return 0;
     }
     if (commands_run(x, &c, &held, &outcome) == 0) {
         ticket_release(held);
-    } else if (x->problem.verdict == VERDICT_INVALID_STATE) { /* it has ended meanwhile */
-        x->problem = (struct problem){0};
-    } else {
+    } else if (x->problem.verdict != VERDICT_INVALID_STATE) { /* or it has ended meanwhile */
         return -1;
     }
-    return 0;
+    return read_bonus(job, &is_active, is_used); /* a bet may have come first */
 }
 
 /* Records what the provider has proved, if anything. */
@@ -168,9 +168,6 @@ static int record(struct issuing *job, enum finding finding)
     bool is_news =
         job->rounds.status != ROUNDS_ISSUED || !slice_is(job->rounds.provider_id, job->provider_id);
 
-    if (finding == FOUND_FAILED && end_unused_bonus(job) != 0) {
-        return -1;
-    }
     if (finding == FOUND_CANCELLED || finding == FOUND_FAILED) {
         return record_cancel(job, "provider");
     }
@@ -286,12 +283,22 @@ static int failed(struct issuing *job)
                        job->fault.text);
 }
 
+/* Always -1. A used bonus has a code of its own, because a new grant would give its funds again. */
 static int failed_for_good(struct issuing *job)
 {
-    problem_of_verdict(&job->x->problem, VERDICT_INVALID_STATE);
-    job->x->problem.advice =
-        "The provider failed to issue these free rounds, so they are cancelled. Their bonus has "
-        "ended too, unless it has had funds. Grant new ones under a new id.";
+    struct problem *p = &job->x->problem;
+    bool is_used = false;
+
+    if ((job->rounds.terms.has_bonus && end_unused_bonus(job, &is_used) != 0) ||
+        (job->rounds.status != ROUNDS_CANCELLED && record_cancel(job, "provider") != 0)) {
+        return -1;
+    }
+    problem_of_verdict(p, is_used ? VERDICT_ALREADY_EXISTS : VERDICT_INVALID_STATE);
+    p->title = "The provider failed to issue these free rounds.";
+    p->advice = is_used ? "They are cancelled. The player has already used their bonus, so do not "
+                          "grant its funds again."
+                        : "They are cancelled, and any bonus of theirs has ended unused. Grant "
+                          "them again under a new id.";
     return -1;
 }
 
@@ -373,11 +380,11 @@ static int attempt(struct issuing *job)
         take_step(job, ROUNDS_PENDING, false, attempts + 1, "") < 0) {
         return -1;
     }
-    if (record(job, finding) != 0) {
-        return -1;
-    }
     if (finding == FOUND_FAILED) {
         return failed_for_good(job);
+    }
+    if (record(job, finding) != 0) {
+        return -1;
     }
     return is_final(job) ? 0 : failed(job);
 }
@@ -395,7 +402,7 @@ int issuing_finish(struct issuing *job)
     enum finding finding = can_find(job) ? ask(job, &job->issuer->find) : FOUND_ABSENT;
 
     if (finding == FOUND_FAILED) {
-        return record(job, finding) != 0 ? -1 : failed_for_good(job);
+        return failed_for_good(job);
     }
     if (finding >= FOUND_ISSUED) {
         return record(job, finding);

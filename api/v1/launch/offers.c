@@ -24,17 +24,18 @@ static int call_for_offers(struct issuing *job)
     return ok ? 0 : callee_failed(job->x, job->endpoint, &job->fault);
 }
 
-static int read_cached_offers(struct issuing *job)
+static int read_cached_offers(struct issuing *job, bool renews)
 {
     const struct free_rounds *f = &job->rounds;
     struct provider_response response = {.status = 200};
-    int rc = game_cache_stakes(job->x, job->endpoint, f->game, f->currency, &response.body);
+    int rc = game_cache_stakes(job->x, job->endpoint, f->game, f->currency, renews, &response.body);
 
     if (rc == 0 && response_parse(job->endpoint->dialect->launcher, &response, ROUNDS_VALUES_MAX,
                                   &job->fault) != 0) {
         rc = callee_failed(job->x, job->endpoint, &job->fault);
     }
     if (rc == 0) {
+        job->offers.count = job->offers.left_out = 0;
         job->issuer->read_offers(f, response.tree.root, &job->offers);
     }
     response_release(&response);
@@ -52,7 +53,7 @@ int issuing_fetch_offers(struct issuing *job)
     }
     ticket_release(held);
     job->offers.scale = a.scale;
-    return job->issuer->limits_offers ? read_cached_offers(job) : call_for_offers(job);
+    return job->issuer->limits_offers ? read_cached_offers(job, false) : call_for_offers(job);
 }
 
 enum day_rule { DAYS_UNKNOWN, DAYS_FULL, DAYS_ANY };
@@ -110,15 +111,24 @@ static bool fits(const struct issuing *job, const struct offer *offer)
     return decimal_at_largest_scale(offer->bet) == decimal_at_largest_scale(f->bet);
 }
 
+static bool find_offer(struct issuing *job)
+{
+    for (unsigned i = 0; i < job->offers.count && job->offer == NULL; i++) {
+        job->offer = fits(job, &job->offers.items[i]) ? &job->offers.items[i] : NULL;
+    }
+    return job->offer != NULL;
+}
+
 int issuing_choose_offer(struct issuing *job)
 {
     if (job->offer == NULL && issuing_fetch_offers(job) != 0) {
         return -1;
     }
-    for (unsigned i = 0; i < job->offers.count && job->offer == NULL; i++) {
-        job->offer = fits(job, &job->offers.items[i]) ? &job->offers.items[i] : NULL;
+    /* The stake may have been set up since the list was fetched. */
+    if (!find_offer(job) && job->issuer->limits_offers && read_cached_offers(job, true) != 0) {
+        return -1;
     }
-    if (job->offer == NULL) {
+    if (!find_offer(job)) {
         return problem_set(&job->x->problem, PROBLEM_BAD_AMOUNT,
                            "bet: %s does not offer %u free rounds at this stake for this game and "
                            "currency%s. GET /v1/free-rounds/bets lists what it offers.",

@@ -12,6 +12,7 @@ import { launchBrowser, openTab } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
 const standIn = await new ROUNDS_STAND_INS.beexar(new Beexar(cluster, 'acme')).start();
+standIn.levels.push({ bet_level: 3, amount: '0.000001' }); // finer than the currency
 const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), cluster.stop(), standIn.stop()]));
 cluster.keys.anna = await addStaff(cluster, 'anna', { scopes: ['read', 'bonuses'], allowance: [{ currency: 'EUR', amount: '10' }] });
@@ -28,7 +29,7 @@ test('staff see why the provider refused, retry the rounds and cancel them', asy
   await anna.button('Grant free rounds', anna.dialog).click();
   await anna.see(/are pending.*406/, anna.dialog);
   await anna.button('Back', anna.dialog).click();
-  await anna.see('Stakes on offer: 0.10, 0.20.', anna.dialog);
+  await anna.see('Stakes on offer: 0.10, 0.20. The provider lists 1 more that cannot be granted here.', anna.dialog);
   await anna.look('free-rounds-form');
   await anna.lookNarrow('free-rounds-form');
   await anna.button('Review', anna.dialog).click(); // would take a new id

@@ -249,6 +249,10 @@ test('HTTPS needs a certificate from a trusted authority, for the host that is c
   assert.equal((await launch(body)).body.url, standIn.launches[0].url);
   assert.equal((await listGames(standIn)).body.games.length, 3);
 
+  await standIn.client.update({ dialect: { launch_proxy: standIn.url } }); // a proxy needs one of the system's authorities
+  assertProblem(await launch(body), 502, 'provider_error', /certificate/);
+  await standIn.client.update({ dialect: { launch_proxy: '' } });
+
   standIn.fault = withUrl('http://127.0.0.1/plain');
   assertProblem(await launch(body), 502, 'provider_error', /no https URL/);
   await standIn.client.update({ dialect: { launch_url: standIn.url.replace('127.0.0.1', 'localhost') } });

@@ -329,26 +329,66 @@ test("Hub88 is asked once for a game's stakes by all nodes, and its limit is wai
 
 test('a reward that fails at Hub88 is an error, also for a repeat, and blocks no other bonus', async () => {
   const standIn = await start('hub88');
-  for (const isAnswered of [true, false]) {
-    const body = await order(standIn);
+  for (const [isAnswered, amount] of [[true], [false], [true, '100'], [false, '100']]) {
+    const body = await order(standIn, { bonus: { ...BONUS, amount } });
     onNext(standIn, 'afterIssue', ({ socket }) => {
       standIn.sets.at(-1).state = 'failed';
       if (!isAnswered) socket.destroy();
     });
     if (!isAnswered) assertProblem(await post(body), 502, 'provider_error');
-    for (const cluster of [home, s2]) assertProblem(await post(body, cluster), 409, 'invalid_state', /failed to issue.*new id/);
+    for (const cluster of [home, s2]) assertProblem(await post(body, cluster), 409, 'invalid_state', /ended unused.*new id/);
     assert.deepEqual([(await read(body)).status, (await bonusOf(body)).state], ['cancelled', 'forfeited']);
-    assert.equal((await grant({ ...body, id: short('again') })).status, 'issued');
+    const again = await grant({ ...body, id: short('again') });
+    assertProblem(await post(body), 409, 'invalid_state');
+    assert.deepEqual([again.status, Number((await bonusOf(again)).funds), await cashOf(body)], ['issued', Number(amount ?? 0), 100]);
   }
 });
 
-test('a cancel that finds a failed reward leaves the bonus what it has won', async () => {
+test('a welcome bonus that was played before its reward failed stays, and is not to be granted again', async () => {
   const standIn = await start('hub88');
-  const body = await order(standIn);
+  for (const [wagering, state, cash] of [[10, 'active', 100], [1, 'converted', 110]]) {
+    const body = await order(standIn, { bonus: { ...BONUS, wagering, amount: '10', spend: 'bonus_first' } });
+    onNext(standIn, 'afterIssue', ({ socket }) => {
+      standIn.sets.at(-1).state = 'failed';
+      socket.destroy();
+    });
+    assertProblem(await post(body), 502, 'provider_error');
+    const [wallet, id] = [await standIn.client.launch(body), randomUUID()];
+    for (const step of ['bet', 'win']) await ALL_GAMES.hub88[step](standIn.client, wallet, id, 1000);
+    for (const cluster of [home, s2]) assertProblem(await post(body, cluster), 409, 'already_exists', /do not grant its funds again/);
+    assert.deepEqual([(await read(body)).status, (await bonusOf(body)).state, await cashOf(body)], ['cancelled', state, cash]);
+  }
+});
+
+test('an approved welcome offer whose reward fails ends without a second approval', async () => {
+  const standIn = await start('hub88');
+  const cy = await addStaff(home, 'cy', { scopes: ['read', 'bonuses'], allowance: [{ currency: 'EUR', amount: '3' }] });
+  const di = await addStaff(home, 'di', { scopes: ['approve'] });
+  const body = await order(standIn, { bonus: { ...BONUS, amount: '100' } });
+  onNext(standIn, 'afterIssue', () => void (standIn.sets.at(-1).state = 'failed'));
+  await home.ok(di, 'POST', `/v1/approvals/${(await post(body, home, cy)).body.approval}/approve`, { reason: 'fine' });
+  assert.deepEqual([(await read(body)).status, (await bonusOf(body)).state], ['cancelled', 'forfeited']);
+  assertProblem(await post(body, s2, cy), 409, 'invalid_state', /new id/);
+});
+
+test('a cancel that finds a failed reward leaves the bonus its funds', async () => {
+  const standIn = await start('hub88');
+  const body = await order(standIn, { bonus: { ...BONUS, amount: '3' } });
   await grant(body);
-  await play(standIn, body, 300);
   standIn.sets[0].state = 'failed';
   assert.deepEqual([(await cancel(body)).body.status, Number((await bonusOf(body)).funds)], ['cancelled', 3]);
+});
+
+test('a prepaid that is newer than the list of stakes can be granted, although another node has that list', async (t) => {
+  const standIn = await start('hub88');
+  const { prepaids, client } = standIn;
+  t.after(() => Object.assign(standIn, { prepaids }).client.update({ dialect: { games_refresh_s: 3600 } }));
+  standIn.prepaids = [];
+  for (const cluster of [home, s2]) assert.deepEqual((await listBets(standIn, 'late', cluster)).body.bets, []);
+  standIn.prepaids = prepaids;
+  const body = await order(standIn, { game: 'late' });
+  await client.update({ dialect: { games_refresh_s: 90 } }); // so it is renewed after 1.5 s
+  await waitFor('the renewed list', async () => (await post(body)).status === 201);
 });
 
 test('rounds of a Slotegrator game with full days end at the next midnight, within their bonus', async () => {

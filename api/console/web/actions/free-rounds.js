@@ -14,6 +14,8 @@ import { gamePicker } from '../ui/game-picker.js';
 import { lateSpinsField } from './bonuses.js';
 
 const DAY_S = 86_400;
+const STAKES_SHOWN = 20;
+const STAKES_COMING = 'The provider has not sent the stakes of this game yet. Try again in a minute.';
 
 const UNCONFIRMED = 'The provider has not confirmed these free rounds, and may still issue them. ' +
   'Do not grant them again: retry them on the player’s page. If that keeps failing and the ' +
@@ -44,13 +46,15 @@ function stakeFields(...controls) {
     const { provider, game, currency } = Object.fromEntries(new FormData(group.closest('form') ?? undefined));
     const own = ++latest;
     if (!provider || !game || !currency) return;
-    /** @type {{bets: {bet?: string}[] | null}} */
-    const { bets } = await get('/free-rounds/bets', { provider: `${provider}`, game: `${game}`, currency: `${currency}` })
-      .catch(() => ({ bets: null }));
+    /** @type {{bets?: {bet?: string}[], left_out?: number, failure?: string}} */
+    const { bets, left_out: leftOut, failure } = await get('/free-rounds/bets', { provider: `${provider}`, game: `${game}`, currency: `${currency}` })
+      .catch((error) => ({ failure: error.problem?.code === 'games_not_ready' ? STAKES_COMING : 'The provider gave no stakes for this game.' }));
     if (own !== latest) return;
     const stakes = [...new Set(bets?.map((each) => (each.bet ? editableAmount(each.bet) : 'any')))];
     fill(offered, stakes.filter((value) => value !== 'any').map((value) => h('option', { value })));
-    fill(hint, bets ? `Stakes on offer: ${stakes.join(', ') || 'none'}.` : 'The provider gave no stakes for this game.');
+    const more = stakes.length > STAKES_SHOWN ? ` and ${stakes.length - STAKES_SHOWN} more` : '';
+    fill(hint, failure ?? `Stakes on offer: ${stakes.slice(0, STAKES_SHOWN).join(', ') || 'none'}${more}.`,
+      leftOut ? ` The provider lists ${leftOut} more that cannot be granted here.` : '');
   });
   return [group, offered, div('fields',
     field('Stake per round', bet),

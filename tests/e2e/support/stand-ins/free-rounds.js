@@ -158,6 +158,7 @@ class Slotegrator extends withRounds(STAND_INS.slotegrator) {
 
 class Beexar extends withRounds(STAND_INS.beexar) {
   takes = (path) => /\/(bet|freespins)\//.test(path);
+  levels = [{ bet_level: 1, amount: '0.10' }, { bet_level: 2, amount: '0.20' }];
   #barred = new Set();
 
   async answerRounds(request) {
@@ -166,8 +167,7 @@ class Beexar extends withRounds(STAND_INS.beexar) {
     const { issue_id: reference } = fields;
     demand(fields.casino_id === 'casino1', 400, error('404'));
     if (request.path === '/api/v1/softswiss/bet/levels') {
-      const levels = [{ bet_level: 1, amount: '0.10' }, { bet_level: 2, amount: '0.20' }];
-      return { bet_levels: [{ games: ['slot-a'], currencies: [{ currency: 'EUR', bet_levels: levels }] }] };
+      return { bet_levels: [{ games: ['slot-a'], currencies: [{ currency: 'EUR', bet_levels: this.levels }] }] };
     }
     if (request.path === '/api/v1/softswiss/freespins/cancel') {
       demand(this.find(reference)?.state !== 'played', 400, error('620'));
