@@ -85,7 +85,9 @@ static int follows_bucket(const struct player_scan *scan, struct slice player, i
 int check_find(const struct player_scan *scan, struct slice player, struct player_finding *finding)
 {
     const struct report_query *query = scan->query;
-    int64_t hit_ms = finding->at_ms + (int64_t)query->dormant_days * ZONE_DAY_MS;
+    int64_t hit_ms = query->type == REPORT_THRESHOLDS
+                         ? finding->hit_ms
+                         : finding->at_ms + (int64_t)query->dormant_days * ZONE_DAY_MS;
     struct notebook book;
 
     if (read_notebook(scan, player, &book) != 0) {

@@ -22,6 +22,7 @@ struct player_scan {
 struct player_finding {
     int64_t at_ms;    /* DETAIL_TIME */
     const char *mark; /* DETAIL_MARK; static */
+    int64_t hit_ms;   /* the start of the last bucket in which a sum rose to the threshold */
     wide_sum sum_minor, latest_minor;
     uint64_t checked_at_ms; /* DETAIL_CHECK; 0: unchecked */
 };

@@ -95,9 +95,13 @@ static bool slide(const struct bytes *newest_first, struct range range, wide_sum
         }
         sum += bucket == enters ? changes[--to_enter].minor : 0;
         sum -= bucket == leaves ? changes[--to_leave].minor : 0;
-        if (!reached && was_below && sum >= amount_minor && bucket >= range.first) {
+        if (!was_below || sum < amount_minor || bucket < range.first) {
+            continue;
+        }
+        finding->hit_ms = bucket * BUCKET_MS;
+        if (!reached) {
             reached = true;
-            finding->at_ms = bucket * BUCKET_MS;
+            finding->at_ms = finding->hit_ms;
             finding->sum_minor = sum;
         }
     }

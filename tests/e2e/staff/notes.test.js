@@ -117,4 +117,13 @@ test('a check counts for the hits before it, and for no later one', async () => 
   const csv = await home.ctlOk('report', 'dormant', '--days', '30', '--unchecked', '--format', 'csv');
   assert.match(csv, /^player,.*,balance,checked_at\r?\nnoted,.*\r?\nprompt,.*\r?\nslow,.*\r?\n$/);
   assert.match((await home.request(reader, 'GET', '/v1/reports/ggr?unchecked=true')).body.detail, /no parameter `unchecked`/);
+
+  // The first deposits have left the window, so this is a second hit.
+  const monthly = { ...thresholds, window_days: 30, player: 'slow' };
+  assert.deepEqual(await marks('thresholds', monthly), { slow });
+  await deposit('slow', '2000');
+  assert.deepEqual(await marks('thresholds', { ...monthly, unchecked: true }), { slow: null });
+  assert.deepEqual(await marks('thresholds', { ...monthly, to: '2024-01-31' }), { slow });
+  const again = await check('slow');
+  assert.deepEqual(await marks('thresholds', monthly), { slow: again });
 });
