@@ -7,7 +7,7 @@ import { startCluster } from '../e2e/support/cluster.js';
 import { addHmacKey, newBoxKey, restartWithKeys, signedPost } from '../e2e/support/secrets.js';
 import { Deployment, startShards, urlsOf } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
-import { NEW, restartAs, statusOf, V1, V2 } from './support.js';
+import { NEW, restartAs, statusOf, V1, V2, V4 } from './support.js';
 
 test('the players, keys and tokens of 0.1.0 work at a new shard', async (t) => {
   const home = await startCluster({ nodes: 1, binary: V1 });
@@ -85,4 +85,27 @@ test('a node with a second secret box key works beside 0.2.0', async (t) => {
   await waitFor('a probe', async () => (await metric(upgraded, 'florin_shard_up{remote_shard="home"}')) === 1);
   assert.match((await s2.ctl('secret-box', 'reencrypt')).stderr, /upgrade_required/);
   await home.ok('provider', 'POST', '/v1/bets', bet('of-home'));
+});
+
+test('beside a shard of 0.4.0, reports work, and their new parameters ask for the upgrade', async (t) => {
+  const site = await startShards(2, { nodes: 1, binary: V4 });
+  t.after(() => site.stop());
+  const { home, s2 } = site.shards;
+  for (const shard of ['home', 's2']) await site.addPlayer(`of-${shard}`, shard, '10');
+  await restartAs(home.nodes[0], NEW);
+  const report = (at, path) => waitFor(path, async () => {
+    const response = await at.request('auditor', 'GET', `/v1/reports/${path}`);
+    return response.status < 500 && response.body;
+  });
+  const thresholds = 'thresholds?measure=deposits&amount=5&currency=EUR';
+  const added = ['statement?player=of-home&lines=true', `${thresholds}&unchecked=true`];
+  for (const at of [home, s2]) {
+    for (const player of ['of-home', 'of-s2']) {
+      assert.deepEqual((await report(at, `statement?player=${player}`)).rows.map((row) => Number(row.balance)), [0, 10, 10]);
+    }
+    assert.equal((await report(at, thresholds)).rows.length, 2);
+  }
+  for (const path of added) assert.equal((await report(home, path)).code, 'upgrade_required', path);
+  await restartAs(s2.nodes[0], NEW);
+  for (const path of added) assert.ok((await report(home, path)).rows.length > 0, path);
 });

@@ -75,6 +75,13 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
     if (d.status == PART_MISSING_RATE) {
         return problem_set(call->problem, PROBLEM_MISSING_RATE, "%s", d.fault.text);
     }
+    if (d.status == 400 && (run->request->query.lines || run->request->query.unchecked)) {
+        problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
+        call->problem->title = "A shard still runs a release before 0.5.0.";
+        call->problem->advice = "A statement's lines and the list of unchecked players need "
+                                "0.5.0 on every shard. The ledger entries and the full list work.";
+        return -1;
+    }
     return d.fault.text[0] == '\0' ? -1
                                    : problem_set(call->problem, PROBLEM_UNAVAILABLE,
                                                  "Cannot fetch the rows of shard %.*s: %s",

@@ -27,5 +27,6 @@ test('what worked at level 2 still does, and the rest asks for the upgrade', asy
   await tab.follow('ann');
   await tab.see('15.00', tab.card('Balances'));
   await tab.see('Upgrade required', tab.card('Status and limit changes'));
+  await tab.see(/Upgrade requiredThe request needs a higher feature level\. Upgrade florind/, tab.card('Notes'));
   tab.assertNoErrors(/status of 409/);
 });

@@ -77,6 +77,6 @@ export function problemText(status, problem, technical) {
   if (status === 400 && advice) {
     return advice.replace(/^[a-z_]+/, label).replaceAll('`', '').replace(/(?<!\.)$/, '.');
   }
-  const text = `${title} ${advice}`.trim();
+  const text = advice.startsWith(title) ? advice : `${title} ${advice}`.trim();
   return technical ? text : inWords(text);
 }
