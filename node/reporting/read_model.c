@@ -7,6 +7,7 @@
 #include "node/reporting/read_model_private.h"
 #include "node/reporting/rows.h"
 #include "node/reporting/rows_players.h"
+#include "statemachine/base/fold.h"
 
 /* Bounds on the memory and the HTTP workers that reports can take from bets. */
 enum { READERS_MAX = 4, WAITERS_MAX = 32 };
@@ -202,6 +203,12 @@ struct read_model *read_model_start(const struct read_model_options *options)
         .find_players = find_players,
         .status = read_status,
     };
+    if (!fold_can_transliterate()) {
+        report(model->reporter, LEVEL_WARN, "reports",
+               "the search cannot match letters such as ł by plain ones: reinstall libc-bin, and "
+               "restart",
+               "missing_locale=C.UTF-8");
+    }
     feed_source_init(&model->source, options->gate);
     feed_source_attach(&model->source, options->machine);
     read_model_observe(model, options->machine);

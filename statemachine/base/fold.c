@@ -36,6 +36,13 @@ static size_t transliterate(struct slice character, char ascii[static ASCII_MAX]
     return character.len > 0 || to == ascii || ascii[0] == '?' ? 0 : (size_t)(to - ascii);
 }
 
+bool fold_can_transliterate(void)
+{
+    char ascii[ASCII_MAX];
+
+    return transliterate(slice_of("ł"), ascii) > 0;
+}
+
 static void append_character(struct bytes *out, const char *at)
 {
     struct slice character = {at, (size_t)(g_utf8_next_char(at) - at)};

@@ -10,4 +10,7 @@
  * locale, but on the versions of GLib and the C library, so no rule may use it. */
 void fold_append(struct bytes *out, struct slice text);
 
+/* False if the system lacks the locale C.UTF-8. Letters such as "ł" then stay as they are. */
+bool fold_can_transliterate(void);
+
 #endif

@@ -218,12 +218,18 @@ void player_text_find(struct database *db, struct slice text, size_t limit, stru
     bytes_release(&f.longest);
 }
 
+/* Text that was folded without transliteration is written again once that works. */
+static int64_t text_version(void)
+{
+    return fold_can_transliterate() ? TEXT_VERSION : -TEXT_VERSION;
+}
+
 void player_text_check_version(struct database *db)
 {
     struct database_position *position = database_position(db);
 
     if (!SQL_RUN(db, "SELECT 1 FROM text_position WHERE version = ? AND action_number = ?", "ii",
-                 (int64_t)TEXT_VERSION, position->action)) {
+                 text_version(), position->action)) {
         position->action = 0;
         memset(position->action_hash, 0, HASH_BYTES);
     }
@@ -232,5 +238,5 @@ void player_text_check_version(struct database *db)
 void player_text_save_version(struct database *db)
 {
     SQL_RUN(db, "REPLACE INTO text_position (rowid, version, action_number) VALUES (1, ?, ?)", "ii",
-            (int64_t)TEXT_VERSION, database_position(db)->action);
+            text_version(), database_position(db)->action);
 }

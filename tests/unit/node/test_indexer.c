@@ -1,9 +1,14 @@
 /* The indexer leaves flushing to its caller, because it runs while the main loop may wait. */
+#define _GNU_SOURCE /* RTLD_NEXT */
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
+
+#include <dlfcn.h>
+#include <locale.h>
 
 #include "node/reporting/database/sql.h"
 #include "node/reporting/indexer.h"
@@ -180,6 +185,35 @@ static void test_text_of_another_release_is_indexed_again_alone(void **state)
     fixture_remove(directory);
 }
 
+static bool locale_is_missing;
+
+/* Takes the place of the C library's. */
+locale_t newlocale(int mask, const char *name, locale_t base)
+{
+    typeof(newlocale) *real = (typeof(real))dlsym(RTLD_NEXT, "newlocale");
+
+    return locale_is_missing ? (locale_t)0 : real(mask, name, base);
+}
+
+static void test_text_is_indexed_again_when_the_locale_returns(void **state)
+{
+    char directory[256];
+
+    (void)state;
+    fixture_folder(directory);
+    locale_is_missing = true;
+    struct database *db = database_open(directory, DATABASE_WRITE);
+
+    database_position(db)->action = 7;
+    database_commit(db);
+    assert_int_equal(reopened(&db, directory).action, 7);
+    locale_is_missing = false;
+    assert_int_equal(reopened(&db, directory).action, 0);
+    database_close(db);
+    database_remove(directory);
+    fixture_remove(directory);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -187,6 +221,7 @@ int main(void)
         cmocka_unit_test(test_a_full_rollup_loses_nothing),
         cmocka_unit_test(test_every_recorded_type_has_a_movement),
         cmocka_unit_test(test_text_of_another_release_is_indexed_again_alone),
+        cmocka_unit_test(test_text_is_indexed_again_when_the_locale_returns),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
