@@ -9,7 +9,8 @@ e2e: $(DEMO)
 
 demo: up ## play TIME=60 seconds of traffic through the dialects, and write a sample statement
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(DEMO)
-	@command -v node >/dev/null || cluster-config/tools/deps.sh node
+	@command -v node >/dev/null || cluster-config/tools/deps.sh node || \
+	    echo "demo: without Node.js there is no provider of free rounds" >&2
 	@run="$${FLORIN_RUN:-run}"; unset FLORIN_KEY; . "$$run/demo.env" && \
-	    node tests/demo/studio.js "$$run/studio.log" && \
+	    { ! command -v node >/dev/null || node tests/demo/studio.js "$$run/studio.log"; } && \
 	    $(DEMO) "$(or $(TIME),60)" "$$run/hub88-statement.csv"
