@@ -160,8 +160,9 @@ static void add_bonus_effects(struct statement_lines *lines, const struct record
     static const char already_lost[] = "Bonus part not taken again: it was already lost";
 
     add(lines,
-        by_sign(f->covered, "cover", "Bonus funds already spent: the operator covers this part",
-                "Bonus funds used to repay what the operator covered"),
+        by_sign(f->covered, "cover",
+                "Not enough bonus funds: this part waits until the bonus has more",
+                "Taken now: the part that was waiting for more bonus funds"),
         CHANGE([SUM_BONUS_CHANGE] = f->covered));
     add(lines,
         by_sign(f->converted, "conversion",
@@ -171,8 +172,8 @@ static void add_bonus_effects(struct statement_lines *lines, const struct record
         CHANGE([SUM_AMOUNT] = f->converted, [SUM_BONUS_CHANGE] = -f->converted,
                [SUM_CONVERTED] = f->converted));
     add(lines,
-        by_sign(f->capped, "cap", "Bonus funds lost: over the limit on what may become cash",
-                already_lost),
+        by_sign(f->capped, "cap",
+                "Bonus funds lost: above the most that this bonus can pay in cash", already_lost),
         CHANGE([SUM_BONUS_CHANGE] = -f->capped, [SUM_CAPPED] = f->capped));
     add(lines, by_sign(f->forfeited, "forfeit", cause_of_forfeit(r), already_lost),
         CHANGE([SUM_BONUS_CHANGE] = -f->forfeited, [SUM_FORFEITED] = f->forfeited));
@@ -188,12 +189,14 @@ static void add_bonus_effects(struct statement_lines *lines, const struct record
 static void add_missing_cash(struct statement_lines *lines, wide_sum written_off, wide_sum owed)
 {
     add(lines,
-        by_sign(written_off, "write_off", "Not enough cash: the operator covers this part",
-                "Less the part that the operator had covered"),
+        by_sign(written_off, "write_off",
+                "Not enough cash: the operator pays this part, and you do not owe it",
+                "Taken off: the part that the operator had paid for you"),
         CHANGE([SUM_AMOUNT] = written_off));
     add(lines,
-        owed > 0 ? (struct words){"debt", "Not enough cash: you owe this part"}
-                 : (struct words){"repayment", "Cash used to repay what you owed"},
+        owed > 0
+            ? (struct words){"debt", "Not enough cash: this part is not taken yet, so you owe it"}
+            : (struct words){"repayment", "Cash used to repay what you owed"},
         CHANGE([SUM_DEBT_CHANGE] = owed));
 }
 
@@ -232,13 +235,17 @@ void statement_lines_of(const struct feed_entry *entry, struct statement_lines *
         (struct words){"withdrawal_return", "Unpaid part of the withdrawal: back in your cash"},
         CHANGE([SUM_HELD_CHANGE] = -unpaid));
     add(lines,
-        (struct words){"advance", r->type == COMMAND_WIN
-                                      ? "Less the part of this win that was paid in advance"
-                                      : "You keep the part that was paid in advance"},
+        (struct words){"advance",
+                       r->type == COMMAND_WIN
+                           ? "Taken off: what you were already paid in advance for this win"
+                           : "You keep the part that was paid in advance"},
         &advance);
     add(lines, (struct words){"hold", "Held until the operator has reviewed it"},
         CHANGE([SUM_HELD_CHANGE] = r->held ? r->requested_minor - prepaid : 0));
-    add(lines, (struct words){"split", "The round's bets changed, so its wins are shared anew"},
+    add(lines,
+        by_sign(resplit, "split",
+                "Wins of this round move to bonus funds, to match how its bets were paid",
+                "Wins of this round move to cash, to match how its bets were paid"),
         CHANGE([SUM_AMOUNT] = -resplit, [SUM_BONUS_CHANGE] = resplit));
     add_bonus_effects(lines, r, &bonus);
     add_missing_cash(lines, written_off, owed);

@@ -35,7 +35,7 @@ await play('wins', 'kiri', '0');
 await goTo('2024-03-10T09:20Z');
 await pay('deposits', 'big', '50000');
 await pay('withdrawals', 'big', '50000');
-await pay('deposits', 'qa', '9000');
+await pay('deposits', 'qa', '9000', { id: 'of-qa' });
 await pay('chargebacks', 'kiri', '100', { original: 'first' });
 await pay('deposits', 'kiri', '80');
 await post('platform', 'bonuses', money('kiri', '10', { wagering: 1, expires_s: 600, spend: 'bonus_first' }));
@@ -109,7 +109,7 @@ test('a statement is in the player’s time zone, adds up, and prints alone', as
     ['Wins', '–', '–', '+9.00', '–'],
     ['Bonuses granted', '–', '–', '+10.00', '–'],
     ['Bonus funds that became cash', '+9.00', '–', '−9.00', '–'],
-    ['Owed for lack of cash', '+30.00', '–', '–', '+30.00'],
+    ['Not enough cash: left for you to repay', '+30.00', '–', '–', '+30.00'],
     ['Repaid from cash', '−30.00', '–', '–', '−30.00'],
     ['Corrections and adjustments', '+5.00', '–', '–', '–'],
     ['Closing balance', '44.00', '0.00', '0.00', '0.00'],
@@ -125,6 +125,7 @@ test('a statement is in the player’s time zone, adds up, and prints alone', as
   ]);
   assert.match(rows.at(-4)[1], /^Correction by the operatorRef\. t\d+$/);
   assert.match(readFileSync((await tab.download('CSV')).path, 'utf8'), /,Kea Games Ltd,withdrawal,Withdrawal paid to you\r\n/);
+  await tab.see('What happened (EUR)', amounts.locator('.lines thead'));
   await look(tab, 'statement');
 
   await tab.page.evaluate(() => (document.documentElement.dataset.theme = 'dark'));
@@ -133,6 +134,13 @@ test('a statement is in the player’s time zone, adds up, and prints alone', as
   assert.equal(await amounts.evaluate((card) => getComputedStyle(card).backgroundColor), 'rgb(255, 255, 255)');
   if (process.env.SCREENSHOTS) await tab.page.pdf({ path: join(process.env.SCREENSHOTS, 'statement.pdf'), format: 'A4' });
   await tab.page.emulateMedia({ media: null });
+
+  await pay('chargebacks', 'qa', '9', { id: 'disputed', original: 'of-qa' });
+  await post('platform', 'chargebacks/disputed/reverse');
+  await tab.open('statement', { id: 'qa' });
+  await tab.see('Chargeback undone', amounts);
+  assert.deepEqual((await cellsOf(amounts.locator('.summary'))).map(([heading]) => heading),
+    ['Opening balance', 'Bets', 'Closing balance'], 'a row whose lines cancel out has no figure to show');
 });
 
 test('month end ties out the reports, and shows a difference', async (t) => {

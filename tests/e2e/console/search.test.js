@@ -218,7 +218,7 @@ test('staff add a note, mark a hit as checked, and erase a text', async (t) => {
   await look(tab, 'note-form');
   await tab.button('Review').click();
   await tab.navigate(() => tab.button('Add note', tab.dialog).click());
-  assert.equal(await notes.locator('.lines').first().innerText(), text);
+  assert.equal(await notes.locator('.typed').first().innerText(), text);
   await tab.perform('Mark as checked', {}, notes);
   await tab.perform('Erase', null, notes.getByRole('row').filter({ hasText: 'payslips' }));
   await tab.see(/Checked.*Friday.*CheckedText erased on/s, notes);

@@ -66,6 +66,10 @@ test('each thing that happened has its own line', async () => {
     'out-4 withdrawal_request -800 800 0 0',
     'monday grant 0 0 15 0',
   ]);
+  const words = (line) => rows.filter((row) => row.line === line).map((row) => row.description).join(' / ');
+  assert.match(words('split'), /move to bonus funds/);
+  assert.match(words('cover'), /this part waits .* \/ Taken now/);
+  assert.match(words('write_off'), /you do not owe it/);
   const expiry = rows.find((row) => row.line === 'withdrawal_expiry');
   const request = rows.find((row) => row.id === 'out-1');
   assert.equal(Date.parse(expiry.at) - Date.parse(request.at), 3_600_000);

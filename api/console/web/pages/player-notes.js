@@ -14,7 +14,7 @@ import { card, muted, time } from '../ui/widgets.js';
 /** @param {Note} note */
 const content = ({ kind, text, erased_at: erased }) => [
   kind === 'check' && div({}, h('span', 'badge good', 'Checked')),
-  text && div({ class: 'lines', dir: 'auto' }, text),
+  text && div({ class: 'typed', dir: 'auto' }, text),
   erased && muted(`Text erased on ${formatTime(erased)}`),
 ];
 

@@ -57,8 +57,9 @@ const SUMMARY = {
   'Bonuses granted': ['grant'],
   'Bonus funds that became cash': ['conversion'],
   'Bonus funds lost': ['cap', 'forfeit', 'bonus_expiry'],
-  'Covered by the operator': ['cover', 'write_off'],
-  'Owed for lack of cash': ['debt'],
+  'Not enough bonus funds: left to take later': ['cover'],
+  'Not enough cash: paid by the operator': ['write_off'],
+  'Not enough cash: left for you to repay': ['debt'],
   'Repaid from cash': ['repayment'],
   'Brought over from the previous system': ['migration'],
 };
@@ -91,7 +92,7 @@ function summaryTable(rows, places) {
   const lines = rows.filter((row) => row.seq);
   const groups = [...Object.keys(SUMMARY), OTHER]
     .map((heading) => ({ heading, own: lines.filter((row) => headingOf(row) === heading) }))
-    .filter(({ own }) => own.length > 0);
+    .filter(({ own }) => FUNDS.some(({ change }) => !isZero(sum(own.map((row) => row[change])))));
   /** @type {{heading: string, own?: Row[], end?: Row}[]} */
   const all = [{ heading: 'Opening balance', end: rows[0] }, ...groups,
     { heading: 'Closing balance', end: rows[rows.length - 1] }];
@@ -131,7 +132,7 @@ function lineTable(rows, places, tz) {
   return div('lines', table(lines, [
     { title: 'Time', cell: ({ row, follows }) => h('time', {}, row.seq && !follows && formatTime(row.at, tz)) },
     {
-      title: 'What happened',
+      title: `What happened (${rows[0].currency})`, // the header is repeated on each printed page
       class: 'wrap',
       cell: ({ row, follows }) => {
         if (!row.seq) return h('strong', {}, row.description);
@@ -185,7 +186,7 @@ function statement(player, { rows, next, operator, from, to, tz }) {
         : card('How to read it', facts([
           ...fundsOf(rows).map(({ title, meaning }) => /** @type {[string, string]} */ ([title, meaning])),
           ['Each line', 'Shows what it added (+) or took (−), and below that the new figure. ' +
-            'A line marked ↳ is part of the transaction above it.'],
+            'A line marked ↳ is part of the transaction above it. A figure can be below zero until that transaction’s last line.'],
         ])),
       currencies.map((code) => currencySection(rows.filter((row) => row.currency === code), tz))),
   ];
