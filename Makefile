@@ -1,4 +1,4 @@
-# Florin: every command a person types. `make help` lists them.
+# Florin: every command a person types. `make help` and `make help-all` list them.
 
 # Searching the built-in rules for each dependency file takes most of the time of a start.
 MAKEFLAGS += --no-builtin-rules
@@ -112,7 +112,7 @@ NAMES           := $(BUILD)/jepsen/names.so
 COPY_BALANCE    := $(BUILD)/tests/e2e/support/copy_balance
 MODEL           := $(BUILD)/tests/model/model
 
-.PHONY: all help deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
+.PHONY: all help help-all deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
         sim-guards sim-mutants install deb deb-test alerts-test haproxy-test asan tsan \
         cluster-test security-test failpoints \
         fuzz fuzz-programs fuzz-regress bench bench-state bench-size bench-peers count count-renew chroot-test \
@@ -123,8 +123,24 @@ MODEL           := $(BUILD)/tests/model/model
 all: $(BINARIES) ## build florind and florinctl
 	@: # says nothing when there is nothing to do
 
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-16s %s\n", $$1, $$2}' Makefile $(FRAGMENTS)
+HELP_RUN     := up play demo status down clean
+HELP_DEVELOP := all quick unit e2e lint docs docs-test check check-slow
+HELP_PACKAGE := install deb client
+
+# Each target that has a `##` comment, as "NAME DESCRIPTION".
+described = sed -n 's/^\([a-z0-9-]*\):.*\#\# /\1 /p' Makefile $(FRAGMENTS)
+as_table  = while read -r name text; do printf '  make %-$(1)s %s\n' "$$name" "$$text"; done
+help_group = echo $(1); for t in $(2); do $(described) | grep "^$$t "; done | $(call as_table,11)
+
+help:
+	@$(call help_group,Run,$(HELP_RUN))
+	@$(call help_group,Develop,$(HELP_DEVELOP))
+	@$(call help_group,Package,$(HELP_PACKAGE))
+	@echo '`make help-all` lists the other targets: single test suites, benchmarks and tools.'
+
+help-all:
+	@$(described) | grep -v $(patsubst %,-e '^% ',$(HELP_RUN) $(HELP_DEVELOP) $(HELP_PACKAGE)) | \
+	    sort | $(call as_table,16)
 
 $(BUILD)/%.o: %.c | $(BUILD)/.checked
 	@mkdir -p $(@D)
@@ -240,7 +256,7 @@ NPM_TOOLS := tests/node_modules/.package-lock.json
 $(NPM_TOOLS): tests/package-lock.json
 	@cd tests && npm ci --silent --ignore-scripts --no-audit --no-fund
 
-up: ## install dependencies, build, and start three nodes with demo data in run/; SHARDS=2 for two shards
+up: ## install dependencies, build, and start three demo nodes in run/: SHARDS=2
 	@cluster-config/tools/deps.sh run
 	@$(MAKE) --no-print-directory -j$(JOBS) all
 	@BUILD=$(BUILD) cluster-config/up.sh
