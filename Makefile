@@ -391,7 +391,7 @@ else
 	@JOBS=$(JOBS) cluster-config/tools/lint.sh $(FILES)
 endif
 
-quick: ## the inner loop, unoptimized: build, tidy, scenarios, and the unit tests of DIR=api
+quick: ## unoptimized build, tidy, scenarios, and the unit tests of DIR=api
 	@$(MAKE) --no-print-directory -j$(JOBS) -O DEV=1 BUILD=$(BUILD)/dev all tidy scenarios $(if $(DIR),unit)
 
 # DIR=api: only the tests of that top folder.

@@ -7,7 +7,7 @@ $(DEMO): $(call objects,tests/demo) $(CTL_OBJECTS)
 
 e2e: $(DEMO)
 
-demo: up ## play TIME=60 seconds of traffic through the dialects, and write a sample statement
+demo: up ## play TIME=60 seconds of traffic through the dialects; write a sample statement
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(DEMO)
 	@command -v node >/dev/null || cluster-config/tools/deps.sh node || \
 	    echo "demo: without Node.js there is no provider of free rounds" >&2
