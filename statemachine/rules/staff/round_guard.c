@@ -12,7 +12,7 @@ struct guarded {
     struct slice provider, player, name;
     struct round round;
     uint64_t own_seq; /* of a voided transaction that has no round; else 0 */
-    bool voids_win;
+    bool voids_win;   /* or a settle */
 };
 
 /* False if there is no such round. */
@@ -31,7 +31,8 @@ static bool find_round(const struct state *s, const struct command *c, struct gu
         g->player = original.record.player;
         g->name = original.record.round;
         g->own_seq = original.record.seq;
-        g->voids_win = original.record.type == COMMAND_WIN;
+        g->voids_win =
+            original.record.type == COMMAND_WIN || original.record.type == COMMAND_SETTLE;
     } else if (c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL &&
                c->type != COMMAND_ROUND_VOID && c->type != COMMAND_ROUND_CLOSE) {
         return false;
@@ -73,7 +74,8 @@ static bool has_changed(const struct state *s, const struct guarded *g, uint64_t
     return changed;
 }
 
-/* Whether a rollback, void or settle has followed; true also if the round is too long to tell. */
+/* Whether a rollback, void, settle or its final mark has followed; true also if the round is too
+ * long to tell. */
 static bool has_more_than_play(const struct state *s, const struct guarded *g, uint64_t seen_seq)
 {
     struct related related;
@@ -83,7 +85,8 @@ static bool has_more_than_play(const struct state *s, const struct guarded *g, u
     open_round(&related, s, g);
     related.after_seq = seen_seq;
     for (unsigned n = 1; !found && related_next(&related, &r); n++) {
-        found = n == SEARCHED_MAX || r.type == COMMAND_ROLLBACK || r.type == COMMAND_SETTLE;
+        found = n == SEARCHED_MAX || r.type == COMMAND_ROLLBACK || r.type == COMMAND_SETTLE ||
+                r.type == COMMAND_SETTLE_FINAL;
     }
     related_close(&related);
     return found;

@@ -161,3 +161,18 @@ test('the player’s page explains wins that a forfeited bonus has taken', async
   await anna.see('37.00 lost with the forfeited bonus', anna.card('History'));
   await anna.look('lost-wins');
 });
+
+test('the settle of a free spin warns if the bet lacks the reference of its bonus', async () => {
+  await cluster.addPlayer('zoe', '5');
+  const zero = { player: 'zoe', currency: 'EUR', amount: '0' };
+  const terms = { wagering: 10, expires_s: 600, max_conversion: '20', free_spins: { provider: 'demo', reference: 'R' } };
+  await send('platform', 'bonuses', { ...zero, id: 'fifty', ...terms });
+  for (const [round, spins, warns] of [['unnamed', undefined, true], ['named', 'R', false]]) {
+    await send('provider', 'bets', { ...zero, id: round, round, kind: 'freespin', spins });
+    await anna.open('round', { id: round, provider: 'demo', player: 'zoe' });
+    await anna.button('Pay missing win').click();
+    await anna.see('The missing amount', anna.dialog);
+    assert.equal(/may belong to the bonus fifty/.test(await anna.dialog.textContent()), warns);
+    await anna.page.keyboard.press('Escape');
+  }
+});

@@ -409,7 +409,7 @@ test('the round and the approval of its settle show a voided win, but not to the
 const FOLLOW_UPS = {
   'The provider will still send the win.': [['win 100'], 100],
   'The provider will never send it.': [['final'], 100],
-  'It came as a promotion, or under another round.': [['promo 100', 'void'], 100],
+  'It was paid in full: as a promotion, under another round, or after a further bet.': [['promo 100', 'void'], 100],
   'There was no such win.': [['void'], 0],
   'The provider paid more.': [['win 120', 'void'], 120],
   'The provider paid less, and nothing more is owed.': [['win 60', 'void'], 60],

@@ -58,7 +58,7 @@ static void void_one(struct model *m, const struct command *c, const struct reco
             model_round(m, original->principal, original->player, original->round)->exists;
 
         o->verdict = in_round && !m->indexing && m->level_5 && m->call.is_approved &&
-                             original->type == COMMAND_WIN
+                             (original->type == COMMAND_WIN || original->type == COMMAND_SETTLE)
                          ? model_guard_of_play(m, original, c->if_seq)
                      : in_round || m->indexing
                          ? model_guard(m, c, original->player, original->round)

@@ -39,6 +39,9 @@ static void aim_at_spins(struct generator *g, struct command *c)
             c->player = b->player;
             c->currency = b->currency;
             c->spins = b->terms.spins_reference;
+            if (b->terms.reviews_late_spins) {
+                return;
+            }
         }
     }
 }
@@ -103,6 +106,17 @@ void generator_link_terms(struct generator *g, struct command *c, struct bonus_t
     const struct command *deposit =
         generator_percent(g, 30) ? g->payment : generator_earlier(g, COMMAND_DEPOSIT);
 
+    if (g->level_5 && c->type == COMMAND_BONUS_GRANT && generator_percent(g, 30)) {
+        /* Spins whose bonus converts at the next bet, so that they are late. */
+        *terms = (struct bonus_terms){.expires_s = terms->expires_s,
+                                      .wagering = 1,
+                                      .keeps_on_withdrawal = true,
+                                      .max_conversion = generator_amount(g),
+                                      .spins_provider = generator_provider(g),
+                                      .spins_reference = any_reference(g)};
+        terms->max_conversion.digits += terms->max_conversion.digits == 0;
+        c->amount = (struct decimal){1, 0};
+    }
     if (terms->spins_provider.len > 0 && generator_percent(g, 60)) {
         terms->spins_reference = any_reference(g);
     }

@@ -8,7 +8,8 @@ enum verdict model_guard_of_play(struct model *m, const struct record *win, uint
          r = older_than(m, r)) {
         if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, win->principal) &&
             slice_equal(r->round, win->round) &&
-            (r->type == COMMAND_ROLLBACK || r->type == COMMAND_SETTLE)) {
+            (r->type == COMMAND_ROLLBACK || r->type == COMMAND_SETTLE ||
+             r->type == COMMAND_SETTLE_FINAL)) {
             return VERDICT_STALE;
         }
     }

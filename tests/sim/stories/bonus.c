@@ -1,8 +1,11 @@
 /* A bonus and two rounds of one bet and one win each. The story has a player of its own, because a
  * bonus changes how every bet and withdrawal of its player is decided. If it is linked, the grant
- * names the deposit, which may be charged back, and the first win is one of its free spins. */
+ * names the deposit, which may be charged back, and the first win is one of its free spins.
+ * From level 5, free rounds may bring the bonus, and staff may settle that win. */
 #include <sys/param.h>
 
+#include "statemachine/types/bonus/free_rounds.h"
+#include "tests/model/shard/commands.h"
 #include "tests/sim/stories/story.h"
 
 /* A win follows its bet. The first slot has the player's creation, and the second the bonus. */
@@ -39,7 +42,7 @@ static struct bonus_terms terms_of(const struct story *s)
 {
     int64_t random = s->slots[BONUS].amount_minor;
 
-    return (struct bonus_terms){.expires_s = random % 5 < 3 ? 1 : 3600,
+    return (struct bonus_terms){.expires_s = random % 5 < 3 ? 1 : 2 * FREE_ROUNDS_MARGIN_S,
                                 .wagering = random % 7 == 0 && !s->linked ? 0 : 1,
                                 .bonus_first = s->variant,
                                 .counts_all = random % 2 == 0,
@@ -70,6 +73,20 @@ static void write_play(const struct story *s, unsigned slot, struct bytes *paylo
     play_step_append(payload,
                      &(struct play_step){slot == PLAYED_BET ? COMMAND_BET : COMMAND_WIN,
                                          .id = slice_of(s->ids[slot]), .amount = slice_of(amount)});
+}
+
+/* Turns the grant into that of free rounds. */
+static void write_welcome_offer(const struct story *s, struct command *c, struct bytes *payload)
+{
+    free_rounds_terms_append(
+        payload, &(struct free_rounds_terms){10, FREE_ROUNDS_MARGIN_S, .has_bonus = true,
+                                             .reference = slice_of(s->name), .bonus = terms_of(s),
+                                             .bonus_amount = c->amount});
+    c->type = COMMAND_FREE_ROUNDS;
+    c->provider = slice_of(SIM_DIALECT_PROVIDER);
+    c->game = slice_of("slots");
+    c->amount = (struct decimal){10, 2};
+    c->claim_epoch = FIRST_EPOCH;
 }
 
 static void write_message(const struct story *s, unsigned number, struct command *c,
@@ -115,8 +132,17 @@ static void write_message(const struct story *s, unsigned number, struct command
     } else if (m.type == COMMAND_DEPOSIT || m.type == COMMAND_CHARGEBACK) {
         c->principal = c->gateway = slice_of("bank");
         c->original = slice_of(m.type == COMMAND_CHARGEBACK ? s->ids[DEPOSIT] : "");
+    } else if (m.type == COMMAND_WIN && terms.reviews_late_spins &&
+               s->slots[WIN].amount_minor % 2 == 0) {
+        c->type = COMMAND_SETTLE;
+        c->provider = c->principal;
+        c->principal = slice_of(SIM_PLATFORM);
+        c->bet = slice_of(s->variant ? s->ids[BET] : "");
+        c->reason = slice_of("missing");
     } else if (m.type == COMMAND_WIN || (m.type == COMMAND_BET && s->is_recent)) {
         c->spins = terms.spins_reference;
+    } else if (m.type == COMMAND_BONUS_GRANT && terms.reviews_late_spins && terms.expires_s > 1) {
+        write_welcome_offer(s, c, payload);
     } else if (m.type == COMMAND_BONUS_GRANT) {
         bonus_terms_append(payload, &terms);
     }
@@ -213,14 +239,22 @@ static enum verdict forfeit(struct story *s)
 static enum verdict decide(struct turn *t, unsigned number)
 {
     enum command_type type = t->command->type;
-    struct message m = {type, type == COMMAND_BONUS_GRANT ? BONUS
-                              : type == COMMAND_DEPOSIT   ? DEPOSIT
-                                                          : messages[number].slot};
+    struct message m = {type, type == COMMAND_BONUS_GRANT || type == COMMAND_FREE_ROUNDS ? BONUS
+                              : type == COMMAND_DEPOSIT                                  ? DEPOSIT
+                                                        : messages[number].slot};
     struct slot *slots = t->story->slots;
     enum verdict verdict = VERDICT_APPLIED;
 
     if (type == COMMAND_PLAYER_CREATE) {
         return story_create(t, PLAYER);
+    }
+    if (type == COMMAND_SETTLE && !slots[WIN].decided && !stands(&slots[BET])) {
+        if (!slots[BET].decided || slots[BET].verdict != VERDICT_APPLIED) {
+            return VERDICT_UNKNOWN_ROUND;
+        }
+        if (t->story->variant) { /* it names the bet, which has been rolled back */
+            return VERDICT_INVALID_BET;
+        }
     }
     if (type == COMMAND_BONUS_END) {
         verdict = t->bonus_is_due || t->story->ended ? VERDICT_INVALID_STATE : forfeit(t->story);

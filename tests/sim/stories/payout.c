@@ -1,5 +1,6 @@
 /* A withdrawal that a gateway or a clerk confirms, while staff lock, unlock, reject and cancel. The
- * story has a player of its own, because a lock stops every withdrawal of its player. */
+ * story has a player of its own, because a lock stops every withdrawal of its player. From level 5,
+ * an officer with the scope compliance locks, and the clerk is the first who tries to unlock. */
 #include <stdio.h>
 
 #include "statemachine/types/staff/rights.h"
@@ -18,15 +19,29 @@ static int64_t amount_of(const struct story *s)
     return s->slots[DEPOSIT].amount_minor;
 }
 
-/* The clerk may move nothing alone. */
-static void write_key(const struct story *s, struct command *c, struct bytes *payload)
+/* The key in the slot KEY is the clerk's, and that in LOCK the officer's. */
+static struct actor holder_of(const struct story *s, unsigned slot)
+{
+    const struct slice who = slice_of(slot == KEY ? s->name : s->ids[slot]);
+
+    return (struct actor){who, slice_of(s->ids[slot]), who, who, .role = ROLE_PLATFORM};
+}
+
+/* Nobody may move anything alone. */
+static void write_key(const struct story *s, unsigned slot, struct command *c,
+                      struct bytes *payload)
 {
     static const uint8_t secret_hash[SECRET_HASH_BYTES] = {1};
+    const struct actor holder = holder_of(s, slot);
+    const uint16_t scopes = slot == KEY ? SCOPE_PAYMENTS | SCOPE_PLAYERS : SCOPE_COMPLIANCE;
 
-    rights_append(&(struct rights){.limited = true}, payload);
-    *c = (struct command){
-        COMMAND_KEY_CREATE,    .principal = slice_of(s->name), .name = slice_of(s->ids[KEY]),
-        .role = ROLE_PLATFORM, .secret_hash = secret_hash,     .rights = slice_of_bytes(payload)};
+    rights_append(&(struct rights){.limited = true,
+                                   .scoped = s->is_recent,
+                                   .scopes = s->is_recent ? scopes : 0},
+                  payload);
+    *c = (struct command){COMMAND_KEY_CREATE,         .principal = holder.principal,
+                          .name = holder.key,         .role = ROLE_PLATFORM,
+                          .secret_hash = secret_hash, .rights = slice_of_bytes(payload)};
 }
 
 static void write_message(const struct story *s, unsigned message, struct command *c,
@@ -44,8 +59,8 @@ static void write_message(const struct story *s, unsigned message, struct comman
     }
     c->type = types[message];
     c->player = slice_of(message == REJECT ? "" : s->player_name);
-    if (message == KEY) {
-        write_key(s, c, payload);
+    if (message == KEY || (message == LOCK && s->is_recent && !s->slots[LOCK].decided)) {
+        write_key(s, message, c, payload);
     } else if (message == DEPOSIT || message == WITHDRAW) {
         story_write_money(s, message, c);
         c->amount.digits = amount_of(s);
@@ -55,6 +70,8 @@ static void write_message(const struct story *s, unsigned message, struct comman
         c->sets = SET_WITHDRAWALS_LOCKED;
         c->withdrawals_locked = message == LOCK;
         c->reason = slice_of("review");
+        c->by[0] = holder_of(s, message == LOCK || s->slots[UNLOCK].decided ? LOCK : KEY);
+        c->n_by = s->is_recent;
     } else if (message == REJECT) {
         c->name = slice_of(s->approval[0] != '\0' ? s->approval : "none");
         c->reason = slice_of("checked");
@@ -146,6 +163,18 @@ static enum verdict end(struct turn *t, unsigned message)
     return VERDICT_APPLIED;
 }
 
+static enum verdict change_lock(struct turn *t)
+{
+    struct story *s = t->story;
+
+    if (s->locked && s->is_recent && slice_is(t->command->by[0].key, s->ids[KEY])) {
+        s->slots[UNLOCK].decided = true;
+        return VERDICT_COMPLIANCE_LOCK;
+    }
+    s->locked = t->command->withdrawals_locked;
+    return VERDICT_APPLIED;
+}
+
 static enum verdict decide(struct turn *t, unsigned message)
 {
     struct story *s = t->story;
@@ -160,8 +189,9 @@ static enum verdict decide(struct turn *t, unsigned message)
     message = t->command->key.len > 0 ? ASK : message;
     switch (message) {
     case PLAYER:
+        return story_create(t, PLAYER);
     case KEY:
-        return story_create(t, message);
+        return story_create(t, slice_is(t->command->name, s->ids[LOCK]) ? LOCK : KEY);
     case DEPOSIT:
         return story_transfer(t, DEPOSIT, 1);
     case WITHDRAW: /* a position shows a story's hold as money under review */
@@ -170,8 +200,7 @@ static enum verdict decide(struct turn *t, unsigned message)
         return VERDICT_APPLIED;
     case LOCK:
     case UNLOCK:
-        s->locked = message == LOCK;
-        return VERDICT_APPLIED;
+        return change_lock(t);
     default:
         return message == ASK ? ask(t) : message == REJECT ? reject(t) : end(t, message);
     }

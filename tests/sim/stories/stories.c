@@ -26,7 +26,8 @@ struct tracked {
 struct request {
     uint64_t story;
     unsigned message;
-    bool applied, denied;
+    bool applied, denied, checked;
+    enum verdict verdict; /* once checked */
 };
 
 /* A node may put a request into the log more than once. */
@@ -397,7 +398,7 @@ static bool lacks_claim(const struct turn *t, const struct command *c)
            !t->story->slots[0].decided && !t->story->opened;
 }
 
-static void check_command(struct world *w, struct node *n, const struct request *r,
+static void check_command(struct world *w, struct node *n, struct request *r,
                           const struct command *c, const struct outcome *o)
 {
     struct tracked *tracked = tracked_at(w, r->story);
@@ -415,7 +416,10 @@ static void check_command(struct world *w, struct node *n, const struct request 
     /* These wait for the index of what was recorded at level 1. */
     bool waits = (c->type == COMMAND_ROUND_VOID || c->type == COMMAND_SETTLE) &&
                  o->verdict == VERDICT_INDEXING;
+    /* An audited change that is in the log twice takes effect once. */
+    bool repeats = r->checked && c->type == COMMAND_PLAYER_UPDATE && c->n_by > 0;
     enum verdict expected = waits                ? VERDICT_INDEXING
+                            : repeats            ? r->verdict
                             : lacks_claim(&t, c) ? VERDICT_UNCLAIMED
                                                  : tracked->kind->decide(&t, r->message);
     uint64_t head_seq = w->check->n_ledger;
@@ -427,6 +431,8 @@ static void check_command(struct world *w, struct node *n, const struct request 
         fault_set(&fault, "expected %s, got %s", verdict_code(expected), verdict_code(o->verdict));
         fail(w, r, fault.text);
     }
+    r->checked = true;
+    r->verdict = expected;
     add_records(w, n, r);
     bool booked = expected == VERDICT_APPLIED && w->check->n_ledger > head_seq;
 
@@ -456,6 +462,9 @@ static void check_command(struct world *w, struct node *n, const struct request 
     w->counts[COUNT_LOST_DEPOSIT] += booked && s->linked && c->type == COMMAND_CHARGEBACK;
     w->counts[COUNT_LOCKED] += expected == VERDICT_WITHDRAWALS_LOCKED;
     w->counts[COUNT_CONFIRMATION_WAITING] += expected == VERDICT_CONFIRMATION_WAITING;
+    w->counts[COUNT_COMPLIANCE_LOCK] += expected == VERDICT_COMPLIANCE_LOCK;
+    w->counts[COUNT_WELCOME_OFFER] += booked && c->type == COMMAND_FREE_ROUNDS;
+    w->counts[COUNT_SPIN_SETTLE] += booked && c->type == COMMAND_SETTLE && s->bonus != 0;
     w->counts[COUNT_APPROVAL] += booked && c->type == COMMAND_APPROVE;
     w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
 }

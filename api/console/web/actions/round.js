@@ -1,6 +1,6 @@
 // Settling, closing and voiding a round. Each applies only to the round as the person saw it.
 /** @import {Change} from '../lib/outbox.js' */
-/** @import {Principal, Round} from '../lib/types.js' */
+/** @import {Bonus, Principal, Round} from '../lib/types.js' */
 import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { listDialects } from '../lib/catalogue.js';
@@ -103,26 +103,45 @@ async function winsNameBets({ provider }) {
   return !(await listDialects()).find(({ name }) => name === dialect?.name)?.wins_name_no_bet;
 }
 
+/**
+ * A bet of feature level 4 has no reference, nor has that of a provider who sends it only with wins.
+ * @param {Round} round
+ */
+async function spinWarnings({ transactions, player, provider, currency }) {
+  if (!transactions.some(({ type, kind, spins }) => type === 'bet' && kind === 'freespin' && !spins)) return [];
+  /** @type {{bonuses: Bonus[]}} */
+  const { bonuses } = await get(path`/players/${player}/bonuses`, { currency });
+  const bonus = bonuses.find(({ free_spins: spins }) => spins?.reference && spins.provider === provider);
+  return bonus ? [`This free spin may belong to the bonus ${bonus.id}, but its bet does not say so. It would be ` +
+    'paid in cash, without wagering or a maximum. Have the provider resend the win instead.'] : [];
+}
+
 /** @param {Round} round */
-export const settleRound = async (round) => perform({
+export const settleRound = async (round) => settle(round, [...voidWarnings(round), ...await spinWarnings(round)]);
+
+/**
+ * @param {Round} round
+ * @param {string[]} warnings
+ */
+const settle = async (round, warnings) => perform({
   title: 'Pay missing win',
-  effect: 'Pays a win that the provider has not sent. If it arrives later, the player ' +
-    'gets only what exceeds this payment. ' + ((await readCluster()).feature_level >= 5
+  effect: 'Pays a win that the provider has not sent. If it arrives before any further bet in this ' +
+    'round, the player gets only what exceeds this payment. ' + ((await readCluster()).feature_level >= 5
     ? 'A free spin is paid to the bonus that its bet names, or else in cash.'
     : 'A free spin is paid in cash, even if it has a bonus.'),
   success: 'Win paid.',
   movesMoney: true,
   fields: [
-    voidWarnings(round).map((text) => notice('warn', text)),
+    warnings.map((text) => notice('warn', text)),
     amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
     await winsNameBets(round) && betField(round),
     reasonField(),
   ],
   async prepare({ amount: typed, bet, reason }) {
     const [amount, { currency }] = [parseAmount(typed), round];
-    const settle = await change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
+    const payment = await change(round, 'settle', { amount, currency, reason, ...(bet && { bet }) },
       ['Bet', bet || undefined], ['To pay', formatMoney(amount, currency)]);
-    return { ...settle, warnings: voidWarnings(round) };
+    return { ...payment, warnings };
   },
 });
 
