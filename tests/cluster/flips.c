@@ -209,10 +209,12 @@ bool flip_hiding(const struct flip_map *m, const char *table, uint64_t *random, 
         if (p->field != FLIP_PAGE_LOWER || !p->in_leaf || !flip_is_in(p, table)) {
             continue;
         }
-        const unsigned lower = m->file[p->at] | (unsigned)m->file[p->at + 1] << 8;
+        const uint8_t lower = m->file[p->at]; /* its low byte */
 
-        if ((lower & (lower - 1)) >= sizeof(struct page_head) && below(random, ++seen) == 0) {
-            *f = flip_bit(p, (unsigned)__builtin_ctz(lower));
+        if (lower >= sizeof(struct page_head) + 4 && below(random, ++seen) == 0) {
+            *f = (struct flip){.at = p->at, .mask = lower ^ (uint8_t)(lower - 2)};
+            snprintf(f->what, sizeof f->what, "a hidden record in %.*s, at byte %zu",
+                     (int)p->tree_len, p->tree, p->at);
         }
     }
     return seen > 0;

@@ -65,8 +65,8 @@ struct flip flip_bit(const struct flip_place *p, unsigned bit);
  * more often than high ones. Steps `random`. */
 struct flip flip_choose(const struct flip_map *m, enum flip_field field, uint64_t *random);
 
-/* Clears a bit of `lower` in a leaf of `table`, so that the page hides its last records. False if
- * there is none. */
+/* Lowers `lower` in a leaf of `table`, so that the page hides its last record. That can take
+ * several bits. False if no leaf has several records. */
 bool flip_hiding(const struct flip_map *m, const char *table, uint64_t *random, struct flip *f);
 
 #endif
