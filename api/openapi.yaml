@@ -4380,7 +4380,7 @@ components:
       type: object
       required: [bets]
       properties:
-        left_out: {type: integer, minimum: 1, description: "The number of further stakes, which cannot be granted: they have no amount, are finer than the currency, or exceed the limit."}
+        left_out: {type: integer, format: int64, minimum: 1, description: "The number of further stakes, which cannot be granted: they have no amount, are finer than the currency, or exceed the limit."}
         bets:
           type: array
           maxItems: 10000

@@ -43,6 +43,8 @@ static bool is_open(const char *path)
 /* Every route but those above wants to know who asks, and wrong keys are nobody's. */
 static void no_key(struct attack *a)
 {
+    /* Several keys, or the guesses would meet the throttle. */
+    static const char *const guesses[] = {"pv.guessed", "pf.guessed", "op.guessed"};
     char path[200];
     int i;
 
@@ -54,7 +56,7 @@ static void no_key(struct attack *a)
             attack_expect(a, i % NODES, 401, "bad_credentials", v1_mount.routes[i].method, path,
                           NULL, body);
             attack_expect(a, i % NODES, 401, "bad_credentials", v1_mount.routes[i].method, path,
-                          "pv.guessed", body);
+                          guesses[i / NODES % 3], body);
         }
     }
     attack_expect(a, 0, 401, NULL, "POST", "/v1/sessions", NULL,
