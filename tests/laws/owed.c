@@ -152,7 +152,8 @@ static void received_payment_is_booked(struct trial *t)
 
 static void other_rejections_are_final(struct trial *t)
 {
-    bool old = t->run.level < t->plan->level;
+    /* From level 3 on, a dialect's rejected win stays payable. */
+    bool old = t->run.level < t->plan->level && t->run.level < FEATURE_LEVEL_3;
     enum route route = any_route(t);
     struct text line = one_in(t, 2) || (route == PLAY && !old)
                            ? bet(t, route, "x", 300, "")

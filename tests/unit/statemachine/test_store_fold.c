@@ -319,6 +319,14 @@ static void drop_databases(struct raw *r, enum store_table table, unsigned from)
     assert_int_equal(mdb_del(r->txn, r->unnamed, &(MDB_val){strlen(name), name}, NULL), 0);
 }
 
+/* It came with format 5. */
+static void drop_early_mark(struct raw *r)
+{
+    MDB_val name = text_val(STORE_EARLY_MARK);
+
+    assert_int_equal(mdb_del(r->txn, r->unnamed, &name, NULL), 0);
+}
+
 /* The file as a program of format 3 left it, with one run of balances that waits, or none. */
 static void become_format_3(struct scene *s, struct store_run waits)
 {
@@ -328,6 +336,7 @@ static void become_format_3(struct scene *s, struct store_run waits)
 
     raw_open(&s->w, &r);
     raw_put(&r, "florin", before, sizeof before);
+    drop_early_mark(&r);
     for (t = 0; t < TABLE_LEVEL_1_COUNT; t++) {
         uint8_t record[20] = {0};
         char name[32];
@@ -408,6 +417,7 @@ static void test_format_2(void **state)
     s->w.store.close(s->w.store.impl);
     raw_open(&s->w, &r);
     raw_put(&r, "florin", before, sizeof before);
+    drop_early_mark(&r);
     write_old_list(&r, "runs of transaction");
     write_old_list(&r, "runs of round");
     for (t = 0; t < TABLE_LEVEL_1_COUNT; t++) {
