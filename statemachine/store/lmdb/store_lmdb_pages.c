@@ -231,17 +231,30 @@ static bool take_big(struct lmdb_walk *w, const struct lmdb_node *node, struct s
     return true;
 }
 
+/* A table's record among the names. LMDB aborts at a root in the first pages. */
+static bool take_root(struct lmdb_walk *w, struct slice record)
+{
+    struct lmdb_tree tree;
+
+    if (!w->own || record.len != sizeof tree) {
+        wrong(w, "a record has a damaged header");
+        return false;
+    }
+    memcpy(&tree, record.base, sizeof tree);
+    if (tree.root != NO_ROOT && !lmdb_pages_take(w->pages, tree.root, 1)) {
+        wrong(w, "a table's root is free, another's, or none of the file's");
+        return false;
+    }
+    return true;
+}
+
 static bool take_value(struct lmdb_walk *w, const struct lmdb_node *node, struct slice *value)
 {
     *value = (struct slice){(const char *)node->behind, lmdb_node_value_len(&node->head)};
     if (node->head.flags == NODE_BIG) {
         return take_big(w, node, value);
     }
-    if (node->head.flags == NODE_TREE && !(w->own && value->len == sizeof(struct lmdb_tree))) {
-        wrong(w, "a record has a damaged header");
-        return false;
-    }
-    return true;
+    return node->head.flags != NODE_TREE || take_root(w, *value);
 }
 
 static int walk_leaf(struct lmdb_walk *w, uint64_t number, struct range range)

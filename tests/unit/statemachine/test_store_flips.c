@@ -365,6 +365,20 @@ static void test_transaction_numbers(void **state)
     }
 }
 
+static void test_root_in_the_first_pages(void **state)
+{
+    struct world *w = *state;
+    const struct flip_place *p = w->map.places;
+
+    while (p->field != FLIP_TREE || !flip_is_in(p, "hold")) {
+        p++;
+    }
+    memset(w->map.file + p->at + p->len, 0, sizeof(uint64_t));
+    put_back(w);
+    assert_int_equal(open_store(w), -1);
+    assert_non_null(strstr(w->fault.text, "a table's root"));
+}
+
 /* ---- the scrub in parts ---- */
 
 /* With `writing`, it commits between the first parts. */
@@ -431,6 +445,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_every_field, setup_blocks, teardown),
         cmocka_unit_test_setup_teardown(test_a_scrubbed_file_works, setup_blocks, teardown),
         cmocka_unit_test_setup_teardown(test_transaction_numbers, setup_rows, teardown),
+        cmocka_unit_test_setup_teardown(test_root_in_the_first_pages, setup_rows, teardown),
         cmocka_unit_test_setup_teardown(test_scrub_beside_commits, setup_rows, teardown),
         cmocka_unit_test_setup_teardown(test_scrub_reads_every_page, setup_blocks, teardown),
     };
