@@ -133,13 +133,14 @@ static int open_state(struct survivor *s, struct fault *fault)
     const struct log_snapshot *snapshot = log_snapshot(s->log);
     char folder[SURVIVOR_PATH_BYTES - 16];
     uint8_t hash_key[16];
+    atomic_bool never = false;
     struct fault why;
 
     node_folder(s->config, "state", folder, sizeof folder);
     snprintf(s->state, sizeof s->state, "%s/data.mdb", folder);
     randombytes_buf(hash_key, sizeof hash_key);
     /* First without LMDB, which crashes on some damage instead of naming it. */
-    if (store_lmdb_scrub_file(s->state, &(const atomic_bool){false}, &why) < 0) {
+    if (store_lmdb_scrub_file(s->state, &never, &why) < 0) {
         return fault_set(fault, "%.400s; recover another survivor, or restore a backup", why.text);
     }
     if (backup_open_state(s->state, hash_key, &s->machine, fault) != 0) {

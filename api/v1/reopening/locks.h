@@ -12,9 +12,9 @@
 
 struct locks {
     struct exchange *x;
-    uint64_t from_seq;       /* the next pass reads the list from this record on */
-    unsigned missing;        /* the locks that the last pass found missing */
-    struct _GHashTable *set; /* the names of the players who have such a lock */
+    uint64_t from_seq; /* the next pass reads the list from this record on */
+    unsigned missing;  /* the locks that the last pass found missing */
+    void *set;         /* a GHashTable: the names of the players who have such a lock */
 };
 
 void locks_init(struct locks *l, struct exchange *x);
