@@ -21,6 +21,7 @@
 
 enum {
     START_LIMIT_MS = 30000,
+    LEAD_LIMIT_MS = 3000,
     LOOK_US = 20000,
     NAME_MAX_ = 64,
     LOG_TAIL = 4096,
@@ -260,6 +261,20 @@ static struct flip choose_flip(struct run *run, const char *path)
     return flip;
 }
 
+/* A transfer fails while the node catches up, or while there is no leader. */
+static bool make_lead(struct run *run, int i)
+{
+    const uint64_t until_us = test_now_us() + LEAD_LIMIT_MS * UINT64_C(1000);
+
+    while (nemesis_transfer_to(run, i) != 200) {
+        if (test_now_us() > until_us) {
+            return false;
+        }
+        usleep(LOOK_US);
+    }
+    return true;
+}
+
 static void corrupt_leader_start(struct attack *a)
 {
     struct run *run = a->run;
@@ -281,7 +296,7 @@ static void corrupt_leader_start(struct attack *a)
 
     flip_apply(path, &flip);
     const bool runs = !refuses(run, i, &d);
-    const bool leads = runs && nemesis_transfer_to(run, i) == 200;
+    const bool leads = runs && make_lead(run, i);
 
     members_lose(run, i);
     snprintf(a->what, sizeof a->what, "%.110s of node %d: %s", flip.what, i + 1,
