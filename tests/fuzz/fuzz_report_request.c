@@ -16,7 +16,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
         return 0;
     }
     char *query = strndup((const char *)data + 1, len - 1);
-    struct exchange x = {.query = query};
+    struct api api = {0};
+    struct exchange x = {.api = &api, .query = query};
     struct report_request request;
 
     if (report_request_read(&x, names[data[0] % (sizeof names / sizeof *names)], &request) == 0) {
