@@ -231,7 +231,8 @@ static bool take_big(struct lmdb_walk *w, const struct lmdb_node *node, struct s
     return true;
 }
 
-/* A table's record among the names. LMDB aborts at a root in the first pages. */
+/* A table's record among the names. LMDB aborts at a root in the first pages. One beyond the end is
+ * left to those who can tell that the file was cut off. */
 static bool take_root(struct lmdb_walk *w, struct slice record)
 {
     struct lmdb_tree tree;
@@ -241,8 +242,8 @@ static bool take_root(struct lmdb_walk *w, struct slice record)
         return false;
     }
     memcpy(&tree, record.base, sizeof tree);
-    if (tree.root != NO_ROOT && !lmdb_pages_take(w->pages, tree.root, 1)) {
-        wrong(w, "a table's root is free, another's, or none of the file's");
+    if (tree.root < w->pages->n && !lmdb_pages_take(w->pages, tree.root, 1)) {
+        wrong(w, "a table's root is free, or another's");
         return false;
     }
     return true;
