@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 
+import { newKey } from '../archive/support.js';
 import { DAY_S, fakeClock } from '../support/clock.js';
 import { createCluster, startCluster } from '../support/cluster.js';
 import { waitFor } from '../support/util.js';
@@ -79,8 +80,9 @@ test('bets go on while the database cannot be written', async (t) => {
   assert.equal(await reportMetric(node, 'failing'), 0);
 });
 
-test('a database from before a restore is discarded', async (t) => {
+test('a restore brings the reports of its backup, and any later ones are discarded', async (t) => {
   const [cluster, node] = await setUp(t);
+  assert.equal(await staked(node), 1);
   await cluster.ctlOk('backup', 'backup');
   await bet(cluster, { amount: '10' });
   assert.equal(await staked(node), 11);
@@ -90,8 +92,11 @@ test('a database from before a restore is discarded', async (t) => {
   const { stderr } = await cluster.ctl('restore', 'backup', '--config', node.writeConfig());
   [cluster.id] = stderr.match(/restored-[0-9a-f]+/);
   await cluster.ctlOk('restore', 'backup', '--config', node.writeConfig());
+  assert.ok(readFileSync(database(node)).includes('EUR'));
+  assert.ok(!readFileSync(`${node.dataDir}/state/data.mdb`).includes('SQLite format'));
   await node.start().ready();
   assert.equal(await staked(node), 1);
+  assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
 
   // The old database is first longer than the restored ledger, then equally long, then shorter.
   for (const expected of [1, 2, 3]) {
@@ -100,6 +105,30 @@ test('a database from before a restore is discarded', async (t) => {
     await node.start().ready();
     assert.equal(await staked(node), expected);
     await bet(cluster);
+  }
+});
+
+test('an encrypted archive carries the reports, and a backup without them still restores', async (t) => {
+  const [cluster, node] = await setUp(t);
+  const { identity, recipient } = await newKey(cluster);
+  assert.equal(await staked(node), 1);
+  await cluster.ctlOk('archive', 'archive', '--recipient', recipient);
+  await bet(cluster, { amount: '10' });
+  await cluster.ctlOk('archive', 'archive', '--recipient', recipient);
+
+  // The backup finds the damage, and goes on without the reports.
+  await staked(node);
+  rewrite((bytes) => bytes.replaceAll('EUR', 'EUS'))(node);
+  await cluster.ctlOk('backup', 'backup');
+  for (const source of [['archive', '--identity', identity], ['backup']]) {
+    await node.stop();
+    await cluster.ctlOk('restore-plan', ...source, '--out', 'plan', '--force');
+    const said = await cluster.ctlOk('restore', ...source, '--plan', 'plan', '--force', '--config', node.writeConfig());
+    assert.equal(said.includes('will rebuild its reports'), source[0] === 'backup', said);
+    assert.equal(existsSync(database(node)), source[0] === 'archive');
+    await node.start().ready();
+    assert.equal(await staked(node), 11);
+    assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
   }
 });
 
