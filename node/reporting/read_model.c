@@ -12,6 +12,9 @@
 /* Bounds on the memory and the HTTP workers that reports can take from bets. */
 enum { READERS_MAX = 4, WAITERS_MAX = 32 };
 
+/* About 4 s of indexing, which a request can wait for. */
+enum { CURRENT_LAG_ENTRIES = 200000 };
+
 struct report_snapshot {
     struct read_model *model;
     struct database *db;
@@ -200,10 +203,15 @@ static bool find_players(void *impl, const struct player_query *query, struct by
 static struct reports_status read_status(void *impl)
 {
     struct read_model *model = impl;
+    struct gate_view view;
 
+    gate_view(model->source.gate, &view);
     pthread_mutex_lock(&model->lock);
     struct reports_status status = model->status;
 
+    status.current = model->readable && !status.failing &&
+                     view.applied_seq <= status.seq + CURRENT_LAG_ENTRIES &&
+                     model->source.last_action <= model->committed_action + CURRENT_LAG_ENTRIES;
     pthread_mutex_unlock(&model->lock);
     return status;
 }
