@@ -89,7 +89,7 @@ static bool call_deputy(const struct api *api, const struct deputy *deputy, stru
     rpc->endpoints = slice_of(deputy->urls);
     rpc->deadline_us = time_steady_us() + timeout_ms * UINT64_C(1000);
     rpc->long_running = true;
-    memcpy(rpc->header.secret, deputy->secret, sizeof deputy->secret);
+    memcpy(rpc->header.secret, &deputy->secret, sizeof deputy->secret);
     return rpc_client_call(api->shards->client, rpc) == RPC_DONE;
 }
 
