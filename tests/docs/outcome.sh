@@ -15,6 +15,13 @@ get() { # PATH JQ_CONDITION
         "${FLORIN_ENDPOINTS%%,*}$1" | jq -en "input | $2"
 }
 
+archive_has_opened() {
+    florinctl --json verify "$RCLONE_CONFIG_OFFSITE_REMOTE/florin" --identity archive-identity.txt |
+        jq -en 'input | .cluster | contains(".gen-")' &&
+        florinctl restore-plan "$RCLONE_CONFIG_OFFSITE_REMOTE/florin" --identity archive-identity.txt \
+            --out opened.json --force
+}
+
 resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts once
     local id
     while read -r id; do florinctl bet "$id" "$1" EUR 1 --round "$id" --game roulette; done <"$1.sent"
@@ -67,6 +74,10 @@ archive)
     eventually grep 'the cluster was restored' ../host4/florin-archive.log
     ;;
 differing-replicas) florinctl ledger compare told.jsonl | grep -i '^correct .* too-much ' ;;
-reopening) eventually get /v1/cluster '.phase == "open"' ;;
+reopening)
+    eventually get /v1/cluster '.phase == "open"'
+    # A later page may restore the archive, which asks for --history until it has the opening.
+    [ ! -e ../host4/florin-archive.pid ] || eventually archive_has_opened
+    ;;
 disaster-recovery) eventually get /v1/cluster '[.members[].id] == [1]' ;;
 esac
