@@ -5652,6 +5652,7 @@ components:
           properties:
             complete_until: {$ref: "#/components/schemas/Time"}
             lag_s: {type: integer, format: int64, description: "The age of `complete_until` by this node's clock."}
+        reports: {type: string, enum: [current, behind, "off"], description: "This node's report database. While it is `behind`, a member whose own is `current` answers for it."}
         members_index: {type: integer, format: int64, description: "The log index of the current membership."}
         highest_member_id: {type: integer, format: int64, description: "A new member needs a higher id."}
         change_under_way: {type: boolean}

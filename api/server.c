@@ -22,6 +22,7 @@
 #include "api/launch/game_cache.h"
 #include "api/metrics/principals.h"
 #include "api/v1/office/refusals.h"
+#include "api/monitor/deputy.h"
 #include "api/monitor/monitor.h"
 #include "api/shard/poller.h"
 
@@ -497,7 +498,11 @@ int64_t api_server_valid_s(const struct api_server *server)
 
 void api_server_reply(const struct api_server *server, struct slice question, struct bytes *out)
 {
-    refusals_of_node(&server->api, question, out);
+    if (slice_is(question, DEPUTY_QUESTION)) {
+        deputy_offer(&server->api, out);
+    } else {
+        refusals_of_node(&server->api, question, out);
+    }
 }
 
 bool api_server_wind_down(struct api_server *server)

@@ -53,6 +53,7 @@ static void usage(void)
           "  florind --recover --config FILE [--other NODE:TERM/INDEX] [--other-config FILE]\n"
           "      Inspect a surviving node after the loss of a quorum. With --yes, make it the\n"
           "      first node of a new cluster. It also takes --closed and --cluster-id NAME.\n"
+          "      --verify-later copies nothing, and leaves the verification to the running node.\n"
           "      --archive DIR [--identity FILE] stops it if that archive has more.\n"
           "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
           "      --overrule-leader continues from a node that differs from its faulty leader.\n"
@@ -164,6 +165,9 @@ static int take_option(struct arguments *a, int option)
     case 'C':
         a->restoring.closed = a->recovery.closed = true;
         return 0;
+    case 'V':
+        a->recovery.verify_later = true;
+        return 0;
     case 'D':
         a->restoring.drill = true;
         return 0;
@@ -239,6 +243,9 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (a->restoring.closed && a->restore == NULL && !a->recover) {
         return "--closed goes with --restore or --recover";
     }
+    if (r->verify_later && !a->recover) {
+        return "--verify-later goes with --recover";
+    }
     if (a->restoring.drill && a->restore == NULL) {
         return "--drill goes with --restore";
     }
@@ -270,6 +277,7 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"force", no_argument, NULL, 'F'},
         {"archive", required_argument, NULL, 'A'},
         {"closed", no_argument, NULL, 'C'},
+        {"verify-later", no_argument, NULL, 'V'},
         {"drill", no_argument, NULL, 'D'},
         {"shard", required_argument, NULL, 'S'},
         {"history", required_argument, NULL, 'H'},
@@ -337,7 +345,7 @@ static int recover(struct arguments *a, const struct florin_config *config)
             logfmt_fatal("config", &fault);
             return EXIT_CONFIG;
         }
-        if (recover_read_other(&other, &o->others[o->n_others++], &fault) != 0) {
+        if (recover_read_other(&other, o->verify_later, &o->others[o->n_others++], &fault) != 0) {
             logfmt_fatal("node", &fault);
             return EXIT_FATAL;
         }

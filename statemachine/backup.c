@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -187,6 +188,59 @@ int backup_check(const char *path, struct backup_seal *seal, const struct backup
     }
     rv = check_digest(fd, path, seal, end, watch, fault);
 out:
+    close(fd);
+    return rv;
+}
+
+void backup_locator_encode(const struct backup_seal *seal, uint64_t offset, uint64_t bytes,
+                           uint8_t out[static BACKUP_LOCATOR_BYTES])
+{
+    memset(out, 0, BACKUP_LOCATOR_BYTES);
+    store_le64(out, offset);
+    store_le64(out + 8, bytes);
+    memcpy(out + 16, "florrep\n", MAGIC_BYTES);
+    memcpy(out + 16 + MAGIC_BYTES, seal->chain, HASH_BYTES);
+}
+
+static int copy_range(int fd, const char *path, uint64_t offset, uint64_t bytes, const char *to,
+                      struct fault *fault)
+{
+    int out = open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    off_t at = (off_t)offset, end = (off_t)(offset + bytes);
+
+    while (out >= 0 && at < end && sendfile(out, fd, &at, (size_t)(end - at)) > 0) {
+    }
+    int rv = at == end && fsync(out) == 0
+                 ? 0
+                 : fault_set(fault, "cannot copy %s to %s: %s", path, to, strerror(errno));
+
+    if (out >= 0) {
+        close(out);
+    }
+    return rv;
+}
+
+int backup_split_reports(const char *state, const struct backup_seal *seal, const char *to,
+                         struct fault *fault)
+{
+    uint8_t found[BACKUP_LOCATOR_BYTES] = {0}, expected[BACKUP_LOCATOR_BYTES];
+    uint64_t end = seal->state_bytes - sizeof found;
+    int fd = open(state, O_RDWR | O_CLOEXEC);
+
+    if (fd < 0) {
+        return fault_set(fault, "cannot open %s: %s", state, strerror(errno));
+    }
+    int rv = read_at(fd, state, found, sizeof found, end, fault);
+    uint64_t offset = load_le64(found), bytes = load_le64(found + 8);
+
+    backup_locator_encode(seal, offset, bytes, expected);
+    if (rv == 0 && memcmp(found, expected, sizeof found) == 0 && bytes > 0 && offset < end &&
+        bytes <= end - offset) {
+        rv = to != NULL && copy_range(fd, state, offset, bytes, to, fault) != 0 ? -1 : 1;
+    }
+    if (rv == 1 && (ftruncate(fd, (off_t)offset) != 0 || fsync(fd) != 0)) {
+        rv = fault_set(fault, "cannot write %s: %s", state, strerror(errno));
+    }
     close(fd);
     return rv;
 }

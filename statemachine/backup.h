@@ -55,6 +55,17 @@ void backup_digest_end(struct backup_digest *d, struct backup_seal *seal,
 int backup_seal_decode(const uint8_t in[static BACKUP_SEAL_BYTES], struct backup_seal *seal,
                        struct fault *fault);
 
+/* A copy of the report database may lie behind the store's last page, where no release looks for
+ * the state. Since 0.5.0 a locator precedes the seal, with a size of 0 if there is no copy. */
+enum { BACKUP_LOCATOR_BYTES = 4096 };
+void backup_locator_encode(const struct backup_seal *seal, uint64_t offset, uint64_t bytes,
+                           uint8_t out[static BACKUP_LOCATOR_BYTES]);
+
+/* `state` holds the first state_bytes of a checked backup. Moves the report database out of it to
+ * the new file `to`, or drops it if that is NULL. Returns 1, 0 if there is none, or -1. */
+int backup_split_reports(const char *state, const struct backup_seal *seal, const char *to,
+                         struct fault *fault);
+
 /* Called now and then while a file is read; may be NULL. */
 struct backup_watch {
     void (*progress)(void *context, uint64_t bytes, uint64_t all);

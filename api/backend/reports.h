@@ -117,6 +117,13 @@ struct reports {
                 struct report_table *table, struct fault *fault);
     void (*close)(struct report_snapshot *snapshot);
 
+    /* Opens a snapshot of what is committed, to be copied. It does not wait: REPORTS_BUSY is worth
+     * a retry. */
+    enum reports_result (*open_copy)(void *impl, struct report_snapshot **snapshot);
+    /* Reads the next part of its file, if `size` is at least 4 KiB. Returns the number of bytes, 0
+     * at the end, or -1. With a size of 0 it only tells whether the copy can go on. */
+    int64_t (*copy)(struct report_snapshot *snapshot, void *to, size_t size);
+
     bool (*find_players)(void *impl, const struct player_query *query, struct bytes *players);
 
     struct reports_status (*status)(void *impl);

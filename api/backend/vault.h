@@ -29,7 +29,7 @@ struct vault {
     /* What the backup covers, borrowed until backup_end. The function may be NULL. */
     const struct backup_seal *(*backup_seal)(const struct vault_backup *backup);
     /* Its next bytes: how many, 0 behind the last, -1 when it can't be finished: the seal is
-     * missing then. One who reads too slowly is cut off. */
+     * missing then. One who reads too slowly is cut off. With reports, `cap` is at least 4 KiB. */
     int64_t (*backup_read)(struct vault_backup *backup, void *data, size_t cap,
                            struct fault *fault);
     void (*backup_end)(struct vault_backup *backup);

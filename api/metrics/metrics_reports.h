@@ -9,6 +9,7 @@ struct reports_status {
     uint64_t bytes;
     uint64_t rebuilds, failures; /* since the process started */
     bool failing;
+    bool current; /* usable, and at most a few seconds of indexing behind this node */
 };
 
 void metrics_write_reports(struct reports_status status, struct bytes *out);

@@ -95,6 +95,16 @@ static void append_url(char urls[static ROSTER_TEXT_MAX + 1], const char *scheme
     }
 }
 
+void self_report_urls(const struct self_report *self, const char *peer_address,
+                      char urls[static ROSTER_TEXT_MAX + 1])
+{
+    snprintf(urls, ROSTER_TEXT_MAX + 1, "%s", self->advertise_url);
+    if (urls[0] == '\0') {
+        append_url(urls, "https", self->https, peer_address);
+        append_url(urls, "http", self->http, peer_address);
+    }
+}
+
 /* A full roster forgets its oldest former member. */
 static struct roster_node *add_entry(struct roster *roster, const struct cluster_status *status)
 {
@@ -125,11 +135,7 @@ static int update_entry(const struct shard_call *call, const struct self_report 
     if (address == NULL) {
         return problem_set(call->problem, PROBLEM_UNAVAILABLE, "This node is not a member.");
     }
-    snprintf(urls, sizeof urls, "%s", self->advertise_url);
-    if (urls[0] == '\0') {
-        append_url(urls, "https", self->https, address);
-        append_url(urls, "http", self->http, address);
-    }
+    self_report_urls(self, address, urls);
     struct roster_node *entry = roster_find(&roster, status.node_id);
 
     if (entry == NULL) {

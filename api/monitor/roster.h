@@ -34,6 +34,10 @@ struct self_report {
 void self_report_init(struct self_report *self, const struct listeners *listeners,
                       const struct keyring *keyring);
 
+/* Where the member with that peer address is reached, with commas. */
+void self_report_urls(const struct self_report *self, const char *peer_address,
+                      char urls[static ROSTER_TEXT_MAX + 1]);
+
 /* Brings this node's entry up to date. A cluster gets no roster until it has shards, or a node with
  * several keys, or a node joins it. */
 int roster_report(const struct shard_call *call, const struct self_report *self);

@@ -28,7 +28,7 @@ static void string_copy(struct cursor *in, char *out, size_t size)
     snprintf(out, size, "%s", text == NULL ? "" : text);
 }
 
-static void encode(const struct exchange *x, struct bytes *out)
+void relay_encode(const struct exchange *x, struct bytes *out)
 {
     bool restricted = rights_restrict(&x->who.rights);
 
@@ -81,7 +81,7 @@ int relay_send(const struct exchange *x, const struct shard_call *call, unsigned
         .header.method = RPC_RELAY, .long_running = true, .receive = receive, .context = context};
     struct bytes request = {0};
 
-    encode(x, &request);
+    relay_encode(x, &request);
     rpc.body = slice_of_bytes(&request);
     int rc = shard_rpc(call, shard, &rpc, strcmp(x->method, "GET") != 0);
     bytes_release(&request);

@@ -15,6 +15,7 @@ int relay_send(const struct exchange *x, const struct shard_call *call, unsigned
 /* Relays to x->shard and copies the response to the client. -1 with the problem if none came. */
 int relay_to_client(struct exchange *x);
 
+void relay_encode(const struct exchange *x, struct bytes *out);
 /* Fills an initialized exchange, which then borrows from `encoded`. -1 if it is malformed. */
 int relay_decode(struct slice encoded, struct exchange *x);
 

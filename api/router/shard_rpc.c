@@ -125,6 +125,10 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
     if (h->sent_at_ms > now_ms + RPC_CLOCK_SKEW_MS || now_ms > h->sent_at_ms + RPC_CLOCK_SKEW_MS) {
         return RPC_CLOCK_TEXT;
     }
+    if (h->method == RPC_RELAY &&
+        sodium_memcmp(h->secret, call->shards->member_secret, sizeof h->secret) == 0) {
+        return NULL;
+    }
     if (shards_load(call) != 0 || ((call->topology == NULL || call->topology->restored) &&
                                    shards_refresh(call, SHARD_LOCAL) != 0)) {
         return "it is not ready";

@@ -1,5 +1,6 @@
 /* The life cycle of struct shards, and its cache of the shard map. */
 #include <sodium.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -21,6 +22,7 @@ struct shards *shards_new(struct gate *gate, struct origins *origins, const char
     snprintf(shards->cluster_id, sizeof shards->cluster_id, "%s", cluster_id);
     shards->has_key = keyring->count > 0;
     envelope_derive_keys(keyring, &shards->keys);
+    randombytes_buf(shards->member_secret, sizeof shards->member_secret);
     shards->client = rpc_client_new(&shards->keys, gate, resolver);
     shards->placements = placement_cache_new();
     pthread_mutex_init(&shards->lock, NULL);

@@ -1,6 +1,7 @@
 /* The node and the cluster: state, health, figures. */
 #include <stdlib.h>
 
+#include "api/backend/reports.h"
 #include "api/request/routing.h"
 #include "api/shard/fence.h"
 #include "api/v1/handlers.h"
@@ -187,6 +188,7 @@ static void write_formats(struct writer *w, const struct status_formats *f)
 
 int handle_cluster(struct exchange *x)
 {
+    const struct reports *reports = x->api->reports;
     struct cluster_status s;
     struct gate_view view;
     char clock[TIME_TEXT_MAX], started[TIME_TEXT_MAX];
@@ -234,6 +236,10 @@ int handle_cluster(struct exchange *x)
     write_store(w, &s);
     write_scrub(w, &s.scrub);
     write_archive(w, &s);
+    writer_put_string(w, "reports",
+                      reports == NULL                          ? "off"
+                      : reports->status(reports->impl).current ? "current"
+                                                               : "behind");
     writer_put_u64(w, "members_index", s.members_index);
     writer_put_u64(w, "highest_member_id", s.highest_member_id);
     writer_put_bool(w, "change_under_way", s.change_index != 0);

@@ -80,6 +80,7 @@ static int open_machine(struct replay *r, struct fault *fault)
 static int unpack_base(struct replay *r, int fd, struct fault *fault)
 {
     const struct backup_seal *seal = &r->seal;
+    char reports[ARCHIVE_PATH_MAX];
 
     if (unpack(r, &r->base, (struct packed_content){.fd = fd}, fault) != 0) {
         return strstr(fault->text, strerror(ENOSPC)) == NULL
@@ -98,7 +99,8 @@ static int unpack_base(struct replay *r, int fd, struct fault *fault)
     if (ftruncate(fd, (off_t)seal->state_bytes) != 0) {
         return fault_set(fault, "cannot write %s: %s", r->state_path, strerror(errno));
     }
-    return 0;
+    archive_path(reports, "%s" REPLAY_REPORTS_SUFFIX, r->state_path);
+    return backup_split_reports(r->state_path, seal, reports, fault) < 0 ? -1 : 0;
 }
 
 int replay_open(struct replay *r, const struct archive_target *target,

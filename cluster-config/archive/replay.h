@@ -11,6 +11,9 @@
 #include "statemachine/backup.h"
 #include "statemachine/divergence.h"
 
+/* Added to state_path, it names the base's report database, if it has one. */
+#define REPLAY_REPORTS_SUFFIX "-reports"
+
 struct replay {
     const struct archive_target *target;
     struct archive_file base;

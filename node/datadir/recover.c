@@ -13,6 +13,7 @@
 #include "node/datadir/recover_choice.h"
 #include "node/datadir/restored.h"
 #include "node/datadir/seed.h"
+#include "node/datadir/unverified.h"
 #include "node/os/clocks.h"
 #include "node/os/folders.h"
 
@@ -24,13 +25,13 @@ static void say_plan(const struct survivor *s, const struct recover_options *o)
            "- all %" PRIu64 " entries behind the state count, whether a majority had them or not:\n"
            "  each may have been acknowledged;\n"
            "- what never reached this node is lost, also what was acknowledged;\n"
-           "- all that is here now is kept in %s/before-recovery\n"
-           "  (that takes the state's size in disk once more);\n"
+           "- %s kept in %s/before-recovery;\n"
            "- the other nodes of cluster %s can never join it: remove their data, and add them as\n"
            "  new nodes under new ids.\n",
            o->cluster_id == NULL ? "" : " ", o->cluster_id == NULL ? "" : o->cluster_id,
-           s->config->node_id, s->last_index - s->applied_index, s->config->data_dir,
-           s->config->cluster_id);
+           s->config->node_id, s->last_index - s->applied_index,
+           o->verify_later ? "the old log is" : "the old log and a copy of the whole state are",
+           s->config->data_dir, s->config->cluster_id);
 }
 
 /* Both of one data folder's: the new log, and what is kept. */
@@ -149,8 +150,10 @@ static int do_it(struct survivor *s, const struct recover_options *o, struct fau
                          folder);
     }
     path_in(s, "recovering", folder); /* cut short: nothing of it counts */
-    if (folder_remove(folder, fault) != 0 || keep_state(s, fault) != 0 ||
-        make_log(s, o, fault) != 0 || exchange_logs(s, fault) != 0) {
+    if (folder_remove(folder, fault) != 0 || make_log(s, o, fault) != 0 ||
+        (o->verify_later ? unverified_mark(s->config->data_dir, fault) : keep_state(s, fault)) !=
+            0 ||
+        exchange_logs(s, fault) != 0) {
         return -1;
     }
     if (o->cluster_id == NULL) {
@@ -207,7 +210,7 @@ int node_recover(const struct recover_options *asked, struct fault *fault)
     const struct recover_options *o = &options;
     struct survivor s;
 
-    if (survivor_open(&s, o->config, fault) != 0) {
+    if (survivor_open(&s, o->config, o->verify_later, fault) != 0) {
         return -1;
     }
     choice_print_survivor(&s);

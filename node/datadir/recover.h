@@ -2,9 +2,9 @@
  * offline.
  *
  * Guarantees: without `yes` nothing is changed but what a start of the node would change. A node
- * that runs, whose data is damaged or whose ledger does not verify is refused. What was there
- * before is kept, whole, under before-recovery/ in the data folder; the change itself is one
- * rename: it has happened or it has not.
+ * that runs, whose data is damaged or whose ledger does not verify is refused. The old log
+ * and a copy of the state are kept under before-recovery/ in the data folder; the change itself is
+ * one rename: it has happened or it has not. The state is never written.
  *
  * What it decides: all entries of the survivor's log count, also those that no majority is known to
  * have had: each may have been acknowledged, and to apply one that was not harms nobody, for its
@@ -31,7 +31,8 @@ struct recover_options {
     const char *archive;    /* a directory to compare with, or NULL */
     const char *identity;   /* the path of its private keys, or NULL */
     bool yes;
-    bool closed; /* start closed, until `florinctl cluster open` */
+    bool verify_later; /* the state is not read whole, nor copied: the running node verifies it */
+    bool closed;       /* start closed, until `florinctl cluster open` */
     struct recover_other others[CONFIG_MEMBERS_MAX]; /* what other survivors said */
     size_t n_others;
     struct skips skips;   /* of commands; with any, it starts closed */
@@ -44,8 +45,8 @@ int recover_parse_other(const char *text, struct recover_other *other, struct fa
 
 /* The same from another survivor's data folder, when it is on this machine. Its log is enough where
  * its state can't be opened. */
-int recover_read_other(const struct florin_config *config, struct recover_other *other,
-                       struct fault *fault);
+int recover_read_other(const struct florin_config *config, bool verify_later,
+                       struct recover_other *other, struct fault *fault);
 
 /* Says on stdout what it finds and does. 0, or -1 with the fault. */
 int node_recover(const struct recover_options *options, struct fault *fault);

@@ -157,8 +157,9 @@ void choice_print_survivor(const struct survivor *s)
                ", which a recovery here would replace in turn\n",
                s->lineage.successor);
     }
-    printf("  state     up to entry %" PRIu64 ", seq %" PRIu64 ", chain head %s; it verifies\n",
-           s->applied_index, machine_sequence(s->machine), hex);
+    printf("  state     up to entry %" PRIu64 ", seq %" PRIu64 ", chain head %s; %s\n",
+           s->applied_index, machine_sequence(s->machine), hex,
+           s->verify_later ? "not verified yet" : "it verifies");
     printf("  log       term %" PRIu64 ", entries %" PRIu64 " to %" PRIu64 ", snapshot at %" PRIu64
            "\n",
            log_term(s->log), log_first_index(s->log), log_last_index(s->log),

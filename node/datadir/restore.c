@@ -7,6 +7,7 @@
 
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
+#include "node/datadir/restore_reports.h"
 #include "node/datadir/seed.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32 };
@@ -182,6 +183,7 @@ int node_restore_state(const char *path, const struct backup_seal *seal, const s
     }
     for (size_t i = 0; i < n; i++) {
         if (make_state(path, seal, &configs[i], fault) != 0 ||
+            restore_reports(path, seal, &configs[i], fault) != 0 ||
             make_log(seal, m, &configs[i], options, fault) != 0) {
             return -1;
         }

@@ -14,13 +14,13 @@
 #include "statemachine/backup.h"
 
 static int open_survivor_log(struct survivor *s, const struct florin_config *config,
-                             struct fault *fault)
+                             bool verify_later, struct fault *fault)
 {
     struct log_identity identity = {.node_id = config->node_id};
     char path[SURVIVOR_PATH_BYTES];
     int rv;
 
-    *s = (struct survivor){.config = config};
+    *s = (struct survivor){.config = config, .verify_later = verify_later};
     logfmt_init(&s->reporter, LEVEL_WARN);
     snprintf(identity.cluster_id, sizeof identity.cluster_id, "%s", config->cluster_id);
     node_folder(config, "raft", path, sizeof path);
@@ -140,7 +140,7 @@ static int open_state(struct survivor *s, struct fault *fault)
     snprintf(s->state, sizeof s->state, "%s/data.mdb", folder);
     randombytes_buf(hash_key, sizeof hash_key);
     /* First without LMDB, which crashes on some damage instead of naming it. */
-    if (store_lmdb_scrub_file(s->state, &never, &why) < 0) {
+    if (!s->verify_later && store_lmdb_scrub_file(s->state, &never, &why) < 0) {
         return fault_set(fault, "%.400s; recover another survivor, or restore a backup", why.text);
     }
     if (backup_open_state(s->state, hash_key, &s->machine, fault) != 0) {
@@ -161,7 +161,7 @@ static int audit_state(struct survivor *s, struct fault *fault)
 {
     struct fault why;
 
-    if (node_restore_audit(s->machine, &why) != 0) {
+    if (!s->verify_later && node_restore_audit(s->machine, &why) != 0) {
         return fault_set(fault,
                          "%s does not verify: %.300s; recover another survivor, or restore "
                          "a backup",
@@ -170,9 +170,10 @@ static int audit_state(struct survivor *s, struct fault *fault)
     return 0;
 }
 
-int survivor_open(struct survivor *s, const struct florin_config *config, struct fault *fault)
+int survivor_open(struct survivor *s, const struct florin_config *config, bool verify_later,
+                  struct fault *fault)
 {
-    if (open_survivor_log(s, config, fault) != 0) {
+    if (open_survivor_log(s, config, verify_later, fault) != 0) {
         return -1;
     }
     if (find_last(s, fault) != 0 || open_state(s, fault) != 0 || find_applied_term(s, fault) != 0 ||
@@ -184,13 +185,13 @@ int survivor_open(struct survivor *s, const struct florin_config *config, struct
     return 0;
 }
 
-int recover_read_other(const struct florin_config *config, struct recover_other *other,
-                       struct fault *fault)
+int recover_read_other(const struct florin_config *config, bool verify_later,
+                       struct recover_other *other, struct fault *fault)
 {
     struct survivor s;
     int rv;
 
-    if (open_survivor_log(&s, config, fault) != 0) {
+    if (open_survivor_log(&s, config, verify_later, fault) != 0) {
         return -1;
     }
     rv = find_last(&s, fault);

@@ -13,6 +13,7 @@ enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
 
 struct survivor {
     const struct florin_config *config; /* borrowed */
+    bool verify_later;                  /* its state is neither scrubbed nor verified */
     struct reporter reporter;
     struct disk disk;
     struct log *log;
@@ -27,9 +28,10 @@ struct survivor {
     char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
 };
 
-/* Also verifies the state, and tries the log. After a failure there is nothing to close.
- */
-int survivor_open(struct survivor *s, const struct florin_config *config, struct fault *fault);
+/* Also tries the log, and verifies the state unless `verify_later`. After a failure there is
+ * nothing to close. */
+int survivor_open(struct survivor *s, const struct florin_config *config, bool verify_later,
+                  struct fault *fault);
 void survivor_close(struct survivor *s);
 
 /* The term of an entry in the log, or of the last snapshot's. */

@@ -211,3 +211,21 @@ bool feed_source_head(struct feed_source *source, uint64_t *seq)
     ticket_release(held);
     return true;
 }
+
+int feed_source_has_action(struct feed_source *source, uint64_t number, const uint8_t *hash)
+{
+    const struct query query = {.type = QUERY_ACTIONS, .seq = number, .limit = 1};
+    enum ticket_kind kind = number <= source->last_action ? TICKET_STALE_QUERY : TICKET_QUERY;
+    struct answer answer;
+    struct action action;
+    struct ticket *held;
+
+    if (ask_query(source->gate, kind, &query, &asker, &held, &answer, &(struct problem){0}) != 0) {
+        return -1;
+    }
+    bool found = answer_next_action(&answer, &action, &(struct fault){0}) == 1 &&
+                 memcmp(action.hash, hash, HASH_BYTES) == 0;
+
+    ticket_release(held);
+    return found;
+}

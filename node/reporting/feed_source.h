@@ -71,6 +71,10 @@ struct feed_history {
 int feed_source_history(struct feed_source *source, struct feed_history *history, uint32_t limit,
                         struct bytes *seqs, struct fault *fault);
 
+/* Whether the audit log has an action with this number and hash: 1, 0, or -1 if nobody can say now.
+ * One that this node lacks is sought by a linearizable read. */
+int feed_source_has_action(struct feed_source *source, uint64_t number, const uint8_t *hash);
+
 /* The last seq of the whole cluster, by a linearizable read. False if there is no answer now. */
 bool feed_source_head(struct feed_source *source, uint64_t *seq);
 

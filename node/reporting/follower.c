@@ -52,6 +52,7 @@ struct follower {
     uint64_t reduced_seq; /* the position at the last rollup_make_room */
     uint32_t page_entries;
     bool page_cut;    /* the rollup had no room for the next entry */
+    bool far_behind;  /* by more than a batch */
     bool catching_up; /* progress has been logged */
 };
 
@@ -102,6 +103,13 @@ static int verify_position(struct follower *f)
         }
         pause_ms(f->model, RETRY_FIRST_MS);
     }
+    for (int has = -1; has < 0 && position->action > 0 && !f->model->stopping;) {
+        has = feed_source_has_action(source, position->action, position->action_hash);
+        if (has == 0) {
+            database_invalidate(f->db, "built from a different audit log");
+        }
+        pause_ms(f->model, has < 0 ? RETRY_FIRST_MS : 0);
+    }
     return database_check(f->db, &f->fault);
 }
 
@@ -125,6 +133,7 @@ static void publish_progress(struct follower *f)
     uint64_t seq = database_position(f->db)->seq;
     uint64_t applied = applied_seq(f);
 
+    f->far_behind = applied > seq + BATCH_ENTRIES;
     pthread_mutex_lock(&f->model->lock);
     f->model->status.seq = seq;
     pthread_mutex_unlock(&f->model->lock);
@@ -140,7 +149,8 @@ static void publish_progress(struct follower *f)
     }
 }
 
-/* Rests by the node's rule, unless a request waits for no more than the end of a batch. */
+/* Rests by the node's rule, unless it is far behind, or a request waits for no more than the end of
+ * a batch. */
 static void yield(void *follower)
 {
     struct follower *f = follower;
@@ -154,7 +164,7 @@ static void yield(void *follower)
     uint64_t action = f->model->wanted_action, committed = f->model->committed_action;
 
     urgent = urgent || (action > committed && action <= committed + BATCH_ACTIONS);
-    if (!urgent && !f->model->stopping) {
+    if (!urgent && !f->far_behind && !f->model->stopping) {
         pace_yield(&f->pace);
     }
 }

@@ -12,6 +12,9 @@
 /* Bounds on the memory and the HTTP workers that reports can take from bets. */
 enum { READERS_MAX = 4, WAITERS_MAX = 32 };
 
+/* About 4 s of indexing, which a request can wait for. */
+enum { CURRENT_LAG_ENTRIES = 200000 };
+
 struct report_snapshot {
     struct read_model *model;
     struct database *db;
@@ -128,6 +131,32 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
                : 0;
 }
 
+static enum reports_result open_copy(void *impl, struct report_snapshot **snapshot)
+{
+    struct fault ignored;
+    enum reports_result result = open_snapshot(impl, &(uint64_t){0}, 0, snapshot, &ignored);
+
+    if (result == REPORTS_OK && !database_freeze((*snapshot)->db)) {
+        close_snapshot(*snapshot);
+        *snapshot = NULL;
+        return REPORTS_BUSY;
+    }
+    return result;
+}
+
+/* A follower that has failed waits for its readers, and must not wait for a whole backup. */
+static int64_t copy_snapshot(struct report_snapshot *snapshot, void *to, size_t size)
+{
+    size_t len = size == 0 ? 0 : database_read_pages(snapshot->db, to, size);
+    struct fault ignored;
+
+    pthread_mutex_lock(&snapshot->model->lock);
+    bool readable = snapshot->model->readable;
+
+    pthread_mutex_unlock(&snapshot->model->lock);
+    return readable && database_check(snapshot->db, &ignored) == 0 ? (int64_t)len : -1;
+}
+
 /* Returns the time that is left. */
 static unsigned await_action(struct read_model *model, uint64_t action, unsigned timeout_ms)
 {
@@ -174,10 +203,15 @@ static bool find_players(void *impl, const struct player_query *query, struct by
 static struct reports_status read_status(void *impl)
 {
     struct read_model *model = impl;
+    struct gate_view view;
 
+    gate_view(model->source.gate, &view);
     pthread_mutex_lock(&model->lock);
     struct reports_status status = model->status;
 
+    status.current = model->readable && !status.failing &&
+                     view.applied_seq <= status.seq + CURRENT_LAG_ENTRIES &&
+                     model->source.last_action <= model->committed_action + CURRENT_LAG_ENTRIES;
     pthread_mutex_unlock(&model->lock);
     return status;
 }
@@ -200,6 +234,8 @@ struct read_model *read_model_start(const struct read_model_options *options)
         .open = open_snapshot,
         .read = read_snapshot,
         .close = close_snapshot,
+        .open_copy = open_copy,
+        .copy = copy_snapshot,
         .find_players = find_players,
         .status = read_status,
     };

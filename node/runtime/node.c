@@ -319,11 +319,11 @@ static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fa
     }
     options.keyring = &keyring;
     options.inquirer = open_inquiries(n);
-    vault_bind(n->vault, &vault);
     n->reconciler = (struct reconciler){.run = reconcile_run, .preview = reconcile_preview};
     options.reconciler = &n->reconciler;
     start_reports(n);
     options.reports = read_model_backend(n->reports);
+    vault_bind(n->vault, options.reports, &vault);
     rv = api_server_start(&n->api, &options, fault);
     sodium_memzero(&keyring, sizeof keyring);
     return rv;

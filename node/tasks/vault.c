@@ -269,8 +269,9 @@ static const struct backup_seal *seal_of(const struct vault_backup *b)
     return &b->seal;
 }
 
-void vault_bind(struct node_vault *v, struct vault *vault)
+void vault_bind(struct node_vault *v, const struct reports *reports, struct vault *vault)
 {
+    v->reports = reports;
     *vault = (struct vault){
         .impl = v,
         .backup_begin = vault_begin_backup,

@@ -17,6 +17,7 @@
 #ifndef FLORIN_NODE_VAULT_H
 #define FLORIN_NODE_VAULT_H
 
+#include "api/backend/reports.h"
 #include "api/backend/vault.h"
 #include "consensus/log/log.h"
 #include "consensus/os/pace.h"
@@ -43,7 +44,8 @@ struct vault_options {
 
 struct node_vault *vault_new(const struct vault_options *options);
 void vault_free(struct node_vault *v); /* nobody is in it */
-void vault_bind(struct node_vault *v, struct vault *vault);
+/* Backups carry a copy of `reports`, which is borrowed and may be NULL. */
+void vault_bind(struct node_vault *v, const struct reports *reports, struct vault *vault);
 
 /* The loop's side. open: from now on this machine may be looked at. */
 void vault_open(struct node_vault *v, struct machine *machine);

@@ -1,4 +1,5 @@
-/* A backup: the copy, empty pages while the state is still being read, and the seal. */
+/* A backup: the copy, the report database, empty pages while the state is still being read, and
+ * the seal. */
 #include "node/tasks/vault_private.h"
 
 #include <errno.h>
@@ -8,6 +9,7 @@
 #include <unistd.h>
 
 enum { TRIES = 50, PIPE_BYTES = 1 << 20, EMPTY_BYTES = 4096 };
+enum { REPORTS_TRIES = 600, REPORTS_PAUSE_US = 50000 };
 
 static void *write_copy(void *argument)
 {
@@ -157,6 +159,39 @@ static void begin_scrub(struct vault_backup *b)
     pthread_mutex_unlock(&v->lock);
 }
 
+/* Before the checkpoint, so that the reports know nothing that the backup's state lacks. */
+static void open_reports(struct vault_backup *b)
+{
+    const struct reports *reports = b->vault->reports;
+
+    for (int i = 0; reports != NULL && i < REPORTS_TRIES && !vault_asked_to_leave(b->vault) &&
+                    reports->open_copy(reports->impl, &b->reports) == REPORTS_BUSY;
+         i++) {
+        usleep(REPORTS_PAUSE_US);
+    }
+}
+
+static void close_reports(struct vault_backup *b)
+{
+    if (b->reports != NULL) {
+        b->vault->reports->close(b->reports);
+        b->reports = NULL;
+    }
+}
+
+/* Returns 0 at their end. A failure costs the backup only its reports. */
+static int64_t read_reports(struct vault_backup *b, void *data, size_t cap)
+{
+    int64_t n = b->reports == NULL ? 0 : b->vault->reports->copy(b->reports, data, cap);
+
+    if (n < 0 || (n == 0 && cap > 0)) {
+        close_reports(b);
+    }
+    b->reports_offset = b->reports_bytes == 0 ? b->digest.bytes : b->reports_offset;
+    b->reports_bytes = n < 0 ? 0 : b->reports_bytes + (uint64_t)n;
+    return n < 0 ? 0 : n;
+}
+
 void vault_end_backup(struct vault_backup *b)
 {
     struct node_vault *v = b->vault;
@@ -166,6 +201,7 @@ void vault_end_backup(struct vault_backup *b)
     v->backup = NULL;
     pthread_mutex_unlock(&v->lock);
     stop_copy(b);
+    close_reports(b);
     errand_end(&b->scrub, true, &none);
     free(b);
     vault_leave(v, &v->backing_up);
@@ -191,7 +227,11 @@ enum vault_result vault_begin_backup(void *impl, struct vault_backup **backup, s
     snprintf(b->seal.cluster_id, sizeof b->seal.cluster_id, "%s", v->options.cluster_id);
     b->seal.node_id = v->options.node_id;
     backup_digest_begin(&b->digest);
+    open_reports(b);
     result = vault_have_checkpoint(v, &b->seal.outdated, fault);
+    if (b->seal.outdated) {
+        close_reports(b);
+    }
     if (result == VAULT_OK && begin_known_copy(b, fault) != 0) {
         result = vault_asked_to_leave(v) ? VAULT_AWAY : VAULT_BROKEN;
     }
@@ -267,8 +307,10 @@ static int64_t read_end(struct vault_backup *b, void *data, size_t cap, struct f
         if (errand_end(&b->scrub, false, fault) < 0 || end_copy(b, fault) != 0) {
             return -1; /* the latter: it was told to stop */
         }
-        backup_digest_end(&b->digest, &b->seal, b->tail);
         b->tail_left = sizeof b->tail;
+        backup_locator_encode(&b->seal, b->reports_offset, b->reports_bytes, b->tail);
+        backup_digest_add(&b->digest, b->tail, BACKUP_LOCATOR_BYTES);
+        backup_digest_end(&b->digest, &b->seal, b->tail + BACKUP_LOCATOR_BYTES);
         b->sealed = true;
     }
     cap = cap < b->tail_left ? cap : b->tail_left;
@@ -302,6 +344,14 @@ int64_t vault_read_backup(struct vault_backup *b, void *data, size_t cap, struct
     }
     if (b->fds[0] >= 0 && cap > first) {
         n = read_some(b->fds[0], (uint8_t *)data + first, cap - first);
+    }
+    if (n > 0 || first > 0) {
+        read_reports(b, NULL, 0);
+    } else if (b->reports != NULL) {
+        if (end_copy(b, fault) != 0) {
+            return -1;
+        }
+        n = read_reports(b, data, cap);
     }
     if (n > 0 || first > 0) {
         n = (n > 0 ? n : 0) + (int64_t)first;

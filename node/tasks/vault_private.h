@@ -21,7 +21,9 @@ struct vault_backup {
     uint64_t read_ended_us;
     struct backup_digest digest;
     struct backup_seal seal;
-    uint8_t tail[BACKUP_SEAL_BYTES]; /* the seal, once all of the state is out */
+    struct report_snapshot *reports; /* until it is out or given up */
+    uint64_t reports_offset, reports_bytes;
+    uint8_t tail[BACKUP_LOCATOR_BYTES + BACKUP_SEAL_BYTES]; /* once all of the state is out */
     size_t tail_left;
     bool sealed;
     struct errand scrub; /* of the state that is copied: LMDB looks at no record */
@@ -31,6 +33,7 @@ struct vault_backup {
 
 struct node_vault {
     struct vault_options options;
+    const struct reports *reports;
     pthread_mutex_t lock; /* guards all below */
     pthread_cond_t changed;
     struct machine *machine; /* NULL: closed */

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "api/backend/player_finder.h"
+#include "api/monitor/deputy.h"
 #include "api/request/relay.h"
 #include "statemachine/types/texts.h"
 
@@ -48,9 +49,28 @@ static int prepare_query(struct listing *l, struct slice text, struct player_que
     return 0;
 }
 
+static bool receive_part(void *part, struct slice frame)
+{
+    struct cursor in = cursor_of(frame.base, frame.len);
+    const char *head_end = cursor_u16(&in) == 200 ? memmem(in.at, in.left, "\r\n\r\n", 4) : NULL;
+
+    if (head_end != NULL) {
+        bytes_append(part, head_end + 4, (size_t)(frame.base + frame.len - head_end - 4));
+    }
+    return true;
+}
+
 static void read_own_part(const struct exchange *x, const struct player_query *query,
                           struct bytes *part)
 {
+    struct deputy deputy;
+
+    if (!x->relayed && deputy_find(x->api, &deputy) &&
+        deputy_relay(x, &deputy, (struct rpc_cancel){0}, receive_part, part) == 0 &&
+        part->len > 0) {
+        return;
+    }
+    bytes_clear(part);
     bytes_append_u8(part, PART_INCOMPLETE);
     if (reports_find_players(x->api->reports, query, part)) {
         part->base[0] = PART_COMPLETE;
@@ -61,23 +81,15 @@ int player_search_answer_shard(struct listing *l, struct slice text)
 {
     struct player_query query;
 
+    if (deputy_find(l->x->api, &(struct deputy){0})) { /* the caller tries the next endpoint */
+        return problem_set(&l->x->problem, PROBLEM_REPORT_NOT_READY, "its search is behind");
+    }
     if (prepare_query(l, text, &query) != 0) {
         return -1;
     }
     l->x->content_type = "application/octet-stream";
     read_own_part(l->x, &query, l->x->out);
     return 0;
-}
-
-static bool receive_part(void *part, struct slice frame)
-{
-    struct cursor in = cursor_of(frame.base, frame.len);
-    const char *head_end = cursor_u16(&in) == 200 ? memmem(in.at, in.left, "\r\n\r\n", 4) : NULL;
-
-    if (head_end != NULL) {
-        bytes_append(part, head_end + 4, (size_t)(frame.base + frame.len - head_end - 4));
-    }
-    return true;
 }
 
 static int fetch_part(struct shard_call *call, unsigned shard, void *context)

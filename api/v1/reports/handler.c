@@ -138,6 +138,10 @@ static int render(struct exchange *x, struct job *job)
     struct report_run *run = &job->run;
     int rc;
 
+    if (run->has_deputy) {
+        return job->request.format == REPORT_JSON ? report_write_page(run, &x->w)
+                                                  : prepare_download(x, job);
+    }
     if (job->request.format == REPORT_JSON) {
         rc = x->relayed ? prepare_download(x, job) : report_write_page(run, &x->w);
         run->backend->close(run->snapshot);
@@ -222,8 +226,13 @@ static int respond(struct exchange *x, struct job *job)
     }
     ticket_release(held);
     run->as_of_seq = head.seq;
-    enum reports_result result = run->backend->open(run->backend->impl, &run->as_of_seq,
-                                                    x->timeout_ms, &run->snapshot, &run->fault);
+    /* Another shard's node needs time to ask this shard's other endpoints. */
+    bool brief = x->relayed && !run->backend->status(run->backend->impl).current;
+    enum reports_result result =
+        run->has_deputy
+            ? REPORTS_OK
+            : run->backend->open(run->backend->impl, &run->as_of_seq,
+                                 x->timeout_ms / (brief ? 4 : 1), &run->snapshot, &run->fault);
 
     if (result != REPORTS_OK) {
         return not_ready(x, run, result);

@@ -4,6 +4,7 @@
 
 #include <sodium.h>
 
+#include "api/monitor/deputy.h"
 #include "api/request/routing.h"
 #include "api/v1/rates/rates.h"
 #include "api/v1/reports/part_file.h"
@@ -19,7 +20,9 @@ enum { REPORT_PREPARE_MAX_S = 600 };
 struct report_run {
     const struct report_request *request;
     const struct reports *backend;
-    struct report_snapshot *snapshot;
+    struct report_snapshot *snapshot; /* none if a deputy has sent this shard's part */
+    struct deputy deputy;
+    bool has_deputy;
     uint64_t as_of_seq; /* with shards, the sum of shard_seqs */
     struct exchange *x;
     /* By shard: the rows of the others. SHARD_NONE: this node's, for a download. */

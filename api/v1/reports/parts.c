@@ -61,6 +61,11 @@ static bool receive_part(void *context, struct slice data)
            fault_set(&d->fault, "it answered %u", d->status) == 0;
 }
 
+static unsigned own_shard(const struct report_run *run)
+{
+    return run->x->topology == NULL ? SHARD_HOME : run->x->topology->self;
+}
+
 static int fetch_part(struct shard_call *call, unsigned shard, void *context)
 {
     struct report_run *run = context;
@@ -68,12 +73,23 @@ static int fetch_part(struct shard_call *call, unsigned shard, void *context)
     struct part_download d = {.part = &run->parts[shard]};
 
     d.part->file = scratch_open(&d.fault);
-    if (d.part->file != NULL && relay_send(run->x, call, shard, receive_part, &d) == 0 &&
+    if (d.part->file != NULL &&
+        (shard == own_shard(run)
+             ? deputy_relay(run->x, &run->deputy, call->cancel, receive_part, &d)
+             : relay_send(run->x, call, shard, receive_part, &d)) == 0 &&
         part_rewind(d.part, &run->shard_seqs[shard], &d.fault) == 0) {
         return 0;
     }
     if (d.status == PART_MISSING_RATE) {
         return problem_set(call->problem, PROBLEM_MISSING_RATE, "%s", d.fault.text);
+    }
+    if (shard == own_shard(run)) {
+        run->has_deputy = false; /* this node tries itself */
+        if (d.part->file != NULL) {
+            fclose(d.part->file);
+        }
+        *d.part = (struct part_file){0};
+        return 0;
     }
     if (d.status == 400 && (run->request->query.lines || run->request->query.unchecked)) {
         problem_of_verdict(call->problem, VERDICT_UPGRADE_REQUIRED);
@@ -99,11 +115,13 @@ int report_fetch_parts(struct report_run *run)
 {
     struct exchange *x = run->x;
 
-    if (x->relayed || x->topology == NULL) {
+    run->has_deputy = !x->relayed && deputy_find(x->api, &run->deputy);
+    if (x->relayed || (x->topology == NULL && !run->has_deputy)) {
         return 0;
     }
     struct shard_call call = routing_call(x);
-    uint64_t others = shards_all(x->topology) & ~SHARD_BIT(x->topology->self);
+    uint64_t others =
+        x->topology == NULL ? 0 : shards_all(x->topology) & ~SHARD_BIT(own_shard(run));
     const char *accept = x->headers.accept, *query = x->query;
     const struct slice body = x->body;
     struct bytes relayed_query = {0};
@@ -114,19 +132,21 @@ int report_fetch_parts(struct report_run *run)
                              run->request->query.conversion != NULL ? sizeof run->rates_digest : 0};
     call.cancel = (struct rpc_cancel){is_interrupted, run};
     x->headers.accept = PART_MEDIA_TYPE;
-    uint64_t failed = shards_fan_out(&call, others, fetch_part, run);
+    bool failed = (others != 0 && shards_fan_out(&call, others, fetch_part, run) != 0) ||
+                  (run->has_deputy && fetch_part(&call, own_shard(run), run) != 0);
 
     x->headers.accept = accept;
     x->query = query;
     x->body = body;
     bytes_release(&relayed_query);
-    return failed == 0 ? 0 : -1;
+    return failed ? -1 : 0;
 }
 
 void report_total_positions(struct report_run *run)
 {
-    run->shard_seqs[run->x->topology == NULL ? SHARD_HOME : run->x->topology->self] =
-        run->as_of_seq;
+    if (!run->has_deputy) {
+        run->shard_seqs[own_shard(run)] = run->as_of_seq;
+    }
     run->as_of_seq = 0;
     for (unsigned shard = SHARD_HOME; shard <= SHARDS_MAX; shard++) {
         run->as_of_seq += run->shard_seqs[shard];

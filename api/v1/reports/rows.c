@@ -27,7 +27,8 @@ int report_read_page(struct report_run *run, struct slice after, size_t limit,
                      struct report_table *table)
 {
     report_table_init(table, after, limit);
-    if (run->backend->read(run->snapshot, &run->request->query, table, &run->fault) != 0 ||
+    if ((!run->has_deputy &&
+         run->backend->read(run->snapshot, &run->request->query, table, &run->fault) != 0) ||
         report_each_row(run, add_to_table, table) != 0) {
         return -1;
     }

@@ -265,12 +265,57 @@ static int wait_back(struct ctl *ctl, struct restart *r)
     }
 }
 
+/* A release before 0.5.0 does not say, and is taken to answer. */
+static bool alone_answers_reports(const struct ctl_view *v, json_int_t id)
+{
+    bool own = false, other = false, behind = false;
+    json_t *row;
+    size_t i;
+
+    json_array_foreach(v->rows, i, row)
+    {
+        const char *reports = ctl_text_or(row, "reports", is_ready(row) ? "current" : "");
+
+        *(number_of(row, "node") == id ? &own : &other) |= strcmp(reports, "current") == 0;
+        behind |= strcmp(reports, "behind") == 0;
+    }
+    return own && !other && behind;
+}
+
+static int wait_for_reports(struct ctl *ctl, json_int_t id)
+{
+    uint64_t deadline = ctl_now_ms() + ctl->options.wait_ms;
+
+    for (bool said = false;; said = true) {
+        struct ctl_view v;
+
+        ctl_view_take(ctl, &v);
+        bool alone = alone_answers_reports(&v, id);
+
+        ctl_view_release(&v);
+        if (!alone) {
+            return CTL_OK;
+        }
+        if (ctl_now_ms() >= deadline) {
+            return ctl_fail(CTL_UNAVAILABLE,
+                            "only node %" JSON_INTEGER_FORMAT " answers reports, so it was not "
+                            "restarted. Repeat this with a longer --wait, or restart it yourself",
+                            id);
+        }
+        if (!said) {
+            ctl_say(ctl, "node %" JSON_INTEGER_FORMAT ": waiting for another node's reports", id);
+        }
+        ctl_pause_ms(LOOK_EVERY_MS);
+    }
+}
+
 static int restart_one(struct ctl *ctl, json_int_t id)
 {
     struct restart r = {.id = id};
     struct ctl_view v;
-    int rc = hand_over(ctl, id);
+    int rc = wait_for_reports(ctl, id);
 
+    rc = rc == CTL_OK ? hand_over(ctl, id) : rc;
     if (rc == CTL_OK) {
         rc = wait_whole(ctl, &v);
     }

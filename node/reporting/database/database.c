@@ -55,6 +55,7 @@ struct database {
         sqlite3_stmt *prepared;
     } statements[STATEMENTS_MAX];
     size_t n_statements;
+    int64_t pages_read, n_pages; /* of a frozen file */
     int error;
     struct fault fault;
 };
@@ -219,6 +220,47 @@ void database_commit(struct database *db)
     /* The checkpoint moves pages to the main file, where their checksums are verified. It does not
      * wait for readers. */
     execute(db, "COMMIT; PRAGMA wal_checkpoint(TRUNCATE); BEGIN");
+}
+
+static int64_t read_number(struct database *db, const char *sql)
+{
+    sqlite3_stmt *row = sql_bind(db, sql, "");
+
+    return sql_step(db, row) ? sqlite3_column_int64(row, 0) : -1;
+}
+
+/* SQLite writes to the main file only in a checkpoint, and never beyond a reader's snapshot. */
+bool database_freeze(struct database *db)
+{
+    int64_t version = read_number(db, "PRAGMA data_version");
+    int n_frames = 0, n_moved = 0;
+
+    execute(db, "COMMIT");
+    int rc = sqlite3_wal_checkpoint_v2(db->connection, NULL, SQLITE_CHECKPOINT_PASSIVE, &n_frames,
+                                       &n_moved);
+
+    execute(db, "BEGIN");
+    db->n_pages = read_number(db, "PRAGMA page_count");
+    return rc == SQLITE_OK && n_moved == n_frames && db->n_pages > 0 &&
+           read_number(db, "PRAGMA data_version") == version;
+}
+
+/* Through SQLite's own descriptor: closing another would release the file's lock. */
+size_t database_read_pages(struct database *db, uint8_t *to, size_t size)
+{
+    sqlite3_file *file = NULL;
+    size_t len = 0;
+
+    assert(size >= CHECKSUM_PAGE_BYTES);
+    sqlite3_file_control(db->connection, "main", SQLITE_FCNTL_FILE_POINTER, &file);
+    for (; len + CHECKSUM_PAGE_BYTES <= size && db->pages_read < db->n_pages;
+         len += CHECKSUM_PAGE_BYTES) {
+        if (!succeeded(db, file->pMethods->xRead(file, to + len, CHECKSUM_PAGE_BYTES,
+                                                 db->pages_read++ * CHECKSUM_PAGE_BYTES))) {
+            return 0;
+        }
+    }
+    return len;
 }
 
 void database_set_yield(struct database *db, void (*yield)(void *context), void *context)

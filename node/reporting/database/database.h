@@ -51,6 +51,14 @@ struct database_position *database_position(struct database *db);
 
 void database_commit(struct database *db);
 
+/* For a reader that has read nothing yet: true if the main file now equals its snapshot, and stays
+ * so until it is closed. False while an older snapshot or a commit is in the way. */
+bool database_freeze(struct database *db);
+
+/* Reads the next whole pages of a frozen file, and checks their checksums. Returns the number of
+ * bytes, which is 0 at the end and after an error. `size` must hold a page. */
+size_t database_read_pages(struct database *db, uint8_t *to, size_t size);
+
 /* Has `yield` called for each row, page write and comparison of a sort. It may sleep. */
 void database_set_yield(struct database *db, void (*yield)(void *context), void *context);
 

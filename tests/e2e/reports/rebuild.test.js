@@ -4,10 +4,12 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 
+import { newKey } from '../archive/support.js';
 import { DAY_S, fakeClock } from '../support/clock.js';
 import { createCluster, startCluster } from '../support/cluster.js';
+import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
-import { allRows, reportMetric } from './support.js';
+import { allRows, getReport, reportMetric } from './support.js';
 
 const directory = (node) => `${node.dataDir}/reports`;
 const database = (node) => `${directory(node)}/reports.db`;
@@ -79,9 +81,73 @@ test('bets go on while the database cannot be written', async (t) => {
   assert.equal(await reportMetric(node, 'failing'), 0);
 });
 
-test('a database from before a restore is discarded', async (t) => {
+test('another node answers for one without reports, and a rolling restart spares it', async (t) => {
+  const [cluster, node] = await setUp(t, { nodes: 2 });
+  const [other] = cluster.nodes;
+  const reports = async (of) => (await of.request('operator', 'GET', '/v1/cluster')).body.reports;
+  await cluster.addPlayer('big-bertha', '1');
+  assert.equal(await staked(other), 1);
+  await node.stop();
+  rmSync(directory(node), { recursive: true });
+  writeFileSync(directory(node), 'not a directory');
+  await node.start().ready();
+  assert.deepEqual([await reports(other), await reports(node)], ['current', 'behind']);
+
+  assert.equal(await staked(node), 1);
+  assert.deepEqual(await allRows(node, 'players', { limit: 1 }), await allRows(other, 'players'));
+  const csv = async (of) => (await getReport(of, 'players', { format: 'csv' })).text;
+  assert.equal(await csv(node), await csv(other));
+  const { body } = await node.request('auditor', 'GET', '/v1/search?q=bertha');
+  assert.deepEqual([body.players.length, body.players_incomplete], [1, undefined]);
+  assert.equal((await node.request('provider', 'GET', '/v1/reports/ggr')).status, 403);
+
+  rmSync(directory(node));
+  await waitFor('the rebuild', async () => (await reports(node)) === 'current');
+  await bet(cluster);
+  assert.equal(await staked(node), 2);
+  assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
+
+  // The leader restarts last. With the follower alone able to answer, nothing restarts.
+  const { leader } = (await node.request('operator', 'GET', '/v1/cluster')).body;
+  const leading = cluster.nodes.find(({ id }) => id === leader);
+  await waitFor('a file in its place', () => {
+    rmSync(directory(leading), { recursive: true, force: true });
+    writeFileSync(directory(leading), 'not a directory');
+    return true;
+  });
+  await waitFor('the failure', () => reportMetric(leading, 'failing'));
+  const { stderr } = await cluster.ctl('cluster', 'rolling-restart', '--restart-command', 'false', '--wait', '300ms');
+  assert.match(stderr, /only node \d answers reports/);
+});
+
+test('with shards, every node answers while one of them has no reports', async (t) => {
+  const site = await startShards(2, { nodes: 2 });
+  t.after(() => site.stop());
+  await site.addPlayer('big-al', 'home', '1');
+  await site.addPlayer('big-bo', 's2', '2');
+  const node = site.nodes.at(-1);
+  const expected = await allRows(node, 'players');
+  await node.stop();
+  rmSync(directory(node), { recursive: true });
+  writeFileSync(directory(node), 'not a directory');
+  await node.start();
+  await Promise.all(site.nodes.map((each) => each.ready()));
+  for (const asked of site.nodes) {
+    assert.deepEqual(await allRows(asked, 'players'), expected);
+    await waitFor('both players', async () => {
+      const { body } = await asked.request('auditor', 'GET', '/v1/search?q=ig-');
+      return body.players.length === 2 && !body.players_incomplete;
+    });
+  }
+});
+
+test('a restore brings the reports of its backup, and any later ones are discarded', async (t) => {
   const [cluster, node] = await setUp(t);
+  assert.equal(await staked(node), 1);
   await cluster.ctlOk('backup', 'backup');
+  await cluster.ok('platform', 'POST', '/v1/players', { id: 'lost' });
+  await node.request('auditor', 'GET', '/v1/search?q=los');
+  const laterActions = readFileSync(database(node));
   await bet(cluster, { amount: '10' });
   assert.equal(await staked(node), 11);
   await node.stop();
@@ -90,8 +156,16 @@ test('a database from before a restore is discarded', async (t) => {
   const { stderr } = await cluster.ctl('restore', 'backup', '--config', node.writeConfig());
   [cluster.id] = stderr.match(/restored-[0-9a-f]+/);
   await cluster.ctlOk('restore', 'backup', '--config', node.writeConfig());
+  assert.ok(readFileSync(database(node)).includes('EUR'));
+  assert.ok(!readFileSync(`${node.dataDir}/state/data.mdb`).includes('SQLite format'));
   await node.start().ready();
   assert.equal(await staked(node), 1);
+  assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
+
+  await node.stop();
+  writeFileSync(database(node), laterActions);
+  await node.start().ready();
+  await waitFor('the rebuild', () => /rebuilding.*different audit log/.test(node.log()));
 
   // The old database is first longer than the restored ledger, then equally long, then shorter.
   for (const expected of [1, 2, 3]) {
@@ -100,6 +174,30 @@ test('a database from before a restore is discarded', async (t) => {
     await node.start().ready();
     assert.equal(await staked(node), expected);
     await bet(cluster);
+  }
+});
+
+test('an encrypted archive carries the reports, and a backup without them still restores', async (t) => {
+  const [cluster, node] = await setUp(t);
+  const { identity, recipient } = await newKey(cluster);
+  assert.equal(await staked(node), 1);
+  await cluster.ctlOk('archive', 'archive', '--recipient', recipient);
+  await bet(cluster, { amount: '10' });
+  await cluster.ctlOk('archive', 'archive', '--recipient', recipient);
+
+  // The backup finds the damage, and goes on without the reports.
+  await staked(node);
+  rewrite((bytes) => bytes.replaceAll('EUR', 'EUS'))(node);
+  await cluster.ctlOk('backup', 'backup');
+  for (const source of [['archive', '--identity', identity], ['backup']]) {
+    await node.stop();
+    await cluster.ctlOk('restore-plan', ...source, '--out', 'plan', '--force');
+    const said = await cluster.ctlOk('restore', ...source, '--plan', 'plan', '--force', '--config', node.writeConfig());
+    assert.equal(said.includes('will rebuild its reports'), source[0] === 'backup', said);
+    assert.equal(existsSync(database(node)), source[0] === 'archive');
+    await node.start().ready();
+    assert.equal(await staked(node), 11);
+    assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
   }
 });
 

@@ -5,6 +5,7 @@
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
 #include "node/datadir/recover.h"
+#include "node/datadir/unverified.h"
 
 enum { STATE_INDEX = 100, STATE_TERM = 3, NODE_TERM = 9 };
 
@@ -120,7 +121,7 @@ static void expect_end(struct world *w, uint64_t term, uint64_t index)
 {
     struct recover_other found;
 
-    must(w, recover_read_other(&w->config, &found, &w->fault));
+    must(w, recover_read_other(&w->config, false, &found, &w->fault));
     assert_int_equal(found.term, term);
     assert_int_equal(found.index, index);
 }
@@ -196,16 +197,31 @@ static void a_log_is_enough(void **state)
 
     write_stale_log(w);
     node_folder(&w->config, "state/data.mdb", path, sizeof path);
-    must(w, recover_read_other(&w->config, &found, &w->fault));
+    must(w, recover_read_other(&w->config, false, &found, &w->fault));
     assert_false(found.log_only);
     for (i = 0; i < sizeof lengths / sizeof *lengths; i++) {
         assert_int_equal(truncate(path, (off_t)lengths[i]), 0);
-        must(w, recover_read_other(&w->config, &found, &w->fault));
+        must(w, recover_read_other(&w->config, false, &found, &w->fault));
         assert_true(found.log_only);
         assert_non_null(strstr(found.why.text, path));
         assert_int_equal(found.term, STATE_TERM - 1);
         assert_int_equal(found.index, STATE_INDEX + 10);
     }
+}
+
+static void verifying_later_copies_nothing(void **state)
+{
+    struct world *w = *state;
+    struct recover_options o = {
+        .config = &w->config, .cluster_id = "new", .yes = true, .verify_later = true};
+    char path[300];
+
+    must(w, node_recover(&o, &w->fault));
+    assert_true(unverified_read(w->config.data_dir, &w->fault));
+    node_folder(&w->config, "before-recovery/state", path, sizeof path);
+    assert_int_equal(access(path, F_OK), -1);
+    node_folder(&w->config, "before-recovery/raft", path, sizeof path);
+    assert_int_equal(access(path, F_OK), 0);
 }
 
 static void others_are_read(void **state)
@@ -230,6 +246,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_term_is_not_guessed, open_world, close_world),
         cmocka_unit_test_setup_teardown(stale_entries_do_not_count, open_world, close_world),
         cmocka_unit_test_setup_teardown(a_log_is_enough, open_world, close_world),
+        cmocka_unit_test_setup_teardown(verifying_later_copies_nothing, open_world, close_world),
         cmocka_unit_test_setup_teardown(others_are_read, open_world, close_world),
     };
 

@@ -112,7 +112,7 @@ static int open_options(void **state, unsigned patience_ms, unsigned beat_ms)
     assert_int_equal(fixture_world(&w->ledger, players, PLAYERS), 0);
     pthread_mutex_init(&w->lock, NULL);
     w->node_vault = vault_new(&options);
-    vault_bind(w->node_vault, &w->vault);
+    vault_bind(w->node_vault, NULL, &w->vault);
     vault_open(w->node_vault, w->ledger.machine);
     assert_int_equal(pthread_create(&w->thread, NULL, loop, w), 0);
     return 0;

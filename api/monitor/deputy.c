@@ -1,0 +1,111 @@
+#include "api/monitor/deputy.h"
+
+#include <stdio.h>
+
+#include "api/backend/reports.h"
+#include "api/codec/time.h"
+#include "api/monitor/monitor.h"
+#include "api/request/relay.h"
+#include "statemachine/types/level.h"
+#include "statemachine/types/texts.h"
+
+enum { OFFER_WAIT_MS = 500 };
+
+static bool is_current(const struct api *api)
+{
+    return api->reports != NULL && api->reports->status(api->reports->impl).current;
+}
+
+void deputy_offer(const struct api *api, struct bytes *out)
+{
+    if (api->monitor != NULL && is_current(api)) {
+        const struct self_report *self = monitor_self(api->monitor);
+
+        bytes_append(out, api->shards->member_secret, SHARD_SECRET_BYTES);
+        text_append(out, slice_of(self->advertise_url));
+        text_append(out, slice_of(self->https));
+        text_append(out, slice_of(self->http));
+    }
+}
+
+static bool take_offer(const struct bytes *offer, const char *address, struct deputy *deputy)
+{
+    struct cursor in = cursor_of(offer->base, offer->len);
+    struct self_report self;
+    char *const settings[] = {self.advertise_url, self.https, self.http};
+
+    cursor_copy(&in, deputy->secret, sizeof deputy->secret);
+    for (size_t i = 0; i < sizeof settings / sizeof *settings && !in.failed; i++) {
+        struct slice text = text_take(&in);
+
+        snprintf(settings[i], sizeof self.http, "%.*s", (int)text.len, text.base);
+    }
+    if (!in.failed) {
+        self_report_urls(&self, address, deputy->urls);
+    }
+    return !in.failed;
+}
+
+static bool find_offer(const struct api *api, struct deputy *deputy)
+{
+    const struct shard_call call = {api->shards, NULL, "deputy",
+                                    time_steady_us() + OFFER_WAIT_MS * UINT64_C(1000),
+                                    .problem = &(struct problem){0}};
+    struct member_reply replies[STATUS_MEMBERS_MAX] = {0};
+    struct cluster_status status;
+    bool found = false;
+    size_t n = 0;
+
+    if (api->shards == NULL || api->inquirer.ask == NULL || members_read(&call, &status) != 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < status.n_members; i++) {
+        if (status.members[i].id != status.node_id &&
+            status.members[i].max_feature_level >= FEATURE_LEVEL_5) {
+            replies[n++].id = status.members[i].id;
+        }
+    }
+    if (n > 0) {
+        api->inquirer.ask(api->inquirer.impl, slice_of(DEPUTY_QUESTION), replies, n, OFFER_WAIT_MS);
+    }
+    for (struct member_reply *r = replies; r < replies + n; r++) {
+        found = found ||
+                (r->body.len > 0 && take_offer(&r->body, member_address(&status, r->id), deputy));
+        bytes_release(&r->body);
+    }
+    return found;
+}
+
+bool deputy_find(const struct api *api, struct deputy *deputy)
+{
+    return api->reports != NULL && !is_current(api) && find_offer(api, deputy);
+}
+
+static bool call_deputy(const struct api *api, const struct deputy *deputy, struct rpc_call *rpc,
+                        unsigned timeout_ms)
+{
+    rpc->pool = SHARD_NONE;
+    rpc->in_flight_max = api->shards->workers / 4 + 1;
+    rpc->endpoints = slice_of(deputy->urls);
+    rpc->deadline_us = time_steady_us() + timeout_ms * UINT64_C(1000);
+    rpc->long_running = true;
+    memcpy(rpc->header.secret, &deputy->secret, sizeof deputy->secret);
+    return rpc_client_call(api->shards->client, rpc) == RPC_DONE;
+}
+
+int deputy_relay(const struct exchange *x, const struct deputy *deputy, struct rpc_cancel cancel,
+                 bool (*receive)(void *context, struct slice data), void *context)
+{
+    struct rpc_call rpc = {.header = {RPC_RELAY, .request_id = slice_of(x->request_id)},
+                           .receive = receive,
+                           .context = context,
+                           .cancel = cancel};
+    struct bytes request = {0};
+
+    relay_encode(x, &request);
+    rpc.body = slice_of_bytes(&request);
+    bool done = call_deputy(x->api, deputy, &rpc, x->timeout_ms);
+
+    bytes_release(&request);
+    return done ? 0 : -1;
+}

@@ -1,0 +1,33 @@
+/* A deputy is a member of this node's cluster whose reports are current. It answers for a node
+ * whose own are not.
+ *
+ * Members offer themselves over the peer links. An offer has a secret of that process, which
+ * admits the calls of api/shard/rpc.h, so the secret box key alone does not. A deputy passes no
+ * request on. Any thread but the loop's, unless noted; calls block. */
+#ifndef FLORIN_MONITOR_DEPUTY_H
+#define FLORIN_MONITOR_DEPUTY_H
+
+#include "api/monitor/roster.h"
+
+struct api;
+struct exchange;
+
+/* Shorter than any filter of refusals, which is the other question between members. */
+#define DEPUTY_QUESTION "R"
+
+struct deputy {
+    char urls[ROSTER_TEXT_MAX + 1];
+    uint8_t secret[SHARD_SECRET_BYTES];
+};
+
+/* Loop thread: appends the reply to DEPUTY_QUESTION. */
+void deputy_offer(const struct api *api, struct bytes *out);
+
+/* False if this node's own reports are current or turned off, or if no member offers. */
+bool deputy_find(const struct api *api, struct deputy *deputy);
+
+/* As relay_send, but sets no problem. */
+int deputy_relay(const struct exchange *x, const struct deputy *deputy, struct rpc_cancel cancel,
+                 bool (*receive)(void *context, struct slice data), void *context);
+
+#endif
