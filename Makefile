@@ -72,9 +72,9 @@ CONFIG_OBJECTS       := $(filter-out %/ctl_main.o,$(call objects,cluster-config)
 NODE_OBJECTS         := $(filter-out %/main.o,$(call objects,node))
 ALL_OBJECTS := $(STATEMACHINE_OBJECTS) $(CONSENSUS_OBJECTS) $(API_OBJECTS) $(CONFIG_OBJECTS) \
                $(NODE_OBJECTS)
-# florinctl decodes log entries to replay an archive, and looks names up as a node does.
+# florinctl decodes log entries to replay an archive, and resolves names and reads files as a node does.
 CTL_OBJECTS := $(CONFIG_OBJECTS) $(STATEMACHINE_OBJECTS) $(BUILD)/consensus/replica/entry.o \
-               $(BUILD)/consensus/os/resolver.o $(BUILD)/api/http/resolve.o
+               $(BUILD)/consensus/os/resolver.o $(BUILD)/api/http/resolve.o $(call objects,api/files)
 
 BINARIES := $(BUILD)/florind $(BUILD)/florinctl
 

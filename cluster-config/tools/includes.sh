@@ -12,9 +12,9 @@ features+=' features/settle rules/legacy/settle features/merge'
 # folder belongs to the layer above it unless it is listed. Under "NAME/*", every subfolder is a
 # layer of its own that may include NAME but no sibling. From outside, a feature has one header.
 layers='
-statemachine   base types store store/lmdb state rules '"$features"' . queries verify files
+statemachine   base types store store/lmdb state rules '"$features"' . queries verify
 consensus      os . gate log peer membership snapshot raft replica
-api            codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
+api            files codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
 cluster-config config pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/checklist|ctl/archive|ctl/files|ctl/report|ctl/export ctl/publish ctl/commands ctl
 jepsen         history checks html power names runner .'
@@ -26,9 +26,10 @@ imports="
 statemachine/
 statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
-api/                $wallet statemachine/files/ consensus/submit.h consensus/os/resolver.h
-cluster-config/     $wallet statemachine/files/ api/http/resolve.h
-cluster-config/archive/ $wallet statemachine/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
+api/                $wallet consensus/submit.h consensus/os/resolver.h
+api/files/          statemachine/base/
+cluster-config/     $wallet api/files/ api/http/resolve.h
+cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
 

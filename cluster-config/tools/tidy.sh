@@ -55,8 +55,8 @@ jose/ api
 openssl/ api consensus cluster-config
 isa-l statemachine
 systemd/ node
-sqlite3.h node statemachine
-csv.h statemachine
+sqlite3.h node api
+csv.h api
 xlsxwriter.h api
 postgresql/ cluster-config
 zstd.h cluster-config

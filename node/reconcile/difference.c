@@ -4,7 +4,7 @@
 #include <inttypes.h>
 
 #include "api/codec/time.h"
-#include "statemachine/files/csv_cell.h"
+#include "api/files/csv_cell.h"
 
 enum { DETAIL_MAX = 512 };
 

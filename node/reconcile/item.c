@@ -2,8 +2,8 @@
 
 #include <ctype.h>
 
-#include "statemachine/files/csv/table.h"
-#include "statemachine/files/sorter.h"
+#include "api/files/csv/table.h"
+#include "api/files/sorter.h"
 
 static const struct {
     const char *name;

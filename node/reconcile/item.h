@@ -2,8 +2,8 @@
 #ifndef FLORIN_RECONCILE_ITEM_H
 #define FLORIN_RECONCILE_ITEM_H
 
+#include "api/files/csv/number.h"
 #include "node/reporting/movement.h"
-#include "statemachine/files/csv/number.h"
 #include "statemachine/types/record.h"
 
 enum { ITEM_NO_TIME = -1 };

@@ -2,7 +2,7 @@
 #include "node/reconcile/run.h"
 
 #include "api/codec/time.h"
-#include "statemachine/files/scratch.h"
+#include "api/files/scratch.h"
 #include "statemachine/types/staff/reconciliation.h"
 
 /* Valid until the next call. NULL with the problem set. */

@@ -3,8 +3,8 @@
 #ifndef FLORIN_RECONCILE_RUN_H
 #define FLORIN_RECONCILE_RUN_H
 
+#include "api/files/sorter.h"
 #include "node/reconcile/statement.h"
-#include "statemachine/files/sorter.h"
 
 enum finding {
     MATCHED,

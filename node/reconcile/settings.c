@@ -4,7 +4,7 @@
 #include <strings.h>
 
 #include "api/codec/time.h"
-#include "statemachine/files/period.h"
+#include "api/files/period.h"
 
 enum { CUTOFF_S_MAX = 86400, MARGIN_H_MAX = 366 * 24, LIMIT_MAX = 50000 };
 

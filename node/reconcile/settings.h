@@ -3,8 +3,8 @@
 #define FLORIN_RECONCILE_SETTINGS_H
 
 #include "api/backend/reconciler.h"
+#include "api/files/csv/table.h"
 #include "node/reconcile/item.h"
-#include "statemachine/files/csv/table.h"
 
 enum column {
     COLUMN_ID,

@@ -1,10 +1,10 @@
 /* A player's balances and history. Without the newer parameters both work at feature level 1. */
 #include <sys/param.h>
 
+#include "api/files/period.h"
 #include "api/v1/office/listing.h"
 #include "api/v1/office/office.h"
 #include "api/v1/render.h"
-#include "statemachine/files/period.h"
 #include "statemachine/types/command_spec.h"
 
 enum { SIFTED_RUNS_MAX = 10 }; /* each reads up to QUERY_RECORDS_MAX entries for a sieve */

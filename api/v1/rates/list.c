@@ -2,9 +2,9 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "api/files/period.h"
 #include "api/request/parameters.h"
 #include "api/v1/rates/rates.h"
-#include "statemachine/files/period.h"
 
 static bool is_selected(const struct rate_selection *s, const struct rate *rate)
 {

@@ -1,9 +1,9 @@
 #include "api/v1/reconcile/differences.h"
 
+#include "api/files/csv/table.h"
+#include "api/files/csv_cell.h"
+#include "api/files/scratch.h"
 #include "api/v1/xlsx.h"
-#include "statemachine/files/csv/table.h"
-#include "statemachine/files/csv_cell.h"
-#include "statemachine/files/scratch.h"
 
 enum { BLOCK_BYTES = 16 << 10 };
 

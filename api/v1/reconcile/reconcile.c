@@ -6,13 +6,13 @@
 #include <strings.h>
 
 #include "api/dialect/endpoints.h"
+#include "api/files/scratch.h"
 #include "api/request/parameters.h"
 #include "api/request/route.h"
 #include "api/request/submit.h"
 #include "api/v1/reconcile/differences.h"
 #include "api/v1/reconcile/saved.h"
 #include "api/v1/render.h"
-#include "statemachine/files/scratch.h"
 
 enum { RUNNING_MAX = 2, BLOCK_BYTES = 16 << 10, RESULT_ID_BYTES = 16, SAVED_PAGE = 100 };
 

@@ -2,13 +2,13 @@
 #include "api/v1/reconcile/saved.h"
 
 #include "api/codec/body.h"
+#include "api/files/csv_cell.h"
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/reconcile/differences.h"
 #include "api/v1/reconcile/reconcile.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/download.h"
-#include "statemachine/files/csv_cell.h"
 
 enum { PAGE_DEFAULT = 100, LIST_QUERIES_MAX = 10 };
 

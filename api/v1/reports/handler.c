@@ -9,11 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "api/files/scratch.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/v1/reports/output.h"
 #include "api/v1/xlsx.h"
-#include "statemachine/files/scratch.h"
 
 enum { SEND_BYTES = 128 << 10 };
 

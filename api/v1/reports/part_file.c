@@ -3,8 +3,8 @@
 #include <assert.h>
 #include <errno.h>
 
+#include "api/files/scratch.h"
 #include "consensus/submit.h"
-#include "statemachine/files/scratch.h"
 
 #define PART_MARK    UINT64_MAX
 #define COUNT(table) (sizeof(table) / sizeof *(table))

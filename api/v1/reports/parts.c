@@ -1,8 +1,8 @@
 /* A report across shards. Each other shard computes its rows from one snapshot and sends them as a
  * part (part_file.h), which this node keeps in a temporary file. */
+#include "api/files/scratch.h"
 #include "api/request/relay.h"
 #include "api/v1/reports/output.h"
-#include "statemachine/files/scratch.h"
 
 struct part_writer {
     struct part_file part;

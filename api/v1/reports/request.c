@@ -6,8 +6,8 @@
 #include <strings.h>
 #include <sys/param.h>
 
+#include "api/files/period.h"
 #include "statemachine/base/split.h"
-#include "statemachine/files/period.h"
 
 enum {
     LIMIT_MAX = 10000,

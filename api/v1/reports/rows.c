@@ -4,9 +4,9 @@
  * first ones in memory. A download sorts all of them on disk. */
 #include <stdlib.h>
 
+#include "api/files/scratch.h"
+#include "api/files/sorter.h"
 #include "api/v1/reports/output.h"
-#include "statemachine/files/scratch.h"
-#include "statemachine/files/sorter.h"
 
 enum { CHECK_EVERY_ROWS = 1024 };
 

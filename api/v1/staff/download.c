@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "api/codec/time.h"
-#include "statemachine/files/csv_cell.h"
+#include "api/files/csv_cell.h"
 
 int download_is_wanted(struct exchange *x, const char *format, bool *wanted)
 {

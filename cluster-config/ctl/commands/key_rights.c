@@ -2,9 +2,9 @@
 
 #include <time.h>
 
+#include "api/files/csv/date.h"
 #include "cluster-config/ctl/commands/money.h"
 #include "statemachine/base/split.h"
-#include "statemachine/files/csv/date.h"
 #include "statemachine/types/staff/rights.h"
 
 static json_t *scope_list(unsigned scopes)

@@ -1,9 +1,9 @@
 /* Saved reconciliations. `florinctl reconcile --save` creates them. */
+#include "api/files/scratch.h"
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/result.h"
 #include "cluster-config/ctl/report/report.h"
-#include "statemachine/files/scratch.h"
 
 static int list(struct ctl *ctl, char **args, int n_args)
 {

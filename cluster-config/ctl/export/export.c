@@ -5,7 +5,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "statemachine/files/csv_cell.h"
+#include "api/files/csv_cell.h"
 
 static void append_cells(struct bytes *out, const json_t *entry, const struct export_column *c,
                          const char *end, struct bytes *scratch)

@@ -7,7 +7,7 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/ctl/cli/period.h"
-#include "statemachine/files/period.h"
+#include "api/files/period.h"
 
 enum { PAGE = 1000, POLL_MS = 250, LIST_SHARDS_MS = 5000 };
 

@@ -3,10 +3,10 @@
 #include <inttypes.h>
 #include <time.h>
 
+#include "api/files/sorter.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/totals.h"
 #include "cluster-config/ctl/files/workbook.h"
-#include "statemachine/files/sorter.h"
 
 enum {
     BATCH_ROWS = 2000,

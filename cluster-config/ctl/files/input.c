@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "api/files/scratch.h"
 #include "cluster-config/ctl/files/workbook.h"
-#include "statemachine/files/scratch.h"
 
 static int copy(FILE *from, FILE *to, struct fault *fault)
 {

@@ -3,8 +3,8 @@
 #ifndef FLORIN_CTL_PLAYER_FILE_H
 #define FLORIN_CTL_PLAYER_FILE_H
 
+#include "api/files/csv/table.h"
 #include "cluster-config/ctl/files/input.h"
-#include "statemachine/files/csv/table.h"
 
 enum {
     IMPORT_LIMITS = LIMIT_KINDS * LIMIT_PERIODS,

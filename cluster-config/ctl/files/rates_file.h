@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "statemachine/files/csv/table.h"
+#include "api/files/csv/table.h"
 
 enum { RATES_FILE_MAX = 100000 }; /* rates that are kept */
 

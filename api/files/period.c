@@ -1,6 +1,6 @@
-#include "statemachine/files/period.h"
+#include "api/files/period.h"
 
-#include "statemachine/files/csv/date.h"
+#include "api/files/csv/date.h"
 
 static bool given(const char *text)
 {

@@ -1,5 +1,5 @@
 /* Finds a table's layout and iterates over its rows. */
-#include "statemachine/files/csv/table.h"
+#include "api/files/csv/table.h"
 
 #include <ctype.h>
 #include <inttypes.h>

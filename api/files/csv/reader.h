@@ -7,9 +7,9 @@
 
 #include <stdio.h>
 
+#include "api/files/csv/encoding.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
-#include "statemachine/files/csv/encoding.h"
 
 enum { CSV_COLUMNS_MAX = 256, CSV_ROW_BYTES_MAX = 64 << 10 };
 

@@ -1,5 +1,5 @@
 /* Text and ids in the cells of a table's current row. */
-#include "statemachine/files/csv/table.h"
+#include "api/files/csv/table.h"
 
 #include <inttypes.h>
 #include <strings.h>

@@ -1,10 +1,10 @@
-#include "statemachine/files/csv/number.h"
+#include "api/files/csv/number.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "statemachine/files/csv/encoding.h"
+#include "api/files/csv/encoding.h"
 
 enum { DIGITS_MAX = 36, WHOLE_DIGITS_MAX = 19, BINARY_DIGITS = 15 };
 

@@ -1,4 +1,4 @@
-#include "statemachine/files/scratch.h"
+#include "api/files/scratch.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* Amounts and dates in the cells of a table's current row. A value with two plausible readings that
  * differ is settled by an option or by the file's other values, or else it is an error. */
-#include "statemachine/files/csv/table.h"
+#include "api/files/csv/table.h"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
 

@@ -1,4 +1,4 @@
-#include "statemachine/files/csv_cell.h"
+#include "api/files/csv_cell.h"
 
 static bool is_one_of(char c, const char *set)
 {

@@ -1,9 +1,9 @@
-#include "statemachine/files/csv/date.h"
+#include "api/files/csv/date.h"
 
 #include <ctype.h>
 #include <strings.h>
 
-#include "statemachine/files/csv/encoding.h"
+#include "api/files/csv/encoding.h"
 
 enum { SERIAL_OF_1970 = 25569, DAYS_BEFORE_1970 = 719162, MINUTE_MS = 60000 };
 

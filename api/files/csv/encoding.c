@@ -1,4 +1,4 @@
-#include "statemachine/files/csv/encoding.h"
+#include "api/files/csv/encoding.h"
 
 #include <iconv.h>
 #include <stdio.h>

@@ -1,4 +1,4 @@
-#include "statemachine/files/csv/reader.h"
+#include "api/files/csv/reader.h"
 
 #include <csv.h>
 #include <errno.h>

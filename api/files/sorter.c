@@ -1,9 +1,9 @@
-#include "statemachine/files/sorter.h"
+#include "api/files/sorter.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#include "statemachine/files/scratch.h"
+#include "api/files/scratch.h"
 
 struct sorter {
     sqlite3 *db;
