@@ -21,7 +21,7 @@
 #include "api/dialect/endpoints.h"
 #include "api/launch/game_cache.h"
 #include "api/metrics/principals.h"
-#include "api/v1/office/refusals.h"
+#include "api/v1/lookups/refusals.h"
 #include "api/monitor/deputy.h"
 #include "api/monitor/monitor.h"
 #include "api/shard/poller.h"

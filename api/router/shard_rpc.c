@@ -11,7 +11,7 @@
 #include "api/router/routes.h"
 #include "api/shard/claims.h"
 #include "api/shard/fence.h"
-#include "api/v1/office/refusals.h"
+#include "api/v1/lookups/refusals.h"
 
 struct rpc {
     struct exchange *x;

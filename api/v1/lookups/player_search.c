@@ -1,6 +1,6 @@
 #define _GNU_SOURCE /* memmem */
 
-#include "api/v1/office/player_search.h"
+#include "api/v1/lookups/player_search.h"
 
 #include <sys/param.h>
 

@@ -1,7 +1,7 @@
 /* Gathers the refusal logs (api/metrics/refusal_log.h) of all nodes. Worker threads, unless noted.
  */
-#ifndef FLORIN_OFFICE_REFUSALS_H
-#define FLORIN_OFFICE_REFUSALS_H
+#ifndef FLORIN_LOOKUPS_REFUSALS_H
+#define FLORIN_LOOKUPS_REFUSALS_H
 
 #include "api/metrics/refusal_log.h"
 #include "api/request/exchange.h"

@@ -1,7 +1,7 @@
 /* GET /v1/request-counts: error rates for staff, who usually cannot reach /metrics. */
 #include "api/metrics/principals.h"
 #include "api/request/parameters.h"
-#include "api/v1/office/office.h"
+#include "api/v1/lookups/handlers.h"
 #include "api/v1/render.h"
 
 int handle_request_counts(struct exchange *x)

@@ -1,6 +1,6 @@
-/* Handlers of the back office's reads. */
-#ifndef FLORIN_OFFICE_H
-#define FLORIN_OFFICE_H
+/* Handlers of lists, histories and searches. */
+#ifndef FLORIN_LOOKUPS_HANDLERS_H
+#define FLORIN_LOOKUPS_HANDLERS_H
 
 #include "api/request/exchange.h"
 

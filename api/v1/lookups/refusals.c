@@ -1,4 +1,4 @@
-#include "api/v1/office/refusals.h"
+#include "api/v1/lookups/refusals.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

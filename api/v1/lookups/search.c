@@ -1,8 +1,8 @@
 /* GET /v1/search and GET /v1/whoami: where a back-office client starts. */
-#include "api/v1/office/listing.h"
-#include "api/v1/office/office.h"
-#include "api/v1/office/player_search.h"
-#include "api/v1/office/refusals.h"
+#include "api/v1/lookups/listing.h"
+#include "api/v1/lookups/handlers.h"
+#include "api/v1/lookups/player_search.h"
+#include "api/v1/lookups/refusals.h"
 #include "api/v1/staff/key_rights.h"
 #include "api/v1/render.h"
 #include "statemachine/types/dialect/foreign_id.h"

@@ -1,4 +1,4 @@
-#include "api/v1/office/payment_link.h"
+#include "api/v1/lookups/payment_link.h"
 
 #include <inttypes.h>
 #include <stdio.h>

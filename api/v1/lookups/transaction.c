@@ -1,9 +1,9 @@
 /* GET /v1/transactions/{id}: a principal's own transaction or, for staff, anyone's. */
 #include <stdio.h>
 
-#include "api/v1/office/listing.h"
-#include "api/v1/office/office.h"
-#include "api/v1/office/payment_link.h"
+#include "api/v1/lookups/handlers.h"
+#include "api/v1/lookups/listing.h"
+#include "api/v1/lookups/payment_link.h"
 #include "api/v1/render.h"
 
 struct lookup {
