@@ -83,6 +83,10 @@ int handle_cluster(struct exchange *x);
 int handle_health(struct exchange *x);
 int handle_ready(struct exchange *x);
 
+/* rule_sets.c */
+int handle_rule_set_create(struct exchange *x);
+int handle_rule_set(struct exchange *x);
+
 /* log.c */
 int handle_log(struct exchange *x);
 

@@ -2,7 +2,7 @@
 #include "api/request/route.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 #include "statemachine/types/command_spec.h"
 
 int money_run(struct exchange *x, struct command *c)

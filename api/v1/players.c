@@ -4,7 +4,7 @@
 #include "api/v1/render.h"
 #include "api/codec/time.h"
 #include "api/auth/tokens.h"
-#include "api/v1/lookups/player_view.h"
+#include "api/v1/player_view.h"
 #include "statemachine/types/zone_rules.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))

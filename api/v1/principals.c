@@ -4,7 +4,7 @@
 #include "api/request/parameters.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 #include "api/v1/render.h"
 #include "api/v1/similar_name.h"
 #include "api/dialect/setup.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 
 struct search {
     struct slice name;

@@ -6,7 +6,7 @@
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
 #include "api/v1/dialects/handlers.h"
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 #include "api/v1/render.h"
 #include "statemachine/base/split.h"
 #include "statemachine/types/dialect/payment.h"

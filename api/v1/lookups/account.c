@@ -2,8 +2,8 @@
 #include <sys/param.h>
 
 #include "api/files/period.h"
+#include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/listing.h"
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
 

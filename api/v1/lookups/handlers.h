@@ -28,10 +28,6 @@ int handle_round(struct exchange *x);
 int round_put_voids(struct exchange *x, enum ticket_kind consistency, struct slice provider,
                     struct slice player, struct slice round);
 
-/* rule_sets.c */
-int handle_rule_set_create(struct exchange *x);
-int handle_rule_set(struct exchange *x);
-
 /* search.c */
 int handle_search(struct exchange *x);
 int handle_whoami(struct exchange *x);

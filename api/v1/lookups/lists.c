@@ -2,9 +2,9 @@
 #include <stdio.h>
 
 #include "api/v1/bonus/render_bonus.h"
+#include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/listing.h"
-#include "api/v1/lookups/player_view.h"
+#include "api/v1/player_view.h"
 #include "api/v1/render.h"
 
 enum { STATES_MAX = 6 };

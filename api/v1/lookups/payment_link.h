@@ -2,7 +2,7 @@
 #ifndef FLORIN_PAYMENT_LINK_H
 #define FLORIN_PAYMENT_LINK_H
 
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 
 /* Writes the member `unallocated` if the record is a payment's rejected deposit, house entry or
  * assignment. Reads only the record's shard, l->x->shard, at feature level 2 or later. Returns 0,

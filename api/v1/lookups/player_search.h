@@ -3,7 +3,7 @@
 #ifndef FLORIN_PLAYER_SEARCH_H
 #define FLORIN_PLAYER_SEARCH_H
 
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 
 /* Writes the member `players` for the listing's prefix and for `text`, and `players_incomplete` if
  * a read model could not answer in full. Sets *more if it leaves matches out. 0, or -1 with the

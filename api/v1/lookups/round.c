@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/listing.h"
 #include "api/v1/render.h"
 
 enum { VOIDS_SHOWN_MAX = 10 };

@@ -1,5 +1,5 @@
 /* GET /v1/search and GET /v1/whoami: where a back-office client starts. */
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
 #include "api/v1/lookups/player_search.h"
 #include "api/v1/lookups/refusals.h"

@@ -1,8 +1,8 @@
 /* GET /v1/transactions/{id}: a principal's own transaction or, for staff, anyone's. */
 #include <stdio.h>
 
+#include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/listing.h"
 #include "api/v1/lookups/payment_link.h"
 #include "api/v1/render.h"
 

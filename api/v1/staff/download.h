@@ -4,7 +4,7 @@
 #ifndef FLORIN_V1_DOWNLOAD_H
 #define FLORIN_V1_DOWNLOAD_H
 
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 
 enum { DOWNLOAD_BYTES_MAX = 32 << 20, DOWNLOAD_SECONDS_MAX = 20 };
 

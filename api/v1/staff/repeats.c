@@ -1,7 +1,7 @@
 #include "api/v1/staff/repeats.h"
 
+#include "api/v1/listing.h"
 #include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/listing.h"
 #include "api/v1/render.h"
 #include "statemachine/types/command_spec.h"
 

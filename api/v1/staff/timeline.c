@@ -5,7 +5,7 @@
 #include "api/v1/staff/timeline.h"
 
 #include "api/request/routing.h"
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/handlers.h"
 #include "statemachine/base/split.h"

@@ -1,4 +1,4 @@
-#include "api/v1/lookups/sharded_list.h"
+#include "api/v1/sharded_list.h"
 
 struct source_list {
     struct bytes payload;

@@ -1,11 +1,11 @@
-#include "api/v1/lookups/listing.h"
+#include "api/v1/listing.h"
 
 #include <assert.h>
 #include <sodium.h>
 
-#include "api/v1/lookups/player_view.h"
+#include "api/v1/player_view.h"
 #include "api/v1/render.h"
-#include "api/v1/lookups/sharded_list.h"
+#include "api/v1/sharded_list.h"
 
 enum { COMMON_PARAMETERS = 4, MORE_PARAMETERS_MAX = 12 };
 

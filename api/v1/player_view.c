@@ -1,4 +1,4 @@
-#include "api/v1/lookups/player_view.h"
+#include "api/v1/player_view.h"
 
 #include "api/v1/render.h"
 #include "statemachine/types/texts.h"

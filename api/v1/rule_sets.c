@@ -1,8 +1,7 @@
 /* POST /v1/rule-sets and GET /v1/rule-sets/{id}. The list is in lists.c. */
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
-#include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/player_view.h"
+#include "api/v1/player_view.h"
 
 struct request {
     struct command command; /* first, as FIELD_LIMITS requires */
