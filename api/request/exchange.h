@@ -30,7 +30,7 @@ enum { TIMEOUT_MAX_MS = 30000, READY_TIMEOUT_MS = 1000, PATH_IDS_MAX = 2 };
 
 /* What all requests share; constant while the server runs. */
 struct api {
-    struct gate *gate;     /* of this node; work for any shard goes through routing.h */
+    struct gate *gate;     /* of this node; work for any shard goes through shard_choice.h */
     struct shards *shards; /* NULL: this server cannot be a shard */
     struct credentials *credentials;
     struct endpoints *endpoints; /* of the dialects */
@@ -119,7 +119,7 @@ struct exchange {
     bool has_turn;
     bool changed; /* what was asked for is done: only the answer is still to be found */
 
-    /* See routing.h. */
+    /* See shard_choice.h. */
     const struct topology *topology;     /* NULL: unsharded */
     unsigned shard;                      /* where the request's work goes; 0: this node's shard */
     uint64_t shards_used, shards_behind; /* sets of shards */

@@ -6,7 +6,7 @@
 #ifndef FLORIN_RELAY_H
 #define FLORIN_RELAY_H
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 /* Passes the data frames to `receive`. 0, or -1 with the call's problem. */
 int relay_send(const struct exchange *x, const struct shard_call *call, unsigned shard,

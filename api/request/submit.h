@@ -6,7 +6,7 @@
 #ifndef FLORIN_REQUEST_SUBMIT_H
 #define FLORIN_REQUEST_SUBMIT_H
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 /* The caller, for the audit log. Borrows from the exchange. */
 struct actor audit_actor(const struct exchange *x);

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "api/backend/reports.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/shard/fence.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"

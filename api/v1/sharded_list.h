@@ -2,7 +2,7 @@
 #ifndef FLORIN_SHARDED_LIST_H
 #define FLORIN_SHARDED_LIST_H
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 /* Asks every shard for one step of a list whose cursor is the last name examined. Appends the step
  * that a single cluster would have returned, and each item's shard to *origins. 0, or -1 with the

@@ -4,7 +4,7 @@
 #include "api/codec/urlencoded.h"
 #include "api/dialect/dialect.h"
 #include "statemachine/base/split.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 enum { EVOLUTION_SCALE = 6, TEST_SID_TTL_S = 3600 };
 enum { OPTION_TEST_SID_ROUTE, OPTION_GAME_WISE_SETTLEMENT = EVOLUTION_GAME_WISE_BIT };

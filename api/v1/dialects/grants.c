@@ -1,7 +1,7 @@
 /* Grants tell the ledger whose free spins a provider will pay out under an id. */
 #include "api/request/fields.h"
 #include "api/request/parameters.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/request/submit.h"
 #include "api/v1/dialects/handlers.h"
 #include "statemachine/types/dialect/foreign_id.h"

@@ -3,7 +3,7 @@
 #define FLORIN_API_RECONCILE_H
 
 #include "api/backend/reconciler.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 #define STATEMENT_BYTES_MAX (UINT64_C(1) << 30)
 

@@ -5,7 +5,7 @@
 #include <sodium.h>
 
 #include "api/monitor/deputy.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/v1/rates/rates.h"
 #include "api/v1/reports/part_file.h"
 #include "api/v1/reports/request.h"

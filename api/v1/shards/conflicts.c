@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "api/request/parameters.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/v1/shards/handlers.h"
 #include "statemachine/types/dialect/foreign_id.h"
 

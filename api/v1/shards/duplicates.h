@@ -6,7 +6,7 @@
 #ifndef FLORIN_V1_DUPLICATES_H
 #define FLORIN_V1_DUPLICATES_H
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/v1/shards/cursor.h"
 #include "statemachine/types/shard/merge.h"
 

@@ -2,7 +2,7 @@
 #ifndef FLORIN_SHARDS_LEVELS_H
 #define FLORIN_SHARDS_LEVELS_H
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 struct shard_levels {
     unsigned active;

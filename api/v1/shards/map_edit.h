@@ -3,7 +3,7 @@
 #ifndef FLORIN_V1_MAP_EDIT_H
 #define FLORIN_V1_MAP_EDIT_H
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 enum { SHARD_WEIGHT_DEFAULT = 100 };
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "api/codec/time.h"
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/v1/staff/download.h"
 #include "api/v1/staff/handlers.h"
 

@@ -4,7 +4,7 @@
  * reason can contain spaces, and it comes last. */
 #include "api/v1/staff/timeline.h"
 
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 #include "api/v1/listing.h"
 #include "api/v1/render.h"
 #include "api/v1/staff/handlers.h"

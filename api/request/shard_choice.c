@@ -1,4 +1,4 @@
-#include "api/request/routing.h"
+#include "api/request/shard_choice.h"
 
 #include "api/codec/time.h"
 #include "api/request/parameters.h"

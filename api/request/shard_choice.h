@@ -2,8 +2,8 @@
  *
  * In an unsharded cluster x->topology is NULL and everything goes to the node's own gate. Worker
  * threads. Functions that return int return 0, or -1 with the problem set. */
-#ifndef FLORIN_ROUTING_H
-#define FLORIN_ROUTING_H
+#ifndef FLORIN_SHARD_CHOICE_H
+#define FLORIN_SHARD_CHOICE_H
 
 #include "api/auth/tokens.h"
 #include "api/request/route.h"
