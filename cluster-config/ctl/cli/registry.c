@@ -26,7 +26,7 @@
     X(ctl_policy_commands)                                                                         \
     X(ctl_dialect_commands)                                                                        \
     X(ctl_game_commands)                                                                           \
-    X(ctl_checklist_commands)                                                                      \
+    X(ctl_dialect_test_commands)                                                                   \
     X(ctl_ledger_commands)                                                                         \
     X(ctl_ledger_tail_commands)                                                                    \
     X(ctl_audit_commands)                                                                          \

@@ -6,7 +6,7 @@
 #ifndef FLORIN_CTL_CHECKLIST_H
 #define FLORIN_CTL_CHECKLIST_H
 
-#include "cluster-config/ctl/checklist/player.h"
+#include "cluster-config/ctl/dialect_test/player.h"
 #include "cluster-config/ctl/provider/client.h"
 
 struct trial;

@@ -1,5 +1,5 @@
 /* The checks of a game provider's dialect. */
-#include "cluster-config/ctl/checklist/checklist.h"
+#include "cluster-config/ctl/dialect_test/checklist.h"
 
 /* The possible calls of one round. They point into the struct, so it must not be copied. */
 struct test_round {

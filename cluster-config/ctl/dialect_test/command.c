@@ -1,8 +1,8 @@
 /* `provider test` and `gateway test`: finds the dialect, reads the credential, runs the checklist.
  */
-#include "cluster-config/ctl/checklist/checklist.h"
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/dialect/setup.h"
+#include "cluster-config/ctl/dialect_test/checklist.h"
 
 struct target {
     char id[PROVIDER_TEXT_MAX];
@@ -170,7 +170,7 @@ static int gateway_test(struct ctl *ctl, char **args, int n_args)
     "ID|URL [--secret-file FILE | --secret TEXT] [--url URL] [--player ID] [--currency CODE] "     \
     "[--dialect NAME] [--merchant-id ID]"
 
-const struct ctl_command ctl_checklist_commands[] = {
+const struct ctl_command ctl_dialect_test_commands[] = {
     {"provider test", TEST_USAGE " [--private-key FILE]", 1, 1, CTL_PLATFORM, provider_test,
      "Play the provider's side of its dialect and print a checklist. Calls go to URL, or to each "
      "endpoint in turn. The test books real transactions that sum to zero, for a temporary player "

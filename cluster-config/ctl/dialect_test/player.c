@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/checklist/player.h"
+#include "cluster-config/ctl/dialect_test/player.h"
 
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/path.h"

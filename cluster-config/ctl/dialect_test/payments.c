@@ -1,5 +1,5 @@
 /* The checks of a payment gateway's dialect. Each payment ends fully refunded. */
-#include "cluster-config/ctl/checklist/checklist.h"
+#include "cluster-config/ctl/dialect_test/checklist.h"
 
 /* Whole units, which every currency can express. */
 #define PAID (3 * PROVIDER_UNIT)

@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/checklist/checklist.h"
+#include "cluster-config/ctl/dialect_test/checklist.h"
 
 /* A failure quotes the wallet, whose text may be truncated or contain terminal escapes. */
 static void keep_ascii(char *text)

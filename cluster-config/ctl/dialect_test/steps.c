@@ -1,4 +1,4 @@
-#include "cluster-config/ctl/checklist/checklist.h"
+#include "cluster-config/ctl/dialect_test/checklist.h"
 
 enum { CONCURRENT_COPIES = 8 };
 
