@@ -8,6 +8,7 @@
 
 #include "api/codec/time.h"
 #include "statemachine/types/command_fields.h"
+#include "statemachine/types/command_spec.h"
 
 struct actor audit_actor(const struct exchange *x)
 {
@@ -121,12 +122,6 @@ static int run(struct exchange *x, struct command *c, struct ticket **held, stru
     return 0;
 }
 
-static bool leaves_no_trace(enum command_type type)
-{
-    return type == COMMAND_SESSION_OPEN || type == COMMAND_SESSION_CLOSE ||
-           type == COMMAND_SESSION_ROTATE || type == COMMAND_GRANT || type == COMMAND_FREE_ROUNDS;
-}
-
 /* Puts a person's request into the audit log of the shard that will decide it. */
 static int record_request(struct exchange *x, const struct command *c)
 {
@@ -160,7 +155,8 @@ static int record_request(struct exchange *x, const struct command *c)
 int commands_run(struct exchange *x, struct command *c, struct ticket **held,
                  struct outcome *outcome)
 {
-    if (rights_are_staff(&x->who.rights) && leaves_no_trace(c->type) && record_request(x, c) != 0) {
+    if (rights_are_staff(&x->who.rights) && command_spec(c->type)->leaves_no_trace &&
+        record_request(x, c) != 0) {
         return -1;
     }
     return run(x, c, held, outcome);

@@ -24,20 +24,19 @@ int money_run(struct exchange *x, struct command *c)
 int handle_money(struct exchange *x)
 {
     enum command_type type = *(const enum command_type *)x->route->data;
+    const struct command_spec *spec = command_spec(type);
     struct command c;
 
     if (commands_read_money(x->tree.root, type, false, &x->who, &c, &x->problem) != 0 ||
         exchange_check_player(x, c.player) != 0) {
         return -1;
     }
-    if (type == COMMAND_ROUND_CLOSE || type == COMMAND_ROUND_VOID || type == COMMAND_SETTLE ||
-        type == COMMAND_SETTLE_FINAL) {
+    if (spec->acts_on_round) {
         c.round = slice_of(x->ids[0]);
-    } else if (command_spec(type)->id_suffix != NULL) {
+    } else if (spec->id_suffix != NULL) {
         c.original = slice_of(x->ids[0]);
     }
-    if ((type == COMMAND_ROUND_VOID || type == COMMAND_SETTLE) &&
-        listing_await_backfill(x, c.player) != 0) {
+    if (spec->needs_backfill && listing_await_backfill(x, c.player) != 0) {
         return -1;
     }
     return money_run(x, &c);

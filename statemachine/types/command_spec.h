@@ -45,13 +45,18 @@ struct command_spec {
     enum traffic traffic;
     bool (*valid)(const struct command *c); /* checks the payload, if the type has one */
     const char *invalid;                    /* the error then; NULL: "the payload is malformed" */
-    bool catalogue; /* only the home shard accepts it; the others copy its effect */
+    bool catalogue;       /* only the home shard accepts it; the others copy its effect */
+    bool makes_grant;     /* its id names a grant, and is claimed across shards */
+    bool leaves_no_trace; /* it records no sender, so the API audits a person's request first */
+    bool never_deferred;  /* it is no transaction to list, so a rejected resend gets the cause */
 
     /* Money commands. */
-    bool records_key; /* the record names the API key even if no reason is given */
-    bool bulk;        /* above the allowance it is rejected, and does not wait for an approval */
-    unsigned roles;   /* bit `1 << role` for each role that may send it */
-    unsigned limits;  /* bit `1 << kind` for each kind of limit that may reject it */
+    bool records_key;    /* the record names the API key even if no reason is given */
+    bool bulk;           /* above the allowance it is rejected, and does not wait for an approval */
+    bool acts_on_round;  /* the id in its route's path is a round's */
+    bool needs_backfill; /* it reads indexes that an upgrade fills in the background */
+    unsigned roles;      /* bit `1 << role` for each role that may send it */
+    unsigned limits;     /* bit `1 << kind` for each kind of limit that may reject it */
     enum flow flow;
     enum charge_kind charge;
     enum account_kind counterparty;

@@ -122,9 +122,7 @@ static bool is_stray(const struct state *s, const struct command *c, enum verdic
 static void conclude(struct state *s, const struct command *c, struct attempt *a,
                      struct decision *d)
 {
-    /* These are no transactions to list, so their callers must get the cause. */
-    if (c->dry_run || c->type == COMMAND_SETTLE_FINAL || c->type == COMMAND_FREE_ROUNDS ||
-        passes_through(d->verdict)) {
+    if (c->dry_run || command_spec(c->type)->never_deferred || passes_through(d->verdict)) {
         return;
     }
     if (has_outcome(c, d)) {

@@ -55,7 +55,8 @@ static bool would_use_id(rule_fn *rule, struct state *s, const struct command *c
 
     draft_begin(s, &draft);
     rule(s, c, &d);
-    bool used = makes_grant(c) ? d.verdict == VERDICT_APPLIED : s->seq != draft.seq;
+    bool used =
+        command_spec(c->type)->makes_grant ? d.verdict == VERDICT_APPLIED : s->seq != draft.seq;
 
     draft_drop(s, &draft);
     return used;

@@ -3,6 +3,7 @@
 #define FLORIN_RULES_SHARD_H
 
 #include "statemachine/rules/rules.h"
+#include "statemachine/types/command_spec.h"
 #include "statemachine/types/shard/shard.h"
 
 /* Replaces the shard map by its next revision. The first map makes this cluster the home shard. */
@@ -31,23 +32,20 @@ int rules_check_placement(const struct state *s, struct slice player, enum verdi
 void rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,
                              struct decision *d);
 
-static inline bool makes_grant(const struct command *c)
-{
-    return c->type == COMMAND_GRANT || c->type == COMMAND_FREE_ROUNDS;
-}
-
 /* Runs any rule. In a sharded deployment it also logs catalogue changes, and rejects a command
  * that a node with an outdated shard map has sent to the wrong shard. */
 static inline void rules_on_shard(rule_fn *rule, struct state *s, const struct command *c,
                                   struct decision *d)
 {
-    if ((command_changes_catalogue(c->type) || c->type == COMMAND_PLAYER_CREATE ||
-         c->type == COMMAND_PAYMENT || c->type == COMMAND_UPGRADE) &&
+    const struct command_spec *spec = command_spec(c->type);
+
+    if ((spec->catalogue || c->type == COMMAND_PLAYER_CREATE || c->type == COMMAND_PAYMENT ||
+         c->type == COMMAND_UPGRADE) &&
         !is_legacy(s, LEGACY_NO_SHARDS)) {
         rules_check_and_publish(rule, s, c, d);
         return;
     }
-    if ((c->gateway.len > 0 && c->id.len > 0) || makes_grant(c)) {
+    if ((c->gateway.len > 0 && c->id.len > 0) || spec->makes_grant) {
         rules_check_claim(rule, s, c, d);
     } else {
         rule(s, c, d);
