@@ -1,6 +1,6 @@
 /* The steps that every money rule is made of: begin (book_begin.c), detect a replay
  * (book_replay.c), plan postings (book_plan.c, book_undo.c) and book them (book.c). They reach
- * features only through mode.h, hooks.h and hooks_bonus.h.
+ * features only through mode.h, hooks.h, hooks_bonus.h and legacy/hooks_merge.h.
  *
  * A rule plans on copies and writes only once its verdict is final, so nothing is ever undone. A
  * step that takes *verdict may set it to a rejection, and plans nothing after one. Loop thread. */
@@ -11,6 +11,7 @@
 
 #include "statemachine/rules/hooks.h"
 #include "statemachine/rules/hooks_bonus.h"
+#include "statemachine/rules/legacy/hooks_merge.h"
 #include "statemachine/rules/rules.h"
 #include "statemachine/types/command_spec.h"
 

@@ -64,8 +64,8 @@ struct claim_back;
 
 /* ---- 1. Is the command eligible? ---- */
 
-/* Whether it is exempt from policies, statuses, sessions and limits. mode_check_exempt then
- * replaces all those checks. */
+/* Whether the command is exempt from policies, statuses, sessions and limits. mode_check_exempt
+ * then replaces all those checks. */
 static inline bool mode_is_exempt(const struct state *s)
 {
     return mode_kind(s) >= MODE_ADOPTED;
@@ -73,13 +73,13 @@ static inline bool mode_is_exempt(const struct state *s)
 
 enum verdict mode_check_exempt(const struct money *m);
 
-/* Whether it may have been made before its session, round or limit period ended. */
+/* Whether the command may have been made before its session, round or limit period ended. */
 static inline bool mode_is_late(const struct state *s)
 {
     return state_is_resending(s);
 }
 
-/* Whether it may have been made before record `seq`. */
+/* Whether the command may have been made before record `seq`. */
 static inline bool mode_may_precede(const struct state *s, uint64_t seq)
 {
     return state_is_reopening(s) && seq > s->reopening.opened_seq;
@@ -94,7 +94,7 @@ static inline void mode_check_player(const struct state *s, const struct player 
     }
 }
 
-/* These take a check that has failed. They return it, or applied if they note it for staff. */
+/* A waiver returns the failed check, or VERDICT_APPLIED if it notes the failure for staff. */
 enum verdict mode_waive_status(struct money *m, enum verdict failed);
 enum verdict mode_waive_bet(struct money *m, enum verdict failed);
 
@@ -104,13 +104,13 @@ bool mode_holds(const struct state *s);
 
 /* ---- 2. What covers missing money? ---- */
 
-/* Whether it becomes debt, under every policy. */
+/* Whether missing money becomes debt, under every policy. */
 static inline bool mode_lends(const struct state *s)
 {
     return s->mode != NULL && s->mode->has_waiver;
 }
 
-/* Whether the house may pay it. Not while the player's money may still be on its way. */
+/* Whether the house may pay missing money. It may not while credits can still be resent. */
 static inline bool mode_writes_off(const struct state *s)
 {
     return !state_is_reopening(s);
@@ -133,7 +133,7 @@ bool mode_redirect(struct money *m, struct account *debit, struct account *credi
 
 /* ---- 4. Which limit periods count? ---- */
 
-/* Bit `1 << period` for each that has begun since an exempt command was made. */
+/* Bit `1 << period` for each limit period that has begun since an exempt command was made. */
 uint8_t mode_past_periods(const struct money *m);
 
 /* Whether a payout lowers the player's net deposits. */
@@ -157,8 +157,8 @@ bool mode_records(const struct state *s, enum verdict rejection);
 /* Whether a rollback must wait for its unknown original, and so leaves no tombstone. */
 bool mode_awaits_original(const struct money *m);
 
-/* Parts of money_book: before its record is appended, and after
- * an applied one has been. */
+/* Parts of money_book: mode_mark runs before the record is appended, and mode_note after an
+ * applied record has been. */
 void mode_mark(struct money *m);
 void mode_note(struct money *m);
 

@@ -1,4 +1,4 @@
-/* What an adoption means for the money rules (rules/mode.h), and those of rules/hooks.h that need
+/* What an adoption means for the money rules (rules/mode.h), and the merge hooks that need
  * no decision's row. */
 #include "statemachine/features/merge/merge_private.h"
 #include "statemachine/state/hooks.h"
