@@ -5637,6 +5637,13 @@ components:
             running: {type: boolean}
             late: {type: boolean, description: "Whether the running scrub began over twice `scrub_interval` ago."}
             damaged: {type: boolean, description: "Whether the scrub has found damage. The node must be replaced."}
+        unverified:
+          type: object
+          description: Present until the verification that `--verify-later` postponed has passed on this node.
+          required: [failed, percent]
+          properties:
+            failed: {type: boolean, description: "Whether the books are wrong. The node's log has the cause."}
+            percent: {type: integer, minimum: 0, maximum: 99, description: "An estimate of how far it is."}
         feature_level: {type: integer, format: int64}
         phase: {$ref: "#/components/schemas/Phase"}
         lost_tail_from: {$ref: "#/components/schemas/Time", description: "From when transactions must be resent. Present after a restore or recovery, until the cluster opens. If the restored state was itself not open, this is the start of its lost tail."}

@@ -49,6 +49,9 @@ struct status_scrub {
     bool running, late, damaged;
 };
 
+/* The verification that a restore or recovery has postponed. */
+enum status_books { BOOKS_IN_ORDER, BOOKS_UNVERIFIED, BOOKS_WRONG };
+
 /* What this node knows of itself and the cluster; plain data, copied whole. */
 struct cluster_status {
     uint64_t node_id, leader_id, term;
@@ -106,6 +109,8 @@ struct cluster_status {
     bool store_nearly_full;
     bool store_full; /* a checkpoint does not fit into store_limit_bytes */
     struct status_scrub scrub;
+    enum status_books books;
+    unsigned books_percent; /* how far that verification is */
 
     int64_t peer_certificate_end_s; /* Unix time; 0: the links have no TLS */
 };

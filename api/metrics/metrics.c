@@ -306,6 +306,24 @@ static void write_members(const struct cluster_status *s, struct bytes *out)
     }
 }
 
+static void write_checks(struct bytes *out, const struct cluster_status *s)
+{
+    metrics_one(out, "florin_store_damaged", "gauge",
+                "1 if the scrub has found damage in this node's store.", s->scrub.damaged);
+    metrics_one(out, "florin_scrub_timestamp_seconds", "gauge",
+                "Unix time at which a scrub last ended without finding damage; 0 if never.",
+                s->scrub.ended_ms / 1000);
+    metrics_one(out, "florin_scrub_late", "gauge",
+                "1 while a scrub that began over twice scrub_interval ago has not ended.",
+                s->scrub.late);
+    metrics_one(out, "florin_books_unverified", "gauge",
+                "1 until the verification that --verify-later postponed has passed.",
+                s->books != BOOKS_IN_ORDER);
+    metrics_one(out, "florin_books_wrong", "gauge",
+                "1 if the verification that --verify-later postponed has failed.",
+                s->books == BOOKS_WRONG);
+}
+
 static void write_work(const struct cluster_status *s, struct bytes *out)
 {
     series_header(out, "florin_group_size", "summary",
@@ -346,14 +364,7 @@ static void write_work(const struct cluster_status *s, struct bytes *out)
                 s->store_limit_bytes);
     metrics_one(out, "florin_store_full", "gauge", "1 while a checkpoint exceeds store_map_bytes.",
                 s->store_full);
-    metrics_one(out, "florin_store_damaged", "gauge",
-                "1 if the scrub has found damage in this node's store.", s->scrub.damaged);
-    metrics_one(out, "florin_scrub_timestamp_seconds", "gauge",
-                "Unix time at which a scrub last ended without finding damage; 0 if never.",
-                s->scrub.ended_ms / 1000);
-    metrics_one(out, "florin_scrub_late", "gauge",
-                "1 while a scrub that began over twice scrub_interval ago has not ended.",
-                s->scrub.late);
+    write_checks(out, s);
     metrics_one(out, "florin_queue_tickets", "gauge", "Requests queued or in flight.",
                 s->queue_tickets);
     metrics_one(out, "florin_queue_limit", "gauge",

@@ -104,6 +104,17 @@ static void write_scrub(struct writer *w, const struct status_scrub *s)
     writer_close_map(w);
 }
 
+static void write_unverified(struct writer *w, const struct cluster_status *s)
+{
+    if (s->books != BOOKS_IN_ORDER) {
+        writer_key(w, "unverified");
+        writer_open_map(w);
+        writer_put_bool(w, "failed", s->books == BOOKS_WRONG);
+        writer_put_u64(w, "percent", s->books_percent);
+        writer_close_map(w);
+    }
+}
+
 static void write_disk(struct writer *w, const struct cluster_status *s)
 {
     writer_key(w, "disk");
@@ -235,6 +246,7 @@ int handle_cluster(struct exchange *x)
     write_disk(w, &s);
     write_store(w, &s);
     write_scrub(w, &s.scrub);
+    write_unverified(w, &s);
     write_archive(w, &s);
     writer_put_string(w, "reports",
                       reports == NULL                          ? "off"

@@ -424,6 +424,31 @@ tests:
               runbook: "docs/monitoring/README.md#florinscrublate"
   - interval: 1m
     input_series:
+      - {series: 'florin_books_unverified{cluster="a",instance="n1"}', values: '1x20'}
+      - {series: 'florin_books_wrong{cluster="a",instance="n1"}', values: '0x5 1x15'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: FlorinBooksWrong
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: FlorinBooksUnverified
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "The books of n1 are not verified yet."
+              runbook: "docs/monitoring/README.md#florinbooksunverified"
+      - eval_time: 10m
+        alertname: FlorinBooksUnverified
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: FlorinBooksWrong
+        exp_alerts:
+          - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "The books of n1 do not verify."
+              runbook: "docs/monitoring/README.md#florinbookswrong"
+  - interval: 1m
+    input_series:
       - {series: 'florin_store_bytes{cluster="a",instance="n1"}', values: '700x5 800x10'}
       - {series: 'florin_store_limit_bytes{cluster="a",instance="n1"}', values: '1000x20'}
     alert_rule_test:

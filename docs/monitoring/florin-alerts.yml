@@ -147,6 +147,20 @@ groups:
           summary: "The scrub found damage in the store of {{ $labels.instance }}."
           runbook: "docs/monitoring/README.md#florinstoredamaged"
 
+      - alert: FlorinBooksWrong
+        expr: florin_books_wrong == 1
+        labels: {severity: page}
+        annotations:
+          summary: "The books of {{ $labels.instance }} do not verify."
+          runbook: "docs/monitoring/README.md#florinbookswrong"
+
+      - alert: FlorinBooksUnverified
+        expr: florin_books_unverified == 1 unless florin_books_wrong == 1
+        labels: {severity: warn}
+        annotations:
+          summary: "The books of {{ $labels.instance }} are not verified yet."
+          runbook: "docs/monitoring/README.md#florinbooksunverified"
+
       - alert: FlorinScrubLate
         expr: florin_scrub_late == 1 unless florin_store_damaged == 1
         for: 1h

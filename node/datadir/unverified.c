@@ -9,6 +9,8 @@
 
 #include "node/os/folders.h"
 
+static const char trailer[4096] = "florin: unverified\n";
+
 static const char *path_of(const char *data_dir, char path[static PATH_MAX])
 {
     snprintf(path, PATH_MAX, "%s/unverified", data_dir);
@@ -58,4 +60,33 @@ bool unverified_read(const char *data_dir, struct fault *cause)
     cause->text[n > 0 ? n : 0] = '\0';
     close(fd);
     return true;
+}
+
+int unverified_send(const char *data_dir, int fd, struct fault *fault)
+{
+    struct fault cause;
+
+    return unverified_read(data_dir, &cause) && write(fd, trailer, sizeof trailer) != sizeof trailer
+               ? fault_set(fault, "cannot send the end of the state: %s", strerror(errno))
+               : 0;
+}
+
+int unverified_receive(const char *data_dir, const char *folder, struct fault *fault)
+{
+    char path[PATH_MAX], end[sizeof trailer];
+    int rv = 0;
+
+    snprintf(path, sizeof path, "%s/data.mdb", folder);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+    if (fd < 0 || lseek(fd, -(off_t)sizeof end, SEEK_END) < 0 ||
+        read(fd, end, sizeof end) != sizeof end) {
+        rv = fault_set(fault, "cannot read %s: %s", path, strerror(errno));
+    } else if (memcmp(end, trailer, sizeof end) == 0) {
+        rv = unverified_mark(data_dir, fault);
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return rv;
 }

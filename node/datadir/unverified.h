@@ -19,4 +19,10 @@ int unverified_clear(const char *data_dir, struct fault *fault);
 /* Whether there is a mark; one that cannot be read counts. `cause` is empty unless it failed. */
 bool unverified_read(const char *data_dir, struct fault *cause);
 
+/* A snapshot carries the mark behind the store's last page, where every release ignores it. The
+ * sender appends it to the copy in `fd`, on any thread. The receiver takes it over before it opens
+ * the copy in `folder`. */
+int unverified_send(const char *data_dir, int fd, struct fault *fault);
+int unverified_receive(const char *data_dir, const char *folder, struct fault *fault);
+
 #endif

@@ -10,6 +10,7 @@
 
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
+#include "node/datadir/unverified.h"
 #include "node/runtime/install_read.h"
 #include "node/runtime/node_private.h"
 #include "statemachine/base/failpoint.h"
@@ -76,7 +77,9 @@ static int write_state(void *context, int fd, struct fault *fault)
 {
     struct node *n = context;
 
-    return machine_copy(n->machine, fd, fault);
+    return machine_copy(n->machine, fd, fault) != 0
+               ? -1
+               : unverified_send(n->config.data_dir, fd, fault);
 }
 
 static uint64_t state_bytes(void *context)
@@ -295,7 +298,8 @@ static int install(struct node *n, struct fault *fault)
     int rv;
 
     FAILPOINT("install: copy whole");
-    rv = check_copy(n, &why);
+    rv = unverified_receive(n->config.data_dir, n->install_folder, &why) != 0 ? -1
+                                                                              : check_copy(n, &why);
     if (rv != 0 || mark(n, &why) != 0) {
         say_unusable(n, &why);
         if (rv != 1) {
@@ -361,6 +365,7 @@ int install_advance(struct node *n, struct fault *fault)
     }
     recall_stop(n);
     scrubber_close(&n->scrubber);
+    verifier_close(&n->verifier);
     prefetch_close(n->prefetch);
     read_model_attach(n->reports, NULL);
     n->install_ready = false;
@@ -370,6 +375,6 @@ int install_advance(struct node *n, struct fault *fault)
     vault_open(n->vault, n->machine);
     prefetch_open(n->prefetch, n->machine);
     read_model_attach(n->reports, n->machine);
-    node_open_scrubber(n);
+    node_open_checks(n);
     return 0;
 }

@@ -116,7 +116,7 @@ static int open_machine(struct node *n, struct fault *fault)
     vault_open(n->vault, n->machine);
     n->prefetch = prefetch_new(NULL);
     prefetch_open(n->prefetch, n->machine);
-    node_open_scrubber(n);
+    node_open_checks(n);
     node_schedule_checkpoint(n);
     recall_start(n);
     return 0;
@@ -467,6 +467,7 @@ void node_close(struct node *n)
     }
     recall_stop(n);
     scrubber_close(&n->scrubber);
+    verifier_close(&n->verifier);
     prefetch_close(n->prefetch);
     install_close(n);
     last_checkpoint(n);

@@ -112,6 +112,8 @@ void node_more_status(void *node, struct cluster_status *status)
     status->players_missed = machine_players_missed(n->machine);
     room_status(n, status);
     status->scrub = scrubber_status(&n->scrubber, node_wall_ms(n));
+    status->books = n->verifier.books;
+    status->books_percent = n->verifier.percent;
     status->peer_certificate_end_s = peer_links_end_s(n->links);
     writer_status(n->writer, status);
     copy_status(n->copy, status);

@@ -34,6 +34,7 @@
 #include "node/os/supervisor.h"
 #include "node/reconcile/reconcile.h"
 #include "node/tasks/vault.h"
+#include "node/tasks/verifier.h"
 
 enum node_phase { PHASE_RUNNING, PHASE_DRAINING, PHASE_ENDED };
 
@@ -88,6 +89,7 @@ struct node {
     struct quorum_watch quorum;
     struct recall recall;
     struct scrubber scrubber;
+    struct verifier verifier;
 
     struct copy *copy;   /* of the state, from or to a peer */
     struct errand scrub; /* reads a copy that has come */
@@ -111,8 +113,8 @@ struct node {
 int node_open_machine_in(struct node *n, const char *folder, struct machine **machine,
                          struct fault *fault);
 
-/* node_shared.c: for n->machine, once it is open. */
-void node_open_scrubber(struct node *n);
+/* node_shared.c: the scrubber and the verifier of n->machine, once it is open. */
+void node_open_checks(struct node *n);
 
 void node_wake(void *node); /* node_shared.c: any thread */
 

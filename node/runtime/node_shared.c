@@ -42,7 +42,7 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
     return 0;
 }
 
-void node_open_scrubber(struct node *n)
+void node_open_checks(struct node *n)
 {
     const struct scrubber_options options = {.interval_ms = n->config.scrub_interval_ms,
                                              .pressure = &n->pressure,
@@ -53,6 +53,8 @@ void node_open_scrubber(struct node *n)
 
     node_folder(&n->config, "state", folder, sizeof folder);
     scrubber_open(&n->scrubber, &options, n->machine, folder);
+    verifier_open(&n->verifier, &(struct verifier_options){n->machine, n->config.data_dir,
+                                                           &n->pressure, n->reporter});
 }
 
 bool node_tls_files(const struct florin_config *config, struct tls_files *files)

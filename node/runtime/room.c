@@ -42,6 +42,7 @@ static void check_store(struct node *n)
     }
     room->store_nearly_full = nearly_full;
     vault_set_space(n->vault, &space);
+    verifier_look(&n->verifier, node_now_ms(n), space.free_bytes);
 }
 
 static void judge(struct node *n)

@@ -159,7 +159,7 @@ static void show_archive(const struct ctl_view *v)
     printf("archive lag: %lld s (complete until %s)\n", number(freshest, "lag_s"), until);
 }
 
-static void show_scrubs(const struct ctl_view *v)
+static void show_checks(const struct ctl_view *v)
 {
     json_t *row;
     size_t i;
@@ -168,7 +168,16 @@ static void show_scrubs(const struct ctl_view *v)
     {
         const json_t *scrub = json_object_get(row, "scrub");
         const char *ended = json_string_value(json_object_get(scrub, "ended_at"));
+        const json_t *unverified = json_object_get(row, "unverified");
 
+        if (json_is_true(json_object_get(unverified, "failed"))) {
+            printf("node %lld: its books do not verify: see its log, and "
+                   "docs/monitoring/README.md#florinbookswrong\n",
+                   number(row, "node"));
+        } else if (unverified != NULL) {
+            printf("node %lld: its books are not verified yet (%lld %% done)\n",
+                   number(row, "node"), number(unverified, "percent"));
+        }
         if (json_is_true(json_object_get(scrub, "damaged"))) {
             printf("node %lld: the scrub found damage in its store: check the disk, and replace "
                    "the node with `florinctl cluster replace`\n",
@@ -234,7 +243,7 @@ static int ctl_cluster_status(struct ctl *ctl, char **args, int n_args)
             show_level(&v);
             show_clocks(&v);
             show_archive(&v);
-            show_scrubs(&v);
+            show_checks(&v);
             show_phases(&v);
         }
     }

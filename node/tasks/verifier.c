@@ -1,0 +1,105 @@
+#include "node/tasks/verifier.h"
+
+#include <sodium.h>
+
+#include "node/datadir/unverified.h"
+
+enum { RETRY_MS = 60000 };
+
+/* Results of an attempt. Any other means that it could not run. */
+enum { PASSED = 1, CANCELLED = 0, FAILED = -2 };
+
+static bool proceeds(void *context, unsigned percent)
+{
+    struct verifier *v = context;
+
+    v->percent = percent;
+    pace_yield(&v->pace);
+    return !v->attempt.stop;
+}
+
+static int verify(void *context, const atomic_bool *stop, struct fault *fault)
+{
+    struct verifier *v = context;
+    struct audit_report audit = {.go_on = proceeds, .context = v};
+    struct fault ignored; /* the mark stays, so the next start finds the cause again */
+    struct machine *view;
+
+    if (machine_view(v->options.machine, &view, fault) != 0) {
+        return -1;
+    }
+    randombytes_buf(audit.key, sizeof audit.key);
+    v->pace = pace_begin(v->options.pressure);
+    int rv = machine_audit_report(view, &audit, fault);
+
+    audit_report_release(&audit);
+    machine_close(view);
+    if (rv == 0) {
+        return unverified_clear(v->options.data_dir, fault) == 0 ? PASSED : -1;
+    }
+    if (*stop) {
+        return CANCELLED;
+    }
+    (void)unverified_mark_failed(v->options.data_dir, fault->text, &ignored);
+    return FAILED;
+}
+
+void verifier_open(struct verifier *v, const struct verifier_options *options)
+{
+    struct fault cause;
+
+    *v = (struct verifier){.options = *options,
+                           .attempt = {.name = "verify", .run = verify, .context = v}};
+    if (unverified_read(options->data_dir, &cause)) {
+        v->books = cause.text[0] == '\0' ? BOOKS_UNVERIFIED : BOOKS_WRONG;
+    }
+}
+
+void verifier_close(struct verifier *v)
+{
+    struct fault ignored;
+
+    errand_end(&v->attempt, true, &ignored);
+    v->due_ms = UINT64_MAX;
+}
+
+static void end_attempt(struct verifier *v, uint64_t now_ms)
+{
+    struct reporter *reporter = v->options.reporter;
+    struct fault fault;
+    const int rv = errand_end(&v->attempt, false, &fault);
+
+    v->percent = 0;
+    v->due_ms = rv == FAILED ? UINT64_MAX : now_ms + RETRY_MS;
+    if (rv == PASSED) {
+        v->books = BOOKS_IN_ORDER;
+        report(reporter, LEVEL_INFO, "node", "verified the books: they are in order",
+               "data_dir=\"%s\"", v->options.data_dir);
+    } else if (rv == FAILED) {
+        v->books = BOOKS_WRONG;
+        report(reporter, LEVEL_ERROR, "node", "the books do not verify: balances may be wrong",
+               "why=\"%s\" remedy=\"see docs/monitoring/README.md#florinbookswrong\"", fault.text);
+    } else if (rv == CANCELLED) {
+        report(reporter, LEVEL_WARN, "node",
+               "stopped verifying the books: half of the store's free space is gone",
+               "remedy=\"add space until over %llu bytes are free, or restart the node when it has "
+               "less load\"",
+               (unsigned long long)v->free_bytes);
+    } else {
+        v->free_bytes = 0;
+        report(reporter, LEVEL_WARN, "node", "cannot verify the books: trying again in a minute",
+               "why=\"%s\"", fault.text);
+    }
+}
+
+void verifier_look(struct verifier *v, uint64_t now_ms, uint64_t free_bytes)
+{
+    if (errand_done(&v->attempt)) {
+        end_attempt(v, now_ms);
+    } else if (v->attempt.busy) {
+        v->attempt.stop = v->attempt.stop || free_bytes < v->free_bytes / 2;
+    } else if (v->books != BOOKS_IN_ORDER && now_ms >= v->due_ms && free_bytes > v->free_bytes) {
+        v->free_bytes = free_bytes;
+        errand_begin(&v->attempt);
+    }
+}
