@@ -50,6 +50,7 @@ static void usage(void)
           "  florind --restore DIR --config FILE... [--identity FILE] [--shard ID] [--drill]\n"
           "          [--to-time TIME | --to-seq N] [--history NAME]\n"
           "      The same from an archive, up to its end or the given point. It starts closed.\n"
+          "      Each --restore takes --verify-later, which leaves the books to the running node.\n"
           "  florind --recover --config FILE [--other NODE:TERM/INDEX] [--other-config FILE]\n"
           "      Inspect a surviving node after the loss of a quorum. With --yes, make it the\n"
           "      first node of a new cluster. It also takes --closed and --cluster-id NAME.\n"
@@ -166,7 +167,7 @@ static int take_option(struct arguments *a, int option)
         a->restoring.closed = a->recovery.closed = true;
         return 0;
     case 'V':
-        a->recovery.verify_later = true;
+        a->restoring.verify_later = a->recovery.verify_later = true;
         return 0;
     case 'D':
         a->restoring.drill = true;
@@ -243,8 +244,8 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (a->restoring.closed && a->restore == NULL && !a->recover) {
         return "--closed goes with --restore or --recover";
     }
-    if (r->verify_later && !a->recover) {
-        return "--verify-later goes with --recover";
+    if (r->verify_later && a->restore == NULL && !a->recover) {
+        return "--verify-later goes with --restore or --recover";
     }
     if (a->restoring.drill && a->restore == NULL) {
         return "--drill goes with --restore";
@@ -422,6 +423,7 @@ static int restore_by_plan(const struct arguments *a, const struct florin_config
                                           .plan = a->plan,
                                           .identity = a->archive.identity,
                                           .drill = a->restoring.drill,
+                                          .verify_later = a->restoring.verify_later,
                                           .force = a->force};
     struct fault fault;
 

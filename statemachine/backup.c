@@ -1,9 +1,10 @@
+#define _GNU_SOURCE /* sync_file_range */
 #include "statemachine/backup.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
-#include <sys/sendfile.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -116,28 +117,64 @@ static int read_at(int fd, const char *path, void *data, size_t len, uint64_t of
     return 0;
 }
 
+/* A range of a backup that becomes a file of its own. */
+struct part {
+    const char *path;
+    int fd;
+    uint64_t begin, end;
+};
+
+/* What is done with the bytes while their digest is computed. */
+struct pass {
+    const struct backup_watch *watch; /* or NULL */
+    struct part parts[2];
+    size_t n_parts;
+};
+
+/* Writes the part's share of a piece from `offset`. The disk works while the next is hashed. */
+static int write_part(const struct part *part, const uint8_t *piece, size_t len, uint64_t offset,
+                      struct fault *fault)
+{
+    const uint64_t end = MIN(offset + len, part->end);
+
+    for (uint64_t at = MAX(offset, part->begin); at < end;) {
+        ssize_t n = write(part->fd, piece + (at - offset), end - at);
+
+        if (n < 0 || (at + (uint64_t)n == part->end && fsync(part->fd) != 0)) {
+            return fault_set(fault, "cannot write %s: %s", part->path, strerror(errno));
+        }
+        (void)sync_file_range(part->fd, (off_t)(at - part->begin), n, SYNC_FILE_RANGE_WRITE);
+        at += (uint64_t)n;
+    }
+    return 0;
+}
+
 static int check_digest(int fd, const char *path, const struct backup_seal *seal,
-                        const uint8_t *end, const struct backup_watch *watch, struct fault *fault)
+                        const struct pass *pass, struct fault *fault)
 {
     struct backup_digest d;
-    uint8_t digest[HASH_BYTES];
+    uint8_t digest[HASH_BYTES], end[DIGEST_AT] = {0};
     uint8_t *piece = malloc(READ_BYTES);
-    int rv = 0;
+    int rv = read_at(fd, path, end, sizeof end, seal->state_bytes, fault);
 
     if (piece == NULL) {
         return fault_set(fault, "out of memory");
     }
+    (void)posix_fadvise(fd, 0, 0, POSIX_FADV_SEQUENTIAL);
     backup_digest_begin(&d);
     while (rv == 0 && d.bytes < seal->state_bytes) {
         uint64_t left = seal->state_bytes - d.bytes;
         size_t len = left < READ_BYTES ? (size_t)left : READ_BYTES;
 
         rv = read_at(fd, path, piece, len, d.bytes, fault);
+        for (size_t i = 0; rv == 0 && i < pass->n_parts; i++) {
+            rv = write_part(&pass->parts[i], piece, len, d.bytes, fault);
+        }
         if (rv == 0) {
             backup_digest_add(&d, piece, len);
         }
-        if (rv == 0 && watch != NULL) {
-            watch->progress(watch->context, d.bytes, seal->state_bytes);
+        if (rv == 0 && pass->watch != NULL) {
+            pass->watch->progress(pass->watch->context, d.bytes, seal->state_bytes);
         }
     }
     free(piece);
@@ -152,14 +189,13 @@ static int check_digest(int fd, const char *path, const struct backup_seal *seal
     return rv;
 }
 
-int backup_check(const char *path, struct backup_seal *seal, const struct backup_watch *watch,
-                 struct fault *fault)
+/* Returns a descriptor, or -1. */
+static int open_sealed(const char *path, struct backup_seal *seal, struct fault *fault)
 {
     uint8_t end[BACKUP_SEAL_BYTES];
     struct stat at;
     struct fault why;
     uint64_t size;
-    int rv = -1;
     int fd = open(path, O_RDONLY | O_CLOEXEC);
 
     if (fd < 0) {
@@ -186,8 +222,32 @@ int backup_check(const char *path, struct backup_seal *seal, const struct backup
                   (unsigned long long)(size - sizeof end), (unsigned long long)seal->state_bytes);
         goto out;
     }
-    rv = check_digest(fd, path, seal, end, watch, fault);
+    return fd;
 out:
+    close(fd);
+    return -1;
+}
+
+int backup_read_seal(const char *path, struct backup_seal *seal, struct fault *fault)
+{
+    int fd = open_sealed(path, seal, fault);
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return fd < 0 ? -1 : 0;
+}
+
+int backup_check(const char *path, struct backup_seal *seal, const struct backup_watch *watch,
+                 struct fault *fault)
+{
+    int fd = open_sealed(path, seal, fault);
+
+    if (fd < 0) {
+        return -1;
+    }
+    int rv = check_digest(fd, path, seal, &(struct pass){.watch = watch}, fault);
+
     close(fd);
     return rv;
 }
@@ -202,44 +262,58 @@ void backup_locator_encode(const struct backup_seal *seal, uint64_t offset, uint
     memcpy(out + 16 + MAGIC_BYTES, seal->chain, HASH_BYTES);
 }
 
-static int copy_range(int fd, const char *path, uint64_t offset, uint64_t bytes, const char *to,
-                      struct fault *fault)
+/* Sets the range of the report database. Without one it is empty, at the state's end. */
+static int locate_reports(int fd, const char *path, const struct backup_seal *seal,
+                          struct part *reports, struct fault *fault)
 {
-    int out = open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    off_t at = (off_t)offset, end = (off_t)(offset + bytes);
+    uint8_t found[BACKUP_LOCATOR_BYTES] = {0}, expected[BACKUP_LOCATOR_BYTES];
+    uint64_t end = seal->state_bytes - MIN(seal->state_bytes, sizeof found);
+    int rv = read_at(fd, path, found, seal->state_bytes - end, end, fault);
+    uint64_t offset = load_le64(found), bytes = load_le64(found + 8);
 
-    while (out >= 0 && at < end && sendfile(out, fd, &at, (size_t)(end - at)) > 0) {
-    }
-    int rv = at == end && fsync(out) == 0
-                 ? 0
-                 : fault_set(fault, "cannot copy %s to %s: %s", path, to, strerror(errno));
-
-    if (out >= 0) {
-        close(out);
+    reports->begin = reports->end = seal->state_bytes;
+    backup_locator_encode(seal, offset, bytes, expected);
+    if (memcmp(found, expected, sizeof found) == 0 && bytes > 0 && offset < end &&
+        bytes <= end - offset) {
+        reports->begin = offset;
+        reports->end = offset + bytes;
     }
     return rv;
 }
 
-int backup_split_reports(const char *state, const struct backup_seal *seal, const char *to,
-                         struct fault *fault)
+static int add_part(struct pass *pass, struct part part, struct fault *fault)
 {
-    uint8_t found[BACKUP_LOCATOR_BYTES] = {0}, expected[BACKUP_LOCATOR_BYTES];
-    uint64_t end = seal->state_bytes - sizeof found;
-    int fd = open(state, O_RDWR | O_CLOEXEC);
+    if (part.path == NULL || part.begin == part.end) {
+        return 0;
+    }
+    part.fd = open(part.path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    if (part.fd < 0) {
+        return fault_set(fault, "cannot create %s: %s", part.path, strerror(errno));
+    }
+    pass->parts[pass->n_parts++] = part;
+    return 0;
+}
+
+int backup_extract(const char *path, const struct backup_seal *seal, const char *state,
+                   const char *reports, struct fault *fault)
+{
+    struct part tail = {.path = reports};
+    struct pass pass = {0};
+    int fd = open(path, (state == NULL ? O_RDWR : O_RDONLY) | O_CLOEXEC);
+    int rv = -1;
 
     if (fd < 0) {
-        return fault_set(fault, "cannot open %s: %s", state, strerror(errno));
+        return fault_set(fault, "cannot open %s: %s", path, strerror(errno));
     }
-    int rv = read_at(fd, state, found, sizeof found, end, fault);
-    uint64_t offset = load_le64(found), bytes = load_le64(found + 8);
-
-    backup_locator_encode(seal, offset, bytes, expected);
-    if (rv == 0 && memcmp(found, expected, sizeof found) == 0 && bytes > 0 && offset < end &&
-        bytes <= end - offset) {
-        rv = to != NULL && copy_range(fd, state, offset, bytes, to, fault) != 0 ? -1 : 1;
+    if (locate_reports(fd, path, seal, &tail, fault) == 0 && add_part(&pass, tail, fault) == 0 &&
+        add_part(&pass, (struct part){.path = state, .end = tail.begin}, fault) == 0) {
+        rv = check_digest(fd, path, seal, &pass, fault);
     }
-    if (rv == 1 && (ftruncate(fd, (off_t)offset) != 0 || fsync(fd) != 0)) {
-        rv = fault_set(fault, "cannot write %s: %s", state, strerror(errno));
+    if (rv == 0 && state == NULL && (ftruncate(fd, (off_t)tail.begin) != 0 || fsync(fd) != 0)) {
+        rv = fault_set(fault, "cannot write %s: %s", path, strerror(errno));
+    }
+    for (size_t i = 0; i < pass.n_parts; i++) {
+        close(pass.parts[i].fd);
     }
     close(fd);
     return rv;

@@ -61,10 +61,15 @@ enum { BACKUP_LOCATOR_BYTES = 4096 };
 void backup_locator_encode(const struct backup_seal *seal, uint64_t offset, uint64_t bytes,
                            uint8_t out[static BACKUP_LOCATOR_BYTES]);
 
-/* `state` holds the first state_bytes of a checked backup. Moves the report database out of it to
- * the new file `to`, or drops it if that is NULL. Returns 1, 0 if there is none, or -1. */
-int backup_split_reports(const char *state, const struct backup_seal *seal, const char *to,
-                         struct fault *fault);
+/* Reads only the seal, and compares the file's size with it. Returns 0 or -1. */
+int backup_read_seal(const char *path, struct backup_seal *seal, struct fault *fault);
+
+/* Checks the digest of `seal`, and in the same pass writes and syncs the new files `state` and, if
+ * the backup has a report database, `reports`. Without `state`, the backup itself is cut down to
+ * the state; without `reports`, they are dropped. Returns 0, or -1: the caller removes the files.
+ */
+int backup_extract(const char *path, const struct backup_seal *seal, const char *state,
+                   const char *reports, struct fault *fault);
 
 /* Called now and then while a file is read; may be NULL. */
 struct backup_watch {

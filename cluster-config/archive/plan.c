@@ -14,27 +14,38 @@ json_t *plan_to_json(const struct plan *plan)
     json_t *shards = json_array();
 
     for (const struct plan_point *p = plan->points; p < plan->points + plan->n; p++) {
-        char digest[2 * HASH_BYTES + 1], time[ARCHIVE_TIME_BYTES];
+        char digest[2 * HASH_BYTES + 1], verified[sizeof digest], time[ARCHIVE_TIME_BYTES];
 
         sodium_bin2hex(digest, sizeof digest, p->seal.digest, HASH_BYTES);
+        sodium_bin2hex(verified, sizeof verified, p->verified, HASH_BYTES);
         json_array_append_new(
-            shards, json_pack("{ss ss ss sI sI ss ss}", "shard", p->shard, "cluster",
-                              p->seal.cluster_id, "from", p->from, "index",
-                              (json_int_t)p->seal.applied_index, "seq", (json_int_t)p->seal.seq,
-                              "time", archive_time(p->seal.clock_ms, time), "digest", digest));
+            shards,
+            json_pack("{ss ss ss sI sI ss ss ss*}", "shard", p->shard, "cluster",
+                      p->seal.cluster_id, "from", p->from, "index",
+                      (json_int_t)p->seal.applied_index, "seq", (json_int_t)p->seal.seq, "time",
+                      archive_time(p->seal.clock_ms, time), "digest", digest, "verified",
+                      sodium_is_zero(p->verified, HASH_BYTES) ? NULL : verified));
     }
     return json_pack("{si sI so}", "version", PLAN_VERSION, "generation",
                      (json_int_t)plan->generation, "shards", shards);
 }
 
+static bool read_digest(const char *hex, uint8_t digest[static HASH_BYTES])
+{
+    size_t n = 0;
+
+    return sodium_hex2bin(digest, HASH_BYTES, hex, strlen(hex), NULL, &n, NULL) == 0 &&
+           n == HASH_BYTES;
+}
+
 static bool read_point(json_t *json, struct plan_point *p)
 {
-    const char *shard, *cluster, *from, *digest;
+    const char *shard, *cluster, *from, *digest, *verified = NULL;
     json_int_t index, seq;
-    size_t digest_bytes = 0;
 
-    if (json_unpack(json, "{ss ss ss sI sI ss}", "shard", &shard, "cluster", &cluster, "from",
-                    &from, "index", &index, "seq", &seq, "digest", &digest) != 0 ||
+    if (json_unpack(json, "{ss ss ss sI sI ss s?s}", "shard", &shard, "cluster", &cluster, "from",
+                    &from, "index", &index, "seq", &seq, "digest", &digest, "verified",
+                    &verified) != 0 ||
         !id_valid(slice_of(shard)) || !id_valid(slice_of(cluster)) ||
         strlen(from) >= sizeof p->from || strchr(from, '/') != NULL || index < 0 || seq < 0) {
         return false;
@@ -43,9 +54,8 @@ static bool read_point(json_t *json, struct plan_point *p)
     snprintf(p->shard, sizeof p->shard, "%s", shard);
     snprintf(p->from, sizeof p->from, "%s", from);
     snprintf(p->seal.cluster_id, sizeof p->seal.cluster_id, "%s", cluster);
-    return sodium_hex2bin(p->seal.digest, HASH_BYTES, digest, strlen(digest), NULL, &digest_bytes,
-                          NULL) == 0 &&
-           digest_bytes == HASH_BYTES;
+    return read_digest(digest, p->seal.digest) &&
+           (verified == NULL || read_digest(verified, p->verified));
 }
 
 int plan_parse(struct slice text, struct plan *plan, struct fault *fault)

@@ -18,6 +18,7 @@ struct plan_point {
     char shard[SHORT_ID_MAX + 1];
     char from[ARCHIVE_NAME_BYTES]; /* the archive's history, or the backup's file name */
     struct backup_seal seal;       /* only cluster_id, applied_index, seq, clock_ms and digest */
+    uint8_t verified[HASH_BYTES];  /* point_backup_digest if the books were verified, else zeros */
 };
 
 struct plan {

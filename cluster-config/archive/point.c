@@ -5,15 +5,23 @@
 #include "cluster-config/archive/choice.h"
 #include "statemachine/types/query.h"
 
-int point_open_backup(struct point *p, const char *file, struct fault *fault)
+int point_find_backup(struct point *p, const char *file, struct fault *fault)
+{
+    *p = (struct point){.path = file};
+    return backup_read_seal(file, &p->seal, fault);
+}
+
+int point_open_backup(struct point *p, struct fault *fault)
 {
     uint8_t hash_key[16];
 
-    *p = (struct point){.path = file};
     randombytes_buf(hash_key, sizeof hash_key);
-    return backup_check(file, &p->seal, NULL, fault) != 0
-               ? -1
-               : backup_open(file, &p->seal, hash_key, &p->machine, fault);
+    return backup_open(p->path, &p->seal, hash_key, &p->machine, fault);
+}
+
+const uint8_t *point_backup_digest(const struct point *p)
+{
+    return p->replay.machine != NULL ? p->replay.base_digest : p->seal.digest;
 }
 
 int point_open_archive(struct point *p, const struct archive_target *target, struct fault *fault)

@@ -1,7 +1,7 @@
 /* A state that can be restored, open for queries: a backup, or a point of an archive.
  *
- * Functions that return int give 0, or -1 with the fault. They check digests, but do not audit the
- * ledger. A struct point belongs to one thread, and must not be copied. */
+ * Functions that return int give 0, or -1 with the fault. They do not audit the ledger.
+ * A struct point belongs to one thread, and must not be copied. */
 #ifndef FLORIN_ARCHIVE_POINT_H
 #define FLORIN_ARCHIVE_POINT_H
 
@@ -16,8 +16,14 @@ struct point {
 };
 
 /* Both borrow their argument. Call point_close after any result. */
-int point_open_backup(struct point *p, const char *file, struct fault *fault);
+int point_find_backup(struct point *p, const char *file, struct fault *fault);
 int point_open_archive(struct point *p, const struct archive_target *target, struct fault *fault);
+
+/* point_find_backup reads only the seal, and this opens the machine. Neither checks the digest. */
+int point_open_backup(struct point *p, struct fault *fault);
+
+/* Of the backup, or of the base from which the archive's point was reached. Borrowed. */
+const uint8_t *point_backup_digest(const struct point *p);
 
 void point_close(struct point *p);
 

@@ -83,11 +83,13 @@ static int unpack_base(struct replay *r, int fd, struct fault *fault)
     char reports[ARCHIVE_PATH_MAX];
 
     if (unpack(r, &r->base, (struct packed_content){.fd = fd}, fault) != 0) {
-        return strstr(fault->text, strerror(ENOSPC)) == NULL
+        return strstr(fault->text, strerror(ENOSPC)) == NULL || r->target->work_dir != NULL
                    ? -1
                    : fault_set(fault, "%s has no room for it; set TMPDIR", r->directory);
     }
-    if (backup_check(r->state_path, &r->seal, NULL, fault) != 0) {
+    archive_path(reports, "%s" REPLAY_REPORTS_SUFFIX, r->state_path);
+    if (backup_read_seal(r->state_path, &r->seal, fault) != 0 ||
+        backup_extract(r->state_path, seal, NULL, reports, fault) != 0) {
         return -1;
     }
     if (strcmp(seal->cluster_id, archive_history_cluster(r->base.history)) != 0 ||
@@ -96,17 +98,14 @@ static int unpack_base(struct replay *r, int fd, struct fault *fault)
         return fault_set(fault, "it is misplaced: it holds cluster %s up to entry %" PRIu64,
                          seal->cluster_id, seal->applied_index);
     }
-    if (ftruncate(fd, (off_t)seal->state_bytes) != 0) {
-        return fault_set(fault, "cannot write %s: %s", r->state_path, strerror(errno));
-    }
-    archive_path(reports, "%s" REPLAY_REPORTS_SUFFIX, r->state_path);
-    return backup_split_reports(r->state_path, seal, reports, fault) < 0 ? -1 : 0;
+    memcpy(r->base_digest, seal->digest, HASH_BYTES);
+    return 0;
 }
 
 int replay_open(struct replay *r, const struct archive_target *target,
                 const struct archive_file *base, struct fault *fault)
 {
-    const char *parent = getenv("TMPDIR");
+    const char *parent = target->work_dir != NULL ? target->work_dir : getenv("TMPDIR");
 
     *r = (struct replay){.target = target, .base = *base};
     parent = parent == NULL || parent[0] == '\0' ? "/var/tmp" : parent;

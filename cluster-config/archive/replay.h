@@ -1,7 +1,7 @@
 /* Rebuilds a state from an archive: unpacks a base backup, then applies the later log entries with
  * the production state machine. The archive is only read.
  *
- * The state lies unencrypted in a private directory under $TMPDIR (default /var/tmp) until
+ * The state lies unencrypted in a private directory under the target's work_dir until
  * replay_close. Functions that return int give 0, or -1 with the fault. A struct replay belongs to
  * one thread, and borrows its target. */
 #ifndef FLORIN_ARCHIVE_REPLAY_H
@@ -17,6 +17,7 @@
 struct replay {
     const struct archive_target *target;
     struct archive_file base;
+    uint8_t base_digest[HASH_BYTES];
     char directory[ARCHIVE_PATH_MAX];
     char state_path[ARCHIVE_PATH_MAX]; /* the LMDB file */
     struct machine *machine;

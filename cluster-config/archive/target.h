@@ -14,6 +14,7 @@ struct archive_target {
     char shard_dir[ARCHIVE_PATH_MAX];
     const char *history;  /* NULL: any */
     const char *identity; /* the path of age's private keys, or NULL */
+    const char *work_dir; /* where it is replayed; NULL: $TMPDIR, or /var/tmp */
     /* The state before the first command that would pass either. UINT64_MAX: no limit. */
     uint64_t seq, time_ms;
     uint64_t index; /* the last entry to apply; likewise */

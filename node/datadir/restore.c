@@ -1,14 +1,17 @@
 #include "node/datadir/restore.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "node/os/folders.h"
 #include "node/datadir/format.h"
-#include "node/datadir/restore_reports.h"
 #include "node/datadir/seed.h"
+#include "node/datadir/unverified.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32 };
 
@@ -77,18 +80,66 @@ static int check_pair(const struct florin_config *a, const struct florin_config 
     return 0;
 }
 
-static int make_state(const char *backup, const struct backup_seal *seal,
-                      const struct florin_config *c, struct fault *fault)
+/* A replay has synced its files. Moving fails between file systems. */
+static int take_file(const char *from, const char *to, bool may_move, struct fault *fault)
 {
-    char folder[PATH_BYTES];
-    char file[PATH_BYTES + 16];
+    struct stat info;
 
-    node_folder(c, "state", folder, sizeof folder);
-    snprintf(file, sizeof file, "%s/data.mdb", folder);
-    if (folder_make(folder, fault) != 0 || file_copy(backup, file, seal->state_bytes, fault) != 0) {
+    if (stat(from, &info) != 0) {
+        return fault_set(fault, "cannot read %s: %s", from, strerror(errno));
+    }
+    return may_move && rename(from, to) == 0 ? 0
+                                             : file_copy(from, to, (uint64_t)info.st_size, fault);
+}
+
+static int stage_files(const struct point *point, const struct florin_config *c, bool may_move,
+                       struct fault *fault)
+{
+    char folder[PATH_BYTES], state[PATH_BYTES], reports[PATH_BYTES], replayed[ARCHIVE_PATH_MAX];
+
+    node_folder(c, RESTORE_STAGE, folder, sizeof folder);
+    node_folder(c, RESTORE_STAGE "/data.mdb", state, sizeof state);
+    node_folder(c, RESTORE_STAGE "/reports.db", reports, sizeof reports);
+    if (folder_make(folder, fault) != 0) {
         return -1;
     }
-    return folder_sync(folder, fault);
+    if (point->replay.machine == NULL) {
+        return backup_extract(point->path, &point->seal, state, c->reports ? reports : NULL, fault);
+    }
+    archive_path(replayed, "%s" REPLAY_REPORTS_SUFFIX, point->path);
+    if (c->reports && access(replayed, F_OK) == 0 &&
+        take_file(replayed, reports, may_move, fault) != 0) {
+        return -1;
+    }
+    return take_file(point->path, state, may_move, fault);
+}
+
+static int place_file(const struct florin_config *c, const char *into, const char *name,
+                      struct fault *fault)
+{
+    char folder[PATH_BYTES], from[ARCHIVE_PATH_MAX], to[ARCHIVE_PATH_MAX];
+
+    node_folder(c, into, folder, sizeof folder);
+    archive_path(from, "%s/" RESTORE_STAGE "/%s", c->data_dir, name);
+    archive_path(to, "%s/%s", folder, name);
+    return folder_make(folder, fault) != 0 || take_file(from, to, true, fault) != 0
+               ? -1
+               : folder_sync(folder, fault);
+}
+
+/* The node checks them against the ledger when it starts, as it does with its own. */
+static int place_reports(const struct florin_config *c, struct fault *fault)
+{
+    char staged[PATH_BYTES];
+
+    node_folder(c, RESTORE_STAGE "/reports.db", staged, sizeof staged);
+    if (access(staged, F_OK) == 0) {
+        return place_file(c, "reports", "reports.db", fault);
+    }
+    if (c->reports) {
+        printf("the backup has no report database: the node will rebuild its reports\n");
+    }
+    return 0;
 }
 
 static int make_log(const struct backup_seal *seal, const struct machine *m,
@@ -143,48 +194,42 @@ int node_restore_audit(struct machine *m, struct fault *fault)
     return rc;
 }
 
-static int open_sound(const char *backup, struct backup_seal *seal, struct machine **m,
-                      struct fault *fault)
+int node_restore_stage(struct point *point, const struct florin_config *configs, size_t n,
+                       const struct restore_options *options, struct fault *fault)
 {
-    uint8_t hash_key[16];
+    const struct backup_seal *seal = &point->seal;
 
-    randombytes_buf(hash_key, sizeof hash_key);
-    if (backup_check(backup, seal, NULL, fault) != 0 ||
-        backup_open(backup, seal, hash_key, m, fault) != 0) {
-        return -1;
-    }
-    if (node_restore_audit(*m, fault) != 0) {
-        machine_close(*m);
-        return -1;
-    }
-    printf("%s: cluster %s up to seq %" PRIu64 ", entry %" PRIu64 ": whole, and it verifies\n",
-           backup, seal->cluster_id, seal->seq, seal->applied_index);
-    return 0;
-}
-
-int node_restore_check(const struct backup_seal *seal, const struct florin_config *configs,
-                       size_t n, struct fault *fault)
-{
     for (size_t i = 0; i < n; i++) {
-        if (check_config(&configs[i], seal, fault) != 0 ||
-            (i > 0 && check_pair(&configs[0], &configs[i], fault) != 0)) {
+        if (stage_files(point, &configs[i], i == n - 1, fault) != 0) {
             return -1;
         }
     }
+    if (point->machine == NULL && point_open_backup(point, fault) != 0) {
+        return -1;
+    }
+    if (!options->verified && !options->verify_later &&
+        node_restore_audit(point->machine, fault) != 0) {
+        return -1;
+    }
+    printf("cluster %s up to seq %" PRIu64 ", entry %" PRIu64 ": whole, and %s\n", seal->cluster_id,
+           seal->seq, seal->applied_index,
+           options->verified       ? "the plan has verified it"
+           : options->verify_later ? "the running node will verify it"
+                                   : "it verifies");
     return 0;
 }
 
-int node_restore_state(const char *path, const struct backup_seal *seal, const struct machine *m,
-                       const struct florin_config *configs, size_t n,
+int node_restore_place(const struct point *point, const struct florin_config *configs, size_t n,
                        const struct restore_options *options, struct fault *fault)
 {
-    if (options->generation == 0 && node_restore_check(seal, configs, n, fault) != 0) {
-        return -1;
-    }
+    const bool postponed = options->verify_later && !options->verified;
+    const struct machine *m = point->machine;
+
     for (size_t i = 0; i < n; i++) {
-        if (make_state(path, seal, &configs[i], fault) != 0 ||
-            restore_reports(path, seal, &configs[i], fault) != 0 ||
-            make_log(seal, m, &configs[i], options, fault) != 0) {
+        if (place_file(&configs[i], "state", "data.mdb", fault) != 0 ||
+            place_reports(&configs[i], fault) != 0 ||
+            (postponed && unverified_mark(configs[i].data_dir, fault) != 0) ||
+            make_log(&point->seal, m, &configs[i], options, fault) != 0) {
             return -1;
         }
         printf("made %s for node %" PRIu64 " of cluster %s\n", configs[i].data_dir,
@@ -197,17 +242,49 @@ int node_restore_state(const char *path, const struct backup_seal *seal, const s
     return 0;
 }
 
+void node_restore_unstage(const struct florin_config *config)
+{
+    char folder[PATH_BYTES];
+    struct fault ignored;
+
+    node_folder(config, RESTORE_STAGE, folder, sizeof folder);
+    (void)folder_remove(folder, &ignored);
+}
+
+int node_restore_point(struct point *point, const struct florin_config *configs, size_t n,
+                       const struct restore_options *options, struct fault *fault)
+{
+    bool is_new[CONFIG_MEMBERS_MAX];
+
+    assert(n <= CONFIG_MEMBERS_MAX);
+    for (size_t i = 0; i < n; i++) {
+        is_new[i] = access(configs[i].data_dir, F_OK) != 0;
+        if (check_config(&configs[i], &point->seal, fault) != 0 ||
+            (i > 0 && check_pair(&configs[0], &configs[i], fault) != 0)) {
+            return -1;
+        }
+    }
+    int rv = node_restore_stage(point, configs, n, options, fault) != 0
+                 ? -1
+                 : node_restore_place(point, configs, n, options, fault);
+
+    for (size_t i = 0; i < n; i++) {
+        node_restore_unstage(&configs[i]);
+        if (rv != 0 && is_new[i]) {
+            rmdir(configs[i].data_dir);
+        }
+    }
+    return rv;
+}
+
 int node_restore(const char *backup, const struct florin_config *configs, size_t n,
                  const struct restore_options *options, struct fault *fault)
 {
-    struct backup_seal seal;
-    struct machine *m;
-    int rv;
+    struct point point;
+    int rv = point_find_backup(&point, backup, fault) != 0
+                 ? -1
+                 : node_restore_point(&point, configs, n, options, fault);
 
-    if (open_sound(backup, &seal, &m, fault) != 0) {
-        return -1;
-    }
-    rv = node_restore_state(backup, &seal, m, configs, n, options, fault);
-    machine_close(m);
+    point_close(&point);
     return rv;
 }

@@ -10,22 +10,19 @@ int node_restore_archive(const struct archive_target *target, const struct flori
 {
     struct restore_options closed = *options;
     char time[ARCHIVE_TIME_BYTES];
-    struct replay r;
-    int rc = choice_replay(&r, target, fault);
+    struct point point;
+    const struct replay *r = &point.replay;
+    int rc = point_open_archive(&point, target, fault);
 
     closed.closed = true;
-    if (r.warning.text[0] != '\0') {
-        fprintf(stderr, "florind: warning: %s\n", r.warning.text);
+    if (r->warning.text[0] != '\0') {
+        fprintf(stderr, "florind: warning: %s\n", r->warning.text);
     }
-    if (rc == 0 && choice_check_opened(&r, fault) == 0 &&
-        node_restore_check(&r.seal, configs, n, fault) == 0 &&
-        node_restore_audit(r.machine, fault) == 0) {
-        printf("history %s verifies up to seq %" PRIu64 ", at %s\n", r.base.history, r.seal.seq,
-               archive_time(r.seal.clock_ms, time));
-        rc = node_restore_state(r.state_path, &r.seal, r.machine, configs, n, &closed, fault);
-    } else {
-        rc = -1;
+    if (rc == 0 && (rc = choice_check_opened(&point.replay, fault)) == 0) {
+        printf("replayed history %s up to seq %" PRIu64 ", at %s\n", r->base.history, r->seal.seq,
+               archive_time(r->seal.clock_ms, time));
+        rc = node_restore_point(&point, configs, n, &closed, fault);
     }
-    replay_close(&r);
+    point_close(&point);
     return rc;
 }

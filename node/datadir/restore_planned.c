@@ -72,7 +72,8 @@ static int claim_old_data(const struct florin_config *c, uint64_t generation, bo
 /* The log goes first: without it the node does not start. */
 static int set_aside(const struct florin_config *c, struct fault *fault)
 {
-    static const char *const names[] = {"raft", "raft.new", "state", "reports", "before-recovery"};
+    static const char *const names[] = {"raft",    "raft.new",   "state",
+                                        "reports", "unverified", "before-recovery"};
     char aside[PATH_BYTES] = "", from[PATH_BYTES], to[PATH_BYTES + 32];
 
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -102,6 +103,7 @@ static int set_aside(const struct florin_config *c, struct fault *fault)
 struct origin {
     struct archive_target target;
     char file[ARCHIVE_PATH_MAX];
+    char stage[PATH_BYTES]; /* an archive is replayed there, so that its state needs no copy */
 };
 
 static int open_point(const struct planned_restore *given, const struct plan_point *wanted,
@@ -111,15 +113,17 @@ static int open_point(const struct planned_restore *given, const struct plan_poi
         .shard = wanted->shard, .history = wanted->from, .identity = given->identity};
 
     if (!archive_is_directory(given->source)) {
-        return point_open_backup(point, given->source, fault);
+        return point_find_backup(point, given->source, fault);
     }
     if (archive_history_cluster(wanted->from) == NULL) {
-        return point_open_backup(
+        return point_find_backup(
             point, archive_path(origin->file, "%s/%s", given->source, wanted->from), fault);
     }
-    if (archive_target_read(&origin->target, given->source, &options, fault) != 0) {
+    if (archive_target_read(&origin->target, given->source, &options, fault) != 0 ||
+        folder_make(origin->stage, fault) != 0) {
         return -1;
     }
+    origin->target.work_dir = origin->stage;
     origin->target.seq = wanted->seal.seq;
     origin->target.index = wanted->seal.applied_index;
     return point_open_archive(point, &origin->target, fault);
@@ -128,10 +132,15 @@ static int open_point(const struct planned_restore *given, const struct plan_poi
 static int restore_point(const struct planned_restore *given, const struct florin_config *config,
                          const struct plan_point *wanted, uint64_t generation, struct fault *fault)
 {
-    const struct restore_options options = {
-        .generation = generation, .closed = true, .drill = given->drill};
+    struct restore_options options = {.generation = generation,
+                                      .closed = true,
+                                      .drill = given->drill,
+                                      .verify_later = given->verify_later};
     struct origin origin;
     struct point point = {0};
+
+    node_restore_unstage(config); /* of a restore that was killed */
+    node_folder(config, RESTORE_STAGE, origin.stage, sizeof origin.stage);
     int rv = open_point(given, wanted, &origin, &point, fault);
 
     if (rv == 0 && memcmp(point.seal.digest, wanted->seal.digest, HASH_BYTES) != 0) {
@@ -140,14 +149,14 @@ static int restore_point(const struct planned_restore *given, const struct flori
                        "; nothing was done. Copy all that the plan was made from",
                        given->source, wanted->shard, wanted->seal.seq, wanted->seal.applied_index);
     }
-    if (rv == 0 && (rv = node_restore_audit(point.machine, fault)) == 0) {
-        printf("shard %s verifies up to seq %" PRIu64 "\n", wanted->shard, point.seal.seq);
-        rv = set_aside(config, fault) != 0
-                 ? -1
-                 : node_restore_state(point.path, &point.seal, point.machine, config, 1, &options,
-                                      fault);
+    /* Another base can reach the same chain with other balances. */
+    options.verified = memcmp(point_backup_digest(&point), wanted->verified, HASH_BYTES) == 0;
+    if (rv == 0 && (rv = node_restore_stage(&point, config, 1, &options, fault)) == 0) {
+        rv = set_aside(config, fault) != 0 ? -1
+                                           : node_restore_place(&point, config, 1, &options, fault);
     }
     point_close(&point);
+    node_restore_unstage(config);
     return rv;
 }
 

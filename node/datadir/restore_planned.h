@@ -1,8 +1,8 @@
 /* One node of a new generation, from a plan (archive/plan.h): offline.
  *
- * Guarantees: the node gets exactly the plan's point, verified, and starts closed. Its
+ * Guarantees: the node gets exactly the plan's point, and starts closed. Its
  * configuration stays. Old data is moved to a folder before-restore.* in the data directory, and
- * only when the point has verified. A node that runs, or has seen a later plan, is not touched. Nor
+ * only when the point is staged. A node that runs, or has seen a later plan, is not touched. Nor
  * is one that has a transaction from after the plan was made, unless that is forced. */
 #ifndef FLORIN_RESTORE_PLANNED_H
 #define FLORIN_RESTORE_PLANNED_H
@@ -13,7 +13,7 @@ struct planned_restore {
     const char *source;   /* an archive, a directory of backups or one backup */
     const char *plan;     /* its path */
     const char *identity; /* the path of age's private keys, or NULL */
-    bool drill, force;
+    bool drill, force, verify_later;
 };
 
 /* Returns 0, or -1 with the fault. Says on stdout what it does. */

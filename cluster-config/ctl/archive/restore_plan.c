@@ -19,6 +19,7 @@ struct planner {
     struct ctl *ctl;
     const char *source;
     struct archive_options options;
+    bool verify_later; /* no books are verified, and a backup is not read whole */
     struct plan plan;
     uint64_t known_generation; /* the latest that the source has */
     struct shard_names held;   /* the shards that the source has */
@@ -76,11 +77,14 @@ static int add_point(struct planner *p, const struct point *point, const char *s
                          shard, level, FEATURE_LEVEL_4);
     }
     json_t *found = json_object();
-    int rc = ctl_audit_state(point->machine, &point->seal, found, &p->fault);
+    int rc = p->verify_later ? 0 : ctl_audit_state(point->machine, &point->seal, found, &p->fault);
 
     json_decref(found);
     if (rc != 0) {
         return point->replay.machine != NULL ? replay_doubt_base(&point->replay, &p->fault) : -1;
+    }
+    if (!p->verify_later) {
+        memcpy(added->verified, point_backup_digest(point), HASH_BYTES);
     }
     added->seal = point->seal;
     snprintf(added->shard, sizeof added->shard, "%s", shard);
@@ -174,7 +178,9 @@ static int add_backup(struct planner *p, const char *path)
     const char *slash = strrchr(path, '/');
     struct shard_names names;
     struct point point;
-    int rc = point_open_backup(&point, path, &p->fault) != 0;
+    int rc = point_find_backup(&point, path, &p->fault) != 0 ||
+             (!p->verify_later && backup_check(path, &point.seal, NULL, &p->fault) != 0) ||
+             point_open_backup(&point, &p->fault) != 0;
 
     if (rc == 0) {
         shard_names_read(point.machine, &names);
@@ -305,8 +311,8 @@ static int conclude(struct planner *p, const char *out)
                                   : ctl_show_rows(json_object_get(plan, "shards"), columns);
         ctl_say(p->ctl,
                 "Everything after these points is lost. Copy %s and %s to each node, and "
-                "run `florinctl restore` there with --plan.",
-                out, p->source);
+                "run `florinctl restore` there with --plan%s.",
+                out, p->source, p->verify_later ? " and --verify-later" : "");
     }
     json_decref(plan);
     return rc;
@@ -315,7 +321,10 @@ static int conclude(struct planner *p, const char *out)
 int ctl_restore_plan(struct ctl *ctl, char **args, int n_args)
 {
     const char *out = ctl_option(ctl, "out");
-    struct planner p = {.ctl = ctl, .source = args[0], .options = archive_options_of(ctl)};
+    struct planner p = {.ctl = ctl,
+                        .source = args[0],
+                        .options = archive_options_of(ctl),
+                        .verify_later = ctl_flag(ctl, "verify-later")};
 
     (void)n_args;
     if (out == NULL) {
