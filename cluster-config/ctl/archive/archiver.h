@@ -21,6 +21,7 @@ struct archive_settings {
     struct packed_recipients recipients;
     const char *upload_command; /* or NULL */
     uint64_t keep_s, base_every_s;
+    bool base_by_size; /* a base is also due when enough log has followed the last */
 };
 
 /* What a history's file source.json says of the cluster. It is never uploaded, and a history
@@ -45,6 +46,12 @@ struct archiver {
     char shard[SHORT_ID_MAX + 1];
     char shard_dir[ARCHIVE_PATH_MAX];
     bool fatal; /* a retry cannot help with the last fault */
+
+    /* The base job's: the size of the segments from that base up to the index `until`. */
+    struct log_tally {
+        struct archive_file base;
+        uint64_t until, bytes;
+    } tally;
 
     /* Only the log job uses the rest. */
     unsigned endpoint; /* the last one that served the log */

@@ -1,12 +1,16 @@
-/* The base job: a backup for each new history, and another every base_every_s. */
+/* The base job: a backup for each new history, and another by the last one's age or size. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
 #include "cluster-config/ctl/archive/ctl_backup.h"
+
+/* A base is due by size once it is at most this many times the log behind it. */
+enum { BASE_TO_LOG = 10 };
 
 /* The download is not encrypted, so it gets no name that a copy of the directory could pick up. */
 static int open_download(const struct archiver *a, struct ctl_partial *download,
@@ -81,13 +85,44 @@ static int take_base(struct archiver *a, struct archive_source *source, struct f
     return rc;
 }
 
+static uint64_t file_bytes(const struct archiver *a, const struct archive_file *file)
+{
+    char name[ARCHIVE_NAME_BYTES], path[ARCHIVE_PATH_MAX];
+    struct stat status;
+
+    archive_path(path, "%s/%s", a->shard_dir, archive_file_name(file, name));
+    return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
+}
+
+static int tally_segment(void *context, const struct archive_file *segment, struct fault *fault)
+{
+    struct archiver *a = context;
+
+    (void)fault;
+    a->tally.bytes += file_bytes(a, segment);
+    a->tally.until = segment->last;
+    return 0;
+}
+
+static bool is_outgrown(struct archiver *a, const struct archive_file *base)
+{
+    struct fault ignored; /* the next step continues, and the base's age still counts */
+
+    if (a->tally.base.last != base->last || strcmp(a->tally.base.history, base->history) != 0) {
+        a->tally = (struct log_tally){.base = *base, .until = base->last};
+    }
+    archive_each_segment(a->shard_dir, base->history, a->tally.until, tally_segment, a, &ignored);
+    return a->tally.bytes * BASE_TO_LOG >= file_bytes(a, base);
+}
+
 /* By the file's age, because the ledger's clock may differ from this host's. */
-static bool is_due(const struct archiver *a, const char *history, const struct archive_bases *bases)
+static bool is_due(struct archiver *a, const char *history, const struct archive_bases *bases)
 {
     const struct archive_file *newest = bases->n > 0 ? &bases->files[bases->n - 1] : NULL;
 
     return newest == NULL || newest->last < archiver_hole(a, history) ||
-           archiver_age_s(a, newest) >= a->settings->base_every_s;
+           archiver_age_s(a, newest) >= a->settings->base_every_s ||
+           (a->settings->base_by_size && is_outgrown(a, newest));
 }
 
 static int take_if_due(struct archiver *a, struct fault *fault)

@@ -13,6 +13,9 @@
 
 enum { DAY_S = 86400, PERIOD_DAYS_MAX = 36500, PROBE_TIMEOUT_MS = 2000 };
 
+/* Bounds the segments that a restore opens, and how long a remote must keep a base. */
+enum { AUTO_BASE_EVERY_S = 7 * DAY_S };
+
 static int read_period(const struct ctl *ctl, const char *name, uint64_t *out_s)
 {
     const char *text = ctl_option(ctl, name);
@@ -126,9 +129,12 @@ static int check_access(struct ctl *ctl)
 
 static int archive(struct ctl *ctl, char **args, int n_args)
 {
+    const char *every = ctl_option(ctl, "base-every");
+    const bool is_auto = every != NULL && strcmp(every, "auto") == 0;
     struct archive_settings s = {.upload_command = ctl_option(ctl, "upload-command"),
                                  .keep_s = UINT64_C(30) * DAY_S,
-                                 .base_every_s = DAY_S};
+                                 .base_every_s = is_auto ? AUTO_BASE_EVERY_S : DAY_S,
+                                 .base_by_size = is_auto};
 
     (void)n_args;
     signal(SIGPIPE, SIG_IGN);
@@ -141,7 +147,7 @@ static int archive(struct ctl *ctl, char **args, int n_args)
                          "it keeps the path of each file below the directory");
     }
     int rc = read_period(ctl, "keep", &s.keep_s);
-    rc = rc != CTL_OK ? rc : read_period(ctl, "base-every", &s.base_every_s);
+    rc = rc != CTL_OK || is_auto ? rc : read_period(ctl, "base-every", &s.base_every_s);
     rc = rc != CTL_OK ? rc : read_recipients(ctl, &s.recipients);
     rc = rc != CTL_OK ? rc : check_access(ctl);
     rc = rc != CTL_OK ? rc : open_directory(args[0], &s);
@@ -157,7 +163,8 @@ const struct ctl_command ctl_archive_commands[] = {
      "[--base-every PERIOD]",
      1, 1, CTL_OPERATOR, archive,
      "Add every shard's log to the archive DIR, with a base backup if one is due (default: every "
-     "1d). --follow keeps running. AGE_KEY is a public key, or a file of them. CMD runs for each "
+     "1d; `auto`: when the log since the last has a tenth of its size, or after 7d). --follow "
+     "keeps running. AGE_KEY is a public key, or a file of them. CMD runs for each "
      "new file, with its path in {file} and its name below DIR in {name}. Points of the last "
      "PERIOD (default 30d) stay restorable."},
     {0},
