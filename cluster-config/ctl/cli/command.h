@@ -8,6 +8,7 @@
 
 #include "cluster-config/ctl/client/client.h"
 #include "cluster-config/ctl/client/path.h"
+#include "cluster-config/ctl/client/show.h"
 
 struct ctl_command {
     const char *name; /* one or two words; the longest matching name wins */

@@ -91,11 +91,7 @@ static int list(struct ctl *ctl, char **args, int n_args)
     for (size_t i = 0; !ctl->options.json && i < json_array_size(rows); i++) {
         flatten(json_array_get(rows, i));
     }
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_rows(rows, columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish_rows(ctl, rc, &reply, "approvals", columns);
 }
 
 /* Without a reason, it only reads the approval. */
@@ -119,11 +115,7 @@ static int call(struct ctl *ctl, const char *id, const char *action, const char 
         warn_of_duplicates(reply.body);
         flatten(reply.body);
     }
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish(ctl, rc, &reply);
 }
 
 static int decide(struct ctl *ctl, const char *id, const char *action)

@@ -1,5 +1,4 @@
 /* Grants, lists and forfeits bonuses. */
-#include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/bonus.h"
 #include "statemachine/types/bonus/bonus.h"
 
@@ -127,7 +126,6 @@ static void allow_stale(const struct ctl *ctl, char path[static CTL_PATH_MAX])
 
 static int show(struct ctl *ctl, char **args, int n_args)
 {
-    struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
 
     (void)n_args;
@@ -135,13 +133,7 @@ static int show(struct ctl *ctl, char **args, int n_args)
         return CTL_USAGE;
     }
     allow_stale(ctl, path);
-    int rc = ctl_call(ctl, path, NULL, &reply);
-
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_send_and_show(ctl, "GET", path, NULL);
 }
 
 static int list(struct ctl *ctl, char **args, int n_args)
@@ -150,8 +142,6 @@ static int list(struct ctl *ctl, char **args, int n_args)
                                           "funds",      "wagered",   "required", "converted",
                                           "expires_at", "?campaign", NULL};
     char path[CTL_PATH_MAX];
-    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "bonuses"};
-    struct ctl_reply reply = {0};
 
     (void)n_args;
     if (!ctl_path_of(path, "/v1/players/", args[0], "/bonuses")) {
@@ -160,14 +150,7 @@ static int list(struct ctl *ctl, char **args, int n_args)
     ctl_path_add_option(ctl, path, "status");
     ctl_path_add_option(ctl, path, "currency");
     allow_stale(ctl, path);
-    int rc = ctl_pager_all(ctl, &pager, &reply);
-
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body)
-                               : ctl_show_rows(json_object_get(reply.body, "bonuses"), columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_show_pages(ctl, path, "bonuses", columns);
 }
 
 const struct ctl_command ctl_bonus_commands[] = {

@@ -30,7 +30,7 @@ static int post_and_show(struct ctl *ctl, const char *path, json_t *body)
     const json_t *reply = pager.reply.body;
 
     if (pager.rc == CTL_OK) {
-        pager.rc = ctl->options.json ? ctl_show_json(reply) : ctl_show_fields(reply);
+        pager.rc = ctl_show(ctl, reply);
         if (json_object_get(reply, "blocked") != NULL) {
             pager.rc = ctl_fail(CTL_REFUSED, "feature level %d is not active. %s",
                                 FEATURE_LEVEL_MAX, ctl_text(reply, "blocked"));

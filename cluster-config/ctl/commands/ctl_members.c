@@ -11,11 +11,6 @@
 
 enum { LOOK_EVERY_MS = 300, ASK_EVERY_MS = 10000, PATH_BYTES = 96, TEXT_MAX = 160 };
 
-static int show(struct ctl *ctl, const struct ctl_reply *reply)
-{
-    return ctl->options.json ? ctl_show_json(reply->body) : ctl_show_fields(reply->body);
-}
-
 static int add(struct ctl *ctl, json_int_t id, const char *address, struct ctl_reply *reply)
 {
     json_t *body = json_object();
@@ -95,11 +90,7 @@ static int ctl_cluster_add(struct ctl *ctl, char **args, int n_args)
     if (rc == CTL_OK) {
         rc = add(ctl, id, args[1], &reply);
     }
-    if (rc == CTL_OK) {
-        rc = show(ctl, &reply);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish(ctl, rc, &reply);
 }
 
 static int ctl_cluster_promote(struct ctl *ctl, char **args, int n_args)
@@ -112,11 +103,7 @@ static int ctl_cluster_promote(struct ctl *ctl, char **args, int n_args)
     if (rc == CTL_OK) {
         rc = promote(ctl, id, &reply);
     }
-    if (rc == CTL_OK) {
-        rc = show(ctl, &reply);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish(ctl, rc, &reply);
 }
 
 /* One call for one member that is named by its id. */
@@ -135,11 +122,7 @@ static int change(struct ctl *ctl, const char *id_text, const char *method, cons
         json_decref(reply.body);
         reply.body = json_pack("{s:I,s:b}", "id", id, "removed", 1);
     }
-    if (rc == CTL_OK) {
-        rc = show(ctl, &reply);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish(ctl, rc, &reply);
 }
 
 static int ctl_cluster_demote(struct ctl *ctl, char **args, int n_args)

@@ -14,15 +14,6 @@ static void put(json_t *body, const char *key, const char *value)
     }
 }
 
-static int finish(struct ctl *ctl, int rc, struct ctl_reply *reply)
-{
-    if (rc == CTL_OK && reply->body != NULL) {
-        rc = ctl->options.json ? ctl_show_json(reply->body) : ctl_show_fields(reply->body);
-    }
-    ctl_reply_release(reply);
-    return rc;
-}
-
 static int put_metadata(const struct ctl *ctl, json_t *body)
 {
     const char *pair;
@@ -70,7 +61,9 @@ int ctl_post_transaction(struct ctl *ctl, const char *path, json_t *body)
     if (ctl_flag(ctl, "dry-run")) {
         json_object_set_new(body, "dry_run", json_true());
     }
-    return finish(ctl, ctl_call(ctl, path, body, &reply), &reply);
+    int rc = ctl_call(ctl, path, body, &reply);
+
+    return reply.body == NULL ? rc : ctl_finish(ctl, rc, &reply);
 }
 
 /* {id, player, currency} from the first three words. */

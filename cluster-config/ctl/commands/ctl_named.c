@@ -19,7 +19,7 @@ int ctl_named_call(struct ctl *ctl, const char *method, const char *folder, cons
     snprintf(path, sizeof path, "%s/%s", folder, id);
     rc = ctl_send(ctl, method, path, body, &reply);
     if (rc == CTL_OK && reply.status < 400 && reply.body != NULL) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
+        rc = ctl_show(ctl, reply.body);
         rc = rc == CTL_OK ? ctl_shard_check_applied(reply.body) : rc;
     }
     ctl_reply_release(&reply);

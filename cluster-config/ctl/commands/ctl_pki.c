@@ -40,7 +40,7 @@ static int show(struct ctl *ctl, const char *path)
     json_object_set_new(o, "not_before", json_string(info.not_before));
     json_object_set_new(o, "not_after", json_string(info.not_after));
     json_object_set_new(o, "days_left", json_integer(info.days_left));
-    rc = ctl->options.json ? ctl_show_json(o) : ctl_show_fields(o);
+    rc = ctl_show(ctl, o);
     json_decref(o);
     return rc;
 }

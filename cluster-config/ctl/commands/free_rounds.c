@@ -1,5 +1,4 @@
 /* Grants, reads and cancels free rounds. */
-#include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/bonus.h"
 #include "cluster-config/ctl/commands/money.h"
 #include "statemachine/types/bonus/free_rounds.h"
@@ -60,23 +59,8 @@ static int grant(struct ctl *ctl, char **args, int n_args)
     return ctl_post_transaction(ctl, "/v1/free-rounds", body);
 }
 
-/* Without a member, the reply is one object. Releases it. */
-static int print(const struct ctl *ctl, int rc, struct ctl_reply *reply, const char *member,
-                 const char *const *columns)
-{
-    if (rc == CTL_OK && ctl->options.json) {
-        rc = ctl_show_json(reply->body);
-    } else if (rc == CTL_OK) {
-        rc = member == NULL ? ctl_show_fields(reply->body)
-                            : ctl_show_rows(json_object_get(reply->body, member), columns);
-    }
-    ctl_reply_release(reply);
-    return rc;
-}
-
 static int request(struct ctl *ctl, const char *method, const char *id, const char *after)
 {
-    struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
 
     if (!ctl_path_of(path, "/v1/free-rounds/", id, after)) {
@@ -84,7 +68,7 @@ static int request(struct ctl *ctl, const char *method, const char *id, const ch
     }
     json_t *body = strcmp(method, "POST") == 0 ? json_object() : NULL;
 
-    return print(ctl, ctl_send(ctl, method, path, body, &reply), &reply, NULL, NULL);
+    return ctl_send_and_show(ctl, method, path, body);
 }
 
 static int show(struct ctl *ctl, char **args, int n_args)
@@ -110,14 +94,12 @@ static int list(struct ctl *ctl, char **args, int n_args)
     static const char *const columns[] = {"id",  "status",   "provider",   "game", "rounds",
                                           "bet", "currency", "expires_at", NULL};
     char path[CTL_PATH_MAX];
-    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "free_rounds"};
-    struct ctl_reply reply = {0};
 
     (void)n_args;
     if (!ctl_path_of(path, "/v1/players/", args[0], "/free-rounds")) {
         return CTL_USAGE;
     }
-    return print(ctl, ctl_pager_all(ctl, &pager, &reply), &reply, "free_rounds", columns);
+    return ctl_show_pages(ctl, path, "free_rounds", columns);
 }
 
 static int bets(struct ctl *ctl, char **args, int n_args)
@@ -139,7 +121,7 @@ static int bets(struct ctl *ctl, char **args, int n_args)
                  "docs/integrating/free-rounds.md#stakes",
                  left_out);
     }
-    return print(ctl, rc, &reply, "bets", columns);
+    return ctl_finish_rows(ctl, rc, &reply, "bets", columns);
 }
 
 const struct ctl_command ctl_free_rounds_commands[] = {

@@ -176,11 +176,7 @@ static int ctl_key_list(struct ctl *ctl, char **args, int n_args)
     for (size_t i = 0; !ctl->options.json && i < json_array_size(keys); i++) {
         ctl_rights_to_text(json_array_get(keys, i));
     }
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_rows(keys, columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish_rows(ctl, rc, &reply, "keys", columns);
 }
 
 /* Goes on after a failure, so that one lagging shard leaves no key enabled on the others. */

@@ -94,21 +94,14 @@ int ctl_put_policy(const struct ctl *ctl, json_t *body)
 
 static int set_policy(struct ctl *ctl, const char *collection, const char *id)
 {
-    struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
     json_t *body = json_object();
-    int rc;
 
     if (!ctl_path_of(path, collection, id, "") || ctl_put_policy(ctl, body) != CTL_OK) {
         json_decref(body);
         return CTL_USAGE;
     }
-    rc = ctl_send(ctl, "PATCH", path, body, &reply);
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_send_and_show(ctl, "PATCH", path, body);
 }
 
 static int provider_set(struct ctl *ctl, char **args, int n_args)

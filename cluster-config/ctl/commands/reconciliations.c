@@ -11,23 +11,13 @@ static int list(struct ctl *ctl, char **args, int n_args)
                                           "period_start", "open",   "resolved", "saved_by",
                                           "saved_at",     NULL};
     char path[CTL_PATH_MAX] = "/v1/reconciliations?limit=1000";
-    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "reconciliations"};
-    struct ctl_reply reply = {0};
 
     (void)args;
     (void)n_args;
     ctl_path_add_option(ctl, path, "status");
     ctl_path_add_option(ctl, path, "provider");
     ctl_path_add_option(ctl, path, "gateway");
-    int rc = ctl_pager_all(ctl, &pager, &reply);
-
-    if (rc == CTL_OK) {
-        rc = ctl->options.json
-                 ? ctl_show_json(reply.body)
-                 : ctl_show_rows(json_object_get(reply.body, "reconciliations"), columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_show_pages(ctl, path, "reconciliations", columns);
 }
 
 static int download(struct ctl *ctl, const char *path)

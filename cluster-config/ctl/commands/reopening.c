@@ -72,7 +72,7 @@ static int open_cluster(struct ctl *ctl, char **args, int n_args)
     }
     if (rc == CTL_OK) {
         json_object_del(reply.body, "scope");
-        rc = ctl->options.json ? ctl_show_json(reply.body) : ctl_show_fields(reply.body);
+        rc = ctl_show(ctl, reply.body);
     }
     if (rc == CTL_OK && json_integer_value(json_object_get(reply.body, "locked_players")) > 0) {
         ctl_say(ctl, "These players cannot withdraw, because the order of resent transactions may "

@@ -1,7 +1,6 @@
 /* Dialect settings, grants of free spins, unallocated payments and kept events. */
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/dialect/setup.h"
-#include "cluster-config/ctl/client/pager.h"
 
 /* Takes over `body`, which may be NULL. */
 static int send_and_show(struct ctl *ctl, const char *method, const char *path, json_t *body)
@@ -76,22 +75,6 @@ static int grant_cancel(struct ctl *ctl, char **args, int n_args)
     return grant_request(ctl, "DELETE", args);
 }
 
-/* Shows all pages of the list `member`. */
-static int show_list(struct ctl *ctl, const char *path, const char *member,
-                     const char *const *columns)
-{
-    struct ctl_pager pager = {.path = path, .cursor = "after", .member = member};
-    struct ctl_reply reply = {0};
-    int rc = ctl_pager_all(ctl, &pager, &reply);
-
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body)
-                               : ctl_show_rows(json_object_get(reply.body, member), columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
-}
-
 static int unallocated_list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {
@@ -102,7 +85,7 @@ static int unallocated_list(struct ctl *ctl, char **args, int n_args)
     (void)n_args;
     ctl_path_add_option(ctl, path, "gateway");
     ctl_path_add_option(ctl, path, "status");
-    return show_list(ctl, path, "payments", columns);
+    return ctl_show_pages(ctl, path, "payments", columns);
 }
 
 /* Assigns the payment if a player is given, and otherwise books its refund. */
@@ -135,7 +118,7 @@ static int kept_list(struct ctl *ctl, char **args, int n_args)
     (void)args;
     (void)n_args;
     ctl_path_add_option(ctl, path, "gateway");
-    return show_list(ctl, path, "events", columns);
+    return ctl_show_pages(ctl, path, "events", columns);
 }
 
 static int kept_dismiss(struct ctl *ctl, char **args, int n_args)

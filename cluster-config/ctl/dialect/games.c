@@ -2,33 +2,13 @@
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 
-static int show_rows(const struct ctl *ctl, const struct ctl_reply *reply, const char *member,
-                     const char *const *columns)
-{
-    return ctl->options.json ? ctl_show_json(reply->body)
-                             : ctl_show_rows(json_object_get(reply->body, member), columns);
-}
-
-static int get_rows(struct ctl *ctl, const char *path, const char *member,
-                    const char *const *columns)
-{
-    struct ctl_reply reply = {0};
-    int rc = ctl_call(ctl, path, NULL, &reply);
-
-    if (rc == CTL_OK) {
-        rc = show_rows(ctl, &reply, member, columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
-}
-
 static int dialect_list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {"name", "role", "credential", NULL};
 
     (void)args;
     (void)n_args;
-    return get_rows(ctl, "/v1/dialects", "dialects", columns);
+    return ctl_show_pages(ctl, "/v1/dialects", "dialects", columns);
 }
 
 static int game_list(struct ctl *ctl, char **args, int n_args)
@@ -46,11 +26,7 @@ static int game_list(struct ctl *ctl, char **args, int n_args)
         ctl_fail(CTL_OK, "warning: this list is of %s, because its refresh failed: %s",
                  ctl_text(reply.body, "fetched_at"), ctl_text(reply.body, "refresh_error"));
     }
-    if (rc == CTL_OK) {
-        rc = show_rows(ctl, &reply, "games", columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish_rows(ctl, rc, &reply, "games", columns);
 }
 
 static int game_tables(struct ctl *ctl, char **args, int n_args)
@@ -63,7 +39,7 @@ static int game_tables(struct ctl *ctl, char **args, int n_args)
     ctl_path_add(path, sizeof path, "game", args[1]);
     ctl_path_add(path, sizeof path, "currency", args[2]);
     ctl->patient = true;
-    return get_rows(ctl, path, "tables", columns);
+    return ctl_show_pages(ctl, path, "tables", columns);
 }
 
 static int game_launch(struct ctl *ctl, char **args, int n_args)

@@ -151,5 +151,5 @@ int ctl_dialect_show(const struct ctl *ctl, json_t *response)
         json_object_set_new(response, "url",
                             json_sprintf("%.*s%s", (int)base.len, base.base, path));
     }
-    return ctl->options.json ? ctl_show_json(response) : ctl_show_fields(response);
+    return ctl_show(ctl, response);
 }

@@ -452,7 +452,7 @@ static int show_position(const struct sink *s)
     }
     json_t *summary = json_pack("{ss sI sI}", "schema", s->schema, "exported",
                                 (json_int_t)s->exported, "seq", (json_int_t)total);
-    int rc = s->feed->ctl->options.json ? ctl_show_json(summary) : ctl_show_fields(summary);
+    int rc = ctl_show(s->feed->ctl, summary);
 
     json_decref(summary);
     return rc;

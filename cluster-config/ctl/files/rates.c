@@ -80,7 +80,7 @@ static int send_all(struct ctl *ctl, json_t *by_base, json_t *result)
                 ctl_text(first, "date"), base, ctl_text(first, "rate"),
                 ctl_text(first, "currency"));
     }
-    return ctl->options.json ? ctl_show_json(result) : ctl_show_fields(result);
+    return ctl_show(ctl, result);
 }
 
 /* Shows each base's rates as the API would list them. */
@@ -146,8 +146,6 @@ static int import(struct ctl *ctl, char **args, int n_args)
 static int list(struct ctl *ctl, char **args, int n_args)
 {
     char path[CTL_PATH_MAX] = "/v1/rates?limit=1000";
-    struct ctl_pager pager = {path, "after", .member = "rates"};
-    struct ctl_reply all = {0};
     struct ctl_period period;
 
     (void)args;
@@ -162,14 +160,7 @@ static int list(struct ctl *ctl, char **args, int n_args)
         ctl_path_add(path, sizeof path, "to", period.to);
     }
     ctl_path_add_option(ctl, path, "currency");
-    int rc = ctl_pager_all(ctl, &pager, &all);
-
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(all.body)
-                               : ctl_show_rows(json_object_get(all.body, "rates"), columns);
-    }
-    ctl_reply_release(&all);
-    return rc;
+    return ctl_show_pages(ctl, path, "rates", columns);
 }
 
 const struct ctl_command ctl_rate_commands[] = {

@@ -245,7 +245,7 @@ static int catch_up(struct publisher *p)
     }
     json_t *result = json_pack("{s:I}", "delivered", (json_int_t)p->n_delivered);
 
-    rc = p->ctl->options.json ? ctl_show_json(result) : ctl_show_fields(result);
+    rc = ctl_show(p->ctl, result);
     json_decref(result);
     return rc;
 }

@@ -1,6 +1,5 @@
 /* Adds, lists and erases notes about a player. */
 #include "cluster-config/ctl/cli/command.h"
-#include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/client/path.h"
 #include "cluster-config/ctl/commands/ctl_named.h"
 
@@ -35,21 +34,12 @@ static int list(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const columns[] = {"at", "id", "kind", "author", "?erased_at", "text", NULL};
     char path[CTL_PATH_MAX];
-    struct ctl_pager pager = {.path = path, .cursor = "after", .member = "notes"};
-    struct ctl_reply reply = {0};
 
     (void)n_args;
     if (!ctl_path_of(path, "/v1/players/", args[0], "/notes")) {
         return CTL_USAGE;
     }
-    int rc = ctl_pager_all(ctl, &pager, &reply);
-
-    if (rc == CTL_OK) {
-        rc = ctl->options.json ? ctl_show_json(reply.body)
-                               : ctl_show_rows(json_object_get(reply.body, "notes"), columns);
-    }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_show_pages(ctl, path, "notes", columns);
 }
 
 const struct ctl_command ctl_note_commands[] = {

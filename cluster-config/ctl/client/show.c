@@ -1,0 +1,42 @@
+#include "cluster-config/ctl/client/show.h"
+
+#include "cluster-config/ctl/client/pager.h"
+
+int ctl_show(const struct ctl *ctl, const json_t *object)
+{
+    return ctl->options.json ? ctl_show_json(object) : ctl_show_fields(object);
+}
+
+int ctl_finish(const struct ctl *ctl, int rc, struct ctl_reply *reply)
+{
+    rc = rc == CTL_OK ? ctl_show(ctl, reply->body) : rc;
+    ctl_reply_release(reply);
+    return rc;
+}
+
+int ctl_finish_rows(const struct ctl *ctl, int rc, struct ctl_reply *reply, const char *member,
+                    const char *const *columns)
+{
+    if (rc == CTL_OK) {
+        rc = ctl->options.json ? ctl_show_json(reply->body)
+                               : ctl_show_rows(json_object_get(reply->body, member), columns);
+    }
+    ctl_reply_release(reply);
+    return rc;
+}
+
+int ctl_send_and_show(struct ctl *ctl, const char *method, const char *path, json_t *body)
+{
+    struct ctl_reply reply = {0};
+
+    return ctl_finish(ctl, ctl_send(ctl, method, path, body, &reply), &reply);
+}
+
+int ctl_show_pages(struct ctl *ctl, const char *path, const char *member,
+                   const char *const *columns)
+{
+    struct ctl_pager pager = {.path = path, .cursor = "after", .member = member};
+    struct ctl_reply reply = {0};
+
+    return ctl_finish_rows(ctl, ctl_pager_all(ctl, &pager, &reply), &reply, member, columns);
+}
