@@ -25,11 +25,7 @@ const char *ctl_option(const struct ctl *ctl, const char *name)
 
 void ctl_path_add_option(const struct ctl *ctl, char path[static CTL_PATH_MAX], const char *name)
 {
-    const char *value = ctl_option(ctl, name);
-
-    if (value != NULL) {
-        ctl_path_add(path, CTL_PATH_MAX, name, value);
-    }
+    ctl_path_add(path, CTL_PATH_MAX, name, ctl_option(ctl, name));
 }
 
 bool ctl_flag(const struct ctl *ctl, const char *name)

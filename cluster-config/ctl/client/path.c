@@ -22,6 +22,9 @@ void ctl_path_add(char *path, size_t cap, const char *key, const char *value)
 {
     size_t len = strlen(path);
 
+    if (value == NULL) {
+        return;
+    }
     snprintf(path + len, cap - len, "%c", strchr(path, '?') == NULL ? '?' : '&');
     ctl_path_escape(path, cap, key);
     strncat(path, "=", cap - strlen(path) - 1);
@@ -34,6 +37,11 @@ void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value
 
     snprintf(text, sizeof text, "%" PRIu64, value);
     ctl_path_add(path, cap, key, text);
+}
+
+void ctl_path_add_consistency(const struct ctl *ctl, char *path, size_t cap)
+{
+    ctl_path_add(path, cap, "consistency", ctl->options.stale ? "stale" : NULL);
 }
 
 bool ctl_path_of(char path[static CTL_PATH_MAX], const char *before, const char *id,

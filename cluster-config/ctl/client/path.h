@@ -8,9 +8,11 @@
 void ctl_path_escape(char *path, size_t cap, const char *text);
 
 /* "?key=value", "&key=value" as they come, into a path of `cap` bytes; values are percent-encoded.
- */
+ * A NULL value adds nothing. */
 void ctl_path_add(char *path, size_t cap, const char *key, const char *value);
 void ctl_path_add_number(char *path, size_t cap, const char *key, uint64_t value);
+/* With --stale, lets a node answer from its own state, even without a majority. */
+void ctl_path_add_consistency(const struct ctl *ctl, char *path, size_t cap);
 
 /* Writes `before`, the encoded id of a transaction, player or round, and `after`. Returns false
  * after printing an error if the id is invalid. */

@@ -117,13 +117,6 @@ static int forfeit(struct ctl *ctl, char **args, int n_args)
                                                  : CTL_USAGE;
 }
 
-static void allow_stale(const struct ctl *ctl, char path[static CTL_PATH_MAX])
-{
-    if (ctl->options.stale) {
-        ctl_path_add(path, CTL_PATH_MAX, "consistency", "stale");
-    }
-}
-
 static int show(struct ctl *ctl, char **args, int n_args)
 {
     char path[CTL_PATH_MAX];
@@ -132,7 +125,7 @@ static int show(struct ctl *ctl, char **args, int n_args)
     if (!path_of_bonus(path, args, "")) {
         return CTL_USAGE;
     }
-    allow_stale(ctl, path);
+    ctl_path_add_consistency(ctl, path, sizeof path);
     return ctl_send_and_show(ctl, "GET", path, NULL);
 }
 
@@ -149,7 +142,7 @@ static int list(struct ctl *ctl, char **args, int n_args)
     }
     ctl_path_add_option(ctl, path, "status");
     ctl_path_add_option(ctl, path, "currency");
-    allow_stale(ctl, path);
+    ctl_path_add_consistency(ctl, path, sizeof path);
     return ctl_show_pages(ctl, path, "bonuses", columns);
 }
 

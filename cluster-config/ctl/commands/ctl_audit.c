@@ -34,9 +34,7 @@ static struct ctl_pager actions_at(const struct ctl *ctl, const char *cursor, ui
     if (limit != 0) {
         ctl_path_add_number(path, PATH_BYTES, "limit", limit);
     }
-    if (ctl->options.stale) {
-        ctl_path_add(path, PATH_BYTES, "consistency", "stale");
-    }
+    ctl_path_add_consistency(ctl, path, PATH_BYTES);
     return (struct ctl_pager){.path = path,
                               .cursor = cursor,
                               .member = "actions",
@@ -114,9 +112,7 @@ static int check_weave(struct ctl *ctl, struct walk *walk, bool *more, struct fa
     int rc;
 
     ctl_path_add_number(path, sizeof path, "from", walk->seq == 0 ? 1 : walk->seq);
-    if (ctl->options.stale) {
-        ctl_path_add(path, sizeof path, "consistency", "stale");
-    }
+    ctl_path_add_consistency(ctl, path, sizeof path);
     rc = ctl_call(ctl, path, NULL, &reply);
     entries = json_object_get(reply.body, "entries");
     json_array_foreach(entries, i, entry)

@@ -11,14 +11,6 @@
 
 enum { PAGE = 1000, PATH_BYTES = 256 };
 
-/* --stale: each call is answered by the node from what it has, also without a majority. */
-static void add_consistency(const struct ctl *ctl, char path[static PATH_BYTES])
-{
-    if (ctl->options.stale) {
-        ctl_path_add(path, PATH_BYTES, "consistency", "stale");
-    }
-}
-
 /* The pager borrows `path`. A limit of 0 is the node's default. */
 static struct ctl_pager entries_from(const struct ctl *ctl, uint64_t from, uint64_t limit,
                                      char path[static PATH_BYTES])
@@ -27,7 +19,7 @@ static struct ctl_pager entries_from(const struct ctl *ctl, uint64_t from, uint6
     if (limit != 0) {
         ctl_path_add_number(path, PATH_BYTES, "limit", limit);
     }
-    add_consistency(ctl, path);
+    ctl_path_add_consistency(ctl, path, PATH_BYTES);
     return (struct ctl_pager){.path = path,
                               .cursor = "from",
                               .member = "entries",
@@ -64,7 +56,7 @@ static int learn_ids(struct ctl *ctl, struct ledger_verifier *v, const struct re
     if (by_gateway || (r->gateway.len == 0 && !by_staff)) {
         snprintf(path, sizeof path, "/v1/%s/%.*s", by_gateway ? "gateways" : "providers",
                  (int)r->principal.len, r->principal.base);
-        add_consistency(ctl, path);
+        ctl_path_add_consistency(ctl, path, PATH_BYTES);
         rc = ctl_call(ctl, path, NULL, &reply);
         text = json_string_value(json_object_get(reply.body, "ids_scope"));
         if (rc == CTL_OK && (text == NULL || ids_scope_parse(slice_of(text), &scope) != 0)) {

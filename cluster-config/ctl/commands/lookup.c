@@ -63,13 +63,6 @@ static const char *const win_columns[] = {"at",     "id",          "player", "pr
                                           "amount", "currency",    "state",  "round",
                                           "type",   "held_amount", NULL};
 
-static void add_renamed(char path[static CTL_PATH_MAX], const char *parameter, const char *value)
-{
-    if (value != NULL) {
-        ctl_path_add(path, CTL_PATH_MAX, parameter, value);
-    }
-}
-
 /* Appends the command's options, apart from those of paging. */
 static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
 {
@@ -80,11 +73,9 @@ static void add_filters(const struct ctl *ctl, char path[static CTL_PATH_MAX])
     for (size_t i = 0; i < sizeof filters / sizeof *filters; i++) {
         ctl_path_add_option(ctl, path, filters[i]);
     }
-    add_renamed(path, "min_amount", ctl_option(ctl, "min-amount"));
-    add_renamed(path, "max_amount", ctl_option(ctl, "max-amount"));
-    if (ctl->options.stale) {
-        ctl_path_add(path, CTL_PATH_MAX, "consistency", "stale");
-    }
+    ctl_path_add(path, CTL_PATH_MAX, "min_amount", ctl_option(ctl, "min-amount"));
+    ctl_path_add(path, CTL_PATH_MAX, "max_amount", ctl_option(ctl, "max-amount"));
+    ctl_path_add_consistency(ctl, path, CTL_PATH_MAX);
 }
 
 static void first_path(const struct ctl *ctl, const char *start, char path[static CTL_PATH_MAX])

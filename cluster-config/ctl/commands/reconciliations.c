@@ -55,9 +55,7 @@ static int show(struct ctl *ctl, char **args, int n_args)
     if (result_choose_format(ctl, &format) != CTL_OK) {
         return CTL_USAGE;
     }
-    if (format != NULL) {
-        ctl_path_add(path, sizeof path, "format", format);
-    }
+    ctl_path_add(path, sizeof path, "format", format);
     if (ctl_flag(ctl, "bom")) {
         ctl_path_add(path, sizeof path, "bom", "true");
     }

@@ -33,9 +33,7 @@ static int list_requests(struct ctl *ctl, const char *collection, const char *id
     if (!ctl_path_of(path, collection, id, "/requests")) {
         return CTL_USAGE;
     }
-    if (ctl_option(ctl, "id") != NULL) {
-        ctl_path_add(path, sizeof path, "q", ctl_option(ctl, "id"));
-    }
+    ctl_path_add(path, sizeof path, "q", ctl_option(ctl, "id"));
     ctl_path_add_option(ctl, path, "player");
     ctl_path_add_option(ctl, path, "limit");
     int rc = ctl_call(ctl, path, NULL, &reply);

@@ -57,9 +57,7 @@ static int grant_request(struct ctl *ctl, const char *method, char **args)
         return CTL_USAGE;
     }
     ctl_path_add(path, sizeof path, "provider", args[0]);
-    if (ctl_option(ctl, "player") != NULL) {
-        ctl_path_add(path, sizeof path, "player", ctl_option(ctl, "player"));
-    }
+    ctl_path_add_option(ctl, path, "player");
     return send_and_show(ctl, method, path, NULL);
 }
 

@@ -153,12 +153,8 @@ static int list(struct ctl *ctl, char **args, int n_args)
     if (ctl_period_read(ctl, &period) != CTL_OK) {
         return CTL_USAGE;
     }
-    if (period.from != NULL) {
-        ctl_path_add(path, sizeof path, "from", period.from);
-    }
-    if (period.to != NULL) {
-        ctl_path_add(path, sizeof path, "to", period.to);
-    }
+    ctl_path_add(path, sizeof path, "from", period.from);
+    ctl_path_add(path, sizeof path, "to", period.to);
     ctl_path_add_option(ctl, path, "currency");
     return ctl_show_pages(ctl, path, "rates", columns);
 }

@@ -43,13 +43,6 @@ static int choose_format(const struct ctl *ctl, enum format *format)
     return CTL_OK;
 }
 
-static void add_parameter(char path[static CTL_PATH_MAX], const char *name, const char *value)
-{
-    if (value != NULL) {
-        ctl_path_add(path, CTL_PATH_MAX, name, value);
-    }
-}
-
 static int build_path(const struct ctl *ctl, const char *name, enum format format,
                       char path[static CTL_PATH_MAX])
 {
@@ -62,29 +55,29 @@ static int build_path(const struct ctl *ctl, const char *name, enum format forma
 
     snprintf(path, CTL_PATH_MAX, "/v1/reports/%s", name);
     for (size_t i = 0; i < sizeof passed_on / sizeof *passed_on; i++) {
-        add_parameter(path, passed_on[i], ctl_option(ctl, passed_on[i]));
+        ctl_path_add(path, CTL_PATH_MAX, passed_on[i], ctl_option(ctl, passed_on[i]));
     }
     for (size_t i = 0; (group = ctl_option_at(ctl, "group-by", i)) != NULL; i++) {
         snprintf(groups + strlen(groups), sizeof groups - strlen(groups), "%s,", group);
     }
-    add_parameter(path, "group_by", groups);
-    add_parameter(path, "exclude_segment", ctl_option(ctl, "exclude-segment"));
-    add_parameter(path, "stuck_after_s", ctl_option(ctl, "stuck-after"));
-    add_parameter(path, "window_days", ctl_option(ctl, "window-days"));
-    add_parameter(path, "consistency", ctl->options.stale ? "stale" : NULL);
-    add_parameter(path, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
-    add_parameter(path, "lines", ctl_flag(ctl, "lines") ? "true" : NULL);
-    add_parameter(path, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
+    ctl_path_add(path, CTL_PATH_MAX, "group_by", groups);
+    ctl_path_add(path, CTL_PATH_MAX, "exclude_segment", ctl_option(ctl, "exclude-segment"));
+    ctl_path_add(path, CTL_PATH_MAX, "stuck_after_s", ctl_option(ctl, "stuck-after"));
+    ctl_path_add(path, CTL_PATH_MAX, "window_days", ctl_option(ctl, "window-days"));
+    ctl_path_add_consistency(ctl, path, CTL_PATH_MAX);
+    ctl_path_add(path, CTL_PATH_MAX, "unchecked", ctl_flag(ctl, "unchecked") ? "true" : NULL);
+    ctl_path_add(path, CTL_PATH_MAX, "lines", ctl_flag(ctl, "lines") ? "true" : NULL);
+    ctl_path_add(path, CTL_PATH_MAX, "bom", ctl_flag(ctl, "bom") ? "true" : NULL);
     if (format >= FORMAT_CSV) {
-        add_parameter(path, "format", format_names[format]);
+        ctl_path_add(path, CTL_PATH_MAX, "format", format_names[format]);
     } else if (ctl->options.limit == 0) {
         ctl_path_add_number(path, CTL_PATH_MAX, "limit", PAGE_ROWS);
     }
     if (ctl_period_read(ctl, &period) != CTL_OK) {
         return CTL_USAGE;
     }
-    add_parameter(path, "from", period.from);
-    add_parameter(path, "to", period.to);
+    ctl_path_add(path, CTL_PATH_MAX, "from", period.from);
+    ctl_path_add(path, CTL_PATH_MAX, "to", period.to);
     return strlen(path) <= PATH_LENGTH_MAX
                ? CTL_OK
                : ctl_fail(CTL_USAGE, "the options exceed %d bytes when URL-encoded",
