@@ -124,7 +124,8 @@ int ctl_partial_end(struct ctl_partial *p, const char *file, bool force, struct 
         fault_set(fault, "can't make %s: %s%s", file, strerror(errno),
                   errno == EEXIST ? " by now; --force replaces it" : "");
     } else if (sync_folder_of(file) != 0) {
-        fault_set(fault, "%s is there, but its folder can't be synced: %s", file, strerror(errno));
+        fault_set(fault, "%s was written, but its directory cannot be synced: %s", file,
+                  strerror(errno));
     } else {
         close(p->fd);
         return CTL_OK;

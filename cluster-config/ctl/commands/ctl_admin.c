@@ -32,8 +32,9 @@ static int ctl_currency_add(struct ctl *ctl, char **args, int n_args)
     has = json_integer_value(json_object_get(reply.body, "scale"));
     if (rc == CTL_OK && n_args == 2 && has != (json_int_t)scale) {
         rc = ctl_fail(CTL_REFUSED,
-                      "%s is there, but its scale is %" JSON_INTEGER_FORMAT ", for ever", args[0],
-                      has);
+                      "%s already exists with scale %" JSON_INTEGER_FORMAT
+                      ", which cannot be changed",
+                      args[0], has);
     }
     rc = rc == CTL_OK ? ctl_already_there(ctl, &reply) : rc;
     ctl_reply_release(&reply);
@@ -69,8 +70,8 @@ static int principal_add(struct ctl *ctl, const char *path, const char *id, cons
                  role);
     }
     if (rc == CTL_OK && scope != NULL && !ctl_member_is(&reply, "ids_scope", scope)) {
-        rc = ctl_fail(CTL_REFUSED, "%s is there, but the scope of its ids is %s, for ever", id,
-                      ctl_text_or(reply.body, "ids_scope", "unknown"));
+        rc = ctl_fail(CTL_REFUSED, "%s already exists with id scope %s, which cannot be changed",
+                      id, ctl_text_or(reply.body, "ids_scope", "unknown"));
     }
     if (rc == CTL_OK) {
         rc = ctl_option(ctl, "dialect") != NULL ? ctl_dialect_show_existing(ctl, reply.body)

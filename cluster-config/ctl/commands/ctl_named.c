@@ -60,9 +60,9 @@ int ctl_look_at(struct ctl *ctl, const char *folder, const char *id, const char 
         return rc;
     }
     if (reply->status == 404) {
-        return ctl_fail(CTL_REFUSED, "%s is there, but is no %s", id, missing);
+        return ctl_fail(CTL_REFUSED, "%s already exists, but not as a %s", id, missing);
     }
-    return ctl_fail(CTL_REFUSED, "%s is there, but %s can't be looked at (%d)", id, path,
+    return ctl_fail(CTL_REFUSED, "%s already exists, but %s cannot be read (%d)", id, path,
                     reply->status);
 }
 

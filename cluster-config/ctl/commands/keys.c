@@ -18,7 +18,8 @@ static int try_credential(struct ctl *ctl, const struct credential_text *credent
     rc = ctl_look(ctl, "/v1/cluster", &reply);
     memcpy(ctl->key, own, sizeof own);
     if (rc == CTL_OK && reply.status == 401) {
-        rc = ctl_fail(CTL_REFUSED, "the key %s is there, but its secret is not the one in %s",
+        rc = ctl_fail(CTL_REFUSED,
+                      "the key %s already exists with a different secret from the one in %s",
                       credential->key, ctl->options.credential_file);
     }
     ctl_reply_release(&reply);
@@ -38,14 +39,14 @@ static int check_key(struct ctl *ctl, const char *principal, const char *role, c
         rc = ctl_look(ctl, path, &reply);
     }
     if (rc == CTL_OK && reply.status != 200) {
-        rc = ctl_fail(CTL_REFUSED, "%s is there, but is no %s", principal, role);
+        rc = ctl_fail(CTL_REFUSED, "%s already exists, but its role is not %s", principal, role);
     } else if (rc == CTL_OK && (!ctl_member_is(&reply, "principal", principal) ||
                                 !ctl_member_is(&reply, "role", role))) {
-        rc = ctl_fail(CTL_REFUSED, "the key %s is there, but belongs to the %s %s", credential->key,
+        rc = ctl_fail(CTL_REFUSED, "the key %s already belongs to the %s %s", credential->key,
                       ctl_text_or(reply.body, "role", "unknown"),
                       ctl_text_or(reply.body, "principal", "unknown"));
     } else if (rc == CTL_OK && json_is_true(json_object_get(reply.body, "disabled"))) {
-        rc = ctl_fail(CTL_REFUSED, "the key %s is there, but is disabled", credential->key);
+        rc = ctl_fail(CTL_REFUSED, "the key %s already exists and is disabled", credential->key);
     } else if (rc == CTL_OK && !ctl_rights_match(asked, reply.body)) {
         rc = ctl_fail(CTL_REFUSED,
                       "the key %s exists with other scopes, allowance or expiry; change it with "
