@@ -355,7 +355,7 @@ endef
 check: ## run the main test suites; see docs/internals/testing.md
 	+$(call both_halves,check)
 
-check-slow: ## run the rest of what CI runs: lint, faults, upgrades, and shards under sanitizers
+check-slow: ## run the rest of what CI runs: lint, docs, console, faults, upgrades and shards
 	+$(call both_halves,check-slow)
 
 # Suites without a timer or a time limit. They take the CPU that the others leave idle.
@@ -368,11 +368,13 @@ check-slow-untimed:
 check-timed:
 	@$(MAKE) --no-print-directory $(ASAN) unit
 	@$(MAKE) --no-print-directory security-test
-	@$(MAKE) --no-print-directory docs-test
 	@$(MAKE) --no-print-directory $(CHECK_SUITES)
 
 # jepsen-short mostly waits, so it runs beside a light suite.
 check-slow-timed:
+	@$(MAKE) --no-print-directory docs-test
+	@$(MAKE) --no-print-directory e2e ONLY=tests/e2e/console/
+	@$(MAKE) --no-print-directory flips-check
 	@$(MAKE) --no-print-directory cluster-test
 	@$(MAKE) --no-print-directory failpoints
 	@$(MAKE) --no-print-directory -j2 -O jepsen-short upgrade-test

@@ -23,4 +23,4 @@ e2e-sanitized: $(BINARIES) $(COPY_BALANCE) $(NPM_TOOLS)
 
 # `make check-slow` runs the others.
 e2e-check:
-	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_SANITIZED),$(E2E_TESTS))"
+	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_SANITIZED) tests/e2e/console/%,$(E2E_TESTS))"

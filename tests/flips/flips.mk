@@ -1,5 +1,4 @@
 .PHONY: flips flips-check
-CHECK_SUITES += flips-check
 
 FLIPS       := $(BUILD)/tests/flips/flips
 FLIPS_CASES := $(BUILD)/tests/flips/cases
