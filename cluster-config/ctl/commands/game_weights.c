@@ -84,15 +84,11 @@ static int call_and_show(struct ctl *ctl, const char *path, json_t *body)
     struct ctl_reply reply = {0};
     int rc = ctl_call(ctl, path, body, &reply);
 
-    if (rc == CTL_OK && ctl->options.json) {
-        rc = ctl_show_json(reply.body);
-    } else if (rc == CTL_OK) {
+    if (rc == CTL_OK && !ctl->options.json) {
         ctl_say(ctl, "%s: games without a rule count %lld%%", ctl_text(reply.body, "id"),
                 json_integer_value(json_object_get(reply.body, "default")));
-        rc = ctl_show_rows(json_object_get(reply.body, "rules"), columns);
     }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish_rows(ctl, rc, &reply, "rules", columns);
 }
 
 /* Only a warning, because a rule may precede its provider. */

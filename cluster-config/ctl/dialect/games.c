@@ -68,13 +68,10 @@ static int game_launch(struct ctl *ctl, char **args, int n_args)
         json_t *shown =
             json_pack("{sO* sO*}", "url", json_object_get(reply.body, "url"), "session", session);
 
-        rc = ctl_show_fields(shown);
-        json_decref(shown);
-    } else if (rc == CTL_OK) {
-        rc = ctl_show_json(reply.body);
+        json_decref(reply.body);
+        reply.body = shown;
     }
-    ctl_reply_release(&reply);
-    return rc;
+    return ctl_finish(ctl, rc, &reply);
 }
 
 const struct ctl_command ctl_game_commands[] = {
