@@ -91,8 +91,10 @@ struct cluster_status {
     uint64_t reads, barriers, forwarded, repeated, overloaded;
     uint64_t writes_refused; /* tickets, for want of room on disks */
     uint64_t checkpoints, checkpoint_last_us, checkpoint_total_us, changes_bytes;
-    uint64_t throttled_us;   /* apply has rested so long for checkpoints */
-    bool reading_ids;        /* the filter of known ids is not whole */
+    uint64_t throttled_us; /* apply has rested so long for checkpoints */
+    bool reading_ids;      /* the filter of known ids is not whole */
+    bool filter_full;      /* ... is full, and there is no memory for a larger one */
+    uint64_t filter_bytes;
     uint64_t players_missed; /* ... and their balances: looked for in the store */
     uint64_t log_bytes_written, log_syncs;
     struct status_histogram commit_latency; /* proposed to applied, on the leader */

@@ -20,11 +20,12 @@ static int read_few_ids(struct machine *m, struct fault *fault)
     const struct store *store = &m->state.layers.store;
     const atomic_bool never = false;
 
+    saved_filter_open(m);
     if (!machine_may_read_ids(m) ||
         (store->bytes != NULL && store->bytes(store->impl) > SMALL_STORE_BYTES)) {
         return 0;
     }
-    if (seen_read(&m->state.layers.seen, store, &never, fault) != 1) {
+    if (seen_read(&m->state.layers.seen, store, saved_filter_load(m, &never), &never, fault) != 1) {
         return -1;
     }
     machine_end_read_ids(m);
@@ -245,7 +246,7 @@ int machine_end_entry(struct machine *m, uint64_t index, uint64_t term, struct f
     return 0;
 }
 
-void machine_fetch(const struct machine *view, const void *command, size_t len, bool ids)
+void machine_fetch(const struct machine *view, const void *command, size_t len, unsigned parts)
 {
     struct command c, item;
     struct fault fault;
@@ -255,25 +256,28 @@ void machine_fetch(const struct machine *view, const void *command, size_t len, 
         return;
     }
     layers_release(&view->state.layers);
-    state_fetch(&view->state, &c, ids);
+    state_fetch(&view->state, &c, parts);
     for (i = 0; i < c.n_items; i++) {
         command_of_item(&c, i, &item);
-        state_fetch(&view->state, &item, ids);
+        state_fetch(&view->state, &item, parts);
     }
 }
 
-bool machine_holds(const struct machine *m, const void *command, size_t len)
+unsigned machine_lacks(const struct machine *m, const void *command, size_t len)
 {
     struct command c, item;
     struct fault fault;
-    bool holds = command_decode(command, len, &c, &fault) == 0 && state_holds(&m->state, &c);
-    unsigned i;
 
-    for (i = 0; holds && i < c.n_items; i++) {
-        command_of_item(&c, i, &item);
-        holds = state_holds(&m->state, &item);
+    if (command_decode(command, len, &c, &fault) != 0) {
+        return 0;
     }
-    return holds;
+    unsigned parts = state_lacks(&m->state, &c);
+
+    for (unsigned i = 0; i < c.n_items; i++) {
+        command_of_item(&c, i, &item);
+        parts |= state_lacks(&m->state, &item);
+    }
+    return parts;
 }
 
 bool machine_knows_ids(const struct machine *m)
@@ -294,13 +298,14 @@ bool machine_may_read_ids(const struct machine *m)
 int machine_read_ids(struct machine *m, const atomic_bool *stop, struct fault *fault)
 {
     const struct store *store = &m->state.layers.store;
+    const uint64_t skip = saved_filter_load(m, stop);
     struct store view;
     int rc;
 
     if (store->view(store->impl, &view, fault) != 0) {
         return -1;
     }
-    rc = seen_read(&m->state.layers.seen, &view, stop, fault);
+    rc = seen_read(&m->state.layers.seen, &view, skip, stop, fault);
     view.close(view.impl);
     return rc;
 }
@@ -308,6 +313,17 @@ int machine_read_ids(struct machine *m, const atomic_bool *stop, struct fault *f
 void machine_end_read_ids(struct machine *m)
 {
     seen_finish(&m->state.layers.seen);
+    m->saved_filter.unread = false;
+}
+
+uint64_t machine_filter_bytes(const struct machine *m)
+{
+    return m->state.layers.seen.whole.n_lines * SEEN_LINE_BYTES;
+}
+
+bool machine_filter_lacks_memory(const struct machine *m)
+{
+    return seen_lacks_memory(&m->state.layers.seen);
 }
 
 void machine_head(const struct machine *m, uint8_t check[MACHINE_CHECK_BYTES])

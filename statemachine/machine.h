@@ -25,9 +25,12 @@ struct machine_options {
     size_t changes_bytes_soft; /* a checkpoint is wanted when the changes hold this much */
     size_t changes_bytes_hard; /* machine_ready says no from here on until one has ended; counts
                                   what is being written, too */
-    size_t filter_bytes;       /* what the filter of known ids takes at first: a power of two, 0 is
-                                  2 MiB. Each MiB knows some 650,000; when it is full, a larger one
-                                  is made, for which all ids are read once more */
+    size_t filter_bytes;       /* what the filter of known ids takes at first; 0 is 2 MiB. Each MiB
+                                  knows some 520,000; when it is full, a larger one is made, for
+                                  which all ids are read once more */
+    /* Reads exactly `len` bytes of the saved filter (saved_filter.h), on any thread; or NULL. */
+    bool (*read_filter)(void *context, uint64_t offset, void *data, size_t len);
+    void *filter_context;
 
     size_t resident_bytes; /* for players and balances that stay in memory (resident.h); 0: none
                               stay */
@@ -129,6 +132,9 @@ bool machine_is_reading(const struct machine *m);
 bool machine_may_read_ids(const struct machine *m);
 int machine_read_ids(struct machine *m, const atomic_bool *stop, struct fault *fault);
 void machine_end_read_ids(struct machine *m);
+/* The size of the filter in use, and whether it is full without memory for a larger one. */
+uint64_t machine_filter_bytes(const struct machine *m);
+bool machine_filter_lacks_memory(const struct machine *m);
 
 /* Players and balances stay in memory once they have changed (resident.h). After a start none are
  * there: so another thread reads them, while the machine stays open, and the loop takes them over.
@@ -166,12 +172,11 @@ int machine_view(const struct machine *m, struct machine **view, struct fault *f
 struct feed_scan;
 int machine_feed(const struct machine *m, const struct feed_scan *scan, struct fault *fault);
 
-/* Looks up in a view what deciding that command will ask the store for, so that machine_apply need
- * not wait for the disk. `ids`: also whether its id is known, for a machine without the filter. */
-void machine_fetch(const struct machine *view, const void *command, size_t len, bool ids);
-/* Whether all that is in memory, in the machine's own: then there is nothing to fetch. Its ids are
- * for whoever asks machine_knows_ids. */
-bool machine_holds(const struct machine *m, const void *command, size_t len);
+/* The parts of what deciding that command reads that are not in the machine's own memory, as a set
+ * of enum fetch_part (state/state.h). 0: there is nothing to fetch. */
+unsigned machine_lacks(const struct machine *m, const void *command, size_t len);
+/* Looks those parts up in a view, so that machine_apply need not wait for the disk. */
+void machine_fetch(const struct machine *view, const void *command, size_t len, unsigned parts);
 /* Whether the filter is there: a larger one that is being made does not count. */
 bool machine_knows_ids(const struct machine *m);
 

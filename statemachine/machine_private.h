@@ -3,6 +3,7 @@
 #define FLORIN_MACHINE_PRIVATE_H
 
 #include "statemachine/machine.h"
+#include "statemachine/saved_filter.h"
 #include "statemachine/state/expiries.h"
 #include "statemachine/rules/rules.h"
 
@@ -21,6 +22,7 @@ struct ahead {
 struct machine {
     struct state state;
     struct machine_options options;
+    struct saved_filter saved_filter;
     struct applied applied;
     uint64_t frozen_index;  /* the index that the running checkpoint stands for */
     uint64_t durable_index; /* ... and the last one that ended */

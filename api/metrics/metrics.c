@@ -374,10 +374,16 @@ static void write_work(const struct cluster_status *s, struct bytes *out)
                 s->queue_bytes);
     metrics_one(out, "florin_changes_bytes", "gauge",
                 "Size of the memtable: changes since the last checkpoint.", s->changes_bytes);
+    metrics_one(out, "florin_reading_ids", "gauge",
+                "1 while the Bloom filter of ids is loading or growing.", s->reading_ids);
+    metrics_one(out, "florin_id_filter_bytes", "gauge",
+                "Size of the Bloom filter of ids. While it is 0, after a start, each new id needs "
+                "a store lookup.",
+                s->filter_bytes);
     metrics_one(
-        out, "florin_reading_ids", "gauge",
-        "1 while the Bloom filter of ids is loading; each new id then needs a store lookup.",
-        s->reading_ids);
+        out, "florin_id_filter_full", "gauge",
+        "1 while the Bloom filter of ids is full, and the node lacks the memory for a larger one.",
+        s->filter_full);
     metrics_one(out, "florin_players_missed_total", "counter",
                 "Cache misses for players and balances. A steady rise means that players_bytes is "
                 "too small.",

@@ -424,6 +424,18 @@ tests:
               runbook: "docs/monitoring/README.md#florinscrublate"
   - interval: 1m
     input_series:
+      - {series: 'florin_id_filter_full{cluster="a",instance="n1"}', values: '0 1'}
+      - {series: 'florin_id_filter_full{cluster="a",instance="n2"}', values: '0 0'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: FlorinMemoryShort
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
+            exp_annotations:
+              summary: "n1 has no memory for a larger filter of ids."
+              runbook: "docs/monitoring/README.md#florinmemoryshort"
+  - interval: 1m
+    input_series:
       - {series: 'florin_books_unverified{cluster="a",instance="n1"}', values: '1x20'}
       - {series: 'florin_books_wrong{cluster="a",instance="n1"}', values: '0x5 1x15'}
     alert_rule_test:

@@ -161,6 +161,13 @@ groups:
           summary: "The books of {{ $labels.instance }} are not verified yet."
           runbook: "docs/monitoring/README.md#florinbooksunverified"
 
+      - alert: FlorinMemoryShort
+        expr: florin_id_filter_full == 1
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} has no memory for a larger filter of ids."
+          runbook: "docs/monitoring/README.md#florinmemoryshort"
+
       - alert: FlorinScrubLate
         expr: florin_scrub_late == 1 unless florin_store_damaged == 1
         for: 1h

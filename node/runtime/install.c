@@ -13,6 +13,7 @@
 #include "node/datadir/unverified.h"
 #include "node/runtime/install_read.h"
 #include "node/runtime/node_private.h"
+#include "node/tasks/filter_file.h"
 #include "statemachine/base/failpoint.h"
 
 enum { PATH_BYTES = CONFIG_PATH_MAX + 32 };
@@ -27,7 +28,7 @@ static void path_in(const struct node *n, const char *folder, const char *file,
 /* What was fetched, or the state that this node had before. The folder stays. */
 static void remove_state(struct node *n)
 {
-    static const char *const files[] = {"lock.mdb", "installed"};
+    static const char *const files[] = {"lock.mdb", "installed", FILTER_FILE, FILTER_FILE_SPARE};
     char path[PATH_BYTES];
     size_t i;
 

@@ -109,6 +109,8 @@ void node_more_status(void *node, struct cluster_status *status)
     status->throttled_us = throttle_rested_us(&n->binding.throttle, monotonic_us());
     status->changes_bytes = machine_changes_bytes(n->machine);
     status->reading_ids = machine_is_reading(n->machine);
+    status->filter_full = machine_filter_lacks_memory(n->machine);
+    status->filter_bytes = machine_filter_bytes(n->machine);
     status->players_missed = machine_players_missed(n->machine);
     room_status(n, status);
     status->scrub = scrubber_status(&n->scrubber, node_wall_ms(n));

@@ -2,13 +2,15 @@
 #include "node/runtime/node_private.h"
 
 #include <sodium.h>
+#include <sys/param.h>
 
 #include "node/datadir/format.h"
+#include "node/tasks/filter_file.h"
 
 /* So many at least, each synced before the next: all else that waits for the disk has its turn. */
 enum { CHECKPOINT_PARTS = 8 };
 
-/* Ten million ids before the filter grows. */
+/* Eight million ids before the filter grows. A node with small memtables starts smaller. */
 enum { FILTER_BYTES = 16 << 20 };
 
 void node_wake(void *node)
@@ -24,7 +26,9 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
     struct machine_options options = {
         .changes_bytes_soft = n->config.checkpoint_bytes,
         .changes_bytes_hard = n->config.checkpoint_bytes_hard,
-        .filter_bytes = FILTER_BYTES,
+        .filter_bytes = MIN(n->config.checkpoint_bytes, FILTER_BYTES),
+        .read_filter = filter_file_read,
+        .filter_context = n->config.data_dir,
         .resident_bytes = n->config.players_bytes,
     };
     struct store store;

@@ -8,8 +8,11 @@
 
 #include "consensus/os/background.h"
 #include "node/runtime/node_private.h"
+#include "node/tasks/filter_file.h"
+#include "statemachine/saved_filter.h"
 
-enum { IDS_MOST_MS = 20000, PLAYERS_MOST_MS = 8000, LOOK_US = 100 }; /* of a start */
+enum { IDS_MOST_MS = 1000, PLAYERS_MOST_MS = 8000, LOOK_US = 100 }; /* of a start */
+enum { SAVE_RETRY_MS = 600000 };
 
 /* ---- the thread ---- */
 
@@ -65,6 +68,26 @@ static void *read_ids(void *context)
     return NULL;
 }
 
+static void *save_filter(void *context)
+{
+    struct node *n = context;
+    struct recall *r = &n->recall;
+
+    pthread_setname_np(pthread_self(), "save-filter");
+    background_begin(BACKGROUND_NICE);
+    end(n, filter_file_save(n->config.data_dir, n->machine, &n->pressure, &r->stop, &r->fault));
+    return NULL;
+}
+
+static const struct {
+    void *(*run)(void *node);
+    const char *done;
+} jobs[] = {
+    [RECALL_IDS] = {read_ids, "all known ids were read"},
+    [RECALL_PLAYERS] = {read_players, "players and balances were read"},
+    [RECALL_SAVE] = {save_filter, "saved the filter of ids"},
+};
+
 /* ---- the loop ---- */
 
 static void begin(struct node *n, enum recalled what)
@@ -77,7 +100,7 @@ static void begin(struct node *n, enum recalled what)
     bytes_init(&r->part);
     bytes_init(&r->filling);
     sem_init(&r->taken, 0, 1);
-    if (pthread_create(&r->thread, NULL, what == RECALL_IDS ? read_ids : read_players, n) != 0) {
+    if (pthread_create(&r->thread, NULL, jobs[what].run, n) != 0) {
         r->busy = RECALL_NOTHING; /* the ids are tried again at the next look */
         if (what == RECALL_PLAYERS) {
             r->has_players = true; /* they come as they play */
@@ -111,7 +134,7 @@ static bool joined(struct recall *r)
 static void finish(struct node *n)
 {
     struct recall *r = &n->recall;
-    bool ids = r->busy == RECALL_IDS;
+    const enum recalled what = r->busy;
 
     take_part(n); /* the last one */
     r->busy = RECALL_NOTHING;
@@ -119,16 +142,43 @@ static void finish(struct node *n)
     sem_destroy(&r->taken);
     bytes_release(&r->part);
     bytes_release(&r->filling);
+    if (r->rv < 0 && what == RECALL_SAVE) {
+        r->save_from_ms = node_now_ms(n) + SAVE_RETRY_MS;
+        report(n->reporter, LEVEL_WARN, "node",
+               "cannot save the filter of ids: bets will be slow for longer after a start",
+               "why=\"%s\"", r->fault.text);
+        return;
+    }
     if (r->rv < 0) {
         node_fatal(n, &r->fault);
     }
-    if (ids && r->rv == 1) {
+    if (what == RECALL_IDS && r->rv == 1) {
         machine_end_read_ids(n->machine);
     }
-    r->has_players = r->has_players || (!ids && !r->stop);
-    report(n->reporter, LEVEL_DEBUG, "node",
-           ids ? "all known ids were read" : "players and balances were read", "duration_ms=%llu",
+    r->has_players = r->has_players || (what == RECALL_PLAYERS && !r->stop);
+    report(n->reporter, LEVEL_DEBUG, "node", jobs[what].done, "duration_ms=%llu",
            (unsigned long long)(node_now_ms(n) - r->began_ms));
+}
+
+static bool should_save(struct node *n)
+{
+    return saved_filter_is_due(n->machine) && !n->recall.goes_first &&
+           node_now_ms(n) >= n->recall.save_from_ms &&
+           n->room.free_bytes > machine_filter_bytes(n->machine) + 2 * n->config.disk_reserve_bytes;
+}
+
+static void watch_memory(struct node *n)
+{
+    const bool lacks = machine_filter_lacks_memory(n->machine);
+
+    if (lacks && !n->recall.lacks_memory) {
+        report(n->reporter, LEVEL_WARN, "node",
+               "no memory for a larger filter of ids: bets will slow down as the ledger grows",
+               "filter_bytes=%llu remedy=\"restart this node with twice the memory; see "
+               "docs/operating/sizing.md\"",
+               (unsigned long long)machine_filter_bytes(n->machine));
+    }
+    n->recall.lacks_memory = lacks;
 }
 
 static void go_on(struct node *n)
@@ -153,6 +203,8 @@ static void go_on(struct node *n)
         begin(n, RECALL_IDS);
     } else if (!r->has_players) {
         begin(n, RECALL_PLAYERS);
+    } else if (should_save(n)) {
+        begin(n, RECALL_SAVE);
     }
 }
 
@@ -167,6 +219,7 @@ void recall_look(struct node *n)
     struct recall *r = &n->recall;
 
     go_on(n);
+    watch_memory(n);
     if (r->goes_first && ((r->busy == RECALL_NOTHING && r->has_players) || n->room.is_short ||
                           leads(n) || node_now_ms(n) >= r->first_until_ms)) {
         r->goes_first = false;

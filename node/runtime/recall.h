@@ -1,7 +1,7 @@
 /* Has what the machine keeps in memory read on a thread of its own (machine.h): the filter of known
  * ids after a start, after another state was installed, and whenever it was full; and once after
  * those, players with their balances. Ids come first: without the filter each new one must be
- * looked for in every run of the store.
+ * looked for in every run of the store. When it has nothing to read, the thread saves the filter.
  *
  * Loop thread. */
 #ifndef FLORIN_RECALL_H
@@ -17,7 +17,7 @@
 
 struct node;
 
-enum recalled { RECALL_NOTHING, RECALL_IDS, RECALL_PLAYERS };
+enum recalled { RECALL_NOTHING, RECALL_IDS, RECALL_PLAYERS, RECALL_SAVE };
 
 struct recall {
     bool has_players;   /* of this machine, as many as it wanted */
@@ -30,6 +30,8 @@ struct recall {
     int rv;
     struct fault fault;
     uint64_t began_ms;
+    uint64_t save_from_ms; /* after a save that failed */
+    bool lacks_memory;     /* as last logged */
 
     struct bytes filling; /* the thread's */
     struct bytes part;
@@ -37,9 +39,9 @@ struct recall {
     sem_t taken;
 };
 
-/* At a start, before anybody is served: ids, and players as long as that takes a few seconds in
- * all. Who starts from a cold disk would else be up a little sooner, with bets that take seconds.
- */
+/* At a start, before anybody is served: ids for a second at most, as they grow with the ledger; and
+ * if they are in, players for a few. Who starts from a cold disk would else be up a little sooner,
+ * with bets that take seconds. */
 void recall_start(struct node *n);
 
 /* Another state was installed: what was committed since then is applied once ids and players are in

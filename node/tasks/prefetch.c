@@ -25,7 +25,7 @@ enum {
 /* A command on its way to a thread. The loop fills it, one of the threads empties it. */
 struct place {
     atomic_bool full;
-    bool ids; /* its id must be looked for, too */
+    unsigned parts; /* see machine_lacks */
     uint16_t len;
     uint8_t command[PLACE_BYTES];
 };
@@ -117,7 +117,7 @@ static bool take(struct prefetch *p, struct place *to, struct look *look)
     }
     place = &p->places[atomic_fetch_add(&p->first, 1) % PLACES];
     assert(atomic_load(&place->full));
-    to->ids = place->ids;
+    to->parts = place->parts;
     to->len = place->len;
     memcpy(to->command, place->command, place->len);
     atomic_store(&place->full, false);
@@ -149,7 +149,7 @@ static void *fetch(void *context)
         long after;
 
         if (renew(p, &look)) {
-            machine_fetch(look.view, place.command, place.len, place.ids);
+            machine_fetch(look.view, place.command, place.len, place.parts);
         }
         after = p->waits();
         atomic_fetch_add(&p->fetched, after - before);
@@ -226,8 +226,8 @@ void prefetch_tell(struct prefetch *p, struct slice command)
     if (p->n_threads == 0 || command.len > PLACE_BYTES || atomic_load(&place->full)) {
         return;
     }
-    place->ids = !machine_knows_ids(p->machine);
-    if (!place->ids && machine_holds(p->machine, command.base, command.len)) {
+    place->parts = machine_lacks(p->machine, command.base, command.len);
+    if (place->parts == 0) {
         return;
     }
     place->len = (uint16_t)command.len;

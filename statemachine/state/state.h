@@ -247,12 +247,18 @@ void command_keys_make(const struct state *s, struct id_space ids, const struct 
 void state_expect(const struct state *s, const struct command *c, struct command_keys *keys);
 void state_expect_entries(const struct state *s, const struct command_keys *keys);
 
-/* Looks up what deciding the command will ask the store for, so that it comes into memory. `ids`:
- * also what a filter of known ids would answer. */
-void state_fetch(const struct state *s, const struct command *c, bool ids);
+enum fetch_part {
+    FETCH_RECORDS = 1 << 0, /* the player's, and the transactions that the command names */
+    FETCH_ID = 1 << 1,
+    FETCH_ROUND = 1 << 2,
+};
 
-/* Whether all of that is in memory already, but for the ids. */
-bool state_holds(const struct state *s, const struct command *c);
+/* Looks up these parts of what deciding the command will ask the store for, so that they come into
+ * memory. */
+void state_fetch(const struct state *s, const struct command *c, unsigned parts);
+
+/* The parts that are neither in memory nor ruled out by the filter of ids. */
+unsigned state_lacks(const struct state *s, const struct command *c);
 
 /* Writes id, separator and suffix. Records show a colon; derived_ids has a slash. */
 struct slice id_with_suffix(struct slice id, char separator, const char *suffix,

@@ -20,16 +20,21 @@ void command_keys_make(const struct state *s, struct id_space ids, const struct 
     }
 }
 
-void state_expect(const struct state *s, const struct command *c, struct command_keys *keys)
+/* Whoever decides the command meets a fault again. */
+static struct id_space id_space_of(const struct state *s, const struct command *c)
 {
     struct id_space ids = {.principal = c->principal};
     struct fault fault;
 
     if (c->principal.len > 0) {
-        /* Whoever decides the command meets a fault again. */
         (void)state_id_space(s, c->principal, c->player, &ids, &fault);
     }
-    command_keys_make(s, ids, c, keys);
+    return ids;
+}
+
+void state_expect(const struct state *s, const struct command *c, struct command_keys *keys)
+{
+    command_keys_make(s, id_space_of(s, c), c, keys);
     if (keys->transaction.len > 0) {
         layers_prefetch(&s->layers, &keys->transaction);
     }
@@ -100,14 +105,21 @@ static bool holds_limits(const struct state *s, struct slice name, struct layers
            holds_text(s, TABLE_LIMIT, name);
 }
 
-bool state_holds(const struct state *s, const struct command *c)
+unsigned state_lacks(const struct state *s, const struct command *c)
 {
-    struct id_space ids = {.principal = c->principal};
     struct command_keys keys;
+    char buffer[STORE_KEY_MAX];
 
-    command_keys_make(s, ids, c, &keys);
-    return c->original.len == 0 && holds(s, &keys.player) && holds(s, &keys.purse) &&
-           holds_text(s, TABLE_SESSION, c->session) && holds_limits(s, c->player, &keys.player);
+    command_keys_make(s, id_space_of(s, c), c, &keys);
+    const bool records = c->original.len == 0 && holds(s, &keys.player) && holds(s, &keys.purse) &&
+                         holds_text(s, TABLE_SESSION, c->session) &&
+                         holds_limits(s, c->player, &keys.player);
+    const bool round =
+        c->round.len == 0 ||
+        holds_text(s, TABLE_ROUND, round_key(c->principal, c->player, c->round, buffer));
+
+    return (records ? 0U : FETCH_RECORDS) | (holds(s, &keys.transaction) ? 0U : FETCH_ID) |
+           (round ? 0U : FETCH_ROUND);
 }
 
 /* What a command names that was there before: the transaction, and what the ledger says of it. */
@@ -122,28 +134,25 @@ static void fetch_original(const struct state *s, struct id_space ids, struct sl
     }
 }
 
-void state_fetch(const struct state *s, const struct command *c, bool ids)
+void state_fetch(const struct state *s, const struct command *c, unsigned parts)
 {
-    struct id_space space = {.principal = c->principal};
+    const struct id_space space = id_space_of(s, c);
     struct command_keys keys;
     char buffer[STORE_KEY_MAX];
-    struct fault fault;
 
-    /* Faults are for those who decide the command. */
-    if (c->principal.len > 0) {
-        (void)state_id_space(s, c->principal, c->player, &space, &fault);
-    }
     command_keys_make(s, space, c, &keys);
-    fetch_key(s, &keys.player);
-    fetch_key(s, &keys.purse);
-    fetch(s, TABLE_LIMIT, c->player);
-    fetch(s, TABLE_SESSION, c->session);
-    fetch_original(s, space, c->original);
-    fetch_original(s, space, c->bet);
-    if (ids) {
+    if (parts & FETCH_RECORDS) {
+        fetch_key(s, &keys.player);
+        fetch_key(s, &keys.purse);
+        fetch(s, TABLE_LIMIT, c->player);
+        fetch(s, TABLE_SESSION, c->session);
+        fetch_original(s, space, c->original);
+        fetch_original(s, space, c->bet);
+    }
+    if (parts & FETCH_ID) {
         fetch_key(s, &keys.transaction);
     }
-    if (ids && c->round.len > 0) {
+    if ((parts & FETCH_ROUND) && c->round.len > 0) {
         fetch(s, TABLE_ROUND, round_key(c->principal, c->player, c->round, buffer));
     }
 }

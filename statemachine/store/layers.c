@@ -27,7 +27,10 @@ int layers_open(struct layers *l, struct store store,
         l->resident = resident_new(resident_bytes);
     }
     memcpy(l->hash_key, hash_key, CHANGES_HASH_KEY_BYTES);
-    return seen_list_open(&l->seen_list, &store, l->hash_key, fault);
+    int rc = seen_list_open(&l->seen_list, &store, l->hash_key, fault);
+
+    l->listed = l->seen_list.n;
+    return rc;
 }
 
 void layers_close(struct layers *l)
@@ -208,7 +211,8 @@ bool layers_holds(const struct layers *l, const struct layers_key *key)
     enum store_table table = (enum store_table)key->table;
     struct slice value;
 
-    return changes_get(l->active, table, text_of(key), key->hash) != NULL ||
+    return seen_never(&l->seen, table, key->hash) ||
+           changes_get(l->active, table, text_of(key), key->hash) != NULL ||
            changes_get(l->other, table, text_of(key), key->hash) != NULL ||
            (stays(l, table) && resident_get(l->resident, table, text_of(key), key->hash, &value));
 }
@@ -368,9 +372,7 @@ void layers_freeze(struct layers *l)
     l->active = l->other;
     l->other = active;
     l->frozen = true;
-    if (seen_is_full(&l->seen)) {
-        seen_grow(&l->seen); /* now: all that is put from here on is put anew */
-    }
+    seen_grow(&l->seen); /* now: all that is put from here on is put anew */
     forget_memos(l);
 }
 
@@ -424,6 +426,7 @@ int layers_thaw(struct layers *l, struct fault *fault)
         return -1;
     }
     l->frozen = false;
+    l->listed = l->seen_list.n;
     seen_settle(&l->seen);
     return 0;
 }

@@ -62,6 +62,7 @@ struct layers {
 
     uint8_t hash_key[CHANGES_HASH_KEY_BYTES]; /* the store's, once it has one */
     struct seen_list seen_list;
+    uint64_t listed; /* its records, as of the store that this thread sees */
 #ifdef FLORIN_MUTANTS
     enum mutant mutant;
 #endif
@@ -97,7 +98,7 @@ int layers_get_at(const struct layers *l, struct layers_key *key, struct slice *
                   struct fault *fault);
 void layers_put_at(struct layers *l, struct layers_key *key, struct slice value);
 
-/* Whether it is in memory: that of a set of changes, or what stays. */
+/* Whether it is in memory: that of a set of changes, or what stays; or known to be nowhere. */
 bool layers_holds(const struct layers *l, const struct layers_key *key);
 
 /* Says that this key will be asked for soon, so that several wait for memory at once; and some time

@@ -2,19 +2,24 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "statemachine/base/huge.h"
+#include "statemachine/base/memory_limit.h"
 #include "statemachine/store/seen_list.h"
 
 enum {
     WORDS_A_LINE = 8,
-    KEYS_A_LINE = 40, /* 12.8 bits for each: about one of 200 unknown keys is looked up */
+    /* Set by 32 keys, so 16 bits for each: about one of 700 unknown keys is then looked up. */
+    BITS_A_FULL_LINE = 200,
+    LINES_SAMPLED = 512,
     BYTES_LEAST = 2 << 20,
-    GROWTH = 4,              /* every step reads all keys again */
-    LINES_MOST = 1 << 22,    /* 256 MiB: beyond, more unknown keys are looked up */
-    STORE_BYTES_A_KEY = 256, /* roughly, with record, balance and the trees' own needs */
-    HASHES_AHEAD = 16,       /* as many as a processor waits for at once */
-    HASHES_A_LOOK = 4096,    /* between two looks whether to stop */
+    /* Each step reads all keys again, so a filter grows fourfold up to 64 MiB, and then by half. */
+    LINES_CHEAP = 1 << 20,
+    MEMORY_SHARE = 3,
+    STORE_BYTES_A_LINE = 4096, /* some 25 keys, with their records and the trees' own needs */
+    HASHES_AHEAD = 16,         /* as many as a processor waits for at once */
+    HASHES_A_LOOK = 4096,      /* between two looks whether to stop */
 };
 
 bool seen_has_filter(enum store_table table)
@@ -22,22 +27,13 @@ bool seen_has_filter(enum store_table table)
     return store_table_is(table, STORE_FILTERED);
 }
 
-static void filter_make(struct seen_filter *f, size_t n_lines)
-{
-    f->words = calloc(n_lines, WORDS_A_LINE * sizeof *f->words);
-    if (f->words == NULL) {
-        fprintf(stderr, "level=fatal msg=\"out of memory for the filter of known ids\"\n");
-        abort();
-    }
-    huge_advise(f->words, n_lines * WORDS_A_LINE * sizeof *f->words);
-    f->n_lines = n_lines;
-    f->keys = 0;
-}
-
-/* The low bits of a hash choose the line, and all that the list keeps the eight bits in it. */
+/* The high bits of a hash choose the line, and all that the list keeps the eight bits in it. */
 static uint64_t *line_of(const struct seen_filter *f, uint64_t hash)
 {
-    return f->words + (hash & (f->n_lines - 1)) * WORDS_A_LINE;
+    const unsigned __int128 scaled =
+        (unsigned __int128)(hash << (64 - SEEN_HASH_BITS)) * f->n_lines;
+
+    return f->words + (size_t)(scaled >> 64) * WORDS_A_LINE;
 }
 
 /* The two bits of word 0 to 3; the words stand in the half of the line that one more bit says. */
@@ -47,7 +43,7 @@ static uint64_t bits_of(uint64_t mixed, unsigned word)
                                                             << (mixed >> (12 * word + 6) & 63);
 }
 
-/* Spreads the hash again: its low bits have chosen the line. */
+/* Spreads the hash again: its high bits have chosen the line. */
 static uint64_t mix(uint64_t hash)
 {
     hash &= SEEN_HASH_MASK;
@@ -60,34 +56,28 @@ static uint64_t *half_of(uint64_t *line, uint64_t mixed)
     return line + (mixed >> 48 & 1) * (WORDS_A_LINE / 2);
 }
 
-/* Into a filter that only the loop has. */
+/* Into a filter that only the loop changes; seen_copy_lines may read it meanwhile. */
 static void filter_add(struct seen_filter *f, uint64_t hash)
 {
     uint64_t mixed = mix(hash);
     uint64_t *half = half_of(line_of(f, hash), mixed);
-    uint64_t missing = 0;
     unsigned i;
 
     for (i = 0; i < WORDS_A_LINE / 2; i++) {
-        missing |= bits_of(mixed, i) & ~half[i];
-        half[i] |= bits_of(mixed, i);
+        __atomic_store_n(&half[i], half[i] | bits_of(mixed, i), __ATOMIC_RELAXED);
     }
-    f->keys += missing != 0;
 }
 
-/* Into one that two threads fill. Whether it was new. */
-static bool filter_share(const struct seen_filter *f, uint64_t hash)
+/* Into one that two threads fill. */
+static void filter_share(const struct seen_filter *f, uint64_t hash)
 {
     uint64_t mixed = mix(hash);
     uint64_t *half = half_of(line_of(f, hash), mixed);
-    uint64_t missing = 0;
     unsigned i;
 
     for (i = 0; i < WORDS_A_LINE / 2; i++) {
-        missing |=
-            bits_of(mixed, i) & ~__atomic_fetch_or(&half[i], bits_of(mixed, i), __ATOMIC_RELAXED);
+        __atomic_fetch_or(&half[i], bits_of(mixed, i), __ATOMIC_RELAXED);
     }
-    return missing != 0;
 }
 
 static bool filter_has(const struct seen_filter *f, uint64_t hash)
@@ -103,29 +93,49 @@ static bool filter_has(const struct seen_filter *f, uint64_t hash)
     return missing == 0;
 }
 
-static void begin_next(struct seen *s, size_t n_lines)
+/* Keys spread evenly, so the first lines speak for all. */
+static bool filter_is_full(const struct seen_filter *f)
 {
-    filter_make(&s->next, n_lines);
-    s->settled = false;
-    s->n_read = 0;
+    const size_t n_lines = MIN(f->n_lines, LINES_SAMPLED);
+    size_t bits = 0;
+
+    for (size_t i = 0; i < n_lines * WORDS_A_LINE; i++) {
+        bits += (size_t)__builtin_popcountll(f->words[i]);
+    }
+    return bits > n_lines * BITS_A_FULL_LINE;
 }
 
-static size_t lines_for(const struct store *store, size_t bytes)
+bool seen_resize(struct seen *s, uint64_t n_lines)
 {
-    uint64_t keys = store->bytes == NULL ? 0 : store->bytes(store->impl) / STORE_BYTES_A_KEY;
-    size_t n_lines = (bytes == 0 ? BYTES_LEAST : bytes) / (WORDS_A_LINE * sizeof(uint64_t));
+    uint64_t *words =
+        n_lines > 0 && n_lines <= s->most_lines ? calloc(n_lines, SEEN_LINE_BYTES) : NULL;
 
-    while (n_lines < LINES_MOST && n_lines * KEYS_A_LINE < 2 * keys) {
-        n_lines *= 2;
+    if (words == NULL) {
+        return false;
     }
-    return n_lines;
+    huge_advise(words, n_lines * SEEN_LINE_BYTES);
+    free(s->next.words);
+    s->next = (struct seen_filter){words, n_lines};
+    return true;
+}
+
+static void begin_first(struct seen *s, const struct store *store, size_t bytes, unsigned share)
+{
+    const uint64_t stored = store->bytes == NULL ? 0 : store->bytes(store->impl);
+    const uint64_t n_lines = MAX(bytes / SEEN_LINE_BYTES, stored / STORE_BYTES_A_LINE);
+
+    s->most_lines = memory_limit_bytes() / share / SEEN_LINE_BYTES;
+    if (!seen_resize(s, MIN(n_lines, s->most_lines))) {
+        fprintf(stderr, "level=fatal msg=\"out of memory for the filter of known ids\"\n");
+        abort();
+    }
 }
 
 void seen_init(struct seen *s, const struct store *store, size_t bytes)
 {
     *s = (struct seen){.settled = false};
     if (store->commit != NULL) {
-        begin_next(s, lines_for(store, bytes));
+        begin_first(s, store, bytes == 0 ? BYTES_LEAST : bytes, MEMORY_SHARE);
         seen_settle(s);
     }
 }
@@ -142,7 +152,7 @@ void seen_add(struct seen *s, enum store_table table, uint64_t hash)
         return;
     }
     if (s->next.words != NULL) {
-        s->next.keys += filter_share(&s->next, hash);
+        filter_share(&s->next, hash);
     }
     if (s->whole.words != NULL) {
         filter_add(&s->whole, hash);
@@ -161,17 +171,20 @@ void seen_prefetch(const struct seen *s, enum store_table table, uint64_t hash)
     }
 }
 
-bool seen_is_full(const struct seen *s)
-{
-    return s->next.words == NULL && s->whole.keys > s->whole.n_lines * KEYS_A_LINE &&
-           s->whole.n_lines < LINES_MOST;
-}
-
 void seen_grow(struct seen *s)
 {
-    size_t n_lines = GROWTH * s->whole.n_lines;
+    const size_t had = s->whole.n_lines;
+    const size_t n_lines = MIN(MAX(MIN(4 * had, LINES_CHEAP), had + had / 2), s->most_lines);
 
-    begin_next(s, n_lines < LINES_MOST ? n_lines : LINES_MOST);
+    s->full = filter_is_full(&s->whole);
+    if (s->full && !seen_is_reading(s) && n_lines > had && seen_resize(s, n_lines)) {
+        s->settled = false;
+    }
+}
+
+bool seen_lacks_memory(const struct seen *s)
+{
+    return s->full && !seen_is_reading(s);
 }
 
 void seen_settle(struct seen *s)
@@ -194,8 +207,7 @@ bool seen_may_read(const struct seen *s)
 struct reading {
     struct seen *seen;
     const atomic_bool *stop;
-    size_t n;     /* how many came */
-    uint64_t new; /* of them to the filter; beside what the loop reads it would slow that */
+    size_t n; /* how many came */
     uint64_t hashes[HASHES_AHEAD];
 };
 
@@ -205,24 +217,23 @@ static bool take(void *context, uint64_t hash)
     uint64_t *place = &r->hashes[r->n % HASHES_AHEAD];
 
     if (r->n >= HASHES_AHEAD) {
-        r->new += filter_share(&r->seen->next, *place);
+        filter_share(&r->seen->next, *place);
     }
     *place = hash;
     __builtin_prefetch(line_of(&r->seen->next, hash), 1);
     return ++r->n % HASHES_A_LOOK != 0 || !atomic_load(r->stop);
 }
 
-int seen_read(struct seen *s, const struct store *store, const atomic_bool *stop,
+int seen_read(struct seen *s, const struct store *store, uint64_t skip, const atomic_bool *stop,
               struct fault *fault)
 {
     struct reading r = {.seen = s, .stop = stop};
-    int rc = seen_list_read(store, take, &r, fault);
+    int rc = seen_list_read(store, skip, take, &r, fault);
     size_t i;
 
     for (i = 0; i < HASHES_AHEAD && i < r.n; i++) {
-        r.new += filter_share(&s->next, r.hashes[i]);
+        filter_share(&s->next, r.hashes[i]);
     }
-    s->n_read += r.new; /* a reading that was stopped has left some */
     return rc;
 }
 
@@ -230,16 +241,34 @@ void seen_finish(struct seen *s)
 {
     free(s->whole.words);
     s->whole = s->next;
-    s->whole.keys += s->n_read;
-    s->next = (struct seen_filter){NULL, 0, 0};
+    s->next = (struct seen_filter){NULL, 0};
+    s->full = false;
+}
+
+void seen_copy_lines(const struct seen *s, size_t first, size_t n, uint8_t *lines)
+{
+    const uint64_t *words = s->whole.words + first * WORDS_A_LINE;
+
+    for (size_t i = 0; i < n * WORDS_A_LINE; i++) {
+        store_le64(lines + i * sizeof *words, __atomic_load_n(&words[i], __ATOMIC_RELAXED));
+    }
+}
+
+void seen_merge_lines(struct seen *s, size_t first, size_t n, const uint8_t *lines)
+{
+    uint64_t *words = s->next.words + first * WORDS_A_LINE;
+
+    for (size_t i = 0; i < n * WORDS_A_LINE; i++) {
+        __atomic_fetch_or(&words[i], load_le64(lines + i * sizeof *words), __ATOMIC_RELAXED);
+    }
 }
 
 int seen_make(struct seen *s, const struct store *store, struct fault *fault)
 {
     const atomic_bool never = false;
 
-    begin_next(s, lines_for(store, 0));
-    if (seen_read(s, store, &never, fault) != 1) {
+    begin_first(s, store, BYTES_LEAST, 2 * MEMORY_SHARE); /* perhaps beside a node's own two */
+    if (seen_read(s, store, 0, &never, fault) != 1) {
         return -1;
     }
     seen_finish(s);

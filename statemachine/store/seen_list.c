@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 
+#include "statemachine/base/crc64.h"
 #include "statemachine/store/seen.h"
 
 enum {
     HASH_BYTES_KEPT = 5,
-    RECORD_BYTES = 403 * HASH_BYTES_KEPT, /* with key and checksum LMDB keeps it on half a page */
+    RECORD_BYTES = SEEN_LIST_RECORD_BYTES,
+    FINGERPRINT_RECORDS = 16,
     NUMBER_BYTES = 8,
     HEAD_BYTES = CHANGES_HASH_KEY_BYTES + 8,
 };
@@ -143,16 +145,61 @@ static bool take_record(void *context, struct slice key, struct slice value)
     return r->wrong == NULL;
 }
 
-int seen_list_read(const struct store *store, bool (*take)(void *context, uint64_t hash),
-                   void *context, struct fault *fault)
+static int get_record(const struct store *store, uint64_t number, struct slice *value,
+                      struct fault *fault)
+{
+    const uint64_t be = htobe64(number);
+    int rc = store->get(store->impl, TABLE_SEEN, (struct slice){(const char *)&be, sizeof be},
+                        value, fault);
+
+    return rc == 0 ? damaged(fault, "a record is missing") : rc;
+}
+
+/* As the store's `each`, but from the head it goes on behind record `skip`. */
+static int read_end(const struct store *store, uint64_t skip, struct reading *r,
+                    struct fault *fault)
+{
+    do {
+        const uint64_t be = htobe64(r->next);
+        struct slice value;
+
+        if (get_record(store, r->next, &value, fault) != 1) {
+            return -1;
+        }
+        if (!take_record(r, (struct slice){(const char *)&be, sizeof be}, value)) {
+            return 0;
+        }
+        r->next = r->next > skip ? r->next : skip + 1;
+    } while (r->next <= r->n);
+    return 1;
+}
+
+int seen_list_read(const struct store *store, uint64_t skip,
+                   bool (*take)(void *context, uint64_t hash), void *context, struct fault *fault)
 {
     struct reading r = {.take = take, .context = context};
-    int rc = store->each(store->impl, TABLE_SEEN, take_record, &r, fault);
+    int rc = skip > 0 ? read_end(store, skip, &r, fault)
+                      : store->each(store->impl, TABLE_SEEN, take_record, &r, fault);
 
     if (r.wrong == NULL && rc == 1 && r.next > 0 && r.next != r.n + 1) {
         r.wrong = "its last records are missing";
     }
     return r.wrong != NULL ? damaged(fault, r.wrong) : rc;
+}
+
+int seen_list_fingerprint(const struct store *store, const uint8_t *hash_key, uint64_t n,
+                          uint64_t *fingerprint, struct fault *fault)
+{
+    struct slice value;
+
+    *fingerprint = crc64(0, hash_key, CHANGES_HASH_KEY_BYTES);
+    for (uint64_t back = 0; back < n && back < FINGERPRINT_RECORDS; back++) {
+        if (get_record(store, n - back, &value, fault) != 1) {
+            return -1;
+        }
+        *fingerprint = crc64(*fingerprint, value.base, value.len);
+    }
+    return 0;
 }
 
 /* ---- opening ---- */

@@ -18,6 +18,8 @@
 
 #include "statemachine/store/changes.h"
 
+enum { SEEN_LIST_RECORD_BYTES = 403 * 5 }; /* with key and checksum LMDB keeps it on half a page */
+
 struct seen_list {
     uint64_t n;           /* records behind the first one; */
     uint64_t written;     /* with those of the commit under way */
@@ -38,9 +40,14 @@ void seen_list_write(struct seen_list *l, const uint8_t *hash_key, const struct 
                      struct store_write **writes, size_t *n);
 void seen_list_written(struct seen_list *l);
 
-/* Any thread: gives all hashes to `take`, until that returns false. 1, 0, or -1: the store failed,
- * or the list is not whole. */
-int seen_list_read(const struct store *store, bool (*take)(void *context, uint64_t hash),
-                   void *context, struct fault *fault);
+/* Any thread: gives all hashes behind the first `skip` records to `take`, until that returns false.
+ * 1, 0, or -1: the store failed, or the list is not whole. */
+int seen_list_read(const struct store *store, uint64_t skip,
+                   bool (*take)(void *context, uint64_t hash), void *context, struct fault *fault);
+
+/* Any thread: a checksum of the hash's key and of the last records up to number `n`. It tells apart
+ * the lists of two replicas, which have the same ids but cut them at other checkpoints. */
+int seen_list_fingerprint(const struct store *store, const uint8_t *hash_key, uint64_t n,
+                          uint64_t *fingerprint, struct fault *fault);
 
 #endif

@@ -19,6 +19,7 @@
 
 enum { NODES = 3, AWAY = 2, POINTS_MAX = 100, LIMIT_S = 60, BATCH = 50, TRANSFER_EVERY = 10 };
 enum { SEGMENT_ENTRIES = 200 }; /* more than one of 64 KiB holds */
+enum { RESENT_BATCHES = 8 };
 
 struct test {
     struct cluster cluster;
@@ -142,6 +143,10 @@ static void come_back(struct test *t)
         }
     }
     cluster_wait_ready(&t->cluster);
+    /* A node whose filter has lost these ids would book them again, and differ. */
+    for (i = 0; i < t->bets; i += BATCH * (t->bets / BATCH / RESENT_BATCHES + 1)) {
+        (void)place_batch(&t->cluster, &t->http, 0, i, BATCH);
+    }
     for (i = 0; i < NODES; i++) {
         place(t, i);
     }

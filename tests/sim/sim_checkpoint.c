@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tests/sim/sim_check.h"
+#include "tests/sim/sim_filter.h"
 #include "tests/sim/sim_node.h"
 
 enum { ROOM_EVERY_US = 1000000 }; /* how often a checkpoint that waits for room tries again */
@@ -37,6 +38,7 @@ static void ended(struct world *w, const struct event *e)
         world_fail(n->world, "node %u: the checkpoint of %llu ends as one of %llu", (unsigned)n->id,
                    (unsigned long long)n->checkpoint_index, (unsigned long long)index);
     }
+    filter_tend(n);
     if (replica_checkpointed(n->replica, index,
                              (struct slice){(const char *)n->checkpoint_head, MACHINE_CHECK_BYTES},
                              &fault) != 0) {
@@ -173,6 +175,7 @@ static void move_in(struct world *w, struct node *n, struct sim_store *copied)
     n->machine = m;
     n->applied = machine_applied_index(m);
     check_opened(w, n);
+    filter_check(n);
     w->counts[COUNT_INSTALL]++;
     world_say(w, "node %u: moved in the state of %llu", (unsigned)n->id,
               (unsigned long long)n->applied);

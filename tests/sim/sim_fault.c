@@ -34,6 +34,8 @@ const char *count_name(enum sim_count c)
         [COUNT_LINK_BROKEN] = "link-broken",
         [COUNT_ELECTION] = "election",
         [COUNT_INSTALL] = "install",
+        [COUNT_FILTER_USED] = "filter-used",
+        [COUNT_FILTER_REFUSED] = "filter-refused",
         [COUNT_ACTIVATION] = "activation",
         [COUNT_LEVEL_REJECTED] = "level-rejected",
         [COUNT_COPY_REFUSED] = "copy-refused",

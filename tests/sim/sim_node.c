@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "tests/sim/sim_check.h"
+#include "tests/sim/sim_filter.h"
 #include "tests/sim/sim_client.h"
 #include "tests/sim/sim_fault.h"
 #include "tests/sim/sim_member.h"
@@ -255,6 +256,7 @@ void node_release(struct node *n)
     sim_disk_free(n->disk);
     sim_store_free(n->store);
     sim_store_free(n->leftover);
+    bytes_release(&n->filter);
 }
 
 static void options_of(struct node *n, struct replica_options *o)
@@ -305,6 +307,7 @@ struct machine_options node_machine_options(const struct node *n)
 #ifdef FLORIN_MUTANTS
     options.mutant = n->world->options.mutant;
 #endif
+    filter_options(n, &options);
     return options;
 }
 
@@ -335,6 +338,7 @@ static int open_all(struct node *n, struct fault *fault)
     }
     n->applied = machine_applied_index(n->machine);
     check_opened(n->world, n);
+    filter_check(n);
     if (n->applied <= log_last_index(n->log)) {
         n->state_may_lead = false;
     }

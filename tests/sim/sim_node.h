@@ -35,6 +35,7 @@ struct node {
     struct sim_store *store;
     bool state_may_lead;        /* a copy was moved in that the log has not caught up with */
     struct sim_store *leftover; /* an old copy of the store */
+    struct bytes filter;        /* the saved filter of ids (sim_filter.h) */
     bool disk_fails;            /* an error was planted: the process may end by it */
     uint64_t short_until_us;    /* its disk is nearly full until then */
     uint64_t full_until_us;     /* ... and full */

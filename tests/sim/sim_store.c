@@ -269,6 +269,20 @@ struct sim_store *sim_store_copy(const struct sim_store *s)
     return copy;
 }
 
+static void view_close(void *impl)
+{
+    sim_store_free(impl);
+}
+
+static int store_view(void *impl, struct store *view, struct fault *fault)
+{
+    (void)fault;
+    sim_store_open(sim_store_copy(impl), view);
+    view->commit = NULL;
+    view->close = view_close;
+    return 0;
+}
+
 void sim_store_open(struct sim_store *s, struct store *store)
 {
     tables_share(s->view, s->committed);
@@ -278,6 +292,7 @@ void sim_store_open(struct sim_store *s, struct store *store)
         .seek = store_seek,
         .each = store_each,
         .commit = store_commit,
+        .view = store_view,
         .renew = store_renew,
         .close = store_close,
     };

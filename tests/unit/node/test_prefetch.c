@@ -202,6 +202,23 @@ static void what_is_in_memory_is_not_looked_up(void **state)
     prefetch_free(p);
 }
 
+static void an_id_that_the_filter_mistakes_is_looked_up(void **state)
+{
+    struct fixture *f = *state;
+    struct prefetch *p = prefetch_new(waits);
+    struct command c = money(COMMAND_BET, "demo", "b-1", "alice", "EUR", 1);
+    const struct seen_filter *filter = &f->machine->state.layers.seen.whole;
+
+    memset(filter->words, 0xff, filter->n_lines * SEEN_LINE_BYTES);
+    c.round = slice_of("r-1");
+    prefetch_open(p, f->machine);
+    want(p);
+    tell(p, &c);
+    await(TABLE_TRANSACTION, 1);
+    await(TABLE_ROUND, 1);
+    end(p);
+}
+
 static void each_item_of_a_call_is_looked_up(void **state)
 {
     struct fixture *f = *state;
@@ -310,6 +327,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(nothing_is_wanted_while_all_is_read, listen_in, teardown),
         cmocka_unit_test_setup_teardown(a_bet_is_looked_up_where_it_will_look, listen_in, teardown),
         cmocka_unit_test_setup_teardown(what_is_in_memory_is_not_looked_up, listen_in, teardown),
+        cmocka_unit_test_setup_teardown(an_id_that_the_filter_mistakes_is_looked_up, listen_in,
+                                        teardown),
         cmocka_unit_test_setup_teardown(each_item_of_a_call_is_looked_up, listen_in, teardown),
         cmocka_unit_test_setup_teardown(an_older_state_is_not_kept, listen_in, teardown),
         cmocka_unit_test_setup_teardown(it_goes_on_when_there_are_threads_again, listen_in,

@@ -67,7 +67,7 @@ static bool holds_zoe(struct fixture *f)
 
     bytes_clear(&f->command);
     command_encode(&c, &f->command);
-    return machine_holds(f->machine, f->command.base, f->command.len);
+    return (machine_lacks(f->machine, f->command.base, f->command.len) & FETCH_RECORDS) == 0;
 }
 
 /* Turns of the loop until the thread has ended. */

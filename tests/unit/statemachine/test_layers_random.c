@@ -164,10 +164,10 @@ static void read_ids(struct run *r)
         seen_finish(seen);
         r->ids_read = false;
     } else if (seen_may_read(seen)) {
-        assert_int_equal(seen_read(seen, &r->layers.store, &never, &r->fault), 1);
+        assert_int_equal(seen_read(seen, &r->layers.store, 0, &never, &r->fault), 1);
         r->ids_read = true;
     } else if (!seen_is_reading(seen) && !r->grown) {
-        seen->whole.keys = SIZE_MAX / 2;
+        memset(seen->whole.words, 0xff, seen->whole.n_lines * SEEN_LINE_BYTES / 2);
         r->grown = true;
     }
 }

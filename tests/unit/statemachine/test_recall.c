@@ -22,7 +22,7 @@ static bool holds(struct fixture *f, const char *player)
 
     bytes_clear(&f->command);
     command_encode(&c, &f->command);
-    return machine_holds(f->machine, f->command.base, f->command.len);
+    return (machine_lacks(f->machine, f->command.base, f->command.len) & FETCH_RECORDS) == 0;
 }
 
 /* All parts, as the reading thread hands them over. */

@@ -121,13 +121,12 @@ static void test_store_is_read(void **state)
     seen_init(&s, &store, 0);
     assert_true(seen_may_read(&s));
     assert_int_equal(pthread_create(&loop, NULL, put_meanwhile, &s), 0);
-    assert_int_equal(seen_read(&s, &store, &never, &fault), 1);
+    assert_int_equal(seen_read(&s, &store, 0, &never, &fault), 1);
     assert_int_equal(pthread_join(loop, NULL), 0);
     assert_true(seen_is_reading(&s));
     seen_finish(&s);
     assert_false(seen_is_reading(&s));
     knows(&s, TABLE_TRANSACTION, 0, STORED + PUT);
-    assert_in_range(s.whole.keys, (STORED + PUT) * 98 / 100, STORED + PUT);
     assert_true(mistaken(&s, TABLE_TRANSACTION) < UNKNOWN / 100);
     assert_true(seen_never(&s, TABLE_ROUND, hash_of(TABLE_ROUND, 1)));
     assert_false(seen_never(&s, TABLE_PLAYER, hash_of(TABLE_PLAYER, 1))); /* has no filter */
@@ -151,7 +150,7 @@ static void test_growth(void **state)
     fixture_folder(folder);
     assert_int_equal(store_lmdb_open(&store, folder, FIXTURE_MAP_BYTES, &fault), 0);
     assert_int_equal(layers_open(&l, store, hash_key, 0, 0, &fault), 0);
-    assert_int_equal(seen_read(&l.seen, &store, &never, &fault), 1);
+    assert_int_equal(seen_read(&l.seen, &store, 0, &never, &fault), 1);
     seen_finish(&l.seen);
     first_lines = l.seen.whole.n_lines;
     for (i = 0; i < PUT; i++) {
@@ -159,7 +158,7 @@ static void test_growth(void **state)
 
         layers_put(&l, TABLE_TRANSACTION, key_of(i * 7919 % PUT, key), slice_of("v"));
         if (i == PUT / 3 || i == PUT / 2) { /* millions more would take long */
-            l.seen.whole.keys = 1000 * l.seen.whole.n_lines;
+            memset(l.seen.whole.words, 0xff, l.seen.whole.n_lines * SEEN_LINE_BYTES);
         }
         if (i % 7000 == 6000) {
             layers_freeze(&l);
@@ -170,7 +169,7 @@ static void test_growth(void **state)
             assert_int_equal(layers_thaw(&l, &fault), 0);
         }
         if (i % 7000 == 5000 && seen_may_read(&l.seen)) {
-            assert_int_equal(seen_read(&l.seen, &store, &never, &fault), 1);
+            assert_int_equal(seen_read(&l.seen, &store, 0, &never, &fault), 1);
         } else if (i % 7000 == 5500 && seen_may_read(&l.seen)) {
             seen_finish(&l.seen);
         }
@@ -202,6 +201,19 @@ static void test_first_size(void **state)
     seen_release(&s);
 }
 
+static void test_no_cap(void **state)
+{
+    struct seen s = {.most_lines = SIZE_MAX};
+
+    (void)state;
+    assert_true(seen_resize(&s, (256 << 20) / SEEN_LINE_BYTES));
+    seen_finish(&s);
+    memset(s.whole.words, 0xff, 1 << 20);
+    seen_grow(&s);
+    assert_int_equal(s.next.n_lines * SEEN_LINE_BYTES, 384 << 20);
+    seen_release(&s);
+}
+
 /* Who only reads a store has no use for one. */
 static void test_none_for_a_view(void **state)
 {
@@ -212,7 +224,7 @@ static void test_none_for_a_view(void **state)
     (void)state;
     store.commit = NULL;
     seen_init(&s, &store, 0);
-    assert_false(seen_is_reading(&s) || seen_may_read(&s) || seen_is_full(&s));
+    assert_false(seen_is_reading(&s) || seen_may_read(&s) || seen_lacks_memory(&s));
     assert_false(seen_never(&s, TABLE_TRANSACTION, hash_of(TABLE_TRANSACTION, 777777)));
     seen_release(&s);
 }
@@ -228,14 +240,13 @@ static void test_stop_and_failure(void **state)
 
     (void)state;
     seen_init(&s, &store, 0);
-    assert_int_equal(seen_read(&s, &store, &never, &fault), -1);
+    assert_int_equal(seen_read(&s, &store, 0, &never, &fault), -1);
     fake.fails = false;
-    assert_int_equal(seen_read(&s, &store, &at_once, &fault), 0);
+    assert_int_equal(seen_read(&s, &store, 0, &at_once, &fault), 0);
     assert_true(seen_may_read(&s));
-    assert_int_equal(seen_read(&s, &store, &never, &fault), 1);
+    assert_int_equal(seen_read(&s, &store, 0, &never, &fault), 1);
     seen_finish(&s);
     knows(&s, TABLE_TRANSACTION, 0, PUT);
-    assert_in_range(s.whole.keys, PUT * 98 / 100, PUT);
     seen_release(&s);
 }
 
@@ -244,7 +255,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_store_is_read),    cmocka_unit_test(test_growth),
         cmocka_unit_test(test_first_size),       cmocka_unit_test(test_none_for_a_view),
-        cmocka_unit_test(test_stop_and_failure),
+        cmocka_unit_test(test_stop_and_failure), cmocka_unit_test(test_no_cap),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
