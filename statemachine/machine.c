@@ -86,7 +86,8 @@ void machine_close(struct machine *m)
     state_close(&m->state);
     store.close(store.impl);
     bytes_release(&m->records);
-    free(m->expiries.list);
+    free(m->expiries.recent.list);
+    free(m->expiries.other.list);
     free(m->ahead);
     free(m);
 }

@@ -33,7 +33,7 @@ struct machine {
     unsigned first_ahead, n_ahead;
     struct bytes records; /* of the answer that is being made; or its rounds */
     uint64_t ledger_ms;   /* during a query, whose state.clock_ms may be later */
-    struct expiries expiries;
+    struct expiry_windows expiries;
 };
 
 /* dispatch.c: decides and books one command. It may leave by rules/exit.h. */

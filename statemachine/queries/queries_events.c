@@ -28,7 +28,8 @@ struct walk {
     uint64_t newest[SERIES], read[SERIES], checks[SERIES];
     struct mark next[SERIES];
     struct hold_expiry expired; /* the last one read */
-    size_t next_expiry, n_expiries;
+    struct expiries *expiries;  /* NULL if they are not read */
+    size_t next_expiry;
     struct bytes items, approval;
     unsigned n_items;
 };
@@ -187,14 +188,14 @@ static int take_action(struct walk *w)
     }
     if (is_call(&a, COMMAND_CLOCK_RESET) && w->expired.at_ms > a.at_ms) {
         w->expired = (struct hold_expiry){a.at_ms, NEVER, false};
-        w->next_expiry = expiries_after(&w->machine->expiries, w->expired);
+        w->next_expiry = w->expiries == NULL ? 0 : expiries_after(w->expiries, w->expired);
     }
     return 0;
 }
 
 static int take_expiry(struct walk *w)
 {
-    struct expiries *e = &w->machine->expiries;
+    struct expiries *e = w->expiries;
     int rc = expiries_stands(e, w->state, w->next_expiry, w->fault);
 
     w->expired = e->list[w->next_expiry++];
@@ -210,7 +211,9 @@ static int take_record(struct walk *w)
 
 static uint64_t next_expiry_ms(const struct walk *w)
 {
-    return w->next_expiry < w->n_expiries ? w->machine->expiries.list[w->next_expiry].at_ms : NEVER;
+    return w->expiries != NULL && w->next_expiry < w->expiries->n
+               ? w->expiries->list[w->next_expiry].at_ms
+               : NEVER;
 }
 
 /* Reads the oldest item: 1, or 0 at the end of the feed. */
@@ -271,15 +274,14 @@ static int begin(struct walk *w, const struct query *q)
  * confirmation of a withdrawal may be among what is resent. */
 static int begin_expiries(struct walk *w)
 {
-    struct expiries *e = &w->machine->expiries;
-
     if (!wants(w, EVENT_EXPIRY) || state_is_reopening(w->state)) {
         return 1;
     }
-    int rc = expiries_update(e, w->state, w->machine->ledger_ms, w->fault);
+    w->expiries =
+        expiries_window(&w->machine->expiries, w->state, w->machine->ledger_ms, w->expired);
+    int rc = expiries_update(w->expiries, w->state, w->machine->ledger_ms, EXPIRIES_MAX, w->fault);
 
-    w->next_expiry = expiries_after(e, w->expired);
-    w->n_expiries = e->n;
+    w->next_expiry = expiries_after(w->expiries, w->expired);
     return rc;
 }
 
@@ -289,6 +291,10 @@ static int finish(struct walk *w, struct event_step *step)
     step->needs_entry = next_expiry_ms(w) <= w->state->clock_ms;
     if (!wants(w, EVENT_EXPIRY)) {
         w->expired = (struct hold_expiry){w->machine->ledger_ms, NEVER, false};
+    } else if (w->expiries != NULL && w->expiries->top_seq > 0 &&
+               w->expired.at_ms + EXPIRIES_RECENT_MS / 2 < w->machine->ledger_ms) {
+        /* The reader stays in the recent window, and still gets an expiry that a merge adds. */
+        w->expired = (struct hold_expiry){.at_ms = w->machine->ledger_ms - EXPIRIES_RECENT_MS / 4};
     }
     return seek(w, RECORDS, w->newest[RECORDS]);
 }
@@ -302,6 +308,9 @@ static int run(struct walk *w, uint32_t limit, struct event_step *step)
     for (unsigned rows = 0;
          rc == 1 && rows < LIST_STEP_ROWS && w->n_items < limit && w->items.len < LIST_STEP_BYTES;
          rows++) {
+        if (w->expiries != NULL && !expiries_cover(w->expiries, w->expired)) {
+            break;
+        }
         rc = take_next(w);
         step->more = rc == 1;
     }

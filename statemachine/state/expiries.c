@@ -1,11 +1,15 @@
 #include "statemachine/state/expiries.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "statemachine/state/index.h"
 #include "statemachine/store/scan.h"
 
 enum { STEP_ROWS = 500, SHORTEST_HOLD_MS = 1000 };
+
+/* With a day to spare for the clock of a merged history. */
+#define LONGEST_HOLD_MS (UINT64_C(1000) * (HOLD_EXPIRES_S_MAX + 86400))
 
 static int compare(const void *left, const void *right)
 {
@@ -36,12 +40,13 @@ static int read_expiry(const struct state *s, uint64_t seq, struct hold_expiry *
     return hold.seq == seq && hold.closed_by == 0 && hold.expires_at_ms != HOLD_NEVER;
 }
 
-static void remove_ended(struct expiries *e)
+static void prune(struct expiries *e)
 {
     size_t kept = 0;
 
     for (size_t i = 0; i < e->n; i++) {
-        if (!e->list[i].ended) {
+        if (compare(&e->list[i], &e->after) > 0 &&
+            (!e->list[i].ended || compare(&e->list[i], &e->last) == 0)) {
             e->list[kept++] = e->list[i];
         }
     }
@@ -89,7 +94,7 @@ static int continue_pass(struct expiries *e, const struct state *s, struct fault
         }
         e->continues_seq = index_position(key);
         rc = read_expiry(s, e->continues_seq, &found[n], fault);
-        n += rc == 1;
+        n += rc == 1 && expiries_cover(e, found[n]);
     }
     scan_close(&scan);
     insert(e, found, n);
@@ -103,17 +108,42 @@ static bool is_current(const struct expiries *e, const struct state *s)
            (e->covered_seq == s->seq || s->clock_ms - e->top_ms < SHORTEST_HOLD_MS);
 }
 
-int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms,
+bool expiries_cover(const struct expiries *e, struct hold_expiry last)
+{
+    return compare(&e->after, &last) <= 0 &&
+           (e->last.at_ms == UINT64_MAX || compare(&last, &e->last) < 0);
+}
+
+static void move_window(struct expiries *e, const struct state *s, struct hold_expiry after)
+{
+    uint64_t reset_ms = s->n_resets > 0 ? s->resets[s->n_resets - 1].to_ms : 0;
+
+    if (reset_ms != e->reset_ms || (!expiries_cover(e, after) && e->continues_seq == 0)) {
+        *e = (struct expiries){after, {.at_ms = UINT64_MAX}, e->list, .reset_ms = reset_ms};
+    }
+}
+
+struct expiries *expiries_window(struct expiry_windows *all, const struct state *s,
+                                 uint64_t ledger_ms, struct hold_expiry last)
+{
+    const struct hold_expiry oldest = {.at_ms = ledger_ms - MIN(ledger_ms, EXPIRIES_RECENT_MS)};
+
+    move_window(&all->recent, s, oldest);
+    all->recent.after.at_ms = MAX(all->recent.after.at_ms, oldest.at_ms);
+    if (expiries_cover(&all->recent, last)) {
+        return &all->recent;
+    }
+    move_window(&all->other, s, last);
+    return &all->other;
+}
+
+int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms, size_t n_max,
                     struct fault *fault)
 {
     struct index_progress progress;
-    uint64_t reset_ms = s->n_resets > 0 ? s->resets[s->n_resets - 1].to_ms : 0;
 
-    if (reset_ms != e->reset_ms) {
-        *e = (struct expiries){e->list, .reset_ms = reset_ms};
-    }
-    if (e->n_ended > e->n / 2) {
-        remove_ended(e);
+    if (e->n_ended + expiries_after(e, e->after) > e->n / 2) {
+        prune(e);
     }
     if (s->level < FEATURE_LEVEL_2 || is_current(e, s)) {
         return 1;
@@ -124,12 +154,24 @@ int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_m
     if (!index_is_complete(&progress)) {
         return 1;
     }
+    if (e->top_seq == 0 && e->after.at_ms > LONGEST_HOLD_MS) {
+        e->covered_seq = s->seq;
+        if (state_seq_at(s, e->after.at_ms - LONGEST_HOLD_MS, &e->covered_seq, fault) != 0) {
+            return -1;
+        }
+    }
     if (e->continues_seq == 0) {
         e->top_seq = s->seq;
         e->top_ms = ledger_ms;
         e->continues_seq = s->seq + 1;
     }
-    return continue_pass(e, s, fault) != 0 ? -1 : is_current(e, s);
+    int rc = continue_pass(e, s, fault);
+
+    if (e->n > n_max) {
+        e->n = n_max;
+        e->last = e->list[n_max - 1];
+    }
+    return rc != 0 ? -1 : is_current(e, s);
 }
 
 size_t expiries_after(const struct expiries *e, struct hold_expiry last)

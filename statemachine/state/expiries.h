@@ -1,8 +1,9 @@
 /* The withdrawals that have expired or still may, in order of their expiry.
  *
  * No table has that order, so a node derives it in memory from the index of withdrawals, when it is
- * first asked. It takes 24 bytes for each. Functions that return int return -1 if the replica is
- * broken. Loop thread. */
+ * first asked. It keeps two windows of bounded size: one for the readers near the present, and
+ * one for all others. To fill one, it reads the withdrawals from a year before its start. Functions
+ * that return int return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_EXPIRIES_H
 #define FLORIN_EXPIRIES_H
 
@@ -13,8 +14,12 @@ struct hold_expiry {
     bool ended; /* otherwise than by expiring; it waits to be removed */
 };
 
-/* Starts as {0}. `list` is freed by its owner. */
+enum { EXPIRIES_MAX = 1 << 20 }; /* of a window, at 24 bytes each */
+#define EXPIRIES_RECENT_MS (UINT64_C(64) * 86400000)
+
+/* A window. Starts as {0}. `list` is freed by its owner. */
 struct expiries {
+    struct hold_expiry after, last; /* its bounds; `last` is in the list once that has been full */
     struct hold_expiry *list;
     size_t n, n_ended;
     uint64_t covered_seq;   /* the list has the withdrawals up to here */
@@ -24,9 +29,22 @@ struct expiries {
     uint64_t reset_ms;      /* of the last clock reset, which may have changed the expiries */
 };
 
-/* Does a bounded step. 1 if the list then has every expiry up to s->clock_ms, else 0. It stays
- * empty below feature level 2, and until the index is complete. */
-int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms,
+struct expiry_windows {
+    struct expiries recent, other;
+};
+
+/* Whether the window knows the expiry that follows this one. */
+bool expiries_cover(const struct expiries *e, struct hold_expiry last);
+
+/* The window to update for a reader at `last`. It may have to be filled for another reader first,
+ * and does not cover `last` then. */
+struct expiries *expiries_window(struct expiry_windows *all, const struct state *s,
+                                 uint64_t ledger_ms, struct hold_expiry last);
+
+/* Does a bounded step, and keeps at most `n_max` expiries. 1 if the list then has all of the window
+ * up to s->clock_ms, else 0. It stays empty below feature level 2, and until the index is complete.
+ */
+int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms, size_t n_max,
                     struct fault *fault);
 
 /* The index of the first expiry after this one, or e->n. */
