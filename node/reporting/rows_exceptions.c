@@ -132,8 +132,10 @@ int rows_of_exceptions(struct database *db, struct feed_source *source,
     struct slice kind = query->filters[BY_KIND];
     unsigned kinds = kind.len > 0 ? REPORT_BIT(exception_kind_parse(kind)) : ~0U;
 
-    exception_scan(db, range, kinds, visit, &listing);
-    read_batch(&listing);
+    if (kinds != REPORT_BIT(EXCEPTION_STUCK_ROUND)) {
+        exception_scan(db, range, kinds, visit, &listing);
+        read_batch(&listing);
+    }
     if (!listing.failed && (kinds & REPORT_BIT(EXCEPTION_STUCK_ROUND))) {
         listing.n_rows = 0;
         range.end_ms = MIN(range.end_ms, query->now_ms - query->stuck_after_ms + 1);
