@@ -505,6 +505,11 @@ void api_server_reply(const struct api_server *server, struct slice question, st
     }
 }
 
+const struct api *api_server_api(const struct api_server *server)
+{
+    return &server->api;
+}
+
 bool api_server_wind_down(struct api_server *server)
 {
     if (server == NULL) {

@@ -77,6 +77,9 @@ int64_t api_server_valid_s(const struct api_server *server);
 /* Appends the reply to another member's question (api/backend/inquirer.h). Any thread. */
 void api_server_reply(const struct api_server *server, struct slice question, struct bytes *out);
 
+/* Valid until the server is stopped. */
+const struct api *api_server_api(const struct api_server *server);
+
 /* Refuses new calls to game providers, and aborts those that take over a second more. True once
  * none is left. Does not block: call it until then, before closing the gate. NULL is fine. */
 bool api_server_wind_down(struct api_server *server);

@@ -107,6 +107,7 @@ struct reports {
     void *impl;
     const char *directory;   /* for the temporary files of workbooks */
     uint64_t min_free_bytes; /* disk space that reporting leaves to the ledger */
+    uint32_t schema;         /* a copy is of use only to a node with the same */
 
     /* Waits until entry *seq is indexed, then opens a snapshot and sets *seq to its last entry. */
     enum reports_result (*open)(void *impl, uint64_t *seq, unsigned timeout_ms,
@@ -117,9 +118,8 @@ struct reports {
                 struct report_table *table, struct fault *fault);
     void (*close)(struct report_snapshot *snapshot);
 
-    /* Opens a snapshot of what is committed, to be copied. It does not wait: REPORTS_BUSY is worth
-     * a retry. */
-    enum reports_result (*open_copy)(void *impl, struct report_snapshot **snapshot);
+    /* Opens a snapshot to be copied, or returns NULL. It waits up to 30 s for older snapshots. */
+    struct report_snapshot *(*open_copy)(void *impl);
     /* Reads the next part of its file, if `size` is at least 4 KiB. Returns the number of bytes, 0
      * at the end, or -1. With a size of 0 it only tells whether the copy can go on. */
     int64_t (*copy)(struct report_snapshot *snapshot, void *to, size_t size);

@@ -9,7 +9,7 @@
 #include "statemachine/types/level.h"
 #include "statemachine/types/texts.h"
 
-enum { OFFER_WAIT_MS = 500 };
+enum { OFFER_WAIT_MS = 500, COPY_WAIT_MS = 5000, PIECE_BYTES = 1 << 20 };
 
 static bool is_current(const struct api *api)
 {
@@ -22,6 +22,8 @@ void deputy_offer(const struct api *api, struct bytes *out)
         const struct self_report *self = monitor_self(api->monitor);
 
         bytes_append(out, api->shards->member_secret, SHARD_SECRET_BYTES);
+        bytes_append_u64(out, api->reports->status(api->reports->impl).seq);
+        bytes_append_u32(out, api->reports->schema);
         text_append(out, slice_of(self->advertise_url));
         text_append(out, slice_of(self->https));
         text_append(out, slice_of(self->http));
@@ -35,6 +37,8 @@ static bool take_offer(const struct bytes *offer, const char *address, struct de
     char *const settings[] = {self.advertise_url, self.https, self.http};
 
     cursor_copy(&in, deputy->secret, sizeof deputy->secret);
+    deputy->seq = cursor_u64(&in);
+    deputy->schema = cursor_u32(&in);
     for (size_t i = 0; i < sizeof settings / sizeof *settings && !in.failed; i++) {
         struct slice text = text_take(&in);
 
@@ -46,7 +50,8 @@ static bool take_offer(const struct bytes *offer, const char *address, struct de
     return !in.failed;
 }
 
-static bool find_offer(const struct api *api, struct deputy *deputy)
+/* Takes the most advanced: a member that lacks part of the ledger is current by its own measure. */
+static bool find_offer(const struct api *api, bool same_schema, struct deputy *deputy)
 {
     const struct shard_call call = {api->shards, NULL, "deputy",
                                     time_steady_us() + OFFER_WAIT_MS * UINT64_C(1000),
@@ -56,7 +61,8 @@ static bool find_offer(const struct api *api, struct deputy *deputy)
     bool found = false;
     size_t n = 0;
 
-    if (api->shards == NULL || api->inquirer.ask == NULL || members_read(&call, &status) != 0) {
+    if (api->shards == NULL || !api->shards->has_key || api->inquirer.ask == NULL ||
+        members_read(&call, &status) != 0) {
         return false;
     }
     for (uint32_t i = 0; i < status.n_members; i++) {
@@ -69,8 +75,14 @@ static bool find_offer(const struct api *api, struct deputy *deputy)
         api->inquirer.ask(api->inquirer.impl, slice_of(DEPUTY_QUESTION), replies, n, OFFER_WAIT_MS);
     }
     for (struct member_reply *r = replies; r < replies + n; r++) {
-        found = found ||
-                (r->body.len > 0 && take_offer(&r->body, member_address(&status, r->id), deputy));
+        struct deputy offer;
+
+        if (r->body.len > 0 && take_offer(&r->body, member_address(&status, r->id), &offer) &&
+            (!same_schema || offer.schema == api->reports->schema) &&
+            (!found || offer.seq > deputy->seq)) {
+            *deputy = offer;
+            found = true;
+        }
         bytes_release(&r->body);
     }
     return found;
@@ -78,7 +90,7 @@ static bool find_offer(const struct api *api, struct deputy *deputy)
 
 bool deputy_find(const struct api *api, struct deputy *deputy)
 {
-    return api->reports != NULL && !is_current(api) && find_offer(api, deputy);
+    return api->reports != NULL && !is_current(api) && find_offer(api, false, deputy);
 }
 
 static bool call_deputy(const struct api *api, const struct deputy *deputy, struct rpc_call *rpc,
@@ -108,4 +120,41 @@ int deputy_relay(const struct exchange *x, const struct deputy *deputy, struct r
 
     bytes_release(&request);
     return done ? 0 : -1;
+}
+
+bool deputy_answers(const struct exchange *x)
+{
+    return strcmp(x->method, "GET") == 0 &&
+           (strcmp(x->path, "/v1/search") == 0 || strstr(x->path, "/v1/reports/") == x->path);
+}
+
+int deputy_fetch_copy(const struct api *api, struct rpc_call *rpc)
+{
+    struct deputy deputy;
+
+    if (!find_offer(api, true, &deputy) ||
+        deputy.seq <= api->reports->status(api->reports->impl).seq) {
+        return 0;
+    }
+    rpc->header = (struct rpc_header){RPC_REPORTS, .request_id = slice_of("reports")};
+    rpc->body = slice_of("");
+    return call_deputy(api, &deputy, rpc, COPY_WAIT_MS) ? 1 : -1;
+}
+
+bool deputy_send_copy(const struct api *api, const struct sink *sink)
+{
+    const struct reports *reports = api->reports;
+    struct report_snapshot *snapshot = reports->open_copy(reports->impl);
+    struct bytes piece = {0};
+    int64_t len;
+
+    if (snapshot == NULL) {
+        return false;
+    }
+    do {
+        len = reports->copy(snapshot, bytes_room(&piece, PIECE_BYTES), PIECE_BYTES);
+    } while (len > 0 && sink->write(sink->context, piece.base, (size_t)len));
+    reports->close(snapshot);
+    bytes_release(&piece);
+    return len == 0;
 }

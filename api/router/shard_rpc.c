@@ -6,6 +6,7 @@
 
 #include "api/codec/time.h"
 #include "api/launch/game_cache.h"
+#include "api/monitor/deputy.h"
 #include "api/request/closed.h"
 #include "api/request/relay.h"
 #include "api/router/routes.h"
@@ -96,6 +97,11 @@ static bool is_addressee(const struct rpc_header *h, const struct topology *t)
            slice_is(h->shard, t->self_name);
 }
 
+static bool is_from_member(const struct rpc_header *h, const struct shards *shards)
+{
+    return sodium_memcmp(h->secret, shards->member_secret, sizeof h->secret) == 0;
+}
+
 /* An unsharded cluster takes tickets only while it has nothing to lose. */
 static const char *check_joinable(const struct shard_call *call, const struct rpc_header *h)
 {
@@ -125,8 +131,10 @@ static const char *check_call(struct shard_call *call, const struct rpc_header *
     if (h->sent_at_ms > now_ms + RPC_CLOCK_SKEW_MS || now_ms > h->sent_at_ms + RPC_CLOCK_SKEW_MS) {
         return RPC_CLOCK_TEXT;
     }
-    if (h->method == RPC_RELAY &&
-        sodium_memcmp(h->secret, call->shards->member_secret, sizeof h->secret) == 0) {
+    if (h->method == RPC_REPORTS) {
+        return is_from_member(h, call->shards) ? NULL : "it has made no such offer";
+    }
+    if (h->method == RPC_RELAY && is_from_member(h, call->shards)) {
         return NULL;
     }
     if (shards_load(call) != 0 || ((call->topology == NULL || call->topology->restored) &&
@@ -247,7 +255,8 @@ static void serve_relay(struct exchange *x, const struct sink *sink)
     inner.timeout_ms = x->timeout_ms;
     inner.client = &(struct sink){.context = sink->context, .closed = sink->closed};
     inner.directory_version = view.directory_version;
-    if (relay_decode(r->body, &inner) == 0) {
+    if (relay_decode(r->body, &inner) == 0 &&
+        (!is_from_member(&r->header, x->api->shards) || deputy_answers(&inner))) {
         answer_relayed(r, &inner);
     } else {
         send_tagged(r, RPC_DECLINED, slice_of("it cannot decode the request"));
@@ -255,6 +264,18 @@ static void serve_relay(struct exchange *x, const struct sink *sink)
     send_frame(r, slice_of(""));
     exchange_release(&inner);
     bytes_release(&out);
+}
+
+/* A copy that fails lacks the last frame. */
+static void serve_reports(struct exchange *x, const struct sink *sink)
+{
+    struct rpc *r = x->context;
+
+    r->sink = sink;
+    send_tagged(r, RPC_OK, slice_of(""));
+    if (deputy_send_copy(x->api, &(struct sink){send_piece, r, NULL})) {
+        send_frame(r, slice_of(""));
+    }
 }
 
 static void serve_refusals(struct rpc *r)
@@ -311,7 +332,7 @@ static void serve(struct exchange *x, struct rpc *r)
     } else if (h->method == RPC_REFUSALS) {
         serve_refusals(r);
     } else {
-        x->stream = serve_relay;
+        x->stream = h->method == RPC_REPORTS ? serve_reports : serve_relay;
         return;
     }
     send_frame(r, slice_of(""));

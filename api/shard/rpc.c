@@ -66,8 +66,8 @@ int rpc_header_decode(struct slice encoded, struct rpc_header *header)
     header->kind = cursor_u8(&in);
     header->n_commands = cursor_u32(&in) - count_offset(header);
     header->cluster = header->flags & RPC_HAS_GENERATION ? text_take_id(&in) : slice_of("");
-    return in.failed || in.left > 0 || header->method < RPC_TICKET || header->method > RPC_GAMES ||
-                   header->kind > TICKET_STALE_QUERY
+    return in.failed || in.left > 0 || header->method < RPC_TICKET ||
+                   header->method > RPC_REPORTS || header->kind > TICKET_STALE_QUERY
                ? -1
                : 0;
 }

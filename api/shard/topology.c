@@ -1,6 +1,5 @@
 /* The life cycle of struct shards, and its cache of the shard map. */
 #include <sodium.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 

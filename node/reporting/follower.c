@@ -1,6 +1,7 @@
 /* The thread that keeps the read model current.
  *
- * 1. Open the database, and check that its last entry is in this ledger.
+ * 1. Open the database, and check that its last entry is in this ledger. If it lacks most of the
+ *    ledger, replace it with a copy of another member's that passes the same check.
  * 2. Index each checkpoint's entries in memory, while their rounds are in the store's newest run.
  * 3. Index the rest and commit when a request waits, the batch is full, or BATCH_EVERY_MS has
  * passed.
@@ -12,6 +13,7 @@
 #define _GNU_SOURCE /* pthread_setname_np */
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <sys/param.h>
 
 #include "api/codec/time.h"
@@ -32,6 +34,9 @@ enum {
     LOGGED_LAG_ENTRIES = 400000,
     STEPS_PER_YIELD = 16, /* a step is as short as a comparison, or as long as a disk read */
     BATCH_EVERY_MS = 30000,
+    FROZEN_DELAY_MS = 900000, /* while the file is being copied, each commit lengthens the WAL */
+    COPY_ENTRIES_MIN = 10000,
+    COPY_RETRY_MAX_MS = 600000,
     PROGRESS_EVERY_MS = 10000,
     IDLE_POLL_MS = 1000,
     BUSY_POLL_MS = 10,
@@ -48,7 +53,9 @@ struct follower {
     struct pace pace;
     unsigned n_steps;
     unsigned retry_ms; /* 0 until an attempt has failed */
-    uint64_t batch_due_us, progress_due_us;
+    uint64_t batch_due_us, progress_due_us, copy_due_us;
+    unsigned copy_retry_ms;
+    char copy_directory[PATH_MAX + sizeof "/copy"];
     uint64_t reduced_seq; /* the position at the last rollup_make_room */
     uint32_t page_entries;
     bool page_cut;    /* the rollup had no room for the next entry */
@@ -81,9 +88,9 @@ static void pause_ms(struct read_model *model, unsigned ms)
 
 /* A database ahead of this node is normal while the log is replayed. A database ahead of the
  * cluster is left over from before a restore. */
-static int verify_position(struct follower *f)
+static int verify_position(struct follower *f, struct database *db)
 {
-    const struct database_position *position = database_position(f->db);
+    const struct database_position *position = database_position(db);
     struct feed_source *source = &f->model->source;
     struct feed_entry entry;
     uint64_t head = 0;
@@ -98,7 +105,7 @@ static int verify_position(struct follower *f)
             break;
         }
         if (rc == 1 || (head == 0 && feed_source_head(source, &head) && head < position->seq)) {
-            database_invalidate(f->db, "built from a different ledger");
+            database_invalidate(db, "built from a different ledger");
             break;
         }
         pause_ms(f->model, RETRY_FIRST_MS);
@@ -106,11 +113,11 @@ static int verify_position(struct follower *f)
     for (int has = -1; has < 0 && position->action > 0 && !f->model->stopping;) {
         has = feed_source_has_action(source, position->action, position->action_hash);
         if (has == 0) {
-            database_invalidate(f->db, "built from a different audit log");
+            database_invalidate(db, "built from a different audit log");
         }
         pause_ms(f->model, has < 0 ? RETRY_FIRST_MS : 0);
     }
-    return database_check(f->db, &f->fault);
+    return database_check(db, &f->fault);
 }
 
 static void publish_commit(struct follower *f)
@@ -287,7 +294,8 @@ static int await_batch(struct follower *f, bool idle)
 
     pthread_mutex_lock(&model->lock);
     bool wanted = model->wanted_seq > seq;
-    bool late = time_steady_us() >= f->batch_due_us;
+    bool delayed = model->n_copies > 0 && f->batch_due_us > 0;
+    bool late = time_steady_us() >= f->batch_due_us + (delayed ? FROZEN_DELAY_MS * 1000U : 0);
     bool entries_due =
         applied > seq && ((wanted && applied >= model->wanted_seq) || batch_is_full(f) || late);
     bool searching = model->wanted_action > model->committed_action;
@@ -305,12 +313,56 @@ static int await_batch(struct follower *f, bool idle)
     return rc;
 }
 
-/* Returns 0 when the node stops, or -1. */
+static bool wants_copy(const struct follower *f)
+{
+    uint64_t seq = database_position(f->db)->seq;
+
+    return applied_seq(f) >= (seq == 0 ? COPY_ENTRIES_MIN : 2 * seq + BATCH_ENTRIES) &&
+           time_steady_us() >= f->copy_due_us;
+}
+
+/* True if copy_directory now has a database of this ledger that is ahead of the open one. */
+static bool fetch_copy(struct follower *f)
+{
+    struct read_model *model = f->model;
+
+    /* After a start, this waits for the links to the members. */
+    for (uint64_t head, end_us = in_ms(RETRY_MAX_MS); !feed_source_head(&model->source, &head) &&
+                                                      !model->stopping &&
+                                                      time_steady_us() < end_us;) {
+        pause_ms(model, RETRY_FIRST_MS);
+    }
+    int rc = read_model_download(model, f->copy_directory, &f->fault);
+
+    if (rc == 1) {
+        struct database *copy = database_open(f->copy_directory, DATABASE_READ);
+        const struct database_position *position = database_position(copy);
+
+        rc = verify_position(f, copy) != 0 ? -1
+                                           : position->seq > database_position(f->db)->seq &&
+                                                 position->clock_epoch == model->source.clock_epoch;
+        database_close(copy);
+    }
+    if (rc < 0) {
+        report(model->reporter, LEVEL_INFO, "reports",
+               "cannot copy a member's report database; indexing the ledger", "why=\"%s\"",
+               f->fault.text);
+    }
+    if (rc != 1) {
+        folder_remove(f->copy_directory, &f->fault);
+    }
+    f->copy_retry_ms = MIN(2 * f->copy_retry_ms + RETRY_MAX_MS, COPY_RETRY_MAX_MS);
+    f->copy_due_us = in_ms(f->copy_retry_ms);
+    return rc == 1;
+}
+
+/* Returns 0 when the node stops, 1 with a copy to install, or -1. */
 static int follow(struct follower *f)
 {
     struct read_model *model = f->model;
 
     if (folder_make(model->directory, &f->fault) != 0 ||
+        folder_remove(f->copy_directory, &f->fault) != 0 ||
         reports_check_space(&model->backend, 0, &f->fault) != 0) {
         return -1;
     }
@@ -321,13 +373,16 @@ static int follow(struct follower *f)
     if (database_position(f->db)->seq == 0) {
         database_position(f->db)->clock_epoch = model->source.clock_epoch;
     }
-    if (verify_position(f) != 0) {
+    if (verify_position(f, f->db) != 0) {
         return -1;
     }
     publish_commit(f);
     for (int rc = 0; !model->stopping;) {
         int due = await_batch(f, rc == 0);
 
+        if (due >= 0 && wants_copy(f) && fetch_copy(f)) {
+            return 1;
+        }
         f->pace = pace_begin(model->pressure);
         database_check_file(f->db);
         if (database_position(f->db)->clock_epoch != model->source.clock_epoch) {
@@ -350,15 +405,31 @@ static void close_database(struct follower *f)
     }
 }
 
-static void recover(struct follower *f)
+static void exclude_readers(struct read_model *model)
 {
-    struct read_model *model = f->model;
-
     pthread_mutex_lock(&model->lock);
     model->readable = false;
     while (model->n_readers > 0) {
         pthread_cond_wait(&model->changed, &model->lock);
     }
+    pthread_mutex_unlock(&model->lock);
+}
+
+static void install_copy(struct follower *f)
+{
+    exclude_readers(f->model);
+    close_database(f);
+    database_move(f->copy_directory, f->model->directory);
+    report(f->model->reporter, LEVEL_INFO, "reports", "copied a member's report database",
+           "bytes=%" PRIu64, database_size(f->model->directory));
+}
+
+static void recover(struct follower *f)
+{
+    struct read_model *model = f->model;
+
+    exclude_readers(model);
+    pthread_mutex_lock(&model->lock);
     bool rebuild = model->invalid || (f->db != NULL && database_is_invalid(f->db));
     bool repeated = f->retry_ms > 0 && model->status.failing;
 
@@ -395,8 +466,13 @@ void *follower_run(void *model)
 
     pthread_setname_np(pthread_self(), "reports");
     background_begin(NICE);
-    while (!f.model->stopping && follow(&f) != 0) {
-        recover(&f);
+    snprintf(f.copy_directory, sizeof f.copy_directory, "%s/copy", f.model->directory);
+    for (int rc; !f.model->stopping && (rc = follow(&f)) != 0;) {
+        if (rc == 1) {
+            install_copy(&f);
+        } else {
+            recover(&f);
+        }
     }
     close_database(&f);
     bytes_release(&f.buffer);

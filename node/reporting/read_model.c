@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "api/codec/time.h"
 #include "node/reporting/read_model_private.h"
@@ -15,9 +16,12 @@ enum { READERS_MAX = 4, WAITERS_MAX = 32 };
 /* About 4 s of indexing, which a request can wait for. */
 enum { CURRENT_LAG_ENTRIES = 200000 };
 
+enum { COPY_COMMIT_WAIT_MS = 5000, FREEZE_TRIES = 600, FREEZE_PAUSE_US = 50000 };
+
 struct report_snapshot {
     struct read_model *model;
     struct database *db;
+    bool is_copy;
 };
 
 static enum reports_result availability(const struct read_model *model, uint64_t seq,
@@ -63,6 +67,7 @@ static void close_snapshot(struct report_snapshot *snapshot)
     bool invalid = database_is_invalid(snapshot->db);
 
     database_close(snapshot->db);
+    model->n_copies -= snapshot->is_copy;
     free(snapshot);
     pthread_mutex_lock(&model->lock);
     if (failed) {
@@ -88,7 +93,8 @@ static enum reports_result open_snapshot(void *impl, uint64_t *seq, unsigned tim
     if (snapshot == NULL) {
         abort();
     }
-    *snapshot = (struct report_snapshot){model, database_open(model->directory, DATABASE_READ)};
+    *snapshot =
+        (struct report_snapshot){model, .db = database_open(model->directory, DATABASE_READ)};
     if (database_position(snapshot->db)->seq < *seq) {
         database_invalidate(snapshot->db, "committed entries are missing");
     }
@@ -131,19 +137,6 @@ static int read_snapshot(struct report_snapshot *snapshot, const struct report_q
                : 0;
 }
 
-static enum reports_result open_copy(void *impl, struct report_snapshot **snapshot)
-{
-    struct fault ignored;
-    enum reports_result result = open_snapshot(impl, &(uint64_t){0}, 0, snapshot, &ignored);
-
-    if (result == REPORTS_OK && !database_freeze((*snapshot)->db)) {
-        close_snapshot(*snapshot);
-        *snapshot = NULL;
-        return REPORTS_BUSY;
-    }
-    return result;
-}
-
 /* A follower that has failed waits for its readers, and must not wait for a whole backup. */
 static int64_t copy_snapshot(struct report_snapshot *snapshot, void *to, size_t size)
 {
@@ -151,7 +144,7 @@ static int64_t copy_snapshot(struct report_snapshot *snapshot, void *to, size_t 
     struct fault ignored;
 
     pthread_mutex_lock(&snapshot->model->lock);
-    bool readable = snapshot->model->readable;
+    bool readable = snapshot->model->readable && !snapshot->model->stopping;
 
     pthread_mutex_unlock(&snapshot->model->lock);
     return readable && database_check(snapshot->db, &ignored) == 0 ? (int64_t)len : -1;
@@ -176,6 +169,29 @@ static unsigned await_action(struct read_model *model, uint64_t action, unsigned
     uint64_t now_us = time_steady_us();
 
     return now_us < deadline_us ? (unsigned)((deadline_us - now_us) / 1000) : 0;
+}
+
+static struct report_snapshot *open_copy(void *impl)
+{
+    struct read_model *model = impl;
+    enum reports_result result = REPORTS_OK;
+    struct report_snapshot *snapshot;
+
+    /* The copy is not to keep metadata that has just been erased. */
+    await_action(model, model->source.last_action, COPY_COMMIT_WAIT_MS);
+    for (int i = 0; i < FREEZE_TRIES && (result == REPORTS_OK || result == REPORTS_BUSY); i++) {
+        result = open_snapshot(model, &(uint64_t){0}, 0, &snapshot, &(struct fault){0});
+        if (result == REPORTS_OK && database_freeze(snapshot->db)) {
+            snapshot->is_copy = true;
+            model->n_copies++;
+            return snapshot;
+        }
+        if (result == REPORTS_OK) {
+            close_snapshot(snapshot);
+        }
+        usleep(FREEZE_PAUSE_US);
+    }
+    return NULL;
 }
 
 static bool find_players(void *impl, const struct player_query *query, struct bytes *players)
@@ -210,7 +226,7 @@ static struct reports_status read_status(void *impl)
     struct reports_status status = model->status;
 
     status.current = model->readable && !status.failing &&
-                     view.applied_seq <= status.seq + CURRENT_LAG_ENTRIES &&
+                     MAX(view.applied_seq, model->wanted_seq) <= status.seq + CURRENT_LAG_ENTRIES &&
                      model->source.last_action <= model->committed_action + CURRENT_LAG_ENTRIES;
     pthread_mutex_unlock(&model->lock);
     return status;
@@ -231,6 +247,7 @@ struct read_model *read_model_start(const struct read_model_options *options)
         .impl = model,
         .directory = model->directory,
         .min_free_bytes = options->min_free_bytes,
+        .schema = SCHEMA_VERSION,
         .open = open_snapshot,
         .read = read_snapshot,
         .close = close_snapshot,
@@ -249,6 +266,7 @@ struct read_model *read_model_start(const struct read_model_options *options)
     feed_source_attach(&model->source, options->machine);
     read_model_observe(model, options->machine);
     pthread_mutex_init(&model->lock, NULL);
+    pthread_mutex_init(&model->api_lock, NULL);
     pthread_condattr_init(&monotonic);
     pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
     pthread_cond_init(&model->changed, &monotonic);
@@ -268,6 +286,15 @@ void read_model_attach(struct read_model *model, const struct machine *machine)
 {
     if (model != NULL) {
         feed_source_attach(&model->source, machine);
+    }
+}
+
+void read_model_connect(struct read_model *model, const struct api *api)
+{
+    if (model != NULL) {
+        pthread_mutex_lock(&model->api_lock);
+        model->api = api;
+        pthread_mutex_unlock(&model->api_lock);
     }
 }
 
@@ -296,6 +323,7 @@ void read_model_free(struct read_model *model)
         pthread_join(model->thread, NULL);
         pthread_cond_destroy(&model->changed);
         pthread_mutex_destroy(&model->lock);
+        pthread_mutex_destroy(&model->api_lock);
         feed_source_release(&model->source);
         free(model);
     }

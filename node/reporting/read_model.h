@@ -13,6 +13,7 @@
 #include "consensus/submit.h"
 #include "statemachine/machine.h"
 
+struct api;
 struct read_model;
 
 struct read_model_options {
@@ -31,6 +32,10 @@ const struct reports *read_model_backend(const struct read_model *model);
 
 /* Call with NULL before the machine is closed, then with its replacement. */
 void read_model_attach(struct read_model *model, const struct machine *machine);
+
+/* Lets the model copy another member's database. Call with NULL before the API is stopped, and
+ * after read_model_stop: it waits for a copy to be given up. */
+void read_model_connect(struct read_model *model, const struct api *api);
 
 /* Call after applying entries. An operator's clock reset redates entries and holds, so it causes a
  * rebuild. */

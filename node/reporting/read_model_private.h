@@ -16,6 +16,10 @@ struct read_model {
     char directory[PATH_MAX];
     pthread_t thread;
     atomic_bool stopping;
+    atomic_uint n_copies; /* snapshots that are being copied */
+
+    pthread_mutex_t api_lock; /* held while `api` is used */
+    const struct api *api;
 
     pthread_mutex_t lock; /* guards all that follows */
     pthread_cond_t changed;
@@ -32,6 +36,10 @@ struct read_model {
 
 /* The thread's main function. */
 void *follower_run(void *model);
+
+/* Saves another member's database in `directory`, unchecked. Returns 1, 0 if there is none, or -1.
+ */
+int read_model_download(struct read_model *model, const char *directory, struct fault *fault);
 
 /* With the lock held: waits for a change. False once the deadline (time_steady_us) has passed. */
 static inline bool read_model_wait(struct read_model *model, uint64_t deadline_us)

@@ -325,6 +325,7 @@ static int open_api(struct node *n, uint64_t spare_descriptors, struct fault *fa
     options.reports = read_model_backend(n->reports);
     vault_bind(n->vault, options.reports, &vault);
     rv = api_server_start(&n->api, &options, fault);
+    read_model_connect(n->reports, rv == 0 ? api_server_api(n->api) : NULL);
     sodium_memzero(&keyring, sizeof keyring);
     return rv;
 }
@@ -456,6 +457,7 @@ void node_close(struct node *n)
     read_model_stop(n->reports);
     replica_close(n->replica); /* answers every ticket, so that no worker waits any more */
     vault_close(n->vault);     /* whoever takes a backup or audits is to leave ... */
+    read_model_connect(n->reports, NULL);
     api_server_stop(n->api);
     read_model_free(n->reports);
     vault_close(n->vault);       /* ... and has left */

@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 enum { TRIES = 50, PIPE_BYTES = 1 << 20, EMPTY_BYTES = 4096 };
-enum { REPORTS_TRIES = 600, REPORTS_PAUSE_US = 50000 };
 
 static void *write_copy(void *argument)
 {
@@ -159,18 +158,6 @@ static void begin_scrub(struct vault_backup *b)
     pthread_mutex_unlock(&v->lock);
 }
 
-/* Before the checkpoint, so that the reports know nothing that the backup's state lacks. */
-static void open_reports(struct vault_backup *b)
-{
-    const struct reports *reports = b->vault->reports;
-
-    for (int i = 0; reports != NULL && i < REPORTS_TRIES && !vault_asked_to_leave(b->vault) &&
-                    reports->open_copy(reports->impl, &b->reports) == REPORTS_BUSY;
-         i++) {
-        usleep(REPORTS_PAUSE_US);
-    }
-}
-
 static void close_reports(struct vault_backup *b)
 {
     if (b->reports != NULL) {
@@ -227,7 +214,8 @@ enum vault_result vault_begin_backup(void *impl, struct vault_backup **backup, s
     snprintf(b->seal.cluster_id, sizeof b->seal.cluster_id, "%s", v->options.cluster_id);
     b->seal.node_id = v->options.node_id;
     backup_digest_begin(&b->digest);
-    open_reports(b);
+    /* Before the checkpoint, so that the reports know nothing that the backup's state lacks. */
+    b->reports = v->reports == NULL ? NULL : v->reports->open_copy(v->reports->impl);
     result = vault_have_checkpoint(v, &b->seal.outdated, fault);
     if (b->seal.outdated) {
         close_reports(b);

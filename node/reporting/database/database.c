@@ -11,17 +11,12 @@
 #include "node/reporting/database/checksum_vfs.h"
 #include "node/reporting/database/sql.h"
 
-enum {
-    /* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of
-     * another version is rebuilt. */
-    SCHEMA_VERSION = 10,
-    STATEMENTS_MAX = 48,
-    BUSY_TIMEOUT_MS = 1000,
-};
+enum { STATEMENTS_MAX = 48, BUSY_TIMEOUT_MS = 1000 };
 
 static const char schema[] =
     "CREATE TABLE position (version, seq, hash, first_ms, last_ms, n_series, clock_epoch,"
     "  action_number, action_hash);"
+    "CREATE TABLE text_position (version, action_number);"
     "CREATE TABLE player (start INTEGER PRIMARY KEY, size, name UNIQUE);"
     "CREATE TABLE player_block (number INTEGER PRIMARY KEY, text);"
     "CREATE TABLE series (kind, name, detail, currency, segment, scale, id, bucket, totals,"
@@ -62,7 +57,7 @@ struct database {
 
 static const char *file_path(const char *directory, const char *suffix, char path[static PATH_MAX])
 {
-    snprintf(path, PATH_MAX, "%s/reports.db%s", directory, suffix);
+    snprintf(path, PATH_MAX, "%s/" DATABASE_FILE "%s", directory, suffix);
     return path;
 }
 
@@ -296,11 +291,7 @@ static void prepare_writer(struct database *db)
               sqlite3_file_control(db->connection, "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved));
     execute(db, writer_settings);
     execute(db, "BEGIN");
-    bool is_new = !SQL_RUN(db, "SELECT 1 FROM sqlite_schema", "");
-
-    /* Release 0.4.0 has the same SCHEMA_VERSION without this table. */
-    execute(db, "CREATE TABLE IF NOT EXISTS text_position (version, action_number)");
-    if (is_new) {
+    if (!SQL_RUN(db, "SELECT 1 FROM sqlite_schema", "")) {
         execute(db, schema);
         database_commit(db);
     }
@@ -376,6 +367,14 @@ uint64_t database_size(const char *directory)
         }
     }
     return bytes;
+}
+
+void database_move(const char *from, const char *to)
+{
+    char old_path[PATH_MAX], new_path[PATH_MAX];
+
+    database_remove(to);
+    (void)rename(file_path(from, "", old_path), file_path(to, "", new_path));
 }
 
 void database_remove(const char *directory)

@@ -16,6 +16,12 @@
 
 enum { BUCKET_MS = 15 * 60 * 1000 };
 
+#define DATABASE_FILE "reports.db"
+
+/* Raise this when the schema, a stored enum or the meaning of a figure changes. A file of another
+ * version is rebuilt. */
+enum { SCHEMA_VERSION = 10 };
+
 struct database;
 
 /* The last indexed entry. It is committed together with the rows. */
@@ -69,6 +75,8 @@ void database_sort(struct database *db, void *items, size_t n, size_t size,
 /* Any thread. Before a removal, close every connection. */
 uint64_t database_size(const char *directory);
 void database_remove(const char *directory);
+/* Between directories, with both databases closed. After a failure, `to` has none. */
+void database_move(const char *from, const char *to);
 
 /* --- series.c --- */
 

@@ -62,6 +62,32 @@ test('damage is repaired, while running and across a restart', async (t) => {
   assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
 });
 
+test('an old database is continued, also beside a torn WAL, and that of another cluster is rebuilt', async (t) => {
+  const [[cluster, node], [, stranger]] = await Promise.all([setUp(t), setUp(t)]);
+  for (const each of [node, stranger]) assert.equal(await staked(each), 1);
+  const [old, foreign] = [node, stranger].map((each) => readFileSync(database(each)));
+  await bet(cluster);
+  for (const bytes of [old, foreign]) {
+    await node.kill();
+    writeFileSync(database(node), bytes);
+    writeFileSync(`${database(node)}-wal`, bytes.subarray(0, 5000));
+    await node.start().ready();
+    assert.equal(await staked(node), 2);
+    assert.equal(await reportMetric(node, 'rebuilds_total'), bytes === old ? 0 : 1);
+  }
+});
+
+test('the reports in a backup lack what has just been erased', async (t) => {
+  const [cluster, node] = await setUp(t);
+  await cluster.ok('platform', 'PATCH', '/v1/players/al', { metadata: { name: 'VORBERG' } });
+  await node.request('auditor', 'GET', '/v1/search?q=orber');
+  assert.ok(readFileSync(database(node)).includes('vorberg'));
+  await cluster.ok('platform', 'PATCH', '/v1/players/al', { metadata: {} });
+  await cluster.ctlOk('backup', 'backup');
+  const backup = readFileSync(cluster.path('backup'));
+  assert.deepEqual([backup.includes('SQLite format'), backup.includes('vorberg')], [true, false]);
+});
+
 test('bets go on while the database cannot be written', async (t) => {
   const [cluster, node] = await setUp(t);
   await node.stop();
@@ -95,6 +121,9 @@ test('another node answers for one without reports, and a rolling restart spares
 
   assert.equal(await staked(node), 1);
   assert.deepEqual(await allRows(node, 'players', { limit: 1 }), await allRows(other, 'players'));
+  for (const [name, query] of [['ggr', { in: 'EUR' }], ['statement', { player: 'al' }]]) {
+    assert.deepEqual(await allRows(node, name, query), await allRows(other, name, query));
+  }
   const csv = async (of) => (await getReport(of, 'players', { format: 'csv' })).text;
   assert.equal(await csv(node), await csv(other));
   const { body } = await node.request('auditor', 'GET', '/v1/search?q=bertha');
