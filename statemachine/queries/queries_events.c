@@ -225,7 +225,7 @@ static int take_next(struct walk *w)
     uint64_t at_ms = MIN(chain_ms, w->next[APPROVALS].at_ms);
     int rc;
 
-    if (next_expiry_ms(w) <= MIN(at_ms, w->machine->ledger_ms)) {
+    if (w->expiries != NULL && next_expiry_ms(w) <= MIN(at_ms, w->machine->ledger_ms)) {
         rc = take_expiry(w);
     } else if (at_ms == NEVER) {
         return 0;
