@@ -2,18 +2,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { compare, secondsUntil } from '../e2e/reports/compare.js';
-import { allRows, getReport } from '../e2e/reports/support.js';
+import { allRows, getReport, reportMetric } from '../e2e/reports/support.js';
 import { Traffic } from '../e2e/reports/traffic.js';
 import { fakeClock } from '../e2e/support/clock.js';
 import { BUILD, createCluster, startCluster } from '../e2e/support/cluster.js';
 import { Stripe, dispute, payment } from '../e2e/support/providers/stripe.js';
 import { startShards } from '../e2e/support/shards.js';
 import { seededRandom, waitFor } from '../e2e/support/util.js';
-import { NEW, V1, V2, V4, lead, restartAs } from './support.js';
+import { NEW, V1, V2, V4, lead, oldCtl, restartAs } from './support.js';
 
 test('reports of a ledger from 0.1.0 equal a naive sum', async (t) => {
   const cluster = await createCluster({ nodes: 1, binary: V1 });
@@ -123,6 +123,24 @@ test('some node answers reports at each step of a rolling upgrade from 0.4.0', a
   first.process.kill('SIGCONT');
   await upgradeNext();
   assert.deepEqual(await exit, [0, null], said);
-  assert.match(first.log(), /rebuilding the report database.*another version/);
+  assert.equal(await reportMetric(first, 'rebuilds_total'), 1);
   for (const node of cluster.nodes) check(await allRows(node, 'payments'));
+});
+
+test('0.4.0 restores a backup that carries reports', async (t) => {
+  const cluster = await startCluster({ nodes: 1, binary: V4 });
+  const [node] = cluster.nodes;
+  const deposits = async () => Number((await allRows(node, 'payments', { group_by: 'currency' }))[0].deposits);
+  t.after(() => cluster.stop());
+  await cluster.addPlayer('al', '7');
+  await restartAs(node, NEW);
+  assert.equal(await deposits(), 7);
+  await cluster.ctlOk('backup', 'backup');
+  assert.ok(readFileSync(cluster.path('backup')).includes('SQLite format'));
+  await node.stop();
+  await oldCtl(cluster, 'restore-plan', 'backup', '--out', 'plan');
+  await oldCtl(cluster, 'restore', 'backup', '--plan', 'plan', '--config', node.writeConfig());
+  node.binary = V4;
+  await node.start().ready();
+  assert.equal(await deposits(), 7);
 });
