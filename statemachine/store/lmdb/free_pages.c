@@ -29,6 +29,7 @@ static int mark_list(struct free_pages *f, MDB_val list, bool is_free)
         }
         f->bits[page / 8] ^= (uint8_t)(1 << page % 8);
     }
+    f->listed = is_free ? f->listed + load_le64(at) : f->listed - load_le64(at);
     return 0;
 }
 

@@ -19,8 +19,9 @@ enum { FREE_TABLE = 0 };
 
 /* Zero it first, and release it. */
 struct free_pages {
-    uint64_t n;    /* pages in the file */
-    uint8_t *bits; /* one for each; NULL: no page counts as free */
+    uint64_t n;      /* pages in the file */
+    uint64_t listed; /* of them, as free */
+    uint8_t *bits;   /* one for each; NULL: no page counts as free */
 };
 
 /* Sets `n` and reads no list, for a short-lived reader whose answers decide nothing. */

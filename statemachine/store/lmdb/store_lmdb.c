@@ -215,6 +215,7 @@ static int lmdb_fold(void *impl, size_t most, struct fault *fault)
     for (t = 0; t < s->n_tables && more == 0; t++) {
         more = fold_table(s, txn, t, most, &at, fault);
     }
+    more = more == 0 ? store_retired_shrink(s, txn, most, fault) : more;
     rc = end_commit(s, txn, more, &at, fault);
     if (more == 1) {
         FAILPOINT("store: a part folded");

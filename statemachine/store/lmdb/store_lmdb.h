@@ -69,7 +69,9 @@ enum {
     RUN_SLOTS = 48,  /* databases of each merged table: a run, or the output of a merge, in each.
                         Without a merge under way no level has RUN_FANOUT runs: 46 at most */
     FOLD_SLOTS = 17, /* ... of each folded one: its own tree, the oldest run, in the first */
-    RUN_LEAST_KEYS = 1024, /* a run with fewer keys is written anew with the next commit's */
+    RUN_LEAST_KEYS = 1024,       /* a run with fewer keys is written anew with the next commit's */
+    RUN_LARGE_LEVEL = 5,         /* a million keys: such runs are merged sooner, and then retired */
+    STORE_SPARE_PAGES = 1 << 16, /* retired runs are freed while fewer pages are free */
     STORE_DATABASES =
         TABLE_COUNT + MERGED_TABLES * (RUN_SLOTS - 1) + FOLDED_TABLES * (FOLD_SLOTS - 1),
 };
@@ -93,9 +95,10 @@ struct store_merge {
 struct store_manifest {
     uint64_t next_number;
     uint64_t owed; /* for so many keys that were written, merges did not go on yet */
-    unsigned n_runs, n_merges;
+    unsigned n_runs, n_merges, n_retired;
     struct store_run runs[RUN_SLOTS]; /* from the youngest to the oldest */
     struct store_merge merges[RUN_LEVELS];
+    struct store_run retired[RUN_SLOTS]; /* see store_lmdb_retire.c */
 };
 
 /* Where a walk is in one run: the first key that is not lower than what was asked for. */
@@ -163,10 +166,11 @@ struct store_lmdb {
     pthread_mutex_t tables_lock;
     int n_tables; /* in the file's newest commit */
     size_t map_bytes;
-    uint64_t run_least; /* RUN_LEAST_KEYS */
-    size_t part_bytes;  /* of what a long commit puts before itself */
-    bool packs;         /* the file has FORMAT_WITH_BLOCKS */
-    bool ledger_cut;    /* this reader sees no more of the ledger than up to this key: */
+    uint64_t run_least;   /* RUN_LEAST_KEYS */
+    uint64_t spare_pages; /* STORE_SPARE_PAGES */
+    size_t part_bytes;    /* of what a long commit puts before itself */
+    bool packs;           /* the file has FORMAT_WITH_BLOCKS */
+    bool ledger_cut;      /* this reader sees no more of the ledger than up to this key: */
     size_t ledger_last_len;
     char ledger_last[STORE_LEDGER_KEY];
     bool absent[TABLE_COUNT]; /* not in this reader's snapshot */
@@ -334,6 +338,9 @@ int store_merge_commit(struct store_lmdb *s, MDB_txn *txn, const struct store_wr
  * nothing was owed, -1, or STORE_NO_ROOM. */
 int store_merge_fold(struct store_lmdb *s, MDB_txn *txn, enum store_table table, uint64_t most,
                      struct store_plan *plan, struct fault *fault);
+/* Frees about `most` pages of a retired run if the store needs them; returns as store_merge_fold.
+ */
+int store_retired_shrink(struct store_lmdb *s, MDB_txn *txn, uint64_t most, struct fault *fault);
 
 /* A folded table's part of a commit, in the same way. There must be room (see below). `run`: what
  * was put early; its number is 0 when nothing was. */

@@ -9,6 +9,9 @@
  *   u64 for how many keys that were written merges did not go on yet (not before format 3)
  *   u32 CRC32C over the record's name and all before
  *
+ * Retired runs come last, with the highest level and no keys written. Earlier versions take them
+ * for the oldest runs, which is right too: a younger one has each of their keys.
+ *
  * A folded table's has its own tree as the oldest run, in slot 0, with number 0. Format 3 had no
  * such lists: there, a record "pending TABLE" said what was in the one slot beside the table's own
  * tree:
@@ -197,6 +200,18 @@ static int of_pending(struct store_lmdb *s, MDB_txn *txn, enum store_table table
     return 0;
 }
 
+static void set_retired_apart(struct store_manifest *m)
+{
+    for (m->n_retired = 0; m->n_runs > 1; m->n_runs--, m->n_retired++) {
+        const struct store_run *last = &m->runs[m->n_runs - 1];
+
+        if (last->level != RUN_LEVELS - 1 || last->written != 0 || last->merging) {
+            break;
+        }
+    }
+    memcpy(m->retired, m->runs + m->n_runs, m->n_retired * sizeof *m->runs);
+}
+
 static int load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
                 struct store_manifest *m, struct fault *fault)
 {
@@ -230,6 +245,7 @@ static int load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int 
         !makes_sense(table, m)) {
         return store_lmdb_damage(s, name.text, "it makes no sense", fault);
     }
+    set_retired_apart(m);
     return 0;
 }
 
@@ -278,7 +294,7 @@ int store_manifest_save(struct store_lmdb *s, MDB_txn *txn, enum store_table tab
                         const struct store_manifest *m)
 {
     uint8_t record[MANIFEST_BYTES];
-    uint8_t *at = put_u8(put_u64(record, m->next_number), m->n_runs);
+    uint8_t *at = put_u8(put_u64(record, m->next_number), m->n_runs + m->n_retired);
     struct name name;
     unsigned i;
     MDB_val v;
@@ -288,6 +304,10 @@ int store_manifest_save(struct store_lmdb *s, MDB_txn *txn, enum store_table tab
 
         at = put_u8(put_u8(put_u8(at, r->slot), r->level), r->merging);
         at = put_u64(put_u64(at, r->number), r->written);
+    }
+    for (i = 0; i < m->n_retired; i++) {
+        at = put_u8(put_u8(put_u8(at, m->retired[i].slot), RUN_LEVELS - 1), false);
+        at = put_u64(put_u64(at, m->retired[i].number), 0);
     }
     at = put_u8(at, m->n_merges);
     for (i = 0; i < m->n_merges; i++) {

@@ -29,9 +29,10 @@
  * size.
  *
  * When slots run out (commits of very uneven sizes), merges are finished, the lowest first, until
- * there are two. There is one to finish: without any, no level has F runs, and RUN_SLOTS is more
- * than RUN_LEVELS * (F - 1) and two. */
+ * there are two; retired runs go before a large merge. There is one to finish: without any, no
+ * level has F runs, and RUN_SLOTS is more than RUN_LEVELS * (F - 1) and two. */
 #include <assert.h>
+#include <sys/param.h>
 
 #include "statemachine/store/lmdb/store_lmdb_pour.h"
 #include "statemachine/store/lmdb/store_lmdb_work.h"
@@ -42,7 +43,7 @@ _Static_assert(RUN_SLOTS > RUN_LEVELS * (RUN_FANOUT - 1) + SLOTS_A_COMMIT, "see 
 
 static unsigned slots_used(const struct store_manifest *m)
 {
-    return m->n_runs + m->n_merges;
+    return m->n_runs + m->n_merges + m->n_retired;
 }
 
 /* ---- merges ---- */
@@ -98,7 +99,11 @@ static int end_merge(struct store_work *w, unsigned at)
 
     for (i = first; i < first + RUN_FANOUT && rc == 0; i++) {
         run.written += w->m.runs[i].written;
-        rc = store_work_empty(w, w->m.runs[i].slot);
+        if (g.level >= RUN_LARGE_LEVEL) {
+            w->m.retired[w->m.n_retired++] = w->m.runs[i];
+        } else {
+            rc = store_work_empty(w, w->m.runs[i].slot);
+        }
     }
     if (rc != 0) {
         return rc;
@@ -156,13 +161,19 @@ static int advance(struct store_work *w, unsigned at, uint64_t *left, uint64_t m
     return rc == 0 ? 1 : rc;
 }
 
-/* least * F^(l+1) keys are written until the merge of level l must be done. */
-static uint64_t share(const struct store_work *w, unsigned level, uint64_t all, uint64_t written)
+/* least * F^(l+1) keys are written until the merge of level l must be done. A large one is done
+ * before its level gets another run, or an old ledger's many levels would use up the slots. */
+static uint64_t share(const struct store_work *w, const struct store_merge *g, uint64_t all,
+                      uint64_t written)
 {
+    const uint64_t a_run = w->m.runs[first_input(&w->m, g)].written;
     uint64_t until = w->s->run_least * RUN_FANOUT;
 
-    while (level-- > 0) {
+    for (unsigned level = 0; level < g->level; level++) {
         until *= RUN_FANOUT;
+    }
+    if (g->level >= RUN_LARGE_LEVEL) {
+        until = MAX(MIN(until, a_run), until / RUN_FANOUT);
     }
     return written >= until ? all : (all * written + until - 1) / until;
 }
@@ -229,16 +240,21 @@ static int begin_merges(struct store_work *w)
     return 0;
 }
 
+static int finish_lowest(struct store_work *w)
+{
+    uint64_t all = 0, left = UINT64_MAX;
+    int rc = w->m.n_merges > 0 ? count_inputs(w, &w->m.merges[0], &all)
+                               : store_work_damage(w, "it has too many runs");
+
+    return rc == 0 ? advance(w, 0, &left, UINT64_MAX, all) : rc;
+}
+
 static int make_room(struct store_work *w)
 {
     while (slots_used(&w->m) > RUN_SLOTS - SLOTS_A_COMMIT) {
-        uint64_t all = 0, left = UINT64_MAX;
-        int rc = w->m.n_merges > 0 ? count_inputs(w, &w->m.merges[0], &all)
-                                   : store_work_damage(w, "it has too many runs");
+        const bool has_small = w->m.n_merges > 0 && w->m.merges[0].level < RUN_LARGE_LEVEL;
+        int rc = has_small || w->m.n_retired == 0 ? finish_lowest(w) : store_retired_drop(w);
 
-        if (rc == 0) {
-            rc = advance(w, 0, &left, UINT64_MAX, all);
-        }
         if (rc < 0) {
             return rc;
         }
@@ -361,7 +377,7 @@ static int make_plan(const struct store_work *w, struct store_plan *plan)
             return rc;
         }
         plan->merges[i].number = g->number;
-        plan->merges[i].left = share(w, g->level, all, w->m.owed);
+        plan->merges[i].left = share(w, g, all, w->m.owed);
     }
     return 0;
 }

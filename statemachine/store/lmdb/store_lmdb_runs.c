@@ -77,6 +77,7 @@ void store_runs_init(struct store_lmdb *s)
     int i;
 
     s->run_least = RUN_LEAST_KEYS;
+    s->spare_pages = STORE_SPARE_PAGES;
     for (i = 0; i < RUN_TABLES; i++) {
         s->runs[i] = calloc(1, sizeof *s->runs[i]);
         if (s->runs[i] == NULL) {

@@ -217,6 +217,10 @@ static int scrub_runs(struct scrub *c)
         c->run = m->merges[i].number;
         rc = scrub_tree(c, store_runs_name(c->table, m->merges[i].slot, name));
     }
+    for (i = 0; i < m->n_retired && rc == 1; i++) {
+        c->run = m->retired[i].number;
+        rc = scrub_tree(c, store_runs_name(c->table, m->retired[i].slot, name));
+    }
     c->run = 0;
     return rc == 1 && c->s->ledger_cut && store_lmdb_is_folded(c->table) ? scrub_left(c, m) : rc;
 }

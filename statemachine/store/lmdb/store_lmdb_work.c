@@ -54,6 +54,9 @@ static void find_used(const struct store_work *w, bool used[static RUN_SLOTS])
     for (i = 0; i < w->m.n_runs; i++) {
         used[w->m.runs[i].slot] = true;
     }
+    for (i = 0; i < w->m.n_retired; i++) {
+        used[w->m.retired[i].slot] = true;
+    }
     for (i = 0; i < w->m.n_merges; i++) {
         used[w->m.merges[i].slot] = true;
     }

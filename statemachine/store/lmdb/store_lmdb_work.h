@@ -27,6 +27,8 @@ int store_work_damage(const struct store_work *w, const char *how);
 MDB_dbi store_work_dbi(const struct store_work *w, unsigned slot);
 int store_work_count(const struct store_work *w, unsigned slot, uint64_t *records);
 int store_work_empty(const struct store_work *w, unsigned slot);
+/* The smallest retired run, at once. */
+int store_retired_drop(struct store_work *w);
 /* All that no list names. */
 int store_work_empty_unused(const struct store_work *w);
 /* One that nothing uses, of which there must be one; and it must be empty. */

@@ -1,0 +1,91 @@
+/* Frees the inputs of a large merge a little at a time, as the store needs pages.
+ *
+ * LMDB keeps the pages that one transaction frees in one list, and every commit rewrites that list
+ * until it is used up: 64 MB for each commit after a merge of 32 GB. So such inputs are retired
+ * instead. Nothing reads them, because the merge's output has all their keys. */
+#include "statemachine/store/lmdb/store_lmdb_work.h"
+
+enum { RECORDS_A_PAGE = 8 }; /* blocks */
+
+/* Returns LMDB's error, and MDB_NOTFOUND if the run has no more than these records. */
+static int delete_first(const struct store_work *w, const struct store_run *run, uint64_t records)
+{
+    const MDB_dbi dbi = store_work_dbi(w, run->slot);
+    struct read_ahead ahead = {0};
+    struct store_guard guard;
+    MDB_cursor *cursor = NULL;
+    MDB_val k, v;
+    int rc = store_guard_begin(&guard, w->s, w->table, dbi, run->number);
+
+    /* All checks come first, and include the page that LMDB may merge the last one with. */
+    rc = rc == 0 ? mdb_cursor_open(w->txn, dbi, &cursor) : rc;
+    for (uint64_t i = 0; rc == 0 && i <= records; i++) {
+        if ((rc = mdb_cursor_get(cursor, &k, &v, MDB_NEXT)) == 0) {
+            read_ahead(&ahead, k.mv_data);
+            rc = store_guard_key(&guard, i < records ? store_lmdb_slice(k) : guard.until);
+        }
+    }
+    for (uint64_t i = 0; rc == 0 && i < records; i++) {
+        rc = mdb_cursor_get(cursor, &k, &v, MDB_FIRST);
+        rc = rc == 0 ? mdb_cursor_del(cursor, 0) : rc;
+    }
+    mdb_cursor_close(cursor); /* NULL is fine */
+    return rc;
+}
+
+/* The smallest run goes first, so that few slots are taken. */
+struct choice {
+    enum store_table table;
+    unsigned at;
+    uint64_t records; /* UINT64_MAX: none yet */
+};
+
+static int find_smaller(const struct store_work *w, struct choice *c)
+{
+    int rc = 0;
+
+    for (unsigned i = 0; i < w->m.n_retired && rc == 0; i++) {
+        uint64_t records;
+
+        rc = store_work_count(w, w->m.retired[i].slot, &records);
+        *c = records < c->records ? (struct choice){w->table, i, records} : *c;
+    }
+    return rc;
+}
+
+static int drop(struct store_work *w, unsigned at)
+{
+    const unsigned slot = w->m.retired[at].slot;
+
+    w->m.retired[at] = w->m.retired[--w->m.n_retired];
+    return store_work_empty(w, slot);
+}
+
+int store_retired_drop(struct store_work *w)
+{
+    struct choice c = {.records = UINT64_MAX};
+    int rc = find_smaller(w, &c);
+
+    return rc == 0 ? drop(w, c.at) : rc;
+}
+
+int store_retired_shrink(struct store_lmdb *s, MDB_txn *txn, uint64_t most, struct fault *fault)
+{
+    struct choice c = {.records = UINT64_MAX};
+    struct store_work w;
+    int rc = 0;
+
+    for (int t = 0; t < s->n_tables && rc == 0 && s->base_free.listed < s->spare_pages; t++) {
+        if (store_table_is(t, STORE_MERGED) && (rc = store_work_begin(&w, s, txn, t, fault)) == 0) {
+            rc = find_smaller(&w, &c);
+        }
+    }
+    if (rc != 0 || c.records == UINT64_MAX ||
+        (rc = store_work_begin(&w, s, txn, c.table, fault)) != 0) {
+        return rc;
+    }
+    rc = delete_first(&w, &w.m.retired[c.at], most * RECORDS_A_PAGE);
+    rc = rc == MDB_NOTFOUND ? drop(&w, c.at) : store_work_fault(&w, rc);
+    rc = rc == 0 ? store_work_save(&w) : rc;
+    return rc == 0 ? 1 : rc;
+}
