@@ -58,6 +58,9 @@ static void usage(void)
           "      --archive DIR [--identity FILE] stops it if that archive has more.\n"
           "      --skip INDEX:POSITION leaves out a command that stops every node.\n"
           "      --overrule-leader continues from a node that differs from its faulty leader.\n"
+          "      --lead keeps the nodes in --other as voters. Each of them then runs:\n"
+          "  florind --recover --config FILE --follow DIR --yes [--verify-later]\n"
+          "      Keep this node's state, and join the lead. DIR is its before-recovery/lead.\n"
           "  florind --version\n"
           "      Show the version.\n"
           "\n"
@@ -188,6 +191,12 @@ static int take_option(struct arguments *a, int option)
     case 'L':
         a->recovery.overrule_leader = true;
         return 0;
+    case 'l':
+        a->recovery.lead = true;
+        return 0;
+    case 'w':
+        a->recovery.follow = optarg;
+        return 0;
     case 'O':
         return add(a->other_configs, &a->n_other_configs, optarg);
     default:
@@ -221,6 +230,22 @@ static const char *source_misfit(const struct arguments *a)
     return a->restore != NULL && archive_is_directory(a->restore)
                ? NULL
                : "--shard, " ARCHIVE_OPTIONS_MISPLACED;
+}
+
+/* What is wrong with --lead or --follow, or NULL. */
+static const char *follow_misfit(const struct arguments *a)
+{
+    const struct recover_options *r = &a->recovery;
+
+    if (!a->recover || r->cluster_id != NULL || r->skips.n > 0 || r->overrule_leader) {
+        return "--lead and --follow go with --recover, without --cluster-id, --skip or "
+               "--overrule-leader";
+    }
+    if (r->follow != NULL && (!r->yes || r->lead || r->closed || r->archive != NULL ||
+                              r->n_others + a->n_other_configs > 0)) {
+        return "--follow needs --yes, and takes only --verify-later: the lead decides the rest";
+    }
+    return source_misfit(a);
 }
 
 /* What is wrong with options that are each known, or NULL. */
@@ -263,7 +288,7 @@ static const char *misfit(const struct arguments *a, int n_left)
     if (r->n_others + a->n_other_configs > CONFIG_MEMBERS_MAX) {
         return "too many other nodes"; /* none is left out: it might be the best one */
     }
-    return source_misfit(a);
+    return r->lead || r->follow != NULL ? follow_misfit(a) : source_misfit(a);
 }
 
 static int parse_arguments(int argc, char **argv, struct arguments *a)
@@ -291,6 +316,8 @@ static int parse_arguments(int argc, char **argv, struct arguments *a)
         {"other", required_argument, NULL, 'o'},
         {"skip", required_argument, NULL, 'K'},
         {"overrule-leader", no_argument, NULL, 'L'},
+        {"lead", no_argument, NULL, 'l'},
+        {"follow", required_argument, NULL, 'w'},
         {"other-config", required_argument, NULL, 'O'},
         {"help", no_argument, NULL, 'h'},
         {"version", no_argument, NULL, 'v'},

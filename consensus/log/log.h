@@ -87,6 +87,9 @@ uint64_t log_bytes_written(const struct log *log); /* to segments, since log_ope
 int log_read(struct log *log, uint64_t index, struct log_entry *entry, struct bytes *data,
              struct fault *fault);
 
+/* The term of an entry in the log, or of the last snapshot's. For the start, like log_snapshot. */
+int log_term_at(struct log *log, uint64_t index, uint64_t *term, struct fault *fault);
+
 enum { LOG_SCAN_MISSING = 1 };
 
 /* Passes the entries `first` to `last` to `each` until it returns false; a payload is valid only

@@ -86,6 +86,12 @@ int log_read_term(struct log *log, uint64_t index, uint64_t *term, struct fault 
     return rv;
 }
 
+int log_term_at(struct log *log, uint64_t index, uint64_t *term, struct fault *fault)
+{
+    *term = log->manifest.snapshot.term;
+    return index == log->manifest.snapshot.index ? 0 : log_read_term(log, index, term, fault);
+}
+
 int log_read(struct log *log, uint64_t index, struct log_entry *entry, struct bytes *data,
              struct fault *fault)
 {

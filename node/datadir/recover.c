@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "node/datadir/follow.h"
 #include "node/datadir/format.h"
 #include "node/datadir/recover_choice.h"
 #include "node/datadir/restored.h"
@@ -16,12 +17,13 @@
 #include "node/datadir/unverified.h"
 #include "node/os/clocks.h"
 #include "node/os/folders.h"
+#include "statemachine/base/failpoint.h"
 
 enum { PATH_BYTES = SURVIVOR_PATH_BYTES };
 
 static void say_plan(const struct survivor *s, const struct recover_options *o)
 {
-    printf("\nrecovering makes of it a cluster%s%s of one member, node %" PRIu64 ":\n"
+    printf("\nrecovering makes of it a cluster%s%s of %s node %" PRIu64 ":\n"
            "- all %" PRIu64 " entries behind the state count, whether a majority had them or not:\n"
            "  each may have been acknowledged;\n"
            "- what never reached this node is lost, also what was acknowledged;\n"
@@ -29,7 +31,8 @@ static void say_plan(const struct survivor *s, const struct recover_options *o)
            "- the other nodes of cluster %s can never join it: remove their data, and add them as\n"
            "  new nodes under new ids.\n",
            o->cluster_id == NULL ? "" : " ", o->cluster_id == NULL ? "" : o->cluster_id,
-           s->config->node_id, s->last_index - s->applied_index,
+           o->lead ? "the survivors above, all voters, led by" : "one member,", s->config->node_id,
+           s->last_index - s->applied_index,
            o->verify_later ? "the old log is" : "the old log and a copy of the whole state are",
            s->config->data_dir, s->config->cluster_id);
 }
@@ -74,39 +77,72 @@ static int describe(struct survivor *s, const struct recover_options *o, struct 
     return 0;
 }
 
+static int open_folder(const char *path, struct disk *disk, struct fault *fault)
+{
+    int rv = disk_posix_open(disk, path);
+
+    return rv == 0 ? 0 : fault_set(fault, "can't open the folder %s: %s", path, strerror(-rv));
+}
+
+/* The generation of a log that no node has started with, or 0. A start writes `births`. */
+static uint64_t unused_generation(const char *folder)
+{
+    char births[PATH_BYTES + 16];
+    struct lineage lineage;
+    struct fault ignored;
+    struct disk disk;
+
+    snprintf(births, sizeof births, "%s/births", folder);
+    if (access(births, F_OK) == 0 || disk_posix_open(&disk, folder) != 0) {
+        return 0;
+    }
+    int rv = lineage_read(&disk, &lineage, &ignored);
+
+    disk.release(disk.impl);
+    return rv == 0 ? lineage.generation : 0;
+}
+
+static int make_shared_log(struct survivor *s, const struct recover_options *o,
+                           const struct seed *seed, const char *folder, struct fault *fault)
+{
+    char lead[PATH_BYTES];
+    struct disk own, shared;
+
+    path_in(s, "recovering/lead", lead);
+    if ((o->lead && folder_make(lead, fault) != 0) || open_folder(folder, &own, fault) != 0) {
+        return -1;
+    }
+    int rv = open_folder(o->lead ? lead : o->follow, &shared, fault);
+
+    if (rv == 0) {
+        rv = o->lead ? follow_lead(s, o, *seed, &own, &shared, fault)
+                     : follow_join(s, &own, &shared, fault);
+        shared.release(shared.impl);
+    }
+    own.release(own.impl);
+    return rv;
+}
+
 static int make_log(struct survivor *s, const struct recover_options *o, struct fault *fault)
 {
     const struct configuration_member self = {s->config->node_id, s->address, MEMBER_VOTER};
-    struct seed seed = {
-        .identity = {.node_id = s->config->node_id},
-        .members = &self,
-        .n_members = 1,
-        .index = s->applied_index,
-        .term = s->applied_term,
-        .old = s->log_lags ? NULL : s->log,
-        .skips = &o->skips,
-        .feature_level = machine_feature_level(s->machine),
-    };
+    struct seed seed = survivor_seed(s);
     char folder[PATH_BYTES];
 
-    if (seed.term == 0) { /* not known, and nothing follows that it could be compared with */
-        seed.term = log_term(s->log) > 0 ? log_term(s->log) : 1;
-    }
-    /* What it decides from here on has terms of its own. A copied state may have seen later ones
-     * than this log. */
-    seed.vote_term = (seed.term > log_term(s->log) ? seed.term : log_term(s->log)) + 1;
-
-    snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s",
-             o->cluster_id != NULL ? o->cluster_id : s->config->cluster_id);
-    if (o->cluster_id == NULL) {
+    seed.members = &self;
+    seed.n_members = 1;
+    seed.skips = &o->skips;
+    if (o->cluster_id != NULL) {
+        snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s", o->cluster_id);
+    } else {
         seed.generation = generation_next(lineage_latest(s->lineage), node_wall_ms(NULL));
     }
-    if (describe(s, o, &seed.restoration, fault) != 0) {
+    path_in(s, "recovering/raft", folder);
+    if (describe(s, o, &seed.restoration, fault) != 0 || folder_make(folder, fault) != 0) {
         return -1;
     }
-    machine_head(s->machine, seed.head);
-    path_in(s, "recovering/raft", folder);
-    return folder_make(folder, fault) != 0 ? -1 : seed_log(&seed, folder, fault);
+    return o->lead || o->follow != NULL ? make_shared_log(s, o, &seed, folder, fault)
+                                        : seed_log(&seed, folder, fault);
 }
 
 /* The copy of the state and the new log get the name under which the old log is to be kept with
@@ -123,6 +159,7 @@ static int exchange_logs(const struct survivor *s, struct fault *fault)
     if (folder_sync(folder, fault) != 0) {
         return -1;
     }
+    FAILPOINT("recover: log made");
     rmdir(kept); /* there may be an empty one */
     if (rename(folder, kept) != 0) {
         return fault_set(fault, "can't rename %s to %s: %s", folder, kept, strerror(errno));
@@ -130,42 +167,76 @@ static int exchange_logs(const struct survivor *s, struct fault *fault)
     if (folder_sync(s->config->data_dir, fault) != 0) {
         return -1;
     }
+    FAILPOINT("recover: folder renamed");
     if (renameat2(AT_FDCWD, made, AT_FDCWD, raft, RENAME_EXCHANGE) != 0) {
         return fault_set(fault, "can't exchange %s and %s: %s", made, raft, strerror(errno));
     }
+    FAILPOINT("recover: logs exchanged");
     return folder_sync(kept, fault) != 0 ? -1 : folder_sync(s->config->data_dir, fault);
+}
+
+/* Nothing counts of a recovery that was cut short before it exchanged the logs. */
+static int clear_the_way(const struct survivor *s, struct fault *fault)
+{
+    char folder[PATH_BYTES], kept[PATH_BYTES], made[PATH_BYTES];
+    bool empty;
+
+    path_in(s, "recovering", folder);
+    path_in(s, "before-recovery", kept);
+    path_in(s, "before-recovery/raft", made);
+    if (folder_remove(folder, fault) != 0 || folder_is_empty(kept, &empty, fault) != 0) {
+        return -1;
+    }
+    if (!empty && (unused_generation(made) <= s->lineage.generation || rename(kept, folder) != 0)) {
+        return fault_set(fault, "%s holds what was kept by an earlier recovery: move it away",
+                         kept);
+    }
+    return folder_remove(folder, fault);
+}
+
+static void say_done(const struct survivor *s, const struct recover_options *o)
+{
+    if (o->lead) {
+        printf("\ndone. Copy %s/before-recovery/lead to each other survivor, and run there:\n"
+               "  florinctl recover --config FILE --follow COPY %s--yes\n"
+               "Then start florind on all of them.\n",
+               s->config->data_dir, o->verify_later ? "--verify-later " : "");
+    } else if (o->follow != NULL) {
+        printf("done. Node %" PRIu64 " has the lead's generation and chain. Start florind.\n",
+               s->config->node_id);
+    } else if (o->cluster_id == NULL) {
+        puts("\ndone. Start florind, then add new nodes: florinctl cluster add.");
+    } else {
+        printf("\ndone. In this node's config set\n"
+               "  cluster_id = %s\n"
+               "  member = %" PRIu64 " %s\n"
+               "(no other member), start florind, then add new nodes: florinctl cluster add.\n",
+               o->cluster_id, s->config->node_id, s->address);
+    }
 }
 
 static int do_it(struct survivor *s, const struct recover_options *o, struct fault *fault)
 {
-    char folder[PATH_BYTES];
-    bool empty;
-
-    path_in(s, "before-recovery", folder);
-    if (folder_is_empty(folder, &empty, fault) != 0) {
-        return -1;
-    }
-    if (!empty) {
-        return fault_set(fault, "%s holds what was kept by an earlier recovery: move it away",
-                         folder);
-    }
-    path_in(s, "recovering", folder); /* cut short: nothing of it counts */
-    if (folder_remove(folder, fault) != 0 || make_log(s, o, fault) != 0 ||
+    if (clear_the_way(s, fault) != 0 || make_log(s, o, fault) != 0 ||
         (o->verify_later ? unverified_mark(s->config->data_dir, fault) : keep_state(s, fault)) !=
             0 ||
         exchange_logs(s, fault) != 0) {
         return -1;
     }
-    if (o->cluster_id == NULL) {
-        puts("\ndone. Start florind, then add new nodes: florinctl cluster add.");
-        return 0;
-    }
-    printf("\ndone. In this node's config set\n"
-           "  cluster_id = %s\n"
-           "  member = %" PRIu64 " %s\n"
-           "(no other member), start florind, then add new nodes: florinctl cluster add.\n",
-           o->cluster_id, s->config->node_id, s->address);
+    say_done(s, o);
     return 0;
+}
+
+/* Whether this command has exchanged the logs before. A lead that has run since needs another. */
+static bool is_repeat(const struct survivor *s, const struct recover_options *o)
+{
+    char lead[PATH_BYTES], births[PATH_BYTES];
+
+    path_in(s, "before-recovery/lead", lead);
+    path_in(s, "raft/births", births);
+    return (o->follow != NULL || (o->lead && access(births, F_OK) != 0)) &&
+           s->lineage.generation != 0 &&
+           s->lineage.generation == unused_generation(o->lead ? lead : o->follow);
 }
 
 /* Nodes that may still run an older release would not understand a generation. */
@@ -180,6 +251,9 @@ static int check_asked(const struct survivor *s, const struct recover_options *o
 {
     const struct recover_other *best = choice_best(s, o);
 
+    if (o->lead && !keeps_id(s)) {
+        return fault_set(fault, "--lead needs feature level 4; recover this node alone");
+    }
     if (o->cluster_id == NULL && !keeps_id(s)) {
         return fault_set(fault, "--yes needs --cluster-id, the name of the new cluster, below "
                                 "feature level 4");
@@ -204,35 +278,50 @@ static int check_asked(const struct survivor *s, const struct recover_options *o
     return 0;
 }
 
-int node_recover(const struct recover_options *asked, struct fault *fault)
+static int choose_and_recover(struct survivor *s, const struct recover_options *asked,
+                              struct fault *fault)
 {
     struct recover_options options = *asked;
     const struct recover_options *o = &options;
+
+    choice_print_survivor(s);
+    options.skips.overruled = s->tried.divergence; /* check_asked demands the operator's consent */
+    int rv = trial_prove_skips(&o->skips, s->machine, s->log, s->last_index, fault);
+
+    if (rv == 0) {
+        choice_print(s, o);
+        say_plan(s, o);
+    }
+    if (rv == 0 && o->archive != NULL) {
+        rv = choice_compare_archive(s, o, fault);
+    }
+    if (rv == 0 && o->yes) {
+        rv = check_asked(s, o, fault);
+        if (rv == 0) {
+            rv = do_it(s, o, fault);
+        }
+    } else if (rv == 0) {
+        printf("\nNothing was done. To do it: the same with %s%s--yes.\n",
+               keeps_id(s) ? "" : "--cluster-id NEW_NAME ",
+               s->tried.divergence.index != 0 ? "--overrule-leader " : "");
+    }
+    return rv;
+}
+
+int node_recover(const struct recover_options *o, struct fault *fault)
+{
     struct survivor s;
+    int rv;
 
     if (survivor_open(&s, o->config, o->verify_later, fault) != 0) {
         return -1;
     }
-    choice_print_survivor(&s);
-    options.skips.overruled = s.tried.divergence; /* check_asked demands the operator's consent */
-    int rv = trial_prove_skips(&o->skips, s.machine, s.log, s.last_index, fault);
-
-    if (rv == 0) {
-        choice_print(&s, o);
-        say_plan(&s, o);
-    }
-    if (rv == 0 && o->archive != NULL) {
-        rv = choice_compare_archive(&s, o, fault);
-    }
-    if (rv == 0 && o->yes) {
-        rv = check_asked(&s, o, fault);
-        if (rv == 0) {
-            rv = do_it(&s, o, fault);
-        }
-    } else if (rv == 0) {
-        printf("\nNothing was done. To do it: the same with %s%s--yes.\n",
-               keeps_id(&s) ? "" : "--cluster-id NEW_NAME ",
-               s.tried.divergence.index != 0 ? "--overrule-leader " : "");
+    if (is_repeat(&s, o)) {
+        puts("This node was recovered already, and stays as it is.");
+        say_done(&s, o);
+        rv = folder_sync(o->config->data_dir, fault);
+    } else {
+        rv = o->follow != NULL ? do_it(&s, o, fault) : choose_and_recover(&s, o, fault);
     }
     survivor_close(&s);
     return rv;

@@ -30,6 +30,8 @@ struct recover_options {
     const char *cluster_id; /* of the new cluster; NULL: the same, with a new generation */
     const char *archive;    /* a directory to compare with, or NULL */
     const char *identity;   /* the path of its private keys, or NULL */
+    const char *follow;     /* a copy of the lead log (follow.h), or NULL */
+    bool lead;              /* the others stay members, and will follow */
     bool yes;
     bool verify_later; /* the state is not read whole, nor copied: the running node verifies it */
     bool closed;       /* start closed, until `florinctl cluster open` */

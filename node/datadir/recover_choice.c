@@ -271,7 +271,7 @@ int choice_compare_archive(struct survivor *s, const struct recover_options *o, 
     uint64_t term = end.term;
 
     if (end.term != 0 && end.index > s->applied_index && end.index <= s->last_index &&
-        survivor_term_at(s, end.index, &term, fault) != 0) {
+        log_term_at(s->log, end.index, &term, fault) != 0) {
         return -1;
     }
     if (end.index <= s->last_index && term == end.term) {

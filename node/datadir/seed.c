@@ -13,9 +13,21 @@
  * index and term are equal, so each combination gets a term, and elections begin above them all. */
 enum { OPTION_TERMS = 4 };
 
+/* Segments are preallocated, and a lead log is copied between hosts. */
+enum { SEED_SEGMENT_BYTES = 8 << 20 };
+
 static uint64_t restore_term(const struct seed *seed)
 {
     return seed->vote_term + 1 + seed->restoration.closed + 2U * seed->restoration.drill;
+}
+
+bool seed_is_whole(struct log *log)
+{
+    struct fault ignored;
+    uint64_t term;
+
+    return log_term_at(log, log_last_index(log), &term, &ignored) == 0 && term <= log_term(log) &&
+           term + OPTION_TERMS > log_term(log);
 }
 
 static void note_upgrade(const struct log_entry *entry, struct request_needs *needs)
@@ -78,14 +90,16 @@ static int take_over(const struct seed *seed, struct log *log, struct request_ne
 {
     static const uint8_t nothing[8] = {0};
     uint64_t index = log_last_index(log) + 1;
-    uint64_t last = seed->old == NULL ? 0 : log_last_index(seed->old);
+    struct log *ending = seed->lead != NULL ? seed->lead : seed->old;
+    uint64_t last = ending == NULL ? 0 : log_last_index(ending);
     struct log_entry entry;
     struct bytes data;
     int rv = 0;
 
     bytes_init(&data);
     for (; rv == 0 && index <= last; index++) {
-        rv = log_read(seed->old, index, &entry, &data, fault);
+        rv = log_read(index < log_first_index(ending) ? seed->old : ending, index, &entry, &data,
+                      fault);
         if (rv == 0 && entry.type == LOG_CHANGE) {
             entry.type = LOG_BARRIER;
             entry.data = nothing;
@@ -123,48 +137,54 @@ static int fill(const struct seed *seed, struct log *log, const struct bytes *me
     if (rv == 0) {
         rv = take_over(seed, log, &needs, fault);
     }
-    if (rv == 0 && needs.activates >= FEATURE_LEVEL_3) {
+    if (rv == 0 && seed->lead == NULL && needs.activates >= FEATURE_LEVEL_3) {
         rv = append_restore(seed, log, fault);
         vote_term += OPTION_TERMS;
     }
     return rv != 0 || log_sync(log, fault) != 0 ? -1 : log_set_vote(log, vote_term, 0, fault);
 }
 
-int seed_log(const struct seed *seed, const char *folder, struct fault *fault)
+int seed_write(const struct seed *seed, struct disk *disk, struct fault *fault)
 {
-    struct log_entry first = {.index = 1, .term = 1, .type = LOG_CHANGE};
-    struct bytes members;
-    struct disk disk;
+    const struct log_options options = {.segment_bytes = SEED_SEGMENT_BYTES};
+    struct bytes encoded = {0};
     struct log *log;
-    int rv;
 
-    bytes_init(&members);
-    if (configuration_encode(seed->members, seed->n_members, &members, fault) != 0) {
-        bytes_release(&members);
+    if (seed->lead == NULL &&
+        configuration_encode(seed->members, seed->n_members, &encoded, fault) != 0) {
         return -1;
     }
-    first.data = members.base;
-    first.len = members.len;
-    rv = disk_posix_open(&disk, folder);
-    if (rv != 0) {
-        bytes_release(&members);
-        return fault_set(fault, "can't open the folder %s: %s", folder, strerror(-rv));
-    }
-    rv = log_format(&disk, &seed->identity, seed->index == 0 ? &first : NULL, fault);
+    const struct bytes *members =
+        seed->lead == NULL ? &encoded : &log_snapshot(seed->lead)->configuration;
+    const struct log_entry first = {1, 1, LOG_CHANGE, members->base, members->len};
+    int rv = log_format(disk, &seed->identity, seed->index == 0 ? &first : NULL, fault);
+
     if (rv == 0) {
-        rv = log_open(&log, &disk, &seed->identity, NULL, NULL, fault);
+        rv = log_open(&log, disk, &seed->identity, &options, NULL, fault);
     }
     if (rv == 0) {
-        rv = fill(seed, log, &members, fault);
+        rv = fill(seed, log, members, fault);
         log_close(log);
     }
     if (rv == 0) {
-        rv = restored_write(&disk, &seed->restoration, fault);
+        rv = restored_write(disk, &seed->restoration, fault);
     }
     if (rv == 0 && seed->generation != 0) {
-        rv = lineage_write(&disk, (struct lineage){.generation = seed->generation}, fault);
+        rv = lineage_write(disk, (struct lineage){.generation = seed->generation}, fault);
     }
+    bytes_release(&encoded);
+    return rv;
+}
+
+int seed_log(const struct seed *seed, const char *folder, struct fault *fault)
+{
+    struct disk disk;
+    int rv = disk_posix_open(&disk, folder);
+
+    if (rv != 0) {
+        return fault_set(fault, "can't open the folder %s: %s", folder, strerror(-rv));
+    }
+    rv = seed_write(seed, &disk, fault);
     disk.release(disk.impl);
-    bytes_release(&members);
     return rv;
 }

@@ -23,6 +23,8 @@ struct seed {
     /* Its entries behind `index` are taken over, in order and with their terms, but for changes of
      * the members, whose places are taken by barriers. Or NULL. */
     struct log *old;
+    /* Or NULL. Another seed's log, which gives the members and replaces `old` from its start. */
+    struct log *lead;
     const struct skips *skips; /* commands of those entries that are left out; or NULL */
     /* Kept beside the log (restored.h). If the state's feature level or an upgrade among the old
      * entries allows it, the log also ends with it, as a COMMAND_RESTORE. */
@@ -30,7 +32,11 @@ struct seed {
     unsigned feature_level;
 };
 
-/* Makes the log in `folder`, which is new and empty. 0, or -1 with the fault. */
+/* Makes the log in `folder` or on `disk`, which is new and empty. 0, or -1 with the fault. */
 int seed_log(const struct seed *seed, const char *folder, struct fault *fault);
+int seed_write(const struct seed *seed, struct disk *disk, struct fault *fault);
+
+/* Whether a seed's log that no node has used still ends with its COMMAND_RESTORE. */
+bool seed_is_whole(struct log *log);
 
 #endif

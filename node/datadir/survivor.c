@@ -9,7 +9,6 @@
 #include "node/datadir/format.h"
 #include "node/datadir/recover.h"
 #include "node/datadir/restore.h"
-#include "node/datadir/seed.h"
 #include "node/os/logfmt.h"
 #include "statemachine/backup.h"
 
@@ -40,64 +39,52 @@ static int open_survivor_log(struct survivor *s, const struct florin_config *con
 
 void survivor_close(struct survivor *s)
 {
+    bytes_release(&s->members);
     machine_close(s->machine);
     log_close(s->log);
     s->disk.release(s->disk.impl);
-}
-
-int survivor_term_at(struct survivor *s, uint64_t index, uint64_t *term, struct fault *fault)
-{
-    const struct log_snapshot *snapshot = log_snapshot(s->log);
-    struct log_entry entry;
-    struct bytes data;
-    int rv;
-
-    if (index == snapshot->index) {
-        *term = snapshot->term;
-        return 0;
-    }
-    bytes_init(&data);
-    rv = log_read(s->log, index, &entry, &data, fault);
-    *term = entry.term;
-    bytes_release(&data);
-    return rv;
 }
 
 static int find_last(struct survivor *s, struct fault *fault)
 {
     s->last_index = log_last_index(s->log);
     s->last_term = 0;
-    return s->last_index == 0 ? 0 : survivor_term_at(s, s->last_index, &s->last_term, fault);
+    return s->last_index == 0 ? 0 : log_term_at(s->log, s->last_index, &s->last_term, fault);
 }
 
-static void note_address(void *context, const struct log_entry *e)
+static bool note_members(void *members, const struct log_entry *e)
 {
-    struct survivor *s = context;
-
     if (e->type == LOG_CHANGE) {
-        configuration_address((struct slice){(const char *)e->data, e->len}, s->config->node_id,
-                              s->address);
+        bytes_clear(members);
+        bytes_append(members, e->data, e->len);
     }
+    return true;
 }
 
 /* What the config says counts, for the machine may have moved. That of a node which joined says
  * nothing, and what it listens on may be every address of the machine: its cluster knew better. */
+bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX])
+{
+    for (uint32_t i = 0; i < s->config->n_members; i++) {
+        if (s->config->members[i].id == id) {
+            snprintf(address, MEMBER_ADDRESS_MAX, "%s", s->config->members[i].address);
+            return true;
+        }
+    }
+    return configuration_address(slice_of_bytes(&s->members), id, address);
+}
+
 static int find_address(struct survivor *s, struct fault *fault)
 {
-    const struct florin_config *c = s->config;
-    const struct bytes *members = &log_snapshot(s->log)->configuration;
-    uint32_t i;
+    const struct log_snapshot *snapshot = log_snapshot(s->log);
 
-    snprintf(s->address, sizeof s->address, "%s", c->peer_listen);
-    configuration_address((struct slice){(const char *)members->base, members->len}, c->node_id,
-                          s->address);
-    if (log_walk(s->log, note_address, s, fault) != 0) {
+    bytes_append(&s->members, snapshot->configuration.base, snapshot->configuration.len);
+    if (log_scan(s->log, snapshot->index + 1, log_last_index(s->log), note_members, &s->members,
+                 fault) < 0) {
         return -1;
     }
-    for (i = 0; i < c->n_members; i++) {
-        if (c->members[i].id == c->node_id) {
-            snprintf(s->address, sizeof s->address, "%s", c->members[i].address);
-        }
+    if (!survivor_address_of(s, s->config->node_id, s->address)) {
+        snprintf(s->address, sizeof s->address, "%s", s->config->peer_listen);
     }
     return 0;
 }
@@ -113,7 +100,7 @@ static int find_applied_term(struct survivor *s, struct fault *fault)
         return 0;
     }
     if (s->applied_index <= s->last_index) {
-        if (survivor_term_at(s, s->applied_index, &s->applied_term, fault) != 0) {
+        if (log_term_at(s->log, s->applied_index, &s->applied_term, fault) != 0) {
             return -1;
         }
         if (own_term == 0 || own_term == s->applied_term ||
@@ -170,19 +157,48 @@ static int audit_state(struct survivor *s, struct fault *fault)
     return 0;
 }
 
+int survivor_examine(struct survivor *s, struct fault *fault)
+{
+    if (find_last(s, fault) != 0 || find_applied_term(s, fault) != 0 ||
+        audit_state(s, fault) != 0 || find_address(s, fault) != 0) {
+        return -1;
+    }
+    return trial_examine(s->machine, s->log, s->last_index, &s->tried, fault);
+}
+
 int survivor_open(struct survivor *s, const struct florin_config *config, bool verify_later,
                   struct fault *fault)
 {
     if (open_survivor_log(s, config, verify_later, fault) != 0) {
         return -1;
     }
-    if (find_last(s, fault) != 0 || open_state(s, fault) != 0 || find_applied_term(s, fault) != 0 ||
-        audit_state(s, fault) != 0 || find_address(s, fault) != 0 ||
-        trial_examine(s->machine, s->log, s->last_index, &s->tried, fault) != 0) {
+    if (open_state(s, fault) != 0 || survivor_examine(s, fault) != 0) {
         survivor_close(s);
         return -1;
     }
     return 0;
+}
+
+struct seed survivor_seed(const struct survivor *s)
+{
+    struct seed seed = {
+        .identity = {.node_id = s->config->node_id},
+        .index = s->applied_index,
+        .term = s->applied_term,
+        .old = s->log_lags ? NULL : s->log,
+        .feature_level = machine_feature_level(s->machine),
+    };
+
+    if (seed.term == 0) { /* not known, and nothing follows that it could be compared with */
+        seed.term = log_term(s->log) > 0 ? log_term(s->log) : 1;
+    }
+    /* What it decides from here on has terms of its own. A copied state may have seen later ones
+     * than this log. */
+    seed.vote_term = (seed.term > log_term(s->log) ? seed.term : log_term(s->log)) + 1;
+    snprintf(seed.identity.cluster_id, sizeof seed.identity.cluster_id, "%s",
+             s->config->cluster_id);
+    machine_head(s->machine, seed.head);
+    return seed;
 }
 
 int recover_read_other(const struct florin_config *config, bool verify_later,

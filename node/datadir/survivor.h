@@ -7,6 +7,7 @@
 #include "consensus/log/log.h"
 #include "consensus/member.h"
 #include "node/datadir/lineage.h"
+#include "node/datadir/seed.h"
 #include "node/datadir/trial.h"
 
 enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
@@ -25,6 +26,7 @@ struct survivor {
     bool log_lags; /* the state came as a copy, and the log does not lead up to it */
     struct machine *machine;
     struct trial_findings tried;
+    struct bytes members;             /* the newest configuration in its log */
     char address[MEMBER_ADDRESS_MAX]; /* where the others are to find it */
 };
 
@@ -34,7 +36,13 @@ int survivor_open(struct survivor *s, const struct florin_config *config, bool v
                   struct fault *fault);
 void survivor_close(struct survivor *s);
 
-/* The term of an entry in the log, or of the last snapshot's. */
-int survivor_term_at(struct survivor *s, uint64_t index, uint64_t *term, struct fault *fault);
+/* The part of survivor_open that follows the opening of the log and the machine. */
+int survivor_examine(struct survivor *s, struct fault *fault);
+
+/* False, and `address` is untouched, if neither the log nor the config names that member. */
+bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX]);
+
+/* The seed that continues its state and log, still without members, generation and restoration. */
+struct seed survivor_seed(const struct survivor *s);
 
 #endif

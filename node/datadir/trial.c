@@ -61,6 +61,8 @@ static _Noreturn void run_child(const struct skips *skips, struct machine *m, st
         }
         t->found.feature_level = machine_feature_level(m);
     }
+    machine_head(m, t->found.head);
+    t->found.applies = true;
     _exit(0);
 }
 

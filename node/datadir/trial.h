@@ -11,6 +11,8 @@
 struct trial_findings {
     struct divergence divergence; /* from the leader's chain */
     unsigned feature_level;       /* 0 if no entry was applied */
+    bool applies;                 /* to its end, with this chain head: */
+    uint8_t head[MACHINE_CHECK_BYTES];
 };
 
 int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,

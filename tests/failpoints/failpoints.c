@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/os/folders.h"
 #include "tests/cluster/bets.h"
 #include "tests/cluster/look.h"
 
@@ -158,13 +159,66 @@ static void come_back(struct test *t)
     }
 }
 
+/* Runs `florind --recover` on node i, armed with `point`; the shell's exit code. */
+static int recover(struct test *t, int i, const char *point, const char *options)
+{
+    char command[1200];
+
+    snprintf(command, sizeof command,
+             "d='%s'; exec >>\"$d/recover.out\" 2>&1; FLORIN_FAILPOINT='%s' '%s' --recover "
+             "--config \"$d/node%d.conf\" --verify-later --yes %s; exit $?",
+             t->cluster.folder, point, t->cluster.florind, i + 1, options);
+    int status = system(command);
+
+    return WEXITSTATUS(status);
+}
+
+/* The node with the best log leads and the others follow. Each command dies while it writes its
+ * log, then at `point`, and is repeated. */
+static void fail_over(struct test *t, const char *point)
+{
+    char options[200], kept[300];
+    struct fault fault;
+    int lead;
+
+    come_back(t);
+    kill_node(t, AWAY);
+    place(t, 0);
+    kill_node(t, 1);
+    kill_node(t, 0);
+    for (int i = 0; i < NODES; i++) {
+        snprintf(kept, sizeof kept, "%s/node%d/before-recovery", t->cluster.folder, i + 1);
+        folder_remove(kept, &fault);
+    }
+    for (lead = 0; lead < AWAY; lead++) { /* one that is behind is refused before it writes */
+        snprintf(options, sizeof options,
+                 "--lead --other-config \"$d/node%d.conf\" --other-config \"$d/node3.conf\"",
+                 2 - lead);
+        if (recover(t, lead, "log: entries written", options) == 128 + SIGKILL) {
+            break;
+        }
+    }
+    for (int i = lead; i < lead + NODES; i++) {
+        if (recover(t, i % NODES, "log: entries synced", options) != 128 + SIGKILL ||
+            recover(t, i % NODES, point, options) != 128 + SIGKILL ||
+            recover(t, i % NODES, "", options) != 0) {
+            cluster_die(&t->cluster, "at \"%s\" node %d did not recover; see recover.out", point,
+                        i % NODES + 1);
+        }
+        snprintf(options, sizeof options, "--follow \"$d/node%d/before-recovery/lead\"", lead + 1);
+    }
+}
+
 static void try_point(struct test *t, const char *point, int n)
 {
     uint64_t began = test_now_us();
     int armed[] = {n % NODES, 0};
     int died;
 
-    if (begins(point, "send:")) { /* either of the others may be the leader that sends */
+    if (begins(point, "recover:")) {
+        fail_over(t, point);
+        died = AWAY;
+    } else if (begins(point, "send:")) { /* either of the others may be the leader that sends */
         leave_behind(t);
         for (armed[0] = 0; armed[0] < AWAY; armed[0]++) {
             kill_node(t, armed[0]);
