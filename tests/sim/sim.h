@@ -119,6 +119,7 @@ enum sim_count {
     COUNT_ADOPTION,
     COUNT_DECISION, /* of a merge, or its reversal */
     COUNT_OFFSET,
+    COUNT_FAILOVER,
     COUNT_HANDOVER,
     COUNT_UNKNOWN, /* a client that will never hear */
     SIM_COUNTS,

@@ -72,6 +72,7 @@ const char *count_name(enum sim_count c)
         [COUNT_ADOPTION] = "adoption",
         [COUNT_DECISION] = "decision",
         [COUNT_OFFSET] = "offset",
+        [COUNT_FAILOVER] = "failover",
         [COUNT_HANDOVER] = "handover",
         [COUNT_UNKNOWN] = "unknown",
     };

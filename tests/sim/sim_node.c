@@ -29,7 +29,7 @@ static uint64_t clock_us(void *impl)
     return lived_us * (uint64_t)(PPM + n->drift_ppm) / PPM + 1000000;
 }
 
-uint64_t node_now_ms(void *node)
+uint64_t node_clock_ms(void *node)
 {
     return clock_us(node) / 1000;
 }
@@ -92,7 +92,7 @@ static void set_timer(struct node *n)
 /* A loop that wakes itself without end burns a processor in production. */
 static void watch_spinning(struct node *n)
 {
-    uint64_t now_ms = node_now_ms(n);
+    uint64_t now_ms = node_clock_ms(n);
 
     if (now_ms != n->pumped_us) {
         n->pumped_us = now_ms;
@@ -278,7 +278,7 @@ static void options_of(struct node *n, struct replica_options *o)
                 .cache_bytes = p->cache_bytes,
                 .seed = (unsigned)random_next(&w->random),
             },
-        .clock = {n, node_now_ms, clock_us, clock_wall_ms},
+        .clock = {n, node_clock_ms, clock_us, clock_wall_ms},
         .gate = n->gate,
         .group_bytes = p->group_bytes,
         .group_window = p->group_window,
@@ -320,7 +320,7 @@ static int open_all(struct node *n, struct fault *fault)
                                         .max_tickets = 6,
                                         .max_bytes = 1 << 16,
                                         .wake = gate_wake,
-                                        .now_ms = node_now_ms,
+                                        .now_ms = node_clock_ms,
                                         .context = n};
     struct replica_options options;
     struct store store;

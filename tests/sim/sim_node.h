@@ -106,7 +106,7 @@ bool node_disk_full(const struct node *n);
 /* Something happened: pump soon. */
 void node_wake(struct node *n);
 
-uint64_t node_now_ms(void *node);
+uint64_t node_clock_ms(void *node);
 
 struct machine_options node_machine_options(const struct node *n);
 

@@ -7,6 +7,7 @@
 
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_client.h"
+#include "tests/sim/sim_failover.h"
 #include "tests/sim/sim_fault.h"
 #include "tests/sim/sim_member.h"
 #include "tests/sim/sim_net.h"
@@ -205,6 +206,7 @@ static void begin(struct world *w)
     faults_start(w);
     operator_start(w);
     upgrade_start(w);
+    failover_start(w);
 }
 
 /* Returns false if the time is not enough. */

@@ -1,0 +1,129 @@
+#include "tests/sim/sim_failover.h"
+
+#include <stdio.h>
+
+#include "node/datadir/follow.h"
+#include "node/datadir/recover_choice.h"
+#include "tests/sim/sim_check.h"
+#include "tests/sim/sim_upgrade.h"
+
+/* The simulated network has no generations, so the nodes stay down until no old frame is left. */
+enum { DOWN_US = 4000000 };
+
+struct host {
+    struct florin_config config;
+    struct survivor survivor;
+    struct sim_disk *new_disk;
+    struct disk new_files;
+};
+
+static void open_host(struct node *n, struct host *h, struct recover_other *other)
+{
+    const struct log_identity identity = {"sim", n->id};
+    const struct machine_options options = node_machine_options(n);
+    struct survivor *s = &h->survivor;
+    struct store store;
+    struct fault fault;
+
+    h->config = (struct florin_config){.cluster_id = "sim", .node_id = n->id};
+    h->new_disk = sim_disk_new();
+    sim_disk_interface(h->new_disk, &h->new_files);
+    *s = (struct survivor){&h->config, .verify_later = true, .disk = n->files,
+                           .cluster_name = "sim"};
+    sim_disk_crash(n->disk, random_next(&n->world->random));
+    sim_disk_set_full(n->disk, false);
+    sim_store_open(n->store, &store);
+    if (log_open(&s->log, &n->files, &identity, NULL, NULL, &fault) != 0 ||
+        machine_open(&s->machine, store, &options, &fault) != 0) {
+        world_fail(n->world, "node %u does not open: %s", (unsigned)n->id, fault.text);
+        return;
+    }
+    s->applied_index = machine_applied_index(s->machine);
+    if (survivor_examine(s, &fault) != 0) {
+        world_fail(n->world, "node %u is no survivor: %s", (unsigned)n->id, fault.text);
+    }
+    *other = (struct recover_other){.term = s->last_term, .index = s->last_index};
+    snprintf(other->name, sizeof other->name, "%u", (unsigned)n->id);
+}
+
+/* False after a refusal, which only a short or a forked log may cause. */
+static bool make_logs(struct world *w, struct host *hosts, const struct recover_options *o)
+{
+    const struct recover_other *best = choice_best(&hosts[0].survivor, o);
+    struct host *lead = &hosts[best == NULL ? 0 : best - o->others];
+    const struct configuration_member self = {lead->config.node_id, lead->survivor.address,
+                                              MEMBER_VOTER};
+    struct seed seed = survivor_seed(&lead->survivor);
+    struct sim_disk *copy = sim_disk_new();
+    struct disk shared;
+    struct fault fault;
+
+    seed.members = &self;
+    seed.n_members = 1;
+    seed.generation = 1;
+    seed.restoration = (struct restoration){.source = "sim"};
+    sim_disk_interface(copy, &shared);
+    int rc = follow_lead(&lead->survivor, o, seed, &lead->new_files, &shared, &fault);
+
+    for (struct host *h = hosts; rc == 0 && h < hosts + w->n_nodes; h++) {
+        sim_disk_crash(copy, random_next(&w->random));
+        rc = h == lead ? 0 : follow_join(&h->survivor, &h->new_files, &shared, &fault);
+    }
+    sim_disk_free(copy);
+    world_say(w, "node %u leads a recovery: %s", (unsigned)self.id, rc == 0 ? "done" : fault.text);
+    if (rc != 0 && strstr(fault.text, "too far behind") == NULL &&
+        strstr(fault.text, "log differs") == NULL) {
+        world_fail(w, "the recovery is refused: %s", fault.text);
+    }
+    return rc == 0;
+}
+
+static void recover(struct world *w, const struct event *e)
+{
+    struct host hosts[SIM_NODES_MAX];
+    struct recover_options options = {.n_others = w->n_nodes};
+
+    (void)e;
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        open_host(&w->nodes[i], &hosts[i], &options.others[i]);
+    }
+    bool done = !w->failed && make_logs(w, hosts, &options);
+
+    if (done) { /* a generation has terms of its own */
+        memset(w->check->leaders, 0, w->check->cap_leaders * sizeof *w->check->leaders);
+        w->counts[COUNT_FAILOVER]++;
+    }
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        struct node *n = &w->nodes[i];
+
+        survivor_close(&hosts[i].survivor);
+        sim_disk_free(done ? n->disk : hosts[i].new_disk);
+        if (done) {
+            n->disk = hosts[i].new_disk;
+            n->files = hosts[i].new_files;
+            sim_disk_crash(n->disk, random_next(&w->random));
+        }
+        n->retired = false;
+        node_start(n);
+    }
+}
+
+static void cut_power(struct world *w, const struct event *e)
+{
+    (void)e;
+    if (upgrade_level(w) < FEATURE_LEVEL_4) {
+        return;
+    }
+    for (unsigned i = 0; i < w->n_nodes; i++) {
+        w->nodes[i].retired = true;
+        node_end(&w->nodes[i], DEATH_POWER);
+    }
+    world_schedule(w, DOWN_US, (struct event){.run = recover});
+}
+
+void failover_start(struct world *w)
+{
+    if (!w->profile.members) {
+        world_schedule(w, w->profile.trouble_us / 4 * 3, (struct event){.run = cut_power});
+    }
+}
