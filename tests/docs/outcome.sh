@@ -22,6 +22,11 @@ archive_has_opened() {
             --out opened.json --force
 }
 
+reports_bets() { # EUROS, beside the 50 cents of the install guide's bet
+    get "/v1/reports/ggr?from=$(date -ud yesterday +%F)&to=$(date -ud '2 days' +%F)" \
+        "[.rows[].bets | tonumber] | add == $1.5"
+}
+
 resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts once
     local id
     while read -r id; do florinctl bet "$id" "$1" EUR 1 --round "$id" --game roulette; done <"$1.sent"
@@ -29,7 +34,7 @@ resend() { # PLAYER: a bet of 1 that was acknowledged, or was under way, counts 
 }
 
 case $1 in # nothing answers
-site-loss | stop-all | wrong-leader) exit ;;
+first-site-dies | site-loss | stop-all | wrong-leader) exit ;;
 giving-up-a-restore) # only a restored log has a generation
     for data in ../host[123]/var/lib/florin; do
         test -e "$data/raft.~1~/generation"
@@ -41,7 +46,7 @@ giving-up-a-restore) # only a restored log has a generation
 esac
 [ "$1" != differing-replicas ] || FLORIN_ENDPOINTS=${FLORIN_ENDPOINTS#*,} # node 1 is gone
 eventually get /v1/players/alice/balances '.balances[0].balance == "97.50000"'
-[ -e eu ] || [ -e told.jsonl ] || florinctl ledger --verify | grep '^verified: 2 entries'
+[ -e eu ] || [ -e lead ] || [ -e told.jsonl ] || florinctl ledger --verify | grep '^verified: 2 entries'
 
 case $1 in
 tls)
@@ -69,6 +74,34 @@ restoring-shards)
     florinctl verify
     ;;
 standby) eventually get /v1/cluster '.phase == "closed" and .generation > 0 and (.members | length) == 3' ;;
+warm-standby)
+    get /v1/cluster '[.members[] | select(.role == "standby").id] == [4, 5, 6]'
+    for n in 4 5 6; do
+        FLORIN_ENDPOINTS=${FLORIN_ENDPOINTS%%.1:*}.2$n:8443 eventually reports_bets 2
+    done
+    ;;
+warm-failover)
+    get /v1/cluster '.phase == "closed" and [.members[] | select(.role == "voter").id] == [4, 5, 6]'
+    for n in 1 2 3; do HOST=$n systemctl start florind; done
+    for host in ../host[123]; do
+        eventually grep "has replaced this node's cluster: it exits" "$host/florind.log"
+        eventually test ! -e "/proc/$(cat "$host/florind.pid")/exe"
+        rm "$host/florind.pid"
+    done
+    florinctl cluster open --resend
+    resend ann
+    florinctl cluster open
+    for url in ${FLORIN_ENDPOINTS//,/ }; do
+        FLORIN_ENDPOINTS=$url eventually reports_bets $((2 + $(wc -l <ann.sent)))
+    done
+    for host in ../host2[456]; do
+        if grep -E 'fetching the state|rebuil' "$host/florind.log"; then exit 1; fi
+        for file in state/data.mdb reports/reports.db; do
+            test "$host/${file#*/}" -ef "$host/var/lib/florin/$file"
+        done
+    done
+    florinctl verify
+    ;;
 archive)
     eventually get /v1/cluster '.phase == "closed"'
     eventually grep 'the cluster was restored' ../host4/florin-archive.log

@@ -48,7 +48,7 @@ mkdir "$work/bin"
 for name in florind florinctl apt-get systemctl ssh scp runuser chown; do
     ln -s "$tests/stand_in.sh" "$work/bin/$name"
 done
-for n in 0 1 2 3 4 11 12 13 21 22 23; do
+for n in 0 1 2 3 4 11 12 13 21 22 23 24 25 26; do
     mkdir -p "$work/host$n"/{etc/florin,etc/haproxy,var/lib/florin}
     ln -s "$first" "$work/host$n/package"
     localize $n <cluster-config/deploy/haproxy.cfg >"$work/host$n/etc/florin/haproxy.cfg.example"
@@ -77,6 +77,7 @@ translate() { # PAGE
         shard) hosts="11 12 13" ;;
         all) hosts="1 2 3 11 12 13" ;;
         standby) hosts="21 22 23" ;;
+        warm) hosts="24 25 26" ;;
         esac
         [ -n "$hosts" ] || localize 0 <"$block"
         for n in ${hosts#host=}; do

@@ -41,10 +41,14 @@ florind* | florinctl*) exec "$host/package/${0##*/}" "$@" ;;
     start "$last"
     ;;
 "systemctl reload") kill -HUP "$(cat "$host/$last.pid")" ;;
-ssh*) HOST=${1##*.} exec "${@:2}" ;;
+ssh*)
+    HOST=${1##*.}
+    shift
+    exec "${@/#\//$work/host$HOST/}"
+    ;;
 scp*)
-    address=${last%%:*}
-    cp "${@:1:$#-1}" "$work/host${address##*.}${last#*:}"
+    mapfile -t paths < <(printf '%s\n' "$@" | sed -E "s|^root@[0-9.]*\.([0-9]+):|$work/host\1|")
+    cp "${paths[@]}"
     ;;
 runuser*) exec "${@:4}" ;;
 chown*) ;;
