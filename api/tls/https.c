@@ -331,7 +331,7 @@ int https_open(struct https **https, const struct https_options *options, struct
         report(options->reporter, LEVEL_WARN, "api",
                "the HTTPS certificate is not valid now: clients will reject it",
                "file=\"%s\" why=\"%s\" remedy=\"check this host's clock, or install a new "
-               "certificate and send SIGHUP; see docs/operating/tls.md\"",
+               "certificate; see docs/operating/tls.md\"",
                options->files.certificate, why);
     }
     metrics_set_https_end(options->metrics, https_tls_ends_s(h->context));

@@ -365,6 +365,7 @@ int node_open(struct node **node, const struct florin_config *config, struct rep
         return -1; /* the process ends: nothing is worth taking apart */
     }
     supervisor_init(&n->supervisor, node_now_ms(n));
+    certificates_init(n);
     n->gate = gate_new(&gate);
     n->vault = vault_new(&vault);
     descriptors = api_server_descriptors_max(

@@ -20,6 +20,7 @@
 #include "node/tasks/log_server.h"
 #include "node/tasks/scrubber.h"
 #include "node/runtime/install.h"
+#include "node/runtime/certificates.h"
 #include "node/runtime/quorum_watch.h"
 #include "node/runtime/recall.h"
 #include "node/os/clocks.h"
@@ -104,7 +105,7 @@ struct node {
     struct bytes install_manifest;
     char install_folder[CONFIG_PATH_MAX + 32];
 
-    uint64_t certificates_look_at_ms;
+    struct certificates certificates;
     uint64_t drain_until_ms;
     uint64_t wind_down_until_ms; /* not 0: a signal has asked the node to stop */
 };

@@ -106,11 +106,11 @@ ask_kept
 wait_for "another answer on the kept connection" kept_answers 2
 exec {to}>&-
 
-# One that ends soon is told of.
+# One that ends soon is told of. It is loaded without a signal.
 said 1 'the HTTPS certificate expires soon' && fail "a certificate for a year ends soon"
 "$florinctl" pki renew "$pki" api --days 20 >/dev/null
-kill -HUP "$(node_pid 1)"
 wait_for "a warning of the certificate's end" said 1 'the HTTPS certificate expires soon.*api.crt" days_left=[12][09]'
+expect "the certificate shown without a signal" "$(openssl x509 -in "$pki/api.crt" -noout -serial)" "$(shown)"
 
 down_or_die
 echo "HTTPS by the nodes: all as it should be"

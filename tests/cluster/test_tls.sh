@@ -41,10 +41,9 @@ mark=$(($(wc -l <"$FLORIN_RUN/node1.log") + 1))
 kill -HUP "$(node_pid 1)"
 wait_for "the new certificate is read" said 1 'certificates were read again'
 
-# One that ends soon is told of, and the figure says when.
+# One that ends soon is told of, and the figure says when. It is loaded without a signal.
 said 1 'expires soon' && fail "a certificate for a year ends soon"
 "$florinctl" pki renew "$pki" node-1 --days 20 >/dev/null
-kill -HUP "$(node_pid 1)"
 wait_for "a warning of the certificate's end" said 1 'expires soon.*days_left=[12][09] .*florinctl pki renew DIR node-1'
 ends=$(curl -fsS --noproxy '*' "$(endpoint 1)/metrics" | sed -n 's/^florin_peer_certificate_end_seconds //p')
 expect "florin_peer_certificate_end_seconds" "$(date -d "$(openssl x509 -in "$pki/node-1.crt" -noout -enddate | cut -d= -f2)" +%s)" "$ends"
