@@ -73,6 +73,9 @@ int peer_links_reload(struct peer_links *links, const struct tls_files *files, s
  * TLS. */
 int64_t peer_links_end_s(const struct peer_links *links);
 
+/* Whether the peer has a connection to this node. The transport's `connected` is the other way. */
+bool peer_links_has_inbound(const struct peer_links *links, uint64_t peer);
+
 /* The port that it listens on. */
 uint16_t peer_links_port(const struct peer_links *links);
 

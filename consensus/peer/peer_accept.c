@@ -271,3 +271,13 @@ void peer_links_on_connection(uv_stream_t *listener, int status)
     }
     peer_links_rearm(links);
 }
+
+bool peer_links_has_inbound(const struct peer_links *links, uint64_t peer)
+{
+    for (const struct peer_inbound *in = links->inbound; in != NULL; in = in->next) {
+        if (in->proven && in->handshake.peer == peer) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -9,11 +9,12 @@ enum { LOOK_EVERY_MS = 1000, REPEAT_EVERY_MS = 60000, GRACE_ELECTION_TIMEOUTS = 
 
 struct voters {
     unsigned total, connected; /* including this node */
+    unsigned both_ways;        /* the connected ones that also reach this node */
     bool leader_connected;
     char unreachable[STATUS_MEMBERS_MAX * sizeof ",18446744073709551615"];
 };
 
-static struct voters count_voters(const struct cluster_status *status)
+static struct voters count_voters(const struct node *n, const struct cluster_status *status)
 {
     struct voters v = {0};
     size_t len = 0;
@@ -29,6 +30,7 @@ static struct voters count_voters(const struct cluster_status *status)
         v.total++;
         if (connected) {
             v.connected++;
+            v.both_ways += id == n->config.node_id || peer_links_has_inbound(n->links, id);
         } else {
             len += (size_t)snprintf(v.unreachable + len, sizeof v.unreachable - len, "%s%" PRIu64,
                                     len == 0 ? "" : ",", id);
@@ -39,12 +41,20 @@ static struct voters count_voters(const struct cluster_status *status)
 
 static void report_no_leader(struct reporter *reporter, const struct voters *v)
 {
-    if (v->connected > v->total / 2) {
+    if (v->both_ways > v->total / 2) {
         report(reporter, LEVEL_ERROR, "consensus",
                "no leader, although a majority of the voters is connected: requests get 503",
                "voters=%u connected=%u remedy=\"check the other voters for a frozen process or a "
                "stalled disk; raise election_timeout if they are only slow\"",
                v->total, v->connected);
+        return;
+    }
+    if (v->connected > v->total / 2) {
+        report(reporter, LEVEL_ERROR, "consensus",
+               "no leader, because other voters have not connected to this node: requests get 503",
+               "voters=%u connected=%u remedy=\"if this node's IP address has changed, wait for "
+               "DNS caches to expire; otherwise check its member address and the firewall\"",
+               v->total, v->both_ways);
         return;
     }
     report(reporter, LEVEL_ERROR, "consensus",
@@ -67,7 +77,7 @@ void quorum_watch_look(struct node *n)
 
     watch->look_at_ms = now + LOOK_EVERY_MS;
     driver_status(replica_driver(n->replica), &status);
-    struct voters voters = count_voters(&status);
+    struct voters voters = count_voters(n, &status);
 
     /* A node that waits to join knows no voters. */
     if (voters.leader_connected || voters.total == 0) {

@@ -92,9 +92,13 @@ test('while DNS is down, peers and shards keep the last good address', async () 
 test('a changed address is picked up', async () => {
   const links = linksTo(first, second);
   await second.kill();
-  setNames(0, '127.0.0.1', { node2: '127.0.0.2' });
+  setNames(0, '127.0.0.1');
   second.peerAddress = second.peerAddress.replace('127.0.0.1', '127.0.0.2');
-  await second.start().ready();
+  const from = second.log().length;
+  second.start();
+  await waitFor('node 2 to name the cause', () => /have not connected to this node.*DNS/.test(second.log().slice(from)));
+  setNames(0, '127.0.0.1', { node2: '127.0.0.2' });
+  await second.ready();
   await waitFor('the link to node 2', () => linksTo(first, second) > links);
 });
 
