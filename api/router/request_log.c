@@ -11,9 +11,10 @@ void request_log(const struct exchange *x, uint64_t took_us)
     /* A dialect may report a failure with another HTTP status. */
     int status = x->who.role != ROLE_NONE && x->problem.status != 0 ? x->problem.status : x->status;
     /* That a node is not ready is an answer, and asked for again and again. */
-    bool failed = status >= 500 && (x->route == NULL || x->route->handle != handle_ready);
+    bool probe = x->route != NULL && x->route->handle == handle_ready;
+    bool failed = status >= 500 && !probe;
     /* A stream lasts as long as its client wants. */
-    bool slow = x->stream == NULL && !x->responded && x->streamed == 0 &&
+    bool slow = !probe && x->stream == NULL && !x->responded && x->streamed == 0 &&
                 took_us >= (uint64_t)x->api->slow_ms * 1000;
     unsigned retry_after_s;
 

@@ -198,10 +198,26 @@ static void a_slow_request_has_a_line(void **state)
     rig_get(r, "/healthz");
     /* Held for its whole time, then answered as it should be: /readyz waits a second at most. */
     backend_set_mode(&r->backend, LEAVE_QUEUED);
-    r->headers = "Florin-Request-Id: slow-1\nFlorin-Timeout-Ms: 400";
+    r->headers = "Florin-Request-Id: probe-1\nFlorin-Timeout-Ms: 400";
     rig_get(r, "/readyz");
-    assert_true(was_told("2 api slow request request=slow-1 method=GET route=/readyz "
-                         "from=127.0.0.1 principal=- status=503 code=- ms="));
+    backend_set_mode(&r->backend, SERVE);
+
+    /* The interim response shows that the server has started to time the request. */
+    static const char head[] = "POST /v1/bets HTTP/1.1\r\nHost: x\r\nFlorin-Request-Id: slow-1\r\n"
+                               "Authorization: Bearer provider.0123456789abcdef\r\n"
+                               "Content-Type: application/json\r\nContent-Length: 2\r\n"
+                               "Expect: 100-continue\r\n\r\n";
+    char interim[64];
+    int fd = rig_dial(r);
+
+    assert_int_equal(write(fd, head, strlen(head)), strlen(head));
+    assert_true(read(fd, interim, sizeof interim) > 0);
+    nanosleep(&(struct timespec){0, 250000000}, NULL);
+    assert_int_equal(write(fd, "{}", 2), 2);
+    assert_true(was_told("2 api slow request request=slow-1 method=POST route=/v1/bets "
+                         "from=127.0.0.1 principal=demo status=400 code=- ms="));
+    close(fd);
+    assert_null(memmem(told.text.base, told.text.len, "probe-1", 7));
 }
 
 /* Allow-lists go by the client, not by the proxy; and what the client writes himself is not it. */
