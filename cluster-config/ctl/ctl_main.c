@@ -2,8 +2,10 @@
 #include "cluster-config/ctl/cli/cli.h"
 
 #include <ctype.h>
+#include <signal.h>
 #include <sodium.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cluster-config/ctl/shard/select.h"
 #include "cluster-config/ctl/commands/ctl_offline.h"
@@ -33,10 +35,21 @@ static bool is_utf8(int argc, char **argv)
     return true;
 }
 
+static void exit_on_signal(int number)
+{
+    _exit(128 + number);
+}
+
 static int run(struct ctl *ctl, const struct ctl_command *c, char **args, int n_args)
 {
     int rc;
 
+    /* A container's first process receives only the signals that it handles. The archiver and the
+     * publisher can stop at any point. */
+    if (getpid() == 1) {
+        signal(SIGTERM, exit_on_signal);
+        signal(SIGINT, exit_on_signal);
+    }
     if (c->role == CTL_NOBODY ||
         (strcmp(c->name, "verify") == 0 && n_args == 1)) { /* a file is verified here */
         return c->run(ctl, args, n_args);

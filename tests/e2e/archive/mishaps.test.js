@@ -4,10 +4,10 @@ import fs from 'node:fs';
 import { after, describe, test } from 'node:test';
 
 import { DAY_S, fakeClock } from '../support/clock.js';
-import { createCluster } from '../support/cluster.js';
+import { BUILD, createCluster } from '../support/cluster.js';
 import { fillLog, metric, requestLog } from '../support/log.js';
-import { waitFor } from '../support/util.js';
-import { bet, files, follow, holds, newKey, restore, started, verify } from './support.js';
+import { run, waitFor } from '../support/util.js';
+import { background, bet, files, follow, holds, newKey, restore, started, verify } from './support.js';
 
 const copyTo = (remote) => ['--upload-command', `test ! -e broken && install -D {file} ${remote}/{name}`];
 const lag = (cluster) => metric(cluster.nodes[0], 'florin_archive_lag_entries');
@@ -33,6 +33,20 @@ describe('the archiver', { concurrency: true }, () => {
     last = await bet(cluster, 'ann');
     await archive('remote');
     await assertEndsWith(cluster, 'remote', last, '--identity', next.identity, '--to-seq', 'latest');
+  });
+
+  test('stops on SIGTERM as the first process of a container', async (t) => {
+    const container = ['--map-root-user', '--pid', '--kill-child'];
+    if ((await run('unshare', [...container, 'true'])).code !== 0) return t.skip('needs user namespaces');
+    const cluster = await started();
+    const command = [`${BUILD}/florinctl`, 'archive', 'archive', '--follow'];
+    const unshare = background('unshare', [...container, ...command], { env: cluster.env, cwd: cluster.dir });
+    t.after(unshare.kill);
+    await waitFor('a base', () => unshare.output.includes('took a base backup'));
+    const pid = Number(fs.readFileSync(`/proc/${unshare.pid}/task/${unshare.pid}/children`, 'utf8'));
+    assert.ok(pid > 1);
+    process.kill(pid, 'SIGTERM');
+    await waitFor('the archiver to stop', () => !fs.existsSync(`/proc/${pid}`));
   });
 
   test('takes a base if a segment was removed before its upload', async () => {
