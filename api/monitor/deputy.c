@@ -10,6 +10,7 @@
 #include "statemachine/types/texts.h"
 
 enum { OFFER_WAIT_MS = 500, COPY_WAIT_MS = 5000, PIECE_BYTES = 1 << 20 };
+enum { LAG_MAX_ENTRIES = 400000 }; /* of a deputy's reports behind this node's ledger */
 
 static bool is_current(const struct api *api)
 {
@@ -58,6 +59,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
                                     .problem = &(struct problem){0}};
     struct member_reply replies[STATUS_MEMBERS_MAX] = {0};
     struct cluster_status status;
+    struct gate_view view;
     bool found = false;
     size_t n = 0;
 
@@ -71,6 +73,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
             replies[n++].id = status.members[i].id;
         }
     }
+    gate_view(api->gate, &view);
     if (n > 0) {
         api->inquirer.ask(api->inquirer.impl, slice_of(DEPUTY_QUESTION), replies, n, OFFER_WAIT_MS);
     }
@@ -79,6 +82,7 @@ static bool find_offer(const struct api *api, bool same_schema, struct deputy *d
 
         if (r->body.len > 0 && take_offer(&r->body, member_address(&status, r->id), &offer) &&
             (!same_schema || offer.schema == api->reports->schema) &&
+            offer.seq + LAG_MAX_ENTRIES >= view.applied_seq &&
             (!found || offer.seq > deputy->seq)) {
             *deputy = offer;
             found = true;
