@@ -188,7 +188,7 @@ $(UNIT_TESTS):
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -lcmocka -o $@
 
 $(BUILD)/tests/unit/api/test_api_openapi: LIBS += -lyaml
-$(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield
+$(BUILD)/tests/unit/node/test_follower: LIBS += -Wl,--wrap=pace_yield,--wrap=feed_source_head,--wrap=read_model_download
 
 $(SCENARIOS): $(call objects,tests/scenarios) $(TEST_ARCHIVES)
 	$(call say,LD)$(CC) $(LDFLAGS) $^ $(LIBS) -o $@

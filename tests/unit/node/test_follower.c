@@ -1,8 +1,9 @@
-/* When the report indexer offers to rest. The offers are counted, and it never sleeps;
+/* When the report indexer copies, and offers to rest. The offers are counted, and it never sleeps;
  * test_pace.c checks how long a rest is. */
 #include "tests/unit/support/machine_fixture.h"
 
 #include "consensus/gate/gate.h"
+#include "node/os/folders.h"
 #include "node/reporting/database/database.h"
 #include "node/reporting/read_model.h"
 
@@ -107,12 +108,57 @@ static void a_request_does_not_hurry_a_long_rebuild(void **state)
     assert_true(offers_reading > 0);
 }
 
+static atomic_uint n_downloads;
+
+bool answer_head(void) __asm__("__wrap_feed_source_head");
+int count_download(void) __asm__("__wrap_read_model_download");
+
+bool answer_head(void)
+{
+    return true;
+}
+
+int count_download(void)
+{
+    n_downloads++;
+    return 0;
+}
+
+static void it_asks_for_a_copy_once_it_lacks_most_of_a_large_ledger(void **state)
+{
+    struct fixture *f = *state;
+    struct gate *gate = gate_new(&(struct gate_options){0});
+    uint64_t seq = machine_sequence(f->machine);
+    char directory[256];
+
+    fixture_folder(directory);
+    gate_close(gate);
+    gate_publish(gate, &(struct gate_view){.applied_seq = seq});
+    struct read_model *model = read_model_start(&(struct read_model_options){
+        .directory = directory, .gate = gate, .machine = f->machine, .pressure = &pressure});
+
+    reports = read_model_backend(model);
+    assert_int_equal(ask_for(seq, PATIENCE_MS), seq);
+    assert_int_equal(n_downloads, 0);
+    gate_publish(gate, &(struct gate_view){.applied_seq = 2 * seq + 1000000});
+    for (int ms = 0; n_downloads == 0 && ms < PATIENCE_MS; ms++) {
+        usleep(1000);
+    }
+    assert_true(n_downloads > 0);
+    assert_int_equal(ask_for(seq, 0), seq); /* nobody had one, so it keeps its own */
+    read_model_stop(model);
+    read_model_free(model);
+    gate_free(gate);
+    assert_int_equal(folder_remove(directory, &f->fault), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(it_yields_while_it_reads_and_while_it_writes),
         cmocka_unit_test(it_does_not_yield_while_a_request_waits_for_this_batch),
         cmocka_unit_test(a_request_does_not_hurry_a_long_rebuild),
+        cmocka_unit_test(it_asks_for_a_copy_once_it_lacks_most_of_a_large_ledger),
     };
 
     return cmocka_run_group_tests(tests, setup_ledger, teardown);
