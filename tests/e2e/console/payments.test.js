@@ -220,3 +220,15 @@ test('Back returns to the same page of a list, and a new filter starts over', as
   await tab.fill({ Type: 'Bet' });
   await tab.see('Page 1', history);
 });
+
+test('a queue whose search was cut short does not look empty or complete', async () => {
+  await cluster.addPlayer('patient', '5');
+  await staff('POST', '/withdrawals', { id: 'old', player: 'patient', currency: 'EUR', amount: '5', gateway: 'bank' });
+  const { withdrawals } = await read('/withdrawals?player=patient');
+  await tab.page.route(/v1\/withdrawals\?/, (route) =>
+    route.fulfill({ json: { withdrawals: route.request().url().includes('after=') ? withdrawals : [], next: 'more' } }));
+  await tab.open('overview');
+  await tab.follow(/Pending withdrawals.*Open to check/);
+  await tab.see(/More may be waiting.*patient/);
+  await tab.page.unrouteAll();
+});

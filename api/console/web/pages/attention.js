@@ -17,11 +17,12 @@ import { switcher } from '../ui/form.js';
 import { idLink, playerLink, roundLink, transactionLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { card, empty, pageHeader, tabs, time } from '../ui/widgets.js';
+import { card, empty, notice, pageHeader, tabs, time } from '../ui/widgets.js';
 import { isUnsettled } from './player.js';
 import { readAccount } from './players.js';
 import { causeOf, intendedPlayer, paymentActions, paymentBadge } from './unallocated.js';
 
+const PAGE_ITEMS = 50;
 const AGES = [['3600', 'Older than an hour'], ['86400', 'Older than a day'], ['0', 'Of any age']];
 
 /**
@@ -229,11 +230,12 @@ export function attentionPage(params) {
    * @param {Cursor} after
    */
   async function read(after) {
-    let page = await queue.read(50, { after, stuck_after_s: params.age });
+    let page = await queue.read(PAGE_ITEMS, { after, stuck_after_s: params.age });
     while (page.items.length === 0 && page.next != null) {
-      page = await queue.read(50, { after: page.next, stuck_after_s: params.age });
+      page = await queue.read(PAGE_ITEMS, { after: page.next, stuck_after_s: params.age });
     }
-    return { ...page, items: (await queue.rows?.(page.items)) ?? page.items };
+    const cut = page.next != null && page.items.length < PAGE_ITEMS;
+    return { ...page, cut, items: (await queue.rows?.(page.items)) ?? page.items };
   }
 
   return [
@@ -241,7 +243,10 @@ export function attentionPage(params) {
     tabs(QUEUES.map(({ name, title }) =>
       ({ text: title, href: href('attention', { queue: name }), current: name === queue.name }))),
     card(queue.summary,
-      paged(read, ({ items }) => table(items, queue.columns(), none, { stacked: true })),
+      paged(read, ({ items, cut }) => [
+        cut && notice('warn', 'More may be waiting. Choose Next to search further.'),
+        table(items, queue.columns(), none, { stacked: true }),
+      ]),
       queue.name === 'stuck-rounds' && switcher('age', AGES, params.age)),
   ];
 }

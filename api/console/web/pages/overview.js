@@ -91,7 +91,7 @@ function dailyChart(rows, currency) {
 const attentionItem = (address, title, text, count) =>
   h('a', { class: 'attention', href: address },
     div({}, h('strong', {}, title), muted(text)),
-    h('span', `badge ${/^0/.test(count) ? 'plain' : 'warn'}`, count));
+    h('span', `badge ${count === '0' ? 'plain' : 'warn'}`, count));
 
 /** @param {(string | undefined)[]} shards */
 function attention(shards) {
@@ -101,7 +101,7 @@ function attention(shards) {
     ...QUEUES.map((queue) => ({ ...queue, address: href('attention', { queue: queue.name }) })),
   ];
   const counts = () => Promise.all(queues.map((queue) => queue.read(COUNT_UP_TO).then(
-    ({ items, next }) => `${items.length}${next ? '+' : ''}`,
+    ({ items, next }) => (next && items.length === 0 ? 'Open to check' : `${items.length}${next ? '+' : ''}`),
     (error) => error.problem?.code !== 'upgrade_required' && 'Unknown')));
   const warnings = () => Promise.all(shards.map((shard) =>
     readCluster(shard).then(warningsOf, () => ['No node responded.'])));
