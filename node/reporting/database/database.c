@@ -25,6 +25,7 @@ static const char schema[] =
     "CREATE TABLE exception (seq, kind, at_ms, amount, currency, player, segment, listed,"
     "  PRIMARY KEY (seq, kind)) WITHOUT ROWID;"
     "CREATE INDEX exception_by_time ON exception (at_ms);"
+    "CREATE INDEX exception_by_kind ON exception (kind, at_ms);"
     "CREATE INDEX exception_by_player ON exception (kind, currency, player, at_ms);"
     "CREATE TABLE early_win (bet, currency, PRIMARY KEY (bet, currency)) WITHOUT ROWID;"
     "CREATE TABLE open_bet (closed, opened_ms, round, seq, amount, player,"

@@ -194,18 +194,21 @@ static void visit_rows(struct database *db, sqlite3_stmt *row, exception_visitor
     }
 }
 
+#define SELECT_EXCEPTIONS(of_kind)                                                                 \
+    "SELECT kind, at_ms, seq, amount FROM exception "                                              \
+    "WHERE (at_ms, seq) >= (?1, ?2) AND at_ms < ?3 AND listed AND (amount != 0 OR kind = ?5) "     \
+    "AND (length(?6) = 0 OR player = ?6) AND " of_kind " ORDER BY at_ms, seq, kind"
+
 void exception_scan(struct database *db, struct exception_range range, unsigned kinds,
                     exception_visitor *visit, void *context)
 {
-    static const char sql[] = "SELECT kind, at_ms, seq, amount FROM exception "
-                              "WHERE (at_ms, seq) >= (?, ?) AND at_ms < ? AND (1 << kind) & ? "
-                              "AND listed AND (amount != 0 OR kind = ?) "
-                              "AND (length(?6) = 0 OR player = ?6) "
-                              "ORDER BY at_ms, seq, kind";
+    bool one = __builtin_popcount(kinds) == 1;
+    const char *sql = one ? SELECT_EXCEPTIONS("kind = ?4") : SELECT_EXCEPTIONS("(1 << kind) & ?4");
 
     visit_rows(db,
                sql_bind(db, sql, "iiiiib", range.from_ms, range.from_seq, range.end_ms,
-                        (int64_t)kinds, (int64_t)EXCEPTION_TOMBSTONE, range.player),
+                        one ? __builtin_ctz(kinds) : (int64_t)kinds, (int64_t)EXCEPTION_TOMBSTONE,
+                        range.player),
                visit, context);
 }
 
@@ -216,7 +219,7 @@ void expired_hold_scan(struct database *db, const struct series_key *series, int
         "SELECT kind, at_ms, seq, amount FROM exception "
         "WHERE kind = ?1 AND currency = ?2 AND player = ?3 AND at_ms <= ?4 ORDER BY at_ms";
     static const char of_all[] =
-        "SELECT kind, at_ms, seq, amount FROM exception "
+        "SELECT kind, at_ms, seq, amount FROM exception INDEXED BY exception_by_player "
         "WHERE kind = ?1 AND currency = ?2 AND segment = ?3 AND at_ms <= ?4 ORDER BY at_ms";
 
     visit_rows(db,

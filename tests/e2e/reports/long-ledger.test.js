@@ -66,7 +66,7 @@ test('a new node copies the reports of a member, and builds them if the copy fai
   for (const each of [node, first]) assert.equal(await bets(each), ENTRIES / 2 + 1);
 });
 
-test('a start and the list of stuck rounds read a few pages', async (t) => {
+test('a start and a list of one kind of exception read a few pages', async (t) => {
   const [cluster, node] = await setUp(t);
   const few = statSync(database(node)).size / 5;
   for (const recover of [false, true]) {
@@ -78,6 +78,6 @@ test('a start and the list of stuck rounds read a few pages', async (t) => {
     assert.ok((await bytesRead(node, /^reports/)) < few);
   }
   const before = await bytesRead(node, /^civetweb/);
-  assert.deepEqual(await allRows(node, 'exceptions', { kind: 'stuck_round' }), []);
-  assert.ok((await bytesRead(node, /^civetweb/)) - before < few / 2);
+  for (const kind of ['stuck_round', 'held_win']) assert.deepEqual(await allRows(node, 'exceptions', { kind }), []);
+  assert.ok((await bytesRead(node, /^civetweb/)) - before < few);
 });
