@@ -8,6 +8,7 @@
 
 enum { MONTH_LENGTH = 7, DATE_LENGTH = 10 };
 enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
+enum { VIEW_BATCH_MAX = 4096 };
 
 #define LAST_RENDERED_MS INT64_C(253402300799999) /* the end of the year 9999 */
 
@@ -111,6 +112,27 @@ static bool check_expired(void *context, const struct feed_entry *entry)
     return true;
 }
 
+/* A hold that had expired by the last checkpoint can no longer be kept. Returns 1 to go on. */
+static int check_in_view(struct machine *view, void *context, struct fault *fault)
+{
+    struct scan *scan = context;
+
+    for (int i = 0; i < VIEW_BATCH_MAX; i++) {
+        const struct exception *hold = (struct exception *)scan->expired.base + scan->n_checked;
+
+        if (scan->n_checked == scan->expired.len / sizeof *hold || scan->source->detaching ||
+            (uint64_t)hold->at_ms > machine_clock_ms(view) || hold->seq > machine_sequence(view)) {
+            return 0;
+        }
+        const struct feed_scan one = {hold->seq, 1, check_expired, .context = scan};
+
+        if (machine_feed(view, &one, fault) != 0) {
+            return -1;
+        }
+    }
+    return 1;
+}
+
 static void read_expired(struct scan *scan, const struct series_key *series)
 {
     struct bytes seqs = {0};
@@ -119,7 +141,11 @@ static void read_expired(struct scan *scan, const struct series_key *series)
     const struct exception *holds = (const struct exception *)scan->expired.base;
     size_t n = scan->expired.len / sizeof *holds;
 
-    for (scan->n_checked = 0; scan->n_checked < n && !scan->failed; bytes_clear(&seqs)) {
+    scan->n_checked = 0;
+    for (int rc = n > BATCH_MAX; rc == 1; scan->failed |= rc < 0) {
+        rc = feed_source_view(scan->source, check_in_view, scan, scan->fault);
+    }
+    for (; scan->n_checked < n && !scan->failed; bytes_clear(&seqs)) {
         const struct feed_scan batch = {0, BATCH_MAX, check_expired, .context = scan};
 
         for (size_t i = scan->n_checked; i < MIN(n, scan->n_checked + BATCH_MAX); i++) {

@@ -44,3 +44,29 @@ test('no report, list or event shows a kept hold as expired', async () => {
   assert.equal((await confirm()).status, 200);
   await assertShown(0, ['forgotten']);
 });
+
+test('among many expired holds, those kept before and after the last checkpoint are still held', async () => {
+  const [node] = cluster.nodes;
+  const withdraw = (id, amount) => cluster.ok('gateway', 'POST', '/v1/withdrawals',
+    { id, player: 'ann', currency: 'EUR', amount, gateway: 'bank', expires_s: 600 });
+  async function keep(id) {
+    await allRows(cluster, 'liability');
+    await freeze(true);
+    await cluster.request('gateway', 'POST', `/v1/withdrawals/${id}/confirm`, {});
+    await clock.advance(1200);
+    await freeze(false);
+  }
+  await Promise.all(Array.from({ length: 70 }, async (_, n) => {
+    await cluster.addPlayer(`p${n}`, '1');
+    await cluster.ok('gateway', 'POST', '/v1/withdrawals',
+      { id: `w${n}`, player: `p${n}`, currency: 'EUR', amount: '1', gateway: 'bank', expires_s: 600 });
+  }));
+  await withdraw('before', '10');
+  await keep('before');
+  await withdraw('after', '20');
+  await node.stop();
+  node.config.checkpoint_interval = '1h';
+  await node.start().ready();
+  await keep('after');
+  assert.equal(+(await allRows(cluster, 'liability', { group_by: 'currency' }))[0].held, 30);
+});
