@@ -67,6 +67,7 @@ want_group() {
         ;;
     chroot) wanted+=(debootstrap) ;;
     container) wanted+=(buildah docker-compose iproute2 jq python3-yaml) ;;
+    kubernetes) wanted+=(iproute2 jq openssl python3) ;;
     *) die "unknown group $1; want_group in cluster-config/tools/deps.sh has them" ;;
     esac
 }

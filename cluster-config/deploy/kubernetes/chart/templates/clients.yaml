@@ -1,0 +1,42 @@
+{{- /* The archiver and the publishers. Each has its own key and volume. */}}
+{{- $clients := dict "archive-log" .Values.archiver }}
+{{- range $name, $client := .Values.publishers }}{{ $_ := set $clients (print "publish-" $name) $client }}{{ end }}
+{{- range $name, $client := $clients }}
+{{- if dig "enabled" true $client }}
+{{- $command := splitList "-" $name | first }}
+{{- $labels := printf "{%s, app.kubernetes.io/component: %s}" (include "florin.labels" $) $name }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: {{ $.Release.Name }}-{{ $name }}}
+spec:
+  serviceName: {{ $.Release.Name }}-{{ $name }}
+  podManagementPolicy: Parallel # so that an upgrade replaces a failing pod
+  selector: {matchLabels: {{ $labels }}}
+  volumeClaimTemplates: {{- include "florin.claim" (.storage | default (dict "size" "1Gi")) | nindent 4 }}
+  template:
+    metadata: {labels: {{ $labels }}}
+    spec:
+      {{- include "florin.pod" $ | nindent 6 }}
+      containers:
+        - name: {{ $command }}
+          {{- include "florin.container" $ | nindent 10 }}
+          command: [florinctl, {{ $command }}, /var/lib/florin/{{ $command }}, --follow, --key-file, /etc/florin/extra/florin.key]
+          args: {{ toJson .args }}
+          env:
+            - {name: FLORIN_ENDPOINTS, value: {{ include "florin.endpoints" $ | quote }}}
+            - {name: FLORIN_CA, value: /etc/florin/extra/florin-ca.crt}
+            - {name: RCLONE_CONFIG, value: /etc/florin/extra/rclone.conf}
+            - {name: TMPDIR, value: /var/lib/florin}
+          resources: {{ .resources | default dict | toJson }}
+          volumeMounts: [{name: data, mountPath: /var/lib/florin}, {name: extra, mountPath: /etc/florin/extra}]
+      volumes:
+        - name: extra
+          projected:
+            defaultMode: 0440
+            sources:
+              - secret: {name: {{ $.Release.Name }}-keys, items: [{key: {{ $command }}.key, path: florin.key}]}
+              - secret: {name: {{ $.Release.Name }}-home-tls, items: [{key: ca.crt, path: florin-ca.crt}]}
+              {{ with .secret }}- secret: {name: {{ quote . }}}{{ end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,64 @@
+{{- range $shard, $nodes := .Values.shards }}
+{{- $name := printf "%s-%s" $.Release.Name $shard }}
+{{- $labels := printf "{%s, app.kubernetes.io/component: node, cluster: %s}" (include "florin.labels" $) $name }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: {{ $name }}}
+spec: {maxUnavailable: 1, selector: {matchLabels: {{ $labels }}}}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: {{ $name }}}
+spec:
+  replicas: {{ $nodes }}
+  serviceName: {{ $.Release.Name }}-nodes
+  podManagementPolicy: Parallel
+  # RollingUpdate ignores the disruption budget, and would delete a pod while another is down.
+  updateStrategy: {type: OnDelete}
+  selector: {matchLabels: {{ $labels }}}
+  volumeClaimTemplates: {{- include "florin.claim" $.Values.storage | nindent 4 }}
+  template:
+    metadata: {labels: {{ $labels }}}
+    spec:
+      {{- include "florin.pod" $ | nindent 6 }}
+      terminationGracePeriodSeconds: 60
+      {{- with $.Values.antiAffinity }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: {{ . }}, labelSelector: {matchLabels: {{ $labels }}}}]
+      {{- end }}
+      containers:
+        - name: florind
+          {{- include "florin.container" $ | nindent 10 }}
+          command: [bash, /etc/florin/chart/node.sh, run]
+          env: [{name: SERVICE, value: {{ $.Release.Name }}-nodes}, {name: TMPDIR, value: /var/lib/florin}]
+          ports: [{name: https, containerPort: 8443}, {name: peer, containerPort: 7001}]
+          resources: {{ toJson $.Values.resources }}
+          # No liveness probe: it would kill a pod that waits for the operator.
+          readinessProbe: {httpGet: {path: /readyz, port: https, scheme: HTTPS}, periodSeconds: 3, timeoutSeconds: 3}
+          # The Service needs a moment to stop sending connections here.
+          lifecycle: {preStop: {exec: {command: [sleep, "2"]}}}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/florin}
+            - {name: tmp, mountPath: /tmp}
+            {{- range list "chart" "keys" "tls" "extra" }}
+            - {name: {{ . }}, mountPath: /etc/florin/{{ . }}}
+            {{- end }}
+      volumes:
+        - {name: tmp, emptyDir: {}}
+        - {name: chart, configMap: {name: {{ $.Release.Name }}}}
+        - {name: keys, secret: {secretName: {{ $.Release.Name }}-keys, defaultMode: 0440}}
+        - {name: extra, projected: {defaultMode: 0440, sources: [{{ with $.Values.secret }}{secret: {name: {{ quote . }}}}{{ end }}]}}
+        - name: tls
+          projected:
+            defaultMode: 0440
+            sources:
+              - secret: {name: {{ $name }}-tls}
+              {{- if $.Values.tls.issuerRef }}
+              - secret: {name: {{ $name }}-node-1, items: [{key: ca.crt, path: peer-ca.crt}]}
+              {{- range seq (int $.Values.tls.nodeIds) | splitList " " }}
+              - secret: {name: {{ $name }}-node-{{ . }}, items: [{key: tls.crt, path: node-{{ . }}.crt}, {key: tls.key, path: node-{{ . }}.key}]}
+              {{- end }}
+              {{- end }}
+{{- end }}

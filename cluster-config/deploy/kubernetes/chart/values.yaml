@@ -1,0 +1,42 @@
+# See docs/operating/kubernetes.md.
+
+# Required: the image of cluster-config/deploy/container/Containerfile.
+image: ""
+imagePullSecrets: []
+
+# The number of nodes in each shard, usually 3 or 5. After founding, change it with florin-kube.sh.
+shards: {home: 3}
+# Settings of florin.conf, such as {http_threads: 512}. A list repeats its key.
+config: {}
+# A Secret of your own, which the nodes find in /etc/florin/extra, as for sso_file.
+secret: ""
+# Each node's volume. An empty class selects the default.
+storage: {size: 100Gi, class: ""}
+resources: {requests: {cpu: 1, memory: 2Gi}}
+nodeSelector: {}
+tolerations: []
+# No two nodes of a shard share a value of this label. "" allows a trial on one host.
+antiAffinity: kubernetes.io/hostname
+service: {type: ClusterIP, annotations: {}}
+
+tls:
+  # Node ids up to this one get a certificate. Each replacement uses a new id.
+  nodeIds: 16
+  # Further DNS names for the HTTPS certificate.
+  names: []
+  # A cert-manager issuer of a private CA, such as {name: ca, kind: Issuer}, in place of florinctl pki.
+  issuerRef: {}
+
+networkPolicy:
+  enabled: true
+  # The NetworkPolicy peers that may call the API, Prometheus included. By default, this namespace.
+  clients: [{podSelector: {}}]
+
+# args are options of `florinctl archive`. Its secret, in /etc/florin/extra, can hold rclone.conf.
+archiver: {enabled: false, args: [], secret: "", storage: {size: 100Gi}, resources: {}}
+# One entry for each receiver, with the same fields, and the options of `florinctl publish`:
+#   crm: {secret: crm, args: [--webhook, "https://crm.example", --secret-file, /etc/florin/extra/secret]}
+publishers: {}
+
+# For the Prometheus Operator. Pass --set-file monitoring.rules=docs/monitoring/florin-alerts.yml.
+monitoring: {enabled: false, labels: {}, rules: ""}

@@ -1,0 +1,297 @@
+#!/bin/bash
+# Operates a release of the Florin chart. See docs/operating/kubernetes.md.
+#
+#   found                      create the Secrets, and start each shard that has never run
+#   trial                      add a provider, and the player alice with 100 EUR
+#   ctl ARGUMENT...            run florinctl in the cluster
+#   upgrade [HELM_OPTION...]   run helm upgrade, then restart the nodes one at a time
+#   replace POD                make a pod with an empty volume a member again
+#   add SHARD, remove SHARD    add a node, or remove the last one and delete its volume
+#   certificates               renew the certificates
+#   hold POD, resume POD       stop a node inside its pod, or start it again
+#   recover POD [OPTION...]    run florinctl recover on a held node
+#   restore SOURCE --yes [OPTION...]   stop the nodes, and restore a local archive or backup with
+#                              the options of florinctl restore-plan and restore
+#
+# FLORIN_RELEASE (florin) and HELM_NAMESPACE select the release. FLORIN_SECRETS (RELEASE-secrets)
+# is the local directory of its keys and CAs. FLORIN_WAIT_S (300) limits a wait for a pod or a leader.
+# shellcheck disable=SC2016 # quoted variables belong to jq, or to a shell in a pod
+set -euo pipefail
+umask 077
+release=${FLORIN_RELEASE:-florin}
+secrets=${FLORIN_SECRETS:-$release-secrets}
+instance=app.kubernetes.io/name=florin,app.kubernetes.io/instance=$release
+
+die() { echo "florin-kube: $*" >&2 && exit 1; }
+usage() { sed -n '/^# shellcheck/q; 2,$s/^# \{0,1\}//p' "$0" && exit "$1"; }
+kube() { kubectl ${HELM_NAMESPACE:+--namespace "$HELM_NAMESPACE"} "$@"; }
+field() { kube get "$1" --ignore-not-found -o json | jq -r ".data[\"$2\"] // empty ${3:-}"; } # OBJECT KEY [FILTER]
+layout() { jq -r "$1" <<<"$layout"; }
+size() { layout ".shards[\"$1\"]"; }
+pods() { layout "range(.shards[\"$1\"]) | \"$release-$1-\(.)\""; }
+urls() { pods "$1" | sed "s|.*|https://&.$release-nodes:8443|"; }
+node() { kube exec "$1" -- bash /etc/florin/chart/node.sh "${@:2}"; }
+new_key() { [ -e "$secrets/$1.key" ] || echo "${2:-}$(openssl rand -hex 32)" >"$secrets/$1.key"; } # NAME [PREFIX]
+
+# A shard's marker outlives the release. It says that the shard was founded, and with how many nodes.
+marker() { field "configmap/$release-$1-founded" "$2"; } # SHARD KEY
+mark() { kube patch configmap "$release-$1-founded" -p "{\"data\": {\"$2\": \"$3\"}}" >/dev/null; }
+create_marker() { kube create configmap "$release-$1-founded" --from-literal={"foundedBy=$release","shard=$1","nodes=$(size "$1")"}; }
+
+await() { # WHAT COMMAND...
+    local output deadline=$((SECONDS + ${FLORIN_WAIT_S:-300}))
+    until output=$("${@:2}" 2>"$scratch/error"); do
+        [ $SECONDS -lt $deadline ] || die "gave up waiting for $1: $(<"$scratch/error")"
+        sleep 2
+    done
+    echo "$output"
+}
+
+load_release() {
+    layout=$(field "configmap/$release" layout)
+    [ "$layout" ] || die "this namespace has no release $release; set FLORIN_RELEASE or HELM_NAMESPACE"
+    shards=$(layout '"home", (.shards | keys - ["home"])[]')
+    kube rollout status "deployment/$release-tools" --timeout 5m >/dev/null
+    tools=$(kube get pods -l "$instance,app.kubernetes.io/component=tools" --field-selector status.phase=Running -o json |
+        jq -r 'first(.items[].metadata | select(.deletionTimestamp | not)).name')
+    ca=$(field "secret/$release-home-tls" ca.crt '| @base64d')
+    operator_key=${FLORIN_OPERATOR_KEY:-$(field "secret/$release-keys" operator.key '| @base64d')}
+}
+
+# Keys go through standard input, because Kubernetes audits the arguments of exec.
+ctl() {
+    {
+        printf 'export %q\n' "FLORIN_ENDPOINTS=$(layout .endpoints)" "FLORIN_OPERATOR_KEY=$operator_key" \
+            "FLORIN_PROVIDER_KEY=${FLORIN_PROVIDER_KEY:-$(cat "$secrets/provider.key" 2>/dev/null)}" \
+            "FLORIN_PLATFORM_KEY=${FLORIN_PLATFORM_KEY:-$(cat "$secrets/platform.key" 2>/dev/null)}"
+        echo 'umask 077; d=$(mktemp -dp /dev/shm); trap "rm -r $d" EXIT; export FLORIN_CA=$d/ca'
+        printf 'echo %q >$d/%s\n' "$ca" ca "${credential:-}" key
+        printf '%q ' florinctl "$@"
+        echo "${credential:+--credential-file \$d/key}"
+    } | kube exec -i "$tools" -- bash
+}
+admin() { ctl "$@" --timeout 2min; }
+add_key() { credential=$1 admin key add "${@:2}" --if-missing >/dev/null; } # CREDENTIAL ARGUMENT...
+
+# A values file replaces the release's values. Other options add to them.
+upgrade_release() {
+    [[ " $*" = *" -f"* || " $*" = *" --values"* ]] || set -- --reset-then-reuse-values "$@"
+    helm upgrade "$release" "$(dirname "$0")/chart" "$@" >/dev/null
+    load_release
+}
+
+# Each shard has a CA for its peers. The home shard's also signs every HTTPS certificate.
+issue_certificates() { # SHARD
+    [ -z "$ca" ] || [ "$ca" = "$(cat "$secrets/pki/home/ca.crt")" ] || die "$secrets lacks this release's CA; set FLORIN_SECRETS"
+    [ -e "$secrets/pki/$1" ] || [ -z "$(field "secret/$release-$1-tls" ca.crt)" ] || die "$secrets lacks the CA of shard $1"
+    mkdir -p "$secrets/pki"
+    tar -C "$secrets" -cf - pki | kube exec -i "$tools" -- bash -ec '
+        cd "$(mktemp -dp /dev/shm)"; trap "rm -r $PWD" EXIT; tar -xm; mkdir tls
+        { [ -e pki/$1 ] || florinctl pki init pki/$1 $0-$1
+          for ((id = 1; id <= $2; id++)); do florinctl pki issue pki/$1 $id $0-nodes; done
+          florinctl pki issue pki/home tls $3 $0-$1-{0..4}.$0-nodes; } >/dev/null
+        mv pki/$1/node-* pki/home/tls.* tls; cat pki/home/ca.crt >tls/ca.crt; cat pki/$1/ca.crt >tls/peer-ca.crt
+        tar -c pki tls' "$release" "$1" "$(layout .tls.nodeIds)" "$(layout .names)" >"$scratch/pki.tar"
+    tar -C "$secrets" -xmf "$scratch/pki.tar" pki
+    tar -C "$scratch" -xmf "$scratch/pki.tar" tls
+    kube create secret generic "$release-$1-tls" --from-file "$scratch/tls" --dry-run=client -o json | kube apply --server-side -f -
+}
+
+# Creates the Secrets that are missing, and waits until the shards' pods run.
+prepare() { # SHARD...
+    local shard pod
+    [ "$(field "secret/$release-keys" box.key)" ] ||
+        kube create secret generic "$release-keys" --from-file="$secrets"/{cluster,box,operator,archive,publish}.key
+    for shard; do
+        [ "$(layout '.tls.issuerRef[]')$(field "secret/$release-$shard-tls" ca.crt)" ] || issue_certificates "$shard"
+    done
+    for shard; do
+        for pod in $(pods "$shard"); do await "the pod $pod" node "$pod" state >/dev/null; done
+    done
+    load_release
+}
+
+# No node starts before the marker exists, and none is formatted after that.
+found_shard() {
+    local pod founded
+    founded=$(marker "$1" nodes)
+    if [ -z "$founded" ]; then
+        for pod in $(pods "$1"); do
+            [ "$(node "$pod" state)" = empty ] || die "$pod is not empty, so shard $1 cannot be founded"
+        done
+        for pod in $(pods "$1"); do node "$pod" format "$(size "$1")"; done
+        create_marker "$1"
+    fi
+    for pod in $(pods "$1"); do node "$pod" start; done
+    for pod in $(pods "$1"); do kube wait --for condition=Ready --timeout 5m "pod/$pod"; done
+    await "the operator's key" ctl key list >/dev/null
+    # shellcheck disable=SC2046 # one argument for each URL
+    if [ "$1" = home ]; then
+        add_key "$(field "secret/$release-keys" archive.key '| @base64d')" archiver operator
+        add_key "$(field "secret/$release-keys" publish.key '| @base64d')" publisher platform --scopes read
+    else
+        admin shard add "$1" $(urls "$1") --home-endpoints "$(urls home | paste -sd, -)" --if-missing
+    fi
+    mark "$1" complete yes
+}
+
+command_found() {
+    local name new=()
+    for name in $shards; do [ "$(marker "$name" complete)" ] || new+=("$name"); done
+    [ ${#new[@]} != 0 ] || die "every shard has been founded. If volumes are lost, use replace, recover or restore"
+    if [ -z "$(field "secret/$release-keys" box.key)" ]; then
+        mkdir "$secrets" || die "$secrets may belong to another ledger. Restore that, or set FLORIN_SECRETS"
+        for name in cluster box; do new_key $name; done
+        for name in operator archive publish; do new_key $name $name-1.; done
+    fi
+    prepare "${new[@]}"
+    for name in "${new[@]}"; do found_shard "$name"; done
+    echo "Founded. Keep a copy of $secrets away from this cluster."
+}
+
+command_trial() {
+    mkdir -p "$secrets" && new_key provider trial-provider. && new_key platform trial-platform.
+    admin currency add EUR --if-missing >/dev/null
+    admin provider add studio --if-missing >/dev/null
+    admin gateway add bank --if-missing >/dev/null
+    add_key "$(<"$secrets/provider.key")" studio provider
+    add_key "$(<"$secrets/platform.key")" backoffice platform
+    admin player add alice EUR --if-missing >/dev/null
+    admin deposit trial-1 alice EUR 100 bank
+}
+
+command_certificates() {
+    [ -z "$(layout '.tls.issuerRef[]')" ] || die "cert-manager renews this release's certificates"
+    for shard in $shards; do issue_certificates "$shard"; done
+}
+
+# florinctl chooses each node and waits for it. Its pod has no right to delete pods, so that is done here.
+command_upgrade() {
+    local founded
+    upgrade_release "$@"
+    # A pod that could not start would keep the values that stopped it.
+    kube delete pods -l "$instance" --field-selector status.phase=Pending >/dev/null
+    for shard in $shards; do
+        founded=$(marker "$shard" nodes)
+        [ "$founded" ] || continue
+        admin cluster rolling-restart --shard "$shard" --wait 12h --restart-command 'echo delete {address}' |
+            while read -r word rest; do
+                if [ "$word" = delete ]; then kube delete pod "${rest%%.*}"; else echo "$word $rest"; fi
+            done
+    done
+}
+
+leader_status() { ctl --json cluster status --shard "$shard" | jq -e '.[] | select(.state == "leader" and .ready == "yes")'; }
+
+# Sets `leader` to the status of the shard's leader, and `member` to the id at the pod's address, if any.
+find_member() { # POD
+    leader=$(await "a leader of shard $shard" leader_status)
+    address=$1.$release-nodes:7001
+    member=$(jq --arg address "$address" '.members[] | select(.address == $address).id' <<<"$leader")
+}
+
+command_replace() {
+    local id state
+    state=$(await "the pod $1" node "$1" state)
+    find_member "$1"
+    id=$(jq '.highest_member_id + 1' <<<"$leader")
+    case $state in
+    empty)
+        [ "$id" -le "$(layout .tls.nodeIds)" ] || die "id $id has no certificate; raise tls.nodeIds, then run certificates or, with cert-manager, delete the pod"
+        node "$1" join "$id"
+        ;;
+    started) id=$(kube exec "$1" -- cat id) ;; # an earlier attempt was interrupted
+    *) die "$1 is held. Resume it, or discard its data: kubectl delete pvc/data-$1 pod/$1" ;;
+    esac
+    if [ "${member:-$id}" != "$id" ]; then
+        admin cluster replace "$member" "$id" "$address" --shard "$shard"
+    else
+        [ "$member" ] || admin cluster add "$id" "$address" --shard "$shard"
+        admin cluster promote "$id" --shard "$shard"
+    fi
+}
+
+command_add() {
+    local n
+    n=$(marker "$1" nodes)
+    [ "$(size "$1")" -gt "${n:?shard $1 has not been founded}" ] || upgrade_release --set "shards.$1=$((n + 1))"
+    command_replace "$release-$1-$n"
+    mark "$1" nodes $((n + 1))
+}
+
+command_remove() {
+    local n=$(($(size "$1") - 1))
+    [ $n -ge 3 ] || die "a shard needs at least three nodes"
+    find_member "$release-$1-$n"
+    [ -z "$member" ] || admin cluster remove "$member" --shard "$1"
+    [ "$(marker "$1" nodes)" -le $n ] || mark "$1" nodes $n
+    kube delete pvc "data-$release-$1-$n" --wait=false
+    upgrade_release --set "shards.$1=$n"
+}
+
+command_restore() {
+    local source=$1 yes='' identity='' abandoned='' chosen=$shards plan=() options=() restored=() pod
+    mkdir "$scratch/restore"
+    while shift && [ $# != 0 ]; do
+        case $1 in
+        --*=*) set -- "" "${1%%=*}" "${1#*=}" "${@:2}" ;;
+        --yes) yes=yes ;;
+        --verify-later) plan+=("$1"); options+=("$1") ;;
+        --identity) cp "$2" "$scratch/restore/identity"; identity=restore/identity; shift ;;
+        --shard) chosen=$2; plan+=("$1" "$2"); shift ;;
+        --abandon) abandoned+=" $2 "; plan+=("$1" "$2"); shift ;;
+        --to-time | --to-seq | --history) plan+=("$1" "$2"); shift ;;
+        *) options+=("$1") ;;
+        esac
+    done
+    [ -e "$source" ] || die "$source does not exist"
+    [ "$yes" ] || die "this stops the nodes, and drops every transaction that $source lacks. Confirm with --yes"
+    for shard in $chosen; do check_shard; done
+    # shellcheck disable=SC2086 # a list of names
+    prepare $chosen
+    ln -s "$(realpath "$source")" "$scratch/restore/source"
+    for pod in $(for shard in $chosen; do pods "$shard"; done); do node "$pod" hold; done
+    echo "The nodes are held. If this fails, repeat it. Until a node is restored, you can resume each instead."
+    for shard in $chosen; do
+        [[ $abandoned != *" $shard "* ]] || continue
+        [ "$(marker "$shard" nodes)" ] || create_marker "$shard"
+        mark "$shard" complete yes
+        for pod in $(pods "$shard"); do
+            tar -C "$scratch" -chf - restore | kube exec -i "$pod" -- sh -c 'rm -rf restore && tar -xm'
+            if [ ! -e "$scratch/restore/plan" ]; then
+                kube exec "$pod" -- florinctl restore-plan restore/source --out restore/plan ${identity:+--identity $identity} ${plan[@]+"${plan[@]}"}
+                kube exec "$pod" -- cat restore/plan >"$scratch/restore/plan"
+            fi
+            node "$pod" restore "$(size "$shard")" restore/source --plan restore/plan ${identity:+--identity $identity} ${options[@]+"${options[@]}"}
+            restored+=("$pod")
+        done
+    done
+    for pod in "${restored[@]}"; do node "$pod" resume; done
+    [[ $shards = home || " ${options[*]:-} " = *" --drill "* ]] || await "the repair" admin shard repair
+    echo "Restored and closed. Continue with docs/operating/reopening.md."
+}
+
+check_shard() { [ "$(size "$shard")" != null ] || die "no such shard or pod; the shards are ${shards//$'\n'/, }"; }
+
+shard=home
+case ${1:-}/$# in
+found/1 | trial/1 | certificates/1 | upgrade/* | ctl/*) ;;
+restore/1 | recover/1) usage 2 >&2 ;;
+restore/*) ;;
+add/2 | remove/2) shard=$2 ;;
+replace/2 | hold/2 | resume/2 | recover/*) shard=${2#"$release"-} && shard=${shard%-*} ;;
+help/1 | --help/1) usage 0 ;;
+*) usage 2 >&2 ;;
+esac
+hash kubectl helm jq openssl
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+if [ "$1" != upgrade ]; then # which must be able to correct a wrong image
+    load_release
+    check_shard
+fi
+case $1 in
+ctl) "$@" ;;
+hold | resume | recover) node "$2" "$1" "${@:3}" ;;
+*) "command_$1" "${@:2}" ;;
+esac

@@ -1,0 +1,243 @@
+#!/bin/bash
+# Runs the commands of docs/operating/kubernetes.md on two shards, under a stream of bets. After each
+# scenario the ledgers must hold exactly the acknowledged bets. It needs the cluster of run.sh.
+#
+#   tests/kubernetes/scenarios.sh [SCENARIO...]
+set -euo pipefail
+root=$(realpath "$(dirname "$0")/../..")
+# shellcheck source=tests/kubernetes/lib.sh
+. "$root/tests/kubernetes/lib.sh"
+provider=(python3 "$root/tests/kubernetes/provider.py")
+nodes=(florin-{home,eu}-{0,1,2})
+
+block() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/{/^\`/!p}" "$root/docs/operating/kubernetes.md" | grep .; }
+guide() { # NAME [LINES]
+    local commands
+    commands=$(block "sh kubernetes $1" | sed -n "${2:-}p")
+    bash -euxc "$commands"
+}
+ctl() { ./florin-kube.sh ctl "$@" --timeout 2min; }
+expect() { [ "$2" = "$3" ] || die "$1: expected $2, got $3"; }
+refused() { # MESSAGE COMMAND...
+    ! "${@:2}" &>refusal || die "not refused: ${*:2}"
+    grep -- "$1" refusal || die "expected \"$1\", got: $(<refusal)"
+}
+leader() { ctl --json cluster status --shard home | jq -er ".[] | select(.state == \"leader\") | $1"; }
+voters() { wait_for "a leader" leader .node && leader '[.members[] | select(.role == "voter")] | length'; }
+node_id() { kubectl exec "$1" -- cat id; }
+pod_field() { kubectl get pod "$1" -o "jsonpath={$2}"; }
+waits_empty() { kubectl logs "$1" | tail -n 1 | grep 'this volume is empty'; }
+unschedulable() { kubectl get pods -o 'jsonpath={..conditions[*].message}' | grep "match pod anti-affinity"; }
+all_ready() { wait_for "every node" kubectl wait --for condition=Ready "${nodes[@]/#/pod/}"; }
+metric() { curl -fsSk "https://$(pod_field "$1" .status.podIP):8443/metrics" | sed -n "s/^$2 //p"; }
+service() { kubectl get service florin -o 'jsonpath={.spec.clusterIP}'; }
+
+lose_volumes() { # POD...
+    local pod
+    kubectl delete "${@/#/pvc/data-}" "${@/#/pod/}"
+    for pod; do wait_for "$pod to wait" waits_empty "$pod"; done
+}
+
+has_bets() { [ "$(wc -l <acknowledged)" -ge "$1" ]; }
+more_bets() { wait_for "more bets" has_bets $(($(wc -l <acknowledged) + 6)); }
+
+booked() {
+    local shard
+    for shard in home eu; do ctl export --shard $shard --format jsonl; done |
+        jq -r 'select(.id // "" | startswith("stream-")) | "\(.id) \(.player)"' | sort
+}
+
+under_bets() { # SCENARIO
+    rm -f stop
+    "${provider[@]}" bet "$(service)" &
+    stream=$!
+    more_bets
+    "scenario_$1"
+    all_ready
+    more_bets
+    touch stop
+    wait $stream
+    booked | diff - <(sort acknowledged) || die "the ledgers differ from the acknowledged bets"
+    ctl ledger --verify
+}
+
+check_chart() {
+    local render=(helm template florin ./chart -f my.yaml)
+    block yaml >my.yaml
+    helm lint --strict ./chart -f my.yaml
+    "${render[@]}" --set shards.home=5 | kubectl create --dry-run=server --warnings-as-errors -f -
+    "${render[@]}" --set tls.issuerRef.name=ca,monitoring.enabled=true \
+        --set-file "monitoring.rules=$root/docs/monitoring/florin-alerts.yml" >rendered
+    "${render[@]}" --set tls.issuerRef.name=ca,secret=sso -s templates/nodes.yaml | kubectl create --dry-run=server -f -
+    expect certificates 17 "$(grep -c '^kind: Certificate' rendered)"
+    grep -F florin://florin-home/node/16 rendered
+    grep 'alert: FlorinNoLeader' rendered
+    refused minimum "${render[@]}" --set shards.home=2
+    refused bootstrap "${render[@]}" --set bootstrap=true
+    refused 'set image' helm template florin ./chart
+    refused '18 characters' helm template a-name-that-is-too-long ./chart -f my.yaml
+}
+
+install() {
+    local shard
+    kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restricted
+    check_chart
+    age-keygen -o archive-identity.txt
+    kubectl create secret generic crm --from-literal "secret=whsec_$(openssl rand -base64 32)"
+    "${provider[@]}" receive 10.88.0.1 >webhooks &
+    cat >my.yaml <<END
+image: localhost/florin:1
+shards: {home: 3}
+resources: {requests: {cpu: 10m, memory: 10Mi}}
+config: {http_threads: 64, segment_bytes: 4MiB, election_timeout: 2s, raft_trailing: 1000000, reports: yes}
+archiver: {enabled: true, args: [--base-every, auto, --recipient, $(age-keygen -y archive-identity.txt)]}
+publishers:
+  crm:
+    secret: crm
+    args: [--webhook, "http://10.88.0.1:8000", --secret-file, /etc/florin/extra/secret, --type, "player.*"]
+END
+    # The first attempt asks for three hosts, and an upgrade must correct that.
+    guide install 1
+    echo 'antiAffinity: ""' >>my.yaml
+    wait_for "anti-affinity" unschedulable
+    guide upgrade
+    guide install '2,$'
+    ctl balance alice | grep -F 97.50
+    sed -i 's/home: 3/&, eu: 3/' my.yaml
+    helm upgrade florin ./chart -f my.yaml
+    ./florin-kube.sh found
+    for shard in home eu; do
+        ctl player add $shard-player EUR --shard $shard
+        ctl deposit $shard-1 $shard-player EUR 1000 bank
+    done
+    wait_for "a webhook" grep eu-player webhooks
+    touch acknowledged
+}
+
+scenario_upgrade() {
+    local pod
+    wait_for "a leader" leader .node
+    kubectl delete pod "$(leader '.endpoint | capture("//(?<pod>[^.]+)").pod')"
+    more_bets
+    sed -i s/florin:1/florin:2/ my.yaml
+    guide upgrade
+    for pod in "${nodes[@]}" florin-{archive-log,publish-crm}-0; do
+        expect "the image of $pod" localhost/florin:2 "$(pod_field "$pod" '.spec.containers[0].image')"
+    done
+}
+
+scenario_replace() {
+    local old
+    old=$(node_id florin-home-1)
+    guide replace 1
+    wait_for "the new pod" waits_empty florin-home-1
+    refused 'disruption budget' kubectl create --raw /api/v1/namespaces/default/pods/florin-home-0/eviction \
+        -f - <<<'{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "florin-home-0"}}'
+    guide replace 2
+    guide replace 2 # a repetition changes nothing
+    [ "$(node_id florin-home-1)" -gt "$old" ] || die "the id was used again"
+    expect voters 3 "$(voters)"
+}
+
+scenario_resize() {
+    guide resize 1
+    expect voters 4 "$(voters)"
+    refused 'shard home has 4 nodes' helm upgrade florin ./chart -f my.yaml
+    guide resize 2
+    expect voters 3 "$(voters)"
+    refused 'at least three' guide resize 2
+    refused 'no such shard' ./florin-kube.sh add asia
+}
+
+scenario_quorum() {
+    local pod volume
+    # Without pod 1, every acknowledged bet needs pod 0, so that the recovery may lose none.
+    lose_volumes florin-home-1
+    more_bets
+    volume=$WORK/volumes/$(kubectl get pvc data-florin-home-0 -o 'jsonpath={.spec.volumeName}')
+    mv "$volume" "$volume.away"
+    kubectl delete pod florin-home-0
+    lose_volumes florin-home-2
+
+    refused 'has been founded' ./florin-kube.sh found
+    FLORIN_WAIT_S=5 refused 'a leader of shard home' ./florin-kube.sh replace florin-home-1
+    kubectl get configmap florin-home-founded -o json >marker
+    kubectl delete -f marker
+    FLORIN_WAIT_S=5 refused 'the pod florin-home-0' ./florin-kube.sh found
+    mv "$volume.away" "$volume"
+    refused 'florin-home-0 is not empty' ./florin-kube.sh found
+    kubectl create -f marker
+    for pod in florin-home-{1,2}; do
+        waits_empty "$pod"
+        expect "the files of $pod" "" "$(kubectl exec "$pod" -- ls)"
+    done
+
+    guide recover
+    ctl shard repair
+    ctl cluster open --resend
+    ctl cluster open
+    expect voters 3 "$(voters)"
+}
+
+archived_after() { # SHARD TIME
+    local pod
+    for pod in "florin-$1"-{0,1,2}; do metric "$pod" florin_archive_timestamp_seconds; done |
+        awk -v time="$2" '$1 > time + 1 { found = 1 } END { exit !found }'
+}
+
+scenario_restore() {
+    local shard now
+    sort acknowledged >archived
+    now=$(date +%s)
+    for shard in home eu; do wait_for "the archive of $shard" archived_after $shard "$now"; done
+    lose_volumes "${nodes[@]}"
+    # As in a new Kubernetes cluster, only the archive and the local secrets are left.
+    kubectl delete secret/florin-{keys,home-tls,eu-tls} configmap/florin-{home,eu}-founded
+    refused 'another ledger' ./florin-kube.sh found
+    refused 'Confirm with --yes' ./florin-kube.sh restore .
+    guide restore
+    ctl cluster status | grep lost_tail_from
+    ./florin-kube.sh restore copy --identity=archive-identity.txt --shard eu --verify-later --yes # over running nodes
+    refused 'has been founded' ./florin-kube.sh found
+    expect "archived bets that are lost" "" "$(booked | comm -13 - archived)"
+    ctl cluster open --resend
+    # The lost tail, with an overlap.
+    tail -n "+$(($(wc -l <archived) - 4))" acknowledged | timeout 600 "${provider[@]}" resend "$(service)"
+    ctl cluster open
+}
+
+serves_renewed() { # POD PEER_CERTIFICATE_END
+    local served issued
+    served=$(openssl s_client -connect "$(pod_field "$1" .status.podIP):8443" </dev/null | openssl x509)
+    issued=$(kubectl get secret "${1%-*}-tls" -o 'jsonpath={.data.tls\.crt}' | base64 -d)
+    [ "$served" = "$issued" ] && [ "$(metric "$1" florin_peer_certificate_end_seconds)" -gt "$2" ]
+}
+
+scenario_certificates() {
+    local pod
+    local -A started ends
+    for pod in "${nodes[@]}"; do
+        started[$pod]=$(metric "$pod" process_start_time_seconds)
+        ends[$pod]=$(metric "$pod" florin_peer_certificate_end_seconds)
+    done
+    FLORIN_SECRETS=elsewhere refused "lacks this release's CA" guide certificates
+    guide certificates
+    for pod in "${nodes[@]}"; do
+        wait_for "the new certificates of $pod" serves_renewed "$pod" "${ends[$pod]}"
+        expect "the start of $pod" "${started[$pod]:?}" "$(metric "$pod" process_start_time_seconds)"
+    done
+}
+
+[ $# != 0 ] || set -- certificates restore upgrade replace resize quorum
+for name; do declare -F "scenario_$name" >/dev/null || die "there is no scenario $name"; done
+mkdir "${WORK:?}/operator"
+cd "$WORK/operator"
+cp -r "$root"/cluster-config/deploy/kubernetes/{chart,florin-kube.sh} .
+exec 3>&1 &>"$WORK/log/scenarios"
+trap '[ $? = 0 ] || { tail -n 30 "$WORK/log/scenarios" && kubectl get pods; } >&3' EXIT
+install
+say "installed two shards" >&3
+for name; do
+    under_bets "$name"
+    say "$name passed: $(wc -l <acknowledged) bets after $SECONDS s" >&3
+done
