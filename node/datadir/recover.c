@@ -227,16 +227,46 @@ static int do_it(struct survivor *s, const struct recover_options *o, struct fau
     return 0;
 }
 
-/* Whether this command has exchanged the logs before. A lead that has run since needs another. */
+/* Whether this node's generation is that of the lead log which the command makes or names. */
 static bool is_repeat(const struct survivor *s, const struct recover_options *o)
 {
-    char lead[PATH_BYTES], births[PATH_BYTES];
+    char lead[PATH_BYTES];
 
     path_in(s, "before-recovery/lead", lead);
-    path_in(s, "raft/births", births);
-    return (o->follow != NULL || (o->lead && access(births, F_OK) != 0)) &&
-           s->lineage.generation != 0 &&
+    return (o->follow != NULL || o->lead) && s->lineage.generation != 0 &&
+           s->lineage.successor == 0 &&
            s->lineage.generation == unused_generation(o->lead ? lead : o->follow);
+}
+
+/* A repeated --lead changes nothing, so it must ask for nothing new. */
+static int check_repeated_lead(struct survivor *s, const struct recover_options *o,
+                               struct fault *fault)
+{
+    char births[PATH_BYTES], address[MEMBER_ADDRESS_MAX];
+    struct restoration made;
+    uint64_t id;
+
+    path_in(s, "raft/births", births);
+    if (access(births, F_OK) == 0) {
+        return fault_set(fault, "this node has led a recovery and run since; nothing was done. Let "
+                                "the others follow its before-recovery/lead. Only if they have, "
+                                "move before-recovery away on each to recover again");
+    }
+    if (restored_read(&s->disk, &made, fault) != 0) {
+        return -1;
+    }
+    bool same = made.closed || !o->closed;
+
+    for (size_t i = 0; same && i < o->n_others; i++) {
+        same = slice_number(slice_of(o->others[i].name), &id) == 0 &&
+               configuration_address(slice_of_bytes(&s->members), id, address);
+    }
+    if (!same || o->archive != NULL) {
+        return fault_set(fault, "this node leads already, and it is too late to add a node, "
+                                "--closed or --archive; nothing was done. Go on, or undo the "
+                                "recovery; see docs/operating/warm-failover.md");
+    }
+    return 0;
 }
 
 /* Nodes that may still run an older release would not understand a generation. */
@@ -316,12 +346,14 @@ int node_recover(const struct recover_options *o, struct fault *fault)
     if (survivor_open(&s, o->config, o->verify_later, fault) != 0) {
         return -1;
     }
-    if (is_repeat(&s, o)) {
+    if (!is_repeat(&s, o)) {
+        rv = o->follow != NULL ? do_it(&s, o, fault) : choose_and_recover(&s, o, fault);
+    } else if (o->lead && check_repeated_lead(&s, o, fault) != 0) {
+        rv = -1;
+    } else {
         puts("This node was recovered already, and stays as it is.");
         say_done(&s, o);
         rv = folder_sync(o->config->data_dir, fault);
-    } else {
-        rv = o->follow != NULL ? do_it(&s, o, fault) : choose_and_recover(&s, o, fault);
     }
     survivor_close(&s);
     return rv;

@@ -43,6 +43,18 @@ int node_open_machine_in(struct node *n, const char *folder, struct machine **ma
         store.close(store.impl);
         return -1;
     }
+    const char *owner = machine_reopening(*machine)->cluster;
+
+    /* It would pass for a snapshot that arrived ahead of the log. */
+    if (generation_is_later(slice_of(owner), slice_of(n->cluster_name))) {
+        fault_set(fault,
+                  "the state belongs to %s, and the log to the earlier %s. A recovery cannot be "
+                  "undone after a start: put the newer raft directory back, or replace this node",
+                  owner, n->cluster_name);
+        machine_close(*machine);
+        *machine = NULL;
+        return -1;
+    }
     return 0;
 }
 

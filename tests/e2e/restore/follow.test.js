@@ -26,6 +26,8 @@ const otherOf = async (node) => /survivor: (--other) (\S+)/.exec((await recover(
 const lead = (node, ...options) => recover(node, '--lead', '--closed', '--yes', ...options);
 const leadLog = (node) => join(node.dataDir, 'before-recovery/lead');
 const follow = (node, dir = leadLog(best)) => recover(node, '--follow', dir, '--yes');
+const undoRecovery = (node) =>
+  execFileSync('sh', ['-c', 'mv --backup=numbered before-recovery/raft . && rm -rf before-recovery'], { cwd: node.dataDir });
 const succeeds = async (result) => assert.equal((await result).code, 0, (await result).stderr);
 const status = async (node) => (await node.request('operator', 'GET', '/v1/cluster?shard=eu')).body;
 const voters = async (node) => (await status(node)).members.filter(({ role }) => role === 'voter').map(({ id }) => id);
@@ -84,6 +86,16 @@ test('a survivor that is ahead, further behind or of another shard is refused', 
   await undo();
 });
 
+test('a repeated lead refuses what it would ignore, and can be undone', async () => {
+  const [own, first, second] = await Promise.all([best, behind, killed].map(otherOf));
+  await succeeds(recover(best, '--lead', '--yes', ...first));
+  for (const added of [['--closed'], second, ['--archive', eu.path('archive')]]) {
+    await assertFails(recover(best, '--lead', '--yes', ...first, ...added), /too late to add/);
+  }
+  undoRecovery(best);
+  assert.deepEqual(await otherOf(best), own);
+});
+
 test('a survivor that was not named, or has another balance, is refused', async () => {
   const others = (await Promise.all(standbys.map(otherOf))).flat();
   await succeeds(lead(best, ...others));
@@ -113,6 +125,9 @@ test('the lead needs a majority, and a survivor that was started too early still
   assert.equal(await behind.start().exited, 3);
   assert.equal((await waitFor('the lead to listen', () => best.request(null, 'GET', '/readyz'))).status, 503);
   await assertRefused(behind, eu.path('given-up'), /has replaced that lead/);
+  await best.stop();
+  await assertFails(lead(best, ...(await otherOf(behind))), /run since.*Let the others follow/);
+  best.start();
   for (const node of [behind, killed]) {
     await succeeds(follow(node));
     await node.start().ready();
@@ -136,4 +151,29 @@ test('the shard is admitted, has every bet, and outlives its lead', async () => 
   await home.ctlOk('verify', ...PATIENT);
   for (const node of standbys) assert.doesNotMatch(node.log(), /fetching the state/);
   assert.equal(await eu.founders[0].start().exited, 3);
+});
+
+test('a node whose recovery is undone after a start does not run', async () => {
+  await killed.stop();
+  const redo = keepData(killed);
+  undoRecovery(killed);
+  await killed.start().exited;
+  assert.match(killed.log(), /cannot be undone after a start/);
+  await redo();
+  await killed.start().ready();
+});
+
+test('after a second failover, the first lead cannot be followed', async () => {
+  const pair = [behind, killed];
+  for (const node of pair) {
+    await node.stop();
+    rmSync(join(node.dataDir, 'before-recovery'), { recursive: true, force: true });
+  }
+  const others = (await Promise.all(pair.map(otherOf))).flat();
+  if ((await lead(pair[0], ...others)).code !== 0) await succeeds(lead(pair.reverse()[0], ...others));
+  await succeeds(follow(pair[1], leadLog(pair[0])));
+  await Promise.all(pair.map((node) => node.start().ready()));
+  assert.deepEqual(await voters(behind), [6, 7]);
+  assert.equal(await best.start().exited, 3);
+  await assertFails(follow(best), /earlier recovery/);
 });
