@@ -117,7 +117,8 @@ void vault_look(struct node_vault *v)
     uint64_t now = monotonic_us() / 1000;
 
     pthread_mutex_lock(&v->lock);
-    if (v->fd >= 0 && now - v->began_ms > v->options.patience_ms) {
+    /* A copy may have begun after `now`. */
+    if (v->fd >= 0 && now > v->began_ms + v->options.patience_ms) {
         uint64_t beyond_ms = now - v->began_ms - v->options.patience_ms;
 
         if (v->bytes < beyond_ms * VAULT_RATE_MIN / 1000) {

@@ -457,6 +457,22 @@ static void one_who_is_too_slow_is_cut_off(void **state)
     bytes_release(&content);
 }
 
+/* The loop reads the clock, a backup begins, and only then the loop gets the lock. */
+static void a_backup_newer_than_the_look_is_not_slow(void **state)
+{
+    struct world *w = *state;
+    struct backup_seal seal;
+    struct bytes content;
+    struct vault_backup *b = begin_large(w, &content);
+
+    pthread_mutex_lock(&w->node_vault->lock);
+    w->node_vault->began_ms += 600 * UINT64_C(1000);
+    pthread_mutex_unlock(&w->node_vault->lock);
+    vault_look(w->node_vault);
+    end_backup(w, b, &content, &seal);
+    assert_int_equal(seal.seq, sequence_of(w));
+}
+
 /* The download is fast enough, but its read transaction makes the store grow. */
 static int64_t download_while_store_grows(struct world *w, uint64_t growth_bytes)
 {
@@ -548,6 +564,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_backup_is_not_silent, open_lively, close_world),
         cmocka_unit_test_setup_teardown(one_backup_at_a_time, open_world, close_world),
         cmocka_unit_test_setup_teardown(one_who_is_too_slow_is_cut_off, open_impatient,
+                                        close_world),
+        cmocka_unit_test_setup_teardown(a_backup_newer_than_the_look_is_not_slow, open_world,
                                         close_world),
         cmocka_unit_test_setup_teardown(a_backup_may_not_use_up_the_free_space, open_world,
                                         close_world),
