@@ -159,10 +159,9 @@ static struct database_position reopened(struct database **db, const char *direc
     return *database_position(*db);
 }
 
-/* The statements leave the file as release 0.4.0 does: without the table, and after a downgrade. */
 static void test_text_of_another_release_is_indexed_again_alone(void **state)
 {
-    static const char *const changes[] = {"DROP TABLE text_position",
+    static const char *const changes[] = {"UPDATE text_position SET version = 99",
                                           "UPDATE position SET action_number = 9"};
     char directory[256];
 
