@@ -8,6 +8,7 @@ E2E_SANITIZED := $(filter $(addprefix tests/e2e/,shards/% reports/% dialects/% l
 E2E_RUN       := BUILD=$(BUILD) TEST_LIMIT=420 tests/run.sh
 
 e2e: $(BINARIES) $(NAMES) $(COPY_BALANCE) $(NPM_TOOLS) ## end-to-end tests against real nodes: ONLY=part of a file's path
+	$(if $(strip $(E2E_TESTS)),,$(error no path under tests/e2e contains "$(ONLY)"))
 	@TEST_JOBS=3 $(E2E_RUN) e2e $(E2E_TESTS)
 
 e2e: $(if $(filter tests/e2e/client/%,$(E2E_TESTS)),$(CLIENT))
