@@ -302,6 +302,7 @@ static void test_slots_run_out(void **state)
             at[0] = (uint8_t)slot;
             at[1] = TOP_LEVEL;
             store_le64(at + 3, 1);
+            store_le64(at + 11, 1); /* keys written: without any, the run is retired */
             at += RUN_BYTES;
             full[8]++;
         }
