@@ -22,6 +22,13 @@ refused() { # MESSAGE COMMAND...
     ! "${@:2}" &>refusal || die "not refused: ${*:2}"
     grep -- "$1" refusal || die "expected \"$1\", got: $(<refusal)"
 }
+# Runs florin-kube.sh up to the first call of kubectl that matches.
+interrupt_at() ( # PATTERN ARGUMENT...
+    # shellcheck disable=SC2317 # the script calls it
+    kubectl() { if [[ $* =~ $STOP_AT ]]; then echo "cut off" >&2 && false; else command kubectl "$@"; fi; }
+    export -f kubectl
+    STOP_AT=$1 refused 'cut off' ./florin-kube.sh "${@:2}"
+)
 leader() { ctl --json cluster status --shard home | jq -er ".[] | select(.state == \"leader\") | $1"; }
 voters() { wait_for "a leader" leader .node && leader '[.members[] | select(.role == "voter")] | length'; }
 node_id() { kubectl exec "$1" -- cat id; }
@@ -101,10 +108,15 @@ END
     echo 'antiAffinity: ""' >>my.yaml
     wait_for "anti-affinity" unschedulable
     guide upgrade
+    interrupt_at 'home-2 .* format' found
+    refused 'formatted for 3 nodes' kubectl exec florin-home-0 -- bash /etc/florin/chart/node.sh format 5
     guide install '2,$'
     ctl balance alice | grep -F 97.50
     sed -i 's/home: 3/&, eu: 3/' my.yaml
     helm upgrade florin ./chart -f my.yaml
+    interrupt_at 'eu-2 .* start' found
+    wait_for "a leader of eu" curl -fsSk "https://$(pod_field florin-eu-0 .status.podIP):8443/readyz"
+    refused 'timed out' kubectl wait --for condition=Ready --timeout 7s pod/florin-eu-0
     ./florin-kube.sh found
     for shard in home eu; do
         ctl player add $shard-player EUR --shard $shard

@@ -61,7 +61,7 @@ load_release() {
 # Keys go through standard input, because Kubernetes audits the arguments of exec.
 ctl() {
     {
-        printf 'export %q\n' "FLORIN_ENDPOINTS=$(layout .endpoints)" "FLORIN_OPERATOR_KEY=$operator_key" \
+        printf 'export %q\n' "FLORIN_ENDPOINTS=${endpoints:-$(layout .endpoints)}" "FLORIN_OPERATOR_KEY=$operator_key" \
             "FLORIN_PROVIDER_KEY=${FLORIN_PROVIDER_KEY:-$(cat "$secrets/provider.key" 2>/dev/null)}" \
             "FLORIN_PLATFORM_KEY=${FLORIN_PLATFORM_KEY:-$(cat "$secrets/platform.key" 2>/dev/null)}"
         echo 'umask 077; d=$(mktemp -dp /dev/shm); trap "rm -r $d" EXIT; export FLORIN_CA=$d/ca'
@@ -113,25 +113,29 @@ prepare() { # SHARD...
 
 # No node starts before the marker exists, and none is formatted after that.
 found_shard() {
-    local pod founded
+    local pod founded known endpoints
+    endpoints=$(urls home | paste -sd, -) # a retry must not reach the new shard
     founded=$(marker "$1" nodes)
     if [ -z "$founded" ]; then
         for pod in $(pods "$1"); do
             [ "$(node "$pod" state)" = empty ] || die "$pod is not empty, so shard $1 cannot be founded"
         done
+        [ "$1" = home ] || known=$(admin --json shard list | jq --arg id "$1" '.shards[] | select(.id == $id)')
+        [ -z "${known:-}" ] || die "the ledger already has a shard $1. Use restore with --shard $1"
         for pod in $(pods "$1"); do node "$pod" format "$(size "$1")"; done
         create_marker "$1"
     fi
     for pod in $(pods "$1"); do node "$pod" start; done
-    for pod in $(pods "$1"); do kube wait --for condition=Ready --timeout 5m "pod/$pod"; done
     await "the operator's key" ctl key list >/dev/null
     # shellcheck disable=SC2046 # one argument for each URL
     if [ "$1" = home ]; then
         add_key "$(field "secret/$release-keys" archive.key '| @base64d')" archiver operator
         add_key "$(field "secret/$release-keys" publish.key '| @base64d')" publisher platform --scopes read
     else
-        admin shard add "$1" $(urls "$1") --home-endpoints "$(urls home | paste -sd, -)" --if-missing
+        await "shard $1 to join" ctl shard add "$1" $(urls "$1") --if-missing
     fi
+    for pod in $(pods "$1"); do node "$pod" serve; done
+    for pod in $(pods "$1"); do kube wait --for condition=Ready --timeout 5m "pod/$pod"; done
     mark "$1" complete yes
 }
 
@@ -273,7 +277,7 @@ command_restore() {
 
 check_shard() { [ "$(size "$shard")" != null ] || die "no such shard or pod; the shards are ${shards//$'\n'/, }"; }
 
-shard=home
+shard=home endpoints=''
 case ${1:-}/$# in
 found/1 | trial/1 | certificates/1 | upgrade/* | ctl/*) ;;
 restore/1 | recover/1) usage 2 >&2 ;;

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Runs in a node's pod, in its volume. `run` is the pod's command, and florin-kube.sh calls the rest.
 # The file `id` holds the node's id. Without it, or while the file `hold` exists, the pod only waits.
+# The file `founding` holds the number of founders, and keeps the pod out of the Service.
 set -euo pipefail
 umask 077
 
@@ -46,13 +47,17 @@ case $command in
 run | state) "$command" ;;
 hold) write hold "by the operator" && until [ -e /tmp/idle ]; do sleep 1; done ;;
 resume) rm -rf restore hold ;;
-format) [ -e id.new ] || { florind --config "$(configure $founder "$1")" --format && write id.new $founder; } ;;
-start) [ ! -e id.new ] || { mv id.new id && sync .; } ;;
+format)
+    [ -e founding ] || { florind --config "$(configure $founder "$1")" --format && write founding "$1"; }
+    [ "$(<founding)" = "$1" ] || { echo "$HOSTNAME was formatted for $(<founding) nodes; set shards back" >&2 && exit 1; }
+    ;;
+start) [ ! -e founding ] || write id $founder ;;
+serve) rm -f founding && sync . ;;
 join)
     config=$(configure "$1")
     florind --config "$config" --check && florind --config "$config" --format --join && write id "$1"
     ;;
 recover) florinctl recover --config "$(configure "$(<id)")" "$@" ;;
-restore) florinctl restore "${@:2}" --config "$(configure $founder "$1")" && write id $founder ;;
+restore) florinctl restore "${@:2}" --config "$(configure $founder "$1")" && rm -f founding && write id $founder ;;
 *) exit 2 ;;
 esac

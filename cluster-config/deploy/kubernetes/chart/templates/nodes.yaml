@@ -35,6 +35,9 @@ spec:
           env: [{name: SERVICE, value: {{ $.Release.Name }}-nodes}, {name: TMPDIR, value: /var/lib/florin}]
           ports: [{name: https, containerPort: 8443}, {name: peer, containerPort: 7001}]
           resources: {{ toJson $.Values.resources }}
+          # Until a new shard has joined the home shard, it is a separate ledger and must get no requests.
+          startupProbe: {exec: {command: [bash, -c, "[[ -e id && ! -e founding ]]"]},
+            periodSeconds: 3, timeoutSeconds: 3, failureThreshold: 2147483647}
           # No liveness probe: it would kill a pod that waits for the operator.
           readinessProbe: {httpGet: {path: /readyz, port: https, scheme: HTTPS}, periodSeconds: 3, timeoutSeconds: 3}
           # The Service needs a moment to stop sending connections here.
