@@ -111,7 +111,7 @@ END
     "$here/image.sh" localhost/pause:1 '["catatonit", "-P"]' catatonit | ctr -n k8s.io images import -
     # Only programs that the Containerfile's image has too.
     "$here/image.sh" localhost/florin:1 '["florind"]' florind florinctl age \
-        bash sh cat ls mkdir mktemp mv rm sleep sync tar touch | ctr -n k8s.io images import -
+        bash sh cat flock ls mkdir mktemp mv rm sleep sync tar touch | ctr -n k8s.io images import -
     ctr -n k8s.io images tag localhost/florin:{1,2}
 }
 
@@ -160,7 +160,7 @@ END
 # Each is used once, so a deleted claim comes back empty.
 create_volumes() {
     local n
-    for n in {1..30}; do
+    for n in {1..40}; do
         mkdir -p "volumes/v$n"
         cat <<END
 ---

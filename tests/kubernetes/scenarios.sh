@@ -199,6 +199,7 @@ archived_after() { # SHARD TIME
 
 scenario_restore() {
     local shard now
+    guide backup
     sort acknowledged >archived
     now=$(date +%s)
     for shard in home eu; do wait_for "the archive of $shard" archived_after $shard "$now"; done
@@ -207,9 +208,20 @@ scenario_restore() {
     kubectl delete secret/florin-{keys,home-tls,eu-tls} configmap/florin-{home,eu}-founded
     refused 'another ledger' ./florin-kube.sh found
     refused 'Confirm with --yes' ./florin-kube.sh restore .
-    guide restore
+    interrupt_at 'home-0 .* hold' restore home.bak --yes
+    interrupt_at 'exec -i' found
+    expect "the files of florin-home-0" "" "$(kubectl exec florin-home-0 -- ls)"
+    refused 'No data was changed' ./florin-kube.sh restore home.bak --yes
+    guide restore 1
+    interrupt_at 'home-1 .*node.sh restore' restore copy --identity archive-identity.txt --yes
+    guide restore 2
     ctl cluster status | grep lost_tail_from
-    ./florin-kube.sh restore copy --identity=archive-identity.txt --shard eu --verify-later --yes # over running nodes
+    lose_volumes florin-eu-{0,1,2}
+    kubectl delete configmap florin-eu-founded
+    refused 'already has a shard eu' ./florin-kube.sh found
+    for shard in eu home; do # the second over running nodes
+        ./florin-kube.sh restore copy --identity=archive-identity.txt --shard $shard --verify-later --yes
+    done
     refused 'has been founded' ./florin-kube.sh found
     expect "archived bets that are lost" "" "$(booked | comm -13 - archived)"
     ctl cluster open --resend

@@ -233,8 +233,13 @@ command_remove() {
     upgrade_release --set "shards.$1=$n"
 }
 
+mark_restored() { # SHARD
+    [ "$(marker "$1" nodes)" ] || create_marker "$1"
+    mark "$1" complete yes
+}
+
 command_restore() {
-    local source=$1 yes='' identity='' abandoned='' chosen=$shards plan=() options=() restored=() pod
+    local source=$1 yes='' identity='' abandoned='' chosen=$shards plan=() options=() restored=() pod wanted planned
     mkdir "$scratch/restore"
     while shift && [ $# != 0 ]; do
         case $1 in
@@ -251,24 +256,28 @@ command_restore() {
     [ -e "$source" ] || die "$source does not exist"
     [ "$yes" ] || die "this stops the nodes, and drops every transaction that $source lacks. Confirm with --yes"
     for shard in $chosen; do check_shard; done
+    wanted=$(for shard in $chosen; do [[ $abandoned = *" $shard "* ]] || echo "$shard"; done | sort | xargs)
+    mark_restored home # before the Secrets exist, with which `found` would start an empty ledger
     # shellcheck disable=SC2086 # a list of names
     prepare $chosen
     ln -s "$(realpath "$source")" "$scratch/restore/source"
     for pod in $(for shard in $chosen; do pods "$shard"; done); do node "$pod" hold; done
     echo "The nodes are held. If this fails, repeat it. Until a node is restored, you can resume each instead."
-    for shard in $chosen; do
-        [[ $abandoned != *" $shard "* ]] || continue
-        [ "$(marker "$shard" nodes)" ] || create_marker "$shard"
-        mark "$shard" complete yes
+    for shard in $wanted; do
         for pod in $(pods "$shard"); do
             tar -C "$scratch" -chf - restore | kube exec -i "$pod" -- sh -c 'rm -rf restore && tar -xm'
             if [ ! -e "$scratch/restore/plan" ]; then
                 kube exec "$pod" -- florinctl restore-plan restore/source --out restore/plan ${identity:+--identity $identity} ${plan[@]+"${plan[@]}"}
                 kube exec "$pod" -- cat restore/plan >"$scratch/restore/plan"
+                planned=$(jq -r '.shards[].shard' "$scratch/restore/plan" | sort | xargs)
+                [ "$planned" = "$wanted" ] ||
+                    die "$source restores the shards [$planned], not [$wanted]. No data was changed. Correct the value shards, or add --shard"
             fi
             node "$pod" restore "$(size "$shard")" restore/source --plan restore/plan ${identity:+--identity $identity} ${options[@]+"${options[@]}"}
             restored+=("$pod")
         done
+        mark_restored "$shard"
+        mark "$shard" nodes "$(size "$shard")"
     done
     for pod in "${restored[@]}"; do node "$pod" resume; done
     [[ $shards = home || " ${options[*]:-} " = *" --drill "* ]] || await "the repair" admin shard repair

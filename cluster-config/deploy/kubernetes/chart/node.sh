@@ -43,6 +43,8 @@ run() {
 
 command=$1 founder=$((${HOSTNAME##*-} + 1))
 shift
+# A command continues here when kubectl is interrupted, so the next one waits for it.
+[[ $command = run || $command = state ]] || { exec 9>/tmp/lock && flock 9; }
 case $command in
 run | state) "$command" ;;
 hold) write hold "by the operator" && until [ -e /tmp/idle ]; do sleep 1; done ;;
