@@ -139,26 +139,30 @@ scenario_upgrade() {
 }
 
 scenario_replace() {
-    local old
+    local old pod
     old=$(node_id florin-home-1)
-    guide replace 1
-    wait_for "the new pod" waits_empty florin-home-1
+    lose_volumes florin-home-1
+    for pod in florin-home-{0,2}; do refused 'volume was kept' ./florin-kube.sh replace "$pod" --discard; done
+    refused 'florin-home-0 still runs' ./florin-kube.sh recover florin-home-2 --yes
     refused 'disruption budget' kubectl create --raw /api/v1/namespaces/default/pods/florin-home-0/eviction \
         -f - <<<'{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "florin-home-0"}}'
-    guide replace 2
-    guide replace 2 # a repetition changes nothing
+    guide replace
+    ./florin-kube.sh replace florin-home-1 # a repetition changes nothing
     [ "$(node_id florin-home-1)" -gt "$old" ] || die "the id was used again"
     expect voters 3 "$(voters)"
 }
 
 scenario_resize() {
-    guide resize 1
-    expect voters 4 "$(voters)"
+    interrupt_at 'home-3 .* join' add florin-home-3
     refused 'shard home has 4 nodes' helm upgrade florin ./chart -f my.yaml
-    guide resize 2
+    guide resize '1p;1' # twice
+    expect voters 4 "$(voters)"
+    interrupt_at 'delete pvc' remove florin-home-3
+    guide resize '2p;2'
     expect voters 3 "$(voters)"
-    refused 'at least three' guide resize 2
-    refused 'no such shard' ./florin-kube.sh add asia
+    refused 'at least three' ./florin-kube.sh remove florin-home-2
+    refused 'only 3 pods' ./florin-kube.sh remove florin-home-4
+    refused 'no such shard' ./florin-kube.sh add florin-asia-3
 }
 
 scenario_quorum() {
@@ -172,7 +176,7 @@ scenario_quorum() {
     lose_volumes florin-home-2
 
     refused 'has been founded' ./florin-kube.sh found
-    FLORIN_WAIT_S=5 refused 'a leader of shard home' ./florin-kube.sh replace florin-home-1
+    FLORIN_WAIT_S=5 refused 'a leader of shard home' ./florin-kube.sh replace florin-home-0 --discard
     kubectl get configmap florin-home-founded -o json >marker
     kubectl delete -f marker
     FLORIN_WAIT_S=5 refused 'the pod florin-home-0' ./florin-kube.sh found

@@ -5,8 +5,8 @@
 #   trial                      add a provider, and the player alice with 100 EUR
 #   ctl ARGUMENT...            run florinctl in the cluster
 #   upgrade [HELM_OPTION...]   run helm upgrade, then restart the nodes one at a time
-#   replace POD                make a pod with an empty volume a member again
-#   add SHARD, remove SHARD    add a node, or remove the last one and delete its volume
+#   replace POD [--discard]    make a pod with an empty volume a member; --discard deletes its volume first
+#   add POD, remove POD        add a shard's next pod, or remove its last one and delete the volume
 #   certificates               renew the certificates
 #   hold POD, resume POD       stop a node inside its pod, or start it again
 #   recover POD [OPTION...]    run florinctl recover on a held node
@@ -196,16 +196,25 @@ find_member() { # POD
 
 command_replace() {
     local id state
+    if [ $# = 2 ]; then
+        [ "$2" = --discard ] || usage 2 >&2
+        # A leader that is ready without this node has every acknowledged transaction.
+        find_member "$1"
+        jq -e --argjson id "${member:-0}" '.node != $id and all(.members[]; .id != $id or (.connected | not))' <<<"$leader" >/dev/null ||
+            die "$1 is a running member, so its volume was kept. Hold it first or, to finish a replacement, omit --discard"
+        kube delete "pvc/data-$1" "pod/$1" --ignore-not-found
+    fi
     state=$(await "the pod $1" node "$1" state)
     find_member "$1"
     id=$(jq '.highest_member_id + 1' <<<"$leader")
+    [ "$(marker "$shard" nodes)" -gt "$ordinal" ] || mark "$shard" nodes $((ordinal + 1))
     case $state in
     empty)
         [ "$id" -le "$(layout .tls.nodeIds)" ] || die "id $id has no certificate; raise tls.nodeIds, then run certificates or, with cert-manager, delete the pod"
         node "$1" join "$id"
         ;;
     started) id=$(kube exec "$1" -- cat id) ;; # an earlier attempt was interrupted
-    *) die "$1 is held. Resume it, or discard its data: kubectl delete pvc/data-$1 pod/$1" ;;
+    *) die "$1 is held. Resume it, or delete its data with --discard" ;;
     esac
     if [ "${member:-$id}" != "$id" ]; then
         admin cluster replace "$member" "$id" "$address" --shard "$shard"
@@ -216,21 +225,28 @@ command_replace() {
 }
 
 command_add() {
-    local n
-    n=$(marker "$1" nodes)
-    [ "$(size "$1")" -gt "${n:?shard $1 has not been founded}" ] || upgrade_release --set "shards.$1=$((n + 1))"
-    command_replace "$release-$1-$n"
-    mark "$1" nodes $((n + 1))
+    [ "$(marker "$shard" complete)" ] || die "shard $shard has not been founded"
+    [ "$ordinal" -lt "$(size "$shard")" ] || upgrade_release --set "shards.$shard=$((ordinal + 1))"
+    command_replace "$1"
 }
 
 command_remove() {
-    local n=$(($(size "$1") - 1))
-    [ $n -ge 3 ] || die "a shard needs at least three nodes"
-    find_member "$release-$1-$n"
-    [ -z "$member" ] || admin cluster remove "$member" --shard "$1"
-    [ "$(marker "$1" nodes)" -le $n ] || mark "$1" nodes $n
-    kube delete pvc "data-$release-$1-$n" --wait=false
-    upgrade_release --set "shards.$1=$n"
+    [ "$ordinal" -ge 3 ] || die "a shard needs at least three nodes"
+    [ $((ordinal + 1)) -ge "$(size "$shard")" ] || die "only a shard's last pod can be removed"
+    find_member "$1"
+    [ -z "$member" ] || admin cluster remove "$member" --shard "$shard"
+    [ "$(marker "$shard" nodes)" -le "$ordinal" ] || mark "$shard" nodes "$ordinal"
+    kube delete pvc "data-$1" --wait=false --ignore-not-found
+    upgrade_release --set "shards.$shard=$ordinal"
+}
+
+# Nodes that still run could take bets, which the recovered node would then drop.
+command_recover() {
+    local pod
+    for pod in $(pods "$shard"); do
+        [[ " $* " != *" --yes "* || $(node "$pod" state) != started ]] || die "$pod still runs; hold it first"
+    done
+    node "$1" recover "${@:2}"
 }
 
 mark_restored() { # SHARD
@@ -286,13 +302,15 @@ command_restore() {
 
 check_shard() { [ "$(size "$shard")" != null ] || die "no such shard or pod; the shards are ${shards//$'\n'/, }"; }
 
-shard=home endpoints=''
+shard=home ordinal=0 endpoints=''
 case ${1:-}/$# in
 found/1 | trial/1 | certificates/1 | upgrade/* | ctl/*) ;;
 restore/1 | recover/1) usage 2 >&2 ;;
 restore/*) ;;
-add/2 | remove/2) shard=$2 ;;
-replace/2 | hold/2 | resume/2 | recover/*) shard=${2#"$release"-} && shard=${shard%-*} ;;
+add/2 | remove/2 | replace/[23] | hold/2 | resume/2 | recover/*)
+    [[ $2 =~ ^$release-([a-z0-9]+)-([0-4])$ ]] || die "name a pod, from $release-SHARD-0 to $release-SHARD-4"
+    shard=${BASH_REMATCH[1]} ordinal=${BASH_REMATCH[2]}
+    ;;
 help/1 | --help/1) usage 0 ;;
 *) usage 2 >&2 ;;
 esac
@@ -302,9 +320,10 @@ trap 'rm -rf "$scratch"' EXIT
 if [ "$1" != upgrade ]; then # which must be able to correct a wrong image
     load_release
     check_shard
+    [ "$ordinal" -le "$(size "$shard")" ] || die "shard $shard has only $(size "$shard") pods"
 fi
 case $1 in
 ctl) "$@" ;;
-hold | resume | recover) node "$2" "$1" "${@:3}" ;;
+hold | resume) node "$2" "$1" ;;
 *) "command_$1" "${@:2}" ;;
 esac
