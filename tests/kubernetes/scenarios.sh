@@ -65,6 +65,8 @@ under_bets() { # SCENARIO
     touch stop
     wait $stream
     booked | diff - <(sort acknowledged) || die "the ledgers differ from the acknowledged bets"
+    guide install 4 # a retry
+    ctl balance alice | diff - wallet
     ctl ledger --verify
 }
 
@@ -83,6 +85,16 @@ check_chart() {
     refused bootstrap "${render[@]}" --set bootstrap=true
     refused 'set image' helm template florin ./chart
     refused '18 characters' helm template a-name-that-is-too-long ./chart -f my.yaml
+}
+
+# Gives alice debt, a bonus and a correction that waits for approval.
+fill_wallet() {
+    local ann
+    ctl bonus grant welcome alice EUR 20 --wagering 5 --days 7
+    ctl chargeback add dispute-1 alice EUR bank trial-1
+    ann=$(ctl --json key add ann platform --preset finance --allowance EUR:100 | jq -r .credential)
+    FLORIN_KEY=$ann refused approval ctl correction add ticket-1 alice EUR 500 --reason "Lost jackpot"
+    ctl balance alice | tee wallet
 }
 
 install() {
@@ -112,6 +124,7 @@ END
     refused 'formatted for 3 nodes' kubectl exec florin-home-0 -- bash /etc/florin/chart/node.sh format 5
     guide install '2,$'
     ctl balance alice | grep -F 97.50
+    fill_wallet
     sed -i 's/home: 3/&, eu: 3/' my.yaml
     helm upgrade florin ./chart -f my.yaml
     interrupt_at 'eu-2 .* start' found

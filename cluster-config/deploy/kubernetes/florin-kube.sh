@@ -62,6 +62,7 @@ load_release() {
 ctl() {
     {
         printf 'export %q\n' "FLORIN_ENDPOINTS=${endpoints:-$(layout .endpoints)}" "FLORIN_OPERATOR_KEY=$operator_key" \
+            ${FLORIN_KEY:+"FLORIN_KEY=$FLORIN_KEY"} \
             "FLORIN_PROVIDER_KEY=${FLORIN_PROVIDER_KEY:-$(cat "$secrets/provider.key" 2>/dev/null)}" \
             "FLORIN_PLATFORM_KEY=${FLORIN_PLATFORM_KEY:-$(cat "$secrets/platform.key" 2>/dev/null)}"
         echo 'umask 077; d=$(mktemp -dp /dev/shm); trap "rm -r $d" EXIT; export FLORIN_CA=$d/ca'
@@ -322,6 +323,7 @@ if [ "$1" != upgrade ]; then # which must be able to correct a wrong image
     check_shard
     [ "$ordinal" -le "$(size "$shard")" ] || die "shard $shard has only $(size "$shard") pods"
 fi
+[ "$1" = ctl ] || unset FLORIN_KEY
 case $1 in
 ctl) "$@" ;;
 hold | resume) node "$2" "$1" ;;
