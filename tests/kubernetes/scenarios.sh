@@ -83,6 +83,9 @@ check_chart() {
     grep 'alert: FlorinNoLeader' rendered
     refused minimum "${render[@]}" --set shards.home=2
     refused bootstrap "${render[@]}" --set bootstrap=true
+    refused member "${render[@]}" --set config.member=9
+    refused http_threads "${render[@]}" --set-json 'config.http_threads=[1.5]'
+    refused names "${render[@]}" --set 'tls.names={10.0.0.1}'
     refused 'set image' helm template florin ./chart
     refused '18 characters' helm template a-name-that-is-too-long ./chart -f my.yaml
 }

@@ -10,7 +10,7 @@ shards: {home: 3}
 config: {}
 # A Secret of your own, which the nodes find in /etc/florin/extra, as for sso_file.
 secret: ""
-# Each node's volume. An empty class selects the default.
+# Each node's volume. An empty class selects the default. To grow a volume later, edit its claim.
 storage: {size: 100Gi, class: ""}
 resources: {requests: {cpu: 1, memory: 2Gi}}
 nodeSelector: {}
@@ -20,11 +20,12 @@ antiAffinity: kubernetes.io/hostname
 service: {type: ClusterIP, annotations: {}}
 
 tls:
-  # Node ids up to this one get a certificate. Each replacement uses a new id.
+  # Node ids up to this one get a certificate. Each replacement uses a new id, so never lower it.
   nodeIds: 16
   # Further DNS names for the HTTPS certificate.
   names: []
   # A cert-manager issuer of a private CA, such as {name: ca, kind: Issuer}, in place of florinctl pki.
+  # Choose before founding: nodes with different CAs reject each other.
   issuerRef: {}
 
 networkPolicy:
