@@ -133,6 +133,7 @@ END
     interrupt_at 'eu-2 .* start' found
     wait_for "a leader of eu" curl -fsSk "https://$(pod_field florin-eu-0 .status.podIP):8443/readyz"
     refused 'timed out' kubectl wait --for condition=Ready --timeout 7s pod/florin-eu-0
+    refused 'volume was kept' ./florin-kube.sh replace florin-home-0 --discard
     ./florin-kube.sh found
     for shard in home eu; do
         ctl player add $shard-player EUR --shard $shard

@@ -71,6 +71,8 @@ ctl() {
         echo "${credential:+--credential-file \$d/key}"
     } | kube exec -i "$tools" -- bash
 }
+# florinctl cannot tell a shard that has not joined from a new member, so it gets only one shard's pods.
+use_shard() { endpoints=$(urls "$1" | paste -sd, -); }
 admin() { ctl "$@" --timeout 2min; }
 add_key() { credential=$1 admin key add "${@:2}" --if-missing >/dev/null; } # CREDENTIAL ARGUMENT...
 
@@ -114,8 +116,8 @@ prepare() { # SHARD...
 
 # No node starts before the marker exists, and none is formatted after that.
 found_shard() {
-    local pod founded known endpoints
-    endpoints=$(urls home | paste -sd, -) # a retry must not reach the new shard
+    local pod founded known
+    use_shard home
     founded=$(marker "$1" nodes)
     if [ -z "$founded" ]; then
         for pod in $(pods "$1"); do
@@ -179,6 +181,7 @@ command_upgrade() {
     for shard in $shards; do
         founded=$(marker "$shard" nodes)
         [ "$founded" ] || continue
+        use_shard "$shard"
         admin cluster rolling-restart --shard "$shard" --wait 12h --restart-command 'echo delete {address}' |
             while read -r word rest; do
                 if [ "$word" = delete ]; then kube delete pod "${rest%%.*}"; else echo "$word $rest"; fi
@@ -190,6 +193,7 @@ leader_status() { ctl --json cluster status --shard "$shard" | jq -e '.[] | sele
 
 # Sets `leader` to the status of the shard's leader, and `member` to the id at the pod's address, if any.
 find_member() { # POD
+    use_shard "$shard"
     leader=$(await "a leader of shard $shard" leader_status)
     address=$1.$release-nodes:7001
     member=$(jq --arg address "$address" '.members[] | select(.address == $address).id' <<<"$leader")
