@@ -178,6 +178,8 @@ command_upgrade() {
     upgrade_release "$@"
     # A pod that could not start would keep the values that stopped it.
     kube delete pods -l "$instance" --field-selector status.phase=Pending >/dev/null
+    # An old pod's anti-affinity may have blocked a new pod, which the scheduler then leaves for minutes.
+    kube delete pods -l "$instance" --field-selector spec.nodeName= >/dev/null
     for shard in $shards; do
         founded=$(marker "$shard" nodes)
         [ "$founded" ] || continue
