@@ -427,6 +427,9 @@ tests:
       - {series: 'florin_id_filter_full{cluster="a",instance="n1"}', values: '0 1'}
       - {series: 'florin_id_filter_full{cluster="a",instance="n2"}', values: '0 0'}
     alert_rule_test:
+      - eval_time: 0m
+        alertname: FlorinMemoryShort
+        exp_alerts: []
       - eval_time: 1m
         alertname: FlorinMemoryShort
         exp_alerts:
