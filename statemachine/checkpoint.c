@@ -35,6 +35,7 @@ bool machine_checkpoint_begin(struct machine *m)
     layers_freeze(&m->state.layers);
     /* By the stored level, so that no copy of a lower one has a format that its release rejects. */
     m->state.layers.packs = m->written_level >= FEATURE_LEVEL_4;
+    m->state.layers.retires = m->written_level >= FEATURE_LEVEL_5;
     m->written_level = m->state.level;
     m->frozen_index = m->applied.index;
     return true;

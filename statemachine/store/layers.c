@@ -400,6 +400,9 @@ int layers_write(struct layers *l, struct fault *fault)
     if (rc != 0) {
         return rc;
     }
+    if (l->retires && l->store.allow_retiring != NULL) {
+        l->store.allow_retiring(l->store.impl);
+    }
     struct store_write *writes = changes_sorted(l->other, &n);
 
 #ifdef FLORIN_MUTANTS

@@ -52,6 +52,7 @@ struct layers {
     struct layers_memo *memos;
     struct copies *copies;     /* of rows that the store has expanded */
     bool packs;                /* the next layers_write has the store pack its tables */
+    bool retires;              /* the next layers_write lets the store retire runs */
     struct seen seen;          /* what need not be looked for in any layer */
     struct resident *resident; /* NULL: none */
     struct {

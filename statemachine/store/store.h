@@ -72,6 +72,10 @@ struct store {
      * blocks, which versions before feature level 4 cannot open. Returns as commit. May be NULL. */
     int (*pack)(void *impl, struct fault *fault);
 
+    /* Checkpointer thread. Until the store is closed, large merges retire their inputs, which
+     * versions before feature level 5 would never free. May be NULL. */
+    void (*allow_retiring)(void *impl);
+
     /* Checkpointer thread, after a commit, which may leave work that changes nothing that is read:
      * does a part of it, about `most` (> 0) pages, durable on return. 1: perhaps there is more, 0:
      * nothing was left for now, -1 and STORE_NO_ROOM as of commit. The next commit does what must

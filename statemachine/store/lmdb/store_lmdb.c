@@ -372,6 +372,7 @@ void store_lmdb_bind(struct store_lmdb *s, struct store *store)
         .each = store_lmdb_each,
         .commit = lmdb_commit,
         .pack = store_lmdb_pack,
+        .allow_retiring = store_lmdb_allow_retiring,
         .fold = lmdb_fold,
         .copy = store_lmdb_copy,
         .bytes = lmdb_bytes,

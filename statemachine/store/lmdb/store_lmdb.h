@@ -170,6 +170,7 @@ struct store_lmdb {
     uint64_t spare_pages; /* STORE_SPARE_PAGES */
     size_t part_bytes;    /* of what a long commit puts before itself */
     bool packs;           /* the file has FORMAT_WITH_BLOCKS */
+    bool retires;         /* see allow_retiring in store.h */
     bool ledger_cut;      /* this reader sees no more of the ledger than up to this key: */
     size_t ledger_last_len;
     char ledger_last[STORE_LEDGER_KEY];
@@ -338,6 +339,7 @@ int store_merge_commit(struct store_lmdb *s, MDB_txn *txn, const struct store_wr
  * nothing was owed, -1, or STORE_NO_ROOM. */
 int store_merge_fold(struct store_lmdb *s, MDB_txn *txn, enum store_table table, uint64_t most,
                      struct store_plan *plan, struct fault *fault);
+void store_lmdb_allow_retiring(void *impl);
 /* Frees about `most` pages of a retired run if the store needs them; returns as store_merge_fold.
  */
 int store_retired_shrink(struct store_lmdb *s, MDB_txn *txn, uint64_t most, struct fault *fault);

@@ -99,7 +99,7 @@ static int end_merge(struct store_work *w, unsigned at)
 
     for (i = first; i < first + RUN_FANOUT && rc == 0; i++) {
         run.written += w->m.runs[i].written;
-        if (g.level >= RUN_LARGE_LEVEL) {
+        if (w->s->retires && g.level >= RUN_LARGE_LEVEL) {
             w->m.retired[w->m.n_retired++] = w->m.runs[i];
         } else {
             rc = store_work_empty(w, w->m.runs[i].slot);

@@ -7,6 +7,13 @@
 
 enum { RECORDS_A_PAGE = 8 }; /* blocks */
 
+void store_lmdb_allow_retiring(void *impl)
+{
+    struct store_lmdb *s = impl;
+
+    s->retires = true;
+}
+
 /* Returns LMDB's error, and MDB_NOTFOUND if the run has no more than these records. */
 static int delete_first(const struct store_work *w, const struct store_run *run, uint64_t records)
 {

@@ -20,6 +20,7 @@ struct world {
     struct fault fault;
     uint64_t most_free;
     unsigned most_retired;
+    bool below_level_5;
 };
 
 static void open_store(struct world *w, uint64_t spare_pages)
@@ -29,6 +30,9 @@ static void open_store(struct world *w, uint64_t spare_pages)
     store_lmdb_set_run_least(&w->store, 1);
     w->lmdb = w->store.impl;
     w->lmdb->spare_pages = spare_pages;
+    if (!w->below_level_5) {
+        w->store.allow_retiring(w->lmdb);
+    }
 }
 
 /* Every commit writes key 0 again. The value names the commit. */
@@ -114,11 +118,21 @@ static void retired_runs_give_up_their_slots(void **state)
     assert_true(w.most_retired > RUN_SLOTS / 2);
 }
 
+static void earlier_releases_never_meet_a_retired_run(void **state)
+{
+    struct world w = {.below_level_5 = true};
+
+    (void)state;
+    run(&w, 200);
+    assert_int_equal(w.most_retired, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_list_of_free_pages_stays_short),
         cmocka_unit_test(retired_runs_give_up_their_slots),
+        cmocka_unit_test(earlier_releases_never_meet_a_retired_run),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
