@@ -86,6 +86,22 @@ static void blocks_begin_after_level_4_is_stored(void **state)
     assert_int_equal(file_format(f), FORMAT_WITH_BLOCKS);
 }
 
+static void runs_retire_after_level_5_is_stored(void **state)
+{
+    struct fixture *f = *state;
+
+    assert_int_equal(fixture_upgrade(f, 4), 0);
+    assert_int_equal(fixture_checkpoint(f), 0);
+    assert_int_equal(fixture_upgrade(f, 5), 0);
+    assert_int_equal(fixture_checkpoint(f), 0);
+    assert_false(store_of(f)->retires);
+
+    assert_int_equal(fixture_reopen(f), 0);
+    play_round(f, 0);
+    assert_int_equal(fixture_checkpoint(f), 0);
+    assert_true(store_of(f)->retires);
+}
+
 static void grow_over_the_upgrade(struct fixture *f, size_t *plain_pages)
 {
     assert_int_equal(fixture_upgrade(f, 3), 0);
@@ -159,6 +175,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
     const struct CMUnitTest tests[] = {
         TEST(blocks_begin_after_level_4_is_stored),
+        TEST(runs_retire_after_level_5_is_stored),
         TEST(blocks_halve_the_ledger_and_change_no_row),
         TEST(reading_everything_keeps_few_rows),
     };
