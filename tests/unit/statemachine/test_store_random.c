@@ -397,6 +397,7 @@ static void run(unsigned seed, unsigned steps)
     for (i = 0; i < steps; i++) {
         if (i == steps / 4 * (seed % 3)) { /* so that merges and the ledger have both kinds */
             assert_int_equal(w->store.pack(w->store.impl, &w->fault), 0);
+            w->store.allow_retiring(w->store.impl);
         }
         step(w);
         look(w, &w->store, &w->seen, i % 50 == 0);
