@@ -206,7 +206,7 @@ bool seen_may_read(const struct seen *s)
  * once. */
 struct reading {
     struct seen *seen;
-    const atomic_bool *stop;
+    struct store_watch watch;
     size_t n; /* how many came */
     uint64_t hashes[HASHES_AHEAD];
 };
@@ -221,13 +221,13 @@ static bool take(void *context, uint64_t hash)
     }
     *place = hash;
     __builtin_prefetch(line_of(&r->seen->next, hash), 1);
-    return ++r->n % HASHES_A_LOOK != 0 || !atomic_load(r->stop);
+    return ++r->n % HASHES_A_LOOK != 0 || r->watch.proceed(r->watch.context);
 }
 
-int seen_read(struct seen *s, const struct store *store, uint64_t skip, const atomic_bool *stop,
-              struct fault *fault)
+static int read_list(struct seen *s, const struct store *store, uint64_t skip,
+                     struct store_watch watch, struct fault *fault)
 {
-    struct reading r = {.seen = s, .stop = stop};
+    struct reading r = {.seen = s, .watch = watch};
     int rc = seen_list_read(store, skip, take, &r, fault);
     size_t i;
 
@@ -235,6 +235,19 @@ int seen_read(struct seen *s, const struct store *store, uint64_t skip, const at
         filter_share(&s->next, r.hashes[i]);
     }
     return rc;
+}
+
+static bool is_not_stopped(void *context)
+{
+    const atomic_bool **stop = context;
+
+    return !atomic_load(*stop);
+}
+
+int seen_read(struct seen *s, const struct store *store, uint64_t skip, const atomic_bool *stop,
+              struct fault *fault)
+{
+    return read_list(s, store, skip, (struct store_watch){is_not_stopped, &stop}, fault);
 }
 
 void seen_finish(struct seen *s)
@@ -263,14 +276,14 @@ void seen_merge_lines(struct seen *s, size_t first, size_t n, const uint8_t *lin
     }
 }
 
-int seen_make(struct seen *s, const struct store *store, struct fault *fault)
+int seen_make(struct seen *s, const struct store *store, struct store_watch watch,
+              struct fault *fault)
 {
-    const atomic_bool never = false;
-
     begin_first(s, store, BYTES_LEAST, 2 * MEMORY_SHARE); /* perhaps beside a node's own two */
-    if (seen_read(s, store, 0, &never, fault) != 1) {
-        return -1;
+    const int rc = read_list(s, store, 0, watch, fault);
+
+    if (rc == 1) {
+        seen_finish(s);
     }
-    seen_finish(s);
-    return 0;
+    return rc;
 }

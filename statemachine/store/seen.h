@@ -80,7 +80,9 @@ void seen_finish(struct seen *s);
 void seen_copy_lines(const struct seen *s, size_t first, size_t n, uint8_t *lines);
 void seen_merge_lines(struct seen *s, size_t first, size_t n, const uint8_t *lines);
 
-/* All of that at once, for whoever checks a store that is only read, and that has a list. */
-int seen_make(struct seen *s, const struct store *store, struct fault *fault);
+/* All of that at once, for whoever checks a store that is only read, and that has a list. Returns
+ * as seen_read, with 0 if `watch` ended it. */
+int seen_make(struct seen *s, const struct store *store, struct store_watch watch,
+              struct fault *fault);
 
 #endif

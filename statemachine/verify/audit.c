@@ -126,13 +126,26 @@ void audit_report_release(struct audit_report *report)
     report->n_totals = 0;
 }
 
+static bool filter_proceeds(void *context)
+{
+    const struct audit_report *r = context;
+
+    return r->go_on == NULL || r->go_on(r->context, 0);
+}
+
 /* Whoever opens a store that is only read, a backup, gets no filter: but its list of ids must be
  * whole, or what is made from it pays some of them twice. */
-static int make_filter(struct layers *l, struct fault *fault)
+static int make_filter(struct layers *l, struct audit_report *report, struct fault *fault)
 {
-    return l->store.commit == NULL && l->seen_list.n > 0 && l->seen.whole.words == NULL
-               ? seen_make(&l->seen, &l->store, fault)
-               : 0;
+    if (l->store.commit != NULL || l->seen_list.n == 0 || l->seen.whole.words != NULL) {
+        return 0;
+    }
+    int rc = seen_make(&l->seen, &l->store, (struct store_watch){filter_proceeds, report}, fault);
+
+    if (rc == 0) {
+        return fault_set(fault, "audit: it was stopped");
+    }
+    return rc == 1 ? 0 : -1;
 }
 
 /* The first power of two that is at least `wanted`, up to `most`. */
@@ -207,7 +220,7 @@ int machine_audit_report(struct machine *m, struct audit_report *report, struct 
 {
     report->records = m->state.seq;
     report->actions = m->state.actions.number;
-    if (machine_invariants(m, fault) != 0 || make_filter(&m->state.layers, fault) != 0) {
+    if (machine_invariants(m, fault) != 0 || make_filter(&m->state.layers, report, fault) != 0) {
         return -1;
     }
     int rc = audit_all(&m->state, report, fault);

@@ -241,6 +241,18 @@ static void an_audit_can_be_stopped(void **state)
     assert_non_null(strstr(w->fault.text, "stopped"));
     assert_in_range(seen, 1, 99);
     audit_report_release(&report);
+
+    /* The audit of a view first reads the hashes of all ids. */
+    struct machine *view;
+
+    assert_int_equal(fixture_checkpoint(f), 0);
+    assert_int_equal(machine_view(f->machine, &view, &w->fault), 0);
+    w->fault = (struct fault){0};
+    assert_int_equal(machine_audit_report(view, &report, &w->fault), -1);
+    assert_non_null(strstr(w->fault.text, "stopped"));
+    assert_false(machine_knows_ids(view));
+    assert_int_equal(machine_audit(view, &w->fault), 0);
+    machine_close(view);
 }
 
 /* Also while it looks at the actions: a platform that changes its players leaves many. */
