@@ -325,6 +325,11 @@ static bool find_run(const struct store_lmdb *s, struct store_scrub_position *at
             *run = (struct store_run){.slot = m->merges[i].slot, .number = m->merges[i].number};
         }
     }
+    for (unsigned i = 0; i < m->n_retired; i++) {
+        if (m->retired[i].number >= at->run && m->retired[i].number < run->number) {
+            *run = m->retired[i];
+        }
+    }
     return run->number < at->until_run;
 }
 

@@ -5,6 +5,8 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include <fcntl.h>
+#include <limits.h>
 #include <sys/param.h>
 
 #include "statemachine/store/lmdb/store_lmdb.h"
@@ -18,6 +20,7 @@ struct world {
     struct store store;
     struct store_lmdb *lmdb;
     struct fault fault;
+    struct store_scrub_position scrubbed;
     uint64_t most_free;
     unsigned most_retired;
     bool below_level_5;
@@ -84,6 +87,20 @@ static void check(struct world *w, unsigned last)
     view.close(view.impl);
 }
 
+static int scrub_part(struct world *w, uint64_t bytes)
+{
+    struct store view;
+
+    assert_int_equal(w->store.view(w->lmdb, &view, &w->fault), 0);
+    int rc = view.scrub_part(view.impl, &w->scrubbed, bytes, (struct store_watch){0}, &w->fault);
+
+    view.close(view.impl);
+    if (rc == 1) {
+        w->scrubbed = (struct store_scrub_position){0};
+    }
+    return rc;
+}
+
 static void run(struct world *w, uint64_t spare_pages)
 {
     fixture_folder(w->folder);
@@ -91,6 +108,7 @@ static void run(struct world *w, uint64_t spare_pages)
         open_store(w, spare_pages);
         for (unsigned i = 0; i < 5; i++) {
             commit(w, n + i);
+            assert_in_range(scrub_part(w, 100000), 0, 1); /* resumes in runs that have shrunk */
         }
         check(w, n + 4);
         w->store.close(w->lmdb);
@@ -127,11 +145,65 @@ static void earlier_releases_never_meet_a_retired_run(void **state)
     assert_int_equal(w.most_retired, 0);
 }
 
+/* Zeroes the first leaf of a retired run, but for the page number that it begins with. */
+static void damage_retired_run(struct world *w)
+{
+    const unsigned slot = w->lmdb->runs[0]->manifest.retired[0].slot;
+    char name[STORE_NAME_BYTES], path[PATH_MAX];
+    uint8_t page[4096] = {0};
+    MDB_cursor *cursor;
+    MDB_val k, v;
+    MDB_dbi dbi;
+
+    assert_int_equal(
+        mdb_dbi_open(w->lmdb->read, store_runs_name(TABLE_TRANSACTION, slot, name), 0, &dbi), 0);
+    assert_int_equal(mdb_cursor_open(w->lmdb->read, dbi, &cursor), 0);
+    assert_int_equal(mdb_cursor_get(cursor, &k, &v, MDB_FIRST), 0);
+    memcpy(page, (char *)k.mv_data - (uintptr_t)k.mv_data % sizeof page, sizeof(uint64_t));
+    mdb_cursor_close(cursor);
+    snprintf(path, sizeof path, "%s/data.mdb", w->folder);
+    const int fd = open(path, O_WRONLY | O_CLOEXEC);
+
+    assert_int_equal(pwrite(fd, page, sizeof page, (off_t)(load_le64(page) * sizeof page)),
+                     sizeof page);
+    close(fd);
+}
+
+/* It would spoil every backup and snapshot of the node, so the background scrub must find it. */
+static void damage_in_a_retired_run_is_found(void **state)
+{
+    struct world w = {0};
+    struct store view;
+
+    (void)state;
+    fixture_folder(w.folder);
+    open_store(&w, 0);
+    for (unsigned n = 0; w.most_retired == 0; n++) {
+        commit(&w, n);
+    }
+    damage_retired_run(&w);
+    assert_int_equal(w.store.view(w.lmdb, &view, &w.fault), 0);
+    assert_int_equal(view.scrub(view.impl, (struct store_watch){0}, &w.fault), -1);
+    view.close(view.impl);
+    assert_int_equal(scrub_part(&w, FIXTURE_MAP_BYTES), -1);
+
+    int rc;
+
+    w.lmdb->spare_pages = UINT64_MAX;
+    while ((rc = w.store.fold(w.lmdb, STEP_PAGES, &w.fault)) == 1) {
+    }
+    assert_int_equal(rc, -1);
+    assert_non_null(strstr(w.fault.text, "is damaged"));
+    w.store.close(w.lmdb);
+    fixture_remove(w.folder);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_list_of_free_pages_stays_short),
         cmocka_unit_test(retired_runs_give_up_their_slots),
+        cmocka_unit_test(damage_in_a_retired_run_is_found),
         cmocka_unit_test(earlier_releases_never_meet_a_retired_run),
     };
 
