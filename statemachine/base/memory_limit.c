@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 enum { LINE_BYTES = 512 };
@@ -20,15 +21,37 @@ static const char *first_line(const char *path, char line[static LINE_BYTES])
     return line;
 }
 
+static uint64_t limit_in(const char *path)
+{
+    char line[LINE_BYTES];
+    const uint64_t bytes = strtoull(first_line(path, line), NULL, 10); /* 0 for "max" */
+
+    return bytes > 0 ? bytes : UINT64_MAX;
+}
+
+uint64_t memory_limit_of_cgroup(const char *mount, const char *group)
+{
+    uint64_t lowest = UINT64_MAX;
+    char path[2 * LINE_BYTES];
+
+    for (int len = (int)strlen(group); len >= 0; len--) {
+        if (group[len] == '/' || group[len] == '\0') {
+            snprintf(path, sizeof path, "%s%.*s/memory.max", mount, len, group);
+            const uint64_t bytes = limit_in(path);
+
+            lowest = MIN(lowest, bytes);
+        }
+    }
+    return lowest;
+}
+
 uint64_t memory_limit_bytes(void)
 {
     const uint64_t host = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE);
-    char line[LINE_BYTES], path[2 * LINE_BYTES] = "/sys/fs/cgroup/memory/memory.limit_in_bytes";
+    char line[LINE_BYTES];
+    const uint64_t group = strncmp(first_line("/proc/self/cgroup", line), "0::", 3) == 0
+                               ? memory_limit_of_cgroup("/sys/fs/cgroup", line + 3)
+                               : limit_in("/sys/fs/cgroup/memory/memory.limit_in_bytes");
 
-    if (strncmp(first_line("/proc/self/cgroup", line), "0::", 3) == 0) {
-        snprintf(path, sizeof path, "/sys/fs/cgroup%s/memory.max", line + 3);
-    }
-    const uint64_t group = strtoull(first_line(path, line), NULL, 10); /* 0 for "max" */
-
-    return group > 0 && group < host ? group : host;
+    return MIN(group, host);
 }

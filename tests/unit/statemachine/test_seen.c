@@ -8,6 +8,10 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
+#include <limits.h>
+#include <sys/stat.h>
+
+#include "statemachine/base/memory_limit.h"
 #include "statemachine/store/layers.h"
 #include "tests/unit/support/ledger_fixture.h"
 
@@ -250,12 +254,45 @@ static void test_stop_and_failure(void **state)
     seen_release(&s);
 }
 
+static void set_limit(const char *cgroup, const char *text)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s/memory.max", cgroup);
+    FILE *file = fopen(path, "w");
+
+    assert_non_null(file);
+    fprintf(file, "%s\n", text);
+    assert_int_equal(fclose(file), 0);
+}
+
+static void test_parent_cgroup(void **state)
+{
+    char mount[256], slice[300];
+
+    (void)state;
+    fixture_folder(mount);
+    snprintf(slice, sizeof slice, "%s/slice", mount);
+    assert_int_equal(mkdir(slice, 0700), 0);
+    set_limit(slice, "max");
+    assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), UINT64_MAX);
+    set_limit(mount, "8192");
+    assert_int_equal(memory_limit_of_cgroup(mount, "/"), 8192);
+    assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), 8192);
+    set_limit(slice, "4096");
+    assert_int_equal(memory_limit_of_cgroup(mount, "/slice"), 4096);
+    assert_int_equal(memory_limit_of_cgroup(mount, "/slice/service"), 4096);
+    fixture_remove(slice);
+    fixture_remove(mount);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_store_is_read),    cmocka_unit_test(test_growth),
         cmocka_unit_test(test_first_size),       cmocka_unit_test(test_none_for_a_view),
         cmocka_unit_test(test_stop_and_failure), cmocka_unit_test(test_no_cap),
+        cmocka_unit_test(test_parent_cgroup),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
