@@ -156,8 +156,10 @@ static void finish(struct node *n)
         machine_end_read_ids(n->machine);
     }
     r->has_players = r->has_players || (what == RECALL_PLAYERS && !r->stop);
-    report(n->reporter, LEVEL_DEBUG, "node", jobs[what].done, "duration_ms=%llu",
-           (unsigned long long)(node_now_ms(n) - r->began_ms));
+    if (what == RECALL_PLAYERS ? r->has_players : r->rv == 1) {
+        report(n->reporter, LEVEL_DEBUG, "node", jobs[what].done, "duration_ms=%llu",
+               (unsigned long long)(node_now_ms(n) - r->began_ms));
+    }
 }
 
 static bool should_save(struct node *n)

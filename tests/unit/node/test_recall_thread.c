@@ -108,6 +108,32 @@ static void test_a_stop(void **state)
     close_node(n);
 }
 
+struct counter {
+    struct reporter reporter;
+    unsigned successes;
+};
+
+static void count(struct reporter *r, enum level level, const char *room, const char *message,
+                  const char *fields)
+{
+    (void)level, (void)room, (void)fields;
+    ((struct counter *)r)->successes += strstr(message, "were read") != NULL;
+}
+
+static void a_stopped_job_logs_no_success(void **state)
+{
+    struct counter log = {.reporter = {count, LEVEL_DEBUG}};
+    struct node *n = open_node(*state);
+
+    n->reporter = &log.reporter;
+    recall_look(n);
+    recall_stop(n);
+    assert_int_equal(log.successes, 0);
+    turn(n);
+    assert_int_equal(log.successes, 1);
+    close_node(n);
+}
+
 /* A disk that was short of room for a moment is no reason to do without them for ever. */
 static void test_room_again(void **state)
 {
@@ -216,6 +242,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_all_players, setup, teardown),
         cmocka_unit_test_setup_teardown(test_a_stop, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_stopped_job_logs_no_success, setup, teardown),
         cmocka_unit_test_setup_teardown(test_room_again, setup, teardown),
         cmocka_unit_test_setup_teardown(test_players_first, setup, teardown),
         cmocka_unit_test_setup_teardown(test_a_leader_waits_for_none, setup, teardown),
