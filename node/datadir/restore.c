@@ -37,14 +37,10 @@ static int check_cluster_id(const char *cluster_id, const struct backup_seal *se
                      cluster_id, ending, ending, seal->cluster_id);
 }
 
-static int check_config(const struct florin_config *c, const struct backup_seal *seal,
-                        struct fault *fault)
+static int check_empty(const struct florin_config *c, struct fault *fault)
 {
     bool empty;
 
-    if (node_check_member(c, fault) != 0 || check_cluster_id(c->cluster_id, seal, fault) != 0) {
-        return -1;
-    }
     if (folder_is_empty(c->data_dir, &empty, fault) != 0) {
         return -1;
     }
@@ -96,6 +92,7 @@ static int stage_files(const struct point *point, const struct florin_config *c,
                        struct fault *fault)
 {
     char folder[PATH_BYTES], state[PATH_BYTES], reports[PATH_BYTES], replayed[ARCHIVE_PATH_MAX];
+    const atomic_bool never = false;
 
     node_folder(c, RESTORE_STAGE, folder, sizeof folder);
     node_folder(c, RESTORE_STAGE "/data.mdb", state, sizeof state);
@@ -111,7 +108,14 @@ static int stage_files(const struct point *point, const struct florin_config *c,
         take_file(replayed, reports, may_move, fault) != 0) {
         return -1;
     }
-    return take_file(point->path, state, may_move, fault);
+    if (may_move && rename(point->path, state) == 0) {
+        return 0;
+    }
+    /* No digest covers a replayed state, so its copy is checked record by record. */
+    return take_file(point->path, state, false, fault) != 0 ||
+                   store_lmdb_scrub_file(state, &never, fault) < 0
+               ? -1
+               : 0;
 }
 
 static int place_file(const struct florin_config *c, const char *into, const char *name,
@@ -242,7 +246,7 @@ int node_restore_place(const struct point *point, const struct florin_config *co
     return 0;
 }
 
-void node_restore_unstage(const struct florin_config *config)
+static void remove_stage(const struct florin_config *config)
 {
     char folder[PATH_BYTES];
     struct fault ignored;
@@ -251,25 +255,53 @@ void node_restore_unstage(const struct florin_config *config)
     (void)folder_remove(folder, &ignored);
 }
 
+int node_restore_claim(const struct florin_config *config, struct disk *lock, struct fault *fault)
+{
+    if (folder_make(config->data_dir, fault) != 0) {
+        return -1;
+    }
+    int rv = disk_posix_open(lock, config->data_dir);
+
+    if (rv != 0) {
+        return fault_set(fault, "cannot use %s: %s", config->data_dir,
+                         rv == -EBUSY ? "another restore is running there" : strerror(-rv));
+    }
+    remove_stage(config);
+    return 0;
+}
+
+void node_restore_release(const struct florin_config *config, struct disk *lock)
+{
+    remove_stage(config);
+    lock->release(lock->impl);
+}
+
 int node_restore_point(struct point *point, const struct florin_config *configs, size_t n,
                        const struct restore_options *options, struct fault *fault)
 {
     bool is_new[CONFIG_MEMBERS_MAX];
+    struct disk locks[CONFIG_MEMBERS_MAX];
+    size_t claimed = 0;
+    int rv = 0;
 
     assert(n <= CONFIG_MEMBERS_MAX);
     for (size_t i = 0; i < n; i++) {
         is_new[i] = access(configs[i].data_dir, F_OK) != 0;
-        if (check_config(&configs[i], &point->seal, fault) != 0 ||
+        if (node_check_member(&configs[i], fault) != 0 ||
+            check_cluster_id(configs[i].cluster_id, &point->seal, fault) != 0 ||
             (i > 0 && check_pair(&configs[0], &configs[i], fault) != 0)) {
             return -1;
         }
     }
-    int rv = node_restore_stage(point, configs, n, options, fault) != 0
-                 ? -1
-                 : node_restore_place(point, configs, n, options, fault);
-
-    for (size_t i = 0; i < n; i++) {
-        node_restore_unstage(&configs[i]);
+    while (rv == 0 && claimed < n &&
+           (rv = node_restore_claim(&configs[claimed], &locks[claimed], fault)) == 0) {
+        rv = check_empty(&configs[claimed++], fault);
+    }
+    if (rv == 0 && (rv = node_restore_stage(point, configs, n, options, fault)) == 0) {
+        rv = node_restore_place(point, configs, n, options, fault);
+    }
+    for (size_t i = 0; i < claimed; i++) {
+        node_restore_release(&configs[i], &locks[i]);
         if (rv != 0 && is_new[i]) {
             rmdir(configs[i].data_dir);
         }

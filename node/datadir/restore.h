@@ -15,6 +15,8 @@
 #include "cluster-config/archive/point.h"
 #include "cluster-config/config/config.h"
 
+struct disk;
+
 struct restore_options {
     uint64_t
         generation;    /* of a plan, whose nodes keep their cluster_id (restore_planned.h); or 0 */
@@ -42,10 +44,12 @@ int node_restore_stage(struct point *point, const struct florin_config *configs,
 int node_restore_place(const struct point *point, const struct florin_config *configs, size_t n,
                        const struct restore_options *options, struct fault *fault);
 
-/* Removes the folder. Call it after any result. */
-void node_restore_unstage(const struct florin_config *config);
+/* Call these around both steps. The claim makes the data directory and locks it against other
+ * restores. Each removes RESTORE_STAGE, which a killed restore leaves behind. */
+int node_restore_claim(const struct florin_config *config, struct disk *lock, struct fault *fault);
+void node_restore_release(const struct florin_config *config, struct disk *lock);
 
-/* All three, for a new cluster_id, after checking that these nodes can be made from the point. */
+/* All four, for a new cluster_id, after checking that these nodes can be made from the point. */
 int node_restore_point(struct point *point, const struct florin_config *configs, size_t n,
                        const struct restore_options *options, struct fault *fault);
 

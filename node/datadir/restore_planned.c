@@ -138,8 +138,11 @@ static int restore_point(const struct planned_restore *given, const struct flori
                                       .verify_later = given->verify_later};
     struct origin origin;
     struct point point = {0};
+    struct disk lock;
 
-    node_restore_unstage(config); /* of a restore that was killed */
+    if (node_restore_claim(config, &lock, fault) != 0) {
+        return -1;
+    }
     node_folder(config, RESTORE_STAGE, origin.stage, sizeof origin.stage);
     int rv = open_point(given, wanted, &origin, &point, fault);
 
@@ -156,7 +159,7 @@ static int restore_point(const struct planned_restore *given, const struct flori
                                            : node_restore_place(&point, config, 1, &options, fault);
     }
     point_close(&point);
-    node_restore_unstage(config);
+    node_restore_release(config, &lock);
     return rv;
 }
 
