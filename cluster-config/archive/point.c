@@ -49,7 +49,7 @@ static void copy_name(char to[static SHORT_ID_MAX + 1], struct slice name)
 }
 
 /* Below feature level 2, or without shards, the answer has no map. */
-void shard_names_read(struct machine *m, struct shard_names *names)
+bool shard_names_read(struct machine *m, struct shard_names *names)
 {
     struct bytes query = {0}, encoded = {0};
     struct shard_map map;
@@ -73,6 +73,7 @@ void shard_names_read(struct machine *m, struct shard_names *names)
     }
     bytes_release(&query);
     bytes_release(&encoded);
+    return !broken;
 }
 
 bool shard_names_has(const struct shard_names *names, const char *name)

@@ -34,7 +34,8 @@ struct shard_names {
     unsigned n;
 };
 
-void shard_names_read(struct machine *m, struct shard_names *names);
+/* Returns false if the store cannot be read. */
+bool shard_names_read(struct machine *m, struct shard_names *names);
 bool shard_names_has(const struct shard_names *names, const char *name);
 
 #endif

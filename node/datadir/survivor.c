@@ -9,8 +9,8 @@
 #include "node/datadir/format.h"
 #include "node/datadir/recover.h"
 #include "node/datadir/restore.h"
+#include "node/os/fatal.h"
 #include "node/os/logfmt.h"
-#include "statemachine/backup.h"
 
 static int open_survivor_log(struct survivor *s, const struct florin_config *config,
                              bool verify_later, struct fault *fault)
@@ -119,18 +119,24 @@ static int open_state(struct survivor *s, struct fault *fault)
 {
     const struct log_snapshot *snapshot = log_snapshot(s->log);
     char folder[SURVIVOR_PATH_BYTES - 16];
-    uint8_t hash_key[16];
+    struct machine_options options = {.changes_bytes_hard = 1};
+    struct store store;
     atomic_bool never = false;
     struct fault why;
 
     node_folder(s->config, "state", folder, sizeof folder);
     snprintf(s->state, sizeof s->state, "%s/data.mdb", folder);
-    randombytes_buf(hash_key, sizeof hash_key);
+    randombytes_buf(options.hash_key, sizeof options.hash_key);
     /* First without LMDB, which crashes on some damage instead of naming it. */
     if (!s->verify_later && store_lmdb_scrub_file(s->state, &never, &why) < 0) {
         return fault_set(fault, "%.400s; recover another survivor, or restore a backup", why.text);
     }
-    if (backup_open_state(s->state, hash_key, &s->machine, fault) != 0) {
+    if (store_lmdb_open_file(&store, s->state, fault) != 0) {
+        return -1;
+    }
+    store_lmdb_on_damage(&store, node_fatal, NULL);
+    if (machine_open(&s->machine, store, &options, fault) != 0) {
+        store.close(store.impl);
         return -1;
     }
     s->applied_index = machine_applied_index(s->machine);
@@ -216,7 +222,7 @@ int recover_read_other(const struct florin_config *config, bool verify_later,
         rv = find_applied_term(&s, fault);
     }
     if (rv == 0 && !other->log_only) {
-        rv = trial_examine(s.machine, s.log, s.last_index, &s.tried, fault);
+        other->log_only = trial_examine(s.machine, s.log, s.last_index, &s.tried, &other->why) != 0;
         other->divergence = s.tried.divergence;
     }
     snprintf(other->name, sizeof other->name, "%" PRIu64, config->node_id);

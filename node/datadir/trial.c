@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "consensus/replica/entry.h"
+#include "node/os/fatal.h"
 
 /* An entry that takes longer meets the watchdog of florind.service. */
 enum { ENTRY_TIMEOUT_S = 30 };
@@ -91,6 +92,15 @@ static int run(const struct skips *skips, struct machine *m, struct log *log, ui
     munmap(shared, sizeof *shared);
     if (WIFSIGNALED(status)) {
         fault_set(&t->fault, "%s", strsignal(WTERMSIG(status)));
+    }
+    /* The command is not at fault, and may have been acknowledged. EXIT_FATAL: node/os/crash.h. */
+    if (store_lmdb_is_damage(&t->fault) ||
+        (WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FATAL)) {
+        return fault_set(
+            fault,
+            "entry %" PRIu64
+            " meets a damaged state: recover another survivor, or restore a backup. %.400s",
+            t->at.index, t->fault.text);
     }
     return rc;
 }

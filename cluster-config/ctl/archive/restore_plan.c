@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/param.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -172,6 +174,21 @@ static int plan_archive(struct planner *p, const struct archive_listing *shards)
 
 /* ---- backups ---- */
 
+/* Tries the plan's few reads in a child process, because LMDB crashes on some damage. */
+static bool is_readable(struct point *point)
+{
+    struct shard_names names;
+    struct fault ignored;
+    int status;
+    pid_t child = fork();
+
+    if (child == 0) {
+        setrlimit(RLIMIT_CORE, &(struct rlimit){0});
+        _exit(point_open_backup(point, &ignored) != 0 || !shard_names_read(point->machine, &names));
+    }
+    return child > 0 && waitpid(child, &status, 0) == child && status == 0;
+}
+
 /* Returns 1 if the file is no whole backup. */
 static int add_backup(struct planner *p, const char *path)
 {
@@ -179,7 +196,8 @@ static int add_backup(struct planner *p, const char *path)
     struct shard_names names;
     struct point point;
     int rc = point_find_backup(&point, path, &p->fault) != 0 ||
-             (!p->verify_later && backup_check(path, &point.seal, NULL, &p->fault) != 0) ||
+             (!(p->verify_later && is_readable(&point)) &&
+              backup_check(path, &point.seal, NULL, &p->fault) != 0) ||
              point_open_backup(&point, &p->fault) != 0;
 
     if (rc == 0) {
