@@ -71,7 +71,7 @@ int unverified_send(const char *data_dir, int fd, struct fault *fault)
                : 0;
 }
 
-int unverified_receive(const char *data_dir, const char *folder, struct fault *fault)
+int unverified_receive(const char *folder, bool *marked, struct fault *fault)
 {
     char path[PATH_MAX], end[sizeof trailer];
     int rv = 0;
@@ -82,8 +82,8 @@ int unverified_receive(const char *data_dir, const char *folder, struct fault *f
     if (fd < 0 || lseek(fd, -(off_t)sizeof end, SEEK_END) < 0 ||
         read(fd, end, sizeof end) != sizeof end) {
         rv = fault_set(fault, "cannot read %s: %s", path, strerror(errno));
-    } else if (memcmp(end, trailer, sizeof end) == 0) {
-        rv = unverified_mark(data_dir, fault);
+    } else {
+        *marked = memcmp(end, trailer, sizeof end) == 0;
     }
     if (fd >= 0) {
         close(fd);

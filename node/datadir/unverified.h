@@ -20,9 +20,9 @@ int unverified_clear(const char *data_dir, struct fault *fault);
 bool unverified_read(const char *data_dir, struct fault *cause);
 
 /* A snapshot carries the mark behind the store's last page, where every release ignores it. The
- * sender appends it to the copy in `fd`, on any thread. The receiver takes it over before it opens
- * the copy in `folder`. */
+ * sender appends it to the copy in `fd`, on any thread. The receiver looks for it before it opens
+ * the copy in `folder`, and marks its own directory once it accepts the copy. */
 int unverified_send(const char *data_dir, int fd, struct fault *fault);
-int unverified_receive(const char *data_dir, const char *folder, struct fault *fault);
+int unverified_receive(const char *folder, bool *marked, struct fault *fault);
 
 #endif

@@ -296,12 +296,13 @@ static int install(struct node *n, struct fault *fault)
 {
     struct fault why;
     char folder[PATH_BYTES];
+    bool unverified = false;
     int rv;
 
     FAILPOINT("install: copy whole");
-    rv = unverified_receive(n->config.data_dir, n->install_folder, &why) != 0 ? -1
-                                                                              : check_copy(n, &why);
-    if (rv != 0 || mark(n, &why) != 0) {
+    rv = unverified_receive(n->install_folder, &unverified, &why) != 0 ? -1 : check_copy(n, &why);
+    if (rv != 0 || mark(n, &why) != 0 ||
+        (unverified && unverified_mark(n->config.data_dir, &why) != 0)) {
         say_unusable(n, &why);
         if (rv != 1) {
             return refuse(n, fault);

@@ -1,7 +1,7 @@
 // Who verifies the books of a restored state: the plan, the restore or the running node.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
@@ -84,7 +84,13 @@ test('wrong books raise the alert, also after a restart and on a node that gets 
 
   const joiner = cluster.newNode();
   await joiner.format('--join');
+  const obstacle = join(joiner.dataDir, 'state.new/lock.mdb');
+  mkdirSync(obstacle, { recursive: true });
   joiner.start();
-  await cluster.ctlOk('cluster', 'add', joiner.id, joiner.peerAddress, ...PATIENT);
+  const added = cluster.ctlOk('cluster', 'add', joiner.id, joiner.peerAddress, ...PATIENT);
+  await waitFor('a refusal', () => /cannot install a received snapshot/.test(joiner.log()));
+  assert.ok(!existsSync(join(joiner.dataDir, 'unverified')), 'a refused snapshot leaves no mark');
+  rmdirSync(obstacle);
+  await added;
   await shows(joiner, 'florin_books_wrong', 1);
 });
