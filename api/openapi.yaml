@@ -5643,7 +5643,7 @@ components:
           required: [failed, percent]
           properties:
             failed: {type: boolean, description: "Whether the books are wrong. The node's log has the cause."}
-            percent: {type: integer, minimum: 0, maximum: 99, description: "An estimate of how far it is."}
+            percent: {type: integer, minimum: 0, maximum: 99, description: "An estimate of how far it is; 0 while it does not run."}
         feature_level: {type: integer, format: int64}
         phase: {$ref: "#/components/schemas/Phase"}
         lost_tail_from: {$ref: "#/components/schemas/Time", description: "From when transactions must be resent. Present after a restore or recovery, until the cluster opens. If the restored state was itself not open, this is the start of its lost tail."}

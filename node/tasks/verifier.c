@@ -1,6 +1,7 @@
 #include "node/tasks/verifier.h"
 
 #include <sodium.h>
+#include <string.h>
 
 #include "node/datadir/unverified.h"
 
@@ -13,7 +14,7 @@ static bool proceeds(void *context, unsigned percent)
 {
     struct verifier *v = context;
 
-    v->percent = percent;
+    v->percent = percent > 0 ? percent : 1;
     pace_yield(&v->pace);
     return !v->attempt.stop;
 }
@@ -34,11 +35,18 @@ static int verify(void *context, const atomic_bool *stop, struct fault *fault)
 
     audit_report_release(&audit);
     machine_close(view);
+    if (audit.warning.text[0] != '\0') {
+        report(v->options.reporter, LEVEL_WARN, "node", "the books have a harmless flaw",
+               "why=\"%s\"", audit.warning.text);
+    }
     if (rv == 0) {
         return unverified_clear(v->options.data_dir, fault) == 0 ? PASSED : -1;
     }
     if (*stop) {
         return CANCELLED;
+    }
+    if (strncmp(fault->text, "store ", strlen("store ")) == 0 && !store_lmdb_is_damage(fault)) {
+        return -1; /* a read failed, such as for lack of memory */
     }
     (void)unverified_mark_failed(v->options.data_dir, fault->text, &ignored);
     return FAILED;
@@ -100,6 +108,7 @@ void verifier_look(struct verifier *v, uint64_t now_ms, uint64_t free_bytes)
         v->attempt.stop = v->attempt.stop || free_bytes < v->free_bytes / 2;
     } else if (v->books != BOOKS_IN_ORDER && now_ms >= v->due_ms && free_bytes > v->free_bytes) {
         v->free_bytes = free_bytes;
+        v->percent = 1;
         errand_begin(&v->attempt);
     }
 }

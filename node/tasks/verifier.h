@@ -29,7 +29,7 @@ struct verifier {
     enum status_books books;
     uint64_t due_ms;     /* monotonic; UINT64_MAX: never */
     uint64_t free_bytes; /* when the running or cancelled attempt began; otherwise 0 */
-    atomic_uint percent;
+    atomic_uint percent; /* 0 unless an attempt runs */
     struct errand attempt;
     struct pace pace; /* the attempt's own */
 };

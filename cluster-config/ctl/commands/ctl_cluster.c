@@ -174,6 +174,10 @@ static void show_checks(const struct ctl_view *v)
             printf("node %lld: its books do not verify: see its log, and "
                    "docs/monitoring/README.md#florinbookswrong\n",
                    number(row, "node"));
+        } else if (unverified != NULL && number(unverified, "percent") == 0) {
+            printf(
+                "node %lld: its books are not verified yet (waiting; if this lasts, see its log)\n",
+                number(row, "node"));
         } else if (unverified != NULL) {
             printf("node %lld: its books are not verified yet (%lld %% done)\n",
                    number(row, "node"), number(unverified, "percent"));

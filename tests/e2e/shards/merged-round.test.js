@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startShards } from '../support/shards.js';
+import { waitFor } from '../support/util.js';
 import { restoreInto } from './restoring.js';
 
 const site = await startShards(2, { nodes: 1, config: { initial_feature_level: 3, http_threads: 32 } });
@@ -51,6 +52,8 @@ test('the ledger verifies and restores, with a warning that names the record', a
     (await home.ok('platform', 'GET', '/v1/players/ann/balances')).balances.map((row) => row.balance);
   const before = await balances();
   assert.deepEqual(before, ['99.00000', '69.00']);
+  await restoreInto(home, merged, ['--verify-later']);
+  await waitFor('the warning', () => home.nodes[0].log().includes(`harmless flaw" why="ledger record ${seq} `));
   await restoreInto(home, merged, []);
   assert.match(home.restoreWarnings, warning);
   await repair();

@@ -47,9 +47,11 @@ static void it_waits_for_space(void **state)
     real_run = v.attempt.run;
     v.attempt.run = run_once_stopped;
     verifier_look(&v, 0, FREE_BYTES);
+    assert_int_equal(v.percent, 1);
     verifier_look(&v, 0, FREE_BYTES / 2);
     assert_false(v.attempt.stop);
     look_until_idle(&v, 0, FREE_BYTES / 2 - 1);
+    assert_int_equal(v.percent, 0);
 
     v.attempt.run = real_run;
     look_until_idle(&v, DAY_MS, FREE_BYTES);
@@ -64,10 +66,55 @@ static void it_waits_for_space(void **state)
     fixture_remove(folder);
 }
 
+static int (*real_view)(void *impl, struct store *view, struct fault *fault);
+static int (*real_seek)(void *impl, enum store_table table, struct slice key, struct slice *found,
+                        struct slice *value, struct fault *fault);
+
+/* Only the audit reads all balances. */
+static int seek_without_memory(void *impl, enum store_table table, struct slice key,
+                               struct slice *found, struct slice *value, struct fault *fault)
+{
+    return table == TABLE_BALANCE ? fault_set(fault, "store state: read: Cannot allocate memory")
+                                  : real_seek(impl, table, key, found, value, fault);
+}
+
+static int view_without_memory(void *impl, struct store *view, struct fault *fault)
+{
+    int rv = real_view(impl, view, fault);
+
+    real_seek = view->seek;
+    view->seek = seek_without_memory;
+    return rv;
+}
+
+static void a_failed_read_is_tried_again(void **state)
+{
+    struct fixture *f = *state;
+    struct store *store = &f->machine->state.layers.store;
+    struct verifier v;
+    struct fault cause;
+    char folder[256];
+
+    fixture_folder(folder);
+    assert_int_equal(unverified_mark(folder, &cause), 0);
+    verifier_open(&v, &(struct verifier_options){.machine = f->machine, .data_dir = folder});
+    real_view = store->view;
+    store->view = view_without_memory;
+    look_until_idle(&v, 0, FREE_BYTES);
+    assert_int_equal(v.books, BOOKS_UNVERIFIED);
+
+    store->view = real_view;
+    look_until_idle(&v, DAY_MS, FREE_BYTES);
+    assert_int_equal(v.books, BOOKS_IN_ORDER);
+    verifier_close(&v);
+    fixture_remove(folder);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(it_waits_for_space, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_failed_read_is_tried_again, setup, teardown),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
