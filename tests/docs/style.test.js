@@ -31,3 +31,8 @@ test('the glossary has each term that a page sets in bold', () => {
     'add the term to the glossary; begin a warning with a capital',
   );
 });
+
+test('the changelog fits 80 columns, or lintian fails `make deb`', () => {
+  const lines = read('debian/changelog').split('\n');
+  assert.deepEqual(lines.filter((line) => line.length > 80), []);
+});
