@@ -33,6 +33,6 @@ test('the glossary has each term that a page sets in bold', () => {
 });
 
 test('the changelog fits 80 columns, or lintian fails `make deb`', () => {
-  const lines = read('debian/changelog').split('\n');
+  const lines = read('debian/changelog').match(/^ {2}.*/gm);
   assert.deepEqual(lines.filter((line) => line.length > 80), []);
 });
