@@ -232,7 +232,7 @@ int replica_answer_reads(struct replica *r, bool *again, struct fault *fault)
                     return -1;
                 }
             } else if (w->kind == TICKET_MEMBER && w->wait_index <= r->applied) {
-                work_finish(r, w, RESULT_OK);
+                replica_finish_change(r, w);
             }
         }
         w = next;

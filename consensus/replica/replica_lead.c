@@ -157,13 +157,19 @@ static void assign_reads(struct replica *r, uint64_t index)
     }
 }
 
-int replica_propose_barrier(struct replica *r, struct fault *fault)
+int replica_append_barrier(struct replica *r, uint64_t *index, struct fault *fault)
 {
     static const char zeros[8];
+
+    return driver_propose(r->driver, replica_now_ms(r), LOG_BARRIER, (struct slice){zeros, 8},
+                          index, fault);
+}
+
+int replica_propose_barrier(struct replica *r, struct fault *fault)
+{
     uint64_t index;
 
-    if (driver_propose(r->driver, replica_now_ms(r), LOG_BARRIER, (struct slice){zeros, 8}, &index,
-                       fault) != 0) {
+    if (replica_append_barrier(r, &index, fault) != 0) {
         return -1;
     }
     if (index != 0) {

@@ -2,7 +2,8 @@
  * already nor refused, proposed as one configuration entry.
  *
  *   waiting -> (an entry of this term is committed) -> judged -> proposed -> applied: OK
- *                     refused, or done already: answered  <-'
+ *                     refused: answered  <---------------'
+ *                     done already: answered after a barrier, which a deposed leader cannot commit
  *                     the leader itself is to go: leadership is handed over; the next leader judges
  *
  * Judging anew after every loss of leadership makes repeats safe: what an earlier try has brought
@@ -125,7 +126,7 @@ static enum judged judge(struct replica *r, struct judgement *j)
         return judge_add(j); /* a stand-by: no majority changes */
     }
     if (j->at == j->n) {
-        return refuse(j, MEMBER_UNKNOWN);
+        return j->change->op == MEMBER_REMOVE ? JUDGED_DONE : refuse(j, MEMBER_UNKNOWN);
     }
     switch (j->change->op) {
     case MEMBER_PROMOTE:
@@ -164,20 +165,33 @@ static void judgement_init(struct replica *r, struct judgement *j,
     }
 }
 
-static void finish_refused(struct replica *r, struct work *w, const struct member_answer *answer)
+static bool is_removal(const struct work *w)
 {
     struct member_change change;
     struct fault fault;
 
+    return member_change_decode(work_in(w), &change, &fault) == 0 && change.op == MEMBER_REMOVE;
+}
+
+static void finish_refused(struct replica *r, struct work *w, const struct member_answer *answer)
+{
     /* A removal that an earlier try has brought about finds nobody to remove. */
-    if (answer->reason == MEMBER_UNKNOWN && w->maybe_logged &&
-        member_change_decode(work_in(w), &change, &fault) == 0 && change.op == MEMBER_REMOVE) {
+    if (answer->reason == MEMBER_UNKNOWN && w->maybe_logged && is_removal(w)) {
         work_finish(r, w, RESULT_OK);
         return;
     }
     bytes_clear(work_out(w));
     member_answer_encode(answer, work_out(w));
     work_finish(r, w, RESULT_REFUSED);
+}
+
+void replica_finish_change(struct replica *r, struct work *w)
+{
+    if (w->proposed == 0 && is_removal(w)) {
+        finish_refused(r, w, &(struct member_answer){.reason = MEMBER_UNKNOWN});
+    } else {
+        work_finish(r, w, RESULT_OK);
+    }
 }
 
 void replica_take_refusal(struct replica *r, struct work *w, struct slice answer)
@@ -262,6 +276,17 @@ static int propose(struct replica *r, struct work *w, const struct judgement *j,
     return 0;
 }
 
+static int await_barrier(struct replica *r, struct work *w, struct fault *fault)
+{
+    if (replica_append_barrier(r, &w->wait_index, fault) != 0) {
+        return -1;
+    }
+    if (w->wait_index != 0) {
+        work_move(r, w, WORK_READING);
+    }
+    return 0;
+}
+
 static int serve(struct replica *r, struct work *w, struct fault *fault)
 {
     struct judgement before;
@@ -285,8 +310,7 @@ static int serve(struct replica *r, struct work *w, struct fault *fault)
              (change.op == MEMBER_DEMOTE || change.op == MEMBER_REMOVE);
     switch (judge(r, &after)) {
     case JUDGED_DONE:
-        work_finish(r, w, RESULT_OK);
-        return 0;
+        return await_barrier(r, w, fault);
     case JUDGED_REFUSED:
         finish_refused(r, w, &after.answer);
         return 0;

@@ -164,9 +164,12 @@ bool replica_handed_over(const struct work *w, uint64_t leader);
 int replica_begin_transfer(struct replica *r, struct work *w, struct fault *fault);
 
 int replica_propose_barrier(struct replica *r, struct fault *fault);
+/* A barrier that no read shares, so no work moves. *index is 0 if the driver refused it. */
+int replica_append_barrier(struct replica *r, uint64_t *index, struct fault *fault);
 
 /* replica_member.c */
 int replica_serve_changes(struct replica *r, struct fault *fault);
+void replica_finish_change(struct replica *r, struct work *w); /* once its entry is applied */
 /* A follower hears that its change was refused. */
 void replica_take_refusal(struct replica *r, struct work *w, struct slice answer);
 

@@ -242,6 +242,28 @@ static void test_one_change_at_a_time(void **state)
     host_free(h);
 }
 
+/* Until it commits another entry, it may have been deposed, and its members may be out of date. */
+static void test_a_repeat_waits_for_a_commit(void **state)
+{
+    struct host *h = leader_alone();
+
+    (void)state;
+    assert_int_equal(change(h, MEMBER_ADD, 4, "127.0.0.1:4"), 0);
+    struct ticket *repeats[] = {ask(h, MEMBER_REMOVE, 3, ""), ask(h, MEMBER_ADD, 4, "127.0.0.1:4"),
+                                ask(h, MEMBER_DEMOTE, 4, ""), ask(h, MEMBER_PROMOTE, 1, "")};
+
+    for (size_t i = 0; i < 4; i++) {
+        assert_false(ticket_is_done(repeats[i]));
+    }
+    host_write_all(h);
+    for (size_t i = 0; i < 4; i++) {
+        assert_true(ticket_is_done(repeats[i]));
+        assert_int_equal(repeats[i]->result, i == 0 ? RESULT_REFUSED : RESULT_OK);
+        ticket_release(repeats[i]);
+    }
+    host_free(h);
+}
+
 static void test_a_majority_must_be_in_reach(void **state)
 {
     struct host *h = leader_alone();
@@ -277,6 +299,7 @@ int main(void)
         cmocka_unit_test(test_used_ids_survive_a_snapshot),
         cmocka_unit_test(test_promotion_waits_for_the_log),
         cmocka_unit_test(test_one_change_at_a_time),
+        cmocka_unit_test(test_a_repeat_waits_for_a_commit),
         cmocka_unit_test(test_a_majority_must_be_in_reach),
         cmocka_unit_test(test_garbage_is_malformed),
     };
