@@ -452,6 +452,8 @@ jepsen: ## inject faults into real nodes and check linearizability (as root): NO
 jepsen-short: $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
 	@BUILD=$(BUILD) TIME=45 SEED=1 SHORT=yes jepsen/run.sh
 
+tsan: export G_SLICE := always-malloc
+tsan: export TSAN_OPTIONS += suppressions=$(CURDIR)/tests/tsan.supp
 tsan: ## unit tests and the end-to-end tests of e2e-asan under TSan
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/tsan SANITIZE=thread \
 	    $(patsubst $(BUILD)/%,$(BUILD)/tsan/%,$(UNIT_TESTS) $(BUILD)/florind)
