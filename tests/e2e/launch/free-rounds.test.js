@@ -26,10 +26,12 @@ const short = (prefix) => `${prefix}-${randomUUID().slice(0, 13)}`;
 const started = new Map();
 after(() => started.forEach((standIn) => standIn.stop()));
 
+const startNew = (dialect, cluster) => new ROUNDS_STAND_INS[dialect](new ALL_GAMES[dialect].Client(cluster)).start();
+
 /** A stand-in without sets. Tests share it, because RSA keys are slow to make. */
 async function start(dialect, cluster = home) {
   const key = `${dialect} ${cluster === solo}`;
-  if (!started.has(key)) started.set(key, await new ROUNDS_STAND_INS[dialect](new ALL_GAMES[dialect].Client(cluster)).start());
+  if (!started.has(key)) started.set(key, await startNew(dialect, cluster));
   return Object.assign(started.get(key), { sets: [], echoes: false });
 }
 
@@ -310,8 +312,9 @@ const listBets = ({ client }, game, cluster = home) =>
   cluster.request('auditor', 'GET', `/v1/free-rounds/bets?provider=${client.id}&game=${game}&currency=EUR`);
 
 test("Hub88 is asked once for a game's stakes by all nodes, and its limit is waited out", async (t) => {
-  const standIn = Object.assign(await start('hub88'), { lists: [], listsAllowed: 1 });
-  t.after(() => (standIn.listsAllowed = Infinity));
+  // Not the shared one: other tests change its settings, so nodes may still be refreshing its lists.
+  const standIn = Object.assign(await startNew('hub88', home), { listsAllowed: 1 });
+  t.after(() => standIn.stop());
   const bodies = [await order(standIn, { game: 'once' }), await order(standIn, { game: 'once' }, 'home')];
   const listed = await Promise.all([home, s2, home].map((cluster) => listBets(standIn, 'once', cluster)));
   assert.deepEqual(listed.map(({ status }) => status), [200, 200, 200]);
