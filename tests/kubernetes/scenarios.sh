@@ -39,9 +39,19 @@ all_ready() { wait_for "every node" kubectl wait --for condition=Ready "${nodes[
 metric() { curl -fsSk "https://$(pod_field "$1" .status.podIP):8443/metrics" | sed -n "s/^$2 //p"; }
 service() { kubectl get service florin -o 'jsonpath={.spec.clusterIP}'; }
 
+is_new() { local uid && uid=$(pod_field "$1" .metadata.uid) && [ "$uid" != "$2" ]; }
+# kubectl's own wait can hang when the pod comes back at once.
+delete_pod() {
+    local old
+    old=$(pod_field "$1" .metadata.uid)
+    kubectl delete pod "$1" --wait=false
+    wait_for "a new $1" is_new "$1" "$old"
+}
+
 lose_volumes() { # POD...
     local pod
-    kubectl delete "${@/#/pvc/data-}" "${@/#/pod/}"
+    kubectl delete "${@/#/pvc/data-}" --wait=false
+    for pod; do delete_pod "$pod"; done
     for pod; do wait_for "$pod to wait" waits_empty "$pod"; done
 }
 
@@ -146,7 +156,7 @@ END
 scenario_upgrade() {
     local pod
     wait_for "a leader" leader .node
-    kubectl delete pod "$(leader '.endpoint | capture("//(?<pod>[^.]+)").pod')"
+    delete_pod "$(leader '.endpoint | capture("//(?<pod>[^.]+)").pod')"
     more_bets
     sed -i s/florin:1/florin:2/ my.yaml
     guide upgrade
@@ -189,7 +199,7 @@ scenario_quorum() {
     more_bets
     volume=$WORK/volumes/$(kubectl get pvc data-florin-home-0 -o 'jsonpath={.spec.volumeName}')
     mv "$volume" "$volume.away"
-    kubectl delete pod florin-home-0
+    delete_pod florin-home-0
     lose_volumes florin-home-2
 
     refused 'has been founded' ./florin-kube.sh found

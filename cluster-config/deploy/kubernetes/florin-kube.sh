@@ -47,6 +47,18 @@ await() { # WHAT COMMAND...
     echo "$output"
 }
 
+uids() { kube get "$@" --ignore-not-found -o json | jq -r '(.items // [.])[].metadata.uid'; }
+are_gone() { local now && now=$(uids "${@:2}") && ! grep -qxF "$1" <<<"$now"; } # UIDS OBJECTS...
+
+# kubectl's own wait can hang when a StatefulSet makes a new object of the same name.
+delete() { # OBJECTS...
+    local old
+    old=$(uids "$@")
+    [ "$old" ] || return 0
+    kube delete "$@" --ignore-not-found --wait=false
+    await "the deletion of $*" are_gone "$old" "$@" >/dev/null
+}
+
 load_release() {
     layout=$(field "configmap/$release" layout)
     [ "$layout" ] || die "this namespace has no release $release; set FLORIN_RELEASE or HELM_NAMESPACE"
@@ -177,16 +189,16 @@ command_upgrade() {
     local founded
     upgrade_release "$@"
     # A pod that could not start would keep the values that stopped it.
-    kube delete pods -l "$instance" --field-selector status.phase=Pending >/dev/null
+    delete pods -l "$instance" --field-selector status.phase=Pending >/dev/null
     # An old pod's anti-affinity may have blocked a new pod, which the scheduler then leaves for minutes.
-    kube delete pods -l "$instance" --field-selector spec.nodeName= >/dev/null
+    delete pods -l "$instance" --field-selector spec.nodeName= >/dev/null
     for shard in $shards; do
         founded=$(marker "$shard" nodes)
         [ "$founded" ] || continue
         use_shard "$shard"
         admin cluster rolling-restart --shard "$shard" --wait 12h --restart-command 'echo delete {address}' |
             while read -r word rest; do
-                if [ "$word" = delete ]; then kube delete pod "${rest%%.*}"; else echo "$word $rest"; fi
+                if [ "$word" = delete ]; then delete pod "${rest%%.*}"; else echo "$word $rest"; fi
             done
     done
 }
@@ -209,7 +221,7 @@ command_replace() {
         find_member "$1"
         jq -e --argjson id "${member:-0}" '.node != $id and all(.members[]; .id != $id or (.connected | not))' <<<"$leader" >/dev/null ||
             die "$1 is a running member, so its volume was kept. Hold it first or, to finish a replacement, omit --discard"
-        kube delete "pvc/data-$1" "pod/$1" --ignore-not-found
+        delete "pvc/data-$1" "pod/$1"
     fi
     state=$(await "the pod $1" node "$1" state)
     find_member "$1"
