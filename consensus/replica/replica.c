@@ -85,6 +85,7 @@ int replica_open(struct replica **replica, const struct replica_options *options
         goto err;
     }
     gate_check_commands(options->gate, options->fsm.valid, options->fsm.impl);
+    replica_publish(r); /* requests may come before the first pump */
     *replica = r;
     return 0;
 err:

@@ -150,6 +150,21 @@ static void look(struct ticket *t)
     w->applied_seq = view.applied_seq;
 }
 
+/* The API takes requests before the loop's first turn. At level 0 it would see no shard map. */
+static void test_a_replica_shows_its_state_once_it_is_open(void **state)
+{
+    struct host *h = host_new(1);
+    struct gate_view view;
+
+    (void)state;
+    host_stop(h);
+    h->level = FEATURE_LEVEL_2;
+    host_start(h, 8);
+    gate_view(h->gate, &view);
+    assert_int_equal(view.feature_level, FEATURE_LEVEL_2);
+    host_free(h);
+}
+
 /* An answer's headers say how far its node is: not less far than the answer itself. */
 static void test_a_node_has_applied_what_it_answers(void **state)
 {
@@ -312,6 +327,7 @@ int main(void)
         cmocka_unit_test(test_refused_work_has_a_line),
         cmocka_unit_test(test_work_without_names),
         cmocka_unit_test(test_urgent_work_finds_room),
+        cmocka_unit_test(test_a_replica_shows_its_state_once_it_is_open),
         cmocka_unit_test(test_a_node_has_applied_what_it_answers),
         cmocka_unit_test(test_answers_wait_for_a_connection),
         cmocka_unit_test(test_no_certain_answer_to_what_a_log_may_hold),
