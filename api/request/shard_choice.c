@@ -136,14 +136,29 @@ static int read_shard_parameter(struct exchange *x)
     return routing_select(x, slice_of(name));
 }
 
-/* A restarted node's state may predate the shard map, so it checks once with its leader. */
+/* Whether the request could go wrong on a node whose state predates the shard map. Such a node
+ * takes itself for the home shard. That is right if it has entries, as only empty clusters join. */
+static bool depends_on_map(const struct exchange *x)
+{
+    struct gate_view view;
+    struct slice name;
+
+    if (!route_names_shard(x->route)) {
+        return !wants_stale(x);
+    }
+    gate_view(x->api->gate, &view);
+    return view.applied_seq == 0 && x->route->scope != ON_THIS_OR_NAMED &&
+           find_parameter(x, "shard", &name) > 0;
+}
+
+/* A restarted node that has no map checks once with its leader. */
 static int load_topology(struct exchange *x)
 {
+    const bool checks = !atomic_load(&x->api->shards->confirmed) && depends_on_map(x);
     struct shard_call call = routing_call(x);
     int rc = shards_load(&call);
 
-    if (rc == 0 && call.topology == NULL && !atomic_load(&call.shards->confirmed) &&
-        !route_names_shard(x->route) && !wants_stale(x) &&
+    if (rc == 0 && call.topology == NULL && checks &&
         (rc = shards_refresh(&call, SHARD_LOCAL)) == 0) {
         atomic_store(&call.shards->confirmed, true);
     }

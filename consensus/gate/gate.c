@@ -388,10 +388,10 @@ void ticket_done(struct ticket *t, enum ticket_result result)
 void gate_publish(struct gate *g, const struct gate_view *view)
 {
     atomic_store(&g->view.leader_id, view->leader_id);
-    atomic_store(&g->view.applied_seq, view->applied_seq);
     atomic_store(&g->view.directory_version, view->directory_version);
     atomic_store(&g->view.clock_ms, view->clock_ms);
     atomic_store(&g->view.feature_level, view->feature_level);
+    atomic_store(&g->view.applied_seq, view->applied_seq); /* never ahead of those above */
     atomic_store(&g->view.ready, view->ready);
     atomic_store(&g->view.stopping, view->stopping);
 }

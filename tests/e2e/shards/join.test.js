@@ -7,6 +7,7 @@ import { after, test } from 'node:test';
 import { send } from '../support/http.js';
 import { Stripe, payment } from '../support/providers/stripe.js';
 import { startShards, urlsOf } from '../support/shards.js';
+import { waitFor } from '../support/util.js';
 import { balance, bet, statuses } from './support.js';
 
 const site = await startShards(1, { nodes: 1 });
@@ -111,4 +112,19 @@ test('a shard can move to HTTPS', async () => {
   await home.ctlOk('shard', 'endpoints', 's2', `https://${node.config.https_listen}`);
   assert.equal(await balance(home, 'confidential'), 80);
   await home.ctlOk('backup', 's2.backup', '--shard', 's2');
+});
+
+test('a node that missed the join does not answer as the home shard', async (t) => {
+  const own = await startShards(1, { nodes: 1 });
+  t.after(() => own.stop());
+  const joined = await own.startCandidate({ nodes: 3 });
+  const [late, ...others] = joined.nodes;
+  const read = (path) => late.request('operator', 'GET', path, undefined, { 'florin-timeout-ms': '300' });
+  await waitFor('its key', async () => (await read('/v1/keys?consistency=stale')).body.keys?.length > 0);
+  await late.stop();
+  await own.home.ctlOk('shard', 'add', 's2', ...others.map(({ url }) => url), '--timeout', '90s');
+  await Promise.all(others.map((node) => node.kill()));
+  late.start();
+  await waitFor('its status', async () => (await read('/v1/cluster')).status === 200);
+  assert.equal((await read('/v1/ledger?shard=home&consistency=stale')).status, 503);
 });
