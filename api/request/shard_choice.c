@@ -59,12 +59,16 @@ static unsigned find_parameter(const struct exchange *x, const char *name, struc
     return count;
 }
 
-static bool wants_stale(const struct exchange *x)
+static bool says_stale(const struct exchange *x)
 {
     struct slice value = {0};
 
-    return strcmp(x->method, "GET") == 0 && find_parameter(x, "consistency", &value) > 0 &&
-           slice_is(value, "stale");
+    return find_parameter(x, "consistency", &value) > 0 && slice_is(value, "stale");
+}
+
+static bool wants_stale(const struct exchange *x)
+{
+    return strcmp(x->method, "GET") == 0 && says_stale(x);
 }
 
 static unsigned find_shard(const struct exchange *x, struct slice name)
@@ -147,20 +151,19 @@ static bool depends_on_map(const struct exchange *x)
         return !wants_stale(x);
     }
     gate_view(x->api->gate, &view);
-    return view.applied_seq == 0 && x->route->scope != ON_THIS_OR_NAMED &&
+    return view.applied_seq == 0 && x->route->scope != ON_THIS_OR_NAMED && !says_stale(x) &&
            find_parameter(x, "shard", &name) > 0;
 }
 
-/* A restarted node that has no map checks once with its leader. */
+/* A node without a map may be behind, so it checks with its leader. */
 static int load_topology(struct exchange *x)
 {
     const bool checks = !atomic_load(&x->api->shards->confirmed) && depends_on_map(x);
     struct shard_call call = routing_call(x);
     int rc = shards_load(&call);
 
-    if (rc == 0 && call.topology == NULL && checks &&
-        (rc = shards_refresh(&call, SHARD_LOCAL)) == 0) {
-        atomic_store(&call.shards->confirmed, true);
+    if (rc == 0 && call.topology == NULL && checks) {
+        rc = shards_refresh(&call, SHARD_LOCAL);
     }
     return conclude(x, &call, rc);
 }

@@ -117,14 +117,26 @@ test('a shard can move to HTTPS', async () => {
 test('a node that missed the join does not answer as the home shard', async (t) => {
   const own = await startShards(1, { nodes: 1 });
   t.after(() => own.stop());
-  const joined = await own.startCandidate({ nodes: 3 });
-  const [late, ...others] = joined.nodes;
-  const read = (path) => late.request('operator', 'GET', path, undefined, { 'florin-timeout-ms': '300' });
-  await waitFor('its key', async () => (await read('/v1/keys?consistency=stale')).body.keys?.length > 0);
-  await late.stop();
-  await own.home.ctlOk('shard', 'add', 's2', ...others.map(({ url }) => url), '--timeout', '90s');
-  await Promise.all(others.map((node) => node.kill()));
-  late.start();
-  await waitFor('its status', async () => (await read('/v1/cluster')).status === 200);
-  assert.equal((await read('/v1/ledger?shard=home&consistency=stale')).status, 503);
+  const prepare = (cluster) => cluster.write('operator.key', (cluster.keys = own.home.keys).operator);
+  const joined = await own.startCandidate({ nodes: 3, prepare });
+  const leader = await joined.leader();
+  const late = joined.nodes.find((node) => node !== leader);
+  const read = (path) => waitFor(path, async () => {
+    const response = await late.request('operator', 'GET', path);
+    return response.status < 500 && response;
+  });
+  await own.home.addPlayer('anna', '100');
+  await read('/v1/keys');
+
+  late.process.kill('SIGSTOP');
+  let reads;
+  try {
+    await own.home.ctlOk('shard', 'add', 's2', ...urlsOf(joined).filter((url) => url !== late.url), '--timeout', '90s');
+    reads = Promise.all([read('/v1/ledger?shard=home'), read('/v1/players/anna/balances')]);
+    await own.addPlayer('bob', 's2', '5');
+  } finally {
+    late.process.kill('SIGCONT');
+  }
+  const [ledger, balances] = await reads;
+  assert.deepEqual([ledger.body.entries, balances.status], [await own.ledger('home'), 200]);
 });
