@@ -172,8 +172,9 @@ static void a_failure_has_a_line_with_its_id(void **state)
 {
     struct rig *r = rig_of(state);
 
-    backend_set_mode(&r->backend, LEAVE_QUEUED);
     r->key = "provider";
+    rig_get(r, "/v1/players/alice/balances"); /* caches the key, which may take over 20 ms */
+    backend_set_mode(&r->backend, LEAVE_QUEUED);
     r->headers = "Florin-Request-Id: lost-1\nFlorin-Timeout-Ms: 20\nX-Forwarded-For: 192.0.2.7";
     rig_post(r, "/v1/bets",
              "{\"id\":\"b1\",\"player\":\"alice\",\"currency\":\"EUR\",\"amount\":\"1\"}");
