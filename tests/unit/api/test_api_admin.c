@@ -296,10 +296,10 @@ static void a_lost_answer_is_outcome_unknown_but_only_for_commands(void **state)
 
     backend_set_mode(&r->backend, LEAVE_ENTERED);
     r->key = "provider";
-    r->headers = "Florin-Timeout-Ms: 20";
+    r->headers = "Florin-Timeout-Ms: 500";
     rig_post(r, "/v1/wins", WIN);
     assert_problem(r, 504, "outcome_unknown");
-    r->headers = "Florin-Timeout-Ms: 20";
+    r->headers = "Florin-Timeout-Ms: 500";
     rig_post(r, "/v1/batches",
              "{\"transactions\":[{\"type\":\"win\",\"id\":\"l2\",\"player\":"
              "\"alice\",\"currency\":\"EUR\",\"amount\":\"1\"}]}");

@@ -290,7 +290,7 @@ static void without_a_leader_no_member_is_changed(void **state)
     rig_send(r, "DELETE", "/v1/cluster/members/3", NULL, 0);
     assert_problem(r, 503, "unavailable");
     backend_set_mode(&r->backend, LEAVE_ENTERED);
-    r->headers = "Florin-Timeout-Ms: 50";
+    r->headers = "Florin-Timeout-Ms: 500";
     rig_send(r, "DELETE", "/v1/cluster/members/3", NULL, 0);
     assert_problem(r, 504, "outcome_unknown");
     backend_set_mode(&r->backend, SERVE);

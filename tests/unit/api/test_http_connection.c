@@ -205,7 +205,7 @@ static void a_late_outcome_is_nobodys_answer(void **state)
     say(fd, BALANCE);
     assert_int_equal(hear(fd, body, sizeof body), 200);
     backend_set_mode(&r->backend, LEAVE_ENTERED);
-    win(request, sizeof request, "late-1", "Florin-Timeout-Ms: 50\r\n");
+    win(request, sizeof request, "late-1", "Florin-Timeout-Ms: 500\r\n");
     say(fd, request);
     t = await_held(r);
     assert_int_equal(hear(fd, body, sizeof body), 504);
