@@ -142,15 +142,16 @@ static int read_shard_parameter(struct exchange *x)
 
 /* Whether the request could go wrong on a node whose state predates the shard map. Such a node
  * takes itself for the home shard. That is right if it has entries, as only empty clusters join. */
-static bool depends_on_map(const struct exchange *x)
+static bool must_check_map(const struct exchange *x)
 {
     struct gate_view view;
     struct slice name;
 
-    if (!route_names_shard(x->route)) {
-        return !wants_stale(x);
-    }
     gate_view(x->api->gate, &view);
+    if (!route_names_shard(x->route)) {
+        return (view.applied_seq == 0 || !atomic_load(&x->api->shards->confirmed)) &&
+               !wants_stale(x);
+    }
     return view.applied_seq == 0 && x->route->scope != ON_THIS_OR_NAMED && !says_stale(x) &&
            find_parameter(x, "shard", &name) > 0;
 }
@@ -158,12 +159,19 @@ static bool depends_on_map(const struct exchange *x)
 /* A node without a map may be behind, so it checks with its leader. */
 static int load_topology(struct exchange *x)
 {
-    const bool checks = !atomic_load(&x->api->shards->confirmed) && depends_on_map(x);
+    const bool checks = must_check_map(x);
     struct shard_call call = routing_call(x);
     int rc = shards_load(&call);
 
-    if (rc == 0 && call.topology == NULL && checks) {
-        rc = shards_refresh(&call, SHARD_LOCAL);
+    if (rc == 0 && call.topology == NULL && checks &&
+        (rc = shards_refresh(&call, SHARD_LOCAL)) == 0) {
+        atomic_store(&call.shards->confirmed, true);
+        /* The join may have disabled the key that admitted this request. */
+        if (call.topology != NULL && call.topology->self != SHARD_HOME) {
+            rc = problem_set(&x->problem, PROBLEM_UNAVAILABLE,
+                             "This node has just learned that its cluster is a shard. The request "
+                             "was not applied; retry it.");
+        }
     }
     return conclude(x, &call, rc);
 }

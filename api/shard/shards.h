@@ -39,7 +39,7 @@ struct shards {
     struct topology *known;                   /* every revision seen */
     _Atomic(const struct topology *) current; /* the newest; NULL: unsharded */
     atomic_uint_fast64_t loaded_version;      /* the directory_version at the last load */
-    atomic_bool confirmed;               /* a linearizable read has shown which shard this is */
+    atomic_bool confirmed;               /* the map has been read linearizably since the start */
     atomic_uint own_epoch, fenced_epoch; /* see fence.h */
     atomic_bool probed;         /* the other shards have been asked for the fence since the start */
     pthread_mutex_t probe_lock; /* held while they are */

@@ -123,10 +123,6 @@ static int read_map(struct shard_call *call, unsigned shard, enum ticket_kind ki
             call->topology = t;
         }
     }
-    /* An empty cluster may yet join a deployment. */
-    if (rc == 0 && shard == SHARD_LOCAL && kind == TICKET_QUERY && !state.empty) {
-        atomic_store(&call->shards->confirmed, true);
-    }
     bytes_release(&payload);
     return rc;
 }

@@ -118,7 +118,7 @@ test('a node that missed the join does not answer as the home shard', async (t) 
   const own = await startShards(1, { nodes: 1 });
   t.after(() => own.stop());
   const prepare = (cluster) => cluster.write('operator.key', (cluster.keys = own.home.keys).operator);
-  const joined = await own.startCandidate({ nodes: 3, prepare });
+  const joined = await own.startCandidate({ nodes: 3, prepare, config: { initial_feature_level: 1 } });
   const leader = await joined.leader();
   const late = joined.nodes.find((node) => node !== leader);
   const read = (path) => waitFor(path, async () => {
@@ -126,6 +126,8 @@ test('a node that missed the join does not answer as the home shard', async (t) 
     return response.status < 500 && response;
   });
   await own.home.addPlayer('anna', '100');
+  await read('/v1/keys');
+  await waitFor('the upgrade', async () => (await joined.ctl('cluster', 'upgrade', '--yes')).code === 0);
   await read('/v1/keys');
 
   late.process.kill('SIGSTOP');
@@ -139,4 +141,27 @@ test('a node that missed the join does not answer as the home shard', async (t) 
   }
   const [ledger, balances] = await reads;
   assert.deepEqual([ledger.body.entries, balances.status], [await own.ledger('home'), 200]);
+});
+
+test('a request that waits for the join is not served with the key that the join disabled', async (t) => {
+  const own = await startShards(1, { nodes: 1 });
+  t.after(() => own.stop());
+  const joined = await own.startCandidate({ nodes: 3 });
+  const key = joined.keys.operator;
+  const [late, ...others] = joined.nodes;
+  const knowsKey = () => waitFor('its key', async () => (await late.request(key, 'GET', '/v1/cluster')).status === 200);
+  await knowsKey();
+  await late.stop();
+  await own.home.ctlOk('shard', 'add', 's2', ...others.map(({ url }) => url), '--timeout', '90s');
+  await Promise.all(others.map((node) => node.stop()));
+  late.start();
+  await knowsKey();
+
+  const refusal = waitFor('a final response', async () => {
+    const { status } = await late.request(key, 'GET', '/v1/ledger?shard=home', undefined, { 'florin-timeout-ms': '30000' });
+    return status < 500 && status;
+  });
+  await knowsKey();
+  others.forEach((node) => node.start());
+  assert.equal(await refusal, 401);
 });
