@@ -80,7 +80,8 @@ test('a full store names its setting, can be saved, and loses nothing', async (t
   assert.equal(await gauge(node, 'store_limit_bytes'), 16 << 20);
 
   const backup = await expectOutdated(cluster, 'backup', 'full.backup');
-  assert.ok(backup.seq > 400 && backup.seq < (await status(node)).applied_seq);
+  const { applied_seq: applied } = await status(node);
+  assert.ok(backup.seq > 400 && backup.seq < applied, `the backup has ${backup.seq} of ${applied} entries\n${node.log().slice(-4000)}`);
   assert.equal(JSON.parse(await cluster.ctlOk('--json', 'verify', 'full.backup')).seq, backup.seq);
   assert.equal((await expectOutdated(cluster, 'verify')).hash, backup.hash);
   const { headers } = await node.request('operator', 'GET', '/v1/backup');
