@@ -72,7 +72,7 @@ static void list_nodes(const struct api *api, struct bytes *nodes)
         }
     }
     bytes_release(&storage);
-    for (unsigned i = 0; call.topology != NULL && i < call.topology->map.count; i++) {
+    for (unsigned i = SHARD_HOME; call.topology != NULL && i <= call.topology->map.count; i++) {
         struct slice rest = call.topology->map.shards[i].endpoints;
 
         while (i != call.topology->self && rest.len > 0) {

@@ -330,6 +330,12 @@ test("Hub88 is asked once for a game's stakes by all nodes, and its limit is wai
   assert.equal((await waitFor('the next minute', () => grant(next))).status, 'issued');
 });
 
+test('the home shard takes the stakes that the last shard has fetched', async () => {
+  const standIn = await start('hub88');
+  for (const cluster of [s2, home]) assert.equal((await listBets(standIn, 'shared', cluster)).status, 200);
+  assert.equal(standIn.lists.filter(({ game_code: game }) => game === 'shared').length, 1);
+});
+
 test('a reward that fails at Hub88 is an error, also for a repeat, and blocks no other bonus', async () => {
   const standIn = await start('hub88');
   for (const [isAnswered, amount] of [[true], [false], [true, '100'], [false, '100']]) {
