@@ -1,7 +1,6 @@
 #include "api/launch/game_cache.h"
 
 #include <assert.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -9,47 +8,27 @@
 #include <time.h>
 
 #include "api/codec/time.h"
-#include "api/dialect/issuer.h"
 #include "api/dialect/launch_setup.h"
-#include "api/launch/game_peers.h"
+#include "api/launch/game_fetch.h"
 #include "api/metrics/series.h"
 
 enum {
-    PAGE_TIMEOUTS = 6, /* a page may take this many times launch_timeout_ms */
-    FETCH_MAX_S = 3600,
-    RETRY_S = 30, /* after a failed fetch */
-    /* After a 429. The pauses double up to more than a minute, the longest limit that is known. */
-    THROTTLED_MAX = 9,
-    THROTTLED_PAUSE_MS = 1000,
-    THROTTLED_PAUSE_MAX_MS = 64000,
-    PEER_PAUSE_MS = 250, /* while another node is fetching; doubles likewise */
-    PEER_PAUSE_MAX_MS = 4000,
+    RETRY_S = 30,          /* after a failed fetch */
     STAKE_LISTS_MAX = 256, /* for each provider; the one that was used longest ago is dropped */
     STAKE_FETCHES_MAX = 4,
     RENEWALS_MAX = 60, /* in games_refresh_s: by default, one a minute */
-};
-
-/* Whose stakes a list has. Both are empty for the game list. */
-struct topic {
-    char game[ID_MAX + 1], currency[ID_MAX + 1];
-};
-
-/* One of the two is used, by the topic. */
-struct content {
-    struct game_list games;
-    struct bytes stakes; /* the provider's response */
 };
 
 struct game_cache {
     struct game_caches *all;
     struct game_cache *next;
     struct uplink *uplink;
-    struct topic topic;
+    struct game_topic topic;
 
     /* Guarded by all->lock. The two endpoints are references. */
     struct endpoint *tried; /* the settings of the latest fetch; constant while it runs */
     struct endpoint *owner; /* those with which `list` was fetched; NULL: there is no list */
-    struct content list;
+    struct game_content list;
     uint64_t fetched_at_ms, ended_us, used_us;
     unsigned n_waiting; /* threads in await_fetch */
     uint64_t age_s;     /* of the list when its fetch ended: not 0 if another node had it */
@@ -94,10 +73,10 @@ void game_caches_stop(struct game_caches *caches)
 
 static bool is_game_list(const struct game_cache *cache)
 {
-    return cache->topic.game[0] == '\0';
+    return game_topic_is_list(&cache->topic);
 }
 
-static void content_release(struct content *list)
+static void content_release(struct game_content *list)
 {
     game_list_release(&list->games);
     bytes_release(&list->stakes);
@@ -143,8 +122,10 @@ static void await_fetch(struct game_cache *cache, unsigned ms)
 }
 
 /* On the fetching thread, which thus sleeps. False if the node stops. */
-static bool pause_fetch(struct game_cache *cache, unsigned ms)
+static bool pause_fetch(void *context, unsigned ms)
 {
+    struct game_cache *cache = context;
+
     pthread_mutex_lock(&cache->all->lock);
     await_fetch(cache, ms);
     bool goes_on = !cache->all->stopping;
@@ -153,157 +134,9 @@ static bool pause_fetch(struct game_cache *cache, unsigned ms)
     return goes_on;
 }
 
-/* One run of the fetching thread. */
-struct fetch {
-    struct game_cache *cache;
-    struct game_search search;
-    uint64_t deadline_us;
-    struct content list;
-    uint64_t shared_at_ms; /* not 0: `list` is another node's list of that time */
-    struct list_position position;
-    struct fault fault;
-};
-
-/* Of everything that can change what the provider answers. */
-static void digest_settings(const struct game_cache *cache, const struct endpoint *e,
-                            uint8_t digest[static GAME_DIGEST_BYTES])
-{
-    const struct slice others[] = {slice_of(e->name), e->settings.merchant_id, e->settings.key};
-    struct bytes all = {0};
-
-    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
-        frame_append(&all, others[i].base, others[i].len);
-    }
-    for (size_t i = 0; i < LAUNCH_TEXTS; i++) {
-        frame_append(&all, e->settings.launch.texts[i].base, e->settings.launch.texts[i].len);
-    }
-    if (!is_game_list(cache)) {
-        frame_append(&all, cache->topic.game, strlen(cache->topic.game));
-        frame_append(&all, cache->topic.currency, strlen(cache->topic.currency));
-    }
-    crypto_generichash(digest, GAME_DIGEST_BYTES, all.base, all.len, NULL, 0);
-    bytes_release(&all);
-}
-
-/* Takes a fresh list from another node, and waits for one that began earlier. */
-static bool take_shared(struct fetch *f)
-{
-    const struct endpoint *e = f->cache->tried;
-    enum game_finding found;
-    struct bytes shared = {0};
-    uint64_t at_ms = 0;
-    unsigned pause_ms = PEER_PAUSE_MS / 2;
-
-    f->search.fresh_after_ms =
-        time_now_ms() - UINT64_C(1000) * launch_number(&e->settings.launch, LAUNCH_REFRESH_S);
-    if (!is_game_list(f->cache)) { /* only this thread writes the time */
-        f->search.fresh_after_ms = MAX(f->search.fresh_after_ms, f->cache->fetched_at_ms);
-    }
-    do {
-        found = game_peers_search(f->cache->all->api, &f->search, &shared, &at_ms);
-        pause_ms = MIN(2 * pause_ms, PEER_PAUSE_MAX_MS);
-    } while (found == GAMES_COMING && time_steady_us() < f->deadline_us &&
-             pause_fetch(f->cache, pause_ms));
-    if (found == GAMES_TAKEN && !is_game_list(f->cache)) {
-        f->list.stakes = shared;
-        f->shared_at_ms = at_ms;
-        return true;
-    }
-    if (found == GAMES_TAKEN && game_list_import(&f->list.games, slice_of_bytes(&shared)) == 0) {
-        f->shared_at_ms = at_ms;
-    }
-    bytes_release(&shared);
-    return f->shared_at_ms != 0;
-}
-
-static int keep_stakes(struct fetch *f, const struct uplink_request *request,
-                       const struct provider_response *response)
-{
-    const struct issuer *issuer = request->endpoint->dialect->launcher->issuer;
-    struct offers offers = {0};
-    bool is_list = issuer->read_offers(request->order->rounds, response->tree.root, &offers);
-
-    offers_release(&offers);
-    bytes_append(&f->list.stakes, response->body.base, response->body.len);
-    return is_list ? 0 : fault_set(&f->fault, "the response is not a list of stakes");
-}
-
-/* A page is asked for again after a 429, unless the node that used up the limit shares its list. */
-static int fetch_page(struct fetch *f, const struct uplink_request *request)
-{
-    struct provider_response response = {0};
-    int rc = uplink_send(f->cache->uplink, request, &response, &f->fault);
-
-    for (unsigned i = 0; response.status == 429 && i < THROTTLED_MAX; i++) {
-        response_release(&response);
-        if (!pause_fetch(f->cache,
-                         (unsigned)MIN(THROTTLED_PAUSE_MS << i, THROTTLED_PAUSE_MAX_MS))) {
-            return -1;
-        }
-        if (request->page == 1 && take_shared(f)) {
-            return 0;
-        }
-        rc = uplink_send(f->cache->uplink, request, &response, &f->fault);
-    }
-    if (rc == 0 && !is_game_list(f->cache)) {
-        rc = keep_stakes(f, request, &response);
-    } else if (rc == 0) {
-        rc = response_games(request->endpoint->dialect->launcher, &response, &f->list.games,
-                            &f->position, &f->fault);
-    }
-    response_release(&response);
-    return rc;
-}
-
-static int fetch_pages(struct fetch *f)
-{
-    const struct endpoint *e = f->cache->tried;
-    struct uplink_request request = {
-        e, UPLINK_GAMES, .page = 1,
-        .timeout_ms = PAGE_TIMEOUTS * launch_number(&e->settings.launch, LAUNCH_TIMEOUT_MS)};
-    uint64_t start_us = time_steady_us();
-    int rc = fetch_page(f, &request);
-
-    while (rc == 0 && f->shared_at_ms == 0 && !f->position.is_complete) {
-        pause_fetch(f->cache, e->dialect->launcher->page_pause_ms);
-        request.page++;
-        request.cursor = (const char *)f->position.cursor.base;
-        rc = time_steady_us() > f->deadline_us
-                 ? fault_set(&f->fault, "the pages took more than an hour")
-                 : fetch_page(f, &request);
-    }
-    bytes_release(&f->position.cursor);
-    if (rc == 0 && f->shared_at_ms == 0) {
-        game_list_finish(&f->list.games);
-    }
-    uplink_count(f->cache->uplink, UPLINK_GAMES, rc == 0, start_us);
-    return rc;
-}
-
-static int fetch_stakes(struct fetch *f)
-{
-    const struct endpoint *e = f->cache->tried;
-    const struct free_rounds rounds = {.game = slice_of(f->cache->topic.game),
-                                       .currency = slice_of(f->cache->topic.currency)};
-    const struct rounds_order order = {.rounds = &rounds};
-    const struct uplink_request request = {
-        e,
-        UPLINK_ROUNDS,
-        .page = 1,
-        .timeout_ms = launch_number(&e->settings.launch, LAUNCH_TIMEOUT_MS),
-        .build = e->dialect->launcher->issuer->offers,
-        .order = &order};
-    uint64_t start_us = time_steady_us();
-    int rc = fetch_page(f, &request);
-
-    uplink_count(f->cache->uplink, UPLINK_ROUNDS, rc == 0, start_us);
-    return rc;
-}
-
 /* Takes over f->list. */
-static void end_fetch(struct fetch *f, bool ok)
+static void end_fetch(struct game_cache *cache, struct game_fetch *f, bool ok)
 {
-    struct game_cache *cache = f->cache;
     uint64_t now_ms = time_now_ms();
 
     pthread_mutex_lock(&cache->all->lock);
@@ -329,31 +162,23 @@ static void *fetch(void *context)
 {
     struct game_cache *cache = context;
     const struct api *api = cache->all->api;
-    struct fetch f = {cache, .deadline_us = time_steady_us() + UINT64_C(1000000) * FETCH_MAX_S};
+    struct game_fetch f = {
+        .api = api,
+        .uplink = cache->uplink,
+        .endpoint = cache->tried,
+        .topic = &cache->topic,
+        .cached_at_ms = cache->fetched_at_ms, /* only this thread writes it */
+        .pause = pause_fetch,
+        .context = cache,
+    };
 
     prctl(PR_SET_NAME, "game-list");
-    digest_settings(cache, cache->tried, f.search.digest);
+    game_fetch_digest(&cache->topic, cache->tried, f.search.digest);
     game_peers_join(api); /* first, so that every node with a later turn finds this one */
     pthread_mutex_lock(&cache->all->lock);
     cache->turn = f.search.turn = game_peers_turn();
     pthread_mutex_unlock(&cache->all->lock);
-    bool ok = take_shared(&f) || (is_game_list(cache) ? fetch_pages(&f) : fetch_stakes(&f)) == 0;
-
-    if (!ok && !is_game_list(cache)) {
-        report(api->reporter, LEVEL_WARN, "launch",
-               "stakes not refreshed: any earlier list is still used; check the provider",
-               "provider=%s currency=%s why=\"%s\"", cache->tried->name, cache->topic.currency,
-               f.fault.text);
-    } else if (!ok) {
-        report(api->reporter, LEVEL_WARN, "launch",
-               "game list not refreshed: any earlier list is still served; check the provider",
-               "provider=%s why=\"%s\"", cache->tried->name, f.fault.text);
-    } else if (f.list.games.skipped > 0) {
-        report(api->reporter, LEVEL_WARN, "launch",
-               "games without a usable id are left out of the list; tell the provider",
-               "provider=%s games=%zu", cache->tried->name, f.list.games.skipped);
-    }
-    end_fetch(&f, ok);
+    end_fetch(cache, &f, game_fetch_run(&f));
     return NULL;
 }
 
@@ -395,7 +220,7 @@ static bool admit_stakes(struct game_caches *caches, const struct uplink *uplink
 
 /* NULL only for stakes: see admit_stakes. */
 static struct game_cache *cache_of(struct game_caches *caches, struct uplink *uplink,
-                                   const struct topic *topic)
+                                   const struct game_topic *topic)
 {
     struct game_cache *cache = caches->first;
 
@@ -438,7 +263,7 @@ static bool has_digest(const struct game_cache *cache, const struct endpoint *e,
     if (e == NULL) {
         return false;
     }
-    digest_settings(cache, e, own);
+    game_fetch_digest(&cache->topic, e, own);
     return memcmp(own, digest, sizeof own) == 0;
 }
 
@@ -457,7 +282,7 @@ static void fetch_if_due(struct game_cache *cache, struct endpoint *e)
                                                    : refresh_s - MIN(refresh_s, cache->age_s);
     uint8_t digest[GAME_DIGEST_BYTES];
 
-    digest_settings(cache, e, digest);
+    game_fetch_digest(&cache->topic, e, digest);
     if (cache->fetching || cache->all->stopping || must_wait_for_others(cache, e) ||
         (has_digest(cache, cache->tried, digest) &&
          time_steady_us() < cache->ended_us + rest_s * 1000000)) {
@@ -501,7 +326,7 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
     struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
 
     pthread_mutex_lock(&caches->lock);
-    struct game_cache *cache = cache_of(caches, uplink, &(struct topic){0});
+    struct game_cache *cache = cache_of(caches, uplink, &(struct game_topic){0});
 
     fetch_if_due(cache, endpoint);
     if (cache->fetching && !same_account(cache->owner, endpoint) &&
@@ -534,7 +359,7 @@ void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice
     struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
 
     pthread_mutex_lock(&caches->lock);
-    struct game_cache *cache = cache_of(caches, uplink, &(struct topic){0});
+    struct game_cache *cache = cache_of(caches, uplink, &(struct game_topic){0});
 
     if (obtain(cache, endpoint, wait_ms)) {
         struct slice found = game_list_find(&cache->list.games, game);
@@ -560,7 +385,7 @@ int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slic
 {
     struct game_caches *caches = x->api->game_caches;
     struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
-    struct topic topic;
+    struct game_topic topic;
     int rc = 0;
 
     assert(game.len > 0);

@@ -1,0 +1,54 @@
+/* Fetches a provider's game list, or the stakes of one game: from another node if it has a fresh
+ * list, otherwise from the provider. A fetch blocks its thread for up to about an hour. */
+#ifndef FLORIN_GAME_FETCH_H
+#define FLORIN_GAME_FETCH_H
+
+#include "api/launch/game_peers.h"
+#include "api/launch/uplink.h"
+
+/* Whose stakes a list has. Both are empty for the game list. */
+struct game_topic {
+    char game[ID_MAX + 1], currency[ID_MAX + 1];
+};
+
+/* One of the two is used, by the topic. */
+struct game_content {
+    struct game_list games;
+    struct bytes stakes; /* the provider's response */
+};
+
+struct game_fetch {
+    /* Set by the caller, who zeroes the rest. The pointers are borrowed. */
+    const struct api *api;
+    struct uplink *uplink;
+    const struct endpoint *endpoint;
+    const struct game_topic *topic;
+    uint64_t cached_at_ms; /* Unix time of the caller's list; shared stakes must be newer */
+    bool (*pause)(void *context, unsigned ms); /* sleeps; false if the node stops */
+    void *context;
+    struct game_search search; /* its digest and turn */
+
+    /* The result. The caller releases `list`, also after a failure. */
+    struct game_content list;
+    uint64_t shared_at_ms; /* not 0: `list` is another node's list of that time */
+    struct fault fault;
+
+    /* Private. */
+    uint64_t deadline_us;
+    struct list_position position;
+};
+
+/* True for the game list, false for stakes. */
+static inline bool game_topic_is_list(const struct game_topic *topic)
+{
+    return topic->game[0] == '\0';
+}
+
+/* Hashes everything that can change the provider's response. Any thread. */
+void game_fetch_digest(const struct game_topic *topic, const struct endpoint *e,
+                       uint8_t digest[static GAME_DIGEST_BYTES]);
+
+/* False after a failure, which it logs. */
+bool game_fetch_run(struct game_fetch *f);
+
+#endif
