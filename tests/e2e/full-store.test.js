@@ -6,6 +6,8 @@ import { startCluster } from './support/cluster.js';
 import { waitFor } from './support/util.js';
 
 const SMALL = { store_map_bytes: '16MiB', log_level: 'debug' };
+// On a busy machine the report thread pins pages for seconds, and then a full store has space again.
+const STAYS_FULL = { ...SMALL, reports: 'no' };
 const bet = (id) => ({ id, player: 'alice', currency: 'EUR', amount: '0.01' });
 const status = async (node) => (await node.request('operator', 'GET', '/v1/cluster')).body;
 
@@ -62,7 +64,7 @@ async function expectOutdated(cluster, ...command) {
 }
 
 test('a full store names its setting, can be saved, and loses nothing', async (t) => {
-  const cluster = await start(t, { nodes: 1, config: SMALL });
+  const cluster = await start(t, { nodes: 1, config: STAYS_FULL });
   const [node] = cluster.nodes;
   const last = await fill(node);
 
@@ -81,7 +83,7 @@ test('a full store names its setting, can be saved, and loses nothing', async (t
 
   const backup = await expectOutdated(cluster, 'backup', 'full.backup');
   const { applied_seq: applied } = await status(node);
-  assert.ok(backup.seq > 400 && backup.seq < applied, `the backup has ${backup.seq} of ${applied} entries\n${node.log().slice(-4000)}`);
+  assert.ok(backup.seq > 400 && backup.seq < applied, `the backup has ${backup.seq} of ${applied} entries`);
   assert.equal(JSON.parse(await cluster.ctlOk('--json', 'verify', 'full.backup')).seq, backup.seq);
   assert.equal((await expectOutdated(cluster, 'verify')).hash, backup.hash);
   const { headers } = await node.request('operator', 'GET', '/v1/backup');
@@ -103,7 +105,7 @@ test('a full store names its setting, can be saved, and loses nothing', async (t
 
 test('a full node that has stopped applying can be backed up and verified', async (t) => {
   const memtable = { checkpoint_bytes: '256KiB', checkpoint_bytes_hard: '257KiB' };
-  const config = { ...SMALL, ...memtable, request_timeout: '2s' };
+  const config = { ...STAYS_FULL, ...memtable, request_timeout: '2s' };
   const cluster = await start(t, { nodes: 1, config });
   await fill(cluster.nodes[0]);
   const backup = await expectOutdated(cluster, 'backup', 'stalled.backup');
