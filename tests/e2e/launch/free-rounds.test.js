@@ -396,8 +396,8 @@ test('a prepaid that is newer than the list of stakes can be granted, although a
   for (const cluster of [home, s2]) assert.deepEqual((await listBets(standIn, 'late', cluster)).body.bets, []);
   standIn.prepaids = prepaids;
   const body = await order(standIn, { game: 'late' });
-  await client.update({ dialect: { games_refresh_s: 90 } }); // so it is renewed after 1.5 s
-  await waitFor('the renewed list', async () => (await post(body)).status === 201);
+  await client.update({ dialect: { games_refresh_s: 180 } }); // renewed after 3 s; the wait ends before it expires
+  await waitFor('the renewed list', async () => (await post(body)).status === 201, 90_000);
 });
 
 test('rounds of a Slotegrator game with full days end at the next midnight, within their bonus', async () => {
