@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { once, restoreInto } from '../shards/restoring.js';
-import { balance, bet, statuses } from '../shards/support.js';
+import { balance, bet, fenced, statuses } from '../shards/support.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 import { assertFails, keepData, PATIENT, plan, restoreAll } from './support.js';
@@ -37,7 +37,7 @@ async function moment() {
 }
 
 async function assertFenced(cluster, player) {
-  await waitFor('the fence', async () => (await once(cluster, null, 'GET', '/readyz')).status === 503);
+  await fenced(cluster.nodes[0]);
   const { status, text } = await once(cluster, 'provider', 'POST', '/v1/bets', bet(player));
   assert.deepEqual([status, /replaced by another cluster/.test(text)], [503, true], text);
 }

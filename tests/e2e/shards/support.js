@@ -38,6 +38,13 @@ export async function without({ nodes: [node] }, body) {
   }
 }
 
+/** Waits until a node knows that its cluster was replaced. From then on it is never ready. */
+export const fenced = (node) =>
+  waitFor('the fence', async () => {
+    const { status, text } = await node.request(null, 'GET', '/readyz');
+    return status === 503 && /replaced by another cluster/.test(text);
+  });
+
 export const idsIndexed = (cluster) =>
   waitFor('the sweep', async () => {
     const { shards } = await cluster.ok('auditor', 'GET', '/v1/shards');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startSite } from '../shards/restoring.js';
-import { idsIndexed, without } from '../shards/support.js';
+import { fenced, idsIndexed } from '../shards/support.js';
 import { addStaff } from './support.js';
 
 const site = await startSite({});
@@ -19,17 +19,17 @@ test('a narrowing wins over a change that did not know it, and a later widening 
   const open = await addStaff(home, 'bob', { key: 'open' });
   const widened = await addStaff(home, 'cy', { key: 'widened', scopes: ['read'] });
   const file = await site.backUp('home');
-  await without(home, () =>
-    site.withCopy(file, [], async (copy) => {
-      await copy.ctlOk('shard', 'repair', '--timeout', '90s');
-      await patch(copy, 'both', { scopes: ['read', 'payments'], allowance: euros('900') });
-      await patch(copy, 'open', { expires_at: SOON });
-      await patch(copy, 'widened', { scopes: ['read', 'approve'] });
-    }),
-  );
+  const [replaced] = home.nodes;
+  await replaced.kill();
+  await site.withCopy(file, [], async (copy) => {
+    await copy.ctlOk('shard', 'repair', '--timeout', '90s');
+    await patch(copy, 'both', { scopes: ['read', 'payments'], allowance: euros('900') });
+    await patch(copy, 'open', { expires_at: SOON });
+    await patch(copy, 'widened', { scopes: ['read', 'approve'] });
+  });
+  await fenced(replaced.start());
   await patch(home, 'both', { scopes: ['read', 'players'], allowance: euros('5'), expires_at: SOON });
   await patch(home, 'open', { scopes: ['read'], allowance: [] });
-  const [replaced] = home.nodes;
   await replaced.stop();
   await home.ctlOk('recover', '--config', replaced.writeConfig(), '--yes');
   await replaced.start().ready();
