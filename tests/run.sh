@@ -48,6 +48,8 @@ for program in "$@"; do
     [ -n "${TEST_SHOW:-}" ] || sed -n "/^skipped: \|: skipped$/s/^/$suite: $name: /p" "$log" | sort -u
     if [ "$code" != 0 ]; then
         [ -n "${TEST_SHOW:-}" ] || tail -n 60 "$log"
+        # Node's last failure is often only a consequence of its first.
+        grep -a -m 1 -A 12 '^ *✖ ' "$log" | sed "1i $suite: $name: the first failure:"
         [ "$code" = 124 ] && echo "$suite: $name took more than ${TEST_LIMIT:-300} s"
         echo "$suite: $name FAILED (exit code $code)"
         failed+=("$name")

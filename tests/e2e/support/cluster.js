@@ -92,9 +92,12 @@ class Node {
   }
 
   async ready() {
-    const settled = async () =>
-      !this.process || (await send(this.url, 'GET', '/readyz')).status === 200;
-    await waitFor(`node ${this.id} to be ready`, settled);
+    await waitFor(`node ${this.id} to be ready`, async () => {
+      if (!this.process) return true;
+      const { status, text } = await send(this.url, 'GET', '/readyz');
+      assert.equal(status, 200, text);
+      return true;
+    });
     assert.ok(this.process, `node ${this.id} exited:\n${this.log().slice(-2000)}`);
   }
 

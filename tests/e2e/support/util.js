@@ -10,6 +10,7 @@ export async function waitFor(what, probe, limitMs = 90_000) {
     try {
       const value = await probe();
       if (value) return value;
+      cause = undefined;
     } catch (error) {
       cause = error;
     }
