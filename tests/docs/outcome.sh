@@ -77,7 +77,9 @@ standby) eventually get /v1/cluster '.phase == "closed" and .generation > 0 and 
 warm-standby)
     get /v1/cluster '[.members[] | select(.role == "standby").id] == [4, 5, 6]'
     for n in 4 5 6; do
-        FLORIN_ENDPOINTS=${FLORIN_ENDPOINTS%%.1:*}.2$n:8443 eventually reports_bets 2
+        standby=${FLORIN_ENDPOINTS%%.1:*}.2$n:8443
+        FLORIN_ENDPOINTS=$standby eventually get /v1/cluster '.reports == "current"'
+        FLORIN_ENDPOINTS=$standby eventually reports_bets 2
     done
     ;;
 warm-failover)

@@ -42,12 +42,14 @@ test('a new node copies the reports of a member, and builds them if the copy fai
   const [cluster, first] = await setUp(t, { raft_trailing: 0, checkpoint_interval: '100ms', segment_bytes: '1MiB' });
   await first.stop();
   await first.start().ready();
+  await bets(first); // its reports open in the background
   const node = cluster.newNode();
   await node.format('--join');
   node.start();
   await cluster.ctlOk('cluster', 'add', node.id, node.peerAddress);
   await waitFor('the copy', () => node.log().includes("copied a member's report database"));
   assert.match(node.log(), /installed the fetched state/);
+  await waitFor('the copy to open', async () => (await reportMetric(node, 'seq')) > ENTRIES);
   await cluster.ok('provider', 'POST', '/v1/bets', bet('later'));
   assert.equal(await bets(node), ENTRIES / 2 + 1);
   assert.deepEqual(await allRows(node, 'players'), await allRows(first, 'players'));

@@ -16,6 +16,8 @@ const database = (node) => `${directory(node)}/reports.db`;
 const staked = async (node) => Number((await allRows(node, 'ggr'))[0].bets);
 const money = (more) => ({ id: randomUUID(), player: 'al', currency: 'EUR', amount: '1', ...more });
 const bet = (cluster, more) => cluster.ok('provider', 'POST', '/v1/bets', money(more));
+const indexed = (cluster) =>
+  waitFor('the index', async () => !(await cluster.ok('auditor', 'GET', '/v1/search?q=any')).players_incomplete);
 
 async function setUp(t, options = { nodes: 1 }) {
   const cluster = await startCluster(options);
@@ -80,7 +82,7 @@ test('an old database is continued, also beside a torn WAL, and that of another 
 test('the reports in a backup lack what has just been erased', async (t) => {
   const [cluster, node] = await setUp(t);
   await cluster.ok('platform', 'PATCH', '/v1/players/al', { metadata: { name: 'VORBERG' } });
-  await node.request('auditor', 'GET', '/v1/search?q=orber');
+  await indexed(cluster);
   assert.ok(readFileSync(database(node)).includes('vorberg'));
   await cluster.ok('platform', 'PATCH', '/v1/players/al', { metadata: {} });
   await cluster.ctlOk('backup', 'backup');
@@ -175,7 +177,7 @@ test('a restore brings the reports of its backup, and any later ones are discard
   assert.equal(await staked(node), 1);
   await cluster.ctlOk('backup', 'backup');
   await cluster.ok('platform', 'POST', '/v1/players', { id: 'lost' });
-  await node.request('auditor', 'GET', '/v1/search?q=los');
+  await indexed(cluster);
   const laterActions = readFileSync(database(node));
   await bet(cluster, { amount: '10' });
   assert.equal(await staked(node), 11);
