@@ -68,7 +68,8 @@ struct driver {
     int install;
     struct raft_message install_message; /* owned while fetching */
     uint64_t install_peer;
-    bool offer_is_old; /* the next one, if nothing has come behind the state that was installed */
+    uint64_t install_began_ms;
+    uint64_t next_install_ms; /* the leader's snapshot offers are dropped until then */
 
     struct hold holds[STATUS_MEMBERS_MAX];
     bool short_of_room; /* no holds then */

@@ -3,6 +3,7 @@
 #include "consensus/raft/driver_private.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "consensus/raft/message.h"
 
@@ -140,7 +141,6 @@ int driver_manifest_written(struct driver *d, struct storage_write *w, struct fa
     struct raft_event event = {.type = RAFT_SNAPSHOT};
 
     d->snapshot_writing = false;
-    d->offer_is_old = false; /* the log has gone on, though its end may be the snapshot's again */
     log_snapshot_copy(&d->snapshot, &w->snapshot);
     event.snapshot.metadata.index = w->snapshot.index;
     event.snapshot.metadata.term = w->snapshot.term;
@@ -153,18 +153,6 @@ int driver_manifest_written(struct driver *d, struct storage_write *w, struct fa
         return -1;
     }
     return driver_step(d, &event, fault);
-}
-
-/* A leader goes on offering while a copy is under way. What it sent before it heard that this one
- * is in place would have the whole state fetched once more, for nothing: the log goes on from
- * there. If that is cut already, it offers again. A copy that was in place before it offered again
- * leaves none on its way. */
-static bool is_old_offer(struct driver *d)
-{
-    bool old = d->offer_is_old && driver_last_index(d) == d->snapshot.index;
-
-    d->offer_is_old = false;
-    return old;
 }
 
 int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message *m,
@@ -183,9 +171,8 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
         return driver_step(d, &event, fault);
     }
     if (d->options.installer.start == NULL || d->snapshot_writing || d->install != INSTALL_NONE ||
-        is_old_offer(d)) {
-        d->offer_is_old = d->install != INSTALL_NONE; /* and the next one may be on its way */
-        message_release(m);                           /* the leader asks again */
+        d->now_ms < d->next_install_ms) {
+        message_release(m); /* the leader asks again */
         return 0;
     }
     if (read_manifest(&manifest, "", &highest_id, &state, &why) != 0) {
@@ -196,6 +183,7 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
     d->install = INSTALL_FETCHING;
     d->install_message = *m;
     d->install_peer = peer;
+    d->install_began_ms = d->now_ms;
     report(d->options.reporter, LEVEL_INFO, "consensus", "fetching the state from the leader",
            "peer=%llu index=%llu", (unsigned long long)peer,
            (unsigned long long)install->last_index);
@@ -215,7 +203,6 @@ int driver_fetched(struct driver *d, uint64_t now_ms, bool ok, struct fault *fau
     }
     d->install = INSTALL_NONE;
     if (!ok || !driver_guard(d, d->install_peer, &d->install_message)) {
-        d->offer_is_old = false;
         message_release(&d->install_message);
         return 0;
     }
@@ -250,6 +237,11 @@ int driver_install_written(struct driver *d, struct storage_write *w, struct fau
     uint64_t highest_id;
 
     d->install = INSTALL_NONE;
+    /* The leader sends an offer for each rejected heartbeat until it learns of this install, so any
+     * number may still arrive. Taking one would copy the whole state again. The pause is no longer
+     * than the copy that it may save. */
+    d->next_install_ms =
+        d->now_ms + MIN(d->now_ms - d->install_began_ms, d->options.install_timeout_ms);
     log_snapshot_copy(&d->snapshot, &w->snapshot);
     if (driver_manifest_read(&d->snapshot.manifest, &highest_id, &state, fault) != 0) {
         return -1;

@@ -173,7 +173,7 @@ int rig_open(struct rig *rig)
         .reporter = rig->reporter,
         .election_timeout_ms = 1000,
         .heartbeat_ms = 100,
-        .install_timeout_ms = 5000,
+        .install_timeout_ms = RIG_INSTALL_TIMEOUT_MS,
         .inflight = 32,
         .trailing = rig->trailing,
         .hold_ms = rig->hold_ms,

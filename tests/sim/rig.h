@@ -8,7 +8,7 @@
 #include "consensus/raft/driver.h"
 #include "tests/sim/sim_disk.h"
 
-enum { RIG_FRAMES_MAX = 256 };
+enum { RIG_FRAMES_MAX = 256, RIG_INSTALL_TIMEOUT_MS = 5000 };
 
 struct rig_frame {
     uint64_t peer;

@@ -170,37 +170,38 @@ static void test_an_install_fetches_first(void **state)
     rig_release(&rig);
 }
 
-/* It was on its way when the state was in place: taken, all of it would be fetched again. */
-static void test_an_old_offer_is_not_taken(void **state)
+/* The leader sends an offer for each rejected heartbeat, so several can follow an install. */
+static void test_offers_just_after_an_install_are_dropped(void **state)
 {
-    struct rig rig;
-
     (void)state;
-    rig_init(&rig, 1, 3, MUTANT_NONE);
-    rig_open(&rig);
-    receive_install(&rig, 100, 2);
-    receive_install(&rig, 110, 2); /* it goes on offering */
-    assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
-    rig_write_all(&rig);
-    rig.fetch_index = 0;
-    receive_install(&rig, 120, 2);
-    assert_int_equal(rig.fetch_index, 0);
-    receive_install(&rig, 120, 2); /* offered again: the leader has no log behind 100 any more */
-    assert_int_equal(rig.fetch_index, 120);
-    receive_install(&rig, 130, 2);
-    assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
-    rig_write_all(&rig);
-    rig_append(&rig, 2, 2, 120, 2, 2, 2, 122);
-    rig_write_all(&rig);
-    rig.fetch_index = 0;
-    receive_install(&rig, 200, 2); /* what comes behind the log is new */
-    assert_int_equal(rig.fetch_index, 200);
-    rig_release(&rig);
+    for (int offers_during_copy = 0; offers_during_copy < 2; offers_during_copy++) {
+        struct rig rig;
+
+        rig_init(&rig, 1, 3, MUTANT_NONE);
+        rig_open(&rig);
+        receive_install(&rig, 100, 2);
+        if (offers_during_copy > 0) {
+            receive_install(&rig, 110, 2);
+        }
+        rig.now_ms += 10 * RIG_INSTALL_TIMEOUT_MS;
+        assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
+        rig_write_all(&rig);
+        for (int i = 0; i < 3; i++) {
+            receive_install(&rig, 120, 2);
+        }
+        rig.now_ms += RIG_INSTALL_TIMEOUT_MS - 1;
+        receive_install(&rig, 120, 2);
+        assert_int_equal(rig.fetch_index, 100);
+
+        /* A leader that still offers has no log after 100. */
+        rig.now_ms++;
+        receive_install(&rig, 120, 2);
+        assert_int_equal(rig.fetch_index, 120);
+        rig_release(&rig);
+    }
 }
 
-/* ... but once the log has gone on, the next offer is for a node that was away, also when its own
- * checkpoint is as far as its log. */
-static void test_an_offer_after_a_checkpoint_is_taken(void **state)
+static void test_an_offer_after_a_short_or_failed_copy_is_taken(void **state)
 {
     struct rig rig;
 
@@ -208,34 +209,13 @@ static void test_an_offer_after_a_checkpoint_is_taken(void **state)
     rig_init(&rig, 1, 3, MUTANT_NONE);
     rig_open(&rig);
     receive_install(&rig, 100, 2);
-    receive_install(&rig, 110, 2); /* it goes on offering */
+    rig.now_ms += 50;
     assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
     rig_write_all(&rig);
-    rig_append(&rig, 2, 2, 100, 2, 2, 2, 102);
-    rig_write_all(&rig);
-    assert_int_equal(driver_checkpointed(rig.driver, 102, manifest, &rig.fault), 0);
-    rig_write_all(&rig);
-    assert_int_equal(driver_snapshot_index(rig.driver), 102);
-    rig.fetch_index = 0;
-    receive_install(&rig, 200, 2);
-    assert_int_equal(rig.fetch_index, 200);
-    rig_release(&rig);
-}
-
-/* ... nor after a copy that took no time, or that failed: none was on its way. */
-static void test_an_offer_after_a_short_copy_is_taken(void **state)
-{
-    struct rig rig;
-
-    (void)state;
-    rig_init(&rig, 1, 3, MUTANT_NONE);
-    rig_open(&rig);
-    receive_install(&rig, 100, 2);
-    assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
-    rig_write_all(&rig);
+    rig.now_ms += 50;
     receive_install(&rig, 120, 2);
     assert_int_equal(rig.fetch_index, 120);
-    receive_install(&rig, 130, 2);
+    rig.now_ms += RIG_INSTALL_TIMEOUT_MS;
     assert_int_equal(driver_fetched(rig.driver, rig.now_ms, false, &rig.fault), 0);
     receive_install(&rig, 140, 2);
     assert_int_equal(rig.fetch_index, 140);
@@ -505,9 +485,8 @@ int main(void)
         cmocka_unit_test(test_a_restart_finds_term_and_entries),
         cmocka_unit_test(test_a_checkpoint_becomes_a_snapshot),
         cmocka_unit_test(test_an_install_fetches_first),
-        cmocka_unit_test(test_an_old_offer_is_not_taken),
-        cmocka_unit_test(test_an_offer_after_a_checkpoint_is_taken),
-        cmocka_unit_test(test_an_offer_after_a_short_copy_is_taken),
+        cmocka_unit_test(test_offers_just_after_an_install_are_dropped),
+        cmocka_unit_test(test_an_offer_after_a_short_or_failed_copy_is_taken),
         cmocka_unit_test(test_a_discarded_change_is_not_committed_with_an_install),
         cmocka_unit_test(test_a_failed_fetch_changes_nothing),
         cmocka_unit_test(test_a_manifest_that_is_not_understood_is_dropped),
