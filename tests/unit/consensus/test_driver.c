@@ -193,7 +193,7 @@ static void test_offers_just_after_an_install_are_dropped(void **state)
         receive_install(&rig, 120, 2);
         assert_int_equal(rig.fetch_index, 100);
 
-        /* A leader that still offers has no log after 100. */
+        /* A leader that still offers has compacted the entries after 100. */
         rig.now_ms++;
         receive_install(&rig, 120, 2);
         assert_int_equal(rig.fetch_index, 120);
@@ -201,7 +201,7 @@ static void test_offers_just_after_an_install_are_dropped(void **state)
     }
 }
 
-static void test_an_offer_after_a_short_or_failed_copy_is_taken(void **state)
+static void test_the_pause_is_as_long_as_a_successful_install(void **state)
 {
     struct rig rig;
 
@@ -209,10 +209,14 @@ static void test_an_offer_after_a_short_or_failed_copy_is_taken(void **state)
     rig_init(&rig, 1, 3, MUTANT_NONE);
     rig_open(&rig);
     receive_install(&rig, 100, 2);
-    rig.now_ms += 50;
+    rig.now_ms += 30;
     assert_int_equal(driver_fetched(rig.driver, rig.now_ms, true, &rig.fault), 0);
+    rig.now_ms += 20;
     rig_write_all(&rig);
-    rig.now_ms += 50;
+    rig.now_ms += 49;
+    receive_install(&rig, 120, 2);
+    assert_int_equal(rig.fetch_index, 100);
+    rig.now_ms++;
     receive_install(&rig, 120, 2);
     assert_int_equal(rig.fetch_index, 120);
     rig.now_ms += RIG_INSTALL_TIMEOUT_MS;
@@ -486,7 +490,7 @@ int main(void)
         cmocka_unit_test(test_a_checkpoint_becomes_a_snapshot),
         cmocka_unit_test(test_an_install_fetches_first),
         cmocka_unit_test(test_offers_just_after_an_install_are_dropped),
-        cmocka_unit_test(test_an_offer_after_a_short_or_failed_copy_is_taken),
+        cmocka_unit_test(test_the_pause_is_as_long_as_a_successful_install),
         cmocka_unit_test(test_a_discarded_change_is_not_committed_with_an_install),
         cmocka_unit_test(test_a_failed_fetch_changes_nothing),
         cmocka_unit_test(test_a_manifest_that_is_not_understood_is_dropped),
