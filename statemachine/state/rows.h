@@ -86,7 +86,8 @@ enum {
     /* What is written; older ones are read, too. Format 3: a program that knows only older ones
      * would look for a player's ids where no player's are. Format 4: there are actions, and the
      * ledger's records say so. Format 5: a player may have a block beneath a self-exclusion. */
-    STATE_FORMAT = 9,         /* at feature level 5 */
+    STATE_FORMAT = 10, /* at feature level 6 */
+    STATE_FORMAT_LEVEL_5 = 9,
     STATE_FORMAT_LEVEL_4 = 8, /* adds the meta entry "level4" */
     STATE_FORMAT_LEVEL_3 = 7, /* adds the meta entry "level3" */
     STATE_FORMAT_LEVEL_2 = 6, /* adds the meta entries "level" and "resets" */

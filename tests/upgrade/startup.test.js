@@ -8,7 +8,7 @@ import { backUp, balance, restore } from '../e2e/reopening/support.js';
 import { createCluster, startCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 import {
-  assertExtends, lead, NEW, oldCtl, restartAs, statusOf, treeOf, until, V1, V2, V3, V4,
+  assertExtends, lead, NEW, oldCtl, restartAs, statusOf, treeOf, until, V1, V2, V3, V4, V5,
 } from './support.js';
 import { runPass } from './workload.js';
 
@@ -17,9 +17,10 @@ const RELEASES = [
   { version: '0.2.0', binary: V2, level: 2, everyKey: 'florin.conf.example' },
   { version: '0.3.0', binary: V3, level: 3, everyKey: 'florin.conf.example' },
   { version: '0.4.0', binary: V4, level: 4, everyKey: 'florin.conf.example' },
+  { version: '0.5.0', binary: V5, level: 5, everyKey: 'florin.conf.example' },
 ];
 
-for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 5 }]) {
+for (const { version, binary, level } of [...RELEASES, { version: 'new', binary: NEW, level: 6 }]) {
   test(`a cluster whose late founding member is ${version} has level ${level}`, async (t) => {
     const cluster = await createCluster();
     t.after(() => cluster.stop());
@@ -47,7 +48,7 @@ test('a mix of 0.2.0 and this build goes from level 1 to 2, and no further', asy
   for (const node of [current, old]) {
     const { code, stderr } = await upgrade(node);
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /feature level 5 is not active/);
+    assert.match(stderr, /feature level 6 is not active/);
     await until(node, 'at level 2', (s) => s.feature_level === 2);
   }
   for (const leader of [current, old]) {
@@ -97,7 +98,7 @@ async function restoreAndUpgrade(t, release) {
   [cluster.id] = (await cluster.ctl(...command())).stderr.match(/restored-\w+/);
   await cluster.ctlOk(...command());
   await node.start().ready();
-  for (const level of [release.level, 5]) {
+  for (const level of [release.level, 6]) {
     assert.equal((await statusOf(node)).feature_level, level);
     assertExtends(await cluster.ledger(), await old.ledger(), 'ledger');
     for (const [path, key] of pass.reads) {

@@ -12,6 +12,7 @@ export const V1 = join(treeOf('0.1.0'), 'build/florind');
 export const V2 = join(treeOf('0.2.0'), 'build/florind');
 export const V3 = join(treeOf('0.3.0'), 'build/florind');
 export const V4 = join(treeOf('0.4.0'), 'build/florind');
+export const V5 = join(treeOf('0.5.0'), 'build/florind');
 export const NEW = join(BUILD, 'florind');
 
 /** Runs the florinctl of the release that created the cluster, asserting success. */
