@@ -75,6 +75,7 @@ struct cluster_status {
         bool has_lag, has_disk;
         uint64_t lag; /* committed log entries that it lacks, as the leader last reported */
         uint64_t disk_free_bytes;
+        uint64_t round_trip_us; /* of the last probe from this node; 0: not known */
     } members[STATUS_MEMBERS_MAX];
     uint32_t n_members;
     uint64_t members_index;     /* the entry of the members that are committed */
@@ -99,6 +100,9 @@ struct cluster_status {
     uint64_t log_bytes_written, log_syncs;
     struct status_histogram commit_latency; /* proposed to applied, on the leader */
     struct status_histogram sync_latency;   /* one write and sync of the log */
+    uint64_t sync_age_us;                   /* of the oldest unfinished log write; 0: none */
+    uint64_t slow_handovers;                /* of leadership, because this node's log trailed */
+    bool stalled, behind;                   /* as in submit.h */
     uint64_t queue_tickets, queue_bytes;    /* waiting in the gate now */
     uint64_t queue_limit;                   /* tickets that may: it falls when they take long */
 

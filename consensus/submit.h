@@ -48,6 +48,7 @@ struct ticket {
     uint32_t n_commands;
     uint64_t target;
     char name[TICKET_NAME_MAX + 1]; /* the request's, in the nodes' logs; may be empty */
+    uint32_t principal;             /* a hash of who asks, for taking turns; 0: the node itself */
     bool urgent;                    /* commands: not refused for want of room on disks */
     bool exempt;                    /* not refused because much else is under way */
     /* For who may not wait (gate_hand_in): called once when the ticket is done, by the loop's
@@ -116,9 +117,18 @@ struct gate_view {
     uint64_t directory_version; /* grows when credentials change */
     uint64_t clock_ms;          /* ledger time of the last entry applied on this node */
     unsigned feature_level;     /* applied on this node; the cluster may be ahead */
-    bool ready;                 /* knows a leader and has applied what it must */
+    uint64_t behind_at_ms;      /* on the gate's clock, for gate_is_behind; 0: never */
+    bool ready;                 /* knows a leader, and is neither stalled nor stopping */
+    bool stalled;               /* has trailed the commit index for 2 s without progress */
+    bool voter;
     bool stopping;
 };
 void gate_view(const struct gate *g, struct gate_view *view);
+
+/* True when this node's state, and so its keys, may be several seconds old: it is stalled, cut off
+ * or catching up, or its loop hangs. An ordinary election is too short for that. A node that has
+ * just started is behind until it has caught up, so in its first seconds the call waits for that,
+ * at most timeout_ms. Any thread. */
+bool gate_is_behind(const struct gate *g, unsigned timeout_ms);
 
 #endif

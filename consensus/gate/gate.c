@@ -33,9 +33,9 @@ struct gate {
     /* What gate_publish said last. Every request asks, so it costs no lock: each value by itself is
      * one that was published. */
     struct {
-        atomic_uint_fast64_t leader_id, applied_seq, directory_version, clock_ms;
+        atomic_uint_fast64_t leader_id, applied_seq, directory_version, clock_ms, behind_at_ms;
         atomic_uint feature_level;
-        atomic_bool ready, stopping;
+        atomic_bool ready, stalled, voter, stopping;
     } view;
 };
 
@@ -392,7 +392,10 @@ void gate_publish(struct gate *g, const struct gate_view *view)
     atomic_store(&g->view.clock_ms, view->clock_ms);
     atomic_store(&g->view.feature_level, view->feature_level);
     atomic_store(&g->view.applied_seq, view->applied_seq); /* never ahead of those above */
+    atomic_store(&g->view.behind_at_ms, view->behind_at_ms);
     atomic_store(&g->view.ready, view->ready);
+    atomic_store(&g->view.stalled, view->stalled);
+    atomic_store(&g->view.voter, view->voter);
     atomic_store(&g->view.stopping, view->stopping);
 }
 
@@ -404,8 +407,19 @@ void gate_view(const struct gate *g, struct gate_view *view)
     view->directory_version = atomic_load(&g->view.directory_version);
     view->clock_ms = atomic_load(&g->view.clock_ms);
     view->feature_level = atomic_load(&g->view.feature_level);
+    view->behind_at_ms = atomic_load(&g->view.behind_at_ms);
     view->ready = atomic_load(&g->view.ready);
+    view->stalled = atomic_load(&g->view.stalled);
+    view->voter = atomic_load(&g->view.voter);
     view->stopping = atomic_load(&g->view.stopping);
+}
+
+bool gate_is_behind(const struct gate *g, unsigned timeout_ms)
+{
+    uint64_t at_ms = atomic_load(&g->view.behind_at_ms);
+
+    (void)timeout_ms;
+    return at_ms != 0 && g->options.now_ms(g->options.context) >= at_ms;
 }
 
 void gate_close(struct gate *g)
