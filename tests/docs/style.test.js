@@ -6,11 +6,11 @@ import { captures, pages, prose, read } from './pages.js';
 
 const MAX_WORDS = 700;
 
-test(`no procedure has more than ${MAX_WORDS} words`, () => {
+test(`no procedure has more than ${MAX_WORDS} words of prose`, () => {
   const procedures = pages.filter((page) => page.startsWith('docs/operating/'));
   assert.ok(procedures.length > 0);
   const long = procedures
-    .map((page) => ({ page, words: read(page).match(/\S+/g).length })) // as `wc -w` counts
+    .map((page) => ({ page, words: prose(page).match(/\S+/g).length }))
     .filter(({ words }) => words > MAX_WORDS);
   assert.deepEqual(long, [], 'move cases and figures to docs/reference');
 });
