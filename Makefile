@@ -110,6 +110,7 @@ JEPSEN_OBJECTS  := $(BUILD)/jepsen/main.o $(call objects,jepsen/runner)
 POWER           := $(BUILD)/jepsen/power.so
 NAMES           := $(BUILD)/jepsen/names.so
 COPY_BALANCE    := $(BUILD)/tests/e2e/support/copy_balance
+SLOW_DISK       := $(BUILD)/tests/e2e/support/slow_disk.so
 MODEL           := $(BUILD)/tests/model/model
 
 .PHONY: all help help-all deps test-deps up down replace status clean check quick tests tidy lint unit scenarios model sim \
@@ -214,7 +215,8 @@ $(JEPSEN): $(JEPSEN_OBJECTS) $(CHECKER_ARCHIVE) $(CLUSTER_PARTS) $(ROOMS_ARCHIVE
 # Loaded before a node: no checked wrappers, it defines the functions that they would replace.
 $(POWER): $(wildcard jepsen/power/*.c) jepsen/power/power.h jepsen/power/power_private.h
 $(NAMES): jepsen/names/names.c
-$(POWER) $(NAMES): | $(BUILD)/.checked
+$(SLOW_DISK): tests/e2e/support/slow_disk.c
+$(POWER) $(NAMES) $(SLOW_DISK): | $(BUILD)/.checked
 	@mkdir -p $(@D)
 	$(call say,CC)$(CC) $(filter-out -fPIE -D_FORTIFY_SOURCE=2 -fsanitize=% -MMD -MP,$(CFLAGS)) -fPIC -shared $(filter %.c,$^) -ldl -o $@
 
