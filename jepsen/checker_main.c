@@ -60,10 +60,10 @@ static void print_figures(const struct stats *s, const struct history *h, const 
                    fn_name((enum fn)f), by[END_OK], by[END_FAIL], by[END_UNKNOWN]);
         }
     }
-    printf("%u faults, %u elections; longest time without an acknowledgement %.3f s (from %.1f s); "
-           "latency p50 %.2f ms, p99 %.2f ms, max %.2f ms\n",
-           s->faults, s->elections, (double)s->gap_ns / 1e9, (double)s->gap_begin_ns / 1e9,
-           (double)s->p50_ns / 1e6, (double)s->p99_ns / 1e6, (double)s->max_ns / 1e6);
+    printf("%u faults, %u elections; latency p50 %.2f ms, p99 %.2f ms, max %.2f ms\n", s->faults,
+           s->elections, (double)s->p50_ns / 1e6, (double)s->p99_ns / 1e6, (double)s->max_ns / 1e6);
+    printf("longest outage: %.3f s without an acknowledged write, from %.1f s (%s)\n",
+           (double)s->gap_ns / 1e9, (double)s->gap_begin_ns / 1e9, s->gap_faults);
 }
 
 static void print_verdict(const struct check *c)

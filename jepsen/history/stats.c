@@ -68,6 +68,46 @@ static void measure_gap(struct stats *s, int64_t *times, size_t n)
     }
 }
 
+static bool is_stop_of(const struct history *h, const struct event *ev, struct slice name)
+{
+    struct slice f = history_text(h, ev->f);
+
+    return f.len > 5 && memcmp(f.base, "stop-", 5) == 0 &&
+           slice_equal((struct slice){f.base + 5, f.len - 5}, name);
+}
+
+/* When the fault that events[start] began was stopped; INT64_MAX: never. */
+static int64_t stopped_ns(const struct history *h, size_t start, struct slice name)
+{
+    for (size_t i = start + 1; i < h->n_events; i++) {
+        if (is_stop_of(h, &h->events[i], name)) {
+            return h->events[i].time_ns;
+        }
+    }
+    return INT64_MAX;
+}
+
+static void name_gap_faults(struct stats *s, const struct history *h)
+{
+    size_t len = 0;
+
+    snprintf(s->gap_faults, sizeof s->gap_faults, "no fault");
+    for (size_t i = 0; i < h->n_events && len < sizeof s->gap_faults; i++) {
+        struct slice f = history_text(h, h->events[i].f);
+
+        if (f.len <= 6 || memcmp(f.base, "start-", 6) != 0) {
+            continue;
+        }
+        struct slice name = {f.base + 6, f.len - 6};
+
+        if (h->events[i].time_ns < s->gap_begin_ns + s->gap_ns &&
+            stopped_ns(h, i, name) > s->gap_begin_ns) {
+            len += (size_t)snprintf(s->gap_faults + len, sizeof s->gap_faults - len, "%s%.*s",
+                                    len > 0 ? ", " : "", (int)name.len, name.base);
+        }
+    }
+}
+
 void stats_count(struct stats *s, const struct history *h)
 {
     int64_t *times = must(calloc(h->n_calls + 1, sizeof *times));
@@ -98,5 +138,6 @@ void stats_count(struct stats *s, const struct history *h)
         }
     }
     measure_gap(s, times, n);
+    name_gap_faults(s, h);
     free(times);
 }

@@ -122,6 +122,15 @@ static void put_figure_time(struct bytes *out, int64_t ns, const char *name)
     html_put(out, "</b><span>%s</span></div>", name);
 }
 
+static void put_outage(const struct stats *s, struct bytes *out)
+{
+    html_put(out, "<div><b>");
+    put_duration(out, s->gap_ns);
+    html_put(out, "</b><span>longest outage, from %.1f s (", (double)s->gap_begin_ns / 1e9);
+    html_put_text(out, slice_of(s->gap_faults));
+    html_put(out, ")</span></div>");
+}
+
 static void put_figures(const struct stats *s, const struct check *c, struct bytes *out)
 {
     html_put(out, "<section class=\"figures\">");
@@ -133,7 +142,7 @@ static void put_figures(const struct stats *s, const struct check *c, struct byt
     put_figure_count(out, c->l->n, "ledger entries");
     put_figure_count(out, s->faults, "faults");
     put_figure_count(out, s->elections, "elections");
-    put_figure_time(out, s->gap_ns, "longest without an acknowledgement");
+    put_outage(s, out);
     put_figure_time(out, s->p50_ns, "latency p50");
     put_figure_time(out, s->p99_ns, "latency p99");
     put_figure_time(out, s->max_ns, "slowest acknowledged");

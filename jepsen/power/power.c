@@ -128,12 +128,14 @@ static void change_keep(struct change *c, const void *data, size_t len)
 
 /* --- writes ----------------------------------------------------------------------------------- */
 
+/* Sleeps in steps, so that a hung sync goes on when the fault ends. */
 static void slow_down(void)
 {
-    unsigned us = atomic_load(&power.slow_us);
+    enum { STEP_US = 50000 };
 
-    if (us > 0) {
-        usleep(us);
+    for (uint64_t slept_us = 0, us; slept_us < (us = atomic_load(&power.slow_us));
+         slept_us += STEP_US) {
+        usleep(us - slept_us < STEP_US ? (useconds_t)(us - slept_us) : STEP_US);
     }
 }
 

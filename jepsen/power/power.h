@@ -10,8 +10,10 @@
 
 enum power_verb {
     POWER_CUT = 1, /* number: a seed for what of the unsynced writes survives; 0: nothing does */
-    POWER_SLOW,    /* number: every sync takes so many us longer from now on */
+    POWER_SLOW,    /* number: every sync takes so many us longer, also one that is under way */
 };
+
+#define POWER_HUNG UINT32_MAX /* over an hour */
 
 struct power_message {
     uint32_t verb;

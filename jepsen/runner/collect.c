@@ -46,6 +46,7 @@ void *monitor_watch(void *argument)
             unsigned shard = shard_of_node(run, i);
             if (term > 0 && term > newest[shard]) {
                 newest[shard] = term;
+                atomic_store(&run->shards[shard].leader, i);
                 recorder_event(&run->shards[shard].recorder, "leader",
                                json_pack("{s:i, s:I}", "node", i + 1, "term", (json_int_t)term));
             }

@@ -11,7 +11,7 @@ static const struct nemesis *const all[] = {
     &nemesis_partition,      &nemesis_slow,       &nemesis_lossy,           &nemesis_clock,
     &nemesis_lost_writes,    &nemesis_slow_disk,  &nemesis_disk_full,       &nemesis_corrupt,
     &nemesis_members,        &nemesis_shard_kill, &nemesis_shard_partition, &nemesis_slow_dns,
-    &nemesis_corrupt_leader,
+    &nemesis_corrupt_leader, &nemesis_hung_disk,
 };
 
 enum { ALL = sizeof all / sizeof *all };
@@ -121,6 +121,16 @@ static unsigned choose_nodes(struct run *run)
     return nodes;
 }
 
+void attack_prefer_leader(struct attack *a)
+{
+    struct run *run = a->run;
+    int leader = atomic_load(&run->shards[chance_below(&run->chance, run->options.shards)].leader);
+
+    if (chance_in(&run->chance, 2, 3) && run_has_node(run, leader)) {
+        a->nodes = 1u << leader;
+    }
+}
+
 static void wait_ms(struct run *run, unsigned ms)
 {
     uint64_t until_us = test_now_us() + ms * UINT64_C(1000);
@@ -148,6 +158,11 @@ static unsigned start_some(struct run *run, const struct nemesis **chosen, unsig
         nemesis->start(&attacks[held]);
         say(&attacks[held], "start");
         held++;
+        /* Starting or stopping another fault can take a minute. A node whose disk hung for that
+         * long would exit, so a hang starts last and stops first. */
+        if (nemesis == &nemesis_hung_disk) {
+            break;
+        }
     }
     return held;
 }
@@ -160,7 +175,7 @@ void nemesis_rage(struct run *run)
 
     for (unsigned round = 0; test_now_us() < until_us; round++) {
         struct attack attacks[AT_ONCE];
-        unsigned i, held;
+        unsigned held;
 
         wait_ms(run, LEAST_MS + chance_below(&run->chance, CALM_MS));
         if (n == 0) {
@@ -171,8 +186,8 @@ void nemesis_rage(struct run *run)
                    ? start_some(run, &of_shards[round / 2 % n_of_shards], 1, attacks)
                    : start_some(run, chosen, n, attacks);
         wait_ms(run, LEAST_MS + chance_below(&run->chance, HOLD_MS));
-        for (i = 0; i < held; i++) {
-            struct attack *a = &attacks[i];
+        while (held > 0) {
+            struct attack *a = &attacks[--held];
             if (a->nemesis->stop != NULL) {
                 a->nemesis->stop(a);
             }

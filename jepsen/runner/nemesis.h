@@ -28,7 +28,8 @@ struct nemesis {
 extern const struct nemesis nemesis_kill, nemesis_pause, nemesis_restart, nemesis_transfer;
 extern const struct nemesis nemesis_partition, nemesis_slow, nemesis_lossy;
 extern const struct nemesis nemesis_clock, nemesis_slow_dns;
-extern const struct nemesis nemesis_lost_writes, nemesis_slow_disk, nemesis_disk_full;
+extern const struct nemesis nemesis_lost_writes, nemesis_disk_full;
+extern const struct nemesis nemesis_slow_disk, nemesis_hung_disk;
 extern const struct nemesis nemesis_corrupt, nemesis_corrupt_leader;
 extern const struct nemesis nemesis_members;
 extern const struct nemesis nemesis_shard_kill, nemesis_shard_partition;
@@ -47,6 +48,9 @@ int nemesis_check(const char *list, unsigned shards);
 
 /* "WHAT 1 3": what, and the chosen nodes' ids. */
 void attack_say(struct attack *a, const char *what);
+
+/* Two times in three, chooses only the leader of a random shard in place of a->nodes. */
+void attack_prefer_leader(struct attack *a);
 
 /* For each i in a->nodes. */
 static inline bool attack_has(const struct attack *a, int i)

@@ -1,4 +1,4 @@
-/* Disks: what was not synced is lost with the power, syncs are slow, there is no room. */
+/* Disks: what was not synced is lost with the power, syncs are slow or hang, there is no room. */
 #define _GNU_SOURCE 1 /* fallocate */
 
 #include <errno.h>
@@ -14,6 +14,7 @@
 #include "jepsen/power/power.h"
 
 enum { LOOK_US = 1000, CUT_LIMIT_US = 20000000, ROOM_MAX_KB = 2048 };
+enum { BEFORE_HANG_US = 1000000, BEFORE_HANG_SYNC_US = 50000 };
 
 /* --- power ------------------------------------------------------------------------------------ */
 
@@ -85,33 +86,48 @@ static void start_again(struct attack *a)
 const struct nemesis nemesis_lost_writes = {"lost-writes", NEMESIS_NODE, lost_writes_start,
                                             start_again};
 
-static void slow_disk_start(struct attack *a)
-{
-    uint32_t ms = 5u << chance_below(&a->run->chance, 7);
-    char what[64];
-    int i;
+/* --- slow and hung syncs ---------------------------------------------------------------------- */
 
-    snprintf(what, sizeof what, "syncs take %u ms longer:", ms);
-    attack_say(a, what);
-    for (i = 0; i < a->run->cluster.n; i++) {
+static void delay_syncs(struct attack *a, uint32_t delay_us)
+{
+    for (int i = 0; i < a->run->cluster.n; i++) {
         if (attack_has(a, i)) {
-            tell(a->run, i, POWER_SLOW, ms * 1000);
+            tell(a->run, i, POWER_SLOW, delay_us);
         }
     }
+}
+
+static void slow_disk_start(struct attack *a)
+{
+    uint32_t ms = 5u << chance_below(&a->run->chance, 9);
+    char what[64];
+
+    snprintf(what, sizeof what, "syncs take %u ms longer:", ms);
+    attack_prefer_leader(a);
+    attack_say(a, what);
+    delay_syncs(a, ms * 1000);
 }
 
 static void slow_disk_stop(struct attack *a)
 {
-    int i;
-
-    for (i = 0; i < a->run->cluster.n; i++) {
-        if (attack_has(a, i)) {
-            tell(a->run, i, POWER_SLOW, 0);
-        }
-    }
+    delay_syncs(a, 0);
 }
 
 const struct nemesis nemesis_slow_disk = {"slow-disk", NEMESIS_DISK, slow_disk_start,
+                                          slow_disk_stop};
+
+/* The disk is slow before it hangs. Otherwise the hang may catch the node's main loop, and then
+ * looks like a pause. */
+static void hung_disk_start(struct attack *a)
+{
+    attack_prefer_leader(a);
+    attack_say(a, "syncs hang:");
+    delay_syncs(a, BEFORE_HANG_SYNC_US);
+    usleep(BEFORE_HANG_US);
+    delay_syncs(a, POWER_HUNG);
+}
+
+const struct nemesis nemesis_hung_disk = {"hung-disk", NEMESIS_DISK, hung_disk_start,
                                           slow_disk_stop};
 
 /* --- no room ---------------------------------------------------------------------------------- */

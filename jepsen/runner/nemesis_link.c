@@ -244,6 +244,7 @@ static void slow_start(struct attack *a)
     unsigned kbit = 128u << chance_below(&a->run->chance, 4);
     size_t len = (size_t)snprintf(a->what, sizeof a->what, "%u kbit/s out of ", kbit);
 
+    attack_prefer_leader(a);
     put_members(a->what + len, sizeof a->what - len, a->nodes);
     weaken(a, "slow", kbit);
 }

@@ -19,6 +19,7 @@ struct run_shard {
     char out[RUN_PATH_MAX]; /* the directory of its history, ledgers and report */
     struct recorder recorder;
     atomic_uint live_nodes;            /* bit i: node i has acknowledged a write to this shard */
+    atomic_int leader;                 /* the index of the newest one seen */
     _Atomic uint64_t acknowledged_seq; /* the highest so far */
 };
 

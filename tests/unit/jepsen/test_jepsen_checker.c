@@ -485,6 +485,7 @@ static void figures(void **state)
     assert_int_equal(s.elections, 1);
     assert_int_equal(s.faults, 1);
     assert_int_equal(s.gap_ns, 2000000000 + 9 * 1000000); /* one a line */
+    assert_string_equal(s.gap_faults, "kill");
     assert_int_equal(s.p50_ns, 1000000);
     judged_release(&j);
 }
@@ -516,6 +517,7 @@ static void the_report(void **state)
     assert_true(page_has(&page, "lost: bet gone of demo was acknowledged"));
     assert_true(page_has(&page, "&lt;/title>&lt;b>1 &quot;leads&quot;"));
     assert_true(page_has(&page, "term 3: node 2 leads"));
+    assert_true(page_has(&page, "longest outage"));
     assert_false(page_has(&page, "</title><b>"));
     assert_false(page_has(&page, "http"));
     bytes_release(&page);
