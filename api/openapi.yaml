@@ -1472,6 +1472,8 @@ paths:
         - {$ref: "#/components/parameters/StatementDebitColumn"}
         - {$ref: "#/components/parameters/StatementCreditColumn"}
         - {$ref: "#/components/parameters/StatementZoneColumn"}
+        - {$ref: "#/components/parameters/StatementUnitColumn"}
+        - {$ref: "#/components/parameters/StatementIgnore"}
         - {$ref: "#/components/parameters/StatementTypes"}
         - {$ref: "#/components/parameters/StatementCurrency"}
         - {$ref: "#/components/parameters/StatementAmountScale"}
@@ -1537,6 +1539,8 @@ paths:
         - {$ref: "#/components/parameters/StatementDebitColumn"}
         - {$ref: "#/components/parameters/StatementCreditColumn"}
         - {$ref: "#/components/parameters/StatementZoneColumn"}
+        - {$ref: "#/components/parameters/StatementUnitColumn"}
+        - {$ref: "#/components/parameters/StatementIgnore"}
         - {$ref: "#/components/parameters/StatementTypes"}
         - {$ref: "#/components/parameters/StatementCurrency"}
         - {$ref: "#/components/parameters/StatementAmountScale"}
@@ -3218,6 +3222,8 @@ components:
     StatementDebitColumn: {name: debit_column, in: query, description: "The header of the debit column, or `-` for none.", schema: {type: string}}
     StatementCreditColumn: {name: credit_column, in: query, description: "The header of the credit column, or `-` for none.", schema: {type: string}}
     StatementZoneColumn: {name: zone_column, in: query, description: "The header of the zone column, or `-` for none.", schema: {type: string}}
+    StatementUnitColumn: {name: unit_column, in: query, description: "The header of a column that gives each row's implied decimal places, such as 2, or its divisor, such as 100.", schema: {type: string}}
+    StatementIgnore: {name: ignore, in: query, description: "Headers of unused columns that are neither the currency nor the unit, separated by a vertical bar.", schema: {type: string}}
     StatementTypes: {name: types, in: query, description: "Values of the type column, such as `B:bet,W:win,*:skip`.", schema: {type: string}}
     StatementCurrency: {name: currency, in: query, description: "The currency of rows that have none.", schema: {type: string}}
     StatementAmountScale: {name: amount_scale, in: query, description: "Implied decimal places: 2 for amounts in cents.", schema: {type: integer, minimum: 0, maximum: 9}}

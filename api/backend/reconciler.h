@@ -53,6 +53,8 @@ struct ledger_source {
     X(round_column)                                                                                \
     X(bet_column)                                                                                  \
     X(win_column)                                                                                  \
+    X(unit_column)                                                                                 \
+    X(ignore)                                                                                      \
     X(types)                                                                                       \
     X(currency)                                                                                    \
     X(amount_scale)                                                                                \

@@ -123,6 +123,9 @@ static const char *describe(const struct comparison *c, char text[static DETAIL_
                    ? "booked at the period's edge; look for it in the adjacent statement"
                    : "";
     }
+    if (c->file->item.unknown_type) {
+        return "the row's type is unknown; say what it is with types (--types)";
+    }
     if (c->ledger == NULL) {
         return c->file->item.id[0] == '\0' ? "the row has no id" : "";
     }

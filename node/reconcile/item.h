@@ -19,10 +19,11 @@ struct item {
     struct slice shard; /* of a record; borrowed from the ledger source */
     enum verdict verdict;
     enum item_type type;
-    bool no_amount;   /* a rollback row that leaves the amount to the ledger */
-    bool in_progress; /* a round that a later row may replace */
-    bool continues;   /* a further step of a rollback that the provider sent as one list */
-    bool paid_twice;  /* a final settle has paid this win too, and still stands */
+    bool no_amount;    /* a rollback row that leaves the amount to the ledger */
+    bool in_progress;  /* a round that a later row may replace */
+    bool continues;    /* a further step of a rollback that the provider sent as one list */
+    bool unknown_type; /* a row that moves money, but whose type its profile does not know */
+    bool paid_twice;   /* a final settle has paid this win too, and still stands */
 
     bool in_file;
     uint64_t position;               /* line or seq */

@@ -367,6 +367,11 @@ static int add_to_group(struct group *g, struct item *item)
         statement_orient(&g->run->statement, item);
     }
     struct side s = side_of(g->run, item);
+    if (item->unknown_type) { /* it must not pass for the payment whose id it has */
+        g->run->outside_period += !s.in_period;
+        return s.in_period ? result_add(g->run, &(struct comparison){MISSING_IN_LEDGER, .file = &s})
+                           : 0;
+    }
     if (g->run->statement.by_round && item->type != ITEM_ROUND) {
         s.item.type = ITEM_ROUND;
         if (merge(sides, *n, &s)) {

@@ -27,6 +27,7 @@ static const struct reconcile_options defaults = {
     .round_column = "round|round id",
     .bet_column = "bet|bets|bet amount|stake",
     .win_column = "win|wins|won|win amount|payout",
+    .unit_column = "-",
 };
 
 static const struct reconcile_options profiles[] = {
@@ -36,7 +37,8 @@ static const struct reconcile_options profiles[] = {
         .type_column = "reporting_category",
         .amount_column = "gross",
         .time_column = "created_utc|created",
-        .types = "payout:skip,*:skip", /* a Stripe payout goes to the operator's bank */
+        /* A Stripe payout goes to the operator's bank. */
+        .types = "payout:skip,fee:skip,network_cost:skip,tax:skip",
         .signed_amounts = "true",
         .reversal_ids = "original",
         .margin_h = "72", /* Stripe retries a webhook for three days */
@@ -46,7 +48,8 @@ static const struct reconcile_options profiles[] = {
         .id_column = "Psp Reference",
         .currency_column = "Gross Currency",
         .types = "Settled:deposit,Refunded:refund,RefundedReversed:reversal,SecondChargeback:"
-                 "chargeback,ChargebackReversed:reversal,CaptureFailed:refund,*:skip",
+                 "chargeback,ChargebackReversed:reversal,CaptureFailed:refund,"
+                 "PaidOut:withdrawal,Fee:skip,PaymentCost:skip,MerchantPayout:skip",
         .reversal_ids = "original",
     },
     {
@@ -234,6 +237,7 @@ static void set_columns(struct settings *s, const struct reconcile_options *o,
                defaults.round_column);
     set_column(s, COLUMN_BET, "bet", o->bet_column, given->bet_column, defaults.bet_column);
     set_column(s, COLUMN_WIN, "win", o->win_column, given->win_column, defaults.win_column);
+    set_column(s, COLUMN_UNIT, "unit", o->unit_column, given->unit_column, defaults.unit_column);
 }
 
 int settings_read(struct settings *s, const struct reconcile_request *request, struct fault *fault)
@@ -252,10 +256,11 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
     fill_absent(&o, &defaults);
     set_columns(s, &o, given);
     s->profile = profile->profile;
+    s->reports_unknown_types = profile->types != NULL;
     s->tz_given = given->tz != NULL;
-    s->csv = (struct csv_options){o.encoding,   o.separator,   o.decimal,
-                                  o.date_order, o.header_line, .is_column = is_column,
-                                  .context = s};
+    s->csv = (struct csv_options){o.encoding,   o.separator,       o.decimal,
+                                  o.date_order, o.header_line,     .is_column = is_column,
+                                  .context = s, .ignore = o.ignore};
     s->currency = o.currency;
     s->by_given = o.by != NULL;
     if (o.currency != NULL && !id_valid(slice_of(o.currency))) {
@@ -276,6 +281,10 @@ int settings_read(struct settings *s, const struct reconcile_request *request, s
         read_number("limit", o.limit, LIMIT_MAX, &s->limit, fault) != 0 ||
         read_aliases(s, given->types, fault) != 0 || read_aliases(s, profile->types, fault) != 0) {
         return -1;
+    }
+    if (s->columns[COLUMN_UNIT].requested && s->amount_scale != 0) {
+        return fault_set(fault, "set either unit_column (--map unit=COLUMN) or amount_scale "
+                                "(--amount-scale)");
     }
     if (read_period(s, &o, fault) != 0) {
         return -1;

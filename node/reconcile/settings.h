@@ -19,6 +19,7 @@ enum column {
     COLUMN_ROUND,
     COLUMN_BET,
     COLUMN_WIN,
+    COLUMN_UNIT,
     COLUMNS,
 };
 
@@ -36,7 +37,8 @@ struct settings {
         enum item_type type;
     } aliases[TYPE_ALIASES_MAX];
     size_t n_aliases;
-    bool has_foreign_types; /* an alias is not ASCII */
+    bool reports_unknown_types; /* as differences, since a gateway may add types to its report */
+    bool has_foreign_types;     /* an alias is not ASCII */
     struct csv_options csv;
     const char *profile;            /* or NULL */
     enum account_kind counterparty; /* 0 in a preview without one */

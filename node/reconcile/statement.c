@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "api/files/csv/unused.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 static int open_table(struct statement *s, const struct reconcile_request *request,
@@ -83,11 +84,10 @@ static int select_columns(struct statement *s, struct fault *fault)
                                   [COLUMN_TYPE] = totals,    [COLUMN_AMOUNT] = totals || sides,
                                   [COLUMN_DEBIT] = !sides,   [COLUMN_CREDIT] = !sides,
                                   [COLUMN_BET] = !totals,    [COLUMN_WIN] = !totals};
-    const bool optional[COLUMNS] = {[COLUMN_TYPE] = !s->by_round,
-                                    [COLUMN_PLAYER] = true,
-                                    [COLUMN_TIME] = true,
-                                    [COLUMN_ZONE] = true,
-                                    [COLUMN_CURRENCY] = s->settings.currency != NULL};
+    const bool optional[COLUMNS] = {
+        [COLUMN_TYPE] = !s->by_round, [COLUMN_PLAYER] = true,
+        [COLUMN_TIME] = true,         [COLUMN_ZONE] = true,
+        [COLUMN_UNIT] = true,         [COLUMN_CURRENCY] = s->settings.currency != NULL};
 
     for (enum column c = 0; c < COLUMNS; c++) {
         if (!has(s, c) && (s->settings.columns[c].requested || !(unused[c] || optional[c]))) {
@@ -110,13 +110,9 @@ static int check_rivals(struct statement *s, struct fault *fault)
     char option[64];
 
     for (enum column c = 0; c < COLUMNS; c++) {
-        if (has(s, c)) {
-            t->ignored[s->columns[c]] = true;
-        }
+        csv_table_use(t, s->columns[c]);
     }
-    if (s->date_column != CSV_NO_COLUMN) {
-        t->ignored[s->date_column] = true;
-    }
+    csv_table_use(t, s->date_column);
     for (enum column c = 0; c < COLUMNS; c++) {
         const char *field = s->settings.columns[c].field, *names = s->settings.columns[c].names;
 
@@ -128,6 +124,29 @@ static int check_rivals(struct statement *s, struct fault *fault)
         }
     }
     return 0;
+}
+
+/* A statement without a player column is compared without players, so it assumes none. A built-in
+ * profile knows the unit of its own amount columns. */
+static int check_assumptions(struct statement *s, struct fault *fault)
+{
+    const struct settings *settings = &s->settings;
+    enum column first = s->has_round_totals    ? COLUMN_BET
+                        : has(s, COLUMN_DEBIT) ? COLUMN_DEBIT
+                                               : COLUMN_AMOUNT;
+    bool knows_unit =
+        has(s, COLUMN_UNIT) || (settings->profile != NULL && !settings->columns[first].requested);
+    const struct csv_assumptions assumed = {
+        .fields = {[CSV_CURRENCY] = settings->currency != NULL ? "currency" : NULL,
+                   [CSV_UNIT] = knows_unit ? NULL : "unit"},
+        .has_parameters = true,
+        .currency_column = s->columns[COLUMN_CURRENCY],
+        .currency = settings->currency,
+        .amount_columns = {s->columns[first],
+                           s->columns[s->has_round_totals ? COLUMN_WIN : COLUMN_CREDIT]},
+        .places = (int)settings->amount_scale};
+
+    return csv_check_unused(&s->table, &assumed, fault);
 }
 
 int statement_map(struct statement *s, struct fault *fault)
@@ -142,6 +161,11 @@ int statement_map(struct statement *s, struct fault *fault)
 
     rc |= csv_table_find_first(&s->table, utc ? "date utc|date" : "date|date utc", &s->date_column,
                                fault);
+    bool adyen = slice_is(slice_of(s->settings.profile), "adyen");
+
+    rc |= csv_table_find_first(
+        &s->table, adyen && !s->settings.columns[COLUMN_ID].requested ? "Merchant Reference" : "",
+        &s->payout_column, fault);
     bool totals = has(s, COLUMN_BET) && has(s, COLUMN_WIN);
     bool amounts = has(s, COLUMN_AMOUNT) || (has_sides(s) && (!totals || !has(s, COLUMN_ROUND)));
     bool transactions = has(s, COLUMN_ID) && amounts;
@@ -159,7 +183,9 @@ int statement_map(struct statement *s, struct fault *fault)
     if (s->by_round && s->settings.counterparty == ACCOUNT_GATEWAY) {
         return fault_set(fault, "a gateway has no rounds; reconcile it by transaction");
     }
-    return rc != 0 || select_columns(s, fault) != 0 ? -1 : check_rivals(s, fault);
+    return rc != 0 || select_columns(s, fault) != 0 || check_rivals(s, fault) != 0
+               ? -1
+               : check_assumptions(s, fault);
 }
 
 static struct slice text(const struct statement *s, enum column c)
@@ -229,7 +255,9 @@ static bool is_count_row(const struct statement *s)
 static int read_names(struct statement *s, struct item *item, struct fault *fault)
 {
     struct csv_table *t = &s->table;
-    int id_column = s->columns[s->by_round ? COLUMN_ROUND : COLUMN_ID];
+    bool is_payout = item->type == ITEM_WITHDRAWAL && csv_text(t, s->payout_column).len > 0;
+    int id_column =
+        is_payout ? s->payout_column : s->columns[s->by_round ? COLUMN_ROUND : COLUMN_ID];
     char folded[ID_MAX + 1];
     struct slice id, player, currency = text(s, COLUMN_CURRENCY);
 
@@ -274,8 +302,8 @@ static int read_amount(struct statement *s, enum column c, const char *currency,
 {
     nanos divisor = nanos_unit(NANOS_SCALE - (unsigned)s->settings.amount_scale);
 
-    if (csv_amount(&s->table, s->columns[c], slice_of(currency), scale_of(s, currency), out,
-                   fault) != 0) {
+    if (csv_amount_in_unit(&s->table, s->columns[c], s->columns[COLUMN_UNIT], slice_of(currency),
+                           scale_of(s, currency), out, fault) != 0) {
         return -1;
     }
     if (*out % divisor != 0) {
@@ -341,6 +369,18 @@ static void read_skipped(struct statement *s, struct item *item)
     s->skipped_as = text(s, COLUMN_TYPE);
 }
 
+/* A row of an unknown type concerns a payment if it has a reference and an amount. */
+static void read_unknown(struct statement *s, struct item *item)
+{
+    bool has_amount =
+        text(s, COLUMN_AMOUNT).len + text(s, COLUMN_DEBIT).len + text(s, COLUMN_CREDIT).len > 0;
+
+    read_skipped(s, item);
+    item->unknown_type =
+        text(s, COLUMN_ID).len > 0 && (item->no_amount ? has_amount : item->amounts.net != 0);
+    item->type = item->unknown_type ? ITEM_UNTYPED : ITEM_SKIP;
+}
+
 static int read_item(struct statement *s, struct item *item, struct fault *fault)
 {
     if (s->has_round_totals) {
@@ -348,8 +388,12 @@ static int read_item(struct statement *s, struct item *item, struct fault *fault
         item->in_progress = csv_name_in(csv_text(&s->table, s->status_column), "i|in progress");
     } else if (has(s, COLUMN_TYPE)) {
         item->type = settings_type(&s->settings, text(s, COLUMN_TYPE));
+        if (item->type == ITEM_UNTYPED && s->settings.reports_unknown_types &&
+            text(s, COLUMN_TYPE).len > 0) {
+            read_unknown(s, item);
+        }
         /* "*:skip" must not swallow the types that could not be decoded. */
-        if (item->type == ITEM_UNTYPED ||
+        if ((item->type == ITEM_UNTYPED && !item->unknown_type) ||
             (s->settings.has_foreign_types && text(s, COLUMN_TYPE).len > 0 &&
              s->table.row.looks[s->columns[COLUMN_TYPE]] == CSV_LOOKS_FOREIGN)) {
             bool gateway = s->settings.counterparty == ACCOUNT_GATEWAY;

@@ -12,6 +12,7 @@ struct statement {
     int columns[COLUMNS]; /* positions in the file, or CSV_NO_COLUMN */
     int date_column;      /* holds the date if the time column has only a time of day */
     int status_column;    /* of a round */
+    int payout_column;    /* has the id of a withdrawal, if the id column has another one */
     bool by_round;
     bool has_round_totals; /* a row is a whole round, with its bet and win */
 

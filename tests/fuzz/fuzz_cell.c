@@ -12,8 +12,8 @@ static void check_amount(const char *text, char mark)
     char written[NANOS_TEXT_MAX];
     nanos value, again;
 
-    if (csv_number_parse(text, (struct csv_number_style){mark, false, slice_of("KRW")}, &value) ==
-        0) {
+    if (csv_number_parse(text, (struct csv_number_style){mark, false, .currency = slice_of("KRW")},
+                         &value) == 0) {
         assert(csv_number_parse(nanos_format(value, 0, written),
                                 (struct csv_number_style){.decimal_mark = '.'}, &again) == 0);
         assert(again == value);

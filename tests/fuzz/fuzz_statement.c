@@ -80,8 +80,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         struct reconcile_options options;
     } runs[] = {{ACCOUNT_PROVIDER, {.from = "2026-10-01"}},
                 {ACCOUNT_PROVIDER, {0}},
-                {ACCOUNT_GATEWAY, {.spreadsheet = "true"}},
-                {ACCOUNT_PROVIDER, {.encoding = "cp949", .date_order = "ymd"}}};
+                {ACCOUNT_GATEWAY, {.spreadsheet = "true", .currency = "EUR"}},
+                {ACCOUNT_PROVIDER, {.encoding = "cp949", .date_order = "ymd"}},
+                {ACCOUNT_PROVIDER, {.unit_column = "unit"}}};
     const size_t n_runs = sizeof runs / sizeof *runs, choice = size % (n_runs + 1);
     FILE *file = fmemopen((void *)data, size, "r");
 

@@ -161,23 +161,23 @@ static void read_exponent(const char **at, struct number *n)
     }
 }
 
-static int to_nanos(struct number n, bool binary, nanos *out)
+static int to_nanos(struct number n, struct csv_number_style style, nanos *out)
 {
-    int shift = n.exponent + NANOS_SCALE;
+    int shift = n.exponent + (style.fine ? 2 : 1) * NANOS_SCALE;
     /* CSV writers print binary floats too: 0.30000000000000004. */
     bool has_noise =
         n.exponent < 0 &&
-        (binary || (shift < 0 && n.n_digits <= BINARY_DIGITS + 2 && n.digits % 10 != 0));
+        (style.binary || (shift < 0 && n.n_digits <= BINARY_DIGITS + 2 && n.digits % 10 != 0));
 
     if (has_noise && n.n_digits > BINARY_DIGITS) {
         nanos step = power_of_ten(n.n_digits - BINARY_DIGITS);
 
         n.digits = (n.digits + step / 2) / step * step;
     }
-    for (; shift < 0 && n.digits % 10 == 0; shift++) {
+    for (; shift < 0 && (style.fine || n.digits % 10 == 0); shift++) {
         n.digits /= 10;
     }
-    if (shift < 0 || n.n_digits + n.exponent > WHOLE_DIGITS_MAX) {
+    if (shift < 0 || n.n_digits + n.exponent + style.fine * NANOS_SCALE > WHOLE_DIGITS_MAX) {
         return -1;
     }
     *out = (n.negative ? -n.digits : n.digits) * power_of_ten(shift);
@@ -210,7 +210,7 @@ int csv_number_parse(const char *text, struct csv_number_style style, nanos *out
     if (*text != '\0' || n.signs > 1 || n.parentheses != 0) {
         return -1;
     }
-    return to_nanos(n, style.binary, out);
+    return to_nanos(n, style, out);
 }
 
 char *nanos_format(nanos value, unsigned scale, char text[static NANOS_TEXT_MAX])

@@ -14,6 +14,7 @@ struct csv_number_style {
     char decimal_mark; /* '.' or ','; the other one, a space or an apostrophe may group digits */
     bool binary;       /* the text renders a binary float: round it to 15 significant digits */
     struct slice currency; /* its code or sign may stand beside the number; if empty, any sign */
+    bool fine; /* the result is in units of 10^-18, below 10^10, and further places are cut off */
 };
 
 /* Accepts exponents, full-width characters, negatives written as -1, 1- or (1), and zero written as

@@ -253,6 +253,9 @@ int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *op
         open_at_header(t, &t->header_reader, &t->header, fault) != 0) {
         return -1;
     }
+    for (int i = 0; options->ignore != NULL && i < t->header.n_cells; i++) {
+        t->ignored[i] = csv_name_in(t->header.cells[i], options->ignore);
+    }
     return csv_table_rewind(t, fault);
 }
 

@@ -39,6 +39,9 @@ struct csv_options {
 
     /* The zone of the file's times, if from_ms and to_ms are a period that the user gave. */
     const struct zone *period_zone;
+
+    const char *ignore; /* names of columns to leave unjudged, separated by '|'; or NULL */
+    bool fine;          /* amounts are read as csv_number_style.fine describes */
 };
 
 /* Which of two readings a file uses: decimal point or comma, day or month first. */
@@ -57,7 +60,7 @@ struct csv_table {
     struct csv_row header, row;
     bool merged[CSV_COLUMNS_MAX];  /* the row shares this cell with a row above */
     bool typed[CSV_COLUMNS_MAX];   /* the cell had the mark CSV_TEXT */
-    bool ignored[CSV_COLUMNS_MAX]; /* the caller marks the columns that are no rivals */
+    bool ignored[CSV_COLUMNS_MAX]; /* by the option or the caller: the columns that are no rivals */
     char separator;
     struct csv_convention amounts, dates;
     bool year_first;              /* by the option */
@@ -96,6 +99,14 @@ int csv_table_find_first(const struct csv_table *t, const char *names, int *colu
  * rewinds it. */
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
                            struct fault *fault);
+
+/* Marks a column, or CSV_NO_COLUMN, as serving a field, so that it is no rival of another. */
+static inline void csv_table_use(struct csv_table *t, int column)
+{
+    if (column != CSV_NO_COLUMN) {
+        t->ignored[column] = true;
+    }
+}
 
 /* Fails if the header is in an encoding that has to be named, which explains a missing column. */
 int csv_table_check_header(const struct csv_table *t, struct fault *fault);

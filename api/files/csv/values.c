@@ -15,8 +15,8 @@ static const char digits[] = "0123456789";
 static unsigned amount_readings(const struct csv_table *t, const char *text, struct slice currency,
                                 nanos out[static 2])
 {
-    struct csv_number_style point = {'.', t->options.spreadsheet, currency},
-                            comma = {',', false, currency};
+    struct csv_number_style point = {'.', t->options.spreadsheet, currency, t->options.fine},
+                            comma = {',', false, currency, t->options.fine};
 
     return (csv_number_parse(text, point, &out[0]) == 0 ? FIRST : 0U) |
            (csv_number_parse(text, comma, &out[1]) == 0 ? SECOND : 0U);

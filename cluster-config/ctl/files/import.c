@@ -63,7 +63,20 @@ static void check_total_row(struct import *im, const struct player_row *row)
     report_error(im);
 }
 
-/* Adds the row to the control totals, and writes its sort key: player, currency, line, segment. */
+/* A sort key. Line 0 stands for a player that exists already, and sorts before the player's rows.
+ */
+static void write_key(struct bytes *key, struct slice player, uint16_t currency, uint64_t line,
+                      struct slice segment)
+{
+    bytes_clear(key);
+    bytes_append_u8(key, (uint8_t)player.len);
+    bytes_append(key, player.base, player.len);
+    bytes_append_u16(key, currency);
+    sorter_append_number(key, line);
+    bytes_append(key, segment.base, segment.len);
+}
+
+/* Adds the row to the control totals, and writes its sort key. */
 static void count_row(struct import *im, const struct player_row *row, struct bytes *key)
 {
     bool ended = row->until_ms != 0 && row->until_ms / 1000 <= time(NULL);
@@ -79,13 +92,9 @@ static void count_row(struct import *im, const struct player_row *row, struct by
         row->currency->balances += row->balance > 0;
         row->currency->in_file += row->balance;
     }
-    bytes_clear(key);
-    bytes_append_u8(key, (uint8_t)row->player.len);
-    bytes_append(key, row->player.base, row->player.len);
-    bytes_append_u16(key, row->currency != NULL ? (uint16_t)(row->currency - im->file.currencies)
-                                                : UINT16_MAX);
-    sorter_append_number(key, im->file.table.row.line);
-    bytes_append(key, row->segment.base, row->segment.len);
+    write_key(key, row->player,
+              row->currency != NULL ? (uint16_t)(row->currency - im->file.currencies) : UINT16_MAX,
+              im->file.table.row.line, row->segment);
 }
 
 static int check_rows(struct import *im, struct sorter *keys)
@@ -116,6 +125,30 @@ static int check_rows(struct import *im, struct sorter *keys)
     return rc;
 }
 
+/* Two brands may each have a player 1001, so a file with segments is compared with the cluster. */
+static int add_existing(struct import *im, struct sorter *keys)
+{
+    struct ctl_pager p = {"/v1/players?limit=1000", "after", .member = "players"};
+    struct bytes key = {0};
+    int rc = 0;
+
+    if (im->file.columns[IMPORT_SEGMENT] == CSV_NO_COLUMN || im->file.request_error != CTL_OK) {
+        return 0;
+    }
+    while (rc == 0 && ctl_pager_next(im->ctl, &p)) {
+        for (size_t i = 0; rc == 0 && i < json_array_size(p.rows); i++) {
+            const json_t *player = json_array_get(p.rows, i);
+
+            write_key(&key, slice_of(ctl_text(player, "id")), 0, 0,
+                      slice_of(ctl_text(player, "segment")));
+            rc = sorter_add(keys, &key, &im->fault);
+        }
+    }
+    im->file.request_error = ctl_pager_end(&p);
+    bytes_release(&key);
+    return rc;
+}
+
 static int check_duplicates(struct import *im, struct sorter *keys)
 {
     char previous[UINT8_MAX + 1] = "", segment[SHORT_ID_MAX + 1] = "";
@@ -130,7 +163,20 @@ static int check_duplicates(struct import *im, struct sorter *keys)
         cursor_copy(&key, player, cursor_u8(&key));
         uint16_t currency = cursor_u16(&key);
         uint64_t line = sorter_take_number(&key);
+        struct slice own = {(const char *)key.at, key.left};
         bool same_player = strcmp(player, previous) == 0;
+
+        if (same_player && first_line == 0 && own.len > 0 && !slice_is(own, segment)) {
+            fault_set(&im->fault,
+                      "line %" PRIu64
+                      ": segment_fixed: player '%s' exists %s%s, and may be another "
+                      "person; give this player another id, or correct the segment",
+                      line, player, segment[0] != '\0' ? "in the segment " : "without a segment",
+                      segment);
+            report_error(im);
+            continue;
+        }
+        same_player &= first_line != 0;
         if (same_player && currency == previous_currency) {
             fault_set(&im->fault,
                       "line %" PRIu64
@@ -140,15 +186,15 @@ static int check_duplicates(struct import *im, struct sorter *keys)
             report_error(im);
             continue;
         }
-        if (same_player && !slice_is((struct slice){(const char *)key.at, key.left}, segment)) {
+        if (same_player && !slice_is(own, segment)) {
             fault_set(&im->fault,
                       "line %" PRIu64 ": player '%s' has another segment in line %" PRIu64
                       "; give each row the same one",
                       line, player, first_line);
             report_error(im);
         }
-        snprintf(segment, sizeof segment, "%.*s", (int)key.left, (const char *)key.at);
-        im->players += !same_player;
+        snprintf(segment, sizeof segment, "%.*s", (int)own.len, own.base);
+        im->players += !same_player && line != 0;
         memcpy(previous, player, sizeof previous);
         previous_currency = currency;
         first_line = line;
@@ -206,7 +252,7 @@ static int validate(struct import *im, const struct input *input)
         report_error(im);
     }
     if (keys == NULL || csv_table_rewind(&im->file.table, &im->fault) != 0 ||
-        check_rows(im, keys) < 0 || check_duplicates(im, keys) < 0) {
+        check_rows(im, keys) < 0 || add_existing(im, keys) < 0 || check_duplicates(im, keys) < 0) {
         report_error(im);
     }
     sorter_close(keys);
@@ -415,7 +461,9 @@ static int import_file(struct import *im, const struct input *input)
     bool dry_run = ctl_flag(im->ctl, "dry-run");
 
     if (player_file_open(&im->file, im->ctl, input, &im->fault) != 0) {
-        return ctl_fail(CTL_USAGE, "%s: %s", im->path, im->fault.text);
+        return im->file.request_error != CTL_OK
+                   ? im->file.request_error
+                   : ctl_fail(CTL_USAGE, "%s: %s", im->path, im->fault.text);
     }
     int rc = validate(im, input);
     if (rc != CTL_OK) {
@@ -451,14 +499,15 @@ static int import_players(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_import_commands[] = {
     {"import players",
-     "FILE [--dry-run] [--tz ZONE] [--ignore COLUMN]... [--last-row total|player] "
+     "FILE [--dry-run] [--tz ZONE] [--last-row total|player] "
      "[--dash zero|none] " INPUT_USAGE,
      1, 1, CTL_PLATFORM, import_players,
      "Import players, opening balances, exclusions and limits from a CSV or xlsx file with one row "
      "per player and currency. The whole file is validated first. Repeating the command is safe.\n"
      "The fields are player, currency, balance, status, until, self_excluded_until, rule_set and "
      "limits such as deposit_limit_day, stake_limit_week or loss_limit_month. The field segment is "
-     "read only with --map segment=COLUMN. --last-row says what a row is that could be a total, "
+     "read only with --map segment=COLUMN, and so is unit, a column that says with 2 or 100 that "
+     "amounts are in cents. --last-row says what a row is that could be a total, "
      "and --dash what a dash means as a limit. See "
      "docs/integrating/migration.md."},
     {0},

@@ -88,3 +88,34 @@ void input_close(struct input *in)
         fclose(in->formatted);
     }
 }
+
+/* Takes over `names`, which may be NULL. */
+static json_t *with_name(json_t *names, const char *name)
+{
+    json_t *longer =
+        names != NULL ? json_sprintf("%s|%s", json_string_value(names), name) : json_string(name);
+
+    json_decref(names);
+    return longer;
+}
+
+json_t *input_ignored(const struct ctl *ctl)
+{
+    json_t *names = NULL;
+    const char *name;
+
+    for (size_t i = 0; (name = ctl_option_at(ctl, "ignore", i)) != NULL; i++) {
+        names = with_name(names, name);
+    }
+    return names;
+}
+
+json_t *input_codes(const json_t *currencies)
+{
+    json_t *names = NULL;
+
+    for (size_t i = 0; i < json_array_size(currencies); i++) {
+        names = with_name(names, ctl_text(json_array_get(currencies, i), "code"));
+    }
+    return names;
+}

@@ -6,7 +6,7 @@
 
 /* The options of every command that reads a table. */
 #define INPUT_USAGE                                                                                \
-    "[--map FIELD=COLUMN]... [--currency CODE] [--decimal point|comma] "                           \
+    "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--currency CODE] [--decimal point|comma] "      \
     "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] [--sheet "  \
     "NAME] [--literal-ids]"
 
@@ -21,5 +21,11 @@ struct input {
  * Returns an exit code, after printing any error. */
 int input_open(const struct ctl *ctl, const char *path, struct input *out);
 void input_close(struct input *in);
+
+/* The values of --ignore as csv_options.ignore takes them: a new JSON string, or NULL. */
+json_t *input_ignored(const struct ctl *ctl);
+
+/* The ledger's currencies as csv_assumptions.codes takes them: a new JSON string, or NULL. */
+json_t *input_codes(const json_t *currencies);
 
 #endif

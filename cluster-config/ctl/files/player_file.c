@@ -5,6 +5,9 @@
 #include <inttypes.h>
 #include <time.h>
 
+#include "api/files/csv/unused.h"
+#include "cluster-config/ctl/client/pager.h"
+
 #define LIMIT(kind, period, adjective)                                                             \
     kind "_limit_" period "|" kind "_limit_" adjective "|" adjective "_" kind "_limit"
 #define LIMITS(kind)                                                                               \
@@ -19,6 +22,7 @@ static const char *const field_names[IMPORT_FIELDS] = {
     "self_excluded_until|excluded_until",
     "segment",
     "rule_set",
+    "unit",
     LIMITS("deposit"),
     LIMITS("stake"),
     LIMITS("loss"),
@@ -26,10 +30,11 @@ static const char *const field_names[IMPORT_FIELDS] = {
 };
 
 /* NULL if the field is not read. A column named `segment` is often a marketing segment, and a
- * player's segment cannot be corrected, so it is read only with --map. */
+ * player's segment cannot be corrected, so it is read only with --map. So is a unit, which
+ * may describe the currency and not the amounts. */
 static const char *names_of(const struct player_file *f, int field)
 {
-    if (f->mapped[field] != NULL || field == IMPORT_SEGMENT) {
+    if (f->mapped[field] != NULL || field == IMPORT_SEGMENT || field == IMPORT_UNIT) {
         return f->mapped[field];
     }
     return field_names[field];
@@ -69,18 +74,6 @@ static int read_mappings(struct player_file *f, struct fault *fault)
     return 0;
 }
 
-static bool is_ignored(const struct player_file *f, struct slice name)
-{
-    const char *ignored;
-
-    for (size_t i = 0; (ignored = ctl_option_at(f->ctl, "ignore", i)) != NULL; i++) {
-        if (csv_name_in(name, ignored)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Dropping a misspelt column of exclusions, limits or money would harm players. */
 static int check_unused_column(const struct player_file *f, struct slice name, struct fault *fault)
 {
@@ -102,26 +95,38 @@ static int check_unused_column(const struct player_file *f, struct slice name, s
                         : "");
 }
 
-/* In a table of wallets, `id` numbers the wallets, and another column names their owners. */
-static int check_owner(struct player_file *f, struct fault *fault)
+/* A column named `id` may number wallets, while another one names their owners. */
+static int check_assumptions(struct player_file *f, struct fault *fault)
 {
-    int column = f->columns[IMPORT_PLAYER];
+    const int *columns = f->columns;
+    const char *currency = ctl_option(f->ctl, "currency");
+    bool guessed = f->mapped[IMPORT_PLAYER] == NULL &&
+                   csv_name_in(f->table.header.cells[columns[IMPORT_PLAYER]], "id");
+    bool unscaled = columns[IMPORT_BALANCE] != CSV_NO_COLUMN && f->mapped[IMPORT_UNIT] == NULL;
+    struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
+    struct ctl_reply known = {0};
 
-    return f->mapped[IMPORT_PLAYER] == NULL && csv_name_in(f->table.header.cells[column], "id")
-               ? csv_table_check_rivals(&f->table, column,
-                                        "user|customer_id|member_id|client_id|account_id|owner_id",
-                                        "--map player=COLUMN", fault)
-               : 0;
+    f->request_error = currency != NULL ? ctl_pager_all(f->ctl, &pager, &known) : CTL_OK;
+    json_t *codes = input_codes(json_object_get(known.body, "currencies"));
+    const struct csv_assumptions assumed = {
+        .fields = {guessed ? "player" : NULL, currency != NULL ? "currency" : NULL,
+                   unscaled ? "unit" : NULL},
+        .player_column = columns[IMPORT_PLAYER],
+        .currency_column = columns[IMPORT_CURRENCY],
+        .currency = currency,
+        .codes = json_string_value(codes),
+        .amount_columns = {columns[IMPORT_BALANCE], CSV_NO_COLUMN}};
+    int rc = f->request_error == CTL_OK ? csv_check_unused(&f->table, &assumed, fault) : -1;
+
+    json_decref(codes);
+    ctl_reply_release(&known);
+    return rc;
 }
 
 static int find_columns(struct player_file *f, struct fault *fault)
 {
     struct csv_table *t = &f->table;
-    bool used[CSV_COLUMNS_MAX] = {false};
 
-    for (int i = 0; i < t->header.n_cells; i++) {
-        t->ignored[i] = is_ignored(f, t->header.cells[i]);
-    }
     for (int field = 0; field < IMPORT_FIELDS; field++) {
         const char *names = names_of(f, field);
 
@@ -131,7 +136,6 @@ static int find_columns(struct player_file *f, struct fault *fault)
         }
         int column = f->columns[field];
         if (column != CSV_NO_COLUMN) {
-            used[column] = true;
             t->amounts.columns[column] = field == IMPORT_BALANCE || field >= IMPORT_FIRST_LIMIT;
             t->dates.columns[column] = field == IMPORT_UNTIL || field == IMPORT_EXCLUDED_UNTIL;
         } else if (field == IMPORT_PLAYER || f->mapped[field] != NULL) {
@@ -144,14 +148,17 @@ static int find_columns(struct player_file *f, struct fault *fault)
                              t->header.line, (int)strcspn(names, "|"), names);
         }
     }
-    if (check_owner(f, fault) != 0) {
+    for (int field = 0; field < IMPORT_FIELDS; field++) {
+        csv_table_use(t, f->columns[field]);
+    }
+    if (check_assumptions(f, fault) != 0) {
         return -1;
     }
     if (csv_table_check_header(t, fault) != 0) {
         ctl_fail(CTL_OK, "%s", fault->text);
     }
     for (int i = 0; i < t->header.n_cells; i++) {
-        if (!used[i] && !t->ignored[i] && t->header.cells[i].len > 0 &&
+        if (!t->ignored[i] && t->header.cells[i].len > 0 &&
             check_unused_column(f, t->header.cells[i], fault) != 0) {
             return -1;
         }
@@ -173,6 +180,7 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct input 
                      struct fault *fault)
 {
     const char *tz = ctl_flag(ctl, "tz") ? ctl_option(ctl, "tz") : "UTC";
+    json_t *ignored = input_ignored(ctl);
     const struct csv_options options = {
         .encoding = input->spreadsheet ? NULL : ctl_option(ctl, "encoding"),
         .separator = input->spreadsheet ? "," : ctl_option(ctl, "separator"),
@@ -184,9 +192,10 @@ int player_file_open(struct player_file *f, struct ctl *ctl, const struct input 
         .now_ms = (int64_t)time(NULL) * 1000,
         .is_column = is_column,
         .context = f,
+        .ignore = json_string_value(ignored),
     };
 
-    *f = (struct player_file){.ctl = ctl, .zone = zone_open(slice_of(tz))};
+    *f = (struct player_file){.ctl = ctl, .zone = zone_open(slice_of(tz)), .ignored = ignored};
     if (f->zone == NULL) {
         return fault_set(fault, "unknown time zone '%s'; expected a name such as Europe/Malta", tz);
     }
@@ -203,6 +212,7 @@ void player_file_close(struct player_file *f)
 {
     csv_table_close(&f->table);
     zone_close(f->zone);
+    json_decref(f->ignored);
 }
 
 static struct slice text(const struct player_file *f, int field)
@@ -327,7 +337,8 @@ static int read_amount(struct player_file *f, int field, const struct import_cur
         return csv_cell_error(t, column, fault,
                               "has no currency; add a currency column or use --currency");
     }
-    if (csv_amount(t, column, slice_of(c->code), c->scale, out, fault) != 0) {
+    if (csv_amount_in_unit(t, column, f->columns[IMPORT_UNIT], slice_of(c->code), c->scale, out,
+                           fault) != 0) {
         return -1;
     }
     nanos unit = nanos_unit((unsigned)c->scale);
@@ -424,9 +435,14 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                        !slice_is(text(f, IMPORT_BALANCE), CSV_UNCALCULATED);
 
         row->currency = has_sum ? row->currency : NULL;
+        /* Without its unit, a sum of minor units cannot be checked. */
+        if (f->mapped[IMPORT_UNIT] != NULL && text(f, IMPORT_UNIT).len == 0) {
+            row->currency = NULL;
+        }
         return row->currency != NULL
-                   ? csv_amount(t, f->columns[IMPORT_BALANCE], slice_of(row->currency->code),
-                                row->currency->scale, &row->balance, fault)
+                   ? csv_amount_in_unit(t, f->columns[IMPORT_BALANCE], f->columns[IMPORT_UNIT],
+                                        slice_of(row->currency->code), row->currency->scale,
+                                        &row->balance, fault)
                    : 0;
     }
     if (!long_id_valid(row->player)) {

@@ -21,6 +21,7 @@ enum player_field {
     IMPORT_EXCLUDED_UNTIL,
     IMPORT_SEGMENT,
     IMPORT_RULE_SET,
+    IMPORT_UNIT,
     IMPORT_FIRST_LIMIT, /* + kind * LIMIT_PERIODS + period */
     IMPORT_FIELDS = IMPORT_FIRST_LIMIT + IMPORT_LIMITS,
 };
@@ -48,6 +49,7 @@ struct player_file {
     struct ctl *ctl;
     struct csv_table table;
     struct zone *zone;
+    json_t *ignored;
     const char *mapped[IMPORT_FIELDS]; /* by --map, or NULL */
     int columns[IMPORT_FIELDS];
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];

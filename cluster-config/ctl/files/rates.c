@@ -10,33 +10,67 @@
 static const char *const columns[] = {"date", "base", "currency", "rate", NULL};
 static const char *const counts[] = {"added", "changed", "unchanged"};
 
+static int read_mappings(const struct ctl *ctl, json_t *mapped)
+{
+    const char *pair;
+
+    for (size_t i = 0; (pair = ctl_option_at(ctl, "map", i)) != NULL; i++) {
+        char field[SHORT_ID_MAX + 1];
+        const char *name = strchr(pair, '=');
+
+        snprintf(field, sizeof field, "%.*s", (int)strcspn(pair, "="), pair);
+        if (name == NULL || json_object_set_new(mapped, field, json_string(name + 1)) != 0) {
+            return ctl_fail(CTL_USAGE, "--map is '%s'; expected FIELD=COLUMN or CODE=NAME", pair);
+        }
+    }
+    return CTL_OK;
+}
+
+/* Leaves *day unchanged without the option. */
+static int read_day(const struct ctl *ctl, const char *option, int64_t *day)
+{
+    const char *text = ctl_option(ctl, option);
+    struct csv_date date = {.ms = *day * ZONE_DAY_MS};
+
+    if (text != NULL && csv_date_parse_unambiguous(text, &date) != 0) {
+        return ctl_fail(CTL_USAGE, "--%s is '%s'; expected YYYY-MM-DD", option, text);
+    }
+    *day = date.ms / ZONE_DAY_MS;
+    return CTL_OK;
+}
+
 static int read_file(struct ctl *ctl, const char *path, const json_t *currencies,
                      struct file_rates *rates)
 {
+    json_t *ignored = input_ignored(ctl), *codes = input_codes(currencies);
     struct rates_options options = {
         .csv = {ctl_option(ctl, "encoding"), ctl_option(ctl, "separator"),
                 ctl_option(ctl, "decimal"), ctl_option(ctl, "date-order"),
-                ctl_option(ctl, "header-line"), .now_ms = (int64_t)time(NULL) * 1000},
+                ctl_option(ctl, "header-line"), .now_ms = (int64_t)time(NULL) * 1000,
+                .ignore = json_string_value(ignored)},
         .base = ctl_option(ctl, "base"),
-        .currencies = currencies};
-    const char *from = ctl_option(ctl, "from");
-    struct csv_date first = {0};
+        .currencies = currencies,
+        .codes = json_string_value(codes),
+        .mapped = json_object(),
+        .invert = ctl_flag(ctl, "invert")};
     struct fault fault;
     struct input in;
+    int rc = CTL_USAGE;
 
-    if (from != NULL && csv_date_parse_unambiguous(from, &first) != 0) {
-        return ctl_fail(CTL_USAGE, "--from is '%s'; expected YYYY-MM-DD", from);
+    if (read_mappings(ctl, options.mapped) == CTL_OK &&
+        read_day(ctl, "from", &options.from_day) == CTL_OK &&
+        read_day(ctl, "date", &options.day) == CTL_OK &&
+        (rc = input_open(ctl, path, &in)) == CTL_OK) {
+        options.csv.spreadsheet = in.spreadsheet;
+        if (rates_file_read(in.file, options, rates, &fault) != 0) {
+            rc = ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+        }
+        input_close(&in);
     }
-    int rc = input_open(ctl, path, &in);
-
-    if (rc != CTL_OK) {
-        return rc;
-    }
-    options.from_day = first.ms / ZONE_DAY_MS;
-    options.csv.spreadsheet = in.spreadsheet;
-    rc = rates_file_read(in.file, options, rates, &fault);
-    input_close(&in);
-    return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+    json_decref(options.mapped);
+    json_decref(codes);
+    json_decref(ignored);
+    return rc;
 }
 
 /* Adds the responses' counts to `result`. */
@@ -161,15 +195,20 @@ static int list(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_rate_commands[] = {
     {"rates import",
-     "FILE [--base CODE] [--from DATE] [--dry-run] [--decimal point|comma] "
+     "FILE [--base CODE] [--invert] [--from DATE] [--date DATE] [--dry-run] "
+     "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--decimal point|comma] "
      "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] "
      "[--sheet NAME]",
      1, 1, CTL_OPERATOR, import,
      "Add or correct the exchange rates that reports use. FILE is CSV or xlsx. It has a column "
-     "date and one for each currency, as the European Central Bank's has, or the columns date, "
-     "currency, rate and perhaps base. A rate is the price of one unit of the base, which is EUR "
-     "by default. Currencies that the ledger lacks are left out, as are rates before --from. "
-     "--dry-run shows the rates and stores none. Importing a file again is safe."},
+     "date and one for each currency; a column currency and one for each day; or the columns date, "
+     "currency, rate and perhaps base, units or exponent. --map names another column, and "
+     "--map USD=NAME what the file calls a currency. --date dates a file without dates.\n"
+     "A rate is the price of one unit of the base, which is EUR by default. With --invert, it is "
+     "the "
+     "price of the currency in the base. Currencies that the ledger lacks are left out, as are "
+     "rates before --from. --dry-run shows the rates and stores none. Importing a file again is "
+     "safe. See docs/reference/files.md."},
     {"rates list", "[--month YYYY-MM] [--from DATE] [--to DATE] [--currency CODE]", 0, 0,
      CTL_PLATFORM, list, "List exchange rates, oldest first."},
     {0},

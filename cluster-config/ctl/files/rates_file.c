@@ -1,25 +1,36 @@
 #include "cluster-config/ctl/files/rates_file.h"
 
 #include <strings.h>
+#include <sys/param.h>
 
+#include "api/files/csv/unused.h"
 #include "statemachine/types/rate.h"
 
-enum { DATE, CURRENCY, RATE, BASE, UNITS, COLUMNS };
+enum { DATE, CURRENCY, RATE, BASE, UNITS, EXPONENT, COLUMNS };
+enum { UNITS_MAX = 1000000000 };
+
+/* What the columns of rates stand for. */
+enum layout { ONE_COLUMN, BY_CURRENCY, BY_DAY };
 
 static const char *const column_names[COLUMNS] = {
     "date|day|time period",
-    "currency|currency code|quote|quote currency",
+    "currency|currency code|quote|quote cur|quote currency|to currency|target currency",
     "rate|exchange rate|obs value",
-    "base|base currency|currency denom",
+    "base|base cur|base currency|currency denom|from currency|source currency",
     "units|unit|amount|quantity|nominal",
+    "exponent|unit mult",
 };
 
 struct rates_file {
     struct csv_table table;
     struct rates_options options;
     struct file_rates *out;
+    enum layout layout;
+    const char *mapped[COLUMNS]; /* or NULL */
     int columns[COLUMNS];
-    json_t *seen; /* each rate's text, by its rate_key */
+    bool of_pairs;                 /* SDMX with BASE_CUR, whose UNIT_MULT applies to that base */
+    int64_t days[CSV_COLUMNS_MAX]; /* BY_DAY: of each column, or 0 */
+    json_t *seen;                  /* each rate's text, by its rate_key */
 };
 
 /* The ledger's spelling of a code, or NULL. */
@@ -38,64 +49,204 @@ static const char *ledger_code(const struct rates_file *f, const char *code)
     return found;
 }
 
+/* The ledger's code of what the file calls USD, 100 JPY, JPY100 or a name given by --map; or NULL.
+ * Sets *units to the number in the label, or 0. */
+static const char *code_of(const struct rates_file *f, const char *label, uint64_t *units)
+{
+    static const char digits[] = "0123456789";
+    size_t len = strlen(label), before = strspn(label, digits), end = strcspn(label, digits);
+    struct slice number = before > 0 ? (struct slice){label, before} : slice_of(label + end);
+    struct slice code = slice_trimmed(before > 0 ? (struct slice){label + before, len - before}
+                                                 : (struct slice){label, end});
+    const char *key;
+    char text[8];
+    json_t *name;
+
+    *units = 0;
+    json_object_foreach(f->options.mapped, key, name)
+    {
+        if (ledger_code(f, key) != NULL && csv_name_in(slice_of(label), json_string_value(name))) {
+            return ledger_code(f, key);
+        }
+    }
+    /* USDT20 is the code of a currency, and not 20 USDT. */
+    if (ledger_code(f, label) != NULL || !csv_is_currency_code(code) || code.len != 3 ||
+        number.base[0] != '1' || strspn(number.base + 1, "0") != number.len - 1 ||
+        slice_number(number, units) != 0) {
+        return ledger_code(f, label);
+    }
+    snprintf(text, sizeof text, "%.3s", code.base);
+    return ledger_code(f, text);
+}
+
+/* The day that a header such as "March 31, 2026" names, or 0. */
+static int64_t day_of(struct slice name)
+{
+    struct csv_date date;
+
+    return csv_date_parse_unambiguous(name.base, &date) == 0 && strpbrk(name.base, " -/") != NULL
+               ? date.ms / ZONE_DAY_MS
+               : 0;
+}
+
+static const char *names_of(const struct rates_file *f, int c)
+{
+    return f->mapped[c] != NULL ? f->mapped[c] : column_names[c];
+}
+
 static bool is_column(const void *context, struct slice name)
 {
+    uint64_t units;
+
     for (int c = 0; c < COLUMNS; c++) {
-        if (csv_name_in(name, column_names[c])) {
+        if (csv_name_in(name, names_of(context, c))) {
             return true;
         }
     }
-    return ledger_code(context, name.base) != NULL;
+    return code_of(context, name.base, &units) != NULL;
 }
 
-static bool has_rate_rows(const struct rates_file *f)
+static int read_mappings(struct rates_file *f, struct fault *fault)
 {
-    return f->columns[CURRENCY] != CSV_NO_COLUMN || f->columns[RATE] != CSV_NO_COLUMN;
-}
+    const char *key;
+    json_t *name;
 
-static bool holds_rates(const struct rates_file *f, int column)
-{
-    return has_rate_rows(f) ? column == f->columns[RATE]
-                            : column != f->columns[DATE] && column != f->columns[BASE];
-}
+    json_object_foreach(f->options.mapped, key, name)
+    {
+        int c = 0;
 
-static int find_columns(struct rates_file *f, struct fault *fault)
-{
-    struct csv_table *t = &f->table;
-
-    for (int c = 0; c < COLUMNS; c++) {
-        if (csv_table_find_first(t, column_names[c], &f->columns[c], fault) != 0 ||
-            csv_table_check_rivals(t, f->columns[c], column_names[c], NULL, fault) != 0) {
-            return -1;
+        while (c < COLUMNS && !csv_name_in(slice_of(key), column_names[c])) {
+            c++;
         }
-    }
-    if (f->columns[DATE] == CSV_NO_COLUMN ||
-        (f->columns[CURRENCY] == CSV_NO_COLUMN) != (f->columns[RATE] == CSV_NO_COLUMN)) {
-        return csv_table_check_header(t, fault) != 0
-                   ? -1
-                   : fault_set(fault, "expected the columns date, currency and rate, or a column "
-                                      "date and one for each currency");
-    }
-    t->dates.columns[f->columns[DATE]] = true;
-    for (int i = 0; i < t->header.n_cells; i++) {
-        t->amounts.columns[i] = holds_rates(f, i);
+        if (c < COLUMNS) {
+            f->mapped[c] = json_string_value(name);
+        } else if (ledger_code(f, key) == NULL) {
+            return fault_set(fault,
+                             "--map names '%s'; expected date, currency, rate, base, units, "
+                             "exponent or a currency of the ledger",
+                             key);
+        }
     }
     return 0;
 }
 
-static int read_day(struct rates_file *f, uint32_t *day, struct fault *fault)
+static bool has(const struct rates_file *f, int c)
 {
-    struct csv_date date;
+    return f->columns[c] != CSV_NO_COLUMN;
+}
 
-    if (csv_date(&f->table, f->columns[DATE], &date, fault) != 0) {
+static int find_fields(struct rates_file *f, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+
+    for (int c = 0; c < COLUMNS; c++) {
+        if (csv_table_find_first(t, names_of(f, c), &f->columns[c], fault) != 0) {
+            return -1;
+        }
+        if (f->mapped[c] != NULL && !has(f, c)) {
+            return fault_set(fault, "the header has no column '%.64s'", f->mapped[c]);
+        }
+        if (has(f, c) && f->mapped[c] == NULL && t->ignored[f->columns[c]]) {
+            f->columns[c] = CSV_NO_COLUMN;
+        }
+    }
+    f->of_pairs = has(f, BASE) && csv_name_in(t->header.cells[f->columns[BASE]], "base cur");
+    for (int c = 0; c < COLUMNS; c++) {
+        csv_table_use(t, f->columns[c]);
+    }
+    /* SDMX has a column of labels beside each column of codes. */
+    for (int c = 0; c < COLUMNS && !f->of_pairs; c++) {
+        if (csv_table_check_rivals(t, f->columns[c], names_of(f, c), "--map FIELD=COLUMN", fault) !=
+            0) {
+            return -1;
+        }
+    }
+    return 0;
+}
+
+/* Notes the days in a header, which the IMF repeats with further days. Returns whether it has any.
+ */
+static bool read_days(struct rates_file *f, const struct csv_row *header)
+{
+    bool any = false;
+
+    for (int i = 0; i < CSV_COLUMNS_MAX; i++) {
+        f->days[i] = i < header->n_cells ? day_of(header->cells[i]) : 0;
+        f->table.amounts.columns[i] |= f->days[i] != 0;
+        any |= f->days[i] != 0;
+    }
+    return any;
+}
+
+static int find_layout(struct rates_file *f, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    bool dated = has(f, DATE) || f->options.day != 0;
+    uint64_t units;
+
+    if (has(f, DATE) && f->options.day != 0) {
+        return fault_set(fault, "the file has dates, so leave out --date");
+    }
+    if (dated && has(f, CURRENCY) && has(f, RATE)) {
+        f->layout = ONE_COLUMN;
+        t->amounts.columns[f->columns[RATE]] = true;
+    } else if (dated && !has(f, CURRENCY) && !has(f, RATE)) {
+        f->layout = BY_CURRENCY;
+    } else if (!dated && has(f, CURRENCY) && !has(f, RATE) && read_days(f, &t->header)) {
+        f->layout = BY_DAY;
+    } else {
+        return csv_table_check_header(t, fault) != 0
+                   ? -1
+                   : fault_set(fault, "expected the columns date, currency and rate, or a column "
+                                      "date and one for each currency; name them with --map "
+                                      "FIELD=COLUMN, or give the day with --date");
+    }
+    if (has(f, DATE)) {
+        t->dates.columns[f->columns[DATE]] = true;
+    }
+    for (int i = 0; i < t->header.n_cells; i++) {
+        struct slice name = t->header.cells[i];
+
+        t->amounts.columns[i] |= f->layout == BY_CURRENCY && !t->ignored[i];
+        t->ignored[i] |= t->amounts.columns[i] &&
+                         (f->layout != BY_CURRENCY || code_of(f, name.base, &units) != NULL ||
+                          csv_is_currency_code(name));
+    }
+    return 0;
+}
+
+static int check_assumptions(struct rates_file *f, struct fault *fault)
+{
+    bool knows_units = f->of_pairs || f->mapped[UNITS] != NULL || f->mapped[EXPONENT] != NULL;
+    const struct csv_assumptions assumed = {
+        .fields = {[CSV_CURRENCY] = has(f, BASE) ? NULL : "base",
+                   [CSV_UNIT] = knows_units ? NULL : "units"},
+        .currency_column = f->columns[CURRENCY],
+        .currency = f->options.base != NULL ? f->options.base : "EUR",
+        .codes = f->options.codes,
+        .of_rates = true};
+
+    if (f->options.invert && f->options.base == NULL && !has(f, BASE)) {
+        return fault_set(fault, "--invert needs --base, the currency in which the prices are");
+    }
+    return csv_check_unused(&f->table, &assumed, fault);
+}
+
+static int read_day(struct rates_file *f, int column, uint32_t *day, struct fault *fault)
+{
+    struct csv_date date = {.ms = (f->layout == BY_DAY ? f->days[column] : f->options.day) *
+                                  ZONE_DAY_MS};
+
+    if (has(f, DATE) && csv_date(&f->table, f->columns[DATE], &date, fault) != 0) {
         return -1;
     }
+    column = has(f, DATE) ? f->columns[DATE] : column;
     if (date.ms < 0 || (date.absolute && date.ms % ZONE_DAY_MS != 0)) {
-        return csv_cell_error(&f->table, f->columns[DATE], fault,
+        return csv_cell_error(&f->table, column, fault,
                               "has a time zone, which leaves the day in doubt; give only the date");
     }
     if (date.ms > f->options.csv.now_ms + RATE_DAYS_AHEAD_MAX * ZONE_DAY_MS) {
-        return csv_cell_error(&f->table, f->columns[DATE], fault, "is more than %d days ahead",
+        return csv_cell_error(&f->table, column, fault, "is more than %d days ahead",
                               RATE_DAYS_AHEAD_MAX);
     }
     *day = (uint32_t)(date.ms / ZONE_DAY_MS);
@@ -152,35 +303,114 @@ static int keep(struct rates_file *f, int column, const struct rate *rate, const
         json_pack("{ss ss ss}", "date", date, "currency", rate->currency.base, "rate", value));
 }
 
+/* The number of units that the row prices. Unless an option says so, it is in doubt what they
+ * count. */
+static int read_units(struct rates_file *f, nanos *units, struct fault *fault)
+{
+    struct csv_table *t = &f->table;
+    struct slice count = csv_text(t, f->columns[UNITS]), power = csv_text(t, f->columns[EXPONENT]);
+    uint64_t exponent = 0;
+    nanos n = 1;
+
+    /* The European Central Bank's column UNIT holds a currency's code. */
+    if (strpbrk(count.base, "0123456789") != NULL) {
+        const nanos one = nanos_unit(0) * nanos_unit(0);
+
+        if (csv_amount(t, f->columns[UNITS], slice_of(""), 0, &n, fault) != 0) {
+            return -1;
+        }
+        if (n < one || n % one != 0) {
+            return csv_cell_error(t, f->columns[UNITS], fault, "is not a whole number of units");
+        }
+        n /= one;
+    }
+    if (n != 1 && !f->options.invert && f->mapped[UNITS] == NULL) {
+        return csv_cell_error(t, f->columns[UNITS], fault,
+                              "is not 1; use --invert if the rate is the price of that much of the "
+                              "currency, --map units=COLUMN if of the base, or --ignore COLUMN");
+    }
+    if (power.len > 0 && (slice_number(power, &exponent) != 0 || exponent > NANOS_SCALE ||
+                          (exponent > 0 && !f->of_pairs && f->mapped[EXPONENT] == NULL))) {
+        return csv_cell_error(
+            t, f->columns[EXPONENT], fault,
+            "could be the unit; use --map exponent=COLUMN if 2 says that a rate is "
+            "the price of 100 units, or else --ignore COLUMN");
+    }
+    *units = n * nanos_unit(NANOS_SCALE - (unsigned)exponent);
+    return 0;
+}
+
+static void swap_pair(struct rate *rate)
+{
+    *rate = (struct rate){rate->day, .base = rate->currency, .currency = rate->base};
+}
+
+/* The price of one unit, rounded half up to nine places. `price` is in units of 10^-18. A rate that
+ * would keep fewer than five digits is turned round: 0.0000012345 BTC a krona are 810,044.55 kronor
+ * a bitcoin. */
+static nanos unit_price(nanos price, nanos units, struct rate *rate)
+{
+    const nanos one = nanos_unit(0), digits_min = 10000;
+    nanos divisor = units * one;
+
+    if (price > 0 && price % divisor != 0 && price / divisor < digits_min) {
+        swap_pair(rate);
+        return (divisor * one * one + price / 2) / price;
+    }
+    return (price + divisor / 2) / divisor;
+}
+
+/* Whether the row has a base that the ledger lacks, in a file that prices many bases in one
+ * currency. */
+static bool has_foreign_base(const struct rates_file *f)
+{
+    struct slice base = csv_text(&f->table, f->columns[BASE]);
+
+    return f->options.base == NULL && csv_is_currency_code(base) &&
+           ledger_code(f, base.base) == NULL;
+}
+
 /* Reads the rate in one cell. Its currency is in the row, or else in the header. */
 static int read_rate(struct rates_file *f, int column, struct fault *fault)
 {
     struct csv_table *t = &f->table;
-    const char *code =
-        has_rate_rows(f) ? csv_text(t, f->columns[CURRENCY]).base : t->header.cells[column].base;
+    struct slice label =
+        f->layout == BY_CURRENCY ? t->header.cells[column] : csv_text(t, f->columns[CURRENCY]);
     char text[NANOS_TEXT_MAX];
     struct rate rate = {0};
-    uint64_t units;
-    nanos value;
+    uint64_t in_label;
+    const char *code = code_of(f, label.base, &in_label);
+    nanos value, units = MAX(in_label, 1);
 
-    if (has_rate_rows(f) && !id_valid(slice_of(code))) {
-        return csv_cell_error(t, f->columns[CURRENCY], fault, "is not a currency's code");
+    if (code == NULL && in_label == 0 && f->layout == ONE_COLUMN && !id_valid(label)) {
+        return csv_cell_error(
+            t, f->columns[CURRENCY], fault,
+            "is not a currency's code; use --map currency=COLUMN or --map CODE=NAME");
     }
-    if (ledger_code(f, code) == NULL) {
-        json_object_set_new(f->out->skipped, code[0] != '\0' ? code : "(unnamed)", json_true());
+    if (code == NULL || has_foreign_base(f)) {
+        label = code == NULL ? label : csv_text(t, f->columns[BASE]);
+        json_object_set_new(f->out->skipped, label.len > 0 ? label.base : "(unnamed)", json_true());
         return 0;
     }
-    if (slice_number(csv_text(t, f->columns[UNITS]), &units) == 0 && units != 1) {
-        return csv_cell_error(t, f->columns[UNITS], fault, "is not 1; give rates for one unit");
+    if (in_label > 0 && !f->options.invert) {
+        return csv_cell_error(t, column, fault, "is the price of %s; use --invert and --base",
+                              label.base);
     }
-    rate.currency = slice_of(ledger_code(f, code));
-    if (read_day(f, &rate.day, fault) != 0 || read_base(f, &rate.base, fault) != 0 ||
+    rate.currency = slice_of(code);
+    if (read_day(f, column, &rate.day, fault) != 0 || read_base(f, &rate.base, fault) != 0 ||
+        (in_label == 0 && read_units(f, &units, fault) != 0) ||
         csv_amount(t, column, slice_of(""), NANOS_SCALE, &value, fault) != 0) {
         return -1;
     }
+    if (f->options.invert) {
+        swap_pair(&rate);
+    }
+    value = units <= UNITS_MAX ? unit_price(value, units, &rate) : 0;
     if (decimal_parse(slice_of(nanos_format(value, 0, text)), &rate.value) != 0 ||
         !rate_value_valid(rate.value)) {
-        return csv_cell_error(t, column, fault, "is not a rate; expected " RATE_RULE);
+        return csv_cell_error(
+            t, column, fault,
+            "is not a rate; one unit must cost between 0.000000001 and 1000000000");
     }
     if (slice_equal(rate.currency, rate.base)) {
         return value == nanos_unit(0)
@@ -196,13 +426,18 @@ static int read_row(struct rates_file *f, struct fault *fault)
     const struct csv_table *t = &f->table;
     bool has_rate = false;
 
-    if (csv_total_label(t) != CSV_NO_COLUMN) {
+    if (csv_total_label(t) != CSV_NO_COLUMN ||
+        (f->layout == BY_DAY &&
+         csv_name_in(csv_text(t, f->columns[CURRENCY]), names_of(f, CURRENCY)) &&
+         read_days(f, &t->row))) {
         return 0;
     }
     for (int i = 0; i < t->row.n_cells; i++) {
-        const char *text = csv_text(t, i).base;
+        struct slice text = csv_text(t, i);
+        bool holds_rates = f->layout == BY_DAY ? f->days[i] != 0 : t->amounts.columns[i];
 
-        if (holds_rates(f, i) && text[0] != '\0' && strcasecmp(text, "N/A") != 0) {
+        if (holds_rates && text.len > 0 && !slice_is(text, ".") &&
+            !csv_name_in(text, "NA|ND|NaN")) {
             if (read_rate(f, i, fault) != 0) {
                 return -1;
             }
@@ -223,7 +458,9 @@ static int read_rows(struct rates_file *f, struct fault *fault)
         }
     }
     return rc == 0 && json_object_size(f->seen) == 0
-               ? fault_set(fault, "the file has no rate for a currency of the ledger%s",
+               ? fault_set(fault,
+                           "the file has no rate for a currency of the ledger%s; --map CODE=NAME "
+                           "says what it calls one",
                            f->options.from_day > 0 ? " since --from" : "")
                : rc;
 }
@@ -236,10 +473,13 @@ int rates_file_read(FILE *file, struct rates_options options, struct file_rates 
     options.csv.is_column = is_column;
     options.csv.context = &f;
     options.csv.to_ms = options.csv.now_ms;
-    int rc =
-        csv_table_open(&f.table, file, &options.csv, fault) != 0 || find_columns(&f, fault) != 0
-            ? -1
-            : read_rows(&f, fault);
+    options.csv.fine = true;
+    int rc = read_mappings(&f, fault) != 0 ||
+                     csv_table_open(&f.table, file, &options.csv, fault) != 0 ||
+                     find_fields(&f, fault) != 0 || find_layout(&f, fault) != 0 ||
+                     check_assumptions(&f, fault) != 0
+                 ? -1
+                 : read_rows(&f, fault);
 
     csv_table_close(&f.table);
     json_decref(f.seen);

@@ -1,5 +1,6 @@
-/* Reads the file of `florinctl rates import`. It has either a column for each currency, as the
- * European Central Bank's does, or a row for each rate. Any thread. */
+/* Reads the file of `florinctl rates import`. It has a column for each currency, as the European
+ * Central Bank's does; a column for each day, as the IMF's does; or a row for each rate. Any
+ * thread. */
 #ifndef FLORIN_CTL_RATES_FILE_H
 #define FLORIN_CTL_RATES_FILE_H
 
@@ -13,7 +14,11 @@ struct rates_options {
     struct csv_options csv;
     const char *base;         /* of the rates that name none; NULL: EUR */
     const json_t *currencies; /* the ledger's: objects with a `code` */
-    int64_t from_day;         /* earlier rates are left out */
+    const char *codes;        /* the same, as csv_assumptions.codes */
+    json_t *mapped;   /* by --map: for a field or a currency, its name in the file; or NULL */
+    bool invert;      /* a rate is the price of the currency in the base */
+    int64_t day;      /* of a file without dates, or 0 */
+    int64_t from_day; /* earlier rates are left out */
 };
 
 /* The caller creates both objects. */

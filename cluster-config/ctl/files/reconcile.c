@@ -109,6 +109,9 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
         }
         set_parameter(parameters, field, "_column", slice_of(value + field.len + 1));
     }
+    if (ctl_flag(ctl, "ignore")) {
+        json_object_set_new(parameters, "ignore", input_ignored(ctl));
+    }
     const char *given = ctl_text_or(parameters, "format", NULL), *format = given;
     int rc = result_choose_format(ctl, &format);
 
@@ -234,8 +237,9 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "Compare a CSV or xlsx statement with the ledger. No money moves. Exits with 0 if they agree "
      "and 1 if they differ. The period defaults to the days that the statement covers.\n"
      "FIELD is id, type, player, currency, amount, debit, credit, time, zone, round, bet or win; "
-     "columns with these "
-     "names need no --map. The built-in profiles are stripe, adyen and pragmatic. --preview shows "
+     "columns with these names need no --map. --map unit=COLUMN reads a column that says with 2 or "
+     "100 that amounts are in cents. The built-in profiles are stripe, adyen and pragmatic. "
+     "--preview shows "
      "how the "
      "file is read. --save keeps the result in the cluster. --output writes all differences as CSV "
      "or xlsx. See "

@@ -133,3 +133,27 @@ test('other columns do not change how a table is found', async () => {
   const rounds = ['id,round,currency,bet,win,credit', '1,r1,EUR,5,0,95'];
   assert.equal((await reconcile(cluster, { provider: 'demo' }, rounds)).by, 'round');
 });
+
+const ADYEN = 'Psp Reference,Merchant Reference,Type,Gross Currency,Gross Debit (GC),Gross Credit (GC)';
+const SETTLED = 'pi_1,al:1,Settled,EUR,,60.00';
+
+test('an unknown type with a reference and an amount is a difference', async () => {
+  const reversed = 'pi_1,al:1,SettledReversed,EUR,60.00,';
+  const result = await compare([ADYEN, SETTLED, reversed]);
+  assert.deepEqual([brief(result), result.currencies[0].net_effect], [['missing_in_ledger pi_1'], '-60.00000']);
+  assert.match(result.differences[0].detail, /type is unknown.*--types/);
+  assert.deepEqual(brief(await compare([ADYEN, reversed])), ['missing_in_ledger pi_1', 'missing_in_file pi_1']);
+  assert.deepEqual(brief(await compare([STRIPE, PAID, 'pi_1,eur,-60,other_adjustment,'])), ['missing_in_ledger pi_1']);
+  await agrees([ADYEN, SETTLED, ',,InvoiceDeduction,EUR,5.00,', 'pi_1,al:1,Noted,EUR,,', 'pi_1,al:1,PaymentCost,EUR,1.00,']);
+  for (const types of ['SettledReversed:skip', '*:skip']) await agrees([ADYEN, SETTLED, reversed], { types });
+});
+
+test("Adyen's PaidOut matches its withdrawal", async () => {
+  await cluster.ok('platform', 'POST', '/v1/withdrawals', { id: 'w1', player: 'al', currency: 'EUR', amount: '20', gateway: 'psp' });
+  await cluster.ok('platform', 'POST', '/v1/withdrawals/w1/confirm', {});
+  for (const references of ['8815,w1', 'w1,']) {
+    const result = await compare([ADYEN, SETTLED, `${references},PaidOut,EUR,20.00,`]);
+    assert.deepEqual([result.differences, result.summary.matched], [[], 2]);
+  }
+  assert.deepEqual(brief(await compare([ADYEN, SETTLED, '8815,w1,PaidOut,EUR,21.00,'])), ['mismatched w1']);
+});

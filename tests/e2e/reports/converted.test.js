@@ -207,7 +207,7 @@ test('a bad request or file stores no rate', async () => {
     ['Date,GBP,SEK\n2024-03-02,0,85,11,2\n', /line 2 has 5 cells/],
     ['date,currency,rate\n02/03/2024,GBP,0.9\n', /--date-order/],
     ['date,amount,currency,rate\n2024-03-02,100,JPY,0.61\n', /column amount: '100' is not 1/],
-    ['date,currency,rate,exchange rate\n2024-03-02,GBP,0.9,1.1\n', /either could be meant; remove one\n/],
+    ['date,currency,rate,exchange rate\n2024-03-02,GBP,0.9,1.1\n', /either could be meant; remove one, or choose with --map/],
     ['Date,USD\n2024-03-02,1.08\n', /no rate for a currency of the ledger/],
   ]) {
     const { code, stderr } = await home.ctl('rates', 'import', home.write('bad.csv', text));

@@ -10,7 +10,8 @@ static const char *reading(const char *text, char mark, char out[static NANOS_TE
 {
     nanos value;
 
-    return csv_number_parse(text, (struct csv_number_style){mark, false, slice_of("EUR")},
+    return csv_number_parse(text,
+                            (struct csv_number_style){mark, false, .currency = slice_of("EUR")},
                             &value) == 0
                ? nanos_format(value, 0, out)
                : "";
@@ -79,8 +80,8 @@ static void a_sign_must_be_that_of_the_currency(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct csv_number_style point = {'.', false, slice_of(cases[i][1])},
-                                comma = {',', false, point.currency};
+        struct csv_number_style point = {'.', false, .currency = slice_of(cases[i][1])},
+                                comma = {',', false, .currency = point.currency};
 
         assert_true(csv_number_parse(cases[i][0], point, &value) == 0 ||
                     csv_number_parse(cases[i][0], comma, &value) == 0);
@@ -88,7 +89,7 @@ static void a_sign_must_be_that_of_the_currency(void **state)
         assert_string_equal(reading(cases[i][0], '.', out), "");
         assert_string_equal(reading(cases[i][0], ',', out), "");
     }
-    const struct csv_number_style won = {'.', false, slice_of("KRW")};
+    const struct csv_number_style won = {'.', false, .currency = slice_of("KRW")};
 
     assert_int_equal(csv_number_parse("125만원", won, &value), -1);
     assert_int_equal(csv_number_parse("1\\", won, &value), -1);

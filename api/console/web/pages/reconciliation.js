@@ -22,9 +22,10 @@ const DIFFERENCES_MAX = 1000;
 
 /** @type {Record<string, string[]>} The fields of each kind of statement. */
 const FIELDS = {
-  transaction: ['id', 'type', 'player', 'currency', 'amount', 'debit', 'credit', 'time', 'zone'],
-  round: ['round', 'player', 'currency', 'bet', 'win', 'type', 'amount', 'debit', 'credit', 'time',
+  transaction: ['id', 'type', 'player', 'currency', 'amount', 'debit', 'credit', 'unit', 'time',
     'zone'],
+  round: ['round', 'player', 'currency', 'bet', 'win', 'type', 'amount', 'debit', 'credit', 'unit',
+    'time', 'zone'],
 };
 
 /** @typedef {{file: File, settings: Params, columns: Params, result?: Reconciliation}} Job */
@@ -126,6 +127,7 @@ function formatOptions(settings) {
     typed('Type values', 'types', 'B:bet,W:win'),
     typed('Default currency', 'currency', 'None'),
     typed('Implied decimals', 'amount_scale', '2 for cents'),
+    typed('Ignored columns', 'ignore', 'First|Second'),
     typed('Separator', 'separator'),
     typed('Encoding', 'encoding'),
     typed('Header line', 'header_line')));
@@ -166,7 +168,8 @@ function mapping(job, { columns, rows, by, mapping: found, error }) {
   return [
     div('padded stack', div('fields', choices),
       muted([by === 'round' && 'Choose Bet and Win, or Type and Amount to add up transactions. ',
-        'Debit and Credit can take the place of Amount.']),
+        'Debit and Credit can take the place of Amount. ',
+        'Unit says with 2 or 100 that amounts are in cents.']),
       error && notice('warn', error)),
     table(rows.slice(0, 8), columns.map((title, i) => ({
       title,
